@@ -38,6 +38,8 @@ class Config:
     resource_path: tuple[Path, ...]
     rpc_socket: Path
     rpc_allowed_users: tuple[str, ...]
+    mgr_bind: tuple[str, int] | None
+    """Where the managers' module calls; None: at salt-master's address, on the port after its two."""
     log_level: str
     favorite_timeout_factor: float
     server_timeout_factor: float
@@ -140,6 +142,9 @@ class Config:
             resource_path=tuple(Path(p) for p in words("calamari", "resource_path", "", ":")),
             rpc_socket=Path(text("cthulhu", "rpc_socket", str(run_dir / "cthulhu.sock"))),
             rpc_allowed_users=words("cthulhu", "rpc_allowed_users", ""),
+            mgr_bind=parse_address(
+                location, "mgr_bind", text("cthulhu", "mgr_bind", ""), "cthulhu"
+            ),
             log_level=text("cthulhu", "log_level", "INFO").upper(),
             favorite_timeout_factor=number("cthulhu", "favorite_timeout_factor", 3),
             server_timeout_factor=number("cthulhu", "server_timeout_factor", 3),
@@ -234,13 +239,15 @@ def _rename_old_keys(parser: configparser.ConfigParser) -> list[str]:
     return told
 
 
-def parse_address(location: Path, key: str, text: str) -> tuple[str, int] | None:
-    """`host:port` of the section [graphite]; None for nothing. Raises ConfigError."""
+def parse_address(
+    location: Path, key: str, text: str, section: str = "graphite"
+) -> tuple[str, int] | None:
+    """`host:port`; None for nothing. Raises ConfigError."""
     if not text:
         return None
     host, _, port = text.rpartition(":")
     if not host or not port.isdigit() or not 0 < int(port) < 65536:
-        raise ConfigError(f"{location}: [graphite] {key} = {text!r} is not host:port")
+        raise ConfigError(f"{location}: [{section}] {key} = {text!r} is not host:port")
     return host.strip("[]"), int(port)
 
 

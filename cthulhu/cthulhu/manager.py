@@ -21,6 +21,7 @@ from .events.keys import KeyWatch
 from .events.salt_bus import SaltBus
 from .events.stream import Stream
 from .flags.keeper import FlagKeeper
+from .mgr.modules import Modules
 from .notifications.notifier import Notifier
 from .orchestrator.engine import Engine
 from .orchestrator.hosts import HostBook
@@ -74,6 +75,7 @@ class Manager:
         self.orchestrator = Engine(
             self.store, self.hosts, self.requests, self.cluster, self.stream, self.flags
         )
+        self.modules = Modules(self)
         self._clusters: dict[str, ClusterMonitor] = {}
 
     def start(self) -> None:
@@ -184,6 +186,7 @@ class Manager:
         """Events may have been missed. Returns are re-read from the job cache by who waits for
         them, and maps come with the next pulse: nothing is taken as current meanwhile."""
         log.info("Events may have been missed; versions come again with the next heartbeat")
+        gevent.spawn(self.modules.tick)  # it listens beside salt-master, of which the gateway tells
         try:
             keys = self.gateway.keys()
         except (GatewayUnavailable, GatewayError) as error:
@@ -203,6 +206,7 @@ class Manager:
                 self.servers.tick()
                 for cluster in self.clusters():
                     cluster.tick()
+                gevent.spawn(self.modules.tick)
                 if ticks % PRUNE_EVERY == 0:
                     self.requests.prune(self.config.request_retention_days)
                     self.eventer.prune(self.config.event_retention_days)

@@ -14,6 +14,8 @@ _SECRET = re.compile(
     r"passw(or)?d|passphrase|secret|token|keyring|credential|private|webhook_url|(^|[_.-])key$",
     re.IGNORECASE,
 )
+_HOLDS_SECRET = re.compile(r"PRIVATE KEY-----|(password|secret)\w{0,20}: ")
+"""A key as PEM, or a text of YAML with a secret in it."""
 # `config-key set <name> <value>` and such: the value is whatever somebody thought worth hiding.
 _VALUES_FOLLOW = (("config-key", "set"), ("config-key", "put"), ("dashboard",), ("auth", "import"))
 
@@ -37,8 +39,10 @@ def redacted(value: Any) -> Any:
             for key, inner in value.items()
         }
     if isinstance(value, list):
+        if any(isinstance(line, str) and "PRIVATE KEY-----" in line for line in value):
+            return HIDDEN
         return [redacted(inner) for inner in value]
-    return value
+    return HIDDEN if isinstance(value, str) and _HOLDS_SECRET.search(value) else value
 
 
 def _words(command: Any) -> Any:

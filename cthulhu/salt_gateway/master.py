@@ -57,7 +57,7 @@ class MasterLink:
 
     @property
     def state(self) -> dict[str, Any]:
-        """`{"up", "version", "error", "fingerprint", "publish_port", "ret_port"}`.
+        """`{"up", "version", "error", "fingerprint", "interface", "publish_port", "ret_port"}`.
 
         The version is that of the Salt we both run on. The fingerprint is that of the master's
         public key (a minion's `master_finger`), null while there is no key.
@@ -68,6 +68,7 @@ class MasterLink:
             "version": str(salt.version.__version__),
             "error": self._error,
             "fingerprint": salt.utils.crypt.pem_finger(public_key, sum_type="sha256") or None,
+            "interface": self._opts["interface"],
             "publish_port": self._opts["publish_port"],
             "ret_port": self._opts["ret_port"],
         }

@@ -15,6 +15,7 @@ from calamari_demo.keyring import Entity, write_keyring
 from calamari_demo.processes import run
 
 MGR_MODULES = Path("/usr/share/ceph/mgr")
+OUR_MODULE = Path(__file__).resolve().parents[1] / "mgr/calamari"
 # A mgr that sees few modules starts sooner and needs half the memory. These it will not do without.
 ALWAYS_ON = [
     "balancer",
@@ -80,11 +81,13 @@ def link_mgr_modules(spec: ClusterSpec, directory: Path) -> None:
     """Make the directory from which the mgr loads its modules; DemoError for one that is unknown."""
     target = directory / "mgr_modules"
     target.mkdir(exist_ok=True)
-    for name in ("mgr_module.py", "mgr_util.py", *ALWAYS_ON, *spec.mgr_modules):
-        source = MGR_MODULES / name
+    shared = [path.name for path in MGR_MODULES.glob("*.py")]
+    sources = {name: MGR_MODULES / name for name in (*shared, *ALWAYS_ON, *spec.mgr_modules)}
+    for name, source in {**sources, OUR_MODULE.name: OUR_MODULE}.items():
         if not source.exists():
             raise DemoError(f"The mgr module {name} is not installed in {MGR_MODULES}")
-        if not (target / name).is_symlink():
+        if (target / name).resolve() != source.resolve():
+            (target / name).unlink(missing_ok=True)
             (target / name).symlink_to(source)
 
 

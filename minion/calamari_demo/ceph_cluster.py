@@ -172,6 +172,7 @@ class CephCluster:
             raise DemoError(f"{self.directory} holds a cluster whose creation was interrupted")
         if not any(self.pids().values()):
             ports.require_free(dict.fromkeys(self.spec.mon_ports(), "--ceph-port"))
+        ceph_birth.link_mgr_modules(self.spec, self.directory)
         self._start_mons()
         for daemon in self.daemons():
             self.start_daemon(daemon)

@@ -54,6 +54,10 @@ def first_problem(command: mon_commands.MonCommands, osds: set[int]) -> str | No
     if states != ({"active+clean": wanted} if wanted else {}):
         return f"placement groups: {states}, wanted {wanted} active+clean"
     health: dict[str, Any] = command("health")
-    if health["status"] != "HEALTH_OK":
+    # That somebody has paused Calamari, say, is no fault of the cluster
+    if any(
+        not (code.startswith("CALAMARI_") or check.get("muted"))
+        for code, check in health["checks"].items()
+    ):
         return f"{health['status']}: {', '.join(health['checks'])}"
     return None

@@ -14,7 +14,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from calamari_demo import ports, processes
+from calamari_demo import mgr_module, ports, processes
 from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.cluster_spec import SPEC_FILE, ClusterSpec
 from calamari_demo.diamond_hosts import DiamondHosts, diamond_name
@@ -141,6 +141,7 @@ class Demonstration:
         self.salt.configure()
         self.salt.start_master()
         self._start_ceph()
+        mgr_module.enable(self.ceph)
         self.server.configure()
         for host in self.ceph.hosts:
             self.salt.start_minion(host)
@@ -153,16 +154,17 @@ class Demonstration:
         self._say(f"Salt: {len(self.ceph.hosts)} minions admitted by their fingerprints")
         for name in self.server.services:
             self.server.wait_ready(name)
-        self._say("Ceph: waiting for health")
-        self.ceph.wait_for_health()
         self._say("Calamari: waiting for the agents' first report")
         self.server.wait_for_cluster(self.ceph.fsid)
+        mgr_module.connect(self.ceph, self.server)
+        self._say("Ceph: waiting for health")
+        self.ceph.wait_for_health()
         self._describe()
         self._say(f"Ready after {time.monotonic() - began:.0f} s")
 
     def _require_ports(self) -> None:
         wanted = {self.server.port: "--port"}
-        wanted |= dict.fromkeys(self.salt.ports(), "--salt-port")
+        wanted |= dict.fromkeys([*self.salt.ports(), self.salt.publish_port + 2], "--salt-port")
         wanted |= dict.fromkeys(self.server.carbon_ports(), "--carbon-port")
         # a cluster keeps the addresses of its monitors for life
         knob = "--dir (this cluster keeps its ports)" if self.ceph.is_born else "--ceph-port"

@@ -143,6 +143,15 @@ class CalamariServer:
         secret = {"CALAMARI_PASSWORD": self.password()}
         processes.run(argv, environment=self.environment() | secret, timeout=120)
 
+    def ctl(
+        self, *words: str, check: bool = True, stdin: str = ""
+    ) -> subprocess.CompletedProcess[str]:
+        """Run calamari-ctl. CommandFailed."""
+        argv = [sys.executable, "-m", "calamari_web.ctl", *words]
+        return processes.run(
+            argv, check=check, stdin=stdin, environment=self.environment(), timeout=900
+        )
+
     def environment(self) -> dict[str, str]:
         """What a program needs in its environment to work on this server."""
         return {"CALAMARI_CONFIG": str(self.config)}

@@ -134,7 +134,7 @@ def _drop(rows: Any, most: int | None = None) -> int:
 
 def _is_audited(request: HttpRequest) -> bool:
     if not request.path.startswith("/api/"):
-        return False
+        return request.path == "/enter"  # a login
     if request.method == "POST" and request.path.endswith(("/preview", "/preview/commands")):
         return False  # it only asks what a change would do
     # Old clients log out with a GET.

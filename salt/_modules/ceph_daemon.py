@@ -231,3 +231,35 @@ def rescan(
     """Look for new disks: `{"found": [path]}`. No arguments."""
     answer: dict[str, Any] = _call("rescan", arguments, request_key, not_after)
     return answer
+
+
+def put_module(
+    arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
+) -> dict[str, Any]:
+    """Put Calamari's module of ceph-mgr on this host. `fsid`, `code` `{file: text}`."""
+    answer: dict[str, Any] = _call("put_module", arguments, request_key, not_after)
+    return answer
+
+
+def remove_module(
+    arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
+) -> dict[str, Any]:
+    """Take it off this host. `fsid`."""
+    answer: dict[str, Any] = _call("remove_module", arguments, request_key, not_after)
+    return answer
+
+
+def enable_module(
+    arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
+) -> dict[str, Any]:
+    """Make it the backend of `ceph orch`. `fsid`, `link` (sealed for this host)."""
+    answer: dict[str, Any] = _call("enable_module", arguments, request_key, not_after)
+    return answer
+
+
+def disable_module(
+    arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
+) -> dict[str, Any]:
+    """Take it out of the cluster. `fsid`, `backend` (the one of before, or empty)."""
+    answer: dict[str, Any] = _call("disable_module", arguments, request_key, not_after)
+    return answer

@@ -1,7 +1,4 @@
-"""What a managed host can do (`ceph_daemon`), asked on the host itself.
-
-The cluster of these tests is gone afterwards: others find the hosts empty.
-"""
+"""What a managed host can do (`ceph_daemon`), asked on the host itself."""
 
 from __future__ import annotations
 
@@ -16,10 +13,11 @@ from typing import Any
 
 import pytest
 
-from calamari_demo.rack import Rack, RackHost
+from calamari_demo.rack import Rack, RackHost, obstacle
 from calamari_demo.salt_conf import REPOSITORY
+from tests.fixtures.ceph import NewPath
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(900)]
 
 FSID = "0f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a69"
 OSD = "1f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a6"
@@ -110,6 +108,19 @@ def address(host: RackHost) -> str:
 
 def ceph(host: RackHost, *words: str) -> Any:
     return json.loads(host.run("ceph", *words, "--format", "json").stdout)
+
+
+@pytest.fixture(scope="module")
+def rack(new_path: NewPath) -> Iterator[Rack]:
+    """Hosts of this file's own: those of the session have a cluster."""
+    if reason := obstacle():
+        pytest.skip(reason)
+    made = Rack(new_path("two"), hosts=2)
+    try:
+        made.start()
+        yield made
+    finally:
+        made.destroy()
 
 
 @pytest.fixture(scope="module")
@@ -208,9 +219,7 @@ def test_a_disk_is_used_only_when_nothing_is_on_it(n1: RackHost) -> None:
     n1.pull_disk(disk)
 
 
-@pytest.mark.parametrize(
-    "seed", [1, *(pytest.param(n, marks=pytest.mark.long) for n in range(2, 20))]
-)
+@pytest.mark.parametrize("seed", range(1, 20))
 def test_what_is_killed_in_its_middle_completes_when_it_is_asked_again(
     n1: RackHost, seed: int
 ) -> None:

@@ -30,6 +30,3 @@ def test_the_way_to_the_hosts_breaks_while_a_daemon_is_made(grown: Grown, victim
 def test_fifty_changes_and_as_many_deaths(grown: Grown, seed: int) -> None:
     change = CHANGES[seed % len(CHANGES)]
     survive(grown, change, VICTIMS[(seed // len(CHANGES)) % len(VICTIMS)], seed)
-    if grown.admin.get("host/n4").json()["status"] == "maintenance":
-        assert grown.admin.post("host/n4/exit_maintenance").status_code == 200
-        grown.wait_until_settled()

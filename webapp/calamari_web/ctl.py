@@ -20,13 +20,14 @@ from contextlib import ExitStack
 import msgspec
 
 from cthulhu.config import Config, ConfigError
+from cthulhu.errors import CalamariError
 from cthulhu.rpc.client import LostRemote, RpcClient, RpcError, Sender
 
+from . import ctl_mgr_module, ctl_orchestrator
 from .configuration import load_config
 from .ctl_errors import CommandError
 from .ctl_failures import hidden, real_user, write_failure
 from .ctl_metrics import check, clean, configure, positive, resize, subtree, top, whole
-from .ctl_orchestrator import add_commands
 from .ctl_server import clear, initialize, status, tell_warnings
 from .ctl_users import (
     add_user,
@@ -53,7 +54,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
         _set_up_django()
         tell_warnings(config)
         _run(options, config, given)
-    except (CommandError, ConfigError) as error:
+    except (CommandError, ConfigError, CalamariError) as error:
         print(f"calamari-ctl: {error}", file=sys.stderr)
         return 1
     except RpcError as error:
@@ -196,7 +197,8 @@ def _parser() -> argparse.ArgumentParser:
         change.set_defaults(command=f"key {name}")
         change.add_argument("minion", nargs="+")
         change.add_argument("--fingerprint", help="Refuse a key that has another fingerprint")
-    add_commands(group, _command)
+    for module in (ctl_orchestrator, ctl_mgr_module):
+        module.add_commands(group, _command)
     _add_metrics(group)
     return parser
 

@@ -6,6 +6,7 @@ import argparse
 import sys
 import time
 from collections.abc import Callable, Iterable, Sequence
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -169,11 +170,23 @@ def service_apply(options: argparse.Namespace, config: Config) -> None:
         for plan in calls.client.create("service_plan", {"specs": specs}, fsid=fsid).decode():
             _tell_plan(plan)
         return
+    there = {row["name"] for row in calls.client.list("host").decode() if fsid in row["clusters"]}
     for host in found:
         if isinstance(host, HostSpec):
-            body = {"name": host.hostname, "labels": list(host.labels), "cluster": fsid}
-            calls.client.create("host", body, caller=calls.caller)
-            print(f"added {host.hostname}")
+            body: dict[str, Any] = {
+                "name": host.hostname,
+                "labels": list(host.labels),
+                "cluster": fsid,
+            }
+            more = {
+                "location": host.location,
+                "addr": "" if host.addr == host.hostname else host.addr,
+            }
+            if host.hostname in there:
+                calls.client.update("host", host.hostname, body | more, caller=calls.caller)
+            else:
+                calls.client.create("host", body | more, caller=calls.caller)
+                print(f"added {host.hostname}")
     for spec in specs:
         reply = calls.client.create("service", {"spec": spec}, fsid=fsid, caller=calls.caller)
         name = ".".join(str(spec[key]) for key in ("service_type", "service_id") if spec.get(key))
@@ -271,23 +284,31 @@ def osd_removals(options: argparse.Namespace, config: Config) -> None:
 # What is typed
 
 
+def commands_below(
+    group: argparse._SubParsersAction[argparse.ArgumentParser],
+    command: AddCommand,
+    name: str,
+    text: str,
+) -> AddCommand:
+    """What adds the commands that begin with this word."""
+    parser = group.add_parser(name, help=text, description=text)
+    inner = parser.add_subparsers(required=True, metavar="command")
+
+    def add(verb: str, run: Run, text: str, audited: bool = True) -> argparse.ArgumentParser:
+        made = command(inner, verb, run, text, audited)
+        made.set_defaults(command=f"{name} {verb}")
+        made.add_argument("--cluster", help="fsid or name; not needed where there is only one")
+        return made
+
+    return add
+
+
 def add_commands(
     group: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand
 ) -> None:
     """All of the above, below `cluster`, `host`, `service`, `daemon`, `disk` and `osd`."""
 
-    def below(name: str, text: str) -> Callable[..., argparse.ArgumentParser]:
-        parser = group.add_parser(name, help=text, description=text)
-        inner = parser.add_subparsers(required=True, metavar="command")
-
-        def add(verb: str, run: Run, text: str, audited: bool = True) -> argparse.ArgumentParser:
-            made = command(inner, verb, run, text, audited)
-            made.set_defaults(command=f"{name} {verb}")
-            made.add_argument("--cluster", help="fsid or name; not needed where there is only one")
-            return made
-
-        return add
-
+    below = partial(commands_below, group, command)
     add = below("cluster", "Make a cluster")
     made = add("create", cluster_create, "Make a cluster: its first monitor and manager on a host")
     made.add_argument("host")

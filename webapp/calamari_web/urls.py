@@ -10,6 +10,7 @@ from calamari_rest import problems
 from calamari_rest.metrics.prometheus import PrometheusView
 
 from .bootstrap import BootstrapView
+from .enter import enter
 from .ui import UiView, old_page
 
 urlpatterns = [
@@ -17,6 +18,7 @@ urlpatterns = [
     re_path(r"^api/v2/", include("calamari_rest.urls")),
     re_path(r"^metrics/prometheus\Z", PrometheusView.as_view()),
     re_path("", include("calamari_web.graphite.urls")),
+    re_path(r"^enter\Z", csrf_exempt(enter)),
     re_path(r"^bootstrap\Z", csrf_exempt(BootstrapView.as_view())),
     re_path(r"^(?:login|manage|dashboard|admin)/\Z", csrf_exempt(require_safe(old_page))),
     # Neither changes anything: a stray POST gets their 404 or 405, not a word about CSRF.

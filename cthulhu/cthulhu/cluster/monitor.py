@@ -179,6 +179,16 @@ class ClusterMonitor:
         self._figures.hear(payload.get("status"))
         self._tell_contact()
 
+    def on_manager(
+        self, name: str, objects: dict[str, Any], osd_epoch: int | None, told: float
+    ) -> None:
+        """Maps from the managers' module, true at `told`. It confirms none of the others."""
+        for sync_type, wire in objects.items():
+            if not self._is_overtaken(sync_type, told):
+                self._take_at_once(name, sync_type, wire, time.time())
+        if osd_epoch is not None and self.sync_objects.is_news(SyncType.OSD_MAP, osd_epoch):
+            gevent.spawn_later(LEADER_FIRST, self.want, SyncType.OSD_MAP, osd_epoch)
+
     def _miss(self, sync_type: SyncType, version: Version, minion_id: str, told: float) -> None:
         """The leader's host should have sent it by now."""
         if sync_type in ORDERED or told >= self._told.get(sync_type, 0.0):

@@ -42,6 +42,22 @@ RARER: dict[str, tuple[str, str]] = {
         "An NVMe-oF gateway is being deleted, and still serves namespaces.",
         "Wait until the others have taken over; if it lasts, see their logs.",
     ),
+    "CALAMARI_UNREACHABLE": (
+        "Calamari's module in the manager cannot reach Calamari. The cluster works on, but `ceph orch` does not.",
+        "See `calamari-ctl status` on the server, and the firewalls between it and the manager.",
+    ),
+    "CALAMARI_HOST_SILENT": (
+        "A host has stopped reporting to Calamari. Its daemons may still run.",
+        "See whether the host is up, and salt-minion there.",
+    ),
+    "CALAMARI_FAILED_DAEMON": (
+        "A daemon that Calamari runs has ended with an error.",
+        "Its page has its last words. Repair the cause, and start it.",
+    ),
+    "CALAMARI_PAUSED": (
+        "Calamari's orchestrator is paused: no daemon is made, moved or removed.",
+        "Run `ceph orch resume`.",
+    ),
     "DASHBOARD_DEBUG": (
         "The Ceph Dashboard runs in debug mode: errors show their insides to everybody who"
         " sees them.",

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from calamari_agent.managing.daemon_type import DaemonType
+from calamari_agent.managing.daemon_type import CephDaemonType, DaemonType
 from calamari_agent.managing.types import TYPES
 
 from ..errors import Invalid
 
-__all__ = ["TYPES", "DaemonType", "type_of"]
+__all__ = ["TYPES", "CephDaemonType", "DaemonType", "type_of"]
 
 
 def type_of(name: str) -> DaemonType:

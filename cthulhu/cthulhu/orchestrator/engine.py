@@ -19,7 +19,7 @@ from ..events.stream import Stream
 from ..flags.keeper import FlagKeeper
 from ..flags.places import Place
 from ..persistence import orchestrator as table
-from ..persistence.orchestrator import OsdRemoval, WantedCluster, WantedHost, WantedService
+from ..persistence.orchestrator import Errand, OsdRemoval, WantedCluster, WantedHost, WantedService
 from ..persistence.store import Store
 from ..requests.collection import RequestCollection
 from ..requests.user_request import State, UserRequest
@@ -28,7 +28,7 @@ from .hosts import HostBook
 from .reconciler import Reconciler
 from .specs import ServiceSpec
 from .steps.maintenance import REASON
-from .world import HostNow, MonNow, Wish, World
+from .world import HostNow, ModuleNow, MonNow, Wish, World
 
 if TYPE_CHECKING:
     from ..cluster.monitor import ClusterMonitor
@@ -57,6 +57,7 @@ class Engine:
         self.hosts = hosts
         self.requests = requests
         self.cluster_of = cluster_of
+        self.module_of: Callable[[WantedCluster], ModuleNow] = lambda _: ModuleNow()
         self._store = store
         self._clusters: dict[str, WantedCluster] = {}
         self._services: dict[tuple[str, str], Wish] = {}
@@ -130,7 +131,7 @@ class Engine:
     def save_removal(self, removal: OsdRemoval) -> None:
         self._store.run(table.save, removal)
         self._removals[removal.fsid, removal.osd_id] = removal
-        self.reconciler(removal.fsid).safe.pop(removal.osd_id, None)
+        self.reconciler(removal.fsid).questions.safe.pop(removal.osd_id, None)
         self._change(removal.fsid)
 
     def drop_removal(self, removal: OsdRemoval) -> None:
@@ -146,13 +147,18 @@ class Engine:
         for fsid in host.clusters:
             self.reconciler(fsid).start_afresh()
 
-    def fulfil(self, fsid: str, wish: WantedService | WantedHost | OsdRemoval) -> None:
+    def fulfil(self, fsid: str, wish: WantedService | WantedHost | OsdRemoval | Errand) -> None:
         """Nothing is left to do for it in this cluster."""
         if isinstance(wish, WantedService):
             self._store.run(table.drop, wish)
             self._services.pop((wish.fsid, wish.name), None)
         elif isinstance(wish, OsdRemoval):
             self.drop_removal(wish)
+        elif isinstance(wish, dict):
+            cluster = self.cluster(fsid)
+            cluster.errands = [errand for errand in cluster.errands if errand != wish]
+            self._store.run(table.save, cluster)
+            self.wake([fsid])
         else:
             wish.stopped = [daemon for daemon in wish.stopped if daemon[0] != fsid]
             if wish.leaving:
@@ -231,8 +237,11 @@ class Engine:
             return
         if request.plan.note.get("step") == BIRTH and request.state is not State.COMPLETE:
             gevent.spawn(self.forget_cluster, fsid)  # it was never born
-        else:
-            self._reconcilers[fsid].on_end(request)
+            return
+        if request.state is State.COMPLETE and "noting" in request.plan.note:
+            self.cluster(fsid).note(*request.plan.note["noting"])
+            self._store.later(table.save, self.cluster(fsid))
+        self._reconcilers[fsid].on_end(request)
 
     # The world
 
@@ -262,7 +271,9 @@ class Engine:
             services=self.services(fsid),
             removals=self.removals(fsid),
             version=_version(fsid, hosts),
-            safe=reconciler.safe,
+            safe=reconciler.questions.safe,
+            missed=reconciler.questions.missed,
+            module=self.module_of(self.cluster(fsid)),
             troubles={
                 key: trouble.why
                 for key, trouble in reconciler.troubles.items()

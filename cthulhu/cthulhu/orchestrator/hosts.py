@@ -35,6 +35,7 @@ class HostBook:
     def __init__(self, store: Store, servers: ServerMonitor, jobs: Jobs) -> None:
         self.on_change: Callable[[Iterable[str]], None] = lambda _: None
         """Told of the fsids for which something may have to be done. Must not block."""
+        self.enclosure: Callable[[str, str, str], Any] = lambda *_: None
         self._store = store
         self._servers = servers
         self._jobs = jobs

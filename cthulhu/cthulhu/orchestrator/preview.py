@@ -9,6 +9,7 @@ import msgspec
 
 from .scheduler import matching, schedule
 from .specs import DriveGroupSpec, ServiceSpec
+from .steps.daemons import is_outdated
 from .steps.osds import choice_on
 from .world import NO_SCHEDULE, World
 
@@ -74,6 +75,8 @@ def preview(world: World, spec: ServiceSpec) -> ServicePlanRow:
     for host, daemon in there:
         if host.name in chosen:
             chosen.remove(host.name)
+            if is_outdated(spec, daemon):
+                row.notes.append(f"{daemon.name} is restarted with the new options")
         else:
             row.removes.append(PlacedRow(host.name, daemon.name))
     row.adds = [PlacedRow(host, name) for host in chosen]

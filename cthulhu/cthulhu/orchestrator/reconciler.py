@@ -22,11 +22,24 @@ import gevent
 from gevent.event import Event
 
 from ..breathing import Breath, Pause, go_on
-from ..errors import CalamariError
-from ..osds.safety import SafeToDestroyRow, safe_to_destroy
+from ..requests.host_runner import KIND
 from ..requests.user_request import State, UserRequest
 from ..resource import Caller
-from .steps import access, conf, daemons, leaving, maintenance, monitors, osds, removals
+from .questions import Questions
+from .steps import (
+    access,
+    conf,
+    daemons,
+    errands,
+    interruptions,
+    leaving,
+    maintenance,
+    mgr_module,
+    monitors,
+    osds,
+    removals,
+    settings,
+)
 from .steps.step import Finding, Fulfilled, Step, Wait
 from .world import World
 
@@ -35,14 +48,24 @@ if TYPE_CHECKING:
 
 log = logging.getLogger(__name__)
 
-CONCERNS = (leaving, access, maintenance, monitors, removals, daemons, osds, conf)
+CONCERNS = (
+    leaving,
+    access,
+    settings,
+    maintenance,
+    monitors,
+    removals,
+    mgr_module,
+    errands,
+    daemons,
+    osds,
+    conf,
+)
 """In the order in which they get hold of a host."""
 TIMER = 30.0
 SETTLE = 0.05
 """Seconds in which what comes together is taken together."""
 FIRST_REST, LONGEST_REST = 20.0, 1800.0
-ASK_EVERY = 5.0
-"""Seconds between two questions whether anything would be missed of an OSD that is to go."""
 CALAMARI = Caller(user="calamari")
 
 
@@ -65,9 +88,8 @@ class Reconciler:
         """Why nothing is done about what still differs, by the last pass."""
         self.troubles: dict[str, Trouble] = {}
         self.done: set[str] = set()
-        self.safe: dict[int, SafeToDestroyRow] = {}
+        self.questions = Questions(lambda: engine.cluster_of(fsid).view, self.wake)
         self._engine = engine
-        self._asked_at = 0.0
         self._woken = Event()
         self._greenlet = gevent.spawn(self._run)
 
@@ -76,6 +98,8 @@ class Reconciler:
 
     def start_afresh(self) -> None:
         """What failed may be tried again at once: somebody has changed a wish, or asks for it."""
+        failed = {trouble.why for trouble in self.troubles.values()}
+        self.waits = [wait for wait in self.waits if wait.why not in failed]
         self.troubles.clear()
         self.wake()
 
@@ -85,6 +109,8 @@ class Reconciler:
     def on_end(self, request: UserRequest) -> None:
         """A request of this cluster has ended."""
         key = str(request.plan.note.get("step") or "")
+        if key.startswith(interruptions.KEY) or (not key and request.plan.kind == KIND):
+            self.questions.on_interruption()
         if key and request.state is State.COMPLETE:
             self.troubles.pop(key, None)
             self.done.add(key)
@@ -93,6 +119,7 @@ class Reconciler:
             rest = min(FIRST_REST * 4 ** (times - 1), LONGEST_REST)
             why = request.record.error_message or request.record.status
             self.troubles[key] = Trouble(why, times, time.monotonic() + rest)
+            gevent.spawn_later(rest, self.wake)
         self.wake()
 
     def _run(self) -> None:
@@ -111,9 +138,13 @@ class Reconciler:
         if world.cluster.paused:
             self.waits = [Wait("", "The orchestrator is paused")]
             return
-        self._ask_what_is_left(world)
         before = self.waits
         steps, self.waits, fulfilled = decide(world, Breath())
+        if world.current:
+            self.questions.ask(
+                (removal.osd_id for removal in removals.draining(world)),
+                (wait.asks for wait in self.waits if wait.asks),
+            )
         if self.waits != before:
             self._engine.tell(self.fsid)
         for done in fulfilled:
@@ -127,22 +158,6 @@ class Reconciler:
             else:
                 self._engine.requests.submit(self.fsid, step.plan, CALAMARI)
 
-    def _ask_what_is_left(self, world: World) -> None:
-        leaving = [removal.osd_id for removal in removals.draining(world)]
-        if leaving and world.current and time.monotonic() - self._asked_at > ASK_EVERY:
-            self._asked_at = time.monotonic()
-            gevent.spawn(self._ask, leaving)
-
-    def _ask(self, osd_ids: list[int]) -> None:
-        view = self._engine.cluster_of(self.fsid).view
-        for osd_id in osd_ids:
-            try:
-                self.safe[osd_id] = safe_to_destroy(view, [osd_id])
-            except CalamariError as error:
-                log.info("osd.%d of %s: %s", osd_id, self.fsid, error)
-        gevent.spawn_later(ASK_EVERY, self.wake)
-        self.wake()
-
 
 def decide(world: World, pause: Pause = go_on) -> tuple[list[Step], list[Wait], list[Fulfilled]]:
     """What to do now: at most one step on each host, and none that is under way or rests."""
@@ -151,6 +166,7 @@ def decide(world: World, pause: Pause = go_on) -> tuple[list[Step], list[Wait], 
     fulfilled: list[Fulfilled] = []
     busy = set(world.doing.values()) - {""}
     begun = set(world.doing)
+    interrupted = False
     for finding in _findings(world, pause):
         if isinstance(finding, Wait):
             waits.append(finding)
@@ -161,6 +177,10 @@ def decide(world: World, pause: Pause = go_on) -> tuple[list[Step], list[Wait], 
         elif finding.key in world.troubles:
             waits.append(Wait(finding.about, world.troubles[finding.key]))
         elif finding.host not in busy:
+            if finding.key.startswith(interruptions.KEY):
+                if interrupted:
+                    continue
+                interrupted = True
             begun.add(finding.key)
             steps.append(finding)
             if finding.host:

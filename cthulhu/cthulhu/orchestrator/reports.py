@@ -25,6 +25,9 @@ class DaemonReport(msgspec.Struct, frozen=True, gc=False):
     memory: int | None = None
     ports: tuple[int, ...] = ()
     why: str = ""
+    address: str = ""
+    options: str | None = None
+    """A digest of the options that it was made with."""
 
     @property
     def name(self) -> str:
@@ -45,7 +48,9 @@ class ClusterAccess(msgspec.Struct, frozen=True):
     mon_host: str = ""
     access: bool = False
     ours: bool = True
-    """Calamari wrote this ceph.conf, and keeps it up to date."""
+    """Calamari wrote this ceph.conf."""
+    mgr_module: str = ""
+    """A digest of Calamari's module, where the managers of this host have it."""
 
 
 class HostReport(msgspec.Struct, frozen=True):

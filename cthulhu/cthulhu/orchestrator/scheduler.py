@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import fnmatch
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from .daemon_types import type_of
@@ -77,7 +77,8 @@ def schedule(world: World, spec: ServiceSpec, unfit: frozenset[str] = frozenset(
         for host in chosen
         for _ in range(each)
     ]
-    return Places(places, _why_fewer(world, candidates, len(chosen), wanted, unfit))
+    failures = {name: world.troubles[f"{spec.service_name()} on {name}"] for name in unfit}
+    return Places(places, _why_fewer(candidates, len(chosen), wanted, failures))
 
 
 def _wanted(
@@ -90,20 +91,20 @@ def _wanted(
     is_free = not (placement.hosts or placement.label or placement.host_pattern)
     if is_free and default is not None and not placement.count_per_host:
         return default
-    return len(candidates)
+    return sum(host.keeps_daemons for host in candidates)
 
 
 def _why_fewer(
-    world: World, candidates: Sequence[HostNow], found: int, wanted: int, unfit: frozenset[str]
+    candidates: Sequence[HostNow], found: int, wanted: int, failures: Mapping[str, str]
 ) -> str:
-    if found >= wanted:
-        return ""
     if not candidates:
         return "No host of this cluster matches the placement"
+    if found >= wanted:
+        return ""
     reasons = []
     for host in candidates:
-        if host.name in unfit:
-            reasons.append(f"{host.name}: it failed there")
+        if host.name in failures:
+            reasons.append(f"{host.name}: {failures[host.name]}")
         elif host.wanted.maintenance:
             reasons.append(f"{host.name} is in maintenance")
         elif not host.keeps_daemons:

@@ -61,6 +61,17 @@ class MonNow:
 
 
 @dataclass(frozen=True)
+class ModuleNow:
+    """What the managers' module has to be, each as a digest."""
+
+    code: str = ""
+    link: str = ""
+    """Address, certificate and token; empty while Calamari does not listen."""
+    why: str = ""
+    """Why it does not."""
+
+
+@dataclass(frozen=True)
 class Wish:
     """A service that is wanted, with its specification read."""
 
@@ -88,6 +99,9 @@ class World:
     """Of the running monitors."""
     safe: Mapping[int, SafeToDestroyRow] = field(default_factory=dict)
     """OSDs that are to go: whether anything would be missed of them."""
+    missed: Mapping[str, str] = field(default_factory=dict)
+    """Daemon to why it may not stop, as Ceph has just said; empty: it may."""
+    module: ModuleNow = ModuleNow()
     troubles: Mapping[str, str] = field(default_factory=dict)
     """Step to why it failed lately; it is tried again later."""
     doing: Mapping[str, str] = field(default_factory=dict)
@@ -99,6 +113,10 @@ class World:
     def resting(self) -> frozenset[str]:
         """Hosts in maintenance: their daemons do not count, though some may still run."""
         return frozenset(name for name, host in self.hosts.items() if host.wanted.maintenance)
+
+    def daemon(self, host: str, name: str) -> DaemonReport | None:
+        there = self.hosts[host].daemons(self.fsid) if host in self.hosts else ()
+        return next((daemon for daemon in there if daemon.name == name), None)
 
     def wish(self, name: str) -> Wish | None:
         return next((wish for wish in self.services if wish.name == name), None)

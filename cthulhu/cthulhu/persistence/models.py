@@ -296,6 +296,9 @@ class WantedClusterRecord(models.Model):
     paused = models.BooleanField()
     mons_made = models.IntegerField()
     """Names of monitors that have been given away: none is used again."""
+    errands = models.JSONField(default=list)
+    noted = models.JSONField(default=dict)
+    mgr_module = models.JSONField(default=None, null=True)
 
     class Meta:
         app_label = "cthulhu"

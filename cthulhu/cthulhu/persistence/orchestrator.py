@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from dataclasses import asdict, dataclass, field, fields
 from datetime import datetime
-from typing import Any, TypeVar
+from typing import Any, NotRequired, TypedDict, TypeVar
 
 from django.db import models
 
@@ -50,11 +50,45 @@ class HostReportRow:
     report: dict[str, Any]
 
 
+class Errand(TypedDict):
+    """Something to be done once with one daemon."""
+
+    verb: str
+    """`create`, `restart`, `reconfigure` or `redeploy`"""
+    service: str
+    host: str
+    daemon: NotRequired[str]
+    pid: NotRequired[int | None]
+    """The daemon's when this was asked for: with another one it is done."""
+    spec: NotRequired[dict[str, Any]]
+    """Of what is created."""
+
+
+class WantedModule(TypedDict):
+    """Calamari's module in the cluster's managers."""
+
+    state: str
+    """`installed`, `leaving`, or `by_hand`: somebody else puts it in place"""
+    nonce: str
+    """Its token follows from this and the server's key."""
+    former_backend: str
+    """The orchestrator that it has replaced."""
+
+
 @dataclass
 class WantedCluster:
     fsid: str
     paused: bool = False
     mons_made: int = 0
+    errands: list[Errand] = field(default_factory=list)
+    noted: dict[str, str] = field(default_factory=dict)
+    """What steps have done that no map or report shows (`Step.noting`)."""
+    mgr_module: WantedModule | None = None
+
+    def note(self, name: str, value: str | None) -> None:
+        """In a new dictionary: the database's thread may be reading the old one."""
+        noted = {**self.noted, name: value}
+        self.noted = {key: kept for key, kept in noted.items() if kept is not None}
 
 
 @dataclass

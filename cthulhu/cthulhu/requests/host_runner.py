@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import Any, Protocol
 
 import gevent
@@ -44,10 +44,15 @@ class HostNote(msgspec.Struct):
     step: str = ""
     """What the reconciler calls it (`orchestrator.steps`); empty: somebody asked for it."""
     first: Question | None = None
+    encloses: str = ""
+    """An argument that is too long or too secret to be written down: `Hosts.enclosure` has it."""
 
 
 class Hosts(Protocol):
     """What a HostRunner must know of hosts, and tells of them."""
+
+    enclosure: Callable[[str, str, str], Any]
+    """The value of an argument, by its name, the fsid and the minion."""
 
     def is_in_contact(self, minion_id: str) -> bool: ...
     def clock_of(self, minion_id: str) -> float: ...
@@ -115,6 +120,8 @@ class HostRunner(JournalledRunner):
 
     def _publish(self, jid: str) -> None:
         function, arguments = self.request.plan.commands[0]
+        if name := self._note.encloses:
+            self._given[name] = self._hosts.enclosure(name, arguments["fsid"], self._note.minion)
         self._gateway.publish(
             self._note.minion,
             function,

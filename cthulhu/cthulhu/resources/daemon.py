@@ -12,6 +12,7 @@ from cthulhu.formats import Time, one_of
 from cthulhu.orchestrator.actions import daemons
 from cthulhu.orchestrator.command_lines import TypedResource
 from cthulhu.orchestrator.reports import DaemonReport
+from cthulhu.orchestrator.steps.errands import WORDS
 from cthulhu.orchestrator.world import HostNow, service_of
 from cthulhu.resource import Caller, Query, Result
 from cthulhu.rpc.wire import RequestAccepted
@@ -66,7 +67,7 @@ class DaemonResource(TypedResource):
     ) -> Result:
         if fsid is None:
             raise MethodNotAllowed("Daemons are those of one cluster")
-        if command not in daemons.WORDS:
+        if command not in WORDS:
             raise CommandNotValid(f"{command} not valid on {identifier}")
         known = manager.requests.known(caller)
         if known is None:

@@ -6,8 +6,9 @@ from typing import TYPE_CHECKING, Any
 
 import msgspec
 
-from cthulhu.errors import CommandNotValid, NotFound
+from cthulhu.errors import CommandNotValid
 from cthulhu.formats import Uuid
+from cthulhu.mgr import installing
 from cthulhu.orchestrator.command_lines import TypedResource
 from cthulhu.orchestrator.world import World
 from cthulhu.persistence.orchestrator import WantedCluster
@@ -45,13 +46,15 @@ class OrchestratorRow(msgspec.Struct):
     hosts_offline: int
     waiting: list[WaitRow]
     working: list[WorkRow]
+    mgr_module: installing.BackendRow
 
 
 class OrchestratorResource(TypedResource):
     name = "orchestrator"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[OrchestratorRow]:
-        return [_row(manager, cluster) for cluster in manager.orchestrator.clusters()]
+        clusters = manager.orchestrator.clusters()
+        return [_row(manager, each) for each in clusters if manager.hosts.all(each.fsid)]
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> OrchestratorRow:
         return _row(manager, _find(manager, identifier))
@@ -78,19 +81,28 @@ class OrchestratorResource(TypedResource):
         arguments: dict[str, Any],
         caller: Caller,
     ) -> Result:
-        """`retry`: what has failed is tried again at once."""
-        if command != "retry":
+        """`retry`: what has failed is tried again at once. `link` and `redeem` have no URL in the
+        API: calamari-ctl and `/enter` call them."""
+        if command == "redeem":
+            return Result(200, {"page": manager.modules.tickets.redeem(arguments["token"])})
+        fsid = _find(manager, identifier).fsid
+        if command == "link":
+            return Result(200, installing.link(manager, fsid))
+        if command == "install_module":
+            installing.install(manager, fsid, bool(arguments.get("replace_backend")))
+        elif command == "remove_module":
+            installing.remove(manager, fsid)
+        elif command == "retry":
+            manager.orchestrator.reconciler(fsid).start_afresh()
+        else:
             raise CommandNotValid(f"{command} not valid on {identifier}")
-        cluster = _find(manager, identifier)
-        manager.orchestrator.reconciler(cluster.fsid).start_afresh()
-        return Result(200, _row(manager, cluster))
+        return Result(200, _row(manager, _find(manager, fsid)))
 
 
 def _find(manager: Manager, fsid: str) -> WantedCluster:
-    for cluster in manager.orchestrator.clusters():
-        if cluster.fsid == fsid:
-            return cluster
-    raise NotFound.of("orchestrator", fsid)
+    if fsid not in {each.fsid for each in manager.orchestrator.clusters()}:
+        manager.cluster(fsid)
+    return manager.orchestrator.cluster(fsid)
 
 
 def _row(manager: Manager, cluster: WantedCluster) -> OrchestratorRow:
@@ -101,6 +113,7 @@ def _row(manager: Manager, cluster: WantedCluster) -> OrchestratorRow:
         paused=cluster.paused,
         hosts=len(world.hosts),
         hosts_offline=sum(not host.online for host in world.hosts.values()),
+        mgr_module=installing.row_of(manager, world),
         waiting=[
             WaitRow(wait.about, wait.why)
             for wait in manager.orchestrator.reconciler(cluster.fsid).waits

@@ -90,6 +90,7 @@ class ServiceSpecResource(TypedResource):
         spec = services.checked(attributes["spec"])
         if identifier is not None and spec.service_name() != identifier:
             raise Invalid(f"This is the specification of {spec.service_name()}", field="spec")
+        services.check_hosts(manager.orchestrator.look(fsid), spec)
         there = any(
             wish.name == spec.service_name() for wish in manager.orchestrator.services(fsid)
         )
@@ -128,7 +129,7 @@ def _row(manager: Manager, world: World, wish: Wish) -> DaemonServiceRow:
         placement=spec.placement.pretty_str(),
         unmanaged=spec.unmanaged,
         running=sum(daemon.state == "running" for _, daemon in there),
-        size=None if is_osds else len(schedule(world, spec).chosen),
+        size=None if is_osds else len(there if spec.unmanaged else schedule(world, spec).chosen),
         daemons=sorted(names),
         status=status,
         why=why,

@@ -70,9 +70,14 @@ def missing(admin: ApiClient, fsid: str, birth: str = "") -> str | None:
     told = admin.get(f"orchestrator/{fsid}").json()
     found = [f"{work['headline']}: {work['status']}" for work in told["working"]]
     found += [wait["why"] for wait in told["waiting"]]
+    found += [
+        f"osd.{row['osd']}: {row['phase']}"
+        for row in admin.get(f"cluster/{fsid}/osd_removal").json()
+    ]
+    found += [f"{told['hosts_offline']} hosts do not report"] if told["hosts_offline"] else []
     for service in reply.json():
         wanted = told["hosts"] if service["type"] == "osd" else service["size"]
-        if service["running"] < wanted:
+        if service["running"] != wanted or len(service["daemons"]) != wanted:
             found.append(f"{service['id']}: {service['running']} of {wanted}")
     if cluster.json()["health"] != "HEALTH_OK":
         checks = admin.get(f"cluster/{fsid}/health_check").json()

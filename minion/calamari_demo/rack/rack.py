@@ -89,7 +89,7 @@ class Rack:
             settings,
             self._say,
             carbon_port,
-            inside={"salt-gateway": self.switch.entrance},
+            inside=dict.fromkeys(("salt-gateway", "cthulhu"), self.switch.entrance),
         )
         server.configure()
         server.initialize()

@@ -35,6 +35,7 @@ _OWN_OPTIONS = re.compile(
 
 # Of each OSD of a dump: whose it is, and the epoch of its last boot.
 _BOOTS = re.compile(rb'"(?:uuid|up_from)":\s*([^,]+)')
+_CRUSH_VERSION = re.compile(rb'"crush_version":\s*(\d+)')
 
 
 @dataclass(frozen=True)
@@ -109,7 +110,7 @@ def osd_map(client: MonClient, parts: dict[str, bytes] | None = None) -> SyncObj
         if not boots or kept.get("boots") != boots:
             kept["metadata"] = client.bytes("osd metadata").strip()
             kept["boots"] = boots
-        match = re.search(rb'"crush_version":\s*(\d+)', dump)
+        match = _CRUSH_VERSION.search(dump)
         mark = match[1] if match else b""
         if not mark or kept.get("version") != mark:
             kept["crush"] = client.bytes("osd crush dump").strip()
@@ -127,6 +128,16 @@ def osd_map(client: MonClient, parts: dict[str, bytes] | None = None) -> SyncObj
     return SyncObject("osd_map", epoch, dump[: dump.rindex(b"}")].rstrip() + added)
 
 
+def osd_map_after(former: bytes, dump: bytes, tree: bytes) -> SyncObject | None:
+    """The same, with the parts of a `former` one that rarely change. None: they have."""
+    old = former[: former.find(b',"tree":')]
+    if any(mark.findall(old) != mark.findall(dump) for mark in (_BOOTS, _CRUSH_VERSION)):
+        return None
+    rest = former[former.find(b',"crush":', len(old)) :]
+    raw = dump[: dump.rindex(b"}")].rstrip() + b',"tree":' + tree + rest
+    return SyncObject("osd_map", _epoch(dump), raw)
+
+
 def mds_map(client: MonClient) -> SyncObject:
     """The map of file systems (`fs dump`; `mds dump` where Ceph has no file system map), with
     `mds_metadata` added: the map itself does not tell on which host a daemon runs.
@@ -136,13 +147,20 @@ def mds_map(client: MonClient) -> SyncObject:
         metadata = client.bytes("mds metadata").strip() or b"[]"
     except CommandError:
         metadata = b"[]"
+    return mds_map_of(raw, metadata)
+
+
+def mds_map_of(raw: bytes, metadata: bytes) -> SyncObject:
     added = b',"mds_metadata":%b}' % metadata
     return SyncObject("mds_map", _epoch(raw), raw[: raw.rindex(b"}")].rstrip() + added)
 
 
 def mon_map(client: MonClient) -> SyncObject:
     """`mon dump`."""
-    raw = client.bytes("mon dump").strip()
+    return mon_map_of(client.bytes("mon dump").strip())
+
+
+def mon_map_of(raw: bytes) -> SyncObject:
     return SyncObject("mon_map", _epoch(raw), raw)
 
 
@@ -195,7 +213,10 @@ def summarize_pgs(rows: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
 
 def health(client: MonClient) -> SyncObject:
     """`health detail` plus `overall_status`, whatever the release calls its fields."""
-    data = client.json("health", detail="detail")
+    return health_of(client.json("health", detail="detail"))
+
+
+def health_of(data: dict[str, Any]) -> SyncObject:
     data["overall_status"] = data.get("status") or data.get("overall_status") or "HEALTH_UNKNOWN"
     return SyncObject("health", digest(data), compact(data))
 

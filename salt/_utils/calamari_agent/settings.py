@@ -37,6 +37,8 @@ class Settings:
     devices: tuple[str, ...] | None = None
     """Paths or globs of the disks that it may use. None: all."""
     pki_dir: Path = Path("/etc/salt/pki/minion")
+    master: str = ""
+    """Where this host finds salt-master, and so Calamari."""
 
     @classmethod
     def from_salt(cls, opts: Mapping[str, Any], grains: Mapping[str, Any] | None) -> Settings:
@@ -62,6 +64,7 @@ class Settings:
             restart_command=tuple(section.get("restart_command") or DEFAULT_RESTART),
             manage=section.get("manage") is True,
             devices=None if devices is None else tuple(_listed(devices)),
+            master=_listed(opts.get("master") or "")[0],
             pki_dir=Path(opts.get("pki_dir") or "/etc/salt/pki/minion"),
         )
 

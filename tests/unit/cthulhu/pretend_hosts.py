@@ -21,7 +21,7 @@ from tests.unit.orchestrator.model import FSID, Model, ModelHost
 from .rpc_calls import Service
 from .world import osd_map
 
-QUIET = ("restart", "redeploy", "reconfigure", "rescan", "light", "trial", "give_access")
+QUIET = ("redeploy", "reconfigure", "rescan", "light", "trial", "give_access")
 """Functions of `ceph_daemon` that leave the model as it is."""
 
 

@@ -7,7 +7,6 @@ from pathlib import Path
 
 import pytest
 
-from cthulhu.orchestrator.calamari import creating, daemons
 from cthulhu.orchestrator.interface import (
     DeviceLightLoc,
     InventoryFilter,
@@ -26,12 +25,8 @@ from .pretend_hosts import PretendHosts
 
 
 @pytest.fixture
-def there(
-    tmp_path: Path, transactional_db: None, monkeypatch: pytest.MonkeyPatch
-) -> Iterator[PretendHosts]:
+def there(tmp_path: Path, transactional_db: None) -> Iterator[PretendHosts]:
     """Three hosts, of which the first has a monitor and a manager; they have been added."""
-    monkeypatch.setattr(daemons, "LOOK_EVERY", 0.02)
-    monkeypatch.setattr(creating, "LOOK_EVERY", 0.02)
     hosts = PretendHosts(tmp_path)
     for name in hosts.model.hosts:
         hosts.result_of(hosts.orchestrator.add_host(HostSpec(name, labels=["all"])), effective=True)
@@ -50,7 +45,8 @@ def test_hosts(there: PretendHosts) -> None:
     assert (first.hostname, first.addr, first.labels) == ("n1", "10.0.0.1", ["all", "mon"])
     result_of(api.remove_host_label("n1", "mon"))
     assert result_of(api.get_hosts())[0].labels == ["all"]
-    assert result_of(api.get_facts("n2")) == [{"hostname": "n2", "cpu_count": 2}]
+    (facts,) = result_of(api.get_facts("n2"))
+    assert (facts["hostname"], facts["cpu_count"], facts["hdd_count"]) == ("n2", 2, 2)
     inventory = result_of(api.get_inventory(InventoryFilter(hosts=["n2"]), refresh=True))
     assert [disk.path for disk in inventory[0].devices.devices] == ["/dev/sdb", "/dev/sdc"]
     result_of(api.rescan_host("n2"), effective=True)
@@ -87,7 +83,7 @@ def test_services(there: PretendHosts) -> None:
     assert (service.size, service.running) == (2, 2)
     assert "Skipped" in result_of(api.apply([spec], no_overwrite=True))[0]
     names = [daemon.name() for daemon in result_of(api.list_daemons("mds.home"))]
-    assert len(result_of(api.service_action("restart", "mds.home"))) == 2
+    assert len(result_of(api.service_action("restart", "mds.home"), effective=True)) == 2
     assert [call[2]["name"] for call in there.called if call[1] == "restart"] == names
     result_of(api.daemon_action("reconfig", names[0]), effective=True)
     assert there.called[-1][1] == "reconfigure"
@@ -100,10 +96,8 @@ def test_services(there: PretendHosts) -> None:
 def test_a_daemon_by_itself(there: PretendHosts) -> None:
     api, result_of = there.orchestrator, there.result_of
     here = PlacementSpec(hosts=["n2"])
-    with pytest.raises(OrchestratorError, match="no OSD yet"):
-        result_of(api.add_rgw(ServiceSpec("rgw", "web", here)))
-    assert result_of(api.add_mds(ServiceSpec("mds", "lab", here))) == [
-        "Deployed a daemon of mds.lab on host 'n2'"
+    assert result_of(api.add_mds(ServiceSpec("mds", "lab", here)), effective=True) == [
+        "Scheduled to create mds.lab on host 'n2'"
     ]
     (daemon,) = result_of(api.list_daemons(daemon_type="mds"))
     result_of(api.remove_daemons([daemon.name()]), effective=True)

@@ -10,6 +10,9 @@ import itertools
 from collections.abc import Callable, Iterable
 from typing import Any
 
+from msgspec.structs import replace
+
+from calamari_agent.managing import digest
 from cthulhu.clock import now
 from cthulhu.cluster.osd_map import Osd, OsdMap, Tree, TreeNode
 from cthulhu.orchestrator.drives import Device, OsdOnDisk
@@ -23,7 +26,7 @@ from cthulhu.orchestrator.reports import (
 )
 from cthulhu.orchestrator.specs import ServiceSpec
 from cthulhu.orchestrator.steps.step import Fulfilled, Step, Wait
-from cthulhu.orchestrator.world import HostNow, MonNow, Wish, World
+from cthulhu.orchestrator.world import HostNow, ModuleNow, MonNow, Wish, World
 from cthulhu.osds.safety import SafeToDestroyRow
 from cthulhu.persistence.orchestrator import OsdRemoval, WantedCluster, WantedHost, WantedService
 
@@ -41,12 +44,16 @@ class ModelHost:
         self.manage = True
         self.access = False
         self.mon_host = ""
+        self.module = ""
+        self.version = "16.2.15"
         self.packages = {"mon", "mgr", "osd", "mds", "rgw", "crash"}
         self.daemons: dict[str, DaemonReport] = {}
         self.disks = [empty_disk(f"/dev/sd{letter}") for letter in "bcdefg"[:disks]]
 
     def report(self) -> HostReport:
-        clusters = {FSID: ClusterAccess("/etc/ceph/ceph.conf", self.mon_host, True)}
+        clusters = {
+            FSID: ClusterAccess("/etc/ceph/ceph.conf", self.mon_host, True, True, self.module)
+        }
         return HostReport(
             hostname=self.wanted.name,
             fqdn=self.wanted.fqdn,
@@ -54,7 +61,7 @@ class ModelHost:
             address=self.address,
             addresses=(Address("eth0", self.address, "10.88.0.0/24"),),
             public_key="PEM",
-            packages=dict.fromkeys(_packages(self.packages), "16.2.15"),
+            packages=dict.fromkeys(_packages(self.packages), self.version),
             clusters=clusters if self.access else {},
             daemons=tuple(self.daemons.values()),
             disks=tuple(self.disks),
@@ -85,6 +92,10 @@ class Model:
         self.osds: dict[int, dict[str, Any]] = {}
         self.silent_mons: set[str] = set()
         self.safe = True
+        self.flags: dict[str, list[str]] = {}
+        self.release = "pacific"
+        self.module = ModuleNow("code", "link")
+        self.config: dict[tuple[str, str], str] = {}
         self.troubles: dict[str, str] = {}
         self.done: set[str] = set()
         self.steps: list[Step] = []
@@ -151,7 +162,13 @@ class Model:
         nodes = [
             TreeNode(-n, name, "host", 1, ids) for n, (name, ids) in enumerate(buckets.items(), 2)
         ]
-        return OsdMap(epoch=1, osds=osds, tree=Tree(nodes))
+        return OsdMap(
+            epoch=1,
+            osds=osds,
+            tree=Tree(nodes),
+            crush_node_flags=self.flags,
+            require_osd_release=self.release,
+        )
 
     def world(self) -> World:
         return World(
@@ -169,6 +186,12 @@ class Model:
             current=True,
             version="16.2.15",
             safe={n: SafeToDestroyRow([n], self.safe, None) for n in self.removals},
+            missed={
+                name: "" if self.safe else "unsafe"
+                for h in self.hosts.values()
+                for name in h.daemons
+            },
+            module=self.module,
             troubles=self.troubles,
             done=frozenset(self.done),
         )
@@ -196,6 +219,8 @@ class Model:
             self.troubles[step.key] = why
             return
         self.done.add(step.key)
+        if "noting" in step.plan.note:
+            self.cluster.note(*step.plan.note["noting"])
         for command, arguments in step.plan.commands:
             if step.host:
                 name = command.removeprefix("ceph_daemon.")
@@ -209,6 +234,8 @@ class Model:
             del self.services[wish.name]
         elif isinstance(wish, OsdRemoval):
             del self.removals[wish.osd_id]
+        elif isinstance(wish, dict):
+            self.cluster.errands.remove(wish)
         elif wish.leaving:
             del self.hosts[wish.name]
         else:
@@ -230,9 +257,25 @@ class Model:
 
     def _create(self, host: ModelHost, given: dict[str, Any]) -> None:
         name = f"{given['type']}.{given['id']}"
-        assert not any(name in each.daemons for each in self.hosts.values()), f"{name} twice"
+        others = [each for each in self.hosts.values() if each is not host]
+        assert not any(name in each.daemons for each in others), f"{name} twice"
         ports = (3300, 6789) if given["type"] == "mon" else ()
-        host.daemons[name] = self._daemon(given["type"], given["id"], given["service"], ports)
+        made = self._daemon(given["type"], given["id"], given["service"], ports)
+        host.daemons[name] = replace(
+            made, address=given["address"], options=digest.of(given["options"])
+        )
+
+    def _restart(self, host: ModelHost, given: dict[str, Any]) -> None:
+        daemon = host.daemons[given["name"]]
+        host.daemons[daemon.name] = replace(
+            daemon, state="running", pid=daemon.pid + 1, version=host.version
+        )
+
+    def _put_module(self, host: ModelHost, _given: dict[str, Any]) -> None:
+        host.module = self.module.code
+
+    def _enable_module(self, host: ModelHost, _given: dict[str, Any]) -> None:
+        pass
 
     def _create_osd(self, host: ModelHost, given: dict[str, Any]) -> None:
         disk = next(disk for disk in host.disks if disk.path == given["data"])
@@ -290,5 +333,13 @@ class Model:
         elif command == "mon remove":
             for host in self.hosts.values():
                 host.daemons.pop(f"mon.{given['name']}", None)
+        elif command in ("osd set-group", "osd unset-group"):
+            self.flags[given["who"][0]] = [given["flags"]] if command == "osd set-group" else []
+        elif command == "osd require-osd-release":
+            self.release = given["release"]
+        elif command == "config set":
+            self.config[given["who"], given["name"]] = given["value"]
+        elif command == "config rm":
+            self.config.pop((given["who"], given["name"]), None)
         else:
-            assert command in ("auth del", "config rm"), command
+            assert command == "auth del", command

@@ -7,8 +7,10 @@ from typing import TYPE_CHECKING
 
 from ...errors import Conflict, NotFound
 from ...osds.safety import ok_to_stop
+from ...persistence.orchestrator import Errand
 from ...resource import Caller
 from ..reports import DaemonReport
+from ..steps.errands import WORDS
 from ..steps.monitors import quorum_without
 from ..steps.step import on_host
 from ..world import HostNow, World
@@ -16,15 +18,6 @@ from ..world import HostNow, World
 if TYPE_CHECKING:
     from ...manager import Manager
 
-WORDS = {
-    "start": "Starting",
-    "stop": "Stopping",
-    "restart": "Restarting",
-    "reconfigure": "Configuring",
-    "redeploy": "Making anew",
-    "remove": "Removing",
-}
-"""Each is a function of `ceph_daemon`."""
 INTERRUPTING = ("stop", "restart", "redeploy", "remove")
 
 
@@ -52,6 +45,13 @@ def act(
     headline = f"{WORDS[action]} {name} on {host.name}"
     step = on_host(world, host, action, {"name": name}, headline, key="", about=name)
     return manager.requests.submit(fsid, step.plan, caller)
+
+
+def send_on(manager: Manager, fsid: str, errands: Sequence[Errand]) -> None:
+    """Have these done in their order, whoever crashes meanwhile."""
+    cluster = manager.orchestrator.cluster(fsid)
+    cluster.errands += [errand for errand in errands if errand not in cluster.errands]
+    manager.orchestrator.save_cluster(cluster)
 
 
 def missed(manager: Manager, world: World, host: HostNow, daemon: DaemonReport) -> str | None:

@@ -9,7 +9,7 @@ from ...errors import Conflict, Invalid, NotFound
 from ...osds.changes import plan_marking
 from ...persistence.orchestrator import OsdRemoval
 from ...resource import Caller
-from ..drives import NewOsd
+from ..drives import Device, NewOsd
 from ..reports import identity_of
 from ..steps.osds import create
 from ..steps.packages import install
@@ -60,7 +60,7 @@ def remove(
         device_class=node.device_class if node else "",
         service=(daemon.service if daemon else None) or "osd",
     )
-    if disk is not None and removal.zap and not replace:
+    if disk is not None and removal.zap:
         # Otherwise the drive group that made it would make the next one of it at once
         host.wanted.kept_empty = sorted({*host.wanted.kept_empty, identity_of(disk)})
         manager.hosts.save(host.wanted)
@@ -115,13 +115,19 @@ def empty_disk(world: World, host_name: str, path: str) -> HostNow:
     host = world.hosts.get(host_name)
     if host is None or host.report is None:
         raise NotFound.of("host", host_name)
-    disk = host.report.disk(path)
-    if disk is None:
-        known = ", ".join(each.path for each in host.report.disks) or "none"
-        raise Invalid(f"{host_name} has no disk {path}; it has {known}", field="disk")
+    disk = disk_of(host, path)
     if not disk.available:
         raise Conflict(f"{path} cannot be used: {', '.join(disk.rejected_reasons)}", field="disk")
     return host
+
+
+def disk_of(host: HostNow, path: str) -> Device:
+    """Raises Invalid."""
+    disks = {disk.path: disk for disk in (host.report.disks if host.report else ())}
+    if path not in disks:
+        known = ", ".join(disks) or "none"
+        raise Invalid(f"{host.name} has no disk {path}; it has {known}", field="disk")
+    return disks[path]
 
 
 def home_of(world: World, osd_id: int) -> HostNow | None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Sequence, Set
 from typing import TYPE_CHECKING, Any
 
 from ...clock import now
@@ -10,9 +10,9 @@ from ...errors import Conflict, Invalid
 from ...persistence.orchestrator import WantedService
 from ...redaction import HIDDEN
 from ...resource import Caller
-from ..daemon_types import type_of
+from ..daemon_types import CephDaemonType, DaemonType, type_of
 from ..specs import ServiceSpec, read_specs
-from ..world import Wish
+from ..world import Wish, World
 
 if TYPE_CHECKING:
     from ...manager import Manager
@@ -28,7 +28,43 @@ def checked(given: dict[str, Any] | str) -> ServiceSpec:
     if kind.needs_service_id and not spec.service_id:
         raise Invalid(f"A service of type {kind.name} needs a name", field="service_id")
     spec.validate()
+    _check_honoured(spec, kind)
     return spec
+
+
+def _check_honoured(spec: ServiceSpec, kind: DaemonType) -> None:
+    """What the daemons would not be told is refused. Raises Invalid."""
+    if spec.config and (kind.on_disk or not isinstance(kind, CephDaemonType)):
+        raise Invalid(
+            f"A service of type {kind.name} has no section of its own in Ceph's configuration:"
+            " leave `config` out, and use `ceph config set`",
+            field="config",
+        )
+    if kind.on_disk:
+        return
+    given = spec.to_json().get("spec", {})
+    usual = ServiceSpec(service_type=kind.name).to_json().get("spec", {})
+    for name in sorted(given.keys() - {*kind.options, *ServiceSpec.__struct_fields__}):
+        if given[name] != usual.get(name):
+            known = ", ".join(kind.options) or "none"
+            raise Invalid(
+                f"Calamari cannot give `{name}` to {kind.name}: leave it out. Its options: {known}",
+                field=name,
+            )
+    for name, why in kind.objections(given).items():
+        raise Invalid(f"`{name}` {why}", field=name)
+
+
+def check_hosts(world: World, spec: ServiceSpec, coming: Set[str] = frozenset()) -> None:
+    """A misspelt host would take the daemon from the one that was meant. Raises Invalid."""
+    known = {*coming, *world.hosts, *(host.wanted.fqdn for host in world.hosts.values())}
+    for asked in spec.placement.hosts or ():
+        if asked.hostname not in known:
+            raise Invalid(
+                f"{asked.hostname} is no host of this cluster: correct the name, or add it first"
+                f" (calamari-ctl host add {asked.hostname})",
+                field="placement",
+            )
 
 
 def _read(text: str) -> ServiceSpec:
@@ -40,6 +76,8 @@ def _read(text: str) -> ServiceSpec:
 
 def apply(manager: Manager, fsid: str, spec: ServiceSpec, caller: Caller) -> tuple[Wish, bool]:
     """Want a service so; also says whether anything has changed. The same once more changes nothing."""
+    if spec.preview_only:
+        raise Invalid("A preview cannot be wanted: leave `preview_only` out", field="preview_only")
     name, told = spec.service_name(), spec.to_json()
     known = next((w for w in manager.orchestrator.services(fsid) if w.name == name), None)
     if known is not None:

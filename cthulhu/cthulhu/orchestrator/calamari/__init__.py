@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ...requests import host_runner
 from .creating import CreatingAnswers
 from .services import ServiceAnswers
 
@@ -18,10 +19,14 @@ class CalamariOrchestrator(ServiceAnswers, CreatingAnswers):
         why = self.manager.gateway.error
         if why is not None:
             return False, f"Calamari does not reach its hosts: {why}", {}
-        world = self._world()
+        world = self._seen()
         online = sum(host.online for host in world.hosts.values())
-        if not online:
-            return False, "No host of this cluster reports. Add one: calamari-ctl host add", {}
+        if not online or not world.current:
+            return (
+                False,
+                "Calamari hears nothing from the monitors' hosts: is salt-master at work?",
+                {},
+            )
         return True, "", {"workers": online, "paused": world.cluster.paused}
 
     def pause(self) -> None:
@@ -37,5 +42,9 @@ class CalamariOrchestrator(ServiceAnswers, CreatingAnswers):
 
     def cancel_completions(self) -> None:
         """What has been done by then stays."""
+        cluster = self._world().cluster
+        cluster.errands = []
+        self.manager.orchestrator.save_cluster(cluster)
         for request in self.manager.requests.under_way(self.fsid):
-            self.manager.requests.cancel(request.id, self.fsid)
+            if request.plan.kind == host_runner.KIND or request.plan.note.get("step"):
+                self.manager.requests.cancel(request.id, self.fsid)

@@ -19,6 +19,7 @@ from ..interface import (
     ProgressReference,
 )
 from ..interface.progress import Manager as CephManager
+from ..watched import with_watched
 from ..world import HostNow, World
 
 if TYPE_CHECKING:
@@ -44,9 +45,17 @@ class Answering(Orchestrator):
     def _world(self) -> World:
         return self.manager.orchestrator.look(self.fsid)
 
+    def _seen(self) -> World:
+        """With the hosts that only report."""
+        return with_watched(self._world(), self.manager.servers)
+
     def _host(self, name: str) -> HostNow:
         """Raises OrchestratorError."""
         host = self._world().hosts.get(name)
+        if host is None and name in self._seen().hosts:
+            raise OrchestratorError(
+                f"{name} only reports: `ceph orch host add {name}` comes first", errno=-EPERM
+            )
         if host is None:
             raise OrchestratorError(f"There is no host called {name}", errno=-ENOENT)
         return host

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-
-import gevent
+from collections.abc import Callable, Iterator
 
 from ...clock import from_epoch
-from ...errors import Conflict
+from ...persistence.orchestrator import Errand
 from ..actions import daemons
 from ..interface import (
     Completion,
@@ -18,14 +16,14 @@ from ..interface import (
 )
 from ..interface.services import ACTIONS, daemon_named
 from ..reports import DaemonReport
+from ..steps.errands import WORDS
 from ..world import HostNow, service_of
-from .answering import Answering, in_background
+from .answering import Answering
 
 VERBS = {**{action: action for action in ACTIONS}, "reconfig": "reconfigure"}
 """Actions of the interface to those of ours."""
 TOGETHER = ("mon", "mgr", "osd")
 """Without any daemon of these there is no cluster."""
-LOOK_EVERY = 1.0
 
 
 class DaemonAnswers(Answering):
@@ -42,14 +40,14 @@ class DaemonAnswers(Answering):
 
         def found() -> Iterator[DaemonDescription]:
             for there, daemon in self._daemons():
-                told = (service_of(daemon), daemon.type, daemon.id, there.name)
+                told = (service_of(daemon) or daemon.type, daemon.type, daemon.id, there.name)
                 if all(want in (None, is_) for want, is_ in zip(wanted, told, strict=True)):
                     yield _description(there, daemon)
 
         return self._read(lambda: list(found()))
 
     def _daemons(self) -> Iterator[tuple[HostNow, DaemonReport]]:
-        world = self._world()
+        world = self._seen()
         for host in world.hosts.values():
             for daemon in host.daemons(world.fsid):
                 yield host, daemon
@@ -66,7 +64,7 @@ class DaemonAnswers(Answering):
         """Refused while data or the quorum would not be available without the daemon."""
         name, verb = daemon_named(daemon_name, image, daemon_type, daemon_id), _verb(action)
         return self._ask(
-            f"{daemons.WORDS[verb]} {name}",
+            f"{WORDS[verb]} {name}",
             lambda: [self._act(name, verb)],
             f"Scheduled to {action} {name}",
         )
@@ -94,41 +92,48 @@ class DaemonAnswers(Answering):
         if verb in ("start", "stop"):
             answer = [f"Scheduled to {action} {service_name}"]
             return self._ask(
-                f"{daemons.WORDS[verb]} {service_name}",
+                f"{WORDS[verb]} {service_name}",
                 lambda: [self._act(name, verb) for name in self._members(service_name)],
                 answer,
             )
-        return Completion(
-            value=None, on_complete=lambda _: in_background(lambda: self._roll(verb, service_name))
+        return self._send_on(
+            f"{WORDS[verb]} {service_name}", lambda: self._roll(verb, service_name)
         )
+
+    def _send_on(self, message: str, find: Callable[[], list[Errand]]) -> Completion[list[str]]:
+        errands: list[Errand] = []
+
+        def change() -> list[str]:
+            errands.extend(find())
+            daemons.send_on(self.manager, self.fsid, errands)
+            return [
+                f"Scheduled to {each['verb']} {each.get('daemon') or each['service']}"
+                f" on host '{each['host']}'"
+                for each in errands
+            ]
+
+        def progress() -> float:
+            left = self.manager.orchestrator.cluster(self.fsid).errands
+            return sum(errand not in left for errand in errands) / len(errands)
+
+        return self._write(message, change, progress)
 
     def _members(self, service_name: str) -> list[str]:
         """Raises OrchestratorError when there are none."""
-        names = [d.name for _, d in self._daemons() if service_of(d) == service_name]
+        names = [daemon.name for _, daemon in self._world().daemons(service_name)]
         if not names:
-            raise OrchestratorError(f"There are no daemons of {service_name}")
+            raise OrchestratorError(f"There are no daemons of {service_name} on managed hosts")
         return names
 
-    def _roll(self, verb: str, service_name: str) -> list[str]:
-        done = []
-        for name in self._members(service_name):
-            while (request := self._act_if_possible(name, verb)) is None:
-                gevent.sleep(LOOK_EVERY)
-            while self._share_done([request]) < 1:
-                gevent.sleep(LOOK_EVERY)
-            done.append(f"{name}: {verb} done")
-        return done
-
-    def _act_if_possible(self, name: str, verb: str) -> str | None:
-        """The request; None while the cluster cannot do without the daemon."""
-        try:
-            return self._act(name, verb)
-        except Conflict as error:
-            if error.field != "force":
-                raise
-            return None
+    def _roll(self, verb: str, service: str) -> list[Errand]:
+        self._members(service)
+        return [
+            Errand(verb=verb, service=service, host=host.name, daemon=daemon.name, pid=daemon.pid)
+            for host, daemon in self._world().daemons(service)
+        ]
 
     def _act(self, name: str, verb: str) -> str:
+        self._host(daemons.find(self._seen(), name)[0].name)
         return daemons.act(self.manager, self.fsid, name, verb, self.caller)
 
 
@@ -138,6 +143,11 @@ def _verb(action: str) -> str:
     return VERBS[action]
 
 
+def _address(host: HostNow, daemon: DaemonReport) -> str | None:
+    own = "" if daemon.type == "mon" else daemon.address
+    return own or (host.report.address if host.report else None)
+
+
 def _description(host: HostNow, daemon: DaemonReport) -> DaemonDescription:
     state = daemon.state if host.online else "unknown"
     service = service_of(daemon)
@@ -145,13 +155,13 @@ def _description(host: HostNow, daemon: DaemonReport) -> DaemonDescription:
         daemon_type=daemon.type,
         daemon_id=daemon.id,
         hostname=host.name,
-        service=service,
+        service=service or daemon.type,
         version=daemon.version,
         status=DaemonDescriptionStatus[state],
         status_desc=daemon.why or state,
         memory_usage=daemon.memory,
         ports=list(daemon.ports),
-        ip=host.report.address if host.report else None,
+        ip=_address(host, daemon),
         started=from_epoch(daemon.since) if daemon.since else None,
         last_refresh=from_epoch(host.report.sent_at) if host.report else None,
         osdspec_affinity=(service or "").partition(".")[2] if daemon.type == "osd" else None,

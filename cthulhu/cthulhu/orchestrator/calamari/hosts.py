@@ -6,10 +6,13 @@ from contextlib import suppress
 from typing import Any
 
 import gevent
+import msgspec
 
+from ...clock import from_epoch
 from ...errors import CalamariError
 from ...remote.jobs import JobFailed, NoAnswer
 from ..actions import hosts
+from ..drives.disk import kind_of, size_of
 from ..interface import (
     Completion,
     Devices,
@@ -44,8 +47,10 @@ class HostAnswers(Answering):
         if known is not None and self.fsid in known.clusters:
             hosts.update(self.manager, known, attributes)
         else:
-            hosts.add(self.manager, attributes, self.caller)
-        return f"Added host '{spec.hostname}' with addr '{spec.addr}'"
+            known = hosts.add(self.manager, attributes, self.caller)
+        if spec.status == "maintenance":
+            hosts.enter_maintenance(self.manager, known, force=False)
+        return f"Added host '{known.name}' with addr '{_spec(self._host(known.name)).addr}'"
 
     def remove_host(self, host: str, force: bool = False, offline: bool = False) -> Completion[str]:
         if offline and not force:
@@ -79,7 +84,7 @@ class HostAnswers(Answering):
         return self._write(f"Draining host {hostname}", drain, progress)
 
     def get_hosts(self) -> Completion[list[HostSpec]]:
-        return self._read(lambda: [_spec(host) for host in self._world().hosts.values()])
+        return self._read(lambda: [_spec(host) for host in self._seen().hosts.values()])
 
     def update_host_addr(self, host: str, addr: str) -> Completion[str]:
         text = f"Updated host '{host}' addr to '{addr}'"
@@ -106,8 +111,9 @@ class HostAnswers(Answering):
 
     def get_facts(self, hostname: str | None = None) -> Completion[list[dict[str, Any]]]:
         def facts() -> list[dict[str, Any]]:
-            found = [self._host(hostname)] if hostname else self._world().hosts.values()
-            return [{"hostname": host.name, **host.report.facts} for host in found if host.report]
+            seen = self._seen().hosts
+            found = [seen.get(hostname) or self._host(hostname)] if hostname else seen.values()
+            return [_facts(host) for host in found]
 
         return self._read(facts)
 
@@ -184,15 +190,32 @@ class HostAnswers(Answering):
 
 def _spec(host: HostNow) -> HostSpec:
     reported = host.report.address if host.report else ""
+    status = "" if host.wanted.clusters else "reports only"
     return HostSpec(
         hostname=host.name,
         addr=host.wanted.addr or reported,
         labels=host.wanted.labels,
-        status="maintenance" if host.wanted.maintenance else "" if host.online else "offline",
+        status="maintenance" if host.wanted.maintenance else status if host.online else "offline",
         location=host.wanted.location,
     )
 
 
+def _facts(host: HostNow) -> dict[str, Any]:
+    facts: dict[str, Any] = {"hostname": host.name}
+    if host.report and host.report.manage:
+        facts |= host.report.facts | {
+            "nic_count": len({a.interface for a in host.report.addresses})
+        }
+        for word, kind in (("hdd", "hdd"), ("flash", "ssd")):
+            sizes = [int(size_of(disk) or 0) for disk in host.report.disks if kind_of(disk) == kind]
+            facts |= {f"{word}_count": len(sizes), f"{word}_capacity_bytes": sum(sizes)}
+    return facts
+
+
 def _inventory(host: HostNow) -> InventoryHost:
-    devices = Devices(host.report.disks if host.report else ())
+    report = host.report
+    seen = from_epoch(report.disks_at) if report and report.disks_at else None
+    devices = Devices(
+        msgspec.structs.replace(disk, created=seen) for disk in (report.disks if report else ())
+    )
     return InventoryHost(host.name, devices, host.wanted.labels, _spec(host).addr)

@@ -35,6 +35,10 @@ class OsdAnswers(Answering):
                 told.append(f"Creating an OSD on {host.name}:{new.data}")
                 request = self._make(host, new, drive_group.service_name())
                 requests += [request] if request else []
+            if not any(line.startswith("Creating") for line in told):
+                raise OrchestratorError(
+                    lines(["No OSD can be made", *(told or ["No host matches"])])
+                )
             return requests
 
         return self._ask("Creating OSDs", submit, told).then(lines)
@@ -127,13 +131,19 @@ class OsdAnswers(Answering):
 
         def submit() -> list[str]:
             return [
-                self._on_disk(at.host, at.path, "light", text, light=ident_fault, on=on)
+                self._on_disk(at.host, at.path or at.dev, "light", text, light=ident_fault, on=on)
                 for at, text in zip(locations, texts, strict=True)
             ]
 
         return self._ask(f"Switching {ident_fault} lights {word}", submit, texts)
 
     def _on_disk(self, host: str, path: str, function: str, headline: str, **more: Any) -> str:
+        disk = osds.disk_of(self._host(host), path) if function == "zap" else None
+        osd_map = self._world().osd_map
+        if disk and disk.osd and osd_map:
+            osd = osd_map.osd_by_id.get(disk.osd.id)
+            if osd is not None and osd.uuid == disk.osd.uuid and not osd.destroyed:
+                raise OrchestratorError(f"{path} holds osd.{osd.id}: remove that OSD first")
         given = {"path": path, **more}
         step = on_host(
             self._world(),

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from ...clock import from_epoch
+from ...errors import NotFound
 from ..actions import services
 from ..interface import Completion, OrchestratorEvent, ServiceDescription
 from ..preview import ServicePlanRow, preview
@@ -25,7 +26,7 @@ class ServiceAnswers(HostAnswers):
         """Also of daemons that nobody wants: their services are shown as unmanaged."""
 
         def describe() -> list[ServiceDescription]:
-            world = self._world()
+            world = self._seen()
             specs = {wish.name: wish.spec for wish in world.services}
             found = [
                 _description(self._waits(), world, name, specs.get(name) or _unmanaged(name))
@@ -46,7 +47,10 @@ class ServiceAnswers(HostAnswers):
         return {wait.about: wait.why for wait in waits}
 
     def apply(self, specs: Sequence[AnySpec], no_overwrite: bool = False) -> Completion[list[str]]:
-        """All of them are checked before the first is written down."""
+        """All of them are checked before the first is written down. With `preview_only` in one,
+        none is: `ceph orch apply --dry-run` calls this before `plan`, and does not mark hosts."""
+        if any(isinstance(spec, ServiceSpec) and spec.preview_only for spec in specs):
+            return self.plan(specs).then(lambda _: ["Nothing is changed by a preview"])
         names = [spec.service_name() for spec in specs if isinstance(spec, ServiceSpec)]
 
         def change() -> list[str]:
@@ -54,12 +58,17 @@ class ServiceAnswers(HostAnswers):
                 spec if isinstance(spec, HostSpec) else services.checked(spec.to_json())
                 for spec in specs
             ]
+            coming = {spec.hostname for spec in checked if isinstance(spec, HostSpec)}
+            for spec in checked:
+                if isinstance(spec, ServiceSpec):
+                    services.check_hosts(self._world(), spec, coming)
+            checked.sort(key=lambda spec: isinstance(spec, ServiceSpec))  # hosts can be refused
             there = {wish.name for wish in self._world().services} if no_overwrite else set()
             return [self._apply(spec, there) for spec in checked]
 
         def progress() -> float:
-            wishes = [wish for wish in self._world().services if wish.name in names]
-            shares = [_share(self._world(), wish) for wish in wishes]
+            world = self._world()
+            shares = [_share(world, wish) for wish in world.services if wish.name in names]
             return sum(shares) / len(shares) if shares else 1.0
 
         return self._write(f"Updating {', '.join(names) or 'hosts'}", change, progress)
@@ -88,6 +97,8 @@ class ServiceAnswers(HostAnswers):
                 for wish in self._world().services
                 if wish.spec.service_type == service_type and service_name in (None, wish.name)
             ]
+            if service_name and not wishes:
+                raise NotFound.of("service", service_name)
             for wish in wishes:
                 data = {**wish.spec.to_json(), "unmanaged": unmanaged_flag}
                 spec = services.checked(data)
@@ -96,6 +107,10 @@ class ServiceAnswers(HostAnswers):
             return f"Set unmanaged to {unmanaged_flag} for {names}"
 
         return self._read(change)
+
+    def set_unmanaged(self, service_name: str, value: bool) -> Completion[str]:
+        """As Ceph 18 calls it."""
+        return self.set_unmanaged_flag(value, service_name.partition(".")[0], service_name)
 
     def plan(self, spec: Sequence[AnySpec]) -> Completion[list[dict[str, Any]]]:
         """Of services; hosts change nothing by themselves."""
@@ -159,7 +174,7 @@ def _description(
         if (service_of(daemon) or daemon.type) == name
     ]
     wish = world.wish(name)
-    follows = wish is not None and not isinstance(spec, DriveGroupSpec)
+    follows = not spec.unmanaged and not isinstance(spec, DriveGroupSpec)
     refreshed = [host.report.sent_at for host, _ in there if host.report]
     events = []
     if wish is not None and name in waits:

@@ -1,4 +1,5 @@
-"""Every ceph.conf that Calamari has written names the monitors that there are."""
+"""Every ceph.conf that Calamari has written names the monitors that there are. So do the others on
+managed hosts, once monitors come and go by Calamari."""
 
 from __future__ import annotations
 
@@ -16,7 +17,9 @@ def steps(world: World) -> Iterator[Finding]:
     mon_host = ",".join(mon.addresses for mon in world.mons)
     for host in world.hosts.values():
         held = host.report.clusters.get(world.fsid) if host.report else None
-        if held is None or not held.ours or not host.online or host.wanted.leaving:
+        if held is None or not host.online or host.wanted.leaving:
+            continue
+        if not held.ours and world.wish("mon") is None:
             continue
         if addresses(held.mon_host) != addresses(mon_host):
             yield on_host(

@@ -7,14 +7,19 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Set
 
-from ..addresses import address_of
+from calamari_agent.managing import digest
+
+from ..addresses import address_of, in_networks, why_no_address
 from ..daemon_types import type_of
 from ..reports import DaemonReport
 from ..scheduler import Place, schedule
+from ..specs import ServiceSpec
 from ..world import HostNow, Wish, World
+from . import mgr_module
 from .access import why_not_yet
+from .interruptions import key_of, when_safe
 from .packages import install
-from .step import Finding, Fulfilled, Wait, on_host
+from .step import Finding, Fulfilled, Step, Wait, on_host
 
 OF_THEIR_OWN = ("mon", "osd")
 
@@ -44,14 +49,46 @@ def _follow(world: World, wish: Wish) -> Iterator[Finding]:
         known = [key for key in there if key[0] == place.host.name and key not in wanted]
         if known:
             wanted.add(known[0])
+            yield from _renew(world, wish, place, there[known[0]][1])
             continue
         name = free_id(wish, place, there.keys() | wanted)
         wanted.add((place.host.name, name))
         yield from create(world, wish, place, name)
     if places.why:
         yield Wait(wish.name, places.why)
-    for key in there.keys() - wanted:
-        yield from _remove(world, wish, *there[key], last=len(there) == 1)
+    serving = [there[key] for key in wanted & there.keys()]
+    running = sum(host.online and daemon.state == "running" for host, daemon in serving)
+    is_relieved = running == len(wanted) and not (unfit and places.why)
+    for key in sorted(there.keys() - wanted):
+        if is_relieved:
+            yield from _remove(world, wish, *there[key], last=not wanted)
+        else:
+            yield Wait(wish.name, f"{there[key][1].name} stays until those that are wanted run")
+
+
+def is_outdated(spec: ServiceSpec, daemon: DaemonReport) -> bool:
+    """Whether it was made by another specification than this one."""
+    if daemon.options is None or daemon.type in OF_THEIR_OWN:
+        return False
+    elsewhere = bool(spec.networks) and not in_networks([daemon.address], spec.networks)
+    return elsewhere or daemon.options != digest.of(options_of(spec))
+
+
+def _renew(world: World, wish: Wish, place: Place, daemon: DaemonReport) -> Iterator[Finding]:
+    if daemon.state == "stopped" or not is_outdated(wish.spec, daemon):
+        return
+    # What has failed on one daemon is not tried on the next, until that one runs again
+    others = [each for _, each in world.daemons(wish.name) if each != daemon]
+    if daemon.state == "running" and any(
+        each.state == "error" or key_of(each) in world.troubles for each in others
+    ):
+        yield Wait(wish.name, f"{daemon.name} stays as it is while another daemon fails")
+        return
+    for found in create(world, wish, place, daemon.id, daemon):
+        if isinstance(found, Step):
+            yield from when_safe(world, place.host, daemon, found)
+        else:
+            yield found
 
 
 def free_id(wish: Wish, place: Place, taken: Set[tuple[str, str]]) -> str:
@@ -61,7 +98,10 @@ def free_id(wish: Wish, place: Place, taken: Set[tuple[str, str]]) -> str:
     return name
 
 
-def create(world: World, wish: Wish, place: Place, identifier: str) -> Iterator[Finding]:
+def create(
+    world: World, wish: Wish, place: Place, identifier: str, there: DaemonReport | None = None
+) -> Iterator[Finding]:
+    """Make a daemon, or give the one that is `there` what is wanted now."""
     host = place.host
     if why := why_not_yet(host):
         yield Wait(wish.name, why)
@@ -75,7 +115,14 @@ def create(world: World, wish: Wish, place: Place, identifier: str) -> Iterator[
     if missing := install(world, host, kind):
         yield missing
         return
+    if kind == "mgr" and mgr_module.lacks(world, host):
+        yield mgr_module.put(world, host)
+        return
     name = f"{kind}.{identifier}"
+    address = address_of(world, host, place, wish.spec.networks)
+    if not address:
+        yield Wait(wish.name, why_no_address(host, wish.spec.networks))
+        return
     yield on_host(
         world,
         host,
@@ -84,11 +131,11 @@ def create(world: World, wish: Wish, place: Place, identifier: str) -> Iterator[
             "type": kind,
             "id": identifier,
             "service": wish.name,
-            "address": address_of(world, host, place),
-            "options": options_of(wish),
+            "address": address,
+            "options": options_of(wish.spec),
         },
-        f"Creating {name} on {host.name}",
-        key=f"{wish.name} on {host.name}",
+        f"{'Configuring' if there else 'Creating'} {name} on {host.name}",
+        key=key_of(there) if there else f"{wish.name} on {host.name}",
         about=name,
     )
 
@@ -135,9 +182,9 @@ def daemon_id(wish: Wish, place: Place, number: int = 0) -> str:
     return ".".join(part for part in parts if part)
 
 
-def options_of(wish: Wish) -> dict[str, object]:
+def options_of(wanted: ServiceSpec) -> dict[str, object]:
     """What the specification says of the daemons themselves."""
-    spec = wish.spec.to_json()
+    spec = wanted.to_json()
     given = {**spec, **(spec.get("spec") or {})}
-    known = type_of(wish.spec.service_type).options
+    known = type_of(wanted.service_type).options
     return {name: given[name] for name in known if given.get(name) is not None}

@@ -12,7 +12,7 @@ from string import ascii_lowercase
 
 from ...requests.host_runner import Question
 from ...requests.plan import Plan
-from ..addresses import address_of
+from ..addresses import address_of, why_no_address
 from ..scheduler import Place, schedule
 from ..world import HostNow, World
 from .access import why_not_yet
@@ -33,12 +33,8 @@ def steps(world: World) -> Iterator[Finding]:
         return
     if any(key.startswith("mon ") for key in world.doing):
         return
-    known = {mon.name for mon in world.mons}
-    joining = [
-        d.name for _, d in world.daemons("mon") if d.id not in known and d.state != "stopped"
-    ]
-    if joining:
-        yield Wait("mon", f"{', '.join(joining)} is not in the monitors' map yet")
+    if coming := joining(world):
+        yield Wait("mon", f"{', '.join(coming)} is not in the monitors' map yet")
         return
     at_home = {mon.host for mon in world.mons if mon.host}
     unfit = frozenset(
@@ -54,7 +50,7 @@ def steps(world: World) -> Iterator[Finding]:
         yield Wait("mon", f"{names} is not in the quorum: until it is, no monitor comes or goes")
     elif new:
         yield from add(world, new[0])
-    elif spare and len(world.mons) > 1:
+    elif spare and chosen and not (unfit and places.why):
         mon = spare[-1]
         assert mon.host is not None
         host = world.hosts[mon.host]
@@ -93,7 +89,11 @@ def add(world: World, place: Place) -> Iterator[Finding]:
         return
     number = next_number(world)
     name = name_of(number)
-    address = mon_address(world, host, place)
+    networks = wish.spec.networks if (wish := world.wish("mon")) else []
+    if not (address := address_of(world, host, place, networks)):
+        yield Wait("mon", why_no_address(host, networks))
+        return
+    address = mon_address(world, host, address)
     yield on_host(
         world,
         host,
@@ -151,9 +151,9 @@ def name_of(number: int) -> str:
     return letters
 
 
-def mon_address(world: World, host: HostNow, place: Place | None = None, address: str = "") -> str:
+def mon_address(world: World, host: HostNow, address: str = "") -> str:
     """On the usual ports, or on the next that no monitor of another cluster has there."""
-    address = address or address_of(world, host, place)
+    address = address or address_of(world, host)
     taken = {port for daemon in host.report.daemons for port in daemon.ports} if host.report else ()
     v2, v1 = PORTS
     while v2 in taken or v1 in taken:

@@ -33,15 +33,14 @@ def _on(world: World, wish: Wish, group: DriveGroupSpec, host: HostNow) -> Itera
         return
     if not host.takes_daemons or not host.has_access(world.fsid):
         return
+    if missing := install(world, host, "osd"):  # without ceph-volume it sees no disk
+        yield missing
+        return
     divided = group.osds_per_device or group.db_slots or group.wal_slots
     if not divided and not any(disk.available for disk in free_disks(world, host)):
         return
     chosen = choice_on(world, group, host).osds
-    if not chosen:
-        return
-    if missing := install(world, host, "osd"):
-        yield missing
-    else:
+    if chosen:
         yield create(world, host, wish.name, chosen[0])
 
 
@@ -51,15 +50,20 @@ def choice_on(world: World, group: DriveGroupSpec, host: HostNow) -> Choice:
     there = [int(d.id) for d in host.daemons(world.fsid) if d.type == "osd" and d.service == name]
     claims = [int(each) for each in group.osd_id_claims.get(host.name, ())]
     destroyed = [osd_id for osd_id in claims if _is_destroyed(world, osd_id)]
-    return choose(group, free_disks(world, host), osds=there, claims=destroyed)
+    return choose(group, free_disks(world, host, destroyed), osds=there, claims=destroyed)
 
 
-def free_disks(world: World, host: HostNow) -> Sequence[Device]:
-    """What drive groups may choose from: not what an OSD was taken off for good, and not the broken
-    disk of one that waits for another."""
+def free_disks(world: World, host: HostNow, claimed: Sequence[int] = ()) -> Sequence[Device]:
+    """What drive groups may choose from: not what an OSD was taken off for good. While an OSD is being
+    replaced, its old disk and all new ones are kept for it, unless the group has `claimed` its id."""
     assert host.report is not None
     kept = {*host.wanted.kept_empty}
-    kept |= {removal.disk for removal in world.removals if removal.host == host.name}
+    for removal in world.removals:
+        if removal.host == host.name and removal.osd_id not in claimed:
+            kept |= {removal.disk, removal.new_disk}
+            if removal.replace and not removal.new_disk:
+                empty = {identity_of(disk) for disk in host.report.disks if disk.available}
+                kept |= empty - {*removal.known_disks}
     return [disk for disk in host.report.disks if not kept & {disk.path, identity_of(disk)}]
 
 

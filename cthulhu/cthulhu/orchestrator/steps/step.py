@@ -9,7 +9,7 @@ from typing import Any
 import msgspec
 
 from ...flags.places import Place
-from ...persistence.orchestrator import OsdRemoval, WantedHost, WantedService
+from ...persistence.orchestrator import Errand, OsdRemoval, WantedHost, WantedService
 from ...requests.host_runner import KIND, HostNote, Question
 from ...requests.plan import Plan
 from ..world import HostNow, World
@@ -30,6 +30,11 @@ class Step:
     flag: Place | None = None
     """The flag that `plan` sets or unsets: why it is set is kept, too."""
 
+    def noting(self, name: str, value: str | None) -> Step:
+        """When it has succeeded, `WantedCluster.noted` says so; None takes the name out."""
+        self.plan.note = {**self.plan.note, "noting": [name, value]}
+        return self
+
 
 @dataclass(frozen=True)
 class Wait:
@@ -37,13 +42,15 @@ class Wait:
 
     about: str
     why: str
+    asks: str = ""
+    """A daemon of which Ceph is to be asked whether it may stop."""
 
 
 @dataclass(frozen=True)
 class Fulfilled:
     """Nothing is left to do for this wish: it can be forgotten."""
 
-    wish: WantedService | WantedHost | OsdRemoval
+    wish: WantedService | WantedHost | OsdRemoval | Errand
 
 
 Finding = Step | Wait | Fulfilled
@@ -64,9 +71,12 @@ def on_host(
     first: Question | None = None,
     resource: str = "daemon",
     mon_number: int | None = None,
+    encloses: str = "",
 ) -> Step:
     """A function of `ceph_daemon` on one host."""
-    note = HostNote(host=host.name, minion=host.wanted.minion_id, step=key, first=first)
+    note = HostNote(
+        host=host.name, minion=host.wanted.minion_id, step=key, first=first, encloses=encloses
+    )
     whose = {} if function in OF_THE_HOST else {"fsid": world.fsid}
     plan = Plan(
         kind=KIND,

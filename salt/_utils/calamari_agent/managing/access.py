@@ -12,7 +12,7 @@ from typing import Any
 from .. import ceph_conf
 from ..mon_client import MonClient
 from ..settings import DEFAULT_CLIENT
-from . import files, keys, sealing
+from . import files, keys, mgr_module, sealing
 from .host import Host, manager_of
 from .inputs import Document, Ident, Monitors, Uuid
 from .refusals import invalid, refusal
@@ -115,6 +115,7 @@ def leave(host: Host, fsid: Uuid) -> dict[str, Any]:
             "Remove these daemons first",
             errno.EBUSY,
         )
+    mgr_module.remove_module(host, fsid)
     with host.alone("access"):
         forget(host, fsid)
     return {}
@@ -125,6 +126,11 @@ def forget(host: Host, fsid: str) -> None:
     for path in _remembered(host, fsid):
         files.remove(Path(path))
     files.remove(_record(host, fsid))
+
+
+def is_ours(host: Host, fsid: str, path: Path) -> bool:
+    """Whether we have made this file."""
+    return str(path) in _remembered(host, fsid)
 
 
 def _record(host: Host, fsid: str) -> Path:

@@ -11,7 +11,19 @@ from typing import Any
 from ..journal import Journal
 from ..problems import AgentError, CommandError, Problem, problem
 from ..settings import Settings
-from . import access, birth, disk_care, inputs, inventory, life, osds, packages, report, trial
+from . import (
+    access,
+    birth,
+    disk_care,
+    inputs,
+    inventory,
+    life,
+    mgr_module,
+    osds,
+    packages,
+    report,
+    trial,
+)
 from .host import Host
 
 log = logging.getLogger(__name__)
@@ -34,6 +46,10 @@ FUNCTIONS: Mapping[str, Callable[..., dict[str, Any]]] = {
     "reconfigure": life.redeploy,
     "redeploy": life.redeploy,
     "remove": life.remove,
+    "put_module": mgr_module.put_module,
+    "remove_module": mgr_module.remove_module,
+    "enable_module": mgr_module.enable_module,
+    "disable_module": mgr_module.disable_module,
     "trial": trial.trial,
     "zap": disk_care.zap,
     "light": disk_care.light,

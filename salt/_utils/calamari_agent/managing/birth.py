@@ -15,14 +15,15 @@ from typing import Any
 from .. import mon_client
 from ..problems import AgentError
 from ..settings import DEFAULT_CLIENT, FALLBACK_CLIENT
-from . import access, files, keys, life, tools
+from . import access, files, keys, life, packaged, packages, tools
 from .host import Host
-from .inputs import Ident, Monitors, Object, Uuid, monitor_address
+from .inputs import Ident, Monitors, Object, Uuid, Version, monitor_address
 from .refusals import invalid, refusal
 from .site import Daemon, Site, recall, remember
 from .types import TYPES
 from .types.mon import Mon
 
+FIRST = ("mon", "mgr")
 QUORUM_LIMIT = 60.0
 SETTINGS = {"mon": {"auth_allow_insecure_global_id_reclaim": "false"}}
 """Without them a new cluster never becomes HEALTH_OK."""
@@ -37,6 +38,7 @@ def bootstrap(
     address: Monitors,
     mgr: Ident,
     settings: Object | None = None,
+    version: Version | None = None,
 ) -> dict[str, Any]:
     """Make the cluster `fsid`, or go on making it. `settings` is `{section: {option: value}}`."""
     ip, _ = monitor_address(address)
@@ -45,6 +47,8 @@ def bootstrap(
         wanted = _merged(wanted, {"global": {"ms_bind_ipv6": "true", "ms_bind_ipv4": "false"}})
     daemon = Daemon(fsid, "mon", mon, "mon", address)
     with host.alone(f"birth-{fsid}"):
+        if not all(packaged.has_program(TYPES[kind].program) for kind in FIRST) or version:
+            packages.install(host, list(FIRST), version)
         with host.alone(daemon.unit):
             _first_monitor(host, daemon)
         with _as_monitor(host, daemon) as client:

@@ -44,6 +44,10 @@ class DaemonType:
         """Where it listens, as far as that is known before."""
         return []
 
+    def objections(self, options: Mapping[str, Any]) -> dict[str, str]:
+        """Options that it cannot run with, each with the cause and the cure."""
+        return {}
+
     def entity(self, ident: str) -> str:
         """Its user in Ceph."""
         return f"{self.name}.{ident}"

@@ -30,6 +30,8 @@ def gather(hostname: str) -> dict[str, Any]:
         "model": _text(DMI / "product_name").strip(),
         "cpu_model": models[0] if models else "unknown",
         "cpu_count": max(1, len(cores)),
+        "cpu_cores": len(set(re.findall(r"^core id\s*: (\d+)$", processors, re.MULTILINE)))
+        or os.cpu_count(),
         "cpu_threads": os.cpu_count(),
         "memory_total_kb": int(memory.get("MemTotal", 0)),
         "memory_free_kb": int(memory.get("MemFree", 0)),

@@ -58,6 +58,8 @@ def _check(kind: DaemonType, options: Object) -> None:
         if name not in kind.options:
             known = ", ".join(kind.options) or "none"
             raise invalid("options", f"{kind.name} does not know {name}; it knows {known}")
+    for name, why in kind.objections(options).items():
+        raise invalid("options", f"{name} {why}")
     try:
         kind.ports(options)
     except (TypeError, ValueError) as error:
@@ -77,10 +79,9 @@ def establish(site: Site) -> None:
     is_new = known is None or not known.complete
     if is_new:
         require_program(site)
-        require_ports(site)
-    else:
-        daemon = done
-    remember(host, daemon)
+    require_ports(site, known)
+    if is_new:
+        remember(host, daemon)
     try:
         write(site)
         run(site, host.units.restart)
@@ -104,12 +105,11 @@ def require_program(site: Site) -> None:
         )
 
 
-def require_ports(site: Site) -> None:
+def require_ports(site: Site, known: Daemon | None) -> None:
     """Raises AgentError (`port_taken`)."""
-    if site.state().state == "running":
-        return  # it may be this very daemon
+    its_own = site.kind.ports(known.options) if known and site.state().state == "running" else []
     for port in site.kind.ports(site.daemon.options):
-        if site.listens(port):
+        if port not in its_own and site.listens(port):
             raise port_taken(site.daemon.address or "this host", port)
 
 

@@ -62,6 +62,12 @@ def installed(settings: Settings) -> dict[str, str]:
     return found
 
 
+def as_debian_calls_them(packages: dict[str, str]) -> dict[str, str]:
+    """The server compares them with what the types of daemons name."""
+    names = {theirs: ours for ours, theirs in OF_RED_HAT.items()}
+    return {names.get(name, name): version for name, version in packages.items()}
+
+
 def upstream(version: str) -> str:
     """`16.2.15` of Debian's `16.2.15+ds-0+deb12u2`."""
     found = re.match(r"(?:\d+:)?([\d.]*\d)", version)

@@ -10,8 +10,10 @@ from typing import Any
 from .. import daemons, programs
 from ..problems import AgentError
 from ..settings import Settings
-from . import digest, facts, inventory, packaged, packages
+from . import digest, facts, inventory, mgr_module, packaged, packages
+from .access import is_ours
 from .host import Host
+from .inputs import monitor_address
 from .site import Site, all_daemons
 from .units import UnitState
 
@@ -32,7 +34,7 @@ def of(host: Host, found: daemons.Found | None = None) -> Report:
         "facts": facts.gather(settings.hostname),
         "runs_units_by": host.units.kind,
         "ceph_version": programs.ceph_version(settings),
-        "packages": packages.installed(settings),
+        "packages": packages.as_debian_calls_them(packages.installed(settings)),
         "clusters": _clusters(host),
         "daemons": _daemons(host, found or daemons.look(settings)),
         "disks": disks.devices,
@@ -61,7 +63,13 @@ def _clusters(host: Host) -> dict[str, Any]:
         except AgentError:
             access = False
         mon_host = conf.options["global"].get("mon_host", "")
-        clusters[conf.fsid] = {"conf": str(conf.path), "mon_host": mon_host, "access": access}
+        clusters[conf.fsid] = {
+            "conf": str(conf.path),
+            "mon_host": mon_host,
+            "access": access,
+            "ours": is_ours(host, conf.fsid, conf.path),
+            "mgr_module": mgr_module.digest(host, conf.fsid),
+        }
     return clusters
 
 
@@ -104,7 +112,11 @@ def _ours(site: Site, unit: UnitState, service: Report | None) -> Report:
         "ours": True,
         "state": state,
         "version": version,
-        "ports": site.kind.ports(daemon.options),
+        "ports": monitor_address(daemon.address)[1]
+        if daemon.type == "mon"
+        else site.kind.ports(daemon.options),
+        "address": daemon.address,
+        "options": digest.of(dict(daemon.options)),
         "why": ": ".join([unit.why, *words]) if unit.why else "",
     }
 

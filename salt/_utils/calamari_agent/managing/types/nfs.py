@@ -47,6 +47,7 @@ class Nfs(DaemonType):
     program = "ganesha.nfsd"
     packages = ("nfs-ganesha", "nfs-ganesha-ceph", "nfs-ganesha-rados-grace")
     needs_service_id = True
+    needs_osds = True
     options = {"port": "Port; by default 2049."}
 
     def ports(self, options: Mapping[str, Any]) -> list[int]:
@@ -62,7 +63,7 @@ class Nfs(DaemonType):
         """The pool, the object that lists the exports, and this gateway's place among the others."""
         pools = {pool["pool_name"] for pool in site.client.json("osd dump")["pools"]}
         if POOL not in pools:
-            site.client.bytes("osd pool create", pool=POOL)
+            site.client.bytes("osd pool create", pool=POOL, yes_i_really_mean_it=True)
             site.client.bytes("osd pool application enable", pool=POOL, app="nfs")
         namespace, exports = _namespace(site), f"conf-nfs.{_namespace(site)}"
         rados = ["rados", *self._login(site), "--pool", POOL, "--namespace", namespace]
@@ -70,6 +71,7 @@ class Nfs(DaemonType):
         tools.run(
             "ganesha-rados-grace", "--cephconf", str(site.conf), "--userid", self._user(site),
             "--pool", POOL, "--ns", namespace, "add", site.daemon.id, more=self.environment(site),
+            accepted=(1,) if (site.directory / "ganesha.conf").exists() else (),  # it is there
         )  # fmt: skip
         text = CONFIGURATION.format(
             port=self.ports(site.daemon.options)[0],

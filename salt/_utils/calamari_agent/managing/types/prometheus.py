@@ -25,6 +25,8 @@ class Prometheus(MonitoringType):
     port = 9090
     options = {
         "port": PORT.format(port),
+        "retention_time": "How long figures are kept, such as 15d.",
+        "retention_size": "How much room they may take, such as 50GB.",
         "targets": "What to scrape besides the managers: `{job: [host:port]}`.",
         "alertmanagers": "Where alerts go: a list of `host:port`.",
     }
@@ -55,7 +57,11 @@ class Prometheus(MonitoringType):
 
     def arguments(self, site: Site) -> list[str]:
         place = site.directory
-        return [f"--config.file={place}/prometheus.yml", f"--storage.tsdb.path={place}/data"]
+        words = [f"--config.file={place}/prometheus.yml", f"--storage.tsdb.path={place}/data"]
+        for limit in ("time", "size"):
+            if value := site.daemon.options.get(f"retention_{limit}"):
+                words.append(f"--storage.tsdb.retention.{limit}={value}")
+        return words
 
 
 def _enable_module(site: Site) -> None:

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from ..daemon_type import CephDaemonType
-from ..refusals import invalid
 
 if TYPE_CHECKING:
     from ..site import Site
@@ -24,6 +24,7 @@ class Rgw(CephDaemonType):
         "rgw_realm": "Realm of a gateway that shares its objects with other sites; it must exist.",
         "rgw_zone": "Zone of that realm.",
         "rgw_frontend_port": "Port; by default 80, with `ssl` 443.",
+        "rgw_frontend_type": "Its web server: beast.",
         "ssl": "Whether it speaks HTTPS.",
         "rgw_frontend_ssl_certificate": "Where its certificate and key are: a file on the host, or "
         "`config://<name>` in Ceph's store of keys.",
@@ -31,6 +32,17 @@ class Rgw(CephDaemonType):
 
     def ports(self, options: Mapping[str, Any]) -> list[int]:
         return [int(options.get("rgw_frontend_port") or (443 if options.get("ssl") else 80))]
+
+    def objections(self, options: Mapping[str, Any]) -> dict[str, str]:
+        if options.get("rgw_frontend_type") not in (None, "beast"):
+            return {"rgw_frontend_type": "can only be beast"}
+        place = options.get("rgw_frontend_ssl_certificate")
+        if (place or options.get("ssl")) and not re.fullmatch(r"(/|config://)\S+", str(place)):
+            return {
+                "rgw_frontend_ssl_certificate": "must name a file on the host, or config://NAME after"
+                " `ceph config-key set NAME -i FILE`: a private key does not pass through Calamari"
+            }
+        return {}
 
     def entity(self, ident: str) -> str:
         return f"client.rgw.{ident}"
@@ -45,8 +57,6 @@ class Rgw(CephDaemonType):
         frontend = f"beast {'ssl_' if options.get('ssl') else ''}"
         frontend += f"endpoint={at}" if at else f"port={port}"
         if options.get("ssl"):
-            if not options.get("rgw_frontend_ssl_certificate"):
-                raise invalid("options", "ssl needs rgw_frontend_ssl_certificate")
             frontend += f" ssl_certificate={options['rgw_frontend_ssl_certificate']}"
         places = {
             f"rgw-{part}": options[f"rgw_{part}"]

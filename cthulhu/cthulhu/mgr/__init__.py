@@ -1,0 +1,1 @@
+"""The other end of Calamari's module of ceph-mgr (`minion/mgr/calamari`, docs/ceph-orch.md)."""

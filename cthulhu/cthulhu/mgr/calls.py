@@ -1,0 +1,163 @@
+"""Calls of `ceph orch`: JSON to the Python interface and back, within a time that a manager can wait."""
+
+from __future__ import annotations
+
+import errno
+import inspect
+from collections import deque
+from collections.abc import Callable
+from typing import Any
+
+import gevent
+import msgspec
+from gevent.event import AsyncResult
+
+from ..events.eventer import Severity
+from ..orchestrator.calamari import CalamariOrchestrator
+from ..orchestrator.interface import (
+    Completion,
+    DeviceLightLoc,
+    InventoryFilter,
+    OrchestratorError,
+    ProgressReference,
+    ServiceDescription,
+)
+from ..orchestrator.interface.completion import raise_if_exception
+from ..orchestrator.specs import HostSpec, ServiceSpec
+from ..orchestrator.specs.making import plain
+from ..orchestrator.times import to_text
+
+PATIENCE = 1.3
+"""Seconds; the module waits a little longer."""
+KEPT = 20.0
+"""Seconds for which an outcome that came late waits for the same call."""
+FOLLOWED = 50
+READS = (
+    "available",
+    "describe_",
+    "get_",
+    "host_ok",
+    "list_",
+    "plan",
+    "preview_",
+    "remove_osds_status",
+)
+CONFIRMATIONS = ("yes_i_really_mean_it", "keep_conf_keyring")
+"""Arguments of later releases that ask for what is done anyway."""
+
+
+def _specs(given: Any) -> Any:
+    if isinstance(given, list):
+        return [_specs(each) for each in given]
+    return (HostSpec if given.get("service_type") == "host" else ServiceSpec).from_json(given)
+
+
+ARGUMENTS: dict[str, Callable[[Any], Any]] = {
+    **dict.fromkeys(("spec", "specs", "host_spec", "drive_group", "osdspecs"), _specs),
+    "host_filter": lambda given: InventoryFilter(given.get("labels"), given.get("hosts")),
+    "locations": lambda given: [DeviceLightLoc(*each) for each in given],
+}
+
+
+class Calls:
+    """Of one cluster. A call that has to ask a host may take too long: it goes on, and the same call
+    again gets its outcome instead of doing it twice."""
+
+    def __init__(self, api: CalamariOrchestrator) -> None:
+        self._api = api
+        self._late: dict[bytes, AsyncResult[Any]] = {}
+        self._followed: deque[ProgressReference] = deque(maxlen=FOLLOWED)
+        self._names = {"available", "set_unmanaged"}
+        self._names |= {name for name, it in api.get_feature_set().items() if it["available"]}
+
+    def answer(self, name: str, given: dict[str, Any]) -> Any:
+        """Raises OrchestratorError, CalamariError."""
+        key = msgspec.json.encode([name, given])
+        outcome = self._late.pop(key, None)
+        if outcome is None:
+            arguments, outcome = self._arguments(name, given), AsyncResult()
+            gevent.spawn(self._run, name, arguments, outcome)
+        outcome.wait(PATIENCE)
+        if outcome.ready():
+            return outcome.get()
+        self._late[key] = outcome
+        outcome.rawlink(lambda late: gevent.spawn_later(KEPT, self._forget, key, late))
+        if given.get("refresh"):
+            return self.answer(name, {**given, "refresh": False})
+        why = (
+            self._api.available()[1]
+            or "A host has been asked through salt-master, and has not answered yet"
+        )
+        raise OrchestratorError(
+            f"{why}. Calamari goes on with it: repeat the command for the outcome",
+            -errno.EINPROGRESS,
+        )
+
+    def progress(self) -> dict[str, Any]:
+        """Of the changes that are not effective yet; a failure is told once."""
+        for reference in list(self._followed):
+            reference.update()
+        open_ones = [each for each in self._followed if not each.effective]
+        self._followed = deque((each for each in open_ones if not each.exception), FOLLOWED)
+        return {
+            "progress": {each.progress_id: [each.message, each.progress] for each in open_ones},
+            "failed": {
+                each.progress_id: str(each.exception) for each in open_ones if each.exception
+            },
+        }
+
+    def _forget(self, key: bytes, outcome: AsyncResult[Any]) -> None:
+        if self._late.get(key) is outcome:
+            del self._late[key]
+
+    def _arguments(self, name: str, given: dict[str, Any]) -> dict[str, Any]:
+        if name not in self._names:
+            raise OrchestratorError(f"Calamari does not support {name}", -errno.ENOENT)
+        known = inspect.signature(getattr(self._api, name)).parameters
+        for key, value in given.items():
+            if value and key not in known and key not in CONFIRMATIONS:
+                raise OrchestratorError(
+                    f"Calamari does not support --{key.replace('_', '-')}: leave it out"
+                )
+        return {
+            key: ARGUMENTS[key](value) if key in ARGUMENTS else value
+            for key, value in given.items()
+            if key in known and value is not None
+        }
+
+    def _run(self, name: str, arguments: dict[str, Any], outcome: AsyncResult[Any]) -> None:
+        try:
+            result = getattr(self._api, name)(**arguments)
+            if isinstance(result, Completion):
+                result = self._finish(result)
+            outcome.set(_json(result) if name.startswith(READS) else self._taken(name, result))
+        except Exception as error:  # raised again where somebody waits for it
+            outcome.set_exception(error)
+
+    def _finish(self, completion: Completion[Any]) -> Any:
+        completion.advance()
+        while not completion.is_finished:
+            gevent.sleep(0.02)
+            completion.advance()
+        result, new = raise_if_exception(completion), completion.progress_reference
+        if new is not None:
+            others = (each for each in self._followed if each.message != new.message)
+            self._followed = deque([*others, new], FOLLOWED)
+        return result
+
+    def _taken(self, name: str, result: Any) -> Any:
+        """A change is an event; its caller hears when nothing can come of it for now."""
+        api, lines = self._api, result if isinstance(result, list) else [result or name]
+        api.manager.eventer.emit(Severity.INFO, f"ceph orch: {'; '.join(lines)}", fsid=api.fsid)
+        _, why, more = api.available()
+        if why := why or ("The orchestrator is paused" if more["paused"] else ""):
+            lines = [*lines, f"It has to wait. {why}"]
+        return lines if isinstance(result, list) else "\n".join(lines)
+
+
+def _json(result: Any) -> Any:
+    if isinstance(result, list):
+        return [_json(each) for each in result]
+    if isinstance(result, ServiceDescription) and result.deleted:
+        return {**result.to_json(), "deleted": to_text(result.deleted)}
+    return plain(result)

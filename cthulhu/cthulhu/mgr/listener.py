@@ -1,0 +1,85 @@
+"""HTTPS for the managers' module: `POST /v1/<fsid>/<name>` with a token (docs/wire.md)."""
+
+from __future__ import annotations
+
+import errno
+import logging
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+import msgspec
+from gevent import socket, ssl
+from gevent.pywsgi import WSGIServer
+
+from ..orchestrator.calamari.answering import told
+from ..orchestrator.interface import OrchestratorError
+
+log = logging.getLogger(__name__)
+
+MAX_BODY = 4 << 20
+MOST_CONNECTIONS = 500
+SILENCE = 30.0
+"""Seconds after which a connection is closed on which nothing comes."""
+STRANGER = "Calamari does not know this token: run `calamari-ctl mgr-module install` there"
+
+
+class Listener(WSGIServer):
+    """`admits` judges fsid and token; `answer` gets fsid, name and body."""
+
+    def __init__(
+        self,
+        address: tuple[str, int],
+        certificate: Path,
+        admits: Callable[[str, str], bool],
+        answer: Callable[[str, str, dict[str, Any]], Any],
+    ) -> None:
+        self._admits = admits
+        self._answer = answer
+        self._context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        self._context.load_cert_chain(certificate)
+        # With a SERVER_NAME it asks no name server for one
+        super().__init__(
+            address,
+            self._serve,
+            spawn=MOST_CONNECTIONS,
+            log=None,
+            error_log=log,
+            environ={"SERVER_NAME": "calamari"},
+        )
+
+    def handle(self, connection: socket.socket, address: Any) -> None:
+        try:
+            connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            connection.settimeout(SILENCE)
+            with self._context.wrap_socket(connection, server_side=True) as secure:
+                super().handle(secure, address)
+        except OSError as error:
+            log.debug("The connection from %s has ended: %s", address[0], error)
+
+    def _serve(self, environ: dict[str, Any], start_response: Any) -> list[bytes]:
+        fsid, _, name = environ["PATH_INFO"].removeprefix("/v1/").partition("/")
+        token = environ.get("HTTP_AUTHORIZATION", "").removeprefix("Token ")
+        if self._admits(fsid, token):
+            status, headers = "200 OK", []
+            reply = self._reply(fsid, name, environ["wsgi.input"].read(MAX_BODY + 1))
+        else:
+            status, headers = "403 Forbidden", [("Connection", "close")]
+            reply = {"error": STRANGER, "errno": -errno.EACCES}
+        body = msgspec.json.encode(reply)
+        start_response(status, [*headers, ("Content-Length", str(len(body)))])
+        return [body]
+
+    def _reply(self, fsid: str, name: str, body: bytes) -> dict[str, Any]:
+        if len(body) > MAX_BODY:
+            return {"error": f"At most {MAX_BODY >> 20} MiB are taken", "errno": -errno.E2BIG}
+        try:
+            given = msgspec.json.decode(body, type=dict[str, Any])
+            return {"result": told(lambda: self._answer(fsid, name, given))}
+        except OrchestratorError as error:
+            return {"error": str(error), "errno": error.errno}
+        except msgspec.DecodeError as error:
+            return {"error": str(error), "errno": -errno.EINVAL}
+        except Exception:  # edge of the process: the caller gets words, the log the traceback
+            log.exception("%s of %s failed", name, fsid)
+            return {"error": "Calamari failed at this; see cthulhu's log", "errno": -errno.EIO}

@@ -1,0 +1,39 @@
+"""Tickets of `ceph calamari login`: each lets one browser in, within two minutes."""
+
+from __future__ import annotations
+
+import re
+import secrets
+import time
+
+from ..errors import Invalid, NotFound
+
+LASTS = 120.0
+MOST = 100
+
+
+class Tickets:
+    def __init__(self) -> None:
+        self._open: dict[str, tuple[float, str]] = {}
+
+    def issue(self, fsid: str, page: str) -> str:
+        """Returns the path that a browser opens. Raises Invalid."""
+        if not re.fullmatch(r"(/?\w[\w.:-]{0,99}+){0,5}/?", page, re.ASCII):
+            raise Invalid("The page is one of the cluster's, such as osds or osds/3", field="page")
+        if len(self._open) >= MOST:
+            del self._open[next(iter(self._open))]
+        ticket = secrets.token_urlsafe(32)
+        self._open[ticket] = (
+            time.monotonic() + LASTS,
+            f"/cluster/{fsid}/{page.strip('/')}".rstrip("/"),
+        )
+        return f"/enter?token={ticket}"
+
+    def redeem(self, ticket: str) -> str:
+        """Returns the page that it leads to. Raises NotFound."""
+        until, page = self._open.pop(ticket, (0.0, ""))
+        if time.monotonic() > until:
+            raise NotFound(
+                "This address has been used, or is too old: `ceph calamari login` makes another"
+            )
+        return page

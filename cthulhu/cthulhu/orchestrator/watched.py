@@ -1,0 +1,41 @@
+"""Hosts of a cluster on which Calamari runs nothing, in the form of those on which it does."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ..clock import now
+from ..cluster.server_state import ServerState
+from ..cluster.servers import ServerMonitor
+from ..persistence.orchestrator import WantedHost
+from .daemon_types import TYPES
+from .reports import DaemonReport, HostReport
+from .world import HostNow, World
+
+
+def with_watched(world: World, servers: ServerMonitor) -> World:
+    """For lists: nothing can be done on these hosts."""
+    watched = {
+        server.hostname: _host(server, world.fsid)
+        for server in servers.servers(world.fsid)
+        if server.hostname not in world.hosts
+        # One that was removed still remembers the daemons that it had
+        and not (server.manage and all(key.fsid != world.fsid for key in server.claims))
+    }
+    return replace(world, hosts={**world.hosts, **watched})
+
+
+def _host(server: ServerState, fsid: str) -> HostNow:
+    daemons = tuple(
+        DaemonReport(
+            *key, state="running" if service.running else "stopped", version=service.version
+        )
+        for key, service in server.services.items()
+        if key.fsid == fsid and key.type in TYPES
+    )
+    heard = server.last_contact or now()
+    report = HostReport(
+        server.hostname, address=server.fqdn, sent_at=heard.timestamp(), daemons=daemons
+    )
+    wanted = WantedHost(server.hostname, server.fqdn, server.minion_id or "", heard, "")
+    return HostNow(wanted, report, server.agent_state not in ("late", "unknown"))

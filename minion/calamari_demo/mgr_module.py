@@ -1,0 +1,32 @@
+"""Calamari's module in the demonstration's manager. Its hosts only report, so it is put there by hand."""
+
+from __future__ import annotations
+
+from calamari_agent.managing.mgr_module import BACKEND, NAME
+from calamari_demo.ceph_cluster import CephCluster
+from calamari_demo.errors import CommandFailed, DemoError
+from calamari_demo.patience import computing, wait_while_it_moves
+from calamari_demo.server import CalamariServer
+
+
+def enable(ceph: CephCluster) -> None:
+    """Also in a cluster that was made without it. CommandFailed."""
+    if NAME not in ceph.command("mgr dump")["modules"]:
+        ceph.ceph("mgr", "module", "enable", NAME, "--force")
+    ceph.command("config set", who="mgr", name=BACKEND, value=NAME, force=True)
+
+
+def connect(ceph: CephCluster, server: CalamariServer) -> None:
+    """At each start: ports may have changed. DemoError."""
+    link = server.ctl("mgr-module", "link", "--cluster", ceph.fsid).stdout
+
+    def missing() -> str | None:
+        try:
+            with ceph.commands() as command:
+                command.mgr("calamari connect", inbuf=link.encode())
+        except CommandFailed as error:
+            return str(error)
+        return None
+
+    if why := wait_while_it_moves(missing, 60, 0.5, computing(ceph.directory, ["mgr.x"])):
+        raise DemoError(f"The manager's module does not reach Calamari: {why}")

@@ -1,0 +1,110 @@
+"""Ceph's orchestrator interface: each method is handed to the one of its name in cthulhu.
+
+Arguments travel by the names that this release of Ceph gives them. Callers live in other
+interpreters, so that their objects are instances of no class of ours.
+"""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Callable
+from types import SimpleNamespace
+from typing import Any
+
+import orchestrator
+from ceph.deployment.service_spec import service_spec_allow_invalid_from_json
+from ceph.utils import str_to_datetime
+from orchestrator import Orchestrator, OrchestratorError, OrchResult
+
+from .link import LinkError
+
+
+class OsdRemoval(SimpleNamespace):
+    """As `ceph orch osd rm status` and the Dashboard read one of cephadm's."""
+
+    def drain_status_human(self) -> str:
+        return str(self.phase)
+
+    def get_pg_count(self) -> Any:
+        return "n/a" if self.pgs is None else self.pgs
+
+    def to_json(self) -> dict[str, Any]:
+        return dict(vars(self))
+
+
+def _service(row: dict[str, Any]) -> Any:
+    deleted = row.pop("deleted", None)
+    with service_spec_allow_invalid_from_json():  # of daemons that nobody has specified
+        service = orchestrator.ServiceDescription.from_json(row)
+    service.deleted = deleted and str_to_datetime(deleted)
+    return service
+
+
+ROWS: dict[str, Callable[[Any], Any]] = {
+    "get_hosts": orchestrator.HostSpec.from_json,
+    "get_inventory": orchestrator.InventoryHost.from_json,
+    "describe_service": _service,
+    "list_daemons": orchestrator.DaemonDescription.from_json,
+    "remove_osds_status": lambda row: OsdRemoval(**row),
+}
+"""Methods that answer with a list of objects."""
+PLAIN = """
+    add_host remove_host drain_host update_host_addr add_host_label remove_host_label get_facts
+    host_ok_to_stop enter_host_maintenance exit_host_maintenance rescan_host
+    apply plan remove_service service_action set_unmanaged set_unmanaged_flag
+    apply_mon apply_mgr apply_mds apply_rgw apply_rbd_mirror apply_nfs apply_iscsi apply_crash
+    apply_prometheus apply_node_exporter apply_alertmanager
+    add_daemon daemon_action remove_daemons
+    create_osds apply_drivegroups preview_osdspecs remove_osds stop_remove_osds
+    zap_device blink_device_light
+"""
+"""Those whose answer is texts, or JSON as it is."""
+
+
+class Backend(Orchestrator):
+    def ask(self, name: str, body: dict[str, Any]) -> Any:
+        """Raises LinkError."""
+        raise NotImplementedError
+
+    def available(self) -> tuple[bool, str, dict[str, Any]]:
+        try:
+            yes, why, more = self.ask("orch/available", {})
+        except LinkError as error:
+            return False, str(error), {}
+        return yes, why, more
+
+    def pause(self) -> None:
+        self.ask("orch/pause", {})
+
+    def resume(self) -> None:
+        self.ask("orch/resume", {})
+
+    def cancel_completions(self) -> None:
+        self.ask("orch/cancel_completions", {})
+
+
+def _handed_on(name: str) -> Callable[..., Any]:
+    signature = inspect.signature(getattr(Orchestrator, name))
+
+    def method(self: Backend, *args: Any, **kwargs: Any) -> Any:
+        _, *given = signature.bind_partial(self, *args, **kwargs).arguments.items()
+        try:
+            result = self.ask(f"orch/{name}", {key: _plain(value) for key, value in given})
+        except LinkError as error:
+            return OrchResult(None, OrchestratorError(str(error), error.code))
+        return OrchResult([ROWS[name](row) for row in result] if name in ROWS else result)
+
+    return method
+
+
+def _plain(value: Any) -> Any:
+    if isinstance(value, (list, tuple, set)):
+        return [_plain(item) for item in value]
+    if hasattr(value, "to_json"):
+        return {"service_type": value.service_type, **value.to_json()}
+    return vars(value) if hasattr(value, "__dict__") else value
+
+
+for _name in (*ROWS, *PLAIN.split()):
+    if hasattr(Orchestrator, _name):
+        setattr(Backend, _name, _handed_on(_name))

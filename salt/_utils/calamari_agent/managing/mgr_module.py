@@ -1,0 +1,128 @@
+"""Calamari's module of ceph-mgr: its files on this host, and its place in the cluster.
+
+No manager has to be restarted for it: each starts anew by itself when a module is enabled or
+disabled, and then finds what is in its directory.
+"""
+
+from __future__ import annotations
+
+import errno
+import json
+import re
+import time
+from pathlib import Path
+from typing import Any
+
+from ..mon_client import MonClient
+from ..problems import CommandError, in_words
+from . import digest as digests
+from . import files, sealing
+from .host import Host
+from .inputs import Document, Object, Text, Uuid
+from .refusals import invalid, refusal
+
+NAME = "calamari"
+MODULES = Path("/usr/share/ceph/mgr")
+BACKEND = "mgr/orchestrator/orchestrator"
+LOADED_WITHIN = 120.0
+NOT_YET = (
+    errno.EINVAL,
+    errno.EOPNOTSUPP,
+    errno.ETIMEDOUT,
+    errno.EAGAIN,
+    errno.EIO,
+    errno.ENOENT,
+    errno.EINTR,
+)
+"""What a manager answers while it starts."""
+
+
+def digest(host: Host, fsid: str) -> str:
+    """Of the module that was put here for this cluster; empty: none."""
+    if not _mark(host, fsid).exists():
+        return ""
+    return digests.of({path.name: path.read_text() for path in (MODULES / NAME).glob("*.py")})
+
+
+def put_module(host: Host, fsid: Uuid, code: Object) -> dict[str, Any]:
+    """`code`: name to text of its files."""
+    if not all(re.fullmatch(r"\w+\.py", name) for name in code):
+        raise invalid("code", "must be files of Python, without directories")
+    if not (MODULES / "mgr_module.py").exists():
+        raise refusal(
+            "package_missing",
+            f"This host has no modules of ceph-mgr in {MODULES}: its manager runs in a container, or not from Ceph's packages",
+            "Calamari's module needs managers that run from packages on the host",
+            errno.ENOENT,
+        )
+    with host.alone("mgr-module"):
+        place = files.make_directory(MODULES / NAME, mode=0o755)
+        for name in sorted(code, key=lambda name: name == "module.py"):  # which makes it a module
+            files.write(place / name, code[name], mode=0o644)
+        for path in place.iterdir():
+            if path.name not in code:
+                files.remove(path)
+        files.make_directory(_mark(host, fsid).parent)
+        files.write(_mark(host, fsid), "")
+    return {}
+
+
+def remove_module(host: Host, fsid: Uuid) -> dict[str, Any]:
+    """The files go with the last cluster that uses them."""
+    mark = _mark(host, fsid)
+    with host.alone("mgr-module"):
+        if list(mark.parent.glob("*")) == [mark]:
+            files.remove(MODULES / NAME)
+        files.remove(mark)
+    return {}
+
+
+def enable_module(host: Host, fsid: Uuid, link: Document) -> dict[str, Any]:
+    """Load it anew, tell it the way to Calamari, and make it the backend of `ceph orch`."""
+    told = json.loads(sealing.unseal(link, host.settings.pki_dir / "minion.pem")["link"])
+    told["host"] = told["host"] or host.settings.master
+    with host.connect(fsid) as client:
+        before = client.json("mgr dump")
+        if NAME in before["modules"]:
+            client.bytes("mgr module disable", module=NAME)
+        force = "--force" if _is_before_quincy(client) else True
+        client.bytes("mgr module enable", module=NAME, force=force)
+        _connect(client, before["active_gid"], json.dumps(told).encode())
+        # Without force the monitors take only the backends that come with Ceph
+        client.bytes("config set", who="mgr", name=BACKEND, value=NAME, force=True)
+    return {}
+
+
+def _is_before_quincy(client: MonClient) -> bool:
+    """Switches were words then."""
+    return int(client.json("mon dump")["min_mon_release"]) < 17
+
+
+def _connect(client: MonClient, former: int, link: bytes) -> None:
+    deadline = time.monotonic() + LOADED_WITHIN
+    code, said = errno.ETIMEDOUT, "No manager has become active"
+    while time.monotonic() < deadline and abs(code) in NOT_YET:
+        time.sleep(0.5)
+        now = client.json("mgr dump")
+        if now["available"] and now["active_gid"] != former:
+            code, _, said = client.raw({"prefix": "calamari connect"}, link, ["mgr"])
+    if code:
+        raise CommandError(abs(code), in_words(abs(code), said))
+
+
+def disable_module(host: Host, fsid: Uuid, backend: Text) -> dict[str, Any]:
+    """Leave nothing of it in the cluster. `backend`: the one of before, or empty."""
+    with host.connect(fsid) as client:
+        for option in client.json("config dump"):
+            is_backend = (option["name"], option["value"]) == (BACKEND, NAME)
+            if is_backend and backend:
+                client.bytes("config set", who="mgr", name=BACKEND, value=backend, force=True)
+            elif is_backend or option["name"].startswith(f"mgr/{NAME}/"):
+                client.bytes("config rm", who=option["section"], name=option["name"])
+        client.bytes("mgr module disable", module=NAME)
+        client.bytes("config-key rm", key=f"mgr/{NAME}/link")
+    return {}
+
+
+def _mark(host: Host, fsid: str) -> Path:
+    return host.places.home / "mgr-module" / fsid
