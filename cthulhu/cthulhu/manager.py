@@ -15,6 +15,7 @@ from .cluster.monitor import ClusterMonitor
 from .cluster.servers import ServerMonitor
 from .cluster.sync_objects import SyncType
 from .config import Config
+from .declared.registry import Registry
 from .errors import GatewayError, GatewayUnavailable, NotFound
 from .events.eventer import Eventer
 from .events.keys import KeyWatch
@@ -75,6 +76,7 @@ class Manager:
         self.orchestrator = Engine(
             self.store, self.hosts, self.requests, self.cluster, self.stream, self.flags
         )
+        self.declared = Registry(self)
         self.modules = Modules(self)
         self._clusters: dict[str, ClusterMonitor] = {}
 
@@ -88,6 +90,7 @@ class Manager:
             self._add_cluster(stored.fsid, stored.name).restore(stored)
         self.hosts.restore()
         self.orchestrator.restore()
+        self.declared.restore()
         self.requests.resume()
         self.flags.restore()
         self.flags.start()
@@ -113,6 +116,7 @@ class Manager:
         self.requests.forget_cluster(fsid)
         self.flags.forget_cluster(fsid)
         self.alerts.forget_cluster(fsid)
+        self.declared.release(fsid)
         self.orchestrator.forget_cluster(fsid)
         del self._clusters[fsid]
         self.servers.forget_cluster(fsid)

@@ -263,3 +263,27 @@ def disable_module(
     """Take it out of the cluster. `fsid`, `backend` (the one of before, or empty)."""
     answer: dict[str, Any] = _call("disable_module", arguments, request_key, not_after)
     return answer
+
+
+def erase(
+    arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
+) -> dict[str, Any]:
+    """Remove all that a cluster without daemons has left here. `fsid`, `disks`? (wipe them)."""
+    answer: dict[str, Any] = _call("erase", arguments, request_key, not_after)
+    return answer
+
+
+def give_peer(
+    arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
+) -> dict[str, Any]:
+    """Let another cluster mirror a pool. `fsid`, `pool`, `mode`, `site`, `public_key`."""
+    answer: dict[str, Any] = _call("give_peer", arguments, request_key, not_after)
+    return answer
+
+
+def take_peer(
+    arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
+) -> dict[str, Any]:
+    """Mirror it here. `fsid`, `pool`, `mode`, `site`, `sealed` (of `give_peer`)."""
+    answer: dict[str, Any] = _call("take_peer", arguments, request_key, not_after)
+    return answer

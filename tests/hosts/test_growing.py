@@ -40,9 +40,9 @@ print(call("GET", "/bucket/object").decode())
 
 
 def test_ceph_itself_sees_what_was_wanted(grown: Grown) -> None:
-    assert grown.ceph("status")["health"]["status"] == "HEALTH_OK"
+    grown.until(lambda: grown.ceph("status")["health"]["status"] == "HEALTH_OK")
     quorum = grown.ceph("quorum_status")
-    assert sorted(quorum["quorum_names"]) == ["a", "b", "c"]
+    assert len(quorum["quorum_names"]) == len(quorum["monmap"]["mons"]) == 3
     tree = {node["name"]: node for node in grown.ceph("osd", "tree")["nodes"]}
     assert {"n1", "n2", "n3", "n4"} <= tree.keys()
     assert all(len(tree[host]["children"]) == 1 for host in grown.hosts)
@@ -73,6 +73,7 @@ def test_an_object_is_put_into_the_gateway(grown: Grown) -> None:
 
 
 def test_the_same_once_more_changes_nothing(grown: Grown) -> None:
+    grown.wait_until_settled()
     before = grown.headlines()
     for spec in SERVICES:
         assert grown.admin.post(grown.path("service"), {"spec": spec}).status_code == 304

@@ -32,6 +32,13 @@ class Calls:
     def cluster(self) -> str:
         """The fsid that was given, or that of the only cluster."""
         known = self.client.list("cluster").decode()
+        declared = (
+            {row["id"]: row["fsid"] for row in self.client.list("cluster_spec").decode()}
+            if self._given
+            else {}
+        )
+        if self._given in declared:
+            return str(declared[self._given])
         found = [each["id"] for each in known if self._given in (None, each["id"], each["name"])]
         if len(found) == 1:
             return str(found[0])
@@ -52,6 +59,14 @@ class Calls:
             time.sleep(LOOK)
         if row["error"]:
             raise CommandError(row["error_message"])
+
+
+def read_file(name: str) -> bytes:
+    """Raises CommandError."""
+    try:
+        return sys.stdin.buffer.read() if name == "-" else Path(name).read_bytes()
+    except OSError as error:
+        raise CommandError(f"{name}: {error.strerror}") from error
 
 
 def table(rows: Iterable[Sequence[object]], head: Sequence[str]) -> None:
@@ -158,10 +173,7 @@ def service_list(options: argparse.Namespace, config: Config) -> None:
 def service_apply(options: argparse.Namespace, config: Config) -> None:
     from cthulhu.orchestrator.specs import HostSpec, read_specs
 
-    try:
-        raw = sys.stdin.buffer.read() if options.file == "-" else Path(options.file).read_bytes()
-    except OSError as error:
-        raise CommandError(f"{options.file}: {error.strerror}") from error
+    raw = read_file(options.file)
     calls = Calls(options, config)
     fsid = calls.cluster()
     found = read_specs(raw)

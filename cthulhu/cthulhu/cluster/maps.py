@@ -64,6 +64,8 @@ class MdsInfo(msgspec.Struct):
 
 
 class RankMap(msgspec.Struct):
+    fs_name: str = ""
+    max_mds: int = 1
     info: dict[str, MdsInfo] = {}
 
 

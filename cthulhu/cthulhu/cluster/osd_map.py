@@ -156,6 +156,7 @@ class OsdMap(msgspec.Struct, dict=True):
     """An OSD that is fuller takes no copies from others."""
     require_osd_release: str = ""
     """The oldest release an OSD may be of, such as `pacific`; empty when the mon does not say."""
+    stretch_mode: dict[str, Any] = {}
     tree: Tree = msgspec.field(default_factory=Tree)
     crush: Crush = msgspec.field(default_factory=Crush)
     crush_version: int = 0

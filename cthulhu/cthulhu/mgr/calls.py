@@ -41,6 +41,8 @@ READS = (
     "plan",
     "preview_",
     "remove_osds_status",
+    "upgrade_check",
+    "upgrade_status",
 )
 CONFIRMATIONS = ("yes_i_really_mean_it", "keep_conf_keyring")
 """Arguments of later releases that ask for what is done anyway."""

@@ -55,8 +55,14 @@ def row_of(manager: Manager, world: World) -> BackendRow:
 
 def install(manager: Manager, fsid: str, replace: bool) -> None:
     """Once more makes a new token, and switches it on anew. Raises Conflict, NotManaged."""
-    managers, options = manager.cluster(fsid).view.ask([("mgr metadata", {}), ("config dump", {})])
-    world = manager.orchestrator.look(fsid)
+    _want(manager, fsid, "installed", check(manager, manager.orchestrator.look(fsid), replace))
+
+
+def check(manager: Manager, world: World, replace: bool) -> str:
+    """The backend that it would replace. Raises Conflict, NotManaged."""
+    managers, options = manager.cluster(world.fsid).view.ask(
+        [("mgr metadata", {}), ("config dump", {})]
+    )
     for mgr in managers:
         _check(manager, world, mgr)
     backend = next((each["value"] for each in options if each["name"] == BACKEND), "")
@@ -67,7 +73,7 @@ def install(manager: Manager, fsid: str, replace: bool) -> None:
             f"{backend} is the backend of ceph orch: --replace-backend takes its place",
             field="replace_backend",
         )
-    _want(manager, fsid, "installed", backend)
+    return str(backend)
 
 
 def _check(manager: Manager, world: World, mgr: dict[str, Any]) -> None:

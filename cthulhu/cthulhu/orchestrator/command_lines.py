@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import shlex
 from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
@@ -60,6 +61,20 @@ def lines_for(
             yield ["osd", verb, *wipe, *force, str(given["osd"])], ""
         case ("osd_removal", "DELETE", osd):
             yield ["osd", "keep", osd], ""
+        case ("cluster_spec", "PUT", name):
+            text = given["document"]
+            yield (
+                ["apply", "--name", name, "-f", "-"],
+                (text if isinstance(text, str) else json.dumps(text)).rstrip() + "\n",
+            )
+        case ("cluster_spec", "DELETE", name):
+            yield ["declared", "delete", name], ""
+        case ("cluster_spec", "POST", name, _, "destroy"):
+            yield ["declared", "delete", name, "--confirm", name], ""
+        case ("cluster_spec", "POST", name, _, "adopt"):
+            yield ["declared", "adopt", name, "--cluster", given["fsid"]], ""
+        case ("cluster_spec", "POST", name, _, "revert" | "release" as verb):
+            yield ["declared", verb, name, *map(str, given.values())], ""
         case ("cluster", "POST") if not given.get("settings"):
             join = ["--join", *given["join"]] if given.get("join") else []
             address = ["--address", str(given["address"])] if given.get("address") else []
@@ -73,4 +88,7 @@ def _apply(spec: Any) -> tuple[list[str], str]:
 
 def _line(words: Sequence[str], text: str) -> str:
     line = shlex.join(["calamari-ctl", *words])
-    return f"{line} <<'END'\n{text}END" if text else line
+    end, taken = "END", set(text.splitlines())
+    while end in taken:
+        end += "_"
+    return f"{line} <<'{end}'\n{text}{end}" if text else line

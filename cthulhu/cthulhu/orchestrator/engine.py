@@ -28,6 +28,8 @@ from .hosts import HostBook
 from .reconciler import Reconciler
 from .specs import ServiceSpec
 from .steps.maintenance import REASON
+from .steps.step import UPGRADE
+from .versions import numbers
 from .world import HostNow, ModuleNow, MonNow, Wish, World
 
 if TYPE_CHECKING:
@@ -35,7 +37,7 @@ if TYPE_CHECKING:
 
 log = logging.getLogger(__name__)
 
-RESOURCES = ["daemon", "disk", "host", "orchestrator", "osd_removal", "service"]
+RESOURCES = ["cluster_spec", "daemon", "disk", "host", "orchestrator", "osd_removal", "service"]
 TELL_EVERY = 1.0
 """Seconds between two messages that these resources have changed."""
 BIRTH = "bootstrap"
@@ -58,6 +60,8 @@ class Engine:
         self.requests = requests
         self.cluster_of = cluster_of
         self.module_of: Callable[[WantedCluster], ModuleNow] = lambda _: ModuleNow()
+        self.before_pass: Callable[[str], None] = lambda _: None
+        self.after_pass: Callable[[str], None] = lambda _: None
         self._store = store
         self._clusters: dict[str, WantedCluster] = {}
         self._services: dict[tuple[str, str], Wish] = {}
@@ -99,6 +103,11 @@ class Engine:
         self._store.run(table.save, cluster)
         self._clusters[cluster.fsid] = cluster
         self.reconciler(cluster.fsid).start_afresh()
+
+    def note(self, fsid: str, name: str, value: str | None) -> None:
+        """On disk soon, and before any later request."""
+        self.cluster(fsid).note(name, value)
+        self._store.later(table.save, self.cluster(fsid))
 
     def services(self, fsid: str) -> list[Wish]:
         return [wish for key, wish in sorted(self._services.items()) if key[0] == fsid]
@@ -147,15 +156,21 @@ class Engine:
         for fsid in host.clusters:
             self.reconciler(fsid).start_afresh()
 
-    def fulfil(self, fsid: str, wish: WantedService | WantedHost | OsdRemoval | Errand) -> None:
+    def fulfil(
+        self, fsid: str, wish: WantedService | WantedHost | OsdRemoval | Errand | str
+    ) -> None:
         """Nothing is left to do for it in this cluster."""
         if isinstance(wish, WantedService):
             self._store.run(table.drop, wish)
             self._services.pop((wish.fsid, wish.name), None)
         elif isinstance(wish, OsdRemoval):
             self.drop_removal(wish)
-        elif isinstance(wish, dict):
+        elif not isinstance(wish, WantedHost):
             cluster = self.cluster(fsid)
+            if wish == UPGRADE:
+                cluster.upgrade = None
+            elif isinstance(wish, str):
+                cluster.note(wish, None)
             cluster.errands = [errand for errand in cluster.errands if errand != wish]
             self._store.run(table.save, cluster)
             self.wake([fsid])
@@ -197,7 +212,7 @@ class Engine:
             self._store.run(table.drop, cluster)
         for host in self.hosts.all(fsid):
             host.clusters.remove(fsid)
-            self.hosts.save(host)
+            self.fulfil(fsid, host)
 
     # Reconcilers
 
@@ -239,7 +254,11 @@ class Engine:
             gevent.spawn(self.forget_cluster, fsid)  # it was never born
             return
         if request.state is State.COMPLETE and "noting" in request.plan.note:
-            self.cluster(fsid).note(*request.plan.note["noting"])
+            self.note(fsid, *request.plan.note["noting"])
+        upgrade = self.cluster(fsid).upgrade
+        if upgrade and request.state is not State.COMPLETE and request.plan.about[1:] == [UPGRADE]:
+            why = request.record.error_message or request.record.status
+            upgrade["paused"] = f"{request.plan.headline}: {why}"
             self._store.later(table.save, self.cluster(fsid))
         self._reconcilers[fsid].on_end(request)
 
@@ -257,13 +276,22 @@ class Engine:
         except NotFound:
             pass  # it is being born
         else:
-            held = cluster.view.sync_objects.peek(SyncType.OSD_MAP)
             facts = {
                 "name": cluster.name,
-                "osd_map": held.data if held else None,
                 "current": not cluster.stale,
-                "mons": _mons(cluster, hosts),
+                "mons": _mons(cluster, hosts, reconciler.out_since),
             }
+            for kind in (SyncType.OSD_MAP, SyncType.MDS_MAP, SyncType.HEALTH):
+                if held := cluster.view.sync_objects.peek(kind):
+                    facts[kind.value] = held.data
+        policy = self.cluster(fsid).policy
+        facts["name"] = policy.get("name", facts["name"])
+        facts["peers"] = {
+            peer: host.wanted.minion_id
+            for peer in {each["fsid"] for each in policy.get("mirroring", ())}
+            for host in map(self.host_now, self.hosts.all(peer))
+            if host.online and host.has_access(peer)
+        }
         return World(
             fsid=fsid,
             cluster=self.cluster(fsid),
@@ -300,7 +328,9 @@ def _read(service: WantedService) -> Wish:
     return Wish(service, ServiceSpec.from_json(service.spec))
 
 
-def _mons(cluster: ClusterMonitor, hosts: dict[str, HostNow]) -> list[MonNow]:
+def _mons(
+    cluster: ClusterMonitor, hosts: dict[str, HostNow], out_since: dict[str, float]
+) -> list[MonNow]:
     view = cluster.view
     held = view.sync_objects.peek(SyncType.MON_MAP)
     if held is None:
@@ -308,6 +338,12 @@ def _mons(cluster: ClusterMonitor, hosts: dict[str, HostNow]) -> list[MonNow]:
     status = view.sync_objects.peek(SyncType.MON_STATUS)
     own = view.servers.mon_statuses(view.fsid)
     quorum = quorum_of(held.data, status.data if status else None, own)
+    time_now = time.monotonic()
+    for mon in held.data.mons:
+        if mon.name in quorum.members or not quorum.members or cluster.stale:
+            out_since.pop(mon.name, None)
+        else:
+            out_since.setdefault(mon.name, time_now)
     homes = {
         daemon.id: host.name
         for host in hosts.values()
@@ -315,7 +351,13 @@ def _mons(cluster: ClusterMonitor, hosts: dict[str, HostNow]) -> list[MonNow]:
         if daemon.type == "mon"
     }
     return [
-        MonNow(mon.name, mon.name in quorum.members, mon.addresses, homes.get(mon.name))
+        MonNow(
+            mon.name,
+            mon.name in quorum.members,
+            mon.addresses,
+            homes.get(mon.name),
+            time_now - out_since.get(mon.name, time_now),
+        )
         for mon in sorted(held.data.mons, key=lambda mon: mon.rank)
     ]
 
@@ -328,8 +370,4 @@ def _version(fsid: str, hosts: dict[str, HostNow]) -> str | None:
         for daemon in host.daemons(fsid)
         if daemon.type == "mon" and daemon.version
     ]
-    return min(
-        versions,
-        key=lambda text: [int(part) for part in text.split(".") if part.isdigit()],
-        default=None,
-    )
+    return min(versions, key=numbers, default=None)

@@ -28,17 +28,23 @@ from ..resource import Caller
 from .questions import Questions
 from .steps import (
     access,
+    birth,
     conf,
     daemons,
+    deletion,
     errands,
+    failover,
     interruptions,
     leaving,
     maintenance,
     mgr_module,
+    mirroring,
     monitors,
     osds,
     removals,
     settings,
+    stretch,
+    upgrade,
 )
 from .steps.step import Finding, Fulfilled, Step, Wait
 from .world import World
@@ -53,13 +59,17 @@ CONCERNS = (
     access,
     settings,
     maintenance,
+    failover,
     monitors,
     removals,
+    upgrade,
     mgr_module,
     errands,
     daemons,
     osds,
     conf,
+    stretch,
+    mirroring,
 )
 """In the order in which they get hold of a host."""
 TIMER = 30.0
@@ -87,6 +97,8 @@ class Reconciler:
         self.waits: list[Wait] = []
         """Why nothing is done about what still differs, by the last pass."""
         self.troubles: dict[str, Trouble] = {}
+        self.out_since: dict[str, float] = {}
+        """Monitors outside of the quorum, in monotonic seconds."""
         self.done: set[str] = set()
         self.questions = Questions(lambda: engine.cluster_of(fsid).view, self.wake)
         self._engine = engine
@@ -128,7 +140,9 @@ class Reconciler:
             gevent.sleep(SETTLE)
             self._woken.clear()
             try:
+                self._engine.before_pass(self.fsid)
                 self._pass()
+                self._engine.after_pass(self.fsid)
             except Exception:  # whatever is wrong with one pass, the next one starts afresh
                 log.exception("A pass of %s failed", self.fsid)
                 gevent.sleep(TIMER / 10)
@@ -189,6 +203,7 @@ def decide(world: World, pause: Pause = go_on) -> tuple[list[Step], list[Wait], 
 
 
 def _findings(world: World, pause: Pause) -> Iterator[Finding]:
-    for concern in CONCERNS:
+    alone = [concern for concern in (deletion, birth) if concern.is_due(world)]
+    for concern in alone[:1] or CONCERNS:
         pause()
         yield from concern.steps(world)

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 from .daemon_types import type_of
 from .specs import HostPlacementSpec, PlacementSpec, ServiceSpec
-from .world import HostNow, World
+from .world import DISMISSED, SUCCESSOR, HostNow, World
 
 
 @dataclass(frozen=True)
@@ -59,12 +59,23 @@ def schedule(world: World, spec: ServiceSpec, unfit: frozenset[str] = frozenset(
     wanted = _wanted(spec, placement, candidates, each)
     chosen = staying[:wanted]
     load = Counter({host.name: len(host.daemons(world.fsid)) for host in fresh})
+    preferred = world.cluster.policy.get("preferred", {}).get(spec.service_name(), [])
+    if spec.service_type == "mon":
+        tried = [host for key, host in world.cluster.noted.items() if key.startswith(SUCCESSOR)]
+        preferred = tried or preferred
+        left = {host.name for host, _ in world.daemons(DISMISSED)}
+        fresh = [host for host in fresh if host.name not in left]
     while len(chosen) < wanted and fresh:
+        if spec.service_type == "mon":
+            fresh = _in_open_domains(world, fresh, chosen, candidates, wanted)
+            if not fresh:
+                break
         domains = Counter(item for host in chosen for item in host.wanted.location.items())
         best = min(
             fresh,
             key=lambda host: (
                 sum(domains[item] for item in host.wanted.location.items()),
+                host.name not in preferred,
                 load[host.name],
                 host.name,
             ),
@@ -79,6 +90,24 @@ def schedule(world: World, spec: ServiceSpec, unfit: frozenset[str] = frozenset(
     ]
     failures = {name: world.troubles[f"{spec.service_name()} on {name}"] for name in unfit}
     return Places(places, _why_fewer(candidates, len(chosen), wanted, failures))
+
+
+def _in_open_domains(
+    world: World,
+    fresh: list[HostNow],
+    chosen: Sequence[HostNow],
+    candidates: Sequence[HostNow],
+    wanted: int,
+) -> list[HostNow]:
+    """Where monitors are spread, no failure domain gets more than its share, and an arbiter one."""
+    kind = world.cluster.policy.get("spread")
+    if not kind:
+        return fresh
+    domain = {host.name: host.wanted.location.get(kind, host.name) for host in candidates}
+    share = -(-wanted // len(set(domain.values())))
+    taken = Counter(domain[host.name] for host in chosen)
+    most = {world.cluster.policy.get("arbiter"): 1}
+    return [h for h in fresh if taken[domain[h.name]] < most.get(domain[h.name], share)]
 
 
 def _wanted(

@@ -6,12 +6,17 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 
+from ..cluster.maps import Health, MdsMap
 from ..cluster.osd_map import OsdMap
 from ..osds.safety import SafeToDestroyRow
 from ..persistence.orchestrator import OsdRemoval, WantedCluster, WantedHost, WantedService
 from .reports import DaemonReport, HostReport
 from .specs import ServiceSpec
 
+SUCCESSOR = "successor of mon."
+"""Noted of a lost monitor: the host that has passed the trial for the one in its place."""
+DISMISSED = "dismissed monitors"
+"""In the place of a service: lost ones that have left the map, and are still on their hosts."""
 NO_SCHEDULE = "_no_schedule"
 """The label of a host that gets no new daemons, and loses those that can run elsewhere."""
 
@@ -58,6 +63,8 @@ class MonNow:
     addresses: str
     """As `mon_host` names it: `[v2:10.0.0.1:3300,v1:10.0.0.1:6789]`."""
     host: str | None = None
+    out_for: float = 0.0
+    """Seconds for which we have seen it outside of a quorum that the others have."""
 
 
 @dataclass(frozen=True)
@@ -93,6 +100,10 @@ class World:
     removals: Sequence[OsdRemoval] = ()
     mons: Sequence[MonNow] = ()
     osd_map: OsdMap | None = None
+    mds_map: MdsMap | None = None
+    health: Health | None = None
+    peers: Mapping[str, str] = field(default_factory=dict)
+    """fsid of a cluster that this one mirrors, to a minion that can give access to it."""
     current: bool = False
     """A monitor's host confirms the maps. Without that nothing may be taken away."""
     version: str | None = None
@@ -126,12 +137,17 @@ class World:
         service, so those belong to it that somebody else has made."""
         return self._by_service.get(service, ())
 
+    def _is_dismissed(self, daemon: DaemonReport) -> bool:
+        replaced = daemon.type == "mon" and SUCCESSOR + daemon.id in self.cluster.noted
+        return replaced and bool(self.mons) and all(mon.name != daemon.id for mon in self.mons)
+
     @cached_property
     def _by_service(self) -> dict[str | None, list[tuple[HostNow, DaemonReport]]]:
         found: dict[str | None, list[tuple[HostNow, DaemonReport]]] = {}
         for host in self.hosts.values():
             for daemon in host.daemons(self.fsid):
-                found.setdefault(service_of(daemon), []).append((host, daemon))
+                service = DISMISSED if self._is_dismissed(daemon) else service_of(daemon)
+                found.setdefault(service, []).append((host, daemon))
         return found
 
 

@@ -299,10 +299,32 @@ class WantedClusterRecord(models.Model):
     errands = models.JSONField(default=list)
     noted = models.JSONField(default=dict)
     mgr_module = models.JSONField(default=None, null=True)
+    upgrade = models.JSONField(default=None, null=True)
+    policy = models.JSONField(default=dict)
 
     class Meta:
         app_label = "cthulhu"
         db_table = "cthulhu_wanted_cluster"
+
+
+class DeclarationRecord(models.Model):
+    """One version of the document that declares a cluster."""
+
+    name = models.CharField(max_length=64)
+    version = models.IntegerField()
+    fsid = models.CharField(max_length=36)
+    document = models.TextField()
+    """JSON, as text: PostgreSQL would sort its members."""
+    plan = models.JSONField()
+    changed_at = models.DateTimeField()
+    changed_by = models.CharField(max_length=150)
+
+    class Meta:
+        app_label = "cthulhu"
+        db_table = "cthulhu_declaration"
+        constraints = [
+            models.UniqueConstraint(fields=["name", "version"], name="one_declaration_a_version")
+        ]
 
 
 class WantedServiceRecord(models.Model):

@@ -12,6 +12,7 @@ from typing import Any, NotRequired, TypedDict, TypeVar
 from django.db import models
 
 from .models import (
+    DeclarationRecord,
     HostReportRecord,
     OsdRemovalRecord,
     WantedClusterRecord,
@@ -75,6 +76,52 @@ class WantedModule(TypedDict):
     """The orchestrator that it has replaced."""
 
 
+class Upgrade(TypedDict):
+    """A newer Ceph, for all daemons or for those that the lists leave."""
+
+    version: str
+    types: list[str]
+    hosts: list[str]
+    services: list[str]
+    limit: int | None
+    paused: str
+    """Why; empty: it goes on."""
+
+
+class Policy(TypedDict, total=False):
+    """What a cluster's document wants beside hosts and services."""
+
+    name: str
+    version: str | None
+    """Of Ceph, for a cluster that is to be made."""
+    cradle: str
+    """The host of its first monitor; none for a cluster that was there before."""
+    config: dict[str, dict[str, str]]
+    replace_after: int | None
+    spread: str | None
+    arbiter: str | None
+    mirroring: list[dict[str, str]]
+    preferred: dict[str, list[str]]
+    """Service to the hosts that the plan has named."""
+    hosts: dict[str, list[str]]
+    """Those that a document has named, with the labels that it gave them."""
+    services: list[str]
+    wipe_disks: bool
+
+
+@dataclass
+class Declaration:
+    """One version of a cluster's document, and the steps that it was to take."""
+
+    name: str
+    version: int
+    fsid: str
+    document: str
+    plan: list[dict[str, Any]]
+    changed_at: datetime
+    changed_by: str
+
+
 @dataclass
 class WantedCluster:
     fsid: str
@@ -84,6 +131,8 @@ class WantedCluster:
     noted: dict[str, str] = field(default_factory=dict)
     """What steps have done that no map or report shows (`Step.noting`)."""
     mgr_module: WantedModule | None = None
+    upgrade: Upgrade | None = None
+    policy: Policy = field(default_factory=lambda: Policy())
 
     def note(self, name: str, value: str | None) -> None:
         """In a new dictionary: the database's thread may be reading the old one."""
@@ -124,16 +173,26 @@ class OsdRemoval:
     service: str = ""
 
 
-Row = TypeVar("Row", WantedHost, HostReportRow, WantedCluster, WantedService, OsdRemoval)
+Row = TypeVar(
+    "Row", WantedHost, HostReportRow, WantedCluster, WantedService, OsdRemoval, Declaration
+)
 
 TABLES: dict[type, type[models.Model]] = {
     WantedHost: WantedHostRecord,
     HostReportRow: HostReportRecord,
     WantedCluster: WantedClusterRecord,
     WantedService: WantedServiceRecord,
+    Declaration: DeclarationRecord,
     OsdRemoval: OsdRemovalRecord,
 }
-KEYS = {WantedHost: 1, HostReportRow: 1, WantedCluster: 1, WantedService: 2, OsdRemoval: 2}
+KEYS = {
+    WantedHost: 1,
+    HostReportRow: 1,
+    WantedCluster: 1,
+    WantedService: 2,
+    OsdRemoval: 2,
+    Declaration: 2,
+}
 
 
 def load(kind: type[Row]) -> list[Row]:

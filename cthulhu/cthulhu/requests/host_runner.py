@@ -120,6 +120,8 @@ class HostRunner(JournalledRunner):
 
     def _publish(self, jid: str) -> None:
         function, arguments = self.request.plan.commands[0]
+        if "server_time" in arguments:
+            self._given["server_time"] = time.time()
         if name := self._note.encloses:
             self._given[name] = self._hosts.enclosure(name, arguments["fsid"], self._note.minion)
         self._gateway.publish(

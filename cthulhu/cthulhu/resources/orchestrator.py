@@ -9,6 +9,7 @@ import msgspec
 from cthulhu.errors import CommandNotValid
 from cthulhu.formats import Uuid
 from cthulhu.mgr import installing
+from cthulhu.orchestrator.actions import upgrades
 from cthulhu.orchestrator.command_lines import TypedResource
 from cthulhu.orchestrator.world import World
 from cthulhu.persistence.orchestrator import WantedCluster
@@ -46,6 +47,7 @@ class OrchestratorRow(msgspec.Struct):
     hosts_offline: int
     waiting: list[WaitRow]
     working: list[WorkRow]
+    upgrade: upgrades.UpgradeRow | None
     mgr_module: installing.BackendRow
 
 
@@ -92,6 +94,10 @@ class OrchestratorResource(TypedResource):
             installing.install(manager, fsid, bool(arguments.get("replace_backend")))
         elif command == "remove_module":
             installing.remove(manager, fsid)
+        elif command == "start_upgrade":
+            upgrades.start(manager, fsid, arguments)
+        elif command in ("pause_upgrade", "resume_upgrade", "stop_upgrade"):
+            upgrades.steer(manager, fsid, command.removesuffix("_upgrade"), caller.user)
         elif command == "retry":
             manager.orchestrator.reconciler(fsid).start_afresh()
         else:
@@ -113,6 +119,7 @@ def _row(manager: Manager, cluster: WantedCluster) -> OrchestratorRow:
         paused=cluster.paused,
         hosts=len(world.hosts),
         hosts_offline=sum(not host.online for host in world.hosts.values()),
+        upgrade=upgrades.row_of(manager, world),
         mgr_module=installing.row_of(manager, world),
         waiting=[
             WaitRow(wait.about, wait.why)

@@ -51,8 +51,6 @@ def run(directory: Path, port: int, hosts: int, disks: int, empty: bool) -> None
         if not empty:
             say("Calamari makes a cluster on them")
             make_cluster(server.admin(), rack)
-            say("Calamari becomes the backend of ceph orch")
-            server.ctl("mgr-module", "install")
         announce(server, rack)
         signal.pause()
     except KeyboardInterrupt:

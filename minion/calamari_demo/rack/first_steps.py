@@ -45,29 +45,35 @@ def make_cluster(admin: ApiClient, rack: Rack, timeout: float = 120) -> str:
 
     DemoError when it is refused, or nothing has moved for `timeout` seconds.
     """
-    first, *others = rack.hosts
-    body = {"host": first, "join": others, "services": SERVICES}
-    reply = admin.post("cluster", body)
-    if reply.status_code != 202:
+    count = len(rack.hosts)
+    document = {
+        "hosts": list(rack.hosts),
+        "mon": {"count": 3 if count >= 3 else 1},
+        "mgr": {"module": True},
+        "services": SERVICES,
+        "drift": "report",  # whoever tries things is not overruled
+    }
+    reply = admin.put("cluster_spec/lab", {"document": document})
+    if reply.status_code != 201:
         raise DemoError(f"Calamari does not make a cluster: {reply.text}")
-    request = f"request/{reply.json()['request_id']}"
-    fsid: str = admin.get(request).json()["fsid"]
+    fsid: str = reply.json()["fsid"]
+    osds = sum(len(host.disks) for host in rack.hosts.values())
     if unfinished := wait_while_it_moves(
-        lambda: missing(admin, fsid, request), timeout, 0.5, rack.salt.computed
+        lambda: missing(admin, fsid, osds), timeout, 0.5, rack.salt.computed
     ):
         raise DemoError(f"For {timeout:g} s nothing has happened to the cluster: {unfinished}")
     return fsid
 
 
-def missing(admin: ApiClient, fsid: str, birth: str = "") -> str | None:
-    """What is not yet as it is wanted; None: nothing. `birth`: the request that makes the cluster."""
-    if birth and (row := admin.get(birth).json())["error"]:
-        raise DemoError(f"{row['headline']}: {row['error_message']}")
+def missing(admin: ApiClient, fsid: str, osds: int) -> str | None:
+    """What is not yet as it is wanted; None: nothing."""
+    told = admin.get(f"orchestrator/{fsid}").json()
     reply = admin.get(f"cluster/{fsid}/service")
     cluster = admin.get(f"cluster/{fsid}")
     if reply.status_code != 200 or cluster.status_code != 200:
-        return "its first monitor has not reported"
-    told = admin.get(f"orchestrator/{fsid}").json()
+        return "; ".join(
+            ["its first monitor has not reported", *(w["why"] for w in told["waiting"])]
+        )
     found = [f"{work['headline']}: {work['status']}" for work in told["working"]]
     found += [wait["why"] for wait in told["waiting"]]
     found += [
@@ -76,7 +82,7 @@ def missing(admin: ApiClient, fsid: str, birth: str = "") -> str | None:
     ]
     found += [f"{told['hosts_offline']} hosts do not report"] if told["hosts_offline"] else []
     for service in reply.json():
-        wanted = told["hosts"] if service["type"] == "osd" else service["size"]
+        wanted = osds if service["type"] == "osd" else service["size"]
         if service["running"] != wanted or len(service["daemons"]) != wanted:
             found.append(f"{service['id']}: {service['running']} of {wanted}")
     if cluster.json()["health"] != "HEALTH_OK":

@@ -57,6 +57,7 @@ PLAIN = """
     add_daemon daemon_action remove_daemons
     create_osds apply_drivegroups preview_osdspecs remove_osds stop_remove_osds
     zap_device blink_device_light
+    upgrade_check upgrade_start upgrade_pause upgrade_resume upgrade_stop upgrade_status
 """
 """Those whose answer is texts, or JSON as it is."""
 
@@ -92,6 +93,10 @@ def _handed_on(name: str) -> Callable[..., Any]:
             result = self.ask(f"orch/{name}", {key: _plain(value) for key, value in given})
         except LinkError as error:
             return OrchResult(None, OrchestratorError(str(error), error.code))
+        if name == "upgrade_status":
+            status = orchestrator.UpgradeStatusSpec()
+            vars(status).update(result)
+            return OrchResult(status)
         return OrchResult([ROWS[name](row) for row in result] if name in ROWS else result)
 
     return method

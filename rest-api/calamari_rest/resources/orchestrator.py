@@ -5,7 +5,7 @@ from __future__ import annotations
 from rest_framework import serializers
 
 from calamari_rest.faces import FSID, ResourceFace, Scope
-from calamari_rest.inputs import InputSerializer
+from calamari_rest.inputs import InputSerializer, WholeNumber
 from cthulhu.resources.orchestrator import OrchestratorRow
 
 
@@ -19,7 +19,28 @@ class InstallModule(InputSerializer):
     )
 
 
-POSTS = ("retry", "install_module", "remove_module")
+def _names(text: str) -> serializers.ListField:
+    return serializers.ListField(
+        child=serializers.CharField(max_length=255), required=False, max_length=1000, help_text=text
+    )
+
+
+class StartUpgrade(InputSerializer):
+    version = serializers.CharField(max_length=16, help_text="Of Ceph, such as 18.2.7")
+    types = _names("Only daemons of these types")
+    hosts = _names("Only on these hosts, or in these failure domains")
+    services = _names("Only of these services")
+    limit = WholeNumber(
+        required=False, min_value=1, max_value=10**6, help_text="Only so many daemons"
+    )
+
+
+POSTS = (
+    *(f"{verb}_upgrade" for verb in ("start", "pause", "resume", "stop")),
+    "retry",
+    "install_module",
+    "remove_module",
+)
 
 FACE = ResourceFace(
     name="orchestrator",
@@ -32,6 +53,6 @@ FACE = ResourceFace(
     id_pattern=FSID,
     update=OrchestratorUpdate,
     posts=POSTS,
-    arguments={"install_module": InstallModule},
+    arguments={"install_module": InstallModule, "start_upgrade": StartUpgrade},
     replies={name: {"200": OrchestratorRow} for name in ("partial_update", *POSTS)},
 )

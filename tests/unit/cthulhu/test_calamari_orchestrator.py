@@ -180,10 +180,4 @@ def test_what_makes_no_sense_is_refused_at_once(there: PretendHosts) -> None:
             call()
     features = api.get_feature_set()
     missing = {name for name, feature in features.items() if not feature["available"]}
-    assert missing == {
-        "apply_cephadm_exporter",
-        *(
-            f"upgrade_{word}"
-            for word in ("check", "ls", "start", "pause", "resume", "stop", "status")
-        ),
-    }
+    assert missing == {"apply_cephadm_exporter", "upgrade_ls"}

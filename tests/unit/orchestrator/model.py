@@ -91,6 +91,8 @@ class Model:
         self.removals: dict[int, OsdRemoval] = {}
         self.osds: dict[int, dict[str, Any]] = {}
         self.silent_mons: set[str] = set()
+        self.removed_mons: set[str] = set()
+        self.away_for = 0
         self.safe = True
         self.flags: dict[str, list[str]] = {}
         self.release = "pacific"
@@ -138,10 +140,11 @@ class Model:
                 daemon.id not in self.silent_mons and host.online,
                 f"[v2:{host.address}:3300,v1:{host.address}:6789]",
                 host.wanted.name,
+                0 if host.online else self.away_for,
             )
             for host in self.hosts.values()
             for daemon in host.daemons.values()
-            if daemon.type == "mon"
+            if daemon.type == "mon" and daemon.id not in self.removed_mons
         ]
 
     def osd_map(self) -> OsdMap:
@@ -236,6 +239,10 @@ class Model:
             del self.removals[wish.osd_id]
         elif isinstance(wish, dict):
             self.cluster.errands.remove(wish)
+        elif wish == "upgrade":
+            self.cluster.upgrade = None
+        elif isinstance(wish, str):
+            self.cluster.note(wish, None)
         elif wish.leaving:
             del self.hosts[wish.name]
         else:
@@ -254,6 +261,7 @@ class Model:
 
     def _install(self, host: ModelHost, given: dict[str, Any]) -> None:
         host.packages |= set(given["types"])
+        host.version = given["version"]
 
     def _create(self, host: ModelHost, given: dict[str, Any]) -> None:
         name = f"{given['type']}.{given['id']}"
@@ -264,6 +272,12 @@ class Model:
         host.daemons[name] = replace(
             made, address=given["address"], options=digest.of(given["options"])
         )
+
+    def _bootstrap(self, host: ModelHost, _given: dict[str, Any]) -> None:
+        self.born(host.wanted.name)
+
+    def _trial(self, host: ModelHost, _given: dict[str, Any]) -> None:
+        pass
 
     def _restart(self, host: ModelHost, given: dict[str, Any]) -> None:
         daemon = host.daemons[given["name"]]
@@ -331,8 +345,7 @@ class Model:
             assert not self.osds[given["id"]]["up"]
             del self.osds[given["id"]]
         elif command == "mon remove":
-            for host in self.hosts.values():
-                host.daemons.pop(f"mon.{given['name']}", None)
+            self.removed_mons.add(given["name"])
         elif command in ("osd set-group", "osd unset-group"):
             self.flags[given["who"][0]] = [given["flags"]] if command == "osd set-group" else []
         elif command == "osd require-osd-release":

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from cthulhu.orchestrator.actions.services import _with_secrets
+from cthulhu.orchestrator.actions.services import with_secrets
 from cthulhu.redaction import redacted
 
 
@@ -11,7 +11,7 @@ def test_a_hidden_secret_that_is_sent_back_stays_as_it_is() -> None:
     shown = redacted(known)
     assert "p" not in shown["spec"].values()
     shown["spec"]["pool"] = "b"
-    assert _with_secrets(shown, known)["spec"] == {
+    assert with_secrets(shown, known)["spec"] == {
         "api_user": "u",
         "api_password": "p",
         "pool": "b",

@@ -49,18 +49,27 @@ def add(manager: Manager, attributes: dict[str, Any], caller: Caller) -> WantedH
     fsid = _cluster(manager, attributes)
     if known is not None and (fsid is None or fsid in known.clusters):
         raise Conflict(f"{known.name} is there already", field="name")
-    assert server.minion_id is not None
-    if not is_managed(manager, server.minion_id):
-        raise NotManaged(f"{server.fqdn}: {MANAGE}", field="name")
-    host = known or WantedHost(
-        server.hostname, server.fqdn, server.minion_id, now(), caller.user, labels=[]
-    )
+    host = newcomer(manager, name, caller)
     host.leaving = False
     _take(host, attributes)
     if fsid is not None:
         host.clusters = [*host.clusters, fsid]
     manager.orchestrator.save_host(host)
     return host
+
+
+def newcomer(manager: Manager, name: str, caller: Caller) -> WantedHost:
+    """A host that could be added; nothing is written down. Raises as `add`."""
+    server = _server(manager, name)
+    assert server.minion_id is not None
+    if not is_managed(manager, server.minion_id):
+        raise NotManaged(f"{server.fqdn}: {MANAGE}", field="name")
+    known = manager.hosts.peek(server.hostname)
+    if known is not None and known.minion_id != server.minion_id:
+        raise Conflict(
+            f"{known.fqdn} is called {known.name} already: rename one of them", field="name"
+        )
+    return known or WantedHost(server.hostname, server.fqdn, server.minion_id, now(), caller.user)
 
 
 def is_managed(manager: Manager, minion_id: str) -> bool:
@@ -136,6 +145,10 @@ def drain(manager: Manager, host: WantedHost, caller: Caller) -> None:
     """No new daemons, those that can run elsewhere go there, and its OSDs are emptied and removed."""
     host.labels = sorted({*host.labels, NO_SCHEDULE})
     manager.orchestrator.save_host(host)
+    empty_osds(manager, host, caller)
+
+
+def empty_osds(manager: Manager, host: WantedHost, caller: Caller) -> None:
     for fsid in host.clusters:
         world = manager.orchestrator.look(fsid)
         going = {removal.osd_id for removal in world.removals}

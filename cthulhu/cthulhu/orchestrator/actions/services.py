@@ -81,7 +81,7 @@ def apply(manager: Manager, fsid: str, spec: ServiceSpec, caller: Caller) -> tup
     name, told = spec.service_name(), spec.to_json()
     known = next((w for w in manager.orchestrator.services(fsid) if w.name == name), None)
     if known is not None:
-        told = _with_secrets(told, known.service.spec)
+        told = with_secrets(told, known.service.spec)
     if known is not None and known.service.spec == told and not known.service.leaving:
         return known, False
     created = known.service.created_at if known else now()
@@ -89,10 +89,15 @@ def apply(manager: Manager, fsid: str, spec: ServiceSpec, caller: Caller) -> tup
     return manager.orchestrator.save_service(service), True
 
 
-def _with_secrets(given: Any, known: Any) -> Any:
+def with_secrets(given: Any, known: Any) -> Any:
     """Secrets are shown as `(hidden)`: one that comes back so is the one that is known."""
     if isinstance(given, dict) and isinstance(known, dict):
-        return {key: _with_secrets(value, known.get(key)) for key, value in given.items()}
+        return {key: with_secrets(value, known.get(key)) for key, value in given.items()}
+    if isinstance(given, list) and isinstance(known, list):
+        return [
+            with_secrets(new, old)
+            for new, old in zip(given, [*known, *[None] * len(given)], strict=False)
+        ]
     return known if given == HIDDEN and known is not None else given
 
 

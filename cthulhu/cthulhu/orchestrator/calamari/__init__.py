@@ -7,12 +7,13 @@ from typing import Any
 from ...requests import host_runner
 from .creating import CreatingAnswers
 from .services import ServiceAnswers
+from .upgrades import UpgradeAnswers
 
 __all__ = ["CalamariOrchestrator"]
 
 
-class CalamariOrchestrator(ServiceAnswers, CreatingAnswers):
-    """One cluster's. Upgrades are not in it."""
+class CalamariOrchestrator(ServiceAnswers, CreatingAnswers, UpgradeAnswers):
+    """One cluster's."""
 
     def available(self) -> tuple[bool, str, dict[str, Any]]:
         """Out of what is known: asks nobody."""

@@ -29,6 +29,19 @@ def read_specs(text: str | bytes) -> list[AnySpec]:
     Also of what `ceph orch ls --export` and `ceph orch host ls` print. Nothing else is in it than
     what was validated. Raises SpecInvalid, with the line.
     """
+    return [spec for node, document in _documents(text_of(text)) for spec in _specs(node, document)]
+
+
+def read_document(text: str | bytes) -> Any:
+    """The one document of a file, whatever it says. Raises SpecInvalid."""
+    found = [document for _, document in _documents(text_of(text)) if document is not None]
+    if len(found) != 1:
+        raise _unreadable(f"The text has {len(found)} documents", "Give one")
+    return found[0]
+
+
+def text_of(text: str | bytes) -> str:
+    """Of a file, however it was saved. Raises SpecInvalid."""
     if isinstance(text, bytes):
         text = _decoded(text)
     if len(text) > MAX_LENGTH:
@@ -37,7 +50,7 @@ def read_specs(text: str | bytes) -> list[AnySpec]:
     if text.lstrip().startswith(("{", "[")):
         # JSON may be indented with tabs, YAML may not; and JSON has no other use for them
         text = text.replace("\t", " ")
-    return [spec for node, document in _documents(text) for spec in _specs(node, document)]
+    return text
 
 
 def write_specs(specs: Iterable[AnySpec], *, as_json: bool = False) -> str:

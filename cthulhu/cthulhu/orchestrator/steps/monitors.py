@@ -14,7 +14,7 @@ from ...requests.host_runner import Question
 from ...requests.plan import Plan
 from ..addresses import address_of, why_no_address
 from ..scheduler import Place, schedule
-from ..world import HostNow, World
+from ..world import HostNow, MonNow, World
 from .access import why_not_yet
 from .packages import install
 from .step import Finding, Wait, by_monitors, on_host
@@ -37,14 +37,18 @@ def steps(world: World) -> Iterator[Finding]:
         yield Wait("mon", f"{', '.join(coming)} is not in the monitors' map yet")
         return
     at_home = {mon.host for mon in world.mons if mon.host}
-    unfit = frozenset(
-        key.removeprefix("mon on ") for key in world.troubles if key.startswith("mon on ")
-    )
+    unfit = unfit_hosts(world)
     places = schedule(world, wish.spec, unfit)
     chosen = {place.host.name for place in places.chosen}
     new = [place for place in places.chosen if place.host.name not in at_home]
     spare = [mon for mon in world.mons if mon.host and mon.host not in chosen]
     out = [mon.name for mon in world.mons if not mon.in_quorum]
+    count = wish.spec.placement.count
+    if count and len(world.mons) - len(spare) >= count:
+        new = []  # monitors on hosts that only report count, too
+    has_room = (len(world.mons) - len(out)) * 2 > len(world.mons) + 1
+    if new and has_room and len(out) == len(lost(world)):
+        out = []
     if out and (new or spare):
         names = ", ".join(f"mon.{name}" for name in out)
         yield Wait("mon", f"{names} is not in the quorum: until it is, no monitor comes or goes")
@@ -98,7 +102,14 @@ def add(world: World, place: Place) -> Iterator[Finding]:
         world,
         host,
         "create",
-        {"type": "mon", "id": name, "service": "mon", "address": address, "options": {}},
+        {
+            "type": "mon",
+            "id": name,
+            "service": "mon",
+            "address": address,
+            "options": {},
+            **_location(world, host),
+        },
         f"Creating mon.{name} on {host.name}",
         key=f"mon on {host.name}",
         about=f"mon.{name}",
@@ -106,14 +117,38 @@ def add(world: World, place: Place) -> Iterator[Finding]:
         first=Question(
             minion=host.wanted.minion_id,
             function="ceph_daemon.trial",
-            arguments={
-                "address": address,
-                "bytes": STORE,
-                "peers": [list(peer) for mon in world.mons for peer in _peers(mon.addresses)],
-                "server_time": 0,
-            },
+            arguments=trial_of(world, address),
         ),
     )
+
+
+def _location(world: World, host: HostNow) -> dict[str, object]:
+    """A stretched cluster admits no monitor without one."""
+    kind = world.cluster.policy.get("spread") or ""
+    is_told = world.cluster.policy.get("arbiter") and kind in host.wanted.location
+    return {"location": {kind: host.wanted.location[kind]}} if is_told else {}
+
+
+def trial_of(world: World, address: str) -> dict[str, object]:
+    """The arguments of `ceph_daemon.trial`."""
+    peers = [list(peer) for mon in world.mons if mon.in_quorum for peer in _peers(mon.addresses)]
+    return {"address": address, "bytes": STORE, "peers": peers, "server_time": 0}
+
+
+def unfit_hosts(world: World) -> frozenset[str]:
+    return frozenset(
+        key.removeprefix("mon on ") for key in world.troubles if key.startswith("mon on ")
+    )
+
+
+def lost(world: World) -> list[MonNow]:
+    """Those that have been away for longer than the cluster's document allows."""
+    limit = world.cluster.policy.get("replace_after")
+    return [
+        mon
+        for mon in world.mons
+        if limit and mon.out_for > limit and mon.host and mon.host not in world.resting
+    ]
 
 
 def gone(world: World, mon: str) -> Finding:

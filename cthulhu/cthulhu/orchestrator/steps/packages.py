@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from calamari_agent.managing.packages import is_of_ceph
+
 from ..daemon_types import type_of
+from ..versions import numbers
 from ..world import HostNow, World
 from .step import Step, on_host
 
@@ -11,6 +14,17 @@ def install(world: World, host: HostNow, kind: str) -> Step | None:
     """What is missing for daemons of this type; None when all is there."""
     assert host.report is not None
     missing = [name for name in type_of(kind).packages if name not in host.report.packages]
+    # Packages of before an upgrade would make a daemon that is older than its cluster
+    first = type_of(kind).packages[0]
+    there = host.report.packages.get(first)
+    if (
+        there
+        and world.version
+        and is_of_ceph(first)
+        and numbers(there)[0] < numbers(world.version)[0]
+        and not host.daemons(world.fsid)
+    ):
+        missing.append(first)
     if not missing:
         return None
     what = ", ".join(missing)
@@ -18,7 +32,7 @@ def install(world: World, host: HostNow, kind: str) -> Step | None:
         world,
         host,
         "install",
-        {"types": [kind], "version": world.version},
+        {"types": [kind], "version": world.version and ".".join(map(str, numbers(world.version)))},
         f"Installing {what} on {host.name}",
         key=f"install {kind} {host.name}",
         about=host.name,

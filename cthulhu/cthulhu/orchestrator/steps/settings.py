@@ -1,4 +1,4 @@
-"""The `config` of services stands in Ceph's configuration database, for as long as they have it."""
+"""The `config` of services and documents stands in Ceph's configuration database, for as long as they have it."""
 
 from __future__ import annotations
 
@@ -16,8 +16,13 @@ KEY = "config "
 def steps(world: World) -> Iterator[Finding]:
     if not world.current:
         return
+    yield from missing(world)
+
+
+def missing(world: World) -> Iterator[Step]:
+    """Of an option that is wanted twice, the service's value holds."""
     gone = {key for key in world.cluster.noted if key.startswith(KEY)}
-    for about, who, name, value in wanted(world):
+    for about, who, name, value in {each[1:3]: each for each in wanted(world)}.values():
         key = f"{KEY}{who} {name}"
         gone.discard(key)
         mark = sha256(value.encode()).hexdigest()[:16]  # some values are secrets
@@ -27,11 +32,13 @@ def steps(world: World) -> Iterator[Finding]:
     for key in sorted(gone):
         _, who, name = key.split(" ", 2)
         command = ("config rm", {"who": who, "name": name})
-        yield _step(f"Unsetting {name} of {who}", command, key, "").noting(key, None)
+        yield _step(f"Unsetting {name} of {who}", command, key, "config").noting(key, None)
 
 
 def wanted(world: World) -> Iterator[tuple[str, str, str, str]]:
     """Service, section, option and value. The section `mds.home` holds for `mds.home.n1`."""
+    for who, options in world.cluster.policy.get("config", {}).items():
+        yield from (("config", who, name, value) for name, value in options.items())
     for wish in world.services:
         who = type_of(wish.spec.service_type).entity(wish.spec.service_id or "").rstrip(".")
         for name, value in wish.spec.config.items():

@@ -50,12 +50,14 @@ class Wait:
 class Fulfilled:
     """Nothing is left to do for this wish: it can be forgotten."""
 
-    wish: WantedService | WantedHost | OsdRemoval | Errand
+    wish: WantedService | WantedHost | OsdRemoval | Errand | str
+    """A text: what is noted under that name, or `UPGRADE`."""
 
 
 Finding = Step | Wait | Fulfilled
 
-OF_THE_HOST = frozenset({"install", "light", "rescan", "zap"})
+UPGRADE = "upgrade"
+OF_THE_HOST = frozenset({"install", "light", "rescan", "trial", "zap"})
 """Functions that are about the host alone, whatever clusters have daemons there."""
 
 

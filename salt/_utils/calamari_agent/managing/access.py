@@ -107,6 +107,15 @@ def configure(host: Host, fsid: Uuid, mon_host: Monitors) -> dict[str, Any]:
 
 def leave(host: Host, fsid: Uuid) -> dict[str, Any]:
     """Forget a cluster: the files that we have written are removed."""
+    require_no_daemons(host, fsid)
+    mgr_module.remove_module(host, fsid)
+    with host.alone("access"):
+        forget(host, fsid)
+    return {}
+
+
+def require_no_daemons(host: Host, fsid: str) -> None:
+    """Raises AgentError (`daemons_left`)."""
     left = [daemon.name for daemon in all_daemons(host) if daemon.fsid == fsid]
     if left:
         raise refusal(
@@ -115,10 +124,6 @@ def leave(host: Host, fsid: Uuid) -> dict[str, Any]:
             "Remove these daemons first",
             errno.EBUSY,
         )
-    mgr_module.remove_module(host, fsid)
-    with host.alone("access"):
-        forget(host, fsid)
-    return {}
 
 
 def forget(host: Host, fsid: str) -> None:

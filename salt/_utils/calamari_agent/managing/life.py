@@ -38,11 +38,14 @@ def create(
     service: Text,
     address: Text | None = None,
     options: Object | None = None,
+    location: Object | None = None,
 ) -> Nothing:
     """Any daemon but an OSD. One that is there already gets what is asked for now."""
     if TYPES[type].on_disk:
         raise invalid("type", f"{type} is made by create_osd, which is told the disk")
     _check(TYPES[type], options or {})
+    if location:
+        options = {**(options or {}), "location": location}
     daemon = Daemon(fsid, type, id, service, address or "", options or {})
     with Site(host, daemon) as site, host.alone(daemon.unit):
         too_long = len(str(site.socket)) - LONGEST_SOCKET
@@ -242,7 +245,7 @@ def remove(host: Host, fsid: Uuid, name: DaemonName, last: Switch | None = None)
     """Take a daemon out of the cluster and off this host. What is gone already is no error.
 
     Data of a monitor is put aside into `removed/`. An OSD keeps its disk, key and id: those are for
-    `zap` and for the commands that destroy or purge it. `last`: of a monitor that is the only one.
+    `zap` and for the commands that destroy or purge it. `last`: the cluster ends, and is not told.
     """
     daemon = recall(host, fsid, name)
     if daemon is None:
@@ -251,7 +254,7 @@ def remove(host: Host, fsid: Uuid, name: DaemonName, last: Switch | None = None)
         if not last:
             site.kind.leave(site)
         host.units.stop(daemon.unit)
-        if site.kind.has_key and not site.kind.on_disk:
+        if site.kind.has_key and not site.kind.on_disk and not last:
             site.client.bytes("auth del", entity=site.kind.entity(daemon.id))
         if site.kind.keeps_removed and site.directory.is_dir():
             removed = files.make_directory(site.directory.parent / "removed", files.ceph())

@@ -3,7 +3,7 @@ import type { Action } from "./action";
 import { api } from "./client";
 
 /** Calls of these become commands, of Ceph, Salt or calamari-ctl; what others do is known to Calamari alone. */
-const RUNS = /^\/api\/v2\/(cluster(?:\/[^/]+\/.|$)|key\b|host\b|orchestrator\b)/;
+const RUNS = /^\/api\/v2\/(cluster(?:\/[^/]+\/.|$)|cluster_spec\b|key\b|host\b|orchestrator\b)/;
 
 interface Change {
   method: Action["method"];

@@ -3,6 +3,7 @@ export const keys = {
   me: () => ["user", "me"] as const,
   /** What a role that was made may do. */
   role: (name: string) => ["role", name] as const,
+  declared: () => ["cluster_spec"] as const,
   clusters: () => ["clusters"] as const,
   servers: () => ["servers"] as const,
   agents: () => ["keys"] as const,

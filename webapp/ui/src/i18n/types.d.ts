@@ -5,6 +5,7 @@ import type clusters from "./en/clusters.json";
 import type common from "./en/common.json";
 import type configuration from "./en/configuration.json";
 import type crush from "./en/crush.json";
+import type declared from "./en/declared.json";
 import type devices from "./en/devices.json";
 import type doctor from "./en/doctor.json";
 import type events from "./en/events.json";
@@ -36,6 +37,7 @@ declare module "i18next" {
       common: typeof common;
       configuration: typeof configuration;
       crush: typeof crush;
+      declared: typeof declared;
       devices: typeof devices;
       doctor: typeof doctor;
       events: typeof events;

@@ -158,6 +158,7 @@ export class StreamApplier {
     }
     // Its first managed host makes a cluster one whose daemons Calamari runs.
     if (data.map === "orchestrator") {
+      this.stale.add(keys.declared());
       const clusters = this.client.getQueryData<Reply<ClusterRow[]>>(keys.clusters())?.data;
       if (clusters?.some(({ id, orchestrated }) => id === fsid && !orchestrated)) this.stale.add(keys.clusters());
     }

@@ -54,7 +54,10 @@ class Mon(CephDaemonType):
 
     def arguments(self, site: Site) -> dict[str, object]:
         logs = f"{site.logs}/{site.conf.stem}"
+        place = site.daemon.options.get("location") or {}
+        where = [f"{kind}={name}" for kind, name in place.items()]
         return {
+            **({"set-crush-location": where[0]} if where else {}),
             "public-addrv": site.daemon.address,
             "mon-cluster-log-file": f"default={logs}.$channel.log cluster={logs}.log",
         }

@@ -1,0 +1,1 @@
+"""Clusters that a document declares (docs/declared-clusters.md). It writes the orchestrator's rows."""

@@ -1,0 +1,92 @@
+"""Options that somebody has changed behind a document's back.
+
+Ceph keeps `4G` as `4294967296`. So a value is not compared with the document's, but with what the
+monitors had when it had just been set.
+"""
+
+from __future__ import annotations
+
+import logging
+from hashlib import sha256
+
+import gevent
+
+from ..cluster.sync_objects import SyncType
+from ..errors import CalamariError
+from ..orchestrator.engine import Engine
+from ..orchestrator.steps import settings
+from ..orchestrator.steps.settings import KEY
+
+log = logging.getLogger(__name__)
+
+SEEN = "seen "
+
+
+class ConfigDrift:
+    def __init__(self, engine: Engine, fsid: str) -> None:
+        self.found: list[str] = []
+        """Section and name of each."""
+        self._engine = engine
+        self._fsid = fsid
+        self._looked_at: object = None
+        self._asking = False
+
+    def look(self) -> None:
+        """Beside the pass, and only when the configuration has a new version."""
+        marks = self._marks()
+        state = self._engine.cluster_of(self._fsid).view.version(SyncType.CONFIG), marks
+        if not marks:
+            self.found = []
+        elif state != self._looked_at and not self._asking:
+            self._asking = True
+            gevent.spawn(self._ask, marks, state)
+
+    def repair(self) -> None:
+        for option in self.found:
+            self._engine.note(self._fsid, KEY + option, "")
+            self._engine.note(self._fsid, SEEN + option, None)
+        self.found, self._looked_at = [], None
+
+    def _wanted(self) -> dict[str, str]:
+        options = settings.wanted(self._engine.look(self._fsid))
+        return {f"{who} {name}": value for _, who, name, value in options}
+
+    def _marks(self) -> dict[str, str]:
+        noted = self._engine.cluster(self._fsid).noted
+        return {
+            key.removeprefix(KEY): mark
+            for key, mark in noted.items()
+            if key.startswith(KEY) and mark
+        }
+
+    def _ask(self, marks: dict[str, str], state: object) -> None:
+        try:
+            (options,) = self._engine.cluster_of(self._fsid).view.ask([("config dump", {})])
+        except CalamariError as error:
+            log.info("The configuration of %s cannot be read: %s", self._fsid, error)
+            return
+        finally:
+            self._asking = False
+        values = {
+            f"{'/'.join(filter(None, [it['section'], it.get('mask')]))} {it['name']}": it["value"]
+            for it in options
+        }
+        if marks == self._marks():
+            self.found = [
+                option
+                for option, mark in marks.items()
+                if self._differs(option, mark, values.get(option))
+            ]
+            self._looked_at = state
+        self._engine.wake([self._fsid])
+
+    def _differs(self, option: str, mark: str, value: str | None) -> bool:
+        now = mark + sha256(repr(value).encode()).hexdigest()[:16]
+        seen = self._engine.cluster(self._fsid).noted.get(SEEN + option, "")
+        if not seen.startswith(mark):
+            wanted = self._wanted().get(option, "")
+            if wanted.isdecimal() and (value or "").isdecimal() and int(wanted) != int(value or ""):
+                return True  # changed before we have seen it
+            self._engine.note(self._fsid, SEEN + option, now)
+            return False
+        return seen != now

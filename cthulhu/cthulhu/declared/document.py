@@ -1,0 +1,254 @@
+"""A cluster's document, and what can be seen to be wrong with it without asking anybody."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterator
+from contextlib import contextmanager
+from ipaddress import ip_network
+from typing import Annotated, Any, Literal
+
+import msgspec
+
+from ..errors import Invalid
+from ..orchestrator.actions.services import checked
+from ..orchestrator.specs import HostSpec, PlacementSpec, ServiceSpec
+from ..orchestrator.specs.errors import SpecInvalid
+from ..orchestrator.specs.making import Record, named
+from ..orchestrator.steps.settings import as_text
+
+MOST_MONS = 9
+Name = Annotated[str, msgspec.Meta(pattern=r"\A[A-Za-z0-9][A-Za-z0-9_.-]{0,63}\Z")]
+
+
+class Networks(Record, kw_only=True):
+    public: list[str] = []
+    cluster: list[str] = []
+
+    @classmethod
+    def _tidied(cls, fields: dict[str, Any]) -> dict[str, Any]:
+        return {
+            key: value.replace(",", " ").split() if isinstance(value, str) else value
+            for key, value in fields.items()
+        }
+
+
+class Placed(Record, kw_only=True):
+    count: int | None = None
+    placement: Any = None
+    unmanaged: bool = False
+
+    def service(self, kind: str, usual: int) -> dict[str, Any]:
+        where = PlacementSpec.from_json(self.placement or {})
+        count = where.count or len(where.hosts or ()) or usual if self.count is None else self.count
+        return {
+            "service_type": kind,
+            "placement": {**where.to_json(), "count": count},
+            "unmanaged": self.unmanaged,
+        }
+
+
+class Monitors(Placed, kw_only=True):
+    spread: Name | None = None
+    arbiter: Name | None = None
+    replace_after: Annotated[int, msgspec.Meta(ge=0)] = 600
+
+
+class Managers(Placed, kw_only=True):
+    module: bool = False
+
+
+class Mirror(Record, kw_only=True):
+    pool: Name
+    peer: Name
+    mode: Literal["image", "pool"] = "image"
+
+
+class Cleanup(Record, kw_only=True):
+    wipe_disks: bool = True
+
+
+class Cluster(Record, kw_only=True):
+    name: str = ""
+    fsid: str | None = None
+    external: bool = False
+    ceph_version: str | None = None
+    drift: Literal["repair", "report"] = "repair"
+    hosts: list[Any] = []
+    networks: Any = {}
+    mon: Any = {}
+    mgr: Any = {}
+    osds: list[Any] = []
+    services: list[Any] = []
+    config: dict[str, dict[str, str | int | float | bool]] = {}
+    mirroring: list[Any] = []
+    cleanup: Any = {}
+
+
+class Document:
+    """Raises SpecInvalid, whose field is a path such as `osds[0].data_devices`."""
+
+    def __init__(self, data: Any) -> None:
+        self.cluster = top = Cluster.from_json(data)
+        with inside("networks"):
+            self.networks = Networks.from_json(top.networks)
+            for network in (*self.networks.public, *self.networks.cluster):
+                _check_network(network)
+        with inside("mon"):
+            self.mon = Monitors.from_json(top.mon)
+            mons = checked({**self.mon.service("mon", 3), "networks": self.networks.public})
+        with inside("mgr"):
+            self.mgr = Managers.from_json(top.mgr)
+            managers = checked(self.mgr.service("mgr", min(2, len(top.hosts)) or 1))
+        with inside("cleanup"):
+            self.cleanup = Cleanup.from_json(top.cleanup)
+        self.hosts: list[HostSpec] = _each("hosts", top.hosts, _host)
+        self.mirroring: list[Mirror] = _each("mirroring", top.mirroring, Mirror.from_json)
+        self.services: list[ServiceSpec] = [
+            mons,
+            managers,
+            *_each("osds", top.osds, _osds),
+            *_each("services", top.services, _service),
+        ]
+        if self.mirroring and all(spec.service_type != "rbd-mirror" for spec in self.services):
+            self.services.append(checked({"service_type": "rbd-mirror", "placement": {"count": 1}}))
+        if top.fsid is not None:
+            top.fsid = top.fsid.lower()
+            require(
+                re.fullmatch(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", top.fsid),
+                "fsid",
+                "This is no fsid",
+                "See `ceph fsid`",
+            )
+        if top.external:
+            require(top.fsid, "fsid", "An external cluster needs its fsid", "See `ceph fsid`")
+            for field in sorted(named(data).keys() - {"name", "fsid", "external"}):
+                require(False, field, "An external cluster is only connected", "Leave this out")
+        else:
+            self._check(mons.placement.count or 0)
+
+    @property
+    def config(self) -> dict[str, dict[str, str]]:
+        found = {
+            who: {
+                re.sub("[ -]", "_", name) if "/" not in name else name: as_text(value)
+                for name, value in options.items()
+            }
+            for who, options in self.cluster.config.items()
+        }
+        for name, networks in (
+            ("public", self.networks.public),
+            ("cluster", self.networks.cluster),
+        ):
+            if networks:
+                found.setdefault("global", {})[f"{name}_network"] = ",".join(networks)
+        return found
+
+    def _check(self, mons: int) -> None:
+        require(self.hosts, "hosts", "A cluster needs hosts", "List them by name")
+        for field, names in (
+            ("hosts", [host.hostname for host in self.hosts]),
+            ("services", [spec.service_name() for spec in self.services]),
+        ):
+            name, times = Counter(names).most_common(1)[0]
+            require(
+                times == 1, field, f"{name} is there twice", "Keep one, or name them differently"
+            )
+        for who in self.cluster.config:
+            require(
+                re.fullmatch(r"(global|mon|mgr|osd|mds|client)([./]\S+)?", who),
+                f"config.{who}",
+                "Ceph has no such section",
+                "Write global, osd, osd.3 or osd/class:ssd",
+            )
+        if self.mon.unmanaged or self.mgr.unmanaged:
+            require(
+                self.cluster.fsid,
+                "mon.unmanaged" if self.mon.unmanaged else "mgr.unmanaged",
+                "This is for a cluster that was adopted",
+                "Leave it out",
+            )
+        if not self.mon.unmanaged:
+            require(
+                mons % 2,
+                "mon.count",
+                f"{mons} monitors survive no more failures than {mons - 1}",
+                "Take an odd number",
+            )
+            require(
+                mons <= MOST_MONS,
+                "mon.count",
+                f"More than {MOST_MONS} monitors only slow a cluster down",
+                "Take 3 or 5",
+            )
+        if self.mon.arbiter:
+            require(
+                self.mon.spread,
+                "mon.spread",
+                "An arbiter is one of three failure domains",
+                "Say of which type, such as zone",
+            )
+            require(
+                mons in (3, 5), "mon.count", "A stretched cluster has 3 or 5 monitors", "Take 5"
+            )
+
+
+def _host(given: Any) -> HostSpec:
+    host = HostSpec.from_json({"hostname": given} if isinstance(given, str) else given)
+    host.validate()
+    require(not host.status, "status", "Maintenance is no part of a document", "Leave it out")
+    return host
+
+
+def _osds(given: Any) -> ServiceSpec:
+    return _service(
+        {
+            "service_type": "osd",
+            "service_id": "all",
+            "placement": {"host_pattern": "*"},
+            **named(given),
+        }
+    )
+
+
+def _service(given: Any) -> ServiceSpec:
+    spec = checked(named(given))
+    require(
+        spec.service_type not in ("mon", "mgr"),
+        "service_type",
+        "This type has a field of its own",
+        f"Use `{spec.service_type}`",
+    )
+    require(not spec.preview_only, "preview_only", "A preview cannot be wanted", "Leave it out")
+    return spec
+
+
+def _check_network(network: str) -> None:
+    try:
+        ip_network(network)
+    except ValueError as error:
+        raise SpecInvalid(str(error), "Write it like 10.0.0.0/24") from None
+
+
+def _each(field: str, given: list[Any], read: Any) -> list[Any]:
+    found = []
+    for at, each in enumerate(given):
+        with inside(f"{field}[{at}]"):
+            found.append(read(each))
+    return found
+
+
+def require(holds: object, field: str, cause: str, cure: str) -> None:
+    if not holds:
+        raise SpecInvalid(cause, cure, field=field)
+
+
+@contextmanager
+def inside(field: str) -> Iterator[None]:
+    """What is refused in here is a matter of this field."""
+    try:
+        yield
+    except Invalid as error:
+        error.field = f"{field}.{error.field}" if error.field else field
+        raise

@@ -1,0 +1,154 @@
+"""A document in the orchestrator's rows: the World as it would have it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+
+from ..orchestrator import versions
+from ..orchestrator.scheduler import schedule
+from ..orchestrator.specs import HostSpec
+from ..orchestrator.steps import birth
+from ..orchestrator.world import NO_SCHEDULE, HostNow, Wish, World
+from ..persistence.orchestrator import (
+    Declaration,
+    Policy,
+    Upgrade,
+    WantedHost,
+    WantedModule,
+    WantedService,
+)
+from .document import Document
+
+APPLIED = "document"
+"""Noted: the version whose rows have all been written."""
+
+
+def is_applied(world: World, row: Declaration) -> bool:
+    return world.cluster.noted.get(APPLIED) == str(row.version)
+
+
+def wished(
+    world: World,
+    row: Declaration,
+    document: Document,
+    newcomers: Mapping[str, HostNow],
+    fsids: Mapping[str, str],
+) -> World:
+    """`fsids`: of all declared clusters, by name. Hosts and services go only if a document has named
+    them before: what others have added stays."""
+    if document.cluster.external:
+        return world
+    hosts, labels = _hosts(world, document, newcomers)
+    services, owned = _services(world, row, document)
+    preferred: dict[str, list[str]] = {}
+    for step in row.plan:
+        preferred.setdefault(step["service"], []).append(step["host"])
+    policy = Policy(
+        name=row.name,
+        version=document.cluster.ceph_version,
+        config=document.config,
+        replace_after=document.mon.replace_after,
+        spread=document.mon.spread,
+        arbiter=document.mon.arbiter,
+        mirroring=[
+            {**each.to_json(), "fsid": fsids[each.peer]}
+            for each in document.mirroring
+            if each.peer in fsids
+        ],
+        preferred=preferred,
+        hosts=labels,
+        services=owned,
+        wipe_disks=document.cleanup.wipe_disks,
+    )
+    then = replace(
+        world,
+        name=row.name,
+        hosts=hosts,
+        services=services,
+        cluster=replace(world.cluster, policy=policy),
+    )
+    if "cradle" in world.cluster.policy or (
+        document.cluster.fsid is None and not world.mons and "name" not in world.cluster.policy
+    ):
+        policy["cradle"] = _cradle(then, document, world.cluster.policy.get("cradle", ""))
+    if not is_applied(world, row):
+        _begin(then, row, document)
+    return then
+
+
+def _begin(then: World, row: Declaration, document: Document) -> None:
+    """What a new version starts once: whoever stops it afterwards is not overruled."""
+    cluster, version = then.cluster, document.cluster.ceph_version
+    is_begun = cluster.upgrade is not None and cluster.upgrade["version"] == version
+    if version and not is_begun:
+        is_behind = any(
+            versions.numbers(old) < versions.numbers(version) for old in versions.running(then)
+        )
+        upgrade = Upgrade(version=version, types=[], hosts=[], services=[], limit=None, paused="")
+        cluster.upgrade = upgrade if is_behind else None
+    if document.mgr.module and (not cluster.mgr_module or cluster.mgr_module["state"] == "leaving"):
+        cluster.mgr_module = WantedModule(
+            state="installed", nonce=row.changed_at.isoformat(), former_backend=""
+        )
+
+
+def _cradle(then: World, document: Document, former: str) -> str:
+    """It changes only while its host says that nothing is there: two would be two clusters."""
+    host = then.hosts.get(former)
+    if birth.BORN in then.cluster.noted or (
+        host and (then.doing or not host.online or host.daemons(then.fsid))
+    ):
+        return former
+    chosen = [place.host.name for place in schedule(then, document.services[0]).chosen]
+    return former if former in chosen else next(iter(chosen), "")
+
+
+def _hosts(
+    world: World, document: Document, newcomers: Mapping[str, HostNow]
+) -> tuple[dict[str, HostNow], dict[str, list[str]]]:
+    before = world.cluster.policy.get("hosts", {})
+    specs = {name: HostSpec(hostname=name, labels=[NO_SCHEDULE]) for name in before}
+    specs |= {spec.hostname: spec for spec in document.hosts}
+    hosts, labels = {**newcomers, **world.hosts}, {}
+    for name in sorted(specs.keys() & hosts.keys()):
+        spec, old = specs[name], hosts[name].wanted
+        labels[name] = spec.labels
+        wanted = replace(
+            old,
+            labels=sorted({*old.labels} - {*before.get(name, ())} | {*spec.labels}),
+            location=spec.location or old.location,
+            addr=old.addr if spec.addr == name else spec.addr,
+            clusters=list(dict.fromkeys([*old.clusters, world.fsid])),
+        )
+        hosts[name] = replace(hosts[name], wanted=wanted)
+    return dict(sorted(hosts.items())), labels
+
+
+def _services(world: World, row: Declaration, document: Document) -> tuple[list[Wish], list[str]]:
+    wishes = {wish.name: wish for wish in world.services}
+    specs = {spec.service_name(): spec for spec in document.services}
+    dropped = wishes.keys() & {*world.cluster.policy.get("services", ())} - specs.keys()
+    for name in dropped:
+        wishes[name] = replace(wishes[name], service=replace(wishes[name].service, leaving=True))
+    for name, spec in specs.items():
+        old = wishes[name].service if name in wishes else None
+        if old is None or old.leaving or old.spec != spec.to_json():
+            created = old.created_at if old else row.changed_at
+            wishes[name] = Wish(
+                WantedService(
+                    world.fsid, name, spec.to_json(), created, row.changed_at, row.changed_by
+                ),
+                spec,
+            )
+    return [wishes[name] for name in sorted(wishes)], sorted({*specs, *dropped})
+
+
+def differing(world: World, then: World) -> Iterator[WantedHost | WantedService]:
+    """The rows that have to be written."""
+    for name, host in then.hosts.items():
+        if name not in world.hosts or world.hosts[name].wanted != host.wanted:
+            yield host.wanted
+    for wish in then.services:
+        if (old := world.wish(wish.name)) is None or old.service != wish.service:
+            yield wish.service

@@ -1,0 +1,111 @@
+"""Upgrades: begun, paused, resumed and stopped; what one would do, and how far it is."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any
+
+import msgspec
+
+from ...errors import Conflict, Invalid
+from ...persistence.orchestrator import Upgrade
+from .. import versions
+from ..steps import upgrade as steps
+from ..steps.step import UPGRADE
+from ..watched import with_watched
+from ..world import World
+
+if TYPE_CHECKING:
+    from ...manager import Manager
+
+
+class UpgradeRow(msgspec.Struct):
+    """An upgrade of Ceph that is under way."""
+
+    version: str
+    done: int
+    """Daemons that have been restarted"""
+    left: list[str]
+    """Those still to do, in their order"""
+    paused: bool
+    why: str
+    """Why it is paused, or what it waits for"""
+
+
+def row_of(manager: Manager, world: World) -> UpgradeRow | None:
+    upgrade = world.cluster.upgrade
+    if upgrade is None:
+        return None
+    waits = manager.orchestrator.reconciler(world.fsid).waits
+    why = upgrade["paused"] or "; ".join(wait.why for wait in waits if wait.about in ("", UPGRADE))
+    left = [daemon.name for _, daemon in steps.chosen(world, upgrade)]
+    return UpgradeRow(
+        upgrade["version"],
+        steps.restarted(world, upgrade["version"]),
+        left,
+        bool(upgrade["paused"]),
+        why,
+    )
+
+
+def checked(manager: Manager, world: World, given: Mapping[str, Any]) -> Upgrade:
+    """`hosts` may name failure domains, too. Raises Invalid, Conflict."""
+    version = str(given["version"])
+    versions.check(world, version, "version")
+    if others := sorted(with_watched(world, manager.servers).hosts.keys() - world.hosts.keys()):
+        raise Conflict(
+            f"{', '.join(others[:5])} would be left behind: let Calamari manage all hosts first"
+        )
+    places = {h.name: {h.name, *h.wanted.location.values()} for h in world.hosts.values()}
+    known = {
+        "types": set(steps.ORDER),
+        "hosts": {name for names in places.values() for name in names},
+        "services": {wish.name for wish in world.services},
+    }
+    lists = {field: list(given.get(field) or ()) for field in known}
+    for field, names in lists.items():
+        if wrong := set(names) - known[field]:
+            raise Invalid(f"{min(wrong)} is none of the cluster's {field}", field=field)
+    hosts = [host for host, names in places.items() if names & set(lists["hosts"])]
+    upgrade = Upgrade(
+        version=version,
+        types=lists["types"],
+        hosts=hosts,
+        services=lists["services"],
+        limit=None,
+        paused="",
+    )
+    chosen = {
+        daemon.name: steps.ORDER.index(daemon.type) for _, daemon in steps.chosen(world, upgrade)
+    }
+    last = max(chosen.values(), default=-1)
+    for _, daemon in steps.outdated(world, version):
+        if daemon.version and daemon.name not in chosen and steps.ORDER.index(daemon.type) < last:
+            raise Invalid(
+                f"{daemon.name} has to be upgraded before these: the order is {', '.join(steps.ORDER)}",
+                field="types",
+            )
+    return {**upgrade, "limit": given.get("limit")}
+
+
+def start(manager: Manager, fsid: str, given: Mapping[str, Any]) -> None:
+    """Raises Invalid, Conflict."""
+    world = manager.orchestrator.look(fsid)
+    cluster, upgrade = world.cluster, checked(manager, world, given)
+    if cluster.upgrade is not None and cluster.upgrade["version"] != upgrade["version"]:
+        raise Conflict(f"An upgrade to {cluster.upgrade['version']} is under way: stop it first")
+    cluster.upgrade = upgrade
+    cluster.noted = {
+        key: value for key, value in cluster.noted.items() if not key.startswith(steps.RESTARTED)
+    }
+    manager.orchestrator.save_cluster(cluster)
+
+
+def steer(manager: Manager, fsid: str, verb: str, user: str) -> None:
+    """`pause`, `resume` or `stop`; the step that is under way goes on. Raises Conflict."""
+    cluster = manager.orchestrator.cluster(fsid)
+    if cluster.upgrade is None:
+        raise Conflict("No upgrade is under way")
+    paused = f"{user} has paused it" if verb == "pause" else ""
+    cluster.upgrade = None if verb == "stop" else {**cluster.upgrade, "paused": paused}
+    manager.orchestrator.save_cluster(cluster)

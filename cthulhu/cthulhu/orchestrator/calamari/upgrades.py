@@ -1,0 +1,94 @@
+"""Upgrades, by the hosts' own packages."""
+
+from __future__ import annotations
+
+from ..actions import upgrades
+from ..interface import Completion, OrchestratorValidationError
+from ..interface.upgrades import UpgradeStatusSpec
+from ..outlook import of_upgrade
+from ..scheduler import matching
+from ..specs import PlacementSpec
+from ..steps.upgrade import all_daemons, outdated
+from .answering import Answering, lines
+
+
+class UpgradeAnswers(Answering):
+    def upgrade_check(
+        self, image: str | None = None, version: str | None = None
+    ) -> Completion[str]:
+        def check() -> str:
+            world = self._world()
+            upgrade = upgrades.checked(self.manager, world, {"version": _version(image, version)})
+            return lines(
+                [f"{step.headline}. {step.effect}" for step in of_upgrade(world, upgrade)]
+                or ["Nothing to do"]
+            )
+
+        return self._read(check)
+
+    def upgrade_start(
+        self,
+        image: str | None = None,
+        version: str | None = None,
+        daemon_types: list[str] | None = None,
+        hosts: str | None = None,
+        services: list[str] | None = None,
+        limit: int | None = None,
+    ) -> Completion[str]:
+        def start() -> str:
+            names = []
+            if hosts:
+                found = matching(
+                    PlacementSpec.from_string(hosts), list(self._world().hosts.values())
+                )
+                names = [host.name for host in found] or [hosts]
+            given = {"types": daemon_types, "hosts": names, "services": services, "limit": limit}
+            upgrades.start(self.manager, self.fsid, {**given, "version": _version(image, version)})
+            return f"Initiating upgrade to {version}"
+
+        def progress() -> float:
+            row = upgrades.row_of(self.manager, self._world())
+            return row.done / (row.done + len(row.left) + 1) if row else 1.0
+
+        return self._write(f"Upgrading to {version}", start, progress)
+
+    def upgrade_pause(self) -> Completion[str]:
+        return self._steer("pause", "Paused the upgrade")
+
+    def upgrade_resume(self) -> Completion[str]:
+        return self._steer("resume", "Resumed the upgrade")
+
+    def upgrade_stop(self) -> Completion[str]:
+        return self._steer("stop", "Stopped the upgrade")
+
+    def _steer(self, verb: str, words: str) -> Completion[str]:
+        return self._read(
+            lambda: upgrades.steer(self.manager, self.fsid, verb, self.caller.user)
+        ).then(lambda _: words)
+
+    def upgrade_status(self) -> Completion[UpgradeStatusSpec]:
+        def status() -> UpgradeStatusSpec:
+            world = self._world()
+            row = upgrades.row_of(self.manager, world)
+            if row is None:
+                return UpgradeStatusSpec()
+            old = {daemon.type for _, daemon in outdated(world, row.version)}
+            return UpgradeStatusSpec(
+                in_progress=True,
+                target_image=row.version,
+                services_complete=sorted({daemon.type for _, daemon in all_daemons(world)} - old),
+                which=f"Next: {', '.join(row.left[:5])}",
+                progress=f"{row.done}/{row.done + len(row.left)} daemons upgraded",
+                message=row.why,
+                is_paused=row.paused,
+            )
+
+        return self._read(status)
+
+
+def _version(image: str | None, version: str | None) -> str:
+    if image or not version:
+        raise OrchestratorValidationError(
+            "Daemons run from packages here, not from an image: give --ceph-version"
+        )
+    return version.removeprefix("v")

@@ -1,0 +1,217 @@
+"""All that still separates a cluster from what is wanted of it, and what each step does to the data."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import Annotated
+
+import msgspec
+
+from ..formats import one_of
+from ..persistence.orchestrator import Upgrade
+from .preview import preview
+from .reports import DaemonReport
+from .scheduler import matching
+from .specs import DriveGroupSpec
+from .steps import birth, deletion, mgr_module, mirroring, settings, stretch, upgrade
+from .steps.daemons import is_outdated
+from .steps.osds import choice_on
+from .world import Wish, World
+
+FIRST = ("mon", "mgr", "osd")
+RESTARTS = {
+    "mon": "The other monitors keep the quorum",
+    "mgr": "Clients do not notice",
+    "osd": "Its data have one copy less for a moment",
+    "mds": "CephFS waits until a metadata server has taken over",
+}
+
+
+class PlannedRow(msgspec.Struct):
+    """A step of a plan."""
+
+    headline: str
+    impact: Annotated[str, one_of("none", "interrupts", "moves_data", "destroys_data")] = "none"
+    effect: str = ""
+    """What it does to the data and their clients"""
+    service: str = ""
+    host: str = ""
+    done: bool = False
+
+
+def outlook(world: World) -> list[PlannedRow]:
+    if deletion.is_due(world):
+        return list(_deletion(world))
+    rows = []
+    if birth.is_due(world):
+        host = world.cluster.policy["cradle"]
+        rows.append(
+            PlannedRow(
+                f"Make the cluster, with a monitor and a manager on {host}",
+                service="mon",
+                host=host,
+            )
+        )
+        for kind in ("mon", "mgr"):
+            world = world if world.daemons(kind) else _with(world, kind, [host])
+    rows += [
+        PlannedRow(f"Give {host.name} the cluster's ceph.conf and keys", host=host.name)
+        for host in world.hosts.values()
+        if host.keeps_daemons and not host.has_access(world.fsid) and not host.daemons(world.fsid)
+    ]
+    rows += [
+        PlannedRow(step.plan.headline.replace("etting", "et", 1))
+        for step in settings.missing(world)
+    ]
+    later = world
+    for wish in sorted(world.services, key=_rank):
+        steps = list(
+            _osds(later, wish) if wish.spec.service_type == "osd" else _daemons(later, wish)
+        )
+        later = _with(
+            later, wish.name, [step.host for step in steps if step.headline.startswith("Add")]
+        )
+        rows += steps
+    rows += _the_rest(world)
+    return [*rows, *(of_upgrade(world, world.cluster.upgrade) if world.cluster.upgrade else ())]
+
+
+def _rank(wish: Wish) -> int:
+    kind = wish.spec.service_type
+    return (*FIRST, kind).index(kind)
+
+
+def _with(world: World, service: str, names: list[str]) -> World:
+    """As it will be with these daemons: the next service goes where fewer are."""
+    hosts = dict(world.hosts)
+    daemon = DaemonReport(world.fsid, service.partition(".")[0], "", service)
+    for name in names:
+        if name in hosts and (report := hosts[name].report):
+            hosts[name] = replace(
+                hosts[name],
+                report=msgspec.structs.replace(report, daemons=(*report.daemons, daemon)),
+            )
+    return replace(world, hosts=hosts) if names else world
+
+
+def _daemons(world: World, wish: Wish) -> Iterator[PlannedRow]:
+    name, there = wish.name, world.daemons(wish.name)
+    effect = RESTARTS.get(wish.spec.service_type, "Its clients have to connect anew")
+    if wish.service.leaving:
+        for host, daemon in there:
+            yield PlannedRow(
+                f"Remove {daemon.name} from {host.name}",
+                "interrupts",
+                "The service ends; its data stay",
+                name,
+                host.name,
+            )
+        return
+    told = preview(world, wish.spec)
+    for each in told.adds:
+        yield PlannedRow(f"Add a daemon of {name} on {each.host}", service=name, host=each.host)
+    for each in told.removes:
+        yield PlannedRow(
+            f"Remove {each.daemon} from {each.host}", "interrupts", effect, name, each.host
+        )
+    for host, daemon in there:
+        if not wish.spec.unmanaged and is_outdated(wish.spec, daemon):
+            yield PlannedRow(
+                f"Restart {daemon.name} with its new options", "interrupts", effect, name, host.name
+            )
+
+
+def _osds(world: World, wish: Wish) -> Iterator[PlannedRow]:
+    if not isinstance(wish.spec, DriveGroupSpec) or wish.spec.unmanaged or wish.service.leaving:
+        return
+    has_data = bool(world.osd_map and world.osd_map.pools and world.osd_map.osds)
+    effect = "The empty disk is formatted" + (
+        ", and gets its share of the data" if has_data else ""
+    )
+    for host in matching(wish.spec.placement, list(world.hosts.values())):
+        if not host.takes_daemons or host.report is None:
+            continue
+        if (
+            host.report.disks_at is None and not host.report.disks
+        ) or "ceph-osd" not in host.report.packages:
+            yield PlannedRow(
+                f"Look at the disks of {host.name}",
+                "none",
+                "Those that are empty and fit become OSDs",
+                wish.name,
+                host.name,
+            )
+        elif any(disk.available for disk in host.report.disks):
+            for osd in choice_on(world, wish.spec, host).osds:
+                yield PlannedRow(
+                    f"Make an OSD of {osd.data} on {host.name}",
+                    "moves_data" if has_data else "none",
+                    effect,
+                    wish.name,
+                    host.name,
+                )
+
+
+def _the_rest(world: World) -> Iterator[PlannedRow]:
+    for host in world.hosts.values():
+        for daemon in () if host.keeps_daemons else host.daemons(world.fsid):
+            if daemon.type == "osd":
+                effect = "All its data are copied to other OSDs first"
+                yield PlannedRow(
+                    f"Empty and remove {daemon.name} on {host.name}",
+                    "moves_data",
+                    effect,
+                    "osd",
+                    host.name,
+                )
+    if stretch.is_due(world):
+        yield PlannedRow(
+            "Turn stretch mode on",
+            "moves_data",
+            "Every pool gets four copies, two in each site; there is no way back",
+        )
+    for wanted in mirroring.missing(world):
+        yield PlannedRow(
+            f"Mirror the pool {wanted['pool']} with {wanted['peer']}",
+            "moves_data",
+            "Its images are copied here",
+            "rbd-mirror",
+        )
+    module = world.cluster.mgr_module
+    if module and module["state"] == "installed" and not mgr_module.is_on(world):
+        yield PlannedRow(
+            "Make Calamari the backend of ceph orch", "none", "The managers start anew", "mgr"
+        )
+
+
+def of_upgrade(world: World, wanted: Upgrade) -> Iterator[PlannedRow]:
+    version, seen = wanted["version"], set()
+    for host, daemon in upgrade.chosen(world, wanted):
+        if host.name not in seen and host.report and upgrade.old_packages(host, version):
+            others = ", ".join(sorted({each.fsid for each in host.report.daemons} - {world.fsid}))
+            effect = f"These clusters share the packages, and get them as their daemons restart: {others}"
+            yield PlannedRow(
+                f"Install Ceph {version} on {host.name}",
+                effect=effect if others else "",
+                host=host.name,
+            )
+        seen.add(host.name)
+        effect = RESTARTS.get(daemon.type, "Its clients have to connect anew")
+        if daemon.type == "mon" and len(world.mons) < 3:
+            effect = "The cluster stands still until it is back"
+        if daemon.state != "stopped":
+            yield PlannedRow(
+                f"Restart {daemon.name} with Ceph {version}", "interrupts", effect, host=host.name
+            )
+
+
+def _deletion(world: World) -> Iterator[PlannedRow]:
+    left = [(host, daemon) for host in world.hosts.values() for daemon in host.daemons(world.fsid)]
+    for host, daemon in sorted(left, key=lambda it: deletion.rank(it[1].type)):
+        yield PlannedRow(f"Remove {daemon.name} from {host.name}", "interrupts", host=host.name)
+    disks = "are wiped" if world.cluster.policy.get("wipe_disks") else "stay as they are"
+    for name in world.hosts:
+        yield PlannedRow(
+            f"Erase the cluster from {name}", "destroys_data", f"Its disks {disks}", host=name
+        )

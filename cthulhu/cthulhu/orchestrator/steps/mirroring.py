@@ -1,0 +1,53 @@
+"""Pools whose block devices are mirrored have the other cluster as their peer."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from ...requests.host_runner import Question
+from ..world import World
+from .step import Finding, Wait, on_host
+
+
+def key_of(wanted: Mapping[str, str]) -> str:
+    return f"mirror {wanted['pool']} {wanted['fsid']}"
+
+
+def missing(world: World) -> list[dict[str, str]]:
+    wanted = world.cluster.policy.get("mirroring", [])
+    return [each for each in wanted if world.cluster.noted.get(key_of(each)) != each["mode"]]
+
+
+def steps(world: World) -> Iterator[Finding]:
+    for wanted in missing(world):
+        pool, peer, key = wanted["pool"], wanted["peer"], key_of(wanted)
+        host = next((host for host, _ in world.daemons("rbd-mirror") if host.online), None)
+        if world.osd_map is None or all(each.name != pool for each in world.osd_map.pools):
+            yield Wait(
+                "rbd-mirror", f"There is no pool {pool} to mirror: create it here and in {peer}"
+            )
+        elif wanted["fsid"] not in world.peers:
+            yield Wait("rbd-mirror", f"No managed host of {peer} reports")
+        elif host is not None and host.report is not None:
+            both = {"pool": pool, "mode": wanted["mode"]}
+            theirs = {
+                **both,
+                "fsid": wanted["fsid"],
+                "site": peer,
+                "public_key": host.report.public_key,
+            }
+            first = Question(
+                world.peers[wanted["fsid"]], "ceph_daemon.give_peer", theirs, gives=True
+            )
+            headline = f"Mirroring the pool {pool} with {peer}"
+            step = on_host(
+                world,
+                host,
+                "take_peer",
+                {**both, "site": world.name},
+                headline,
+                key=key,
+                about="rbd-mirror",
+                first=first,
+            )
+            yield step.noting(key, wanted["mode"])

@@ -1,0 +1,70 @@
+"""Two zones with data and an arbiter: Ceph's stretch mode, once all monitors and OSDs are there."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ...cluster.crush_steps import parse
+from ...cluster.osd_map import OsdMap
+from ...requests.plan import Command, Plan
+from ..world import World
+from . import osds
+from .step import Finding, Wait, by_monitors
+
+KEY = RULE = "stretch"
+
+
+def is_due(world: World) -> bool:
+    is_on = world.osd_map and world.osd_map.stretch_mode.get("stretch_mode_enabled")
+    return bool(world.cluster.policy.get("arbiter")) and not is_on
+
+
+def steps(world: World) -> Iterator[Finding]:
+    wish, kind = world.wish("mon"), world.cluster.policy.get("spread") or ""
+    if not is_due(world) or not world.current or not world.osd_map or not wish or world.doing:
+        return
+    zones = {
+        mon.name: world.hosts[mon.host].wanted.location.get(kind)
+        for mon in world.mons
+        if mon.host and mon.in_quorum
+    }
+    arbiters = [name for name, zone in zones.items() if zone == world.cluster.policy["arbiter"]]
+    sites = [node for node in world.osd_map.tree.nodes if node.type == kind]
+    if (
+        len(zones) != wish.spec.placement.count
+        or not arbiters
+        or len(sites) < 2
+        or any(osds.steps(world))
+    ):
+        yield Wait("mon", "Stretch mode begins when all monitors and OSDs are there")
+        return
+    commands: list[Command] = [("mon set election_strategy", {"strategy": "connectivity"})]
+    commands += [
+        ("mon set_location", {"name": name, "args": [f"{kind}={zone}"]})
+        for name, zone in zones.items()
+    ]
+    if RULE not in world.osd_map.rule_by_name:
+        commands.append(_rule(world.osd_map, kind))
+    commands.append(
+        (
+            "mon enable_stretch_mode",
+            {"tiebreaker_mon": arbiters[0], "new_crush_rule": RULE, "dividing_bucket": kind},
+        )
+    )
+    plan = Plan(
+        kind="osd_map", headline=f"Stretching {world.name} over two sites", commands=commands
+    )
+    yield by_monitors(plan, key=KEY, about="mon")
+
+
+def _rule(osd_map: OsdMap, kind: str) -> Command:
+    """Two copies on different hosts in each site."""
+    steps: list[dict[str, object]] = [
+        {"op": "take", "item_name": "default"},
+        {"op": "choose_firstn", "num": 0, "type": kind},
+        {"op": "chooseleaf_firstn", "num": 2, "type": "host"},
+        {"op": "emit"},
+    ]
+    return "calamari crush edit", {
+        "rule": {"id": None, "name": RULE, "type": 1, "steps": parse(steps, osd_map.crush)}
+    }

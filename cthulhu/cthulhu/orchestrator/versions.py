@@ -1,0 +1,43 @@
+"""Versions of Ceph, and which may follow which."""
+
+from __future__ import annotations
+
+import re
+
+from ..errors import Invalid
+from .world import World
+
+RELEASES = {15: "octopus", 16: "pacific", 17: "quincy", 18: "reef", 19: "squid", 20: "tentacle"}
+LONGEST_JUMP = 2
+
+
+def numbers(version: str) -> tuple[int, ...]:
+    """Without what a distribution adds: `16.2.15-1.el9`."""
+    return tuple(int(part) for part in re.findall(r"\d+", version)[:3])
+
+
+def running(world: World) -> list[str]:
+    """The oldest first."""
+    found = {
+        d.version for host in world.hosts.values() for d in host.daemons(world.fsid) if d.version
+    }
+    return sorted(found, key=numbers)
+
+
+def check(world: World, version: str, field: str) -> None:
+    """Raises Invalid."""
+    if (
+        not re.fullmatch(r"\d{2}\.\d{1,2}\.\d{1,3}", version, re.ASCII)
+        or numbers(version)[0] not in RELEASES
+    ):
+        raise Invalid(
+            f"{version} is no version of Ceph {min(RELEASES)} to {max(RELEASES)}: write it like 18.2.7",
+            field=field,
+        )
+    for there in running(world):
+        if numbers(there) > numbers(version):
+            raise Invalid(f"Ceph {there} runs, and cannot go back to {version}", field=field)
+        if numbers(version)[0] > (last := numbers(there)[0] + LONGEST_JUMP):
+            raise Invalid(
+                f"Ceph {there} cannot skip so many releases: go to {last} first", field=field
+            )

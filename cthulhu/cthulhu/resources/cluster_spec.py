@@ -1,0 +1,192 @@
+"""Declared clusters: their documents, what these would do, and how far that is."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+from difflib import unified_diff
+from typing import TYPE_CHECKING, Any
+
+import msgspec
+import yaml
+
+from cthulhu.clock import iso
+from cthulhu.declared import adoption, deleting
+from cthulhu.declared.conditions import PARTS, ConditionRow
+from cthulhu.declared.follower import Follower
+from cthulhu.errors import CommandNotValid, Conflict, Invalid
+from cthulhu.formats import Time
+from cthulhu.orchestrator.command_lines import TypedResource
+from cthulhu.orchestrator.outlook import PlannedRow
+from cthulhu.orchestrator.steps import deletion
+from cthulhu.orchestrator.watched import with_watched
+from cthulhu.persistence.orchestrator import Declaration
+from cthulhu.redaction import redacted
+from cthulhu.resource import Caller, Query, Result
+
+if TYPE_CHECKING:
+    from cthulhu.manager import Manager
+
+
+class ClusterSpecRow(msgspec.Struct):
+    """A cluster that a document declares."""
+
+    id: str
+    """Its name"""
+    fsid: str
+    version: int
+    changed_at: Time
+    changed_by: str
+    document: dict[str, Any]
+    """Secrets read `(hidden)`, and stay when they come back so"""
+    text: str
+    """The same in YAML"""
+    state: str
+    """The first of the conditions that holds, or `NotReady`"""
+    conditions: list[ConditionRow]
+    plan: list[PlannedRow]
+    """The steps of this version, and behind them what has come up since"""
+    drift: list[str]
+    """What is not as the document says"""
+
+
+class ClusterDraftRow(msgspec.Struct):
+    """A version of a document."""
+
+    version: int
+    changed_at: Time
+    changed_by: str
+    text: str
+    difference: str
+    """From the version before, as a unified diff"""
+    plan: list[PlannedRow]
+    notes: list[str]
+    """What of an adopted cluster does not fit into a document"""
+
+
+class ClusterSpecResource(TypedResource):
+    name = "cluster_spec"
+
+    def list(self, manager: Manager, fsid: str | None, query: Query) -> Sequence[ClusterSpecRow]:
+        return [_row(manager, follower) for follower in manager.declared.all()]
+
+    def get(self, manager: Manager, fsid: str | None, identifier: str) -> ClusterSpecRow:
+        return _row(manager, manager.declared.get(identifier))
+
+    def detail(
+        self, manager: Manager, fsid: str | None, identifier: str, name: str, query: Query
+    ) -> Any:
+        """`history`, the newest first."""
+        manager.declared.get(identifier)
+        return [_draft(manager, row) for row in reversed(manager.declared.versions(identifier))]
+
+    def replace(
+        self,
+        manager: Manager,
+        fsid: str | None,
+        identifier: str,
+        attributes: dict[str, Any],
+        caller: Caller,
+    ) -> Result:
+        follower = manager.declared.draft(identifier, attributes["document"], caller)
+        if attributes.get("version") not in (None, follower.row.version - 1):
+            raise Conflict(f"{identifier} was changed meanwhile: look at it again", field="version")
+        if not manager.declared.declare(follower):
+            return Result(304)
+        return Result(200 if follower.row.version > 1 else 201, self.get(manager, None, identifier))
+
+    def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
+        deleting.delete(manager, identifier, None, caller.user)
+        return Result(204)
+
+    def apply(
+        self,
+        manager: Manager,
+        fsid: str | None,
+        identifier: str,
+        command: str,
+        arguments: dict[str, Any],
+        caller: Caller,
+    ) -> Result:
+        declared = manager.declared
+        if command == "plan":
+            return Result(
+                200, _draft(manager, declared.draft(identifier, arguments["document"], caller).row)
+            )
+        if command == "adopt":
+            return Result(201, _adopt(manager, identifier, arguments["fsid"], caller))
+        cluster = manager.orchestrator.cluster(declared.get(identifier).row.fsid)
+        if command == "revert":
+            for row in declared.versions(identifier):
+                if row.version == arguments["version"]:
+                    return self.replace(
+                        manager, None, identifier, {"document": json.loads(row.document)}, caller
+                    )
+            raise Invalid(f"{identifier} has no such version", field="version")
+        if command == "destroy":
+            deleting.delete(manager, identifier, arguments["confirm"], caller.user)
+        elif command == "release" and deletion.DELETING not in cluster.noted:
+            declared.release(cluster.fsid)
+        else:
+            raise CommandNotValid(f"{command} not valid on {identifier}")
+        return Result(204)
+
+
+def _adopt(manager: Manager, name: str, fsid: str, caller: Caller) -> ClusterDraftRow:
+    manager.cluster(fsid).require_contact()
+    if manager.declared.versions(name):
+        raise Conflict(f"A cluster is declared as {name} already")
+    document, notes = adoption.document_of(
+        with_watched(manager.orchestrator.look(fsid), manager.servers)
+    )
+    follower = manager.declared.draft(name, document, caller)
+    manager.declared.declare(follower)
+    return _draft(manager, follower.row, notes)
+
+
+def _row(manager: Manager, follower: Follower) -> ClusterSpecRow:
+    row, world = follower.row, manager.orchestrator.look(follower.row.fsid)
+    left, conditions = follower.standing(world)
+    plan = [] if deletion.is_due(world) else msgspec.convert(row.plan, list[PlannedRow])
+    open_ones, planned = {step.headline for step in left}, {step.headline for step in plan}
+    for step in plan:
+        step.done = step.headline not in open_ones
+    holds = {each.type: each.holds for each in conditions if each.type not in PARTS.values()}
+    state = next(name for name in holds if holds[name] or (name, holds[name]) == ("Ready", False))
+    return ClusterSpecRow(
+        id=row.name,
+        fsid=row.fsid,
+        version=row.version,
+        changed_at=iso(row.changed_at),
+        changed_by=row.changed_by,
+        document=redacted(json.loads(row.document)),
+        text=_text(row),
+        state=state if holds[state] else "NotReady",
+        conditions=conditions,
+        plan=plan + [step for step in left if step.headline not in planned],
+        drift=follower.drift(world),
+    )
+
+
+def _draft(manager: Manager, row: Declaration, notes: Sequence[str] = ()) -> ClusterDraftRow:
+    before = [
+        _text(it) for it in manager.declared.versions(row.name) if it.version == row.version - 1
+    ]
+    text, names = _text(row), (f"version {row.version - 1}", f"version {row.version}")
+    lines = unified_diff("".join(before).splitlines(True), text.splitlines(True), *names)
+    plan = msgspec.convert(row.plan, list[PlannedRow])
+    return ClusterDraftRow(
+        row.version, iso(row.changed_at), row.changed_by, text, "".join(lines), plan, list(notes)
+    )
+
+
+def _text(row: Declaration) -> str:
+    return yaml.dump(
+        redacted(json.loads(row.document)),
+        Dumper=yaml.CSafeDumper,
+        sort_keys=False,
+        allow_unicode=True,
+    )
+
+
+RESOURCE = ClusterSpecResource()

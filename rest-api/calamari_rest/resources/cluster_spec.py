@@ -1,0 +1,66 @@
+"""Clusters that a document declares."""
+
+from __future__ import annotations
+
+from rest_framework import serializers
+
+from calamari_rest.faces import FSID, ResourceFace, Scope
+from calamari_rest.fields import SpecField
+from calamari_rest.inputs import InputSerializer, WholeNumber
+from calamari_rest.openapi import EMPTY
+from cthulhu.resources.cluster_spec import ClusterDraftRow, ClusterSpecRow
+
+
+class ClusterDocument(InputSerializer):
+    document = SpecField(help_text="Its members, or a text in YAML")
+
+
+class ClusterDeclaration(ClusterDocument):
+    version = WholeNumber(
+        required=False,
+        max_value=2**31 - 1,
+        help_text="Refused unless this is the present version; 0: unless there is none",
+    )
+
+
+class ClusterAdoption(InputSerializer):
+    fsid = serializers.RegexField(rf"^{FSID}\Z", help_text="Of a cluster that reports")
+
+
+class ClusterReversion(InputSerializer):
+    version = WholeNumber(max_value=2**31 - 1, help_text="The one whose document shall hold again")
+
+
+class ClusterDestruction(InputSerializer):
+    confirm = serializers.CharField(max_length=64, help_text="The cluster's name")
+
+
+FACE = ResourceFace(
+    name="cluster_spec",
+    scope=Scope.ORCHESTRATOR,
+    help="Declared clusters: Calamari makes each as its document says, and keeps it so. `plan` says what "
+    "a document would do. DELETE ends a cluster without data, `destroy` one with data; `release` only "
+    "forgets the document. `adopt` writes one for a cluster that is there.",
+    row=ClusterSpecRow,
+    is_global=True,
+    id_pattern=r"[a-zA-Z0-9][a-zA-Z0-9_-]{0,63}",
+    replace=ClusterDeclaration,
+    delete=True,
+    bulk=False,
+    details={"history": list[ClusterDraftRow]},
+    posts=("plan", "adopt", "revert", "destroy", "release"),
+    arguments={
+        "plan": ClusterDocument,
+        "adopt": ClusterAdoption,
+        "revert": ClusterReversion,
+        "destroy": ClusterDestruction,
+    },
+    replies={
+        "replace": {"200": ClusterSpecRow, "201": ClusterSpecRow},
+        "plan": {"200": ClusterDraftRow},
+        "adopt": {"201": ClusterDraftRow},
+        "revert": {"200": ClusterSpecRow},
+        "destroy": {"204": EMPTY},
+        "release": {"204": EMPTY},
+    },
+)

@@ -1,0 +1,63 @@
+"""Two clusters become peers for the block devices of a pool. The token travels sealed."""
+
+from __future__ import annotations
+
+import tempfile
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+from . import files, keys, sealing, tools
+from .host import Host
+from .inputs import Document, Ident, Uuid
+
+CAPS = {"mon": "allow *", "osd": "profile rbd"}
+
+
+def give_peer(
+    host: Host, fsid: Uuid, pool: Ident, mode: Ident, site: Ident, public_key: Document
+) -> dict[str, Any]:
+    """In the cluster that has the images: `{"sealed"}`."""
+    with _rbd(host, fsid) as (rbd, _):
+        rbd("enable", pool, mode)
+        token = rbd("peer", "bootstrap", "create", "--site-name", site, pool)
+    return {"sealed": sealing.seal({"token": token}, public_key)}
+
+
+def take_peer(
+    host: Host, fsid: Uuid, pool: Ident, mode: Ident, site: Ident, sealed: Document
+) -> dict[str, Any]:
+    """In the one that gets the copies."""
+    token = sealing.unseal(sealed, host.settings.pki_dir / "minion.pem")["token"]
+    with _rbd(host, fsid) as (rbd, place):
+        files.write(place / "token", token)
+        rbd("enable", pool, mode)
+        rbd(
+            "peer",
+            "bootstrap",
+            "import",
+            "--site-name",
+            site,
+            "--direction",
+            "rx-tx",
+            pool,
+            str(place / "token"),
+        )
+    return {}
+
+
+@contextmanager
+def _rbd(host: Host, fsid: str) -> Iterator[tuple[Callable[..., str], Path]]:
+    """`rbd mirror pool` with a key for the moment, and a private directory."""
+    entity = f"client.calamari-peering.{host.settings.hostname}"
+    private = tempfile.TemporaryDirectory(dir=host.settings.make_state_dir())
+    with host.alone("peering"), host.connect(fsid) as client, private as directory:
+        keyring = Path(directory, "keyring")
+        files.write(keyring, keys.keyring(entity, keys.obtain(client, entity, CAPS)))
+        login = ("--conf", str(host.conf(fsid).path), "--name", entity, "--keyring", str(keyring))
+        try:
+            yield partial(tools.run, "rbd", *login, "mirror", "pool"), Path(directory)
+        finally:
+            client.bytes("auth del", entity=entity)

@@ -1,0 +1,55 @@
+"""Declared clusters in the browser: the demonstration's cluster is adopted, changed and released."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.fixtures.stack import Calamari
+
+from .browser import PATIENCE
+from .kit import States, Ui
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture(autouse=True)
+def released(calamari: Calamari) -> Iterator[None]:
+    yield
+    calamari.admin.post("cluster_spec/old/release")
+
+
+def test_a_cluster_is_adopted_with_an_empty_plan_and_no_restart(ui: Ui, calamari: Calamari) -> None:
+    pids = calamari.cluster.pids()
+    ui.open("/declared")
+    ui.button("Adopt a cluster").click()
+    ui.field("Name").fill("old")
+    ui.field("Cluster").select_option(calamari.fsid)
+    ui.confirm("Adopt")
+    ui.page.get_by_role("link", name="old", exact=True).click(timeout=PATIENCE)
+    expect(ui.card("Plan")).to_contain_text("Nothing to do", timeout=PATIENCE)
+    expect(ui.card("Conditions")).to_contain_text("node1 only reports")
+    assert "cannot remove it" in calamari.admin.delete("cluster_spec/old").json()["detail"]
+    ui.button("Edit").click()
+    text = ui.field("Document").input_value()
+    ui.field("Document").fill(text + "config: {osd: {osd_max_backfills: 2}}")
+    expect(ui.dialog).to_contain_text("Set osd_max_backfills of osd", timeout=PATIENCE)
+    ui.field("Document").fill(text + "konfig: {}")
+    expect(ui.dialog).to_contain_text("Did you mean `config`", timeout=PATIENCE)
+    ui.field("Document").fill(text.replace("drift: report", "drift: repair"))
+    ui.confirm("Apply")
+    expect(ui.card("History")).to_contain_text("Version 2, by admin", timeout=PATIENCE)
+    assert calamari.cluster.pids() == pids
+
+
+def test_the_page_of_an_external_cluster_is_accessible(states: States, calamari: Calamari) -> None:
+    document = {"external": True, "fsid": calamari.fsid}
+    assert calamari.admin.put("cluster_spec/old", {"document": document}).status_code == 201
+    states.check(
+        "/declared/old",
+        resource="/api/v2/cluster_spec",
+        loaded="Connected",
+        dialog=lambda ui: ui.button("Edit").click(),
+    )

@@ -1,0 +1,41 @@
+"""A document for the model of hosts."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import msgspec
+
+from cthulhu.clock import now
+from cthulhu.declared import fitting
+from cthulhu.declared.document import Document
+from cthulhu.declared.wishes import wished
+from cthulhu.orchestrator.outlook import outlook
+from cthulhu.orchestrator.specs.files import read_document
+from cthulhu.persistence.orchestrator import Declaration
+
+from .model import FSID, Model
+
+
+def declared_model(given: Any, model: Model | None = None) -> Model:
+    """With the rows that the document writes. Raises Invalid."""
+    model = model or Model()
+    document = Document(given if isinstance(given, dict) else read_document(given))
+    row = Declaration("lab", 1, FSID, "", [], now(), "me")
+    then = wished(model.world(), row, document, {}, {})
+    fitting.check(model.world(), then, document, {})
+    row.plan = msgspec.to_builtins(outlook(then))
+    then = wished(model.world(), row, document, {}, {})
+    model.cluster, model.services = (
+        then.cluster,
+        {wish.name: wish.service for wish in then.services},
+    )
+    for name, host in then.hosts.items():
+        model.hosts[name].wanted = host.wanted
+    return model
+
+
+def shape(model: Model) -> list[tuple[str, str]]:
+    return sorted(
+        (name, d.type) for name, host in model.hosts.items() for d in host.daemons.values()
+    )

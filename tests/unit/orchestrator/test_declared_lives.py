@@ -1,0 +1,100 @@
+"""A declared cluster on the model of hosts: made, bereft of a monitor, upgraded."""
+
+from __future__ import annotations
+
+import random
+
+import pytest
+
+from cthulhu.errors import Invalid
+from cthulhu.orchestrator.outlook import outlook
+from cthulhu.orchestrator.reconciler import decide
+from tests.fixtures.grown import tutorial
+
+from .declared import declared_model, shape
+from .model import Model
+
+TEXT = tutorial()[0]
+
+
+@pytest.fixture
+def model() -> Model:
+    made = declared_model(TEXT)
+    made.settle()
+    return made
+
+
+@pytest.mark.thorough
+def test_a_hundred_times_whatever_is_lost_on_the_way_the_same_cluster_comes_of_it(
+    model: Model,
+) -> None:
+    for seed in range(100):
+        chance, shaken = random.Random(seed), declared_model(TEXT)
+        while steps := decide(shaken.world())[0]:
+            step, noted, death = chance.choice(steps), shaken.cluster.noted, chance.random()
+            shaken.fails = lambda _, death=death: "before the host began" if death < 0.2 else None
+            shaken.do(step)
+            if death < 0.4:  # all that cthulhu had not written down yet
+                shaken.cluster.noted, shaken.done, shaken.troubles = noted, set(), {}
+            assert len(shaken.mons()) <= 3, seed
+        assert shape(shaken) == shape(model), seed
+        assert outlook(shaken.world()) == [], seed
+
+
+def test_a_lost_monitor_leaves_the_map_between_the_trial_and_its_successor(model: Model) -> None:
+    model.hosts["n3"].online, model.away_for = False, 599
+    assert model.settle() == []
+    model.away_for = 601
+    assert [line for line in model.settle() if "mon." in line] == [
+        "Trying n4 for a monitor in the place of mon.c",
+        "Removing mon.c from the monitor map of ceph",
+        "Creating mon.d on n4",
+    ]
+    model.hosts["n3"].online = True
+    assert "Removing what mon.c left on n3" in model.settle()
+    assert [mon.host for mon in model.mons()] == ["n1", "n2", "n4"]
+
+
+def test_it_stays_in_the_map_when_no_host_passes_the_trial(model: Model) -> None:
+    model.hosts["n3"].online, model.away_for = False, 601
+    model.fails = lambda _: "/var is full"
+    model.settle()
+    assert len(model.mons()) == 3
+    assert any("n4: /var is full" in wait.why for wait in model.waits)
+
+
+def test_a_host_in_maintenance_keeps_its_monitor(model: Model) -> None:
+    model.hosts["n3"].online, model.away_for = False, 601
+    model.hosts["n3"].wanted.maintenance = True
+    assert model.settle() == []
+
+
+def test_two_of_five_monitors_are_replaced_one_after_the_other() -> None:
+    model = Model(hosts=7)
+    declared_model({"hosts": list(model.hosts), "mon": {"count": 5}}, model).settle()
+    model.hosts["n2"].online = model.hosts["n3"].online = False
+    model.away_for = 601
+    assert [line.split()[0] for line in model.settle() if "mon." in line] == [
+        "Trying",
+        "Removing",
+        "Creating",
+    ] * 2
+
+
+def test_an_upgrade_goes_as_planned_and_only_as_far_as_ceph_lets_it(model: Model) -> None:
+    plan = outlook(declared_model(f"{TEXT}ceph_version: 18.2.7", model).world())
+    model.safe = False
+    done = model.settle()
+    assert done == ["Installing Ceph 18.2.7 on n1"]
+    model.safe = True
+    *done, _ = done + model.settle()
+    assert [line.split()[1] for line in done] == [step.headline.split()[1] for step in plan]
+    assert (model.release, model.cluster.upgrade) == ("reef", None)
+
+
+@pytest.mark.parametrize(
+    ("version", "words"), [("16.2.9", "cannot go back"), ("19.2.1", "18 first")]
+)
+def test_a_version_that_cannot_follow_is_refused(model: Model, version: str, words: str) -> None:
+    with pytest.raises(Invalid, match=words):
+        declared_model(f"{TEXT}ceph_version: {version}", model)

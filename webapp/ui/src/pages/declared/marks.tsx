@@ -1,0 +1,31 @@
+import { useTranslation } from "react-i18next";
+import { StateMark } from "@/components/StateMark";
+import type { Declared } from "./data";
+
+type Type = Declared["conditions"][number]["type"];
+
+const MARKS = {
+  good: { tone: "ok", icon: "ok" },
+  bad: { tone: "err", icon: "error" },
+  lacking: { tone: "warn", icon: "warning" },
+  busy: { tone: "info", icon: "clock" },
+  unknown: { tone: "quiet", icon: "question" },
+} as const;
+
+/** Those that should hold. */
+export function isWanted(type: string): boolean {
+  return type.endsWith("Ready") || type === "Connected";
+}
+
+export function ConditionMark({ type, holds }: { type: Type; holds: boolean | null }) {
+  const { t } = useTranslation("declared");
+  const name = t(`condition.${type}`);
+  if (holds === null) return <StateMark {...MARKS.unknown}>{t("unknown", { name })}</StateMark>;
+  if (!holds) return <StateMark {...MARKS.lacking}>{t("not", { name })}</StateMark>;
+  const mark = type === "Failure" ? MARKS.bad : MARKS.busy;
+  return <StateMark {...(isWanted(type) ? MARKS.good : mark)}>{name}</StateMark>;
+}
+
+export function DeclaredMark({ state }: { state: string }) {
+  return state === "NotReady" ? <ConditionMark type="Ready" holds={false} /> : <ConditionMark type={state as Type} holds />;
+}

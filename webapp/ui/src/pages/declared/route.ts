@@ -1,0 +1,12 @@
+import { definePage } from "@/app/page";
+
+export const page = definePage({
+  name: "declared",
+  group: "server",
+  position: 15,
+  icon: "edit",
+  scope: "server",
+  goKey: "d",
+  load: () => import("./DeclaredPage"),
+  below: { $id: () => import("./DocumentPage") },
+});

@@ -1,0 +1,94 @@
+import type { TFunction } from "i18next";
+import { action } from "@/api/action";
+import { api } from "@/api/client";
+import { keys } from "@/api/keys";
+import type { ClusterRow } from "@/api/types";
+import { type Check, type FormField, openForm, openSheet } from "@/components/sheets";
+import type { Declared } from "./data";
+
+type T = TFunction<"declared">;
+type Focus = HTMLElement | null;
+
+const refresh = [keys.declared()];
+const EXAMPLE = "hosts: [n1, n2, n3]\nmon:\n  count: 3\nosds:\n  - data_devices:\n      all: true\n";
+
+/** What a document would do, step by step. */
+async function planOf(id: string, document: string, t: T, signal: AbortSignal): Promise<Check[]> {
+  const { data } = await api.POST("/api/v2/cluster_spec/{id}/plan", { params: { path: { id } }, body: { document } as never, signal });
+  if (data!.plan.length === 0) return [{ key: "nothing", tone: "ok", text: t("plan.empty") }];
+  return data!.plan.map(({ headline, impact, effect }, at) => ({ key: String(at), tone: impact === "none" ? "ok" : "warn", text: headline, detail: effect }));
+}
+
+function nameField(t: T): FormField {
+  return { name: "name", label: t("name"), help: t("nameHelp"), required: true };
+}
+
+/** A new document, or the next version of one. */
+export function edit(row: Declared | undefined, t: T, returnTo: Focus): void {
+  let id = row?.id ?? "";
+  openForm({
+    title: row ? t("edit.title", { name: row.id }) : t("declare"),
+    text: t("edit.text"),
+    button: t("edit.apply"),
+    fields: [...(row ? [] : [nameField(t)]), { name: "document", label: t("document"), kind: "area", required: true }],
+    initial: { name: id, document: row?.text ?? EXAMPLE },
+    action: ({ name, document }) => {
+      id = row?.id ?? String(name);
+      return action("put", "/api/v2/cluster_spec/{id}", { params: { id }, body: { document, version: row?.version ?? 0 } as never, refresh });
+    },
+    headline: () => t("edit.headline", { name: id }),
+    foresee: ([first], signal) => planOf(id, (first!.body as { document: string }).document, t, signal),
+    wish: true,
+    returnTo,
+  });
+}
+
+export function adopt(clusters: ClusterRow[], t: T, returnTo: Focus): void {
+  const options = clusters.map(({ id, name }) => ({ value: id, label: `${name} ${id.slice(0, 8)}` }));
+  openForm({
+    title: t("adopt.title"),
+    text: t("adopt.text"),
+    button: t("adopt.button"),
+    fields: [nameField(t), { name: "fsid", label: t("adopt.cluster"), kind: "select", options, required: true }],
+    initial: { name: "", fsid: clusters[0]?.id ?? "" },
+    action: ({ name, fsid }) => action("post", "/api/v2/cluster_spec/{id}/adopt", { params: { id: String(name) }, body: { fsid: String(fsid) }, refresh }),
+    headline: ({ name }) => t("edit.headline", { name }),
+    returnTo,
+  });
+}
+
+export function revert({ id }: Declared, version: number, text: string, t: T, returnTo: Focus): void {
+  openSheet({
+    actions: [action("post", "/api/v2/cluster_spec/{id}/revert", { params: { id }, body: { version }, refresh })],
+    title: t("history.back", { version }),
+    button: t("edit.apply"),
+    checks: (signal) => planOf(id, text, t, signal),
+    wish: true,
+    returnTo,
+  });
+}
+
+export function end({ id }: Declared, how: "release" | "destroy", t: T, returnTo: Focus): void {
+  const destroys = how === "destroy";
+  openSheet({
+    actions: [action("post", `/api/v2/cluster_spec/{id}/${how}`, { params: { id }, body: (destroys ? { confirm: id } : {}) as never, refresh })],
+    title: t(`${how}.title`, { name: id }),
+    text: t(`${how}.text`),
+    button: t(`${how}.button`),
+    danger: destroys,
+    typed: destroys ? id : undefined,
+    always: destroys,
+    wish: destroys,
+    returnTo,
+  });
+}
+
+export function steer({ fsid }: Declared, verb: "pause" | "resume" | "stop", t: T, returnTo: Focus): void {
+  openSheet({
+    actions: [action("post", `/api/v2/orchestrator/{id}/${verb}_upgrade`, { params: { id: fsid }, body: {} as never, refresh })],
+    title: t(`upgrade.${verb}`),
+    text: t("upgrade.text"),
+    button: t(`upgrade.${verb}`),
+    returnTo,
+  });
+}
