@@ -24,6 +24,10 @@ class PatientConnection(sqlite3.Connection):
     def cursor(self, factory: Any = sqlite3.Cursor) -> Any:
         return super().cursor(_patient(factory))
 
+    def execute(self, *arguments: Any) -> Any:
+        """The first statements of a connection come this way, which passes `cursor` by."""
+        return _when_free(super().execute, *arguments)
+
 
 @cache
 def _patient(kind: type[sqlite3.Cursor]) -> type[sqlite3.Cursor]:

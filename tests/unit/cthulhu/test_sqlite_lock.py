@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sqlite3
+import threading
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -13,6 +14,7 @@ from django.db.backends.sqlite3.base import DatabaseWrapper
 
 from cthulhu.persistence import patient_sqlite
 from cthulhu.persistence.database import database_settings
+from cthulhu.persistence.patient_sqlite import PatientConnection
 
 
 @pytest.fixture
@@ -61,3 +63,12 @@ def test_it_gives_up_when_the_lock_is_held_too_long(
     with database.cursor() as cursor, pytest.raises(OperationalError, match="locked"):
         cursor.execute("INSERT INTO word VALUES ('here')")
     other.execute("ROLLBACK")
+
+
+def test_the_first_statement_of_a_connection_waits_too(tmp_path: Path) -> None:
+    holder = sqlite3.connect(tmp_path / "db", check_same_thread=False)
+    holder.execute("BEGIN EXCLUSIVE")
+    threading.Timer(0.1, holder.close).start()
+    connection = sqlite3.connect(tmp_path / "db", timeout=0, factory=PatientConnection)
+    assert connection.execute("PRAGMA journal_mode=WAL").fetchone() == ("wal",)
+    connection.close()
