@@ -33,6 +33,7 @@ def main(argv: list[str] | None = None) -> int:
     parser.add_argument(
         "--answer-after", type=float, default=0.0, help="seconds each host needs for an answer"
     )
+    parser.add_argument("--manage", action="store_true", help="the hosts let Calamari make OSDs")
     parser.add_argument("--script", type=Path, help="TOML file of happenings")
     parser.add_argument(
         "--tell",
@@ -53,7 +54,9 @@ def main(argv: list[str] | None = None) -> int:
     if not given.master:
         parser.error("--master is needed")
     address, _, port = given.master.partition(":")
-    wanted = Shape(given.hosts, given.clusters, given.osds_per_host, given.answer_after)
+    wanted = Shape(
+        given.hosts, given.clusters, given.osds_per_host, given.answer_after, given.manage
+    )
     if not port.isdigit() or not 0 < wanted.clusters <= wanted.hosts or wanted.osds_per_host < 0:
         parser.error("--master is ADDRESS:PORT, and there are no fewer hosts than clusters")
     try:

@@ -137,6 +137,13 @@ class SimulatedCluster:
         self.epoch += 1
         self.changed += 1
 
+    def add_osd(self, host: str) -> int:
+        self._new_epoch()
+        osd = Osd(len(self.osds), host, up_from=self.epoch)
+        self.osds[osd.id] = osd
+        self.osds_by_host[host].append(osd)
+        return osd.id
+
     def mark_down(self, numbers: Iterable[int]) -> None:
         """`osd down`: one new map for all of them. Those that run come back. Raises NoSuch."""
         self._set_up([osd for osd in map(self.osd, numbers) if osd.up], up=False)

@@ -22,6 +22,8 @@ class Shape:
     clusters: int = 3
     osds_per_host: int = 4
     answer_after: float = 0.0
+    manage: bool = False
+    """The hosts let Calamari make OSDs."""
 
 
 async def tell(directory: Path, asked: Mapping[str, Any]) -> dict[str, Any]:

@@ -13,6 +13,7 @@ ARGUMENTS: Mapping[str, tuple[str, ...]] = {
     "osd_returns": ("cluster", "osd"),
     "host_falls_silent": ("host",),
     "host_speaks_again": ("host",),
+    "disk_is_added": ("host",),
     "mon_leaves": ("host",),
     "mon_returns": ("host",),
     "host_reboots": ("host", "seconds"),

@@ -19,6 +19,7 @@ from calamari_agent import settings as agent_settings
 from calamari_sim import commands, maps
 from calamari_sim.cluster import Mon, SimulatedCluster
 from calamari_sim.jobs import Return
+from calamari_sim.managing import Managed
 from calamari_sim.objects import Objects
 
 Payload = dict[str, Any]
@@ -51,6 +52,7 @@ class SimulatedHost:
         self.most_at_once = 0
         """Jobs that it had to work on at the same time."""
         self.booted = int(time.time()) - UPTIME
+        self.managed: Managed | None = None
         self._objects = objects
         self._sent: dict[str, Any] = {}
         self._returns: OrderedDict[str, Any] = OrderedDict()
@@ -86,6 +88,10 @@ class SimulatedHost:
             "test.ping": lambda: True,
         }
 
+    def let_manage(self) -> None:
+        self.managed = Managed(self)
+        self._functions |= self.managed.functions()
+
     # What it reports
 
     @property
@@ -105,7 +111,7 @@ class SimulatedHost:
         payload.update(
             boot_time=self.booted, ceph_version=maps.SHORT_VERSION, services=self._services()
         )
-        return payload
+        return payload | self.managed.said if self.managed else payload
 
     def _services(self) -> dict[str, Payload]:
         found: dict[str, Payload] = {}

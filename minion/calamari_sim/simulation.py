@@ -54,6 +54,8 @@ class Simulation:
             for short in cluster.hosts:
                 host = SimulatedHost(cluster, objects, short, directory)
                 host.answer_after = shape.answer_after
+                if shape.manage:
+                    host.let_manage()
                 self.stations[short] = Station(host, Minion(options, host.fqdn, host.execute))
         self._tasks: set[asyncio.Task[None]] = set()
 
@@ -124,6 +126,8 @@ class Simulation:
         pause = period * (0.1 + phase * 0.9)
         while True:
             if not station.host.silent:
+                if station.host.managed and (report := station.host.managed.news()):
+                    await station.minion.fire("ceph/host", report)
                 await station.minion.fire("ceph/server", station.host.server())
             try:
                 await asyncio.wait_for(station.news.wait(), pause)
@@ -209,6 +213,13 @@ class Simulation:
 
     def _mon_returns(self, happening: Happening) -> None:
         self._mon_leaves(happening, running=True)
+
+    def _disk_is_added(self, happening: Happening) -> None:
+        station = self._station(happening)
+        if station.host.managed is None:
+            raise NoSuch("hosts have disks only with --manage")
+        station.host.managed.empty += 1
+        station.news.set()
 
     def _host_falls_silent(self, happening: Happening) -> None:
         self._station(happening).host.silent = True

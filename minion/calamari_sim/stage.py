@@ -65,6 +65,7 @@ class Stage:
             *("--clusters", str(self.shape.clusters)),
             *("--osds-per-host", str(self.shape.osds_per_host)),
             *("--answer-after", str(self.shape.answer_after)),
+            *(["--manage"] if self.shape.manage else []),
         ]
         self._say(f"Simulator: {self.shape.hosts} hosts")
         processes.spawn(self.directory, SIMULATOR, argv, log=self.directory / "simulator.log")

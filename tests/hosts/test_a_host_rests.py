@@ -13,10 +13,14 @@ def states(grown: Grown, host: str) -> set[str]:
     return {row["state"] for row in grown.get("daemon") if row["host"] == host}
 
 
+def rest(grown: Grown, host: str) -> None:
+    """Ceph rightly refuses while placement groups peer, as they do in a young cluster."""
+    grown.until(lambda: grown.admin.post(f"host/{host}/enter_maintenance").status_code == 200)
+
+
 def test_its_daemons_stop_and_start_again(grown: Grown) -> None:
     before = {row["id"] for row in grown.get("daemon") if row["host"] == "n4"}
-    reply = grown.admin.post("host/n4/enter_maintenance")
-    assert reply.status_code == 200, reply.text
+    rest(grown, "n4")
     grown.wait_until(lambda: states(grown, "n4") == {"stopped"}, lambda: states(grown, "n4"))
     flags = grown.get("flag")
     assert "noout.host.n4" in {flag["id"] for flag in flags}
@@ -25,8 +29,9 @@ def test_its_daemons_stop_and_start_again(grown: Grown) -> None:
     assert {row["id"] for row in grown.get("daemon") if row["host"] == "n4"} == before
 
 
+@pytest.mark.long
 def test_a_second_host_may_not_rest_when_data_would_be_missing(grown: Grown) -> None:
-    assert grown.admin.post("host/n1/enter_maintenance").status_code == 200
+    rest(grown, "n1")
     reply = grown.admin.post("host/n2/enter_maintenance")
     assert grown.admin.post("host/n1/exit_maintenance").status_code == 200
     assert reply.status_code == 409, reply.text

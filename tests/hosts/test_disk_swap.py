@@ -6,7 +6,7 @@ import pytest
 
 from tests.fixtures.grown import Grown
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.long]
 
 
 def test_an_osd_comes_back_on_a_new_disk_with_its_id(grown: Grown) -> None:

@@ -36,7 +36,7 @@ def timed(orch: Grown, prefix: str, **arguments: object) -> tuple[float, str]:
 
 
 def checks(orch: Grown) -> set[str]:
-    return {row["code"] for row in orch.get("health_check") if row["active"]}
+    return {row["id"] for row in orch.get("health_check") if row["active"]}
 
 
 @contextmanager

@@ -56,6 +56,7 @@ class Engine:
         stream: Stream,
         flags: FlagKeeper,
     ) -> None:
+        self.started = time.monotonic()
         self.hosts = hosts
         self.requests = requests
         self.cluster_of = cluster_of

@@ -76,6 +76,8 @@ TIMER = 30.0
 SETTLE = 0.05
 """Seconds in which what comes together is taken together."""
 FIRST_REST, LONGEST_REST = 20.0, 1800.0
+FIRST_WORD = 15.0
+"""Seconds after our start in which every host that lives has reported."""
 CALAMARI = Caller(user="calamari")
 
 
@@ -151,6 +153,10 @@ class Reconciler:
         world = self._engine.look(self.fsid)
         if world.cluster.paused:
             self.waits = [Wait("", "The orchestrator is paused")]
+            return
+        unheard = self._engine.started + FIRST_WORD - time.monotonic()
+        if unheard > 0 and not all(host.online for host in world.hosts.values()):
+            gevent.spawn_later(unheard, self.wake)  # or daemons would go to whoever speaks first
             return
         before = self.waits
         steps, self.waits, fulfilled = decide(world, Breath())

@@ -45,7 +45,7 @@ OPTIONS = [
         runtime=True,
         desc="Port of the page; 0: none",
     ),
-    Option(self_test.KEY, type="str", default="", level="dev", desc="Written by the self-test"),
+    Option(self_test.KEY, type="str", default="", desc="Written by the self-test"),
 ]
 
 

@@ -33,6 +33,7 @@ def test_a_heartbeat_makes_a_managed_server(world: World) -> None:
             "version": "0.1.0",
             "period": 10.0,
             "problems": [],
+            "manage": False,
         },
         "clock_ahead": None,
     }

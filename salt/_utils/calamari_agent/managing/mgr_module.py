@@ -105,9 +105,21 @@ def _connect(client: MonClient, former: int, link: bytes) -> None:
         time.sleep(0.5)
         now = client.json("mgr dump")
         if now["available"] and now["active_gid"] != former:
+            _require_loaded(now)
             code, _, said = client.raw({"prefix": "calamari connect"}, link, ["mgr"])
     if code:
         raise CommandError(abs(code), in_words(abs(code), said))
+
+
+def _require_loaded(managers: dict[str, Any]) -> None:
+    """Raises AgentError (`module_not_loaded`)."""
+    found = next((each for each in managers["available_modules"] if each["name"] == NAME), None)
+    if found is not None and not found["can_run"]:
+        raise refusal(
+            "module_not_loaded",
+            f"mgr.{managers['active_name']} cannot run the module: {found['error_string']}",
+            "See that manager's log; `calamari-ctl mgr-module remove` takes the module out again",
+        )
 
 
 def disable_module(host: Host, fsid: Uuid, backend: Text) -> dict[str, Any]:

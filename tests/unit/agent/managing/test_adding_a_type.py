@@ -44,6 +44,8 @@ def kind(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Any:
     (tmp_path / "types").mkdir()
     (tmp_path / "types/cephfs_mirror.py").write_text(text)
     monkeypatch.setattr(types, "__path__", [*types.__path__, str(tmp_path / "types")])
+    # Tests of the Salt modules import the agent afresh
+    monkeypatch.setitem(sys.modules, types.__name__, types)
     found = types.find()["cephfs-mirror"]
     monkeypatch.setitem(types.TYPES, found.name, found)
     program = tmp_path / "bin" / found.program
