@@ -17,6 +17,7 @@ from . import (
     idle_host,
     many_hosts,
     metrics_api,
+    mgr_module,
     osd_change,
     pool_create,
     ui_maps,
@@ -26,7 +27,11 @@ from .dashboard import Dashboard
 from .report import Report
 from .stack import calamari, scratch
 
-SMALL = {"event_latency": event_latency.run, "pool_create": pool_create.run}
+SMALL = {
+    "event_latency": event_latency.run,
+    "pool_create": pool_create.run,
+    "mgr_module": mgr_module.run,
+}
 DASHBOARD_OFFSET = 520
 
 

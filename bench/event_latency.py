@@ -36,7 +36,7 @@ def run(stack: Stack) -> Report:
             start = time.perf_counter()
             stack.ceph("osd", verb, "0")
             command.append(time.perf_counter() - start)
-            got = browser.wait_for(lambda line, wanted=in_: _shows(line, wanted), 15)
+            got = browser.wait_for(lambda line, wanted=in_: shows(line, wanted), 15)
             printed = shell.wait_for(lambda line: "osdmap e" in line, 15)
             if got is None or printed is None:
                 lost += 1
@@ -58,7 +58,7 @@ def run(stack: Stack) -> Report:
     return report
 
 
-def _shows(line: str, in_: bool) -> bool:
+def shows(line: str, in_: bool) -> bool:
     message = parsed(line)
     if message["type"] != "map" or message["data"]["map"] != "osd_map":
         return False

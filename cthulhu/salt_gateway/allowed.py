@@ -51,6 +51,7 @@ FUNCTIONS = frozenset(
         "ceph_daemon.report",
         "ceph_daemon.rescan",
         "ceph_daemon.restart",
+        "ceph_daemon.revoke_access",
         "ceph_daemon.start",
         "ceph_daemon.stop",
         "ceph_daemon.take_access",

@@ -287,3 +287,11 @@ def take_peer(
     """Mirror it here. `fsid`, `pool`, `mode`, `site`, `sealed` (of `give_peer`)."""
     answer: dict[str, Any] = _call("take_peer", arguments, request_key, not_after)
     return answer
+
+
+def revoke_access(
+    arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
+) -> dict[str, Any]:
+    """Delete the key with which another host made daemons. `fsid`, `host`."""
+    answer: dict[str, Any] = _call("revoke_access", arguments, request_key, not_after)
+    return answer

@@ -89,6 +89,13 @@ def test_start_prints_the_address_and_a_login_that_works(running: Demo) -> None:
     assert [row["id"] for row in clusters] == running.described()["fsids"]
 
 
+def test_ceph_orch_answers_at_once(running: Demo) -> None:
+    words = ["ceph", "-c", running.described()["ceph_conf"][0], "orch"]
+    assert "Reports only" in processes.run([*words, "host", "ls"]).stdout
+    assert "3/3" in processes.run([*words, "ls"]).stdout
+    assert "only reports" in processes.run([*words, "daemon", "stop", "osd.0"], check=False).stderr
+
+
 @pytest.mark.long
 def test_the_description_is_private_and_names_every_process(running: Demo) -> None:
     path = running.directory / "demo.json"

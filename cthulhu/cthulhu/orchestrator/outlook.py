@@ -132,9 +132,7 @@ def _osds(world: World, wish: Wish) -> Iterator[PlannedRow]:
     for host in matching(wish.spec.placement, list(world.hosts.values())):
         if not host.takes_daemons or host.report is None:
             continue
-        if (
-            host.report.disks_at is None and not host.report.disks
-        ) or "ceph-osd" not in host.report.packages:
+        if not host.report.disks and (host.report.disks_at is None or host.report.disks_error):
             yield PlannedRow(
                 f"Look at the disks of {host.name}",
                 "none",

@@ -20,9 +20,24 @@ def with_watched(world: World, servers: ServerMonitor) -> World:
         for server in servers.servers(world.fsid)
         if server.hostname not in world.hosts
         # One that was removed still remembers the daemons that it had
-        and not (server.manage and all(key.fsid != world.fsid for key in server.claims))
+        and not (server.manage and world.hosts and not _has_any(server, world))
     }
     return replace(world, hosts={**world.hosts, **watched})
+
+
+def _has_any(server: ServerState, world: World) -> bool:
+    """Of a silent one the maps tell."""
+    osds = world.osd_map.osd_by_id if world.osd_map else {}
+    mons = {mon.name for mon in world.mons}
+    return any(
+        key.fsid == world.fsid
+        and (
+            not server.late
+            or (key.type == "mon" and key.id in mons)
+            or (key.type == "osd" and int(key.id) in osds)
+        )
+        for key in server.claims
+    )
 
 
 def _host(server: ServerState, fsid: str) -> HostNow:

@@ -276,6 +276,9 @@ class Model:
     def _bootstrap(self, host: ModelHost, _given: dict[str, Any]) -> None:
         self.born(host.wanted.name)
 
+    def _revoke_access(self, host: ModelHost, _given: dict[str, Any]) -> None:
+        assert host.access
+
     def _trial(self, host: ModelHost, _given: dict[str, Any]) -> None:
         pass
 
@@ -355,4 +358,4 @@ class Model:
         elif command == "config rm":
             self.config.pop((given["who"], given["name"]), None)
         else:
-            assert command == "auth del", command
+            raise AssertionError(command)

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...osds.commands import ending
-from ...requests.plan import Plan
 from ..world import HostNow, World
 from .monitors import gone
 from .step import Finding, Fulfilled, Wait, by_monitors, on_host
@@ -37,17 +36,27 @@ def _leave(world: World, host: HostNow) -> Iterator[Finding]:
     if left:
         yield left[0]
         return
-    revoke = f"revoke {host.name}"
-    if revoke in world.done:
+    revoke = f"revoke {host.name} {host.wanted.added_at.timestamp()}"
+    able = [
+        each for each in world.hosts.values() if each is not host and each.has_access(world.fsid)
+    ]
+    other = next((each for each in able if each.online), None)
+    if revoke in world.done or not able:
         yield Fulfilled(host.wanted)
-        return
-    plan = Plan(
-        kind="rados",
-        headline=f"Revoking the key of {host.name}",
-        commands=[("auth del", {"entity": f"client.calamari-host.{host.name}"})],
-        about=["host", host.name],
-    )
-    yield by_monitors(plan, key=revoke, about=host.name)
+    elif other is None:
+        yield Wait(host.name, f"No host reports that could revoke the key of {host.name}")
+    else:
+        headline = f"Revoking the key of {host.name}"
+        yield on_host(
+            world,
+            other,
+            "revoke_access",
+            {"host": host.name},
+            headline,
+            key=revoke,
+            about=host.name,
+            resource="host",
+        )
 
 
 def _left_behind(world: World, host: HostNow) -> Iterator[Finding]:

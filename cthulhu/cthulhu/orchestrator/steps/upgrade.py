@@ -60,7 +60,10 @@ def restarted(world: World, version: str) -> int:
 def old_packages(host: HostNow, version: str) -> list[str]:
     """The types of daemons whose packages the host has in another version."""
     there = host.report.packages if host.report else {}
-    return [kind for kind in ORDER if there.get(TYPES[kind].packages[0], version) != version]
+    used = {daemon.type for daemon in host.report.daemons} if host.report else set()
+    # A package that is in use and not there is one whose installation was interrupted
+    found = {kind: there.get(TYPES[kind].packages[0]) for kind in ORDER}
+    return [kind for kind, has in found.items() if has != version and (has or kind in used)]
 
 
 def _is_old(world: World, host: HostNow, daemon: DaemonReport, version: str) -> bool:

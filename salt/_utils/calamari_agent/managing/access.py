@@ -97,6 +97,13 @@ def take_access(host: Host, fsid: Uuid, conf: Document, sealed: Document) -> dic
     return {}
 
 
+def revoke_access(here: Host, fsid: Uuid, host: Ident) -> dict[str, Any]:
+    """Delete the key with which another host made daemons."""
+    with here.connect(fsid) as client:
+        client.bytes("auth del", entity=manager_of(host))
+    return {}
+
+
 def configure(host: Host, fsid: Uuid, mon_host: Monitors) -> dict[str, Any]:
     """Write down where the monitors are now."""
     host.conf(fsid)

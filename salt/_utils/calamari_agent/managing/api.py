@@ -35,6 +35,7 @@ FUNCTIONS: Mapping[str, Callable[..., dict[str, Any]]] = {
     "bootstrap": birth.bootstrap,
     "give_access": access.give_access,
     "take_access": access.take_access,
+    "revoke_access": access.revoke_access,
     "configure": access.configure,
     "leave": access.leave,
     "install": packages.install,

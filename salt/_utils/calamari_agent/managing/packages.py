@@ -127,6 +127,26 @@ def _apt(types: Sequence[str], version: str | None) -> None:
     _require_offered(types, offered, version)
     names = ["--no-install-recommends", *(name for name in names_of(types) if name in offered)]
     with _pinned(version) as pinned, _no_services():
+        if any(Path("/var/lib/dpkg/updates").glob("*")):  # interrupted: apt refuses until then
+            tools.run(
+                "dpkg",
+                "--force-confold",
+                "--configure",
+                "-a",
+                limit=LIMIT,
+                more=more,
+                accepted=(1, 2),
+            )
+            tools.run(
+                "apt-get",
+                *options,
+                *pinned,
+                "--no-remove",
+                "--fix-broken",
+                "install",
+                limit=LIMIT,
+                more=more,
+            )
         tools.run("apt-get", *options, *pinned, "install", *names, limit=LIMIT, more=more)
 
 

@@ -1,0 +1,54 @@
+"""Services and disks of the rack's cluster, changed in a real browser."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.fixtures.grown import Grown
+from tests.ui.browser import PATIENCE, admin_session, chromium, violations
+from tests.ui.kit import Ui
+
+pytestmark = [pytest.mark.slow, pytest.mark.long]
+
+LONG = 200_000
+
+
+@pytest.fixture
+def ui(grown: Grown) -> Iterator[Ui]:
+    with chromium() as browser:
+        state = admin_session(browser, grown.managed.server)
+        context = browser.new_context(
+            base_url=grown.managed.url, storage_state=state, reduced_motion="reduce"
+        )
+        yield Ui(context.new_page(), grown.fsid)
+
+
+def test_a_service_is_previewed_added_and_removed(ui: Ui, grown: Grown) -> None:
+    ui.open("hosts?tab=services")
+    ui.button("Add from YAML").click()
+    ui.field("Specification").fill("service_type: crash\nplacement: {host_pattern: '*2'}")
+    expect(ui.dialog).to_contain_text("n2", timeout=PATIENCE)
+    ui.confirm("Add a service")
+    expect(ui.row("crash")).to_contain_text("1 of 1", timeout=LONG)
+    assert violations(ui.page) == []
+    ui.menu("crash", "Remove")
+    ui.dialog.get_by_label("Type crash to confirm").fill("crash")
+    ui.confirm("Remove")
+    expect(ui.row("crash")).to_have_count(0, timeout=LONG)
+    assert not grown.daemons("crash")
+
+
+def test_a_disk_is_replaced_without_a_shell(ui: Ui, grown: Grown) -> None:
+    (old,) = grown.get("disk?host=n4")
+    ui.open(f"osds/{old['osd']}?tab=replace")
+    ui.button("Replace the disk").last.click()
+    ui.confirm("Replace the disk")
+    expect(ui.page.get_by_text("Pull the old disk out of n4")).to_be_visible(timeout=LONG)
+    grown.hosts["n4"].pull_disk(old["path"])
+    grown.hosts["n4"].add_disk()
+    expect(ui.button("Replace the disk").last).to_be_visible(timeout=LONG)
+    grown.wait_until_settled()
+    assert [row["osd"] for row in grown.get("disk?host=n4")] == [old["osd"]]
