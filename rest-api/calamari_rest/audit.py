@@ -9,6 +9,7 @@ row stays without a status, which reads "its outcome is not known".
 from __future__ import annotations
 
 import logging
+import re
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -137,6 +138,8 @@ def _is_audited(request: HttpRequest) -> bool:
         return request.path == "/enter"  # a login
     if request.method == "POST" and request.path.endswith(("/preview", "/preview/commands")):
         return False  # it only asks what a change would do
+    if request.method == "POST" and re.fullmatch(r"/api/v2/cluster_spec/[^/]+/plan", request.path):
+        return False
     # Old clients log out with a GET.
     return request.method not in SAFE or request.path.rstrip("/").endswith("/auth/logout")
 

@@ -64,7 +64,7 @@ def test_a_service_follows_a_label_and_is_removed(orch: Grown) -> None:
                 ("orch host drain n9", "no host called n9"),
                 ("orch host maintenance enter n9", "no host called n9"),
                 ("orch device zap n2 /dev/sdz --force", "has no disk /dev/sdz"),
-                ("orch apply grafana", "cannot run 'grafana'"),
+                ("orch apply cephfs-mirror", "cannot run 'cephfs-mirror'"),
                 ("orch daemon add mgr n4", "change its placement"),
                 ("orch daemon add osd n2:{disk}", "No OSD can be made"),
                 ("orch daemon restart mds.none", "not found"),

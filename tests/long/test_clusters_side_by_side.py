@@ -50,7 +50,7 @@ def clusters(managed: Managed) -> list[Grown]:
 
 def run(cluster: Grown, program: str, *words: str, **more: object) -> str:
     host = cluster.hosts["n1"]
-    name = "ceph" if cluster.fsid in host.run("cat", "/etc/ceph/ceph.conf").stdout else cluster.fsid
+    name = cluster.fsid if cluster.fsid in host.run("ls", "/etc/ceph").stdout else "ceph"
     return host.run(program, "--cluster", name, *words, **more).stdout
 
 
@@ -106,7 +106,7 @@ def test_one_is_deleted_without_data_or_by_its_name_and_the_others_stay(
         )
     )
     assert east.admin.delete("cluster_spec/east").json()["code"] == "holds_data"
-    assert east.admin.post("cluster_spec/east/destroy", {"confirm": "west"}).status_code == 400
+    assert east.admin.post("cluster_spec/east/purge", {"confirm": "west"}).status_code == 400
     east.destroy()
     assert third.admin.delete("cluster_spec/third").status_code == 204
     west.until(lambda: [row["id"] for row in west.admin.get("cluster").json()] == [west.fsid])

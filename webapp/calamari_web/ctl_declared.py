@@ -123,7 +123,7 @@ def delete(options: argparse.Namespace, config: Config) -> None:
         calls.client.delete(SPEC, options.name, caller=calls.caller)
     else:
         calls.client.apply(
-            SPEC, options.name, "destroy", {"confirm": options.confirm}, caller=calls.caller
+            SPEC, options.name, "purge", {"confirm": options.confirm}, caller=calls.caller
         )
     print(f"deleting {options.name}")
 

@@ -69,7 +69,7 @@ def lines_for(
             )
         case ("cluster_spec", "DELETE", name):
             yield ["declared", "delete", name], ""
-        case ("cluster_spec", "POST", name, _, "destroy"):
+        case ("cluster_spec", "POST", name, _, "purge"):
             yield ["declared", "delete", name, "--confirm", name], ""
         case ("cluster_spec", "POST", name, _, "adopt"):
             yield ["declared", "adopt", name, "--cluster", given["fsid"]], ""

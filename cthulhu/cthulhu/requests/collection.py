@@ -222,11 +222,9 @@ class RequestCollection:
                 self.cancel(active.request.id)
 
     def under_way(self, fsid: str) -> list[UserRequest]:
-        """The unfinished requests of a cluster."""
+        """The requests of a cluster of whose end `on_end` has not been told."""
         return [
-            active.request
-            for active in self._active.values()
-            if active.request.record.fsid == fsid and not active.request.finished
+            active.request for active in self._active.values() if active.request.record.fsid == fsid
         ]
 
     def on_output(self, identifier: str, minion_id: str, payload: dict[str, Any]) -> None:

@@ -123,7 +123,7 @@ class ClusterSpecResource(TypedResource):
                         manager, None, identifier, {"document": json.loads(row.document)}, caller
                     )
             raise Invalid(f"{identifier} has no such version", field="version")
-        if command == "destroy":
+        if command == "purge":
             deleting.delete(manager, identifier, arguments["confirm"], caller.user)
         elif command == "release" and deletion.DELETING not in cluster.noted:
             declared.release(cluster.fsid)

@@ -39,7 +39,7 @@ FACE = ResourceFace(
     name="cluster_spec",
     scope=Scope.ORCHESTRATOR,
     help="Declared clusters: Calamari makes each as its document says, and keeps it so. `plan` says what "
-    "a document would do. DELETE ends a cluster without data, `destroy` one with data; `release` only "
+    "a document would do. DELETE ends a cluster without data, `purge` one with data; `release` only "
     "forgets the document. `adopt` writes one for a cluster that is there.",
     row=ClusterSpecRow,
     is_global=True,
@@ -48,18 +48,19 @@ FACE = ResourceFace(
     delete=True,
     bulk=False,
     details={"history": list[ClusterDraftRow]},
-    posts=("plan", "adopt", "revert", "destroy", "release"),
+    posts=("plan", "adopt", "revert", "purge", "release"),
     arguments={
         "plan": ClusterDocument,
         "adopt": ClusterAdoption,
         "revert": ClusterReversion,
-        "destroy": ClusterDestruction,
+        "purge": ClusterDestruction,
     },
     replies={
         "replace": {"200": ClusterSpecRow, "201": ClusterSpecRow},
         "plan": {"200": ClusterDraftRow},
         "adopt": {"201": ClusterDraftRow},
         "revert": {"200": ClusterSpecRow},
+        "purge": {"204": EMPTY},
         "destroy": {"204": EMPTY},
         "release": {"204": EMPTY},
     },

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import errno
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
@@ -67,7 +66,8 @@ class Nfs(DaemonType):
             site.client.bytes("osd pool application enable", pool=POOL, app="nfs")
         namespace, exports = _namespace(site), f"conf-nfs.{_namespace(site)}"
         rados = ["rados", *self._login(site), "--pool", POOL, "--namespace", namespace]
-        tools.run(*rados, "create", exports, accepted=(errno.EEXIST,))
+        if exports not in tools.run(*rados, "ls").split():
+            tools.run(*rados, "create", exports)
         tools.run(
             "ganesha-rados-grace", "--cephconf", str(site.conf), "--userid", self._user(site),
             "--pool", POOL, "--ns", namespace, "add", site.daemon.id, more=self.environment(site),

@@ -71,7 +71,7 @@ export function revert({ id }: Declared, version: number, text: string, t: T, re
 export function end({ id }: Declared, how: "release" | "destroy", t: T, returnTo: Focus): void {
   const destroys = how === "destroy";
   openSheet({
-    actions: [action("post", `/api/v2/cluster_spec/{id}/${how}`, { params: { id }, body: (destroys ? { confirm: id } : {}) as never, refresh })],
+    actions: [action("post", `/api/v2/cluster_spec/{id}/${destroys ? "purge" : "release"}`, { params: { id }, body: (destroys ? { confirm: id } : {}) as never, refresh })],
     title: t(`${how}.title`, { name: id }),
     text: t(`${how}.text`),
     button: t(`${how}.button`),
