@@ -27,6 +27,8 @@ help:
 	@echo "make sim        300 simulated hosts and a Calamari in front of them, until Ctrl-C"
 	@echo "make test-long  what takes long: stories, crashes, hundreds of hosts, thousands of generated calls (hours)"
 	@echo "make release-set NAME=2.1.0  what a release promises, for the tests of later ones"
+	@echo "make test-newer-ceph  the main parts against Ceph 18 and 20"
+	@echo "make wheel      build/calamari-*.whl, with the pages and Graphite in it"
 	@echo "make bench      measure against the peers, write bench/results/"
 	@echo "make docs       write docs/reference out of the schema and a live run"
 	@echo "make lint       ruff, mypy, import-linter"
@@ -72,6 +74,20 @@ test-fast: install-test
 test-long: install-test
 	@$(PYTHON) -m pytest -m long --ignore=tests/long -n $(WORKERS) --dist loadfile $(ARGS)
 	@$(PYTHON) -m pytest -m long tests/long $(ARGS)
+	@$(MAKE) --no-print-directory test-newer-ceph
+
+# The original's API and the requests, against Ceph 18 (trixie) and 20 (forky)
+SUITES ?= trixie forky
+.PHONY: test-newer-ceph
+test-newer-ceph: install-test
+	@for suite in $(SUITES); do \
+	  tools/newer-ceph.sh $$suite /var/cache/calamari/$$suite && PATH=/var/cache/calamari/$$suite/bin:$$PATH \
+	  $(PYTHON) -m pytest tests/contract tests/integration/test_{osd,pool}_requests.py $(ARGS) || exit; \
+	done
+
+.PHONY: wheel
+wheel: install
+	@$(PYTHON) -m pip wheel --disable-pip-version-check --no-deps --wheel-dir build .
 
 # Starts the tests' own stack; replaces the pages that say something else than the API does
 .PHONY: docs

@@ -28,6 +28,8 @@ packages=(python3-venv python3-dev gcc libc6-dev libcairo2 fonts-dejavu-core)
 [ "$kind" = server ] || packages+=(ceph-mon ceph-mgr ceph-osd ceph-common ceph-mgr-modules-core
   python3-rados python3-ceph-argparse)
 case $kind in hosts | test) packages+=(ceph-mds radosgw udev iproute2) ;; esac
+# A package of its own from Debian 13 on
+case $kind in hosts | test) grep -qs '^12' /etc/debian_version || packages+=(ceph-volume) ;; esac
 [ "$kind" != test ] || packages+=(chromium-headless-shell postgresql carbon-c-relay)
 [ "$kind" != bench ] || packages+=(ceph-mgr-dashboard chromium)
 
@@ -93,7 +95,7 @@ install_venv() {
   "$venv/bin/python" -m pip install --disable-pip-version-check --progress-bar off -q -r requirements/build.txt
   "$venv/bin/python" -m pip install --disable-pip-version-check --progress-bar off -r "$lock" |
     show_progress "$(grep -c '==' "$lock")"
-  "$venv/bin/python" -m pip install --disable-pip-version-check --progress-bar off -q \
+  PYTHONPATH=$PWD/tools/old_setups "$venv/bin/python" -m pip install --disable-pip-version-check --progress-bar off -q \
     --no-deps --no-build-isolation -r requirements/as-is.txt
   "$venv/bin/python" tools/link_packages.py "$kind"
   printf '%s' "$want" >"$stamp"
@@ -185,8 +187,14 @@ if [ "$kind" = server ]; then
   [ "$(id -u)" = 0 ] || die "a server is installed by root"
   [ "$PWD" = /opt/calamari ] || die "systemd's units expect this repository in /opt/calamari, not in $PWD"
 fi
+# With a Node.js of the machine's own, the pages need nothing of the rest
+pages=
+if node_is_new_enough; then
+  build_ui &
+  pages=$!
+fi
 install_packages
 install_venv
-build_ui
+if [ -n "$pages" ]; then wait $pages; else build_ui; fi
 [ "$kind" != bench ] || install_lighthouse
 [ "$kind" != server ] || place_server

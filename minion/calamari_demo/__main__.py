@@ -136,7 +136,7 @@ def parser() -> argparse.ArgumentParser:
     common.add_argument(
         "--ceph-port", type=int, default=defaults.ceph_port, help="first of 481, at creation"
     )
-    common.add_argument("--salt-port", type=int, default=defaults.salt_port, help="first of two")
+    common.add_argument("--salt-port", type=int, default=defaults.salt_port, help="first of three")
     common.add_argument(
         "--carbon-port", type=int, default=defaults.carbon_port, help="first of three"
     )

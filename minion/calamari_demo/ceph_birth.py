@@ -6,6 +6,7 @@ to be run for it afterwards.
 
 from __future__ import annotations
 
+import sys
 from pathlib import Path
 
 from calamari_demo.ceph_conf import host_conf
@@ -81,6 +82,9 @@ def link_mgr_modules(spec: ClusterSpec, directory: Path) -> None:
     """Make the directory from which the mgr loads its modules; DemoError for one that is unknown."""
     target = directory / "mgr_modules"
     target.mkdir(exist_ok=True)
+    # From Ceph 18 on every module imports it, and Debian 13's can be loaded only once in a process
+    if sys.version_info >= (3, 13):
+        (target / "bcrypt.py").touch()
     shared = [path.name for path in MGR_MODULES.glob("*.py")]
     sources = {name: MGR_MODULES / name for name in (*shared, *ALWAYS_ON, *spec.mgr_modules)}
     for name, source in {**sources, OUR_MODULE.name: OUR_MODULE}.items():

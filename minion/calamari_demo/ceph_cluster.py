@@ -222,7 +222,8 @@ class CephCluster:
             return
         self._reap()
         kind, _, identity = daemon.partition(".")
-        argv = [f"ceph-{kind}", "-f", "-i", identity, "-c", str(self.conf)]
+        # Debian 13's daemons look for their plugins below the working directory
+        argv = ["env", "-C", "/", f"ceph-{kind}", "-f", "-i", identity, "-c", str(self.conf)]
         host = self.host_of(daemon)
         log = self.directory / "log" / f"{daemon}.out"
         # What Ceph reports as a daemon's hostname instead of the machine's; it listens to NODE_NAME

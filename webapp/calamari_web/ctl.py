@@ -23,7 +23,7 @@ from cthulhu.config import Config, ConfigError
 from cthulhu.errors import CalamariError
 from cthulhu.rpc.client import LostRemote, RpcClient, RpcError, Sender
 
-from . import ctl_declared, ctl_mgr_module, ctl_orchestrator
+from . import ctl_backup, ctl_declared, ctl_mgr_module, ctl_orchestrator
 from .configuration import load_config
 from .ctl_errors import CommandError
 from .ctl_failures import hidden, real_user, write_failure
@@ -49,7 +49,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
         config = load_config()
         if not options.devmode and os.geteuid() != 0 and not os.access(config.state_dir, os.W_OK):
             raise CommandError(f"Run calamari-ctl as root: it needs {config.state_dir}")
-        if options.command == "initialize":
+        if options.command in ("initialize", "restore"):
             config.state_dir.mkdir(parents=True, exist_ok=True)  # SQLite would not make it
         _set_up_django()
         tell_warnings(config)
@@ -197,7 +197,7 @@ def _parser() -> argparse.ArgumentParser:
         change.set_defaults(command=f"key {name}")
         change.add_argument("minion", nargs="+")
         change.add_argument("--fingerprint", help="Refuse a key that has another fingerprint")
-    for module in (ctl_orchestrator, ctl_declared, ctl_mgr_module):
+    for module in (ctl_backup, ctl_orchestrator, ctl_declared, ctl_mgr_module):
         module.add_commands(group, _command)
     _add_metrics(group)
     return parser

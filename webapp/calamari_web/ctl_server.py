@@ -35,14 +35,14 @@ def initialize(options: argparse.Namespace, config: Config) -> None:
     print("The database is up to date")
     if write_missing_carbon_files(config):
         print(f"Wrote carbon's configuration to {config.carbon_config}")
-    _hand_over(config)
+    hand_over(config)
     with audited_command(real_user(), "initialize", shlex.join(hidden(sys.argv[1:]))):
         _add_roles_and_superuser(options)
-    if _cthulhu_runs(config):
+    if cthulhu_runs(config):
         print("cthulhu is running: `systemctl restart calamari.target` makes it use what is new")
 
 
-def _cthulhu_runs(config: Config) -> bool:
+def cthulhu_runs(config: Config) -> bool:
     """Also when it is of another version, and answers in another form."""
     try:
         RpcClient(config.rpc_socket, timeout=5).status()
@@ -72,7 +72,7 @@ def _add_roles_and_superuser(options: argparse.Namespace) -> None:
     print(f"Added the superuser {name}")
 
 
-def _hand_over(config: Config) -> None:
+def hand_over(config: Config) -> None:
     """What root has just made belongs to the user as whom cthulhu and the web process run."""
     user_id = config.user_id
     if user_id is None or os.geteuid() != 0:
@@ -109,7 +109,7 @@ def clear(options: argparse.Namespace, config: Config) -> None:
             "This forgets all clusters, servers, events and requests. "
             "Add --yes-i-am-sure if that is what you want"
         )
-    if _cthulhu_runs(config):
+    if cthulhu_runs(config):
         raise CommandError("cthulhu is running and would write it all again: stop it first")
     with transaction.atomic():
         for model in apps.get_app_config("cthulhu").get_models():

@@ -20,6 +20,7 @@ from pathlib import Path
 from typing import Any, TextIO
 
 from ..config import Config, ConfigError
+from . import old_python
 from .carbon_files import caches
 
 NOT_LET_IN = ("carbon.protobuf", "OpenSSL")
@@ -93,6 +94,7 @@ def main() -> None:
     # None makes an import fail as that of a module which is not installed
     sys.modules.update(dict.fromkeys(NOT_LET_IN))  # type: ignore[arg-type]
     sys.stdout = LimitedOutput(sys.stdout)
+    old_python.install()
     runpy.run_path(program, run_name="__main__")
 
 

@@ -1,4 +1,4 @@
-"""What graphite-web 1.1.10 and django-tagging 0.5.0 miss in Django 5.2 and Python 3.11.
+"""What graphite-web 1.1.10 and django-tagging 0.5.0 miss in Django 5.2 and Python 3.11 to 3.13.
 
 All of it is here. `install` runs in an engine before anything of graphite is imported; nothing of
 this is ever done to the web process. Other incompatibilities lie in parts that we do not use: its URL
@@ -13,6 +13,8 @@ from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple
 
 import django.utils.encoding
+
+from cthulhu.metrics import old_python
 
 
 class _ArgSpec(NamedTuple):
@@ -43,6 +45,7 @@ def _formatargspec(
 
 def install() -> None:
     """Mend what must be there when the modules are imported."""
+    old_python.install()
     # tagging.models imports smart_text, which Django 4.0 dropped; smart_str is the same function.
     django.utils.encoding.smart_text = (  # type: ignore[attr-defined]
         django.utils.encoding.smart_str

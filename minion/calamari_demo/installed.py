@@ -1,0 +1,51 @@
+"""`calamari demo`: the demonstration of a Calamari that pip has installed."""
+
+from __future__ import annotations
+
+import argparse
+import os
+import shutil
+import sys
+import sysconfig
+from pathlib import Path
+
+DEBIANS = Path("/usr/lib/python3/dist-packages")
+PACKAGES = "ceph-mon ceph-mgr ceph-osd ceph-common ceph-mgr-modules-core python3-rados libcairo2"
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(
+        prog="calamari",
+        description="A real Ceph cluster, Salt and Calamari in one directory",
+        epilog="calamari-ctl administers a server.",
+    )
+    parser.add_argument("what", choices=["demo"])
+    parser.add_argument(
+        "words",
+        nargs=argparse.REMAINDER,
+        help="run (the default), start, stop, status or destroy, and their options",
+    )
+    words = parser.parse_args().words
+    command, *rest = words if words and not words[0].startswith("-") else ["run", *words]
+    paths = [str(_bindings()), *filter(None, [os.environ.get("PYTHONPATH")])]
+    argv = [sys.executable, "-m", "calamari_demo", command, "--dir", "calamari-demo", *rest]
+    os.execve(sys.executable, argv, os.environ | {"PYTHONPATH": os.pathsep.join(paths)})
+
+
+def _bindings() -> Path:
+    """A directory with Debian's bindings of librados alone: its other packages would hide ours."""
+    wanted = [
+        DEBIANS / f"rados{sysconfig.get_config_var('EXT_SUFFIX')}",
+        DEBIANS / "ceph_argparse.py",
+    ]
+    programs = (shutil.which(f"ceph-{kind}") for kind in ("mon", "mgr", "osd"))
+    if not all(path.exists() for path in wanted) or not all(programs):
+        sys.exit(
+            f"calamari: the demonstration needs an environment of Debian's own Python, and Ceph:\n  apt-get install --no-install-recommends {PACKAGES}"
+        )
+    place = Path.home() / ".cache/calamari/ceph-bindings"
+    place.mkdir(parents=True, exist_ok=True)
+    for path in wanted:
+        if not (place / path.name).is_symlink():
+            (place / path.name).symlink_to(path)
+    return place

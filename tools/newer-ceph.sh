@@ -1,0 +1,121 @@
+#!/bin/bash
+# A newer Ceph beside the installed one, for the demonstration and the tests on Debian 12.
+#
+#   newer-ceph.sh SUITE DIR           SUITE trixie: Ceph 18; forky or sid: Ceph 20
+#   PATH=DIR/bin:$PATH make start     or `make test`, or one test
+#
+# DIR/root gets the packages of Ceph, and of all that it needs, from that suite of Debian: only unpacked.
+# Nothing is installed and no maintainer script runs. DIR/bin gets a small program for each of Ceph's:
+# it binds DIR/root/usr over /usr, in a mount namespace of its own, and becomes the real program, with the
+# same pid, environment, files and ports. Calamari, its Python and its librados stay those of Debian 12.
+#
+# About 450 MB, fetched once: a second call takes a second. To remove it all: rm -r DIR.
+# Needs root, apt, unshare, and a merged /usr, which Debian 12 has.
+set -euo pipefail
+[ $# = 2 ] || { sed -n '2,/^set/{/^set/d;s/^# \?//;p}' "$0" >&2; exit 2; }
+suite=$1
+mkdir -p "$2"
+dir=$(cd "$2" && pwd)
+root=$dir/root apt=$dir/apt
+# base-files: the daemons say on which Debian they run
+packages=(base-files ceph-mon ceph-mgr ceph-osd ceph-mds ceph-common ceph-mgr-modules-core ceph-volume radosgw)
+programs=(ceph ceph-mon ceph-mgr ceph-osd ceph-mds ceph-authtool ceph-conf monmaptool osdmaptool crushtool
+  rados rbd radosgw radosgw-admin ceph-volume ceph-bluestore-tool)
+
+# apt with lists and a status of its own: those of a machine on which nothing is installed
+fetch() {
+  local mirror
+  mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' | grep -m1 '/debian/*$')
+  mkdir -p "$apt"/{state/lists/partial,cache/archives/partial}
+  touch "$apt/status"
+  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $suite main" >"$apt/sources.list"
+  cat >"$apt/conf" <<END
+Dir::State "$apt/state";
+Dir::State::status "$apt/status";
+Dir::Cache "$apt/cache";
+Dir::Etc::sourcelist "$apt/sources.list";
+Dir::Etc::sourceparts "/dev/null";
+Dir::Etc::preferencesparts "/dev/null";
+Acquire::Languages "none";
+APT::Sandbox::User "root";
+END
+  APT_CONFIG=$apt/conf apt-get update -qq
+  APT_CONFIG=$apt/conf apt-get install -qq -y --download-only --no-install-recommends "${packages[@]}" >/dev/null
+}
+
+unpack() {
+  local package
+  rm -rf "$root"
+  mkdir -p "$root/usr"
+  for package in "$apt"/cache/archives/*.deb; do
+    dpkg-deb --fsys-tarfile "$package" | tar -x -C "$root" --keep-directory-symlink --wildcards \
+      --exclude='./usr/share/doc/*' --exclude='./usr/share/man/*' --exclude='./usr/share/locale/*' './usr/*'
+  done
+}
+
+# What a mgr of Debian's Ceph 18 and later lacks
+mend_mgr() {
+  local python=$root/usr/lib/python3/dist-packages module
+  # sub-interpreters, in which the mgr runs its modules, cannot load bcrypt, and every module imports it
+  rm -rf "$python/bcrypt"
+  touch "$python/bcrypt.py"
+  # what modules share, and a demonstration made for Ceph 16 does not link into its own directory
+  for module in "$root"/usr/share/ceph/mgr/*.py; do
+    case ${module##*/} in mgr_module.py | mgr_util.py) continue ;; esac
+    ln -sf "/usr/share/ceph/mgr/${module##*/}" "$python"
+  done
+}
+
+write_program() {
+  local first=:
+  case $1 in
+    # they look for their plugins below the working directory
+    ceph-mon | ceph-osd | ceph-mds) first='cd /' ;;
+    # the demonstration makes keys of the old kind, and waits for a health without complaints
+    ceph-mgr) first='cd /
+[ "$1 $2 $4" != "-f -i -c" ] || for what in CLIENT_KEY_TYPE SERVICE_KEY_TYPE ROTATING_SERVICE_KEY_TYPE \
+  SERVICE_TICKETS KEYS_ALLOWED KEYS_CREATABLE; do
+  echo "health mute AUTH_INSECURE_$what --sticky"
+done | ceph -c "$5" >/dev/null 2>&1' ;;
+    # a monitor refuses a map made for a release three or more before its own, and since 19.2.6 and
+    # 20.2.4 keys and clients of the old kind, such as librados 16, unless the map admits them
+    monmaptool) first='release=$(ceph-mon --version)
+release=${release#*) }
+for word; do
+  shift
+  [ "$word" != pacific ] || word=${release%% *}
+  set -- "$@" "$word"
+done
+case "$1 $(monmaptool --help 2>&1)" in
+  --create*auth-allowed-ciphers*)
+    set -- "$@" --auth-allowed-ciphers aes,aes256k --auth-service-cipher aes --auth-preferred-cipher aes ;;
+esac' ;;
+  esac
+  cat >"$dir/bin/$1" <<END
+#!/bin/sh
+if [ "\$NEWER_CEPH" != '$root' ]; then
+  NEWER_CEPH='$root' exec unshare --mount --propagation private -- /bin/sh "\$0" "\$@"
+fi
+mount --bind '$root/usr' /usr || exit
+$first
+exec /usr/$2/$1 "\$@"
+END
+  chmod +x "$dir/bin/$1"
+}
+
+if [ "$(cat "$dir/suite" 2>/dev/null)" != "$suite" ]; then
+  rm -f "$dir/suite"
+  fetch
+  unpack
+  mend_mgr
+  rm -r "$apt"
+  echo "$suite" >"$dir/suite"
+fi
+rm -rf "$dir/bin"
+mkdir "$dir/bin"
+for program in "${programs[@]}"; do
+  for place in bin sbin; do
+    [ ! -e "$root/usr/$place/$program" ] || write_program "$program" "$place"
+  done
+done
+"$dir/bin/ceph-mon" --version

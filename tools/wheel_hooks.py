@@ -1,0 +1,85 @@
+"""How hatchling makes Calamari's wheel.
+
+It holds the tree as a clone has it, so that all parts find each other in the same places, and a .pth
+file that names the roots. The built pages are in it, and so are the packages of requirements/as-is.txt
+with their licences: graphite-web could not be asked for, since it wants a Django below 3.1.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import subprocess
+import tempfile
+import venv
+from pathlib import Path
+from typing import Any
+
+from hatchling.builders.hooks.plugin.interface import BuildHookInterface
+from hatchling.metadata.plugin.interface import MetadataHookInterface
+
+ROOT = Path(__file__).resolve().parents[1]
+HOME = "calamari_home"
+ROOTS = ("rest-api", "webapp", "cthulhu", "minion", "as-is")
+COPIED = ("rest-api", "webapp/calamari_web", "cthulhu", "minion", "salt", "conf")
+MADE = shutil.ignore_patterns("__pycache__", "node_modules", "dist")
+
+
+class Dependencies(MetadataHookInterface):
+    def update(self, metadata: dict[str, Any]) -> None:
+        lines = (ROOT / "requirements/run.in").read_text().splitlines()
+        metadata["dependencies"] = [
+            name for line in lines if (name := line.partition("#")[0].strip())
+        ]
+
+
+class Contents(BuildHookInterface):
+    def initialize(self, version: str, build_data: dict[str, Any]) -> None:
+        self._scratch = tempfile.TemporaryDirectory()
+        scratch = Path(self._scratch.name)
+        home = scratch / HOME
+        for part in COPIED:
+            shutil.copytree(ROOT / part, home / part, ignore=MADE)
+        venv.create(scratch / "tools", with_pip=True)
+        wanted = ROOT / "requirements"
+        self._run("pip", "install", "distro", "-r", wanted / "build.txt", "-r", wanted / "node.txt")
+        as_is = ("--no-deps", "--no-build-isolation", "--no-compile", "-r", wanted / "as-is.txt")
+        self._run("pip", "install", "--prefix", scratch / "as-is", *as_is)
+        (packages,) = (scratch / "as-is").glob("lib/*/site-packages")
+        # Metadata would make pip complain of what they ask for
+        for info in packages.glob("*.dist-info"):
+            info.rename(info.with_suffix(".licence"))
+        packages.rename(home / "as-is")
+        self._build_pages(scratch / "ui", home / "webapp/ui")
+        (scratch / "pth").write_text("".join(f"{HOME}/{root}\n" for root in ROOTS))
+        build_data["force_include"] = {str(home): HOME, str(scratch / "pth"): "calamari.pth"}
+        build_data["shared_data"] = {str(scratch / "as-is/share/diamond"): "share/diamond"}
+        build_data["shared_scripts"] = {
+            str(scratch / "as-is/bin/carbon-cache.py"): "carbon-cache.py"
+        }
+
+    def _build_pages(self, place: Path, target: Path) -> None:
+        shutil.copytree(ROOT / "webapp/ui", place, ignore=MADE)
+        self._run("npm", "install", "--no-save", "--no-audit", "--no-fund", cwd=place)
+        self._run("npm", "run", "bundle", cwd=place)
+        shutil.copytree(place / "dist", target / "dist")
+        locked = json.loads((place / "package-lock.json").read_text())["packages"]
+        texts = [
+            f"== {name.removeprefix('node_modules/')}\n\n{file.read_text()}"
+            for name, package in locked.items()
+            if name and not package.get("dev")
+            for file in (place / name).glob("[Ll][Ii][Cc][Ee][Nn]*")
+        ]
+        (target / "LICENCES.txt").write_text("\n".join(texts))
+
+    def _run(self, *words: str | Path, cwd: Path = ROOT) -> None:
+        given = {
+            "PATH": f"{self._scratch.name}/tools/bin:{os.environ['PATH']}",
+            "PYTHONPATH": str(ROOT / "tools/old_setups"),
+            "GRAPHITE_NO_PREFIX": "True",
+        }
+        subprocess.run(words, check=True, cwd=cwd, env=os.environ | given)
+
+    def finalize(self, version: str, build_data: dict[str, Any], artifact_path: str) -> None:
+        self._scratch.cleanup()
