@@ -210,6 +210,10 @@ def decide(world: World, pause: Pause = go_on) -> tuple[list[Step], list[Wait], 
 
 def _findings(world: World, pause: Pause) -> Iterator[Finding]:
     alone = [concern for concern in (deletion, birth) if concern.is_due(world)]
+    later = (mgr_module, daemons, osds) if not alone and monitors.come_first(world) else ()
     for concern in alone[:1] or CONCERNS:
         pause()
-        yield from concern.steps(world)
+        if concern not in later:
+            yield from concern.steps(world)
+    if later:
+        yield Wait("mon", "The other daemons come when all monitors are in the quorum")

@@ -98,3 +98,10 @@ def test_an_upgrade_goes_as_planned_and_only_as_far_as_ceph_lets_it(model: Model
 def test_a_version_that_cannot_follow_is_refused(model: Model, version: str, words: str) -> None:
     with pytest.raises(Invalid, match=words):
         declared_model(f"{TEXT}ceph_version: {version}", model)
+
+
+def test_all_monitors_are_there_before_any_other_daemon_starts() -> None:
+    made = [
+        line for line in declared_model(TEXT).settle() if line.startswith(("Creat", "Making an"))
+    ]
+    assert made[:2] == ["Creating mon.b on n2", "Creating mon.c on n3"]

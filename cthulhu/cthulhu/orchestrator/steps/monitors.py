@@ -74,6 +74,16 @@ def steps(world: World) -> Iterator[Finding]:
         yield Wait("mon", places.why)
 
 
+def come_first(world: World) -> bool:
+    """Whether a cluster without OSDs is still getting its monitors. What a starting daemon tells them
+    during an election can stay a "slow op" for ever."""
+    wish = world.wish("mon")
+    if not wish or wish.spec.unmanaged or world.troubles or (world.osd_map and world.osd_map.osds):
+        return False
+    homes = sum(place.host.online for place in schedule(world, wish.spec).chosen)
+    return sum(mon.in_quorum for mon in world.mons) < homes
+
+
 def joining(world: World) -> list[str]:
     """Monitors that run, and that the others do not know yet."""
     known = {mon.name for mon in world.mons}
