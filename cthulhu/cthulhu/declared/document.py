@@ -198,6 +198,13 @@ def _host(given: Any) -> HostSpec:
     host = HostSpec.from_json({"hostname": given} if isinstance(given, str) else given)
     host.validate()
     require(not host.status, "status", "Maintenance is no part of a document", "Leave it out")
+    for word in (*host.location, *host.location.values()):
+        require(
+            re.fullmatch(r"[\w.-]{1,64}", word, re.ASCII),
+            "location",
+            f"CRUSH takes no name like {word!r}",
+            "Use letters, digits, ., _ and -",
+        )
     return host
 
 

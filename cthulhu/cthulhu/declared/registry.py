@@ -112,6 +112,9 @@ class Registry:
             now(),
             caller.user,
         )
+        require(
+            "\\u0000" not in row.document, "document", "It has the character NUL", "Take it out"
+        )
         self._check_free(row)
         follower = Follower(self._manager, row)
         if not top.external:

@@ -19,6 +19,7 @@ from .steps.daemons import is_outdated
 from .steps.osds import choice_on
 from .world import Wish, World
 
+ADD = "Add a daemon of"
 FIRST = ("mon", "mgr", "osd")
 RESTARTS = {
     "mon": "The other monitors keep the quorum",
@@ -70,11 +71,34 @@ def outlook(world: World) -> list[PlannedRow]:
             _osds(later, wish) if wish.spec.service_type == "osd" else _daemons(later, wish)
         )
         later = _with(
-            later, wish.name, [step.host for step in steps if step.headline.startswith("Add")]
+            later, wish.name, [step.host for step in steps if step.headline.startswith(ADD)]
         )
         rows += steps
     rows += _the_rest(world)
     return [*rows, *(of_upgrade(world, world.cluster.upgrade) if world.cluster.upgrade else ())]
+
+
+def progress(world: World, plan: list[PlannedRow], left: list[PlannedRow]) -> list[PlannedRow]:
+    """An earlier outlook with what is done of it, and behind it what else is `left` now."""
+    if deletion.is_due(world):
+        return left
+    pending = {step.headline for step in left}
+    if not all(host.online for host in world.hosts.values()):  # what waits for those is not done
+        heard = {name: replace(host, online=True) for name, host in world.hosts.items()}
+        pending |= {step.headline for step in outlook(replace(world, hosts=heard))}
+    homes = {
+        (wish.name, host.name) for wish in world.services for host, _ in world.daemons(wish.name)
+    }
+    told = [
+        msgspec.structs.replace(step, done=step.headline not in pending)
+        for step in plan
+        # A daemon that has gone to another host instead is neither
+        if step.headline in pending
+        or not step.headline.startswith(ADD)
+        or (step.service, step.host) in homes
+    ]
+    planned = {step.headline for step in plan}
+    return told + [step for step in left if step.headline not in planned]
 
 
 def _rank(wish: Wish) -> int:
@@ -110,7 +134,7 @@ def _daemons(world: World, wish: Wish) -> Iterator[PlannedRow]:
         return
     told = preview(world, wish.spec)
     for each in told.adds:
-        yield PlannedRow(f"Add a daemon of {name} on {each.host}", service=name, host=each.host)
+        yield PlannedRow(f"{ADD} {name} on {each.host}", service=name, host=each.host)
     for each in told.removes:
         yield PlannedRow(
             f"Remove {each.daemon} from {each.host}", "interrupts", effect, name, each.host

@@ -17,7 +17,7 @@ from cthulhu.declared.follower import Follower
 from cthulhu.errors import CommandNotValid, Conflict, Invalid
 from cthulhu.formats import Time
 from cthulhu.orchestrator.command_lines import TypedResource
-from cthulhu.orchestrator.outlook import PlannedRow
+from cthulhu.orchestrator.outlook import PlannedRow, progress
 from cthulhu.orchestrator.steps import deletion
 from cthulhu.orchestrator.watched import with_watched
 from cthulhu.persistence.orchestrator import Declaration
@@ -147,10 +147,6 @@ def _adopt(manager: Manager, name: str, fsid: str, caller: Caller) -> ClusterDra
 def _row(manager: Manager, follower: Follower) -> ClusterSpecRow:
     row, world = follower.row, manager.orchestrator.look(follower.row.fsid)
     left, conditions = follower.standing(world)
-    plan = [] if deletion.is_due(world) else msgspec.convert(row.plan, list[PlannedRow])
-    open_ones, planned = {step.headline for step in left}, {step.headline for step in plan}
-    for step in plan:
-        step.done = step.headline not in open_ones
     holds = {each.type: each.holds for each in conditions if each.type not in PARTS.values()}
     state = next(name for name in holds if holds[name] or (name, holds[name]) == ("Ready", False))
     return ClusterSpecRow(
@@ -163,7 +159,7 @@ def _row(manager: Manager, follower: Follower) -> ClusterSpecRow:
         text=_text(row),
         state=state if holds[state] else "NotReady",
         conditions=conditions,
-        plan=plan + [step for step in left if step.headline not in planned],
+        plan=progress(world, msgspec.convert(row.plan, list[PlannedRow]), left),
         drift=follower.drift(world),
     )
 

@@ -7,7 +7,7 @@ import random
 import pytest
 
 from cthulhu.errors import Invalid
-from cthulhu.orchestrator.outlook import outlook
+from cthulhu.orchestrator.outlook import outlook, progress
 from cthulhu.orchestrator.reconciler import decide
 from tests.fixtures.grown import tutorial
 
@@ -105,3 +105,13 @@ def test_all_monitors_are_there_before_any_other_daemon_starts() -> None:
         line for line in declared_model(TEXT).settle() if line.startswith(("Creat", "Making an"))
     ]
     assert made[:2] == ["Creating mon.b on n2", "Creating mon.c on n3"]
+
+
+def test_what_waits_for_a_silent_host_is_not_called_done() -> None:
+    model = declared_model(TEXT)
+    plan = outlook(model.world())
+    model.hosts["n4"].online = False
+    model.settle()
+    told = progress(model.world(), plan, outlook(model.world()))
+    assert [step.done for step in told if step.host == "n4"] == [False, False]
+    assert all(step.done for step in told if step.host != "n4")

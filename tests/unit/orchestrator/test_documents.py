@@ -7,6 +7,7 @@ import json
 import pytest
 import yaml
 
+from cthulhu.declared.document import Cluster, Monitors
 from cthulhu.errors import Invalid
 from tests.fixtures.grown import tutorial
 
@@ -57,3 +58,26 @@ def test_what_is_wrong_is_named_with_its_cure(change: dict, field: str, words: s
         declared_model(yaml.safe_load(TEXT) | change)
     assert refused.value.field == field
     assert words in refused.value.detail
+
+
+@pytest.mark.thorough
+@pytest.mark.parametrize(
+    "value",
+    [None, -1, 0, 1.5, True, "", "x y", [], [[]], [None], [3], {}, {1: 2}, {"a": {"b": []}}],
+)
+def test_any_value_in_any_place_is_taken_or_refused_by_its_field(value: object) -> None:
+    changes = [{name: value} for name in Cluster.__struct_fields__]
+    changes += [{"mon": {name: value}} for name in Monitors.__struct_fields__]
+    changes += [
+        {"hosts": [{"hostname": "n1", name: value}]} for name in ("labels", "location", "addr")
+    ]
+    changes += [{"osds": [{name: value}]} for name in ("placement", "data_devices", "spec")]
+    changes += [{"networks": {"public": value}}, {"mgr": {"placement": {"hosts": value}}}]
+    fields = []
+    for change in changes:
+        try:
+            declared_model(yaml.safe_load(TEXT) | change)
+        except Invalid as refused:
+            fields.append(refused.field)
+    assert fields
+    assert all(fields)

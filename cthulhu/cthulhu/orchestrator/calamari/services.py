@@ -140,6 +140,9 @@ class ServiceAnswers(HostAnswers):
         """Nothing that holds data goes with it, so there is nothing to force."""
 
         def remove() -> str:
+            if service_name.startswith("ingress."):
+                # `ceph nfs cluster rm` removes one without asking whether there is any.
+                return f"There is no service {service_name}"
             services.remove(self.manager, self.fsid, service_name, self.caller)
             return f"Removed service {service_name}"
 

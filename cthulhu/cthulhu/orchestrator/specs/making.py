@@ -100,7 +100,7 @@ def _make(kind: type[Record], fields: dict[str, Any]) -> Record:
 
 def _refusal(kind: type[Record], message: str) -> SpecInvalid:
     """msgspec's message in the words of those who write specifications."""
-    message, _, path = message.partition(" - at `$")
+    message, _, path = message.replace(" - at `key` in", " as a key - at").partition(" - at `$")
     field = path.rstrip("`").lstrip(".") or None
     unknown = re.search("unknown field `(.*)`", message)
     if unknown:

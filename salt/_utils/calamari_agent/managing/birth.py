@@ -46,7 +46,7 @@ def bootstrap(
     if ":" in ip:
         wanted = _merged(wanted, {"global": {"ms_bind_ipv6": "true", "ms_bind_ipv4": "false"}})
     daemon = Daemon(fsid, "mon", mon, "mon", address)
-    with host.alone(f"birth-{fsid}"):
+    with host.alone("birth"):  # two at once would take the same ports
         if not all(packaged.has_program(TYPES[kind].program) for kind in FIRST) or version:
             packages.install(host, list(FIRST), version)
         with host.alone(daemon.unit):
@@ -80,7 +80,8 @@ def _first_monitor(host: Host, daemon: Daemon) -> None:
             if Site(host, dataclasses.replace(daemon, address=ip)).listens(port):
                 raise life.port_taken(ip, port)
         remember(host, daemon)
-    access.write_conf(host, daemon.fsid, daemon.address)
+    with host.alone("access"):
+        access.write_conf(host, daemon.fsid, daemon.address)
     site.make_directories()
     try:
         if not (site.directory / "store.db").is_dir():
