@@ -55,6 +55,8 @@ class Contents(BuildHookInterface):
         (scratch / "pth").write_text("".join(f"{HOME}/{root}\n" for root in ROOTS))
         build_data["force_include"] = {str(home): HOME, str(scratch / "pth"): "calamari.pth"}
         build_data["shared_data"] = {str(scratch / "as-is/share/diamond"): "share/diamond"}
+        # With nothing selected, hatchling takes of a shared directory only what is an artifact
+        build_data["artifacts"] = ["/share/diamond"]
         build_data["shared_scripts"] = {
             str(scratch / "as-is/bin/carbon-cache.py"): "carbon-cache.py"
         }
