@@ -65,9 +65,8 @@ class Nfs(DaemonType):
             site.client.bytes("osd pool create", pool=POOL, yes_i_really_mean_it=True)
             site.client.bytes("osd pool application enable", pool=POOL, app="nfs")
         namespace, exports = _namespace(site), f"conf-nfs.{_namespace(site)}"
-        rados = ["rados", *self._login(site), "--pool", POOL, "--namespace", namespace]
-        if exports not in tools.run(*rados, "ls").split():
-            tools.run(*rados, "create", exports)
+        if exports not in self._rados(site, "ls"):
+            self._rados(site, "create", exports)
         tools.run(
             "ganesha-rados-grace", "--cephconf", str(site.conf), "--userid", self._user(site),
             "--pool", POOL, "--ns", namespace, "add", site.daemon.id, more=self.environment(site),
@@ -96,6 +95,8 @@ class Nfs(DaemonType):
         """So that no other gateway waits for this one's clients when it is restarted."""
         if not (site.directory / "ganesha.conf").exists():
             return  # it was never one of them
+        if "grace" not in self._rados(site, "ls"):
+            return  # `ceph nfs cluster rm` has deleted their list
         tools.run(
             "ganesha-rados-grace", "--cephconf", str(site.conf), "--userid", self._user(site),
             "--pool", POOL, "--ns", _namespace(site), "remove", site.daemon.id,
@@ -104,6 +105,10 @@ class Nfs(DaemonType):
 
     def _user(self, site: Site) -> str:
         return self.entity(site.daemon.id)[len("client.") :]
+
+    def _rados(self, site: Site, *words: str) -> list[str]:
+        place = ["--pool", POOL, "--namespace", _namespace(site)]
+        return tools.run("rados", *self._login(site), *place, *words).split()
 
     def _login(self, site: Site) -> list[str]:
         name = self.entity(site.daemon.id)
