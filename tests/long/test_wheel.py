@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from pathlib import Path
+from urllib.request import Request, urlopen
 
 import pytest
 
@@ -49,7 +50,8 @@ def test_the_demonstration_runs_with_its_pages_and_graphs(
         client = ApiClient(told["url"])
         client.login(told["username"], told["password"])
         assert told["fsids"][0] in run("calamari-ctl", "status")
-        assert "/assets/" in client.get("/").text
+        with urlopen(Request(told["url"], headers={"Accept": "text/html"})) as page:
+            assert b"/assets/" in page.read()
         for target in ("ceph.cluster.*.df.*", "servers.*.loadavg.*"):
             graph = f"/graphite/render?target={target}&from=-5min"
             assert processes.wait_until(
