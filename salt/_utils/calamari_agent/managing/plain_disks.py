@@ -29,6 +29,7 @@ def make(order: Order, path: str) -> int:
         if not is_ready:
             _format(site, order.uuid, disk, place)
     except Exception:
+        # whatever went wrong, no half-made OSD stays on the disk
         take_back(order, disk)
         raise
     finally:
