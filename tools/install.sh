@@ -8,24 +8,27 @@
 # Debian packages (as root), the virtual environment .venv with the locked versions of requirements/,
 # and the build of the user interface. Each part leaves a stamp: a second run takes a moment.
 # `server` (docs/install.md) also puts systemd's units and the configuration into their places.
+# `package` is for tools/debian/: a server's environment alone.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
 kind=${1:-run}
-case $kind in run | hosts | test | bench | server) ;; *) echo "usage: $0 run|hosts|test|bench|server" >&2; exit 2 ;; esac
+case $kind in run | hosts | test | bench | server | package) ;; *) echo "usage: $0 run|hosts|test|bench|server" >&2; exit 2 ;; esac
 venv=$PWD/.venv
+export PATH=$venv/bin:$PATH
 ui=webapp/ui
 # the interface is built with Vite, which needs at least this Node.js
 node_needed=20.19
 
 say() { printf '==> %s\n' "$*"; }
 temporary=()
-trap '[ ${#temporary[@]} -eq 0 ] || rm -f -- "${temporary[@]}"' EXIT
+trap 'wait; [ ${#temporary[@]} -eq 0 ] || rm -f -- "${temporary[@]}"' EXIT
 die() { printf 'install: %s\n' "$*" >&2; exit 1; }
 
 # -- Debian packages ------------------------------------------------------------------------------
-packages=(python3-venv python3-dev gcc libc6-dev libcairo2 fonts-dejavu-core)
-[ "$kind" = server ] || packages+=(ceph-mon ceph-mgr ceph-osd ceph-common ceph-mgr-modules-core
+for_python=(python3-venv python3-dev gcc libc6-dev)
+packages=(libcairo2 fonts-dejavu-core)
+[[ $kind = server || $kind = package ]] || packages+=(ceph-mon ceph-mgr ceph-osd ceph-common ceph-mgr-modules-core
   python3-rados python3-ceph-argparse)
 case $kind in hosts | test) packages+=(ceph-mds radosgw udev iproute2) ;; esac
 # A package of its own from Debian 13 on
@@ -33,10 +36,11 @@ case $kind in hosts | test) grep -qs '^12' /etc/debian_version || packages+=(cep
 [ "$kind" != test ] || packages+=(chromium-headless-shell postgresql carbon-c-relay)
 [ "$kind" != bench ] || packages+=(ceph-mgr-dashboard chromium)
 
+updated=
 install_packages() {
   local missing=() package
   local policy=/usr/sbin/policy-rc.d no_cluster=/etc/postgresql-common/createcluster.d/calamari.conf
-  for package in "${packages[@]}"; do
+  for package; do
     [ "$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null)" = installed ] || missing+=("$package")
   done
   [ ${#missing[@]} -gt 0 ] || return 0
@@ -44,7 +48,8 @@ install_packages() {
 Run this as root, or have them installed: apt-get install --no-install-recommends ${missing[*]}"
   say "Installing Debian packages: ${missing[*]}"
   export DEBIAN_FRONTEND=noninteractive
-  apt-get update -qq
+  [ -n "$updated" ] || apt-get update -qq
+  updated=yes
   # Packages bring services; the demonstration and the tests start their own, in their own places.
   # Both files go again when this script ends.
   if [ ! -e $policy ]; then
@@ -59,45 +64,43 @@ Run this as root, or have them installed: apt-get install --no-install-recommend
 }
 
 # -- the virtual environment ----------------------------------------------------------------------
-# pip's output as one line that counts; every tenth package only where there is no terminal
-show_progress() {
-  local line n=0 total=$1
-  while IFS= read -r line; do
-    case $line in
-      Collecting*)
-        n=$((n + 1))
-        line=${line#Collecting }
-        if [ -t 1 ]; then printf '\r\033[K    %d of %d: %s' "$n" "$total" "${line%% *}"
-        elif [ $((n % 10)) = 0 ]; then printf '    %d of %d\n' "$n" "$total"; fi
-        ;;
-      "Installing collected packages"*) [ ! -t 1 ] || printf '\r\033[K    unpacking' ;;
-    esac
-  done
-  [ ! -t 1 ] || printf '\r\033[K'
-}
+# The path counts, too: an environment cannot be moved
+stamp_of() { (echo "$venv"; /usr/bin/python3 -V; cat "$@") | sha256sum; }
 
-install_venv() {
-  local lock=requirements/$kind.txt stamp=$venv/.stamp-$kind want
-  [ "$kind" != bench ] || lock=requirements/test.txt
-  case $kind in hosts | server) lock=requirements/run.txt ;; esac
-  # the path counts, too: an environment cannot be moved
-  want=$( (echo "$venv"; /usr/bin/python3 -V; cat requirements/{run,build,as-is}.txt "$lock" tools/link_packages.py) |
-    sha256sum)
-  if [ -x "$venv/bin/python" ] && [ "$(cat "$stamp" 2>/dev/null)" = "$want" ]; then return; fi
-  if ! "$venv/bin/python" -c '' 2>/dev/null || ! grep -qF "$venv" "$venv/pyvenv.cfg"; then
+make_venv() {
+  local stamp=$venv/.stamp-build want
+  want=$(stamp_of requirements/build.txt)
+  if [ -x "$venv/bin/uv" ] && [ "$(cat "$stamp" 2>/dev/null)" = "$want" ]; then return; fi
+  if ! "$venv/bin/python" -c 'import pip' 2>/dev/null || ! grep -qF "$venv" "$venv/pyvenv.cfg"; then
     say "Making the virtual environment .venv"
     rm -rf "$venv"
     /usr/bin/python3 -m venv "$venv"
   fi
-  say "Installing the locked Python packages of $lock"
+  "$venv/bin/python" -m pip install --disable-pip-version-check --no-compile -qq -r requirements/build.txt
+  printf '%s' "$want" >"$stamp"
+}
+
+# uv reads none of pip's settings. Where it fails for that (a mirror, a certificate), pip does the work.
+install_locked() {
+  local index how=(--quiet --no-deps --require-hashes)
+  index=${PIP_INDEX_URL:-$("$venv/bin/python" -m pip config get global.index-url 2>/dev/null || true)}
   # otherwise carbon and graphite-web put themselves into /opt/graphite
   export GRAPHITE_NO_PREFIX=True
-  "$venv/bin/python" -m pip install --disable-pip-version-check --progress-bar off -q -r requirements/build.txt
-  "$venv/bin/python" -m pip install --disable-pip-version-check --progress-bar off -r "$lock" |
-    show_progress "$(grep -c '==' "$lock")"
-  PYTHONPATH=$PWD/tools/old_setups "$venv/bin/python" -m pip install --disable-pip-version-check --progress-bar off -q \
-    --no-deps --no-build-isolation -r requirements/as-is.txt
-  "$venv/bin/python" tools/link_packages.py "$kind"
+  [ -z "$index" ] || export UV_DEFAULT_INDEX=$index
+  uv pip install --python "$venv" --system-certs --link-mode copy "${how[@]}" "$@" ||
+    "$venv/bin/python" -m pip install --disable-pip-version-check "${how[@]}" "$@"
+}
+
+fill_venv() {
+  local locks=(-r requirements/run.txt) stamp=$venv/.stamp-$kind want
+  case $kind in test | bench) locks+=(-r requirements/test.txt) ;; esac
+  want=$(stamp_of requirements/*.txt)
+  [ "$(cat "$stamp" 2>/dev/null)" != "$want" ] || return 0
+  say "Installing the locked Python packages of requirements/"
+  # A server's processes may not write there, and would compile at each start
+  case $kind in server | package) export UV_COMPILE_BYTECODE=1 ;; esac
+  install_locked "${locks[@]}"
+  PYTHONPATH=$PWD/tools/old_setups install_locked --no-build-isolation -r requirements/as-is.txt
   printf '%s' "$want" >"$stamp"
 }
 
@@ -118,6 +121,14 @@ install_node_modules() {
   printf '%s' "$lock" >node_modules/.stamp
 }
 
+install_node() {
+  ! node_is_new_enough || return 0
+  say "Installing Node.js (this machine has none, or one older than $node_needed)"
+  install_locked -r requirements/node.txt
+  hash -r
+  node_is_new_enough || die "Node.js $node_needed or newer is needed to build $ui"
+}
+
 build_ui() {
   [ -f $ui/package.json ] || return 0
   local stamp=$ui/dist/.stamp want
@@ -125,17 +136,9 @@ build_ui() {
     find $ui -type f -not -path '*/node_modules/*' -not -path '*/dist/*' | sort) |
     tr '\n' '\0' | xargs -0 cat -- 2>/dev/null | sha256sum)
   if [ -d $ui/dist ] && [ "$(cat $stamp 2>/dev/null)" = "$want" ]; then return; fi
-  if ! node_is_new_enough; then
-    say "Installing Node.js (this machine has none, or one older than $node_needed)"
-    "$venv/bin/python" -m pip install --disable-pip-version-check --progress-bar off -q -r requirements/node.txt
-    export PATH=$venv/bin:$PATH
-    hash -r
-    node_is_new_enough || die "Node.js $node_needed or newer is needed to build $ui"
-  fi
   say "Building the user interface"
   (
     cd $ui
-    export PATH=$venv/bin:$PATH
     install_node_modules
     npm run --silent bundle
   )
@@ -145,7 +148,6 @@ build_ui() {
 install_lighthouse() {
   (
     cd bench/lighthouse
-    export PATH=$venv/bin:$PATH
     install_node_modules
   )
 }
@@ -187,14 +189,19 @@ if [ "$kind" = server ]; then
   [ "$(id -u)" = 0 ] || die "a server is installed by root"
   [ "$PWD" = /opt/calamari ] || die "systemd's units expect this repository in /opt/calamari, not in $PWD"
 fi
-# With a Node.js of the machine's own, the pages need nothing of the rest
-pages=
-if node_is_new_enough; then
-  build_ui &
-  pages=$!
-fi
-install_packages
-install_venv
-if [ -n "$pages" ]; then wait $pages; else build_ui; fi
+# Who cannot install packages is told of all that are missing, at once
+[ "$(id -u)" = 0 ] || install_packages "${for_python[@]}" "${packages[@]}"
+install_packages "${for_python[@]}"
+# Python's packages, the pages and Ceph are fetched and built side by side
+(
+  make_venv
+  [ "$kind" = package ] || install_node
+  [ "$kind" = package ] || build_ui &
+  fill_venv
+  wait $!
+) &
+install_packages "${packages[@]}"
+wait $!
+"$venv/bin/python" tools/link_packages.py "$kind"
 [ "$kind" != bench ] || install_lighthouse
 [ "$kind" != server ] || place_server

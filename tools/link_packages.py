@@ -3,7 +3,7 @@
 Run with the virtual environment's own python. Three things end up in it:
 - `lib/ceph-bindings/`: links to Debian's rados bindings and ceph_argparse.py. There is no such package
   on PyPI, and putting all of Debian's dist-packages on the path would shadow our locked versions.
-  With the argument `server` there are none: a server speaks with Ceph's hosts, not with Ceph.
+  With the argument `server` or `package` there are none: a server speaks with Ceph's hosts, not with Ceph.
 - `calamari.pth` in site-packages, naming that directory and the roots of our packages.
 - `bin/calamari-ctl`.
 """
@@ -44,18 +44,24 @@ def link_bindings(directory: Path) -> None:
             link.symlink_to(target)
 
 
+def write(path: Path, text: str, mode: int) -> None:
+    """Only what differs: a process that starts just now must not find an empty file."""
+    if not path.exists() or path.read_text() != text:
+        path.write_text(text)
+        path.chmod(mode)
+
+
 def main(kind: str) -> None:
     if sys.prefix == sys.base_prefix:
         sys.exit("run this with the virtual environment's python")
     bindings = Path(sys.prefix) / "lib" / "ceph-bindings"
-    if kind != "server":
+    if kind not in ("server", "package"):
         link_bindings(bindings)
     roots = [bindings, *(REPOSITORY / root for root in PACKAGE_ROOTS)]
     pth = Path(sysconfig.get_path("purelib")) / "calamari.pth"
-    pth.write_text("".join(f"{root}\n" for root in roots))
+    write(pth, "".join(f"{root}\n" for root in roots), 0o644)
     launcher = Path(sys.prefix) / "bin" / "calamari-ctl"
-    launcher.write_text(LAUNCHER.format(python=sys.executable))
-    launcher.chmod(0o755)
+    write(launcher, LAUNCHER.format(python=sys.executable), 0o755)
 
 
 if __name__ == "__main__":

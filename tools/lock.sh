@@ -1,21 +1,20 @@
 #!/bin/bash
-# Choose the newest versions that requirements/*.in allow and write them down in requirements/*.txt.
+# Write requirements/*.txt, with hashes, from requirements/*.in, and look for known vulnerabilities.
+# Arguments are those of `uv pip compile`; without any, what is locked keeps its version.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-scratch=$(mktemp -d)
-export GRAPHITE_NO_PREFIX=True
-trap 'rm -rf -- "$scratch"' EXIT
-for kind in run test; do
-  # Each environment begins empty, so that nothing is locked that nobody needs; the tests' one takes
-  # over what the first has chosen.
-  /usr/bin/python3 -m venv "$scratch/$kind"
-  "$scratch/$kind/bin/pip" install -q --disable-pip-version-check -r requirements/build.txt
-  constraint=()
-  [ "$kind" = run ] || constraint=(-c requirements/run.txt)
-  "$scratch/$kind/bin/pip" install -q --disable-pip-version-check -r "requirements/$kind.in" "${constraint[@]}"
-  {
-    echo "# Made by tools/lock.sh from requirements/$kind.in: change that file, not this one."
-    "$scratch/$kind/bin/pip" freeze
-  } >"$scratch/$kind.txt"
-  mv "$scratch/$kind.txt" "requirements/$kind.txt"
-done
+cd "$(dirname "$0")/../requirements"
+export PATH=$PWD/../.venv/bin:$PATH GRAPHITE_NO_PREFIX=True
+
+lock() {
+  uv pip compile --quiet --universal --python-version 3.11 --generate-hashes --no-annotate \
+    --custom-compile-command 'make lock' "$1.in" --output-file "$1.txt" "${@:2}"
+}
+lock build "$@"
+lock node "$@"
+PYTHONPATH=$PWD/../tools/old_setups lock as-is --no-deps --no-build-isolation "$@"
+lock run -c build.txt "$@"
+# test.txt is installed together with run.txt, and does not repeat it
+mapfile -t known < <(sed -n 's/^\([a-z0-9-]*\)==.*/--no-emit-package=\1/p' run.txt)
+lock test -c run.txt "${known[@]}" "$@"
+# --strict: an index without advisories must not look like a clean result
+pip-audit --strict --disable-pip --progress-spinner off -r run.txt -r as-is.txt
