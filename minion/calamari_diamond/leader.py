@@ -149,7 +149,11 @@ class LeaderWatch:
     def _points(self, fsid: str) -> Iterator[cluster.Point]:
         followed = self._follow(fsid)
         client = self._connected(fsid, followed)
-        status = client.json("status")
+        try:
+            status = client.json("status")
+        except CommandError:
+            followed.close()  # one that was borrowed from a container has ended with it
+            raise
         if status["fsid"] != fsid:
             followed.close()
             words = f"{client.conf.path} leads to the monitors of {status['fsid']}"

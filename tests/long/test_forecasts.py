@@ -14,6 +14,7 @@ import rados
 from calamari_demo import ports
 from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.cluster_spec import ClusterSpec, PoolSpec
+from calamari_demo.processes import wait_until
 from cthulhu.osds.moving import Changes, Preview, Sums, changes_of, judged
 from cthulhu.requests.plan import Command
 from tests.fixtures.agent import LoadAgent
@@ -94,6 +95,10 @@ def ceph(request: pytest.FixtureRequest, new_path: NewPath) -> Iterator[CephClus
     try:
         made.wait_for_health()
         made.ceph("balancer", "off")  # it moves more, some time later
+        made.ceph("osd", "crush", "rm-device-class", "all")
+        made.ceph("osd", "crush", "set-device-class", "hdd", "all")
+        made.ceph("osd", "crush", "rule", "create-replicated", "hdd", "default", "host", "hdd")
+        made.ceph("osd", "pool", "set", "data", "crush_rule", "hdd")
         fill(made)
         yield made
     finally:
@@ -106,6 +111,7 @@ def fill(cluster: CephCluster) -> None:
         waiting = [pool.aio_write_full(f"o{n}", bytes(OBJECT)) for n in range(OBJECTS)]
         for one in waiting:
             one.wait_for_complete()
+        assert wait_until(lambda: pool.get_stats()["num_objects"] == OBJECTS, 60, 1)
 
 
 @pytest.fixture
@@ -125,12 +131,18 @@ def test_forecasts_come_true(bench: Bench) -> None:
         "move": ("osd crush move", {"name": "osd.2", **home}),
         "move back": ("osd crush move", {"name": "osd.2", "args": ["host=node3"]}),
         "drain": ("osd crush reweight-subtree", {"name": "node2", "weight": 0.0}),
+        "no class": ("osd crush rm-device-class", {"ids": ["0"]}),
+        "class back": ("osd crush set-device-class", {"class": "hdd", "ids": ["0"]}),
+        "purge": ("osd purge", {"id": 0, "force": True, "__target__": ["mgr"]}),
     }
     wrong = []
     for name, command in steps.items():
+        if name == "purge":
+            bench.cluster.stop_daemon("osd.0")
+            bench.wait_until_calm()
         told = bench.foretold(command)
         copied = bench.carry_out(command)
-        print(name, told, copied)
+        print(name, told.bytes_to_move, copied)
         right = copied <= told.bytes_to_move * 1.1 if told.at_most else close(told, copied)
         if not right:
             wrong.append(f"{name}: {told.bytes_to_move} foretold, {copied} copied")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import re
@@ -13,6 +14,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
+
+from .settings import DEFAULT_RUN_DIR, ROOKS_RUN_DIR
 
 # `<cluster>-<type>.<id>.asok`; packages older and newer, and cephadm, add `<fsid>/` before it.
 # A daemon that runs with a socket named after it alone (`mon.a.asok`) is understood too.
@@ -52,7 +55,8 @@ class AdminSocket:
 def find(*run_dirs: Path) -> list[AdminSocket]:
     """Every daemon's socket in these directories and one level below (the `<fsid>/` layout)."""
     places: list[Path] = []
-    for run_dir in run_dirs:
+    usual = Path(DEFAULT_RUN_DIR) in run_dirs
+    for run_dir in dict.fromkeys([*run_dirs, *[Path(ROOKS_RUN_DIR)] * usual]):
         try:
             below = sorted(Path(item.path) for item in os.scandir(run_dir) if item.is_dir())
         except OSError:
@@ -107,6 +111,21 @@ def ask_with_pid(path: Path, prefix: str, timeout: float = 5.0) -> tuple[Any, in
     return _decode(path, prefix, raw), pid
 
 
+def pid_of(path: Path) -> int | None:
+    """Who listens there. Nothing is asked: a monitor logs each question."""
+    with contextlib.suppress(OSError), socket.socket(socket.AF_UNIX) as wire:
+        wire.settimeout(1)
+        _connect(wire, path)
+        return _peer(wire)
+    return None
+
+
+def _peer(wire: socket.socket) -> int | None:
+    return (
+        struct.unpack("3i", wire.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, 12))[0] or None
+    )
+
+
 def _exchange(path: Path, prefix: str, arguments: Any, timeout: float) -> tuple[bytes, int | None]:
     request = json.dumps({"prefix": prefix, "format": "json", **arguments}).encode() + b"\0"
     deadline = time.monotonic() + timeout
@@ -114,13 +133,11 @@ def _exchange(path: Path, prefix: str, arguments: Any, timeout: float) -> tuple[
         with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as wire:
             wire.settimeout(timeout)
             _connect(wire, path)
-            credentials = wire.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, 12)
-            pid = struct.unpack("3i", credentials)[0]
             wire.sendall(request)
             (length,) = struct.unpack(">I", _read(wire, 4, deadline))
             if length > _MAX_REPLY:
                 raise AdminSocketError(f"{path}: reply of {length} bytes refused")
-            return _read(wire, length, deadline), pid or None
+            return _read(wire, length, deadline), _peer(wire)
     except TimeoutError as error:
         raise AdminSocketError(f"{path}: no answer to '{prefix}' within {timeout:g} s") from error
     except OSError as error:

@@ -14,6 +14,7 @@ from . import (
     ceph_conf,
     code_files,
     commands,
+    containers,
     crush_maps,
     daemons,
     maps,
@@ -237,8 +238,8 @@ def command_line(
         raise AgentError(ceph_conf.no_conf_problem(settings))
     conf = ceph_conf.resolve(settings, cluster_name or confs[0].name)
     who = ceph_conf.credentials(settings, conf)
-    ours = ["--conf", str(conf.path), "--name", who.client, "--keyring", str(who.keyring)]
-    return [name, *ours, *[str(part) for part in args]]
+    tools = containers.of_cluster(settings.run_dir, conf.fsid)
+    return tools.command([name, *who.words(conf), *map(str, args)])
 
 
 def diagnose(settings: Settings) -> list[Payload]:

@@ -26,16 +26,19 @@ def flush(client: MonClient, arguments: Mapping[str, Any]) -> Reply:
     """
     pool = str(arguments["pool"])
     who = client.credentials
-    rados = [
-        "rados", "--conf", str(client.conf.path), "--name", who.client,
-        "--keyring", str(who.keyring), f"--pool={pool}",
-    ]  # fmt: skip
+    rados = ["rados", *who.words(client.conf), f"--pool={pool}"]
     # A key that may not touch OSDs is not refused by each release: some let it wait for ever.
-    probe = programs.run([*rados, "stat", PROBE], limit=PROBE_LIMIT, dies_with_us=True)
+    probe = programs.run(
+        client.tools.command([*rados, "stat", PROBE]), limit=PROBE_LIMIT, dies_with_us=True
+    )
     if probe["status"] == errno.ETIMEDOUT:
         said = f"The OSDs of {pool} do not answer {who.client}: does its key have {CAPS_WITH_DATA}?"
         return -errno.EACCES, b"", said
-    done = programs.run([*rados, "cache-flush-evict-all"], limit=FLUSH_LIMIT, dies_with_us=True)
+    done = programs.run(
+        client.tools.command([*rados, "cache-flush-evict-all"]),
+        limit=FLUSH_LIMIT,
+        dies_with_us=True,
+    )
     if done["status"] == 0:
         return 0, b"", ""
     last = [line.strip() for line in done["err"].splitlines() if line.strip()][-3:]

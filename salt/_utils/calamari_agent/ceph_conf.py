@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from .problems import AgentError, Problem, create_key_command, problem
-from .settings import FALLBACK_CLIENT, Settings
+from .settings import CONTAINERS_CONF, DEFAULT_CONF, FALLBACK_CLIENT, Settings
 
 DEFAULT_KEYRINGS = (
     "/etc/ceph/$cluster.$name.keyring,/etc/ceph/$cluster.keyring,"
@@ -31,6 +31,11 @@ class ClusterConf:
     fsid: str | None
     options: dict[str, dict[str, str]]
 
+    @property
+    def stem(self) -> str:
+        """Ceph's `$cluster`."""
+        return _stem(self.path)
+
     def option(self, key: str, entity: str) -> str | None:
         """What `entity` (`client.admin`) is given for `key`: its own, its type's, the global."""
         for section in (entity, entity.split(".")[0], "global"):
@@ -43,7 +48,7 @@ class ClusterConf:
         """Replace Ceph's metavariables ($cluster, $name, $type, $id, $host, $pid)."""
         kind, _, ident = entity.partition(".")
         values = {
-            "cluster": self.path.stem,
+            "cluster": self.stem,
             "name": entity,
             "type": kind,
             "id": ident,
@@ -96,6 +101,10 @@ def _fsid_of(options: dict[str, dict[str, str]]) -> str | None:
     return str(fsid) if fsid.int else None
 
 
+def _stem(path: Path) -> str:
+    return "ceph" if path.name.rpartition(".")[2] == "config" else path.stem
+
+
 def _rank(path: str) -> tuple[bool, int, str]:
     """The file that every Ceph program reads comes before the copies that people keep beside it."""
     stem = Path(path).stem
@@ -108,7 +117,9 @@ def find(settings: Settings) -> tuple[list[ClusterConf], list[Problem]]:
     found: list[ClusterConf] = []
     problems: list[Problem] = []
     paths = {match for pattern in settings.ceph_conf for match in glob.glob(pattern)}
-    for path in map(Path, sorted(paths, key=_rank)):
+    more = CONTAINERS_CONF if DEFAULT_CONF in settings.ceph_conf else ()
+    of_containers = [match for pattern in more for match in sorted(glob.glob(pattern))]
+    for path in map(Path, [*sorted(paths, key=_rank), *of_containers]):
         try:
             options = parse(_read(path))
         except OSError as error:
@@ -129,10 +140,10 @@ def find(settings: Settings) -> tuple[list[ClusterConf], list[Problem]]:
                 )
             )
             continue
-        fsid, name = _fsid_of(options), path.stem
+        fsid, name = _fsid_of(options), _stem(path)
         same = [conf for conf in found if conf.name == name]
         if same:
-            if fsid in (None, same[0].fsid):
+            if fsid is None or any(conf.fsid == fsid for conf in found):
                 continue
             name = fsid
         found.append(ClusterConf(name=name, path=path, fsid=fsid, options=options))
@@ -202,6 +213,10 @@ class Credentials:
     client: str
     keyring: Path
 
+    def words(self, conf: ClusterConf) -> list[str | Path]:
+        """What makes one of Ceph's programs log in as we do."""
+        return ["--conf", conf.path, "--name", self.client, "--keyring", self.keyring]
+
     def key_type(self) -> int:
         """The kind of the key; 0: not known."""
         try:
@@ -222,7 +237,7 @@ def credentials(settings: Settings, conf: ClusterConf) -> Credentials:
     unreadable: AgentError | None = None
     without_key: list[str] = []
     looked_at: list[str] = []
-    fix = f"Create it with: {create_key_command(settings.client_name, conf.path.stem)}"
+    fix = f"Create it with: {create_key_command(settings.client_name, conf.stem)}"
     for client in names:
         for path in _keyrings(settings, conf, client):
             looked_at.append(str(path))
@@ -258,4 +273,10 @@ def _keyrings(settings: Settings, conf: ClusterConf, client: str) -> list[Path]:
     if settings.keyring is not None:
         return [settings.keyring]
     listed = conf.option("keyring", client) or conf.expand(DEFAULT_KEYRINGS, client)
-    return [Path(part.strip()) for part in re.split(r"[,; ]+", listed) if part.strip()]
+    usual = [Path(part.strip()) for part in re.split(r"[,; ]+", listed) if part.strip()]
+    # Those of cephadm and Rook first: /etc/ceph may be another cluster's
+    own = (
+        Path(f"/var/lib/ceph/{conf.fsid}/config/ceph.{client}.keyring"),
+        conf.path.with_name(f"{client}.keyring"),
+    )
+    return [*filter(os.path.exists, own), *usual]

@@ -20,6 +20,7 @@ from pathlib import Path
 from typing import Any
 
 from . import crush_codec
+from .containers import OF_HOST, Tools
 from .crush_codec import CrushMap, NotACrushMap, Rule
 from .mon_client import MonClient, Reply
 from .problems import CommandError
@@ -63,7 +64,7 @@ def check_text(client: MonClient, text: str) -> dict[str, Any]:
     """
     try:
         version, present = _present(client)
-        compiled = compile_text(text, present)
+        compiled = compile_text(text, present, client.tools)
     except Refused as error:
         raise CommandError(error.code, error.message) from error
     except BadText as error:
@@ -72,7 +73,7 @@ def check_text(client: MonClient, text: str) -> dict[str, Any]:
     return {
         "ok": True,
         "version": version,
-        "digest": text_digest(crush_text(compiled)),
+        "digest": text_digest(crush_text(compiled, client.tools)),
         "rules": [number for number, rule in enumerate(rules) if rule is not None],
     }
 
@@ -81,7 +82,7 @@ def text_digest(text: str | None) -> str:
     return hashlib.md5((text or "").encode(), usedforsecurity=False).hexdigest()
 
 
-def compile_text(text: str, present: bytes) -> bytes:
+def compile_text(text: str, present: bytes, tools: Tools = OF_HOST) -> bytes:
     """Compile a map. Raises BadText.
 
     The text shows weights rounded. Those that read as they do in the text of the `present` map
@@ -90,7 +91,7 @@ def compile_text(text: str, present: bytes) -> bytes:
     with tempfile.TemporaryDirectory(prefix="calamari-crush-") as directory:
         source, target = Path(directory, "map.txt"), Path(directory, "map")
         source.write_text(text)
-        done = run(["crushtool", "-c", str(source), "-o", str(target)])
+        done = run(tools.command(["crushtool", "-c", source, "-o", target], writes=target))
         said = (done["err"] + done["out"]).replace(f"{source}:", "line:").strip()
         if done["status"] == errno.ENOENT and not target.exists() and "not installed" in said:
             raise Refused(errno.ENOENT, said)
@@ -103,13 +104,13 @@ def compile_text(text: str, present: bytes) -> bytes:
     made = crush_codec.decode(compiled)
     if not made.names:
         raise BadText("The text describes no bucket and no device")
-    shown = _WEIGHT.search(crush_text(present) or "")
+    shown = _WEIGHT.search(crush_text(present, tools) or "")
     if shown is not None:
         _keep_exact_weights(made, crush_codec.decode(present), len(shown[1]))
     return crush_codec.encode(made)
 
 
-def with_classes(compiled: bytes, classes: Mapping[int, str]) -> bytes:
+def with_classes(compiled: bytes, classes: Mapping[int, str], tools: Tools) -> bytes:
     """The map with other device classes of these OSDs (an empty one: none), as Ceph would make it: a
     class has a shadow of every bucket, which crushtool makes anew. Raises BadText, Refused."""
 
@@ -117,10 +118,10 @@ def with_classes(compiled: bytes, classes: Mapping[int, str]) -> bytes:
         name = classes.get(int(line[2]))
         return line[0] if name is None else f"{line[1]} class {name}" if name else line[1]
 
-    text = crush_text(compiled)
+    text = crush_text(compiled, tools)
     if text is None:
         raise BadText("crushtool cannot read the CRUSH map")
-    return compile_text(_DEVICE.sub(changed, text), compiled)
+    return compile_text(_DEVICE.sub(changed, text), compiled, tools)
 
 
 def _keep_exact_weights(made: CrushMap, present: CrushMap, decimals: int) -> None:
@@ -169,7 +170,7 @@ def set_text(client: MonClient, arguments: Mapping[str, Any]) -> Reply:
     """`{"text", "prior_version"}`: make this the map, if that version is still the present one."""
     version, present = _present(client)
     try:
-        compiled = compile_text(str(arguments["text"]), present)
+        compiled = compile_text(str(arguments["text"]), present, client.tools)
     except BadText as error:
         return -errno.EINVAL, b"", error.message
     if compiled == present:

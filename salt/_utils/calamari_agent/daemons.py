@@ -18,6 +18,7 @@ class Monitor:
 
     socket: admin_socket.AdminSocket
     status: Mapping[str, Any]
+    pid: int | None = None
 
     @property
     def fsid(self) -> str:
@@ -70,7 +71,7 @@ def _describe(socket: admin_socket.AdminSocket) -> tuple[dict[str, Any], Monitor
     monitor: Monitor | None = None
     if socket.type == "mon":
         status = admin_socket.ask(socket.path, "mon_status")
-        monitor = Monitor(socket, status or {})
+        monitor = Monitor(socket, status or {}, pid)
         fsid = monitor.fsid
     else:
         fsid = admin_socket.ask(socket.path, "config get", var="fsid").get("fsid")

@@ -5,7 +5,7 @@ from __future__ import annotations
 import dataclasses
 from typing import Any
 
-from . import __version__, ceph_conf, daemons, heartbeat, mon_client
+from . import __version__, ceph_conf, containers, daemons, heartbeat, mon_client
 from .problems import CAPS, MANAGE, AgentError, CommandError, Problem, in_words
 from .settings import Settings
 
@@ -27,8 +27,13 @@ def run(settings: Settings) -> list[Check]:
     checks += [_failed("ceph.conf", found) for found in problems]
     if not confs and not problems:
         checks.append(_without_conf(settings))
-    if not mon_client.HAS_RADOS:
+    here = daemons.look(settings)
+    if mon_client.lacks_bindings(here):
         checks.append(_failed("rados binding", mon_client.no_binding_problem()))
+    elif not mon_client.HAS_RADOS:
+        checks.append(
+            _passed("rados binding", "Hosts of monitors use the librados of their containers")
+        )
     else:
         checks.append(_passed("rados binding", "librados can be used from the minion's Python"))
     examined: set[str] = set()
@@ -37,8 +42,9 @@ def run(settings: Settings) -> list[Check]:
             continue  # a copy that nobody uses
         examined |= {conf.fsid} if conf.fsid else set()
         checks.append(_passed("ceph.conf", f"{conf.path} names cluster {conf.fsid or conf.name}"))
-        checks += _cluster(settings, conf)
-    return [*checks, *_sockets(settings), _management(settings)]
+        if not _only_reports(here, conf.fsid):
+            checks += _cluster(settings, conf)
+    return [*checks, *_sockets(settings, here), _management(settings)]
 
 
 def examine(settings: Settings, limit: float) -> dict[str, Any]:
@@ -51,6 +57,12 @@ def examine(settings: Settings, limit: float) -> dict[str, Any]:
         settings, command_timeout=max(1, min(settings.command_timeout, int(limit)))
     )
     return {"agent_version": __version__, "checks": [*run(hasty), _watch(settings)]}
+
+
+def _only_reports(here: daemons.Found, fsid: str | None) -> bool:
+    """A host with containers of this cluster but no monitor needs neither a key nor a client."""
+    pids = (one["pid"] for one in here.services.values() if one["fsid"] == fsid)
+    return fsid not in here.by_fsid() and any(containers.of_process(pid).pid for pid in pids)
 
 
 def _without_conf(settings: Settings) -> Check:
@@ -68,7 +80,7 @@ def _management(settings: Settings) -> Check:
 
 
 def _watch(settings: Settings) -> Check:
-    if not mon_client.HAS_RADOS:
+    if not mon_client.HAS_RADOS and mon_client.lacks_bindings(daemons.look(settings)):
         return _failed("watch engine", mon_client.no_binding_problem())
     state = heartbeat.read_watch_state(settings)
     if not state.fresh:
@@ -142,8 +154,7 @@ def _identity(conf: ceph_conf.ClusterConf, client: mon_client.MonClient) -> Chec
     return _passed("fsid", f"The monitors are of cluster {fsid}")
 
 
-def _sockets(settings: Settings) -> list[Check]:
-    found = daemons.look(settings)
+def _sockets(settings: Settings, found: daemons.Found) -> list[Check]:
     checks = [_failed("admin sockets", problem) for problem in found.problems]
     if found.services:
         names = ", ".join(sorted(found.services))

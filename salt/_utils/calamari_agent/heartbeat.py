@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from . import __version__, ceph_conf, daemons, maps, mon_client, programs
+from . import __version__, ceph_conf, containers, daemons, maps, mon_client, programs
 from .managing import digest
 from .problems import CAPS, AgentError, CommandError, Problem, problem
 from .settings import Settings
@@ -30,7 +30,10 @@ def server(settings: Settings, found: daemons.Found, problems: list[Problem]) ->
     payload = bare_server(
         settings, _distinct([*problems_of_host(settings, found), *found.problems, *problems])
     )
-    payload["ceph_version"] = programs.ceph_version(settings)
+    of_images = (
+        one["version"] for one in found.services.values() if containers.of_process(one["pid"]).pid
+    )
+    payload["ceph_version"] = next(of_images, None) or programs.ceph_version(settings)
     payload["services"] = found.services
     return payload
 
@@ -56,7 +59,7 @@ def problems_of_host(settings: Settings, found: daemons.Found) -> list[Problem]:
     """What can be seen to be wrong without asking the cluster. A managed host may still be empty."""
     confs, problems = ceph_conf.find(settings)
     empty = settings.manage and not found.services
-    if not mon_client.HAS_RADOS:
+    if mon_client.lacks_bindings(found):
         problems.append(mon_client.no_binding_problem())
     if not confs and not problems and not empty:
         problems.append(ceph_conf.no_conf_problem(settings))

@@ -29,8 +29,8 @@ SYNC_TYPES = MAPS + DIGESTS
 # Options that differ from monitor to monitor by nature; they are shown, but not in the version,
 # which would otherwise change whenever another host reports.
 _OWN_OPTIONS = re.compile(
-    r"^(name|host|keyring|fsid|setuser.*|osd_journal)$"
-    r"|(_addr|_addrs|_file|_data|_dir|_path|_socket|_location)$|^log_"
+    r"^(name|host|keyring|fsid|setuser.*|osd_journal|mon_auth_allow_insecure_key)$"
+    r"|(_addr|_addrs|_file|_data|_dir|_path|_socket|_location|_file_template)$|^log_"
 )
 
 # Of each OSD of a dump: whose it is, and the epoch of its last boot.
@@ -114,7 +114,7 @@ def osd_map(client: MonClient, parts: dict[str, bytes] | None = None) -> SyncObj
         mark = match[1] if match else b""
         if not mark or kept.get("version") != mark:
             kept["crush"] = client.bytes("osd crush dump").strip()
-            kept["text"] = compact(crush_text(client.bytes("osd getcrushmap")))
+            kept["text"] = compact(crush_text(client.bytes("osd getcrushmap"), client.tools))
             kept["version"] = mark
         epoch = _epoch(dump)
         if versions_of(client.json("status")).get("osd_map", epoch) == epoch:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import errno
+import functools
 import json
 import re
 import subprocess
@@ -12,7 +13,8 @@ from collections.abc import Callable, Mapping
 from types import TracebackType
 from typing import TYPE_CHECKING, Any
 
-from . import ceph_conf
+from . import ceph_conf, containers, daemons
+from .containers.bindings import BorrowedRados
 from .log_forward import LogLine, level_of
 from .problems import AgentError, CommandError, Problem, create_key_command, in_words, problem
 from .programs import environment
@@ -30,6 +32,16 @@ HAS_RADOS = rados is not None
 # What a command may be sent to besides the monitors; `["osd", 3]`, `["pg", "1.2f"]`, `["mgr"]`.
 Target = list[Any]
 Reply = tuple[int, bytes, str]
+
+
+def has_bindings(pid: int | None) -> bool:
+    """Whether there is a librados for the cluster of this daemon."""
+    return HAS_RADOS or containers.of_process(pid).pid is not None
+
+
+def lacks_bindings(found: daemons.Found) -> bool:
+    pids = [service["pid"] for service in found.services.values()]
+    return not all(map(has_bindings, pids or [None]))
 
 
 def no_binding_problem() -> Problem:
@@ -53,6 +65,10 @@ class MonClient:
         self.settings = settings
         self.conf = conf
         self.credentials = ceph_conf.credentials(settings, conf)
+
+    @functools.cached_property
+    def tools(self) -> containers.Tools:
+        return containers.of_cluster(self.settings.run_dir, self.conf.fsid)
 
     def __enter__(self) -> Self:
         self.open()
@@ -101,7 +117,8 @@ class MonClient:
 
 
 class RadosClient(MonClient):
-    """Commands over librados. Every wait is bounded by the configured time-out."""
+    """Commands over librados: the host's, or that of a monitor's container where the host has none or
+    the key may be too new for it. Every wait is bounded by the configured time-out."""
 
     def __init__(self, settings: Settings, conf: ceph_conf.ClusterConf) -> None:
         super().__init__(settings, conf)
@@ -123,10 +140,11 @@ class RadosClient(MonClient):
             "ms_async_op_threads": "1",
         }
         handle: Any = None
+        borrowed = (not HAS_RADOS or self.credentials.key_type() > ceph_conf.AES) and self.tools.pid
         try:
-            handle = rados.Rados(
+            handle = (functools.partial(BorrowedRados, self.tools) if borrowed else rados.Rados)(
                 name=self.credentials.client,
-                clustername=self.conf.path.stem,
+                clustername=self.conf.stem,
                 conffile=str(self.conf.path),
                 conf=options,
             )
@@ -213,10 +231,7 @@ class ProgramClient(MonClient):
         self, request: Mapping[str, Any], inbuf: bytes = b"", target: Target | None = None
     ) -> Reply:
         seconds = str(self.settings.command_timeout)
-        base = [
-            "ceph", "--conf", str(self.conf.path), "--name", self.credentials.client,
-            "--keyring", str(self.credentials.keyring), "--connect-timeout", seconds,
-        ]  # fmt: skip
+        base = ["ceph", *map(str, self.credentials.words(self.conf)), "--connect-timeout", seconds]
         if target and target[0] in ("osd", "mon", "mgr") and len(target) > 1:
             base += ["tell", f"{target[0]}.{target[1]}"]
         elif target and target[0] == "pg":
@@ -280,13 +295,14 @@ class ProgramClient(MonClient):
 
 def connect(settings: Settings, conf: ceph_conf.ClusterConf) -> MonClient:
     """An unopened client of the better kind: `with connect(settings, conf) as client:`."""
-    return (RadosClient if HAS_RADOS else ProgramClient)(settings, conf)
+    client = RadosClient(settings, conf)
+    return client if HAS_RADOS or client.tools.pid else ProgramClient(settings, conf)
 
 
 def connect_problem(client: MonClient, code: int, said: str) -> Problem:
     """Why a connection failed, told apart by the errno that librados gives."""
     who, where = client.credentials.client, client.credentials.keyring
-    cluster = client.conf.path.stem
+    cluster = client.conf.stem
     hosts = client.conf.option("mon_host", who) or "(no mon_host in ceph.conf)"
     if code in (errno.EACCES, errno.EPERM):
         return problem(
@@ -303,7 +319,7 @@ def connect_problem(client: MonClient, code: int, said: str) -> Problem:
             "Start the monitors (a majority must run), or correct mon_host in "
             f"{client.conf.path}; from this host try: ceph --connect-timeout 10 -s",
         )
-    if client.credentials.key_type() > ceph_conf.AES:
+    if client.credentials.key_type() > ceph_conf.AES and not client.tools.pid:
         return problem(
             "key_too_new",
             f"The Ceph client of this host cannot read the key of {who} in {where}: it is of a "

@@ -16,6 +16,7 @@ from itertools import zip_longest
 from pathlib import Path
 from typing import Any
 
+from .containers import Tools
 from .crush_codec import NotACrushMap
 from .crush_maps import BadText, Refused, with_classes
 from .mon_client import MonClient
@@ -65,10 +66,10 @@ def preview(client: MonClient, changes: Mapping[str, Any]) -> dict[str, Any]:
     with tempfile.TemporaryDirectory(prefix="calamari-preview-") as directory:
         before, after = Path(directory, "before"), Path(directory, "after")
         before.write_bytes(encoded)
-        _change(encoded, after, changes)
+        _change(client.tools, encoded, after, changes)
         with ThreadPoolExecutor(3) as all_three:
             asked = (before, True), (before, False), (after, False)
-            acting, old, new = all_three.map(lambda one: _placement(*one), asked)
+            acting, old, new = all_three.map(lambda one: _placement(client.tools, *one), asked)
     pools = _pools(client)
     names = (name.partition(".") for name in changes.get("removed", ()))
     gone = {int(number) for kind, _, number in names if kind == "osd" and number.isdigit()}
@@ -162,14 +163,14 @@ def _osds(line: str) -> list[int]:
     return [int(one) if one.isdigit() else NOBODY for one in listed.split(",") if one]
 
 
-def _placement(path: Path, acting: bool) -> list[str]:
+def _placement(tools: Tools, path: Path, acting: bool) -> list[str]:
     """Where the placement groups of a map belong, or (`acting`) where they are; a line for each."""
     words = [] if acting else ["--clear-temp"]
-    said = _tool("osdmaptool", str(path), "--test-map-pgs-dump", *words)
+    said = _tool(tools, "osdmaptool", path, "--test-map-pgs-dump", *words)
     return [line for line in said.splitlines() if "\t[" in line]
 
 
-def _change(encoded: bytes, path: Path, changes: Mapping[str, Any]) -> None:
+def _change(tools: Tools, encoded: bytes, path: Path, changes: Mapping[str, Any]) -> None:
     """Write the changed copy."""
     weights = {int(osd): round(weight * ONE) for osd, weight in changes.get("weights", ())}
     try:
@@ -183,22 +184,22 @@ def _change(encoded: bytes, path: Path, changes: Mapping[str, Any]) -> None:
     classes = {int(osd): str(name) for osd, name in changes.get("classes", ())}
     if steps or classes:
         crush = path.with_name("crush")
-        _tool("osdmaptool", str(path), "--export-crush", str(crush))
+        _tool(tools, "osdmaptool", path, "--export-crush", crush, writes=crush)
         for step in steps:
-            _tool("crushtool", "-i", str(crush), *step, "-o", str(crush))
+            _tool(tools, "crushtool", "-i", crush, *step, "-o", crush, writes=crush)
         if classes:
             try:
-                crush.write_bytes(with_classes(crush.read_bytes(), classes))
+                crush.write_bytes(with_classes(crush.read_bytes(), classes, tools))
             except (BadText, NotACrushMap, Refused) as error:
                 raise _cannot(str(error)) from error
-        _tool("osdmaptool", str(path), "--import-crush", str(crush))
+        _tool(tools, "osdmaptool", path, "--import-crush", crush, writes=path)
     heavier = ",".join(f"{osd}:{weight:f}" for osd, weight in changes.get("crush_weights", ()))
     if heavier:
-        _tool("osdmaptool", str(path), "--adjust-crush-weight", heavier, "--save")
+        _tool(tools, "osdmaptool", path, "--adjust-crush-weight", heavier, "--save", writes=path)
 
 
-def _tool(*words: str) -> str:
-    done = run(words, limit=LIMIT, dies_with_us=True, most=MOST_OUTPUT)
+def _tool(tools: Tools, *words: str | Path, writes: Path | None = None) -> str:
+    done = run(tools.command(words, writes), limit=LIMIT, dies_with_us=True, most=MOST_OUTPUT)
     if done["status"]:
         last = (done["err"] or done["out"]).strip().splitlines()[-1:]
         raise _cannot(last[0] if last else f"{words[0]} failed")
@@ -222,10 +223,18 @@ def _pools(client: MonClient) -> dict[int, Pool]:
     for pool in client.json("osd pool ls", detail="detail"):
         number, size = pool["pool_id"], pool["size"]
         stats = used.get(number, {})
-        copies = size * pool["pg_num"]
         erasure = pool["type"] == ERASURE
-        found[number] = Pool(size, pool["min_size"], erasure, stats.get("bytes_used", 0) / copies)
+        held, parts = stats.get("bytes_used", 0), size
+        if held and held == stats.get("stored"):
+            # While any OSD keeps no figures by pool, Ceph counts the data once and not its copies
+            parts = _data_shards(client, pool) if erasure else 1
+        found[number] = Pool(size, pool["min_size"], erasure, held / parts / pool["pg_num"])
     return found
+
+
+def _data_shards(client: MonClient, pool: Mapping[str, Any]) -> int:
+    profile = client.json("osd erasure-code-profile get", name=pool["erasure_code_profile"])
+    return int(profile.get("k", pool["size"]))
 
 
 def _fill(nodes: Iterable[Mapping[str, Any]], gains: Mapping[int, float]) -> list[list[int]]:

@@ -15,6 +15,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from .containers import OF_HOST, Tools
 from .settings import Settings
 
 LIMIT = 60
@@ -94,12 +95,12 @@ def started_at(pid: int) -> float:
     return time.time() - (time.clock_gettime(time.CLOCK_BOOTTIME) - since_boot)
 
 
-def crush_text(compiled: bytes) -> str | None:
+def crush_text(compiled: bytes, tools: Tools = OF_HOST) -> str | None:
     """A compiled CRUSH map as text (`crushtool -d`), or None when crushtool cannot do it."""
     with tempfile.NamedTemporaryFile(prefix="calamari-crush-") as source:
         source.write(compiled)
         source.flush()
-        result = run(["crushtool", "-d", source.name])
+        result = run(tools.command(["crushtool", "-d", Path(source.name)]))
     return result["out"] if result["status"] == 0 else None
 
 

@@ -11,6 +11,13 @@ from typing import Any
 
 DEFAULT_CONF = "/etc/ceph/*.conf"
 DEFAULT_RUN_DIR = "/var/run/ceph"
+CONTAINERS_CONF = (
+    "/var/lib/ceph/*-*-*-*-*/config/ceph.conf",
+    "/var/lib/ceph/*-*-*-*-*/*.*/config",
+    "/var/lib/rook/*/*.config",
+)
+ROOKS_RUN_DIR = "/var/lib/rook/exporter"
+"""Where cephadm and Rook keep these; looked at wherever the default places are."""
 DEFAULT_CLIENT = "client.calamari"
 FALLBACK_CLIENT = "client.admin"
 DEFAULT_RESTART = ("systemctl", "--no-block", "restart", "salt-minion")

@@ -258,7 +258,11 @@ class Supervisor:
 
     def _follow(self) -> None:
         """Start and stop watches so that they are those of this host's monitors."""
-        wanted = self._found.by_fsid() if mon_client.HAS_RADOS else {}
+        wanted = {
+            fsid: monitor
+            for fsid, monitor in self._found.by_fsid().items()
+            if mon_client.has_bindings(monitor.pid)
+        }
         for fsid in set(self._watches) - set(wanted):
             self._watches.pop(fsid).stop()
         for fsid, monitor in wanted.items():

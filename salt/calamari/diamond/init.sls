@@ -96,6 +96,7 @@ calamari-diamond-unit:
         home: {{ home }}
         etc: {{ etc }}
         spool: {{ spool }}
+        containers: {{ given.get('containers') == True }}
 
 {%- if manage_service %}
 calamari-diamond-service:

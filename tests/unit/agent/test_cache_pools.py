@@ -14,6 +14,8 @@ from typing import Any, cast
 import pytest
 
 from calamari_agent import cache_pools
+from calamari_agent.ceph_conf import Credentials
+from calamari_agent.containers import OF_HOST
 from calamari_agent.mon_client import MonClient
 from calamari_demo import processes
 
@@ -21,7 +23,8 @@ CLIENT = cast(
     MonClient,
     SimpleNamespace(
         conf=SimpleNamespace(path=Path("/etc/ceph/ceph.conf")),
-        credentials=SimpleNamespace(client="client.calamari", keyring="/etc/ceph/keyring"),
+        tools=OF_HOST,
+        credentials=Credentials(client="client.calamari", keyring="/etc/ceph/keyring"),
     ),
 )
 

@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 
 from calamari_agent import crush_codec, crush_maps
+from calamari_agent.containers import OF_HOST
 from calamari_agent.crush_codec import NotACrushMap, Rule
 
 pytestmark = [
@@ -293,6 +294,8 @@ def test_what_crushtool_says_is_passed_on(
 class Mon:
     """Monitors whose map is changed by somebody else between our reading and writing, `rivals`
     times. Scripted, because real ones cannot be made to do that at the right moment."""
+
+    tools = OF_HOST
 
     def __init__(self, compiled: bytes, rivals: int = 0) -> None:
         self.version, self.compiled, self.rivals = 5, compiled, rivals

@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 
+from calamari_agent.containers import OF_HOST
 from calamari_agent.osd_weights import UnknownLayout, with_weights
 from calamari_agent.preview import Pool, compare, preview
 from calamari_agent.problems import AgentError
@@ -48,6 +49,8 @@ def made(directory: Path, crush_text: str) -> bytes:
 
 class Monitors:
     """Answers with that map, and with what the cluster holds: 96 groups of 100 KiB and their copies."""
+
+    tools = OF_HOST
 
     def __init__(self, encoded: bytes) -> None:
         self.encoded = encoded

@@ -1,0 +1,100 @@
+"""What the agent uses of `rados.Rados`, answered by `relay.py` in a monitor's container."""
+
+from __future__ import annotations
+
+import contextlib
+import errno
+import functools
+import queue
+import socket
+import subprocess
+import threading
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+from . import Tools, relay
+
+GRACE = 10.0
+"""Seconds beyond librados' own time-out."""
+
+
+class BorrowedRados:
+    """One connection, for one thread. It ends with the container."""
+
+    def __init__(self, tools: Tools, **options: Any) -> None:
+        files = (Path(relay.__file__), Path(options["conffile"]), Path(options["conf"]["keyring"]))
+        self._limit = float(options["conf"]["rados_mon_op_timeout"]) + GRACE
+        self._answers: queue.Queue[tuple[str, Any]] = queue.Queue()
+        self._on_log: Callable[..., None] | None = None
+        self._wire, other = socket.socketpair()
+        with other:
+            end = other.fileno()
+            self._process = subprocess.Popen(
+                tools.command(["python3", "-I", *files]), stdin=end, stdout=end, stderr=end
+            )
+        threading.Thread(target=self._listen, daemon=True).start()
+        self._send(options)
+
+    def connect(self, timeout: int) -> None:
+        self._call("connect", timeout)
+
+    def monitor_log2(self, level: str, callback: Callable[..., None] | None, _: None) -> None:
+        self._on_log = callback
+        if callback:
+            self._call("monitor_log2", level)
+
+    def shutdown(self) -> None:
+        """SIGTERM first: `enter` then collects its child, without which the container could not end."""
+        self._process.terminate()
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            self._process.wait(1)
+        self._process.kill()
+        self._process.wait()
+        self._wire.close()
+
+    def _command(self, method: str, *arguments: Any) -> Any:
+        try:
+            return self._call(method, *arguments)
+        except OSError as error:
+            # As with any time-out, what the monitors have done is not known
+            return -errno.ETIMEDOUT, b"", error.strerror
+
+    mon_command = functools.partialmethod(_command, "mon_command")
+    mgr_command = functools.partialmethod(_command, "mgr_command")
+    osd_command = functools.partialmethod(_command, "osd_command")
+    pg_command = functools.partialmethod(_command, "pg_command")
+
+    def _call(self, method: str, *arguments: Any) -> Any:
+        """Raises OSError."""
+        self._send([method, arguments])
+        try:
+            kind, value = self._answers.get(timeout=self._limit)
+        except queue.Empty:
+            self.shutdown()
+            self._answers = queue.Queue()  # a late answer must not pass for the next one
+            kind, value = "ended", (errno.ETIMEDOUT, "the monitor's container does not answer")
+        if kind == "ended":
+            self._answers.put((kind, value))
+        if kind != "result":
+            raise OSError(*value)
+        return value
+
+    def _send(self, value: Any) -> None:
+        with contextlib.suppress(OSError):  # `_listen` tells why
+            self._wire.sendall(relay.encoded(value))
+
+    def _listen(self) -> None:
+        answers, last_words = self._answers, "the monitor's container has ended"
+        with contextlib.suppress(OSError), self._wire.makefile("rb") as lines:
+            for line in lines:
+                try:
+                    kind, value = relay.decoded(line)
+                except (ValueError, TypeError):
+                    last_words = line.decode(errors="replace").strip()[:300]
+                    continue
+                if kind != "log":
+                    answers.put((kind, value))
+                elif on_log := self._on_log:
+                    on_log(*value)
+        answers.put(("ended", (errno.EIO, last_words)))
