@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import logging
 import re
 from collections.abc import Callable
@@ -28,6 +29,7 @@ CHECK_PERIOD = 0.5  # seconds between looks at the master's socket
 PUBLISH_LIMIT = 10.0
 FIRE_LIMIT = 5.0
 PING_LIMIT = 2
+ECHO, ECHO_LIMIT = "salt-gateway/echo", 10.0
 _JID = re.compile(r"^\d{20}$")
 
 OnEvent = Callable[[dict[str, Any]], None]
@@ -53,6 +55,7 @@ class MasterLink:
         self._identity: tuple[int, int] | None = None
         self._bus: Any = None
         self._client: Any = None
+        self._heard = False
         self._error: str | None = "not looked at yet"
 
     @property
@@ -85,8 +88,9 @@ class MasterLink:
                 self._disconnect()
                 self._identity = identity
                 if error is None:
-                    error = self._connect()
-                self._tell(error)
+                    error = self._connect() or await self._deafness()
+                if error != self._error:
+                    self._tell(error)
             await asyncio.sleep(CHECK_PERIOD)
 
     def close(self) -> None:
@@ -230,6 +234,20 @@ class MasterLink:
             return f"salt-master is there, but cannot be used: {error}"
         return None
 
+    async def _deafness(self) -> str | None:
+        """Why not even an event of our own comes back. A master of Salt 3006 answers all requests,
+        but frames the messages of its bus in another way."""
+        self._heard = False
+        with contextlib.suppress(TimeoutError, Refusal):
+            async with asyncio.timeout(ECHO_LIMIT):
+                while not self._heard:
+                    await self.fire(ECHO, {})
+                    await asyncio.sleep(0.1)
+        if self._heard:
+            return None
+        self._disconnect()
+        return "salt-master answers, but none of its events arrive. If it is older than 3007, upgrade it, or remove it and use the one that comes with Calamari"
+
     def _make_client(self) -> Any:
         return salt.client.LocalClient(
             mopts=self._opts, io_loop=asyncio.get_running_loop(), keep_loop=True
@@ -253,6 +271,7 @@ class MasterLink:
 
     async def _receive(self, raw: bytes) -> None:
         """One event of the bus. Only what is forwarded is decoded at all."""
+        self._heard = True
         tag = raw.partition(b"\n\n")[0].decode("utf-8", "replace")
         if not allowed.forwarded(tag):
             return
