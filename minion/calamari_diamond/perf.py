@@ -84,33 +84,37 @@ class Plan:
     averages: tuple[tuple[str, str, str], ...]
 
 
-RENAMED = {("bluestore", "txc_commit_lat"): "commit_lat"}
-"""Counters that have another name since Reef: their series go on."""
+RENAMED = {
+    ("bluestore", "txc_commit_lat"): ("bluestore", "commit_lat"),
+    **{
+        ("rgw_op", f"{verb}_obj_{new}"): ("rgw", verb + old)
+        for verb in ("get", "put")
+        for new, old in (("ops", ""), ("bytes", "_b"), ("lat", "_initial_lat"))
+    },
+}
+"""Counters that have another name in newer releases: their series go on under the old one, too."""
 
 
 def plan(schema: Mapping[str, Mapping[str, Mapping[str, Any]]], detail: str = "useful") -> Plan:
     """Choose counters by a `perf schema`. Histograms are left out."""
     least = DETAIL[detail]
-    gauges, counters, averages = [], [], []
+    gauges: list[tuple[str, str, str]] = []
+    counters, averages = gauges.copy(), gauges.copy()
     for section, entries in schema.items():
         for counter, facts in entries.items():
-            known_as = RENAMED.get((section, counter), counter)
-            if int(facts.get("priority", 0)) < least and (section, known_as) not in ALWAYS:
-                continue
-            kind = int(facts["type"])
-            entry = (
-                section,
-                counter,
-                f"{names.component(section)}.{names.component(known_as)}",
-            )
-            if kind & HISTOGRAM:
-                continue
-            if kind & LONG_RUNNING_AVERAGE:
-                averages.append(entry)
-            elif kind & COUNTER:
-                counters.append(entry)
-            else:
-                gauges.append(entry)
+            own, kind = (section, counter), int(facts["type"])
+            wanted = [own] if int(facts.get("priority", 0)) >= least or own in ALWAYS else []
+            if own in RENAMED:
+                wanted.append(RENAMED[own])
+            if not kind & HISTOGRAM:
+                into = (
+                    averages
+                    if kind & LONG_RUNNING_AVERAGE
+                    else counters
+                    if kind & COUNTER
+                    else gauges
+                )
+                into += [(*own, ".".join(map(names.component, name))) for name in wanted]
     return Plan(frozenset(schema), tuple(gauges), tuple(counters), tuple(averages))
 
 

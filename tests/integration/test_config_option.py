@@ -82,11 +82,11 @@ def test_an_option_of_a_manager_module_has_slashes_in_its_name(calamari: Calamar
 
 
 def test_setting_what_is_set_already_changes_nothing(calamari: Calamari) -> None:
-    body = {"who": "osd", "name": "osd max backfills", "value": "2"}
+    body = {"who": "osd", "name": "osd max scrubs", "value": "2"}
     path = calamari.cluster_path("config_option")
     carried_out(calamari, calamari.admin.post(path, body))
     assert calamari.admin.post(path, body).status_code == 304
-    with_spaces = body | {"name": "osd max backfills"}  # as many a ceph.conf writes it
+    with_spaces = body | {"name": "osd max scrubs"}  # as many a ceph.conf writes it
     assert calamari.admin.post(path, with_spaces).status_code == 304
 
 
@@ -148,10 +148,10 @@ def test_all_options_can_be_browsed_set_or_not(calamari: Calamari) -> None:
     assert found["mon_host"]["settable"] is False
     # An option of a manager's module, which no daemon is compiled with.
     assert found["mgr/balancer/active"]["default"]
-    calamari.ceph("config", "set", "osd", "osd_max_backfills", "3")
+    calamari.ceph("config", "set", "osd", "osd_max_scrubs", "3")
 
     def told() -> list[tuple[Any, ...]]:
-        found = rows(calamari, "?all=true&name=osd_max_backfills")
+        found = rows(calamari, "?all=true&name=osd_max_scrubs")
         return [(row["section"], row["value"], row["source"]) for row in found]
 
     # The agent reports the database's new version; until then the rows are those of the old one.
@@ -179,9 +179,28 @@ def test_what_is_typed_in_a_shell_makes_the_rows_new(calamari: Calamari) -> None
 
     before = version()
     # No monitor uses it: only the database itself tells.
-    calamari.ceph("config", "set", "osd.1", "osd_max_backfills", "2")
+    calamari.ceph("config", "set", "osd.1", "osd_max_scrubs", "2")
     try:
         calamari.wait_for(lambda: version() != before, 90, why="another version of the database")
         assert any(row["section"] == "osd.1" for row in rows(calamari))
     finally:
-        calamari.ceph("config", "rm", "osd.1", "osd_max_backfills")
+        calamari.ceph("config", "rm", "osd.1", "osd_max_scrubs")
+
+
+def test_a_limit_of_recovery_stays_or_is_refused_with_the_cure(calamari: Calamari) -> None:
+    def put(name, value):
+        return calamari.admin.put(
+            calamari.cluster_path(f"config_option/osd:{name}"), {"value": value}
+        )
+
+    def used(name):
+        return json.loads(calamari.ceph("tell", "osd.0", "config", "get", name))[name]
+
+    if used("osd_op_queue") == "mclock_scheduler":
+        refused = put("osd_max_backfills", "5")
+        assert refused.status_code == 409, refused
+        assert "osd_mclock_override_recovery_settings" in refused.text
+        carried_out(calamari, put("osd_mclock_override_recovery_settings", "true"))
+    carried_out(calamari, put("osd_max_backfills", "5"))
+    calamari.wait_for(lambda: used("osd_max_backfills") == "5", 30)
+    assert dump(calamari)["osd", "osd_max_backfills"] == "5"

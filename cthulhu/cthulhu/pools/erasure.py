@@ -71,6 +71,8 @@ def check_parameters(osd_map: OsdMap, parameters: Parameters) -> Errors:
             errors["m"] = [f"k + m must be at most {MAX_CHUNKS}"]
         else:
             plugin.check(given, errors)
+            if name == "clay" and osd_map.is_at_least("tentacle"):
+                _clay_of_tentacle(given, errors)
     _check_crush(osd_map, given, errors)
     return errors
 
@@ -193,6 +195,14 @@ def _clay(given: Parameters, errors: Errors) -> None:
         errors["d"] = [f"Must be between {k} and {k + m - 1}"]
     if given.get("scalar_mds", "jerasure") not in SCALAR_PLUGINS:
         errors["scalar_mds"] = [f"Must be one of {', '.join(SCALAR_PLUGINS)}"]
+
+
+def _clay_of_tentacle(given: Parameters, errors: Errors) -> None:
+    k, m = given["k"], given["m"]
+    if m < 2:
+        errors["m"] = ["Must be at least 2 for the plugin clay in this release of Ceph"]
+    elif not k < given.get("d", k + 1) < k + m:
+        errors["d"] = [f"Must be between {k + 1} and {k + m - 1}"]
 
 
 def _is_prime(number: int) -> bool:

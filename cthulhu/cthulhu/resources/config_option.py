@@ -10,6 +10,7 @@ import msgspec
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.configuration.library import OptionLibrary
+from cthulhu.configuration.mclock import refuse_what_mclock_undoes
 from cthulhu.configuration.options import (
     Option,
     fault_of,
@@ -112,6 +113,8 @@ class ConfigOptionRequestFactory(RequestFactory):
         if fault is not None:
             shown = "The value is not one that it takes" if is_secret(name) else fault
             raise Invalid(shown, field="value")
+        if target[0].partition(".")[0] in ("global", "osd"):
+            refuse_what_mclock_undoes(self.view, name, target[0])
         # Ceph keeps 0.25 as 0.250000.
         kept = float if option.type == "float" else str
         for entry in _dump(self.view):

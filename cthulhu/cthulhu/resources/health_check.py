@@ -13,7 +13,7 @@ from cthulhu.clock import iso
 from cthulhu.cluster.maps import HealthCheck, HealthMute
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
-from cthulhu.errors import Conflict, Invalid, NotFound
+from cthulhu.errors import Conflict, Invalid, NotFound, NotReady
 from cthulhu.formats import Time
 from cthulhu.health.affected import Affected, affected
 from cthulhu.health.explanations import documentation, explain
@@ -109,12 +109,22 @@ class HealthCheckRequestFactory(RequestFactory):
         )
 
     def valid_commands(self, codes: Iterable[str]) -> dict[str, list[str]]:
+        if self._is_nautilus():
+            return {code: [] for code in codes}
         return {code: ["mute", "unmute"] if self._mute_of(code) else ["mute"] for code in codes}
+
+    def _is_nautilus(self) -> bool:
+        try:
+            return self.view.osd_map.require_osd_release == "nautilus"
+        except NotReady:
+            return False
 
     def _mute_of(self, code: str) -> HealthMute | None:
         return next((mute for mute in self.view.health.mutes if mute.code == code), None)
 
     def _mute(self, code: str, arguments: dict[str, Any]) -> Plan:
+        if self._is_nautilus():
+            raise Conflict("Checks can be muted from Ceph 15 on", field="id")
         ttl, sticky = arguments.get("ttl"), bool(arguments.get("sticky", False))
         given: dict[str, Any] = {"code": code, "sticky": sticky}
         lasting = ""

@@ -11,6 +11,7 @@ import time
 from contextlib import suppress
 from typing import Any
 
+import mgr_module
 from mgr_module import MgrModule, MgrStandbyModule, NotifyType, Option
 
 from . import commands, self_test
@@ -53,6 +54,8 @@ class Module(Backend, MgrModule):
     COMMANDS = commands.COMMANDS
     MODULE_OPTIONS = OPTIONS
     NOTIFY_TYPES = [NotifyType(kind) for kind in QUESTIONS]
+    if hasattr(mgr_module, "CLICommandBase"):  # Ceph 20: each module has a registry of its own
+        CLICommand = mgr_module.CLICommandBase.make_registry_subtype("CalamariCLICommand")
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

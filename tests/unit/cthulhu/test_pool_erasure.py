@@ -157,3 +157,14 @@ def test_a_profile_needs_a_name(factory: ErasureProfileRequestFactory, name: Any
 def test_a_profile_shows_its_numbers_and_its_pools(factory: ErasureProfileRequestFactory) -> None:
     (row,) = RESOURCE.rows(factory.view)
     assert (row.id, row.k, row.m, row.l, row.pools) == ("k2m1", 2, 1, None, ["data"])
+
+
+@pytest.mark.parametrize(("given", "field"), [({"m": 1}, "m"), ({"m": 2, "d": 4}, "d")])
+def test_ceph_20_wants_more_helpers_of_clay_than_it_has_data_chunks(given, field, factory) -> None:
+    profile = {"name": "new", "plugin": "clay", "k": 4, **given}
+    assert factory.create(profile)
+    cluster = Maps()
+    cluster.receive(SyncType.OSD_MAP, the_map() | {"require_osd_release": "tentacle"})
+    with pytest.raises(Invalid) as refused:
+        ErasureProfileRequestFactory(cluster.view).create(profile)
+    assert refused.value.field == field

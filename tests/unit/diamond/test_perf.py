@@ -127,3 +127,9 @@ def test_a_real_gateway_has_its_requests_even_in_the_least_detail() -> None:
     plan = perf.plan(recorded["perf schema"], "essential")
     now = perf.sample(recorded["perf dump"], plan, 0.0)
     assert {"rgw.req", "rgw.get_b", "rgw.put_b"} <= now.counters.keys()
+
+
+def test_a_gateway_of_ceph_20_has_its_bytes_under_both_names() -> None:
+    plan = perf.plan({"rgw_op": {"put_obj_bytes": {"type": 10, "priority": 5}}})
+    now = perf.sample({"rgw_op": {"put_obj_bytes": 7}}, plan, 0.0)
+    assert now.counters == {"rgw.put_b": 7, "rgw_op.put_obj_bytes": 7}
