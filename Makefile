@@ -29,11 +29,12 @@ help:
 	@echo "make release-set NAME=2.1.0  what a release promises, for the tests of later ones"
 	@echo "make test-newer-ceph  the main parts against Ceph 18 and 20"
 	@echo "make wheel      build/calamari-*.whl, with the pages and Graphite in it"
+	@echo "make packages   build/*.deb: server and agent for Debian 12 and 13"
 	@echo "make bench      measure against the peers, write bench/results/"
 	@echo "make docs       write docs/reference out of the schema and a live run"
 	@echo "make lint       ruff, mypy, import-linter"
 	@echo "make format     ruff format"
-	@echo "make lock       choose new versions for requirements/*.txt"
+	@echo "make lock       choose new versions for requirements/*.txt, and audit them"
 	@echo "make clean      stop the demonstration and remove all that was made"
 	@echo "Knobs: VAR=$(VAR) PORT=$(PORT) CEPH_PORT=$(CEPH_PORT) SALT_PORT=$(SALT_PORT) CARBON_PORT=$(CARBON_PORT) ARGS='--osds 6'"
 
@@ -85,6 +86,11 @@ test-newer-ceph: install-test
 	  $(PYTHON) -m pytest tests/contract tests/integration/test_{osd,pool}_requests.py $(ARGS) || exit; \
 	done
 
+DEBIANS ?= bookworm trixie
+.PHONY: packages
+packages: install
+	@tools/debian/packages.sh build $(DEBIANS)
+
 .PHONY: wheel
 wheel: install
 	@$(PYTHON) -m pip wheel --disable-pip-version-check --no-deps --wheel-dir build .
@@ -113,8 +119,8 @@ lint: install-test
 format: install-test
 	@.venv/bin/ruff check --fix-only --quiet . && .venv/bin/ruff format .
 
-lock:
-	@tools/lock.sh
+lock: install-test
+	@tools/lock.sh $(or $(ARGS),--upgrade)
 
 clean:
 	@[ ! -x $(PYTHON) ] || $(DEMO) destroy $(OPTIONS)

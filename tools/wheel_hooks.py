@@ -7,7 +7,6 @@ with their licences: graphite-web could not be asked for, since it wants a Djang
 
 from __future__ import annotations
 
-import json
 import os
 import shutil
 import subprocess
@@ -43,7 +42,8 @@ class Contents(BuildHookInterface):
             shutil.copytree(ROOT / part, home / part, ignore=MADE)
         venv.create(scratch / "tools", with_pip=True)
         wanted = ROOT / "requirements"
-        self._run("pip", "install", "distro", "-r", wanted / "build.txt", "-r", wanted / "node.txt")
+        self._run("pip", "install", "distro")
+        self._run("pip", "install", "-r", wanted / "build.txt", "-r", wanted / "node.txt")
         as_is = ("--no-deps", "--no-build-isolation", "--no-compile", "-r", wanted / "as-is.txt")
         self._run("pip", "install", "--prefix", scratch / "as-is", *as_is)
         (packages,) = (scratch / "as-is").glob("lib/*/site-packages")
@@ -66,14 +66,6 @@ class Contents(BuildHookInterface):
         self._run("npm", "install", "--no-save", "--no-audit", "--no-fund", cwd=place)
         self._run("npm", "run", "bundle", cwd=place)
         shutil.copytree(place / "dist", target / "dist")
-        locked = json.loads((place / "package-lock.json").read_text())["packages"]
-        texts = [
-            f"== {name.removeprefix('node_modules/')}\n\n{file.read_text()}"
-            for name, package in locked.items()
-            if name and not package.get("dev")
-            for file in (place / name).glob("[Ll][Ii][Cc][Ee][Nn]*")
-        ]
-        (target / "LICENCES.txt").write_text("\n".join(texts))
 
     def _run(self, *words: str | Path, cwd: Path = ROOT) -> None:
         given = {

@@ -157,6 +157,9 @@ def _parser() -> argparse.ArgumentParser:
     first.add_argument("--admin-username")
     first.add_argument("--admin-password")
     first.add_argument("--admin-email", default="")
+    first.add_argument(
+        "--no-admin", action="store_true", help="do not ask for a first administrator"
+    )
 
     added = _command(group, "add_user", add_user, "Add a user with the role read/write")
     added.add_argument("username")

@@ -60,7 +60,9 @@ def _add_roles_and_superuser(options: argparse.Namespace) -> None:
 
     for role in GROUPS:
         Group.objects.get_or_create(name=role.value)
-    if options.admin_username is None and User.objects.filter(is_superuser=True).exists():
+    if options.admin_username is None and (
+        options.no_admin or User.objects.filter(is_superuser=True).exists()
+    ):
         return
     name = options.admin_username or ask_name()
     if User.objects.filter(username=name).exists():

@@ -37,6 +37,8 @@ export default defineConfig(({ mode }) => {
       rolldownOptions: { input: login ? "login.html" : "index.html" },
       // What each page loads: the gate on weights reads it (scripts/weights.mjs).
       manifest: login ? ".vite/login.json" : true,
+      // The licences of the libraries go wherever the pages go: wheel and packages.
+      license: !login && { fileName: "LICENCES.md" },
       target: "es2022",
       // Files inlined as data: URLs would need a hole in the Content-Security-Policy.
       assetsInlineLimit: 0,

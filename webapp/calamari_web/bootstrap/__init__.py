@@ -16,30 +16,10 @@ from calamari_rest.remote import rpc
 from cthulhu.rpc.client import LostRemote, RpcError
 from cthulhu.rpc.wire import MasterStatus
 
+from .needs import MINION_PACKAGES
+
 SCRIPT = Path(__file__).with_name("minion.py")
 MINION_CONF = Path(__file__).resolve().parents[3] / "conf" / "salt" / "minion.d" / "calamari.conf"
-MINION_PACKAGES = (
-    "Jinja2",
-    "MarkupSafe",
-    "PyYAML",
-    "certifi",
-    "cffi",
-    "charset-normalizer",
-    "cryptography",
-    "distro",
-    "idna",
-    "looseversion",
-    "msgpack",
-    "packaging",
-    "psutil",
-    "pyOpenSSL",  # the distribution's would be seen, and break with this cryptography
-    "pycparser",
-    "pyzmq",
-    "requests",
-    "tornado",
-    "urllib3",
-)
-"""What a minion imports of all that Salt asks for. It gets the versions that this server runs."""
 PLACEHOLDER = "SETTINGS = {}  # type: dict[str, str]\n"
 
 

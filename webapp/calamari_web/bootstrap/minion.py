@@ -247,6 +247,8 @@ def dnf(host: Host, *names: str) -> int:
 
 def install_minion(host: Host, packages: "Callable[..., int]") -> None:
     """An environment of our own, unless there is a salt-minion of somebody else's."""
+    if os.path.exists(host.path("/opt/calamari-agent/bin/salt-minion")):
+        return  # the package calamari-agent
     if host.has("salt-minion"):
         refuse_old_minion(host.ask("salt-minion", "--version"))
         print(
