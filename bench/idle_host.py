@@ -5,11 +5,13 @@ from __future__ import annotations
 import statistics
 import time
 from pathlib import Path
+from unittest.mock import patch
 
 from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.cluster_spec import GIB, ClusterSpec
 from calamari_demo.diamond_hosts import DiamondHosts, diamond_name
 from calamari_demo.salt_cluster import SaltCluster, minion_name
+from calamari_demo.salt_master import PROGRAMS
 
 from . import spent
 from .report import Report
@@ -25,7 +27,7 @@ MOST_CPU_PERCENT, MOST_MEMORY_MB = 1.0, 150
 
 
 def run() -> Report:
-    """As shipped, and with Salt's own watch of the master (`master_alive_interval`) beside it."""
+    """As shipped, and with Salt's own salt-minion in the place of ours."""
     report = Report("idle_host", f"an idle host with a monitor and {OSDS} OSDs: all of Calamari")
     with scratch() as (directory, port):
         spec = ClusterSpec(base_port=port, mons=1, osds=OSDS, hosts=1, osd_size=GIB)
@@ -41,10 +43,9 @@ def run() -> Report:
             cpu, memory, started = _measure(report, "", names)
             salt = SaltCluster(directory / "salt", cluster.hosts, port + SALT_OFFSET)
             salt.stop_minion(host)
-            with (salt.minion_dir(host) / "demo.conf").open("a") as settings:
-                settings.write("master_alive_interval: 5\n")
-            salt.start_minion(host)
-            _measure(report, "master_alive_interval: 5: ", names)
+            with patch.dict(PROGRAMS, clear=True):
+                salt.start_minion(host)
+            _measure(report, "Salt's own program: ", names)
             diamond.stop()
     report.aim(f"<= {MOST_CPU_PERCENT:g} % of one core", cpu <= MOST_CPU_PERCENT)
     report.aim(f"<= {MOST_MEMORY_MB} MB PSS between heartbeats", memory <= MOST_MEMORY_MB)

@@ -15,7 +15,7 @@ from calamari_demo import processes
 from calamari_demo.errors import CommandFailed, DemoError
 from calamari_demo.patience import wait_while_it_moves
 from calamari_demo.ports import LOOPBACK
-from calamari_demo.salt_conf import SALT_FILES, Named, master_settings, write_config
+from calamari_demo.salt_conf import REPOSITORY, SALT_FILES, Named, master_settings, write_config
 
 MASTER = "salt-master"
 
@@ -179,6 +179,10 @@ class SaltMaster(ABC):
         return sum(row[2].endswith(port) and row[3] == established for row in rows)
 
 
+PROGRAMS = {"salt-minion": REPOSITORY / "webapp/calamari_web/bootstrap/lean_minion.py"}
+
+
 def program_words(program: str, config_dir: Path) -> list[str]:
     """One of Salt's programs, of our environment, with its configuration."""
-    return [sys.executable, str(Path(sys.prefix) / "bin" / program), "-c", str(config_dir)]
+    path = PROGRAMS.get(program, Path(sys.prefix) / "bin" / program)
+    return [sys.executable, str(path), "-c", str(config_dir)]

@@ -17,12 +17,15 @@ __virtualname__ = "ceph"
 
 
 def _import_agent() -> Any:
-    """Import the package next to us, freshly, so that a sync is effective at once.
+    """Import the package next to us, anew when it has changed, so that a sync is effective at once.
 
     Salt puts `_modules` and `_utils` side by side, as `modules` and `utils`. Raises ImportError.
     """
     here = Path(__file__).resolve().parent.parent
     places = [str(here / name) for name in ("utils", "_utils") if (here / name).is_dir()]
+    known = sys.modules.get("calamari_agent.api")
+    if known and hasattr(known, "is_current") and known.is_current(here):
+        return known
     for name in [name for name in sys.modules if name.split(".")[0] == "calamari_agent"]:
         del sys.modules[name]
     importlib.invalidate_caches()

@@ -20,9 +20,12 @@ __virtualname__ = "ceph_daemon"
 
 
 def _import_agent() -> Any:
-    """The package next to us, freshly, as `ceph.py` imports it. Raises ImportError."""
+    """The package next to us, as `ceph.py` imports it. Raises ImportError."""
     here = Path(__file__).resolve().parent.parent
     places = [str(here / name) for name in ("utils", "_utils") if (here / name).is_dir()]
+    known = sys.modules.get("calamari_agent.api")
+    if known and hasattr(known, "is_current") and known.is_current(here):
+        return importlib.import_module("calamari_agent.managing.api")
     for name in [name for name in sys.modules if name.split(".")[0] == "calamari_agent"]:
         del sys.modules[name]
     importlib.invalidate_caches()

@@ -58,13 +58,14 @@ class Debian:
         processes.end(self.place, units)
 
     def api(self, path: str, body=None):
-        """None for anything but a success."""
+        """None for what is not there yet."""
         words = "--json @- -H \"X-XSRF-TOKEN: $(awk '/XSRF/ {print $7}' /tmp/jar)\"" if body else ""
         said = self.run(
-            f"curl -sf -b /tmp/jar -c /tmp/jar {words} {URL}/api/v2/{path} || true",
+            f"curl -s -w %{{http_code}} -b /tmp/jar -c /tmp/jar {words} {URL}/api/v2/{path} || true",
             json.dumps(body),
         )
-        return json.loads(said or "null")
+        assert said[-3:] not in ("400", "403", "409", "500"), said
+        return json.loads(said[:-3] or "{}") if said[-3] == "2" else None
 
     def wait_for(self, what, timeout: float = 180) -> None:
         assert processes.wait_until(what, timeout, 0.5), "\n".join(
@@ -92,7 +93,7 @@ class Debian:
         self.start("salt-minion")
         self.wait_for(lambda: self.api(f"key/{HOST}"))
         self.run(
-            f"calamari-ctl key accept {HOST} --fingerprint $(salt-call --local --out newline_values_only key.finger)"
+            f"calamari-ctl key accept {HOST} --fingerprint $(salt-call --local key.finger | tail -1)"
         )
         self.restart_the_minion_when_asked()
 

@@ -24,7 +24,7 @@ from tests.unit.cthulhu.world import as_osd_map
 
 pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(1800)]
 
-OBJECTS, OBJECT = 4000, 8192
+OBJECTS, OBJECT = 16_000, 1024
 """Enough of them that placement groups are of one size."""
 CALM = 4.0
 """Seconds without recovery after which it is over."""

@@ -36,7 +36,7 @@ def check_size(
         return
     if size > MAX_SIZE:
         errors["size"] = [f"Must be between 1 and {MAX_SIZE}"]
-    elif size == 1 and not allows(view, SIZE_ONE):
+    elif attributes.get("size") == 1 and not allows(view, SIZE_ONE):  # as a default it is taken
         errors["size"] = [
             f"Pools of one copy are disabled on this cluster ({SIZE_ONE} is false): one lost OSD loses "
             f"data. To allow them: `ceph config set mon {SIZE_ONE} true`"

@@ -26,6 +26,10 @@ def code_files() -> list[Path]:
     return files
 
 
+def code_stamps() -> list[tuple[int, int]]:
+    return [(facts.st_size, facts.st_ctime_ns) for facts in map(Path.stat, code_files())]
+
+
 def _digest() -> str:
     """Of the agent's code, so that the server sees whether a host runs what it ships."""
     digest = hashlib.sha256()
@@ -34,4 +38,5 @@ def _digest() -> str:
     return digest.hexdigest()[:8]
 
 
+IMPORTED = code_stamps()
 __version__ = "2.0.0+" + _digest()

@@ -54,15 +54,16 @@ class AdminSocket:
 
 def find(*run_dirs: Path) -> list[AdminSocket]:
     """Every daemon's socket in these directories and one level below (the `<fsid>/` layout)."""
-    places: list[Path] = []
-    usual = Path(DEFAULT_RUN_DIR) in run_dirs
-    for run_dir in dict.fromkeys([*run_dirs, *[Path(ROOKS_RUN_DIR)] * usual]):
-        try:
-            below = sorted(Path(item.path) for item in os.scandir(run_dir) if item.is_dir())
-        except OSError:
-            continue
-        places += [run_dir, *below]
-    return [found for place in places for found in _in(place)]
+    return [found for place in places(*run_dirs) for found in _in(place)]
+
+
+def places(*run_dirs: Path) -> Iterator[Path]:
+    """The directories in which `find` looks, whether they exist or not."""
+    of_rook = [Path(ROOKS_RUN_DIR)] if Path(DEFAULT_RUN_DIR) in run_dirs else []
+    for run_dir in dict.fromkeys([*run_dirs, *of_rook]):
+        yield run_dir
+        with contextlib.suppress(OSError):
+            yield from sorted(Path(item.path) for item in os.scandir(run_dir) if item.is_dir())
 
 
 def _in(place: Path) -> Iterator[AdminSocket]:

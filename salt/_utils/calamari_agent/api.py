@@ -7,12 +7,15 @@ import logging
 import os
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from pathlib import Path
 from typing import Any
 
 from . import (
+    IMPORTED,
     async_programs,
     ceph_conf,
     code_files,
+    code_stamps,
     commands,
     containers,
     crush_maps,
@@ -43,6 +46,7 @@ __all__ = [
     "get_cluster_objects",
     "get_heartbeats",
     "heartbeat",
+    "is_current",
     "perf_counters",
     "pg_brief",
     "pg_query",
@@ -59,6 +63,18 @@ __all__ = [
 ERRORS = (AgentError, CommandError)
 Payload = dict[str, Any]
 log = logging.getLogger(__name__)
+
+
+def is_current(place: Path) -> bool:
+    """Whether an import from there would give this code again. librados may be installed later."""
+    try:
+        return (
+            mon_client.HAS_RADOS
+            and place in Path(__file__).resolve().parents
+            and code_stamps() == IMPORTED
+        )
+    except OSError:  # a sync is under way
+        return False
 
 
 def heartbeat(settings: Settings, send: Callable[[str, Payload], bool]) -> bool:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import os
+import time
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
@@ -97,17 +99,34 @@ def silent(socket: admin_socket.AdminSocket, error: Exception) -> Problem:
     )
 
 
-def signature(settings: Settings) -> list[tuple[str, int, int]]:
-    """What changes when a daemon's socket appears, is made anew or goes. Costs no connection."""
-    return [(str(found.path), *found.born) for found in admin_socket.find(settings.run_dir)]
+class Sockets:
+    """Sees that a daemon's socket appears, is made anew or goes, mostly by the directories alone."""
+
+    def __init__(self, run_dir: Path) -> None:
+        self._run_dir = run_dir
+        self._known: list[admin_socket.AdminSocket] | None = None
+        self._written: dict[Path, float] = {}
+
+    def changed(self) -> bool:
+        if self._written and all(_written(place) == at for place, at in self._written.items()):
+            return False
+        self._written = {place: _written(place) for place in admin_socket.places(self._run_dir)}
+        if max(self._written.values()) > time.time() - 2:
+            self._written = {}  # the times of files are coarse: the next change may get the same one
+        before, self._known = self._known, admin_socket.find(self._run_dir)
+        return before != self._known
+
+
+def _written(place: Path) -> float:
+    try:
+        return place.stat().st_ctime
+    except OSError:
+        return 0.0
 
 
 def alive(pid: int | None) -> bool:
-    """Whether a process still runs; a zombie has died."""
-    if pid is None:
-        return True
+    """Whether a process still runs; a zombie has no program any more."""
     try:
-        state = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0]
-    except OSError:
-        return False
-    return state != "Z"
+        return pid is None or bool(os.readlink(f"/proc/{pid}/exe"))
+    except OSError as error:
+        return isinstance(error, PermissionError)

@@ -33,8 +33,10 @@ _OWN_OPTIONS = re.compile(
     r"|(_addr|_addrs|_file|_data|_dir|_path|_socket|_location|_file_template)$|^log_"
 )
 
-# Of each OSD of a dump: whose it is, and the epoch of its last boot.
-_BOOTS = re.compile(rb'"(?:uuid|up_from)":\s*([^,]+)')
+# Of each OSD of a dump: whose it is, and the epoch of its last boot. Without the first quotation
+# mark, which is everywhere, the search is much quicker.
+_BOOTS = re.compile(rb'u(?:uid|p_from)":\s*([^,]+)')
+_BRIEF = re.compile(r'pgid":"(\d+)\.\w+","state":"([^"]*)","up":\[[^]]*\],"acting":\[([^]]*)')
 _CRUSH_VERSION = re.compile(rb'"crush_version":\s*(\d+)')
 
 
@@ -188,25 +190,46 @@ def mon_status(client: MonClient, local: admin_socket.AdminSocket | None) -> Syn
 
 def pg_summary(client: MonClient) -> SyncObject:
     """How many placement groups are in each state: in all, per pool, per OSD (acting)."""
-    dump = client.json("pg dump", dumpcontents=["pgs_brief"])
-    data = summarize_pgs(dump["pg_stats"] if isinstance(dump, dict) else dump)
+    text = client.bytes("pg dump", dumpcontents=["pgs_brief"]).decode()
+    # Decoding 30,000 rows takes several times as long; it is for releases that write them otherwise
+    found = _BRIEF.findall(text)
+    if len(found) == text.count('"pgid"'):
+        data = _counted(found)
+    else:
+        dump = json.loads(text)
+        data = summarize_pgs(dump["pg_stats"] if isinstance(dump, dict) else dump)
     return SyncObject("pg_summary", digest(data), compact(data))
 
 
 def summarize_pgs(rows: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
     """Count the rows of `pg dump pgs_brief`. Ids become strings, as JSON keys must."""
+    return _counted(
+        [
+            (row["pgid"].partition(".")[0], row["state"], ",".join(map(str, row["acting"])))
+            for row in rows
+        ]
+    )
+
+
+def _counted(rows: Sequence[tuple[str, str, str]]) -> dict[str, Any]:
+    """Of (pool, state, acting OSDs with commas between them)."""
+    acting: dict[tuple[str, str], list[str]] = defaultdict(list)
+    for pool, state, osds in rows:
+        acting[pool, state].append(osds)
     every: Counter[str] = Counter()
-    by_pool: dict[str, Counter[str]] = defaultdict(Counter)
-    by_osd: dict[str, Counter[str]] = defaultdict(Counter)
-    for row in rows:
-        state = row["state"]
-        every[state] += 1
-        by_pool[row["pgid"].partition(".")[0]][state] += 1
-        for osd in row["acting"]:
-            by_osd[str(osd)][state] += 1
+    by_pool: dict[str, dict[str, int]] = defaultdict(dict)
+    by_state: dict[str, Counter[str]] = defaultdict(Counter)
+    for (pool, state), groups in acting.items():
+        every[state] += len(groups)
+        by_pool[pool][state] = len(groups)
+        by_state[state].update(",".join(groups).split(","))
+    by_osd: dict[str, dict[str, int]] = defaultdict(dict)
+    for state, counts in by_state.items():
+        for osd, count in counts.items():
+            by_osd[osd][state] = count
     return {
-        "by_osd": {osd: dict(states) for osd, states in by_osd.items() if int(osd) < 2**31 - 1},
-        "by_pool": {pool: dict(states) for pool, states in by_pool.items()},
+        "by_osd": {osd: states for osd, states in by_osd.items() if osd and int(osd) < 2**31 - 1},
+        "by_pool": dict(by_pool),
         "all": dict(every),
     }
 

@@ -5,6 +5,8 @@ Salt's own way to know, `master_alive_interval`, starts a process of 100 MB for 
 
 from __future__ import annotations
 
+import glob
+import os
 import re
 import time
 from collections.abc import Sequence
@@ -19,11 +21,12 @@ class MasterLink:
     """Looks for a connection to the port at which the master publishes its jobs."""
 
     def __init__(self, publish_port: int, tables: Sequence[Path] = TABLES) -> None:
-        # remote address and port, then the state: 01 is established
-        self._established = re.compile(rb" [0-9A-F]+:%04X 01 " % publish_port)
+        # remote address and port, then the state: 01 is established; last the inode
+        self._established = re.compile(rb" [0-9A-F]+:%04X 01 (?:\S+ +){5}(\d+)" % publish_port)
         self._tables = tables
         self._was_there = False
         self._next = 0.0
+        self._held: dict[str, str] = {}
 
     def is_lost(self) -> bool:
         """Whether there is none any more, at a look that is due. Of a connection that never was (the
@@ -31,8 +34,23 @@ class MasterLink:
         if time.monotonic() < self._next:
             return False
         self._next = time.monotonic() + LOOK
-        there = any(
-            self._established.search(table.read_bytes()) for table in self._tables if table.exists()
-        )
-        self._was_there = self._was_there or there
+        # The tables hold each connection of each OSD. The minion closes a socket that has ended.
+        if any(_target(path) == target for path, target in self._held.items()):
+            return False
+        there = {
+            f"socket:[{int(inode)}]"
+            for table in self._tables
+            if table.exists()
+            for inode in self._established.findall(table.read_bytes())
+        }
+        files = glob.glob(f"/proc/{os.getppid()}/fd/*")
+        self._held = {path: target for path in files if (target := _target(path)) in there}
+        self._was_there = self._was_there or bool(there)
         return self._was_there and not there
+
+
+def _target(link: str) -> str:
+    try:
+        return os.readlink(link)
+    except OSError:
+        return ""

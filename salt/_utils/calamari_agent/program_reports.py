@@ -7,6 +7,7 @@ offsets by which gaps are seen. The whole, as far as it is kept, is had by `ceph
 from __future__ import annotations
 
 import logging
+import os
 import threading
 import time
 from collections.abc import Callable
@@ -48,8 +49,9 @@ class ProgramReports(threading.Thread):
                 log.exception("The output of programs cannot be reported")
 
     def _active(self) -> list[str]:
-        root = self._settings.state_dir / "programs"
-        return [path.parent.name for path in root.glob("*/active")]
+        root = f"{self._settings.state_dir}/programs"
+        keys = os.listdir(root) if os.path.exists(root) else []
+        return [key for key in keys if os.path.exists(f"{root}/{key}/active")]
 
     def _report(self, key: str) -> None:
         directory = directory_of(self._settings, key)

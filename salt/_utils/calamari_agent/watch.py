@@ -32,7 +32,6 @@ WATCH_TIMEOUT = 8  # seconds for a command; the heartbeat is more patient
 SECOND_LOOK = 0.1  # a command's audit line may precede the map it makes
 FIRST_RETRY, LAST_RETRY = 0.5, 3.0
 SCAN = 0.5  # how soon a daemon's coming or going is noticed
-SAY_ALIVE = 2.0
 UNSETTLED_SCANS = 20  # how long a daemon that just started is asked again
 
 Message = tuple[str, dict[str, Any]]
@@ -200,7 +199,7 @@ class Supervisor:
         self._outbox: queue.Queue[Message] = queue.Queue()
         self._watches: dict[str, ClusterWatch] = {}
         self._found = daemons.Found({}, [], [])
-        self._signature: Any = None
+        self._sockets = daemons.Sockets(settings.run_dir)
         self._unsettled = 0
         self._said_alive = self._said_server = 0.0
         self._said_problems: Any = None
@@ -232,14 +231,13 @@ class Supervisor:
 
     def _scan(self) -> None:
         """Look for daemons that came or went; a host must be told of at once."""
-        signature = daemons.signature(self._settings)
         dead = any(not daemons.alive(item["pid"]) for item in self._found.services.values())
-        changed = signature != self._signature or dead
+        changed = self._sockets.changed() or dead
         if changed:
             self._unsettled = UNSETTLED_SCANS
         if changed or (self._found.problems and self._unsettled > 0 and self._unsettled % 2):
             before = (self._found.services.keys(), self._found.problems)
-            self._signature, self._found = signature, daemons.look(self._settings)
+            self._found = daemons.look(self._settings)
             changed = changed or before != (self._found.services.keys(), self._found.problems)
             self._follow()
         self._unsettled = max(0, self._unsettled - 1)
@@ -253,7 +251,7 @@ class Supervisor:
                 self._said_server = time.monotonic()
                 self._send("ceph/server", self._server(problems))
             self._said_problems = problems
-        elif time.monotonic() - self._said_alive > SAY_ALIVE:
+        elif time.monotonic() - self._said_alive > self._settings.pulse_period:
             self._say_alive(problems)
 
     def _follow(self) -> None:

@@ -1,6 +1,9 @@
 from __future__ import annotations
 
 import json
+from types import SimpleNamespace
+
+import pytest
 
 from calamari_agent import maps
 
@@ -40,3 +43,18 @@ def test_versions_come_out_of_a_status_of_any_release() -> None:
     }
     nautilus = {"osdmap": {"osdmap": {"epoch": 29}}, "mdsmap": {"epoch": 3}}
     assert maps.versions_of(nautilus) == {"osd_map": 29, "mds_map": 3}
+
+
+@pytest.mark.parametrize("separators", [(",", ":"), (", ", ": ")])
+def test_the_summary_is_the_same_however_the_rows_are_written(separators) -> None:
+    rows = [
+        {"pgid": "1.a", "state": "active", "up": [5], "acting": [0, 2**31 - 1, 1]},
+        {"pgid": "2.0", "state": "active", "up": [], "acting": [1]},
+        {"pgid": "2.1", "state": "unknown", "up": [], "acting": []},
+    ]
+    dump = json.dumps({"pg_stats": rows}, separators=separators).encode()
+    assert json.loads(maps.pg_summary(SimpleNamespace(bytes=lambda *_, **__: dump)).raw) == {
+        "all": {"active": 2, "unknown": 1},
+        "by_pool": {"1": {"active": 1}, "2": {"active": 1, "unknown": 1}},
+        "by_osd": {"0": {"active": 1}, "1": {"active": 2}},
+    }

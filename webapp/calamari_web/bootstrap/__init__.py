@@ -52,6 +52,7 @@ def script(request: HttpRequest, master: MasterStatus) -> str:
         "ret_port": str(master.ret_port),
         "url": request.build_absolute_uri("/bootstrap"),
         "minion_conf": MINION_CONF.read_text(),
+        "program": SCRIPT.with_name("lean_minion.py").read_text(),
         "salt": version("salt"),
         "packages": " ".join(f"{name}=={version(name)}" for name in MINION_PACKAGES),
     }

@@ -28,7 +28,7 @@ import time
 from typing import Callable  # noqa: UP035 - Python 3.6 cannot subscript the newer one
 
 SETTINGS = {}  # type: dict[str, str]
-"""Filled in by the server: master, master_finger, publish_port, ret_port, minion_conf, url; `salt` is
+"""Filled in by the server: master, master_finger, publish_port, ret_port, minion_conf, program, url; `salt` is
 the server's version of Salt, `packages` what a minion needs beside it, as `name==version` words."""
 
 HOME = "/opt/calamari-minion"
@@ -63,7 +63,7 @@ Wants=network-online.target
 Type=notify
 NotifyAccess=all
 KillMode=process
-ExecStart={environment}/bin/python {environment}/bin/salt-minion
+ExecStart={environment}/bin/python {environment}/bin/salt-minion-lean
 Restart=always
 RestartSec=5
 LimitNOFILE=8192
@@ -276,6 +276,7 @@ def install_minion(host: Host, packages: "Callable[..., int]") -> None:
             install_bindings(host, packages)
         fill(host, environment, number)
         host.write(complete, wanted)
+    host.write(environment + "/bin/salt-minion-lean", SETTINGS["program"])
     host.write("/etc/systemd/system/salt-minion.service", UNIT.format(environment=environment))
     host.link("/usr/local/bin/salt-call", environment + "/bin/salt-call")
 

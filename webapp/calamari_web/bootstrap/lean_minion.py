@@ -1,0 +1,53 @@
+"""salt-minion for a host that is Ceph's, and on which it is to cost little.
+
+Salt has no settings for what is changed here. This runs only in environments that Calamari has made, with
+the server's version of Salt; `make bench ARGS=idle_host` compares it with Salt's own program.
+"""
+
+import functools
+import gc
+import os
+import sys
+from typing import Any
+
+import salt.loader.lazy
+import salt.minion
+import salt.scripts
+import salt.utils.entrypoints
+
+SECONDS = {
+    "cleanup": 2,  # collects jobs that have ended; Salt: five times a second
+    "process_queue": 2,  # jobs wait there only when the host has too many processes
+    "schedule": 2,
+    "state_queue": 10,  # the agent may not apply states
+    "gc_collect": 900,
+}
+
+
+def main() -> None:
+    add = salt.minion.Minion.add_periodic_callback
+
+    def add_slower(minion: Any, name: str, method: Any, interval: float = 1) -> Any:
+        if name == "beacons" and not minion.opts.get("beacons"):
+            interval = 10
+        return add(minion, name, method, max(interval, SECONDS.get(name, 0)))
+
+    salt.minion.Minion.add_periodic_callback = add_slower
+    # The scheduler's question for the time zone needs `cmd`, which is disabled: in search of it Salt
+    # would load all of its modules, 45 MB
+    loader = salt.loader.lazy.LazyLoader
+    load = loader._load
+    loader._load = lambda self, key: key != "timezone.get_offset" and load(self, key)
+    # Each job would read the metadata of all installed packages again
+    points = salt.utils.entrypoints
+    points.iter_entry_points = functools.lru_cache(None)(points.iter_entry_points)
+    # A garbage collection writes to each object, and so copies the pages that processes share
+    gc.freeze()
+    os.register_at_fork(after_in_child=gc.freeze)
+    # systemd restarts it: no second process has to wait for that
+    sys.argv.append("--disable-keepalive")
+    salt.scripts.salt_minion()
+
+
+if __name__ == "__main__":
+    main()
