@@ -9,6 +9,7 @@ CEPH_PORT ?= 16789
 SALT_PORT ?= 14505
 CARBON_PORT ?= 12003
 WORKERS ?= 3
+PYTEST = $(PYTHON) -m pytest -n $(WORKERS) --dist loadfile --no-loadscope-reorder
 DEMO = $(PYTHON) -m calamari_demo
 OPTIONS = --dir $(VAR) --port $(PORT) --ceph-port $(CEPH_PORT) --salt-port $(SALT_PORT) --carbon-port $(CARBON_PORT) $(ARGS)
 
@@ -27,7 +28,7 @@ help:
 	@echo "make sim        300 simulated hosts and a Calamari in front of them, until Ctrl-C"
 	@echo "make test-long  what takes long: stories, crashes, hundreds of hosts, thousands of generated calls (hours)"
 	@echo "make release-set NAME=2.1.0  what a release promises, for the tests of later ones"
-	@echo "make test-newer-ceph  the main parts against Ceph 18 and 20"
+	@echo "make test-newer-ceph  the tests on real daemons against Ceph 18 and 20"
 	@echo "make wheel      build/calamari-*.whl, with the pages and Graphite in it"
 	@echo "make packages   build/*.deb: server and agent for Debian 12 and 13"
 	@echo "make bench      measure against the peers, write bench/results/"
@@ -66,8 +67,10 @@ hosts:
 sim: install
 	@exec $(PYTHON) -m calamari_sim.stage --port $(PORT) $(ARGS)
 
-test: install-test lint
-	@$(PYTHON) -m pytest -n $(WORKERS) --dist loadfile --no-loadscope-reorder $(ARGS)
+# The linters work while the daemons start
+test: install-test
+	@tools/lint.sh & $(PYTEST) $(ARGS); tests=$$?; \
+	  wait $$! || { echo "The linters have failed: make lint"; exit 1; }; exit $$tests
 
 test-fast: install-test
 	@$(PYTHON) -m pytest -n auto -m "not slow and not thorough and not long" $(ARGS)
@@ -77,13 +80,14 @@ test-long: install-test
 	@$(PYTHON) -m pytest -m long tests/long $(ARGS)
 	@$(MAKE) --no-print-directory test-newer-ceph
 
-# The original's API and the requests, against Ceph 18 (trixie) and 20 (forky)
+# What `make test` runs on real daemons, against Ceph 18 (trixie) and 20 (forky). The hosts of
+# tests/hosts take Ceph from the machine's packages.
 SUITES ?= trixie forky
 .PHONY: test-newer-ceph
 test-newer-ceph: install-test
 	@for suite in $(SUITES); do \
 	  tools/newer-ceph.sh $$suite /var/cache/calamari/$$suite && PATH=/var/cache/calamari/$$suite/bin:$$PATH \
-	  $(PYTHON) -m pytest tests/contract tests/integration/test_{osd,pool}_requests.py $(ARGS) || exit; \
+	  $(PYTEST) -m "slow and not long" --ignore=tests/hosts $(ARGS) || exit; \
 	done
 
 DEBIANS ?= bookworm trixie

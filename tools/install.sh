@@ -63,6 +63,14 @@ Run this as root, or have them installed: apt-get install --no-install-recommend
   apt-get install -y -q --no-install-recommends -o Dpkg::Use-Pty=0 "${missing[@]}"
 }
 
+fetch_ceph_18() {
+  local place=/var/cache/calamari/trixie
+  if [ ! -e $place/bin/ceph-mon ] && grep -qs '^12' /etc/debian_version && unshare --mount true 2>/dev/null; then
+    say "Unpacking Ceph 18 in $place"
+    tools/newer-ceph.sh trixie $place
+  fi
+}
+
 # -- the virtual environment ----------------------------------------------------------------------
 # The path counts, too: an environment cannot be moved
 stamp_of() { (echo "$venv"; /usr/bin/python3 -V; cat "$@") | sha256sum; }
@@ -201,6 +209,7 @@ install_packages "${for_python[@]}"
   wait $!
 ) &
 install_packages "${packages[@]}"
+[ "$kind" != test ] || fetch_ceph_18
 wait $!
 "$venv/bin/python" tools/link_packages.py "$kind"
 [ "$kind" != bench ] || install_lighthouse

@@ -25,7 +25,7 @@ programs=(ceph ceph-mon ceph-mgr ceph-osd ceph-mds ceph-authtool ceph-conf monma
 # apt with lists and a status of its own: those of a machine on which nothing is installed
 fetch() {
   local mirror
-  mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' | grep -m1 '/debian/*$')
+  mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' | grep '/debian/*$' | sed -n 1p)
   mkdir -p "$apt"/{state/lists/partial,cache/archives/partial}
   touch "$apt/status"
   echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $suite main" >"$apt/sources.list"

@@ -57,6 +57,8 @@ export default defineConfig(({ mode }) => {
       environment: "node",
       include: ["tests/**/*.test.{ts,tsx}"],
       restoreMocks: true,
+      // A process for each file would take two thirds of the time to import the same again.
+      isolate: false,
       // The machine that runs them runs a whole cluster besides.
       testTimeout: 60_000,
     },

@@ -8,7 +8,6 @@ from typing import Any, Final
 import msgspec
 from django.conf import settings
 from django.http.response import HttpResponseBase
-from drf_spectacular.openapi import AutoSchema
 from drf_spectacular.utils import OpenApiParameter, extend_schema
 from rest_framework import serializers
 from rest_framework.exceptions import ValidationError
@@ -31,6 +30,7 @@ from cthulhu.metrics.measures import (
 from cthulhu.metrics.names import component
 from cthulhu.metrics.readings import StoreUnavailable
 
+from ..tagged import tagged
 from . import documents, forecast, latest
 from .catalogue import GRAPH, GRAPHS
 from .graph_data import filled, graph_data
@@ -89,16 +89,11 @@ def _schema_of(parameter: Parameter) -> dict[str, Any]:
     return {"type": "string"}
 
 
-class MetricsSchema(AutoSchema):
-    def get_tags(self) -> list[str]:
-        return ["metrics"]
-
-
 class MetricsView(CalamariView):
     """Encodes fast what has many numbers, and says when the store cannot be read."""
 
     resource = "metrics"
-    schema = MetricsSchema()
+    schema = tagged("metrics")
 
     def handle_exception(self, exc: Exception) -> Response:
         if isinstance(exc, StoreUnavailable):

@@ -11,7 +11,6 @@ from django.contrib.auth.models import AbstractBaseUser, User
 from django.http import HttpResponse
 from django.middleware.csrf import get_token
 from django.views.decorators.debug import sensitive_variables
-from drf_spectacular.openapi import AutoSchema
 from drf_spectacular.types import OpenApiTypes
 from drf_spectacular.utils import extend_schema
 from rest_framework import serializers
@@ -30,6 +29,8 @@ from calamari_rest.problems import ProblemError
 from calamari_rest.roles import Role, role_of_request, role_of_user
 from calamari_rest.rows import described
 from cthulhu.formats import Time
+
+from ..tagged import tagged
 
 DEFAULT_TOKEN_HOURS = 24 * 30
 MAX_TOKEN_HOURS = 24 * 365 * 5
@@ -116,11 +117,6 @@ class LogoutReplySerializer(serializers.Serializer[Any]):
     message = serializers.CharField()
 
 
-class AuthSchema(AutoSchema):
-    def get_tags(self) -> list[str]:
-        return ["auth"]
-
-
 class TokensSchema(OwnListSchema):
     tag = "auth"
 
@@ -130,7 +126,7 @@ class OpenView(CalamariView):
 
     authentication_classes = ()
     permission_classes = (AllowAny,)
-    schema = AuthSchema()
+    schema = tagged("auth")
 
 
 class LoginView(OpenView):
@@ -229,7 +225,7 @@ class TokenView(CalamariView):
 
     resource = "token"
     permission_classes = (RevokesTokens,)
-    schema = AuthSchema()
+    schema = tagged("auth")
 
     @extend_schema(responses={204: EMPTY}, summary="Revoke a token")
     def delete(self, request: Request, id: str) -> HttpResponse:

@@ -6,7 +6,6 @@ import socket
 from functools import cache
 from typing import Any
 
-from drf_spectacular.openapi import AutoSchema
 from drf_spectacular.utils import extend_schema
 from rest_framework import serializers
 from rest_framework.request import Request
@@ -14,6 +13,8 @@ from rest_framework.response import Response
 
 from calamari_rest.views.auth import OpenView
 from cthulhu import __version__
+
+from ..tagged import tagged
 
 NOT_AVAILABLE = "N/A"
 
@@ -30,11 +31,6 @@ class InfoSerializer(serializers.Serializer[Any]):
     bootstrap_ubuntu = serializers.CharField()
 
 
-class InfoSchema(AutoSchema):
-    def get_tags(self) -> list[str]:
-        return ["info"]
-
-
 @cache
 def _names() -> tuple[str, str, str]:
     hostname = socket.gethostname()
@@ -48,7 +44,7 @@ def _names() -> tuple[str, str, str]:
 class InfoView(OpenView):
     """The server's version and names, and how a host is made to report to it."""
 
-    schema = InfoSchema()
+    schema = tagged("info")
 
     @extend_schema(responses=InfoSerializer, summary="About this server")
     def get(self, request: Request) -> Response:

@@ -8,7 +8,6 @@ from typing import Any
 from urllib.parse import unquote
 
 from django.urls import Resolver404, resolve
-from drf_spectacular.openapi import AutoSchema
 from drf_spectacular.utils import extend_schema
 from rest_framework import serializers
 from rest_framework.exceptions import PermissionDenied, ValidationError
@@ -22,6 +21,8 @@ from calamari_rest.inputs import InputSerializer
 from calamari_rest.permissions import permits
 from calamari_rest.roles import role_of_request
 from calamari_rest.viewsets import ResourceViewSet
+
+from ..tagged import tagged
 
 MOST = 1000
 
@@ -46,15 +47,10 @@ class CommandsToldSerializer(serializers.Serializer[Any]):
     )
 
 
-class PreviewCommandsSchema(AutoSchema):
-    def get_tags(self) -> list[str]:
-        return ["preview"]
-
-
 class PreviewCommandsView(CalamariView):
     """Each call is checked, and allowed, as it would be by itself; nothing is changed."""
 
-    schema = PreviewCommandsSchema()
+    schema = tagged("preview")
 
     @property
     def resource(self) -> str:

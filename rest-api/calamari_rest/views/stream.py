@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from django.db import connections
 from django.http import HttpResponse, StreamingHttpResponse
-from drf_spectacular.openapi import AutoSchema
 from drf_spectacular.types import OpenApiTypes
 from drf_spectacular.utils import OpenApiParameter, extend_schema
 from rest_framework.request import Request
@@ -16,12 +15,9 @@ from calamari_rest.roles import role_of_request
 from calamari_rest.stream import TooManyStreams, hub
 from calamari_rest.stream_rights import same_role, shown_to
 
+from ..tagged import tagged
+
 EVENT_STREAM = "text/event-stream; charset=UTF-8"
-
-
-class StreamSchema(AutoSchema):
-    def get_tags(self) -> list[str]:
-        return ["stream"]
 
 
 class StreamView(CalamariView):
@@ -30,7 +26,7 @@ class StreamView(CalamariView):
 
     resource = "stream"
     content_negotiation_class = JsonForErrors
-    schema = StreamSchema()
+    schema = tagged("stream")
 
     @extend_schema(
         summary="Stream of changes",

@@ -33,6 +33,7 @@ _READS = frozenset(
         "find",
         "map",
         "show",
+        "show-with-defaults",
         "lspools",
         "perf",
         "blocked-by",

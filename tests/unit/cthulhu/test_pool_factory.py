@@ -239,6 +239,13 @@ def test_what_ceph_refuses_of_sizes_is_refused_before_anything_is_made(
     assert create(factory, size=1).commands[0][1]["yes_i_really_mean_it"] is True
 
 
+def test_one_copy_is_taken_where_it_is_the_clusters_default(cluster, factory) -> None:
+    cluster.receive(
+        SyncType.CONFIG, {"mon_allow_pool_size_one": "false", "osd_pool_default_size": "1"}
+    )
+    assert "size" not in create(factory).commands[0][1]
+
+
 def test_a_single_copy_is_confirmed_to_the_mons(factory: PoolRequestFactory) -> None:
     plan = factory.update(1, {"size": 1})
     assert plan is not None

@@ -6,7 +6,8 @@ import { fileURLToPath } from "node:url";
 
 const ui = dirname(dirname(fileURLToPath(import.meta.url)));
 if (existsSync(join(ui, "src/api/schema.d.ts"))) {
-  const tsc = join(ui, "node_modules/typescript/bin/tsc");
+  // TypeScript 7 takes a fraction of the time; 5 stays for openapi-typescript, which uses its API.
+  const tsc = join(ui, "node_modules/typescript-native/bin/tsc");
   const run = spawnSync(process.execPath, [tsc, "-p", ui], { stdio: "inherit" });
   process.exit(run.status ?? 1);
 }

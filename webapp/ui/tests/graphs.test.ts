@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { parseBytes } from "@/format/bytes";
-import { columnsOf, fromGraphite, type GraphLine, moved, numbersOf } from "@/graphs/data";
+import { columnsOf, type GraphLine, moved, numbersOf } from "@/graphs/data";
 import { absolute, previous, resolve, shifted, widened } from "@/graphs/range";
 import { axisRange, axisSteps, formatTick, formatValue, readTyped, writeTyped } from "@/graphs/units";
 
@@ -53,15 +53,6 @@ describe("the columns of a graph", () => {
     const { times, values } = columnsOf([line("a", 100, 50, [1, 2]), ...moved([line("a", 0, 50, [8, 9])], 100)], false);
     expect(times).toEqual([100, 150]);
     expect(values[1]).toEqual([8, 9]);
-  });
-});
-
-describe("Graphite's own JSON", () => {
-  it("becomes the same series", () => {
-    const data = fromGraphite([{ target: "a.b", datapoints: [[1, 60], [null, 70], [3, 80]] }], "ops/s", { from: 0, until: 90 });
-    expect(data.series).toEqual([line("a.b", 60, 10, [1, null, 3])]);
-    expect(data.state).toBe("ok");
-    expect(fromGraphite([{ target: "a", datapoints: [[null, 60]] }], "", { from: 0, until: 90 }).state).toBe("no_data");
   });
 });
 

@@ -21,27 +21,6 @@ export interface GraphData {
   series: readonly GraphLine[];
 }
 
-/** What Graphite's own render answers as JSON. */
-export interface GraphiteSeries {
-  target: string;
-  datapoints: readonly (readonly [number | null, number])[];
-}
-
-export function fromGraphite(
-  rows: readonly GraphiteSeries[],
-  unit: string,
-  range: { from: number; until: number },
-): GraphData {
-  const series = rows.map(({ target, datapoints }) => ({
-    legend: target,
-    start: datapoints[0]?.[1] ?? range.from,
-    step: datapoints.length > 1 ? datapoints[1]![1] - datapoints[0]![1] : 60,
-    values: datapoints.map(([value]) => value),
-  }));
-  const empty = series.every(({ values }) => values.every((value) => value === null));
-  return { unit, kind: "line", ...range, state: empty ? "no_data" : "ok", message: "", series };
-}
-
 /** `undefined`: the series has no value at that time, because its points lie at other times. */
 type Column = (number | null | undefined)[];
 
