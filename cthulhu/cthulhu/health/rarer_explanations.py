@@ -278,5 +278,39 @@ RARER: dict[str, tuple[str, str]] = {
         "A group of NVMe-oF gateways has one member only: nothing takes over when it fails.",
         "Add a second gateway to the group.",
     ),
+    "AUTH_INSECURE_CLIENT_KEY_TYPE": (
+        "Some clients have keys of the old, weaker kind.",
+        "Upgrade whatever uses the keys that the details name, then replace them with keys of the type aes256k. Older clients cannot read those.",
+    ),
+    "AUTH_INSECURE_SERVICE_KEY_TYPE": (
+        "Some daemons have keys of the old, weaker kind.",
+        "Upgrade whatever uses the keys that the details name, then replace them with keys of the type aes256k. Older clients cannot read those.",
+    ),
+    "AUTH_INSECURE_ROTATING_SERVICE_KEY_TYPE": (
+        "The short-lived keys that monitors share with other daemons are still of the old, weaker kind.",
+        "Once service tickets use aes256k, wait until the old keys have expired.",
+    ),
+    "CEPHADM_CERT_ERROR": (
+        "A certificate of a service that cephadm runs is invalid, has expired or is about to.",
+        "Replace the certificate that the details name, then `ceph orch reconfig <service>`.",
+    ),
+    "CEPHADM_CERT_WARNING": (
+        "A certificate of a service that cephadm runs expires soon.",
+        "Replace the certificate that the details name, then `ceph orch reconfig <service>`.",
+    ),
+    **{
+        f"HARDWARE_{code}": (
+            f"A host's management controller reports a faulty {part}.",
+            "The details and `ceph orch hardware status` name the part. Put the host into maintenance if it must be switched off for the repair.",
+        )
+        for code, part in {
+            "STORAGE": "disk",
+            "MEMORY": "memory module",
+            "PROCESSORS": "processor",
+            "NETWORK": "network card",
+            "POWER": "power supply",
+            "FANS": "fan",
+        }.items()
+    },
 }
 """Code to meaning and advice."""

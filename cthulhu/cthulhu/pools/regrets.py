@@ -19,6 +19,9 @@ def regrets(view: ClusterView, changes: dict[str, Any], pool: Pool | None) -> li
         found += _of_copies(view, changes, pool)
     if pool is None or changes.keys() & {"size", "crush_rule", "crush_ruleset"}:
         found += _of_places(view, changes, pool)
+    if pool is None and not changes.get("applications") and view.osd_map.is_at_least("reef"):
+        said = "The cluster's health warns of a pool until its application is named: rbd, cephfs, rgw or your own"
+        found.append(Warned("applications", said))
     pg_num = changes.get("pg_num") or 1
     if pg_num & (pg_num - 1):
         lower = 1 << (pg_num.bit_length() - 1)

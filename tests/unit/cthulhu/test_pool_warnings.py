@@ -32,7 +32,10 @@ def bucket(identifier: int, name: str, kind: str, *items: int) -> dict[str, Any]
 
 
 def warned(
-    pool: dict[str, Any] | None = None, out: tuple[int, ...] = (), **given: Any
+    pool: dict[str, Any] | None = None,
+    out: tuple[int, ...] = (),
+    release: str = "pacific",
+    **given: Any,
 ) -> list[str]:
     """Fields that there is a warning of, on three hosts with an OSD each."""
     cluster = Maps()
@@ -42,7 +45,10 @@ def warned(
         {"osd": n, "up": 1, "in": int(n not in out), "weight": float(n not in out)}
         for n in range(3)
     ]
-    cluster.receive(SyncType.OSD_MAP, a_map(POOL | (pool or {})) | {"crush": crush, "osds": osds})
+    cluster.receive(
+        SyncType.OSD_MAP,
+        a_map(POOL | (pool or {})) | {"crush": crush, "osds": osds, "require_osd_release": release},
+    )
     cluster.receive(SyncType.CONFIG, {"mon_allow_pool_size_one": "true"})
     factory = PoolRequestFactory(cluster.view)
     new = {"name": "new", "pg_num": 8} | given
@@ -82,3 +88,8 @@ def test_a_change_is_warned_of_by_what_it_changes() -> None:
     assert warned(held, quota_max_bytes=5) == []
     assert len(warned(held, size=2)) == 1
     assert warned(held, min_size=2) == []
+
+
+def test_from_ceph_18_on_a_new_pool_should_name_its_application() -> None:
+    assert warned() == warned(release="reef", applications=["rbd"]) == []
+    assert warned(release="reef") == ["applications"]
