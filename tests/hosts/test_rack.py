@@ -67,7 +67,7 @@ def n4(hosts: dict[str, RackHost]) -> RackHost:
 
 def minion_of(host: RackHost) -> str:
     """The process id of a host's salt-minion, if it runs."""
-    return host.run("pgrep", "--parent", "1", "--full", "salt-minion", check=False).stdout
+    return host.run("pgrep", "--parent", "1", "--full", "lean_minion", check=False).stdout
 
 
 def test_a_new_host_knows_nothing_of_the_machines_clusters_and_people(n1: RackHost) -> None:

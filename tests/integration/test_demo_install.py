@@ -64,11 +64,11 @@ def test_root_installs_them_without_services_and_leaves_no_setting_behind(tree: 
     policy = Path("/usr/sbin/policy-rc.d")
     before = policy.exists()
     install(tree, "test")
-    updated, installed = (tree / "apt").read_text().splitlines()[:2]
+    updated, *installed = (tree / "apt").read_text().splitlines()[:3]
     assert updated == "update -qq"
-    assert installed.startswith("install -y -q --no-install-recommends")
+    assert all(line.startswith("install -y -q --no-install-recommends") for line in installed)
     assert {"gcc", "libcairo2", "ceph-mds", "chromium-headless-shell", "postgresql"} <= set(
-        installed.split()
+        " ".join(installed).split()
     )
     assert (tree / "no-cluster").read_text() == "create_main_cluster = false\n"
     assert policy.exists() == before
