@@ -71,7 +71,10 @@ class KeyStore:
             # By dictionary: as a pattern, an id could match others
             change = store.accept if status == "accepted" else store.reject
             change(match_dict={"minions_pre": [minion]})
-            after, public = self._find(store, minion)
+            # Salt removes the key before it writes it anew: a login in between makes it wait again
+            if self._find(store, minion) == (current, public):
+                change(match_dict={"minions_pre": [minion]})
+            after, _ = self._find(store, minion)
             if _STATES[after] != status:
                 raise Refusal("not_found", f"The key of {minion} could not be {status}")
         return {"id": minion, "status": status}

@@ -105,23 +105,20 @@ class SaltMaster(ABC):
         The fingerprint is read on the host itself (its own pki directory): what an operator would do
         with `salt-call --local key.finger`. A key that differs is never accepted.
         """
-        waiting = {host.fqdn: host for host in self.hosts if not self._is_accepted(host)}
-        refused: list[str] = []
 
         def missing() -> str | None:
-            unseen = [fqdn for fqdn, host in waiting.items() if not self._is_pending(host)]
-            if waiting and not unseen:
-                # all at once: each run of salt-key takes a second of a core
-                try:
-                    self.salt_key("--accept", ",".join(waiting), "--yes")
-                except CommandFailed as error:
-                    refused[:] = [str(error)]
-                unseen = [fqdn for fqdn, host in waiting.items() if not self._is_accepted(host)]
-            return ", ".join(unseen) or None
+            for host in filter(self._is_pending, self.hosts):
+                # In one step. salt-key takes two, and a login between them makes the key wait again.
+                pki = self.master_dir / "pki"
+                (pki / "minions_pre" / host.fqdn).replace(pki / "minions" / host.fqdn)
+            return (
+                ", ".join(host.fqdn for host in self.hosts if not self._is_accepted(host)) or None
+            )
 
         if unseen := wait_while_it_moves(missing, timeout, computed=self.computed):
-            logs = "; ".join(refused) or f"see {self.directory}/*/output.log"
-            raise DemoError(f"No matching key was seen of {unseen} ({logs})")
+            raise DemoError(
+                f"No matching key was seen of {unseen} (see {self.directory}/*/output.log)"
+            )
 
     def _own_fingerprint(self, host: Named) -> str | None:
         return fingerprint(self.minion_dir(host) / "pki" / "minion.pub")
@@ -179,7 +176,7 @@ class SaltMaster(ABC):
         return sum(row[2].endswith(port) and row[3] == established for row in rows)
 
 
-PROGRAMS = {"salt-minion": REPOSITORY / "webapp/calamari_web/bootstrap/lean_minion.py"}
+PROGRAMS = {"salt-minion": REPOSITORY / "minion/lean_minion.py"}
 
 
 def program_words(program: str, config_dir: Path) -> list[str]:

@@ -19,7 +19,8 @@ from cthulhu.rpc.wire import MasterStatus
 from .needs import MINION_PACKAGES
 
 SCRIPT = Path(__file__).with_name("minion.py")
-MINION_CONF = Path(__file__).resolve().parents[3] / "conf" / "salt" / "minion.d" / "calamari.conf"
+TREE = Path(__file__).resolve().parents[3]
+MINION_CONF = TREE / "conf" / "salt" / "minion.d" / "calamari.conf"
 PLACEHOLDER = "SETTINGS = {}  # type: dict[str, str]\n"
 
 
@@ -52,7 +53,7 @@ def script(request: HttpRequest, master: MasterStatus) -> str:
         "ret_port": str(master.ret_port),
         "url": request.build_absolute_uri("/bootstrap"),
         "minion_conf": MINION_CONF.read_text(),
-        "program": SCRIPT.with_name("lean_minion.py").read_text(),
+        "program": (TREE / "minion/lean_minion.py").read_text(),
         "salt": version("salt"),
         "packages": " ".join(f"{name}=={version(name)}" for name in MINION_PACKAGES),
     }

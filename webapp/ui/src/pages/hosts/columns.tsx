@@ -71,6 +71,7 @@ export function hostColumns(t: TFunction<"hosts">, format: Format, askedAt: numb
     {
       key: "daemons",
       title: t("column.daemons"),
+      optional: true,
       cell: ({ row }) => <Daemons services={row.services} />,
       sort: ({ row }) => row.services.map(({ type, id }) => `${type}.${id}`).join(" "),
     },

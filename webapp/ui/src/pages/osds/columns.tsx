@@ -45,6 +45,7 @@ export function osdColumns(t: T, format: ReturnType<typeof useFormat>, locale: s
     {
       key: "host",
       title: t("column.host"),
+      optional: true,
       cell: ({ row }) =>
         row.server && (
           <PageLink page="hosts" id={row.server}>

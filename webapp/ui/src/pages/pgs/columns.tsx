@@ -22,6 +22,7 @@ export function pgColumns(t: T, format: Format): Column<PgRow>[] {
     {
       key: "acting",
       title: t("column.acting"),
+      optional: true,
       cell: (pg) => <OsdSet osds={pg.acting} primary={pg.acting_primary} none={t("noOsd")} />,
     },
     {
