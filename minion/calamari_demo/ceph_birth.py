@@ -78,13 +78,17 @@ def make_mons(spec: ClusterSpec, directory: Path, fsid: str, osd_map: Path | Non
         run(argv + (["--osdmap", str(osd_map)] if osd_map else []))
 
 
+def hide_bcrypt(modules: Path) -> None:
+    """From Ceph 18 on every module imports it, and Debian 13's can be loaded only once in a process."""
+    if sys.version_info >= (3, 13):
+        run(["install", "-D", "-m", "644", "/dev/null", modules / "bcrypt.py"])
+
+
 def link_mgr_modules(spec: ClusterSpec, directory: Path) -> None:
     """Make the directory from which the mgr loads its modules; DemoError for one that is unknown."""
     target = directory / "mgr_modules"
     target.mkdir(exist_ok=True)
-    # From Ceph 18 on every module imports it, and Debian 13's can be loaded only once in a process
-    if sys.version_info >= (3, 13):
-        (target / "bcrypt.py").touch()
+    hide_bcrypt(target)
     shared = [path.name for path in MGR_MODULES.glob("*.py")]
     sources = {name: MGR_MODULES / name for name in (*shared, *ALWAYS_ON, *spec.mgr_modules)}
     for name, source in {**sources, OUR_MODULE.name: OUR_MODULE}.items():

@@ -83,6 +83,8 @@ def cluster_conf(
             "log_file": f"{directory}/log/$name.log",
             "mgr_data": f"{directory}/$name",
             "keyring": f"{directory}/$name/keyring",
+            # from Ceph 18 on, each pool that is made for a try would raise it
+            "mon_warn_on_pool_no_app": "false",
             "mgr_stats_period": "1",
             "mgr_tick_period": "1",
             "mgr_module_path": f"{directory}/mgr_modules",

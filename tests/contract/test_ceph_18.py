@@ -10,6 +10,7 @@ import pytest
 
 from calamari_demo.processes import run
 from calamari_demo.salt_conf import REPOSITORY
+from tests.fixtures.release import ceph_release
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
 
@@ -23,7 +24,7 @@ MAIN_PARTS = (
 
 
 def test_everything_is_read_and_pools_and_osds_are_changed() -> None:
-    if "version 16." not in run(["ceph-mon", "--version"]).stdout:
+    if ceph_release() > 16:
         pytest.skip("all tests run on a newer Ceph here")
     if not PROGRAMS.exists() or os.geteuid():
         pytest.skip("Ceph 18 needs root and mount namespaces: tools/install.sh test")

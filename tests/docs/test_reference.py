@@ -13,6 +13,7 @@ from pathlib import Path
 import pytest
 
 from tests.docs.roles import roles, scope_table
+from tests.fixtures.release import ceph_release
 from tests.fixtures.stack import Calamari
 from tests.integration.changes import wait_until_it_knows_enough
 from tools.api_reference import pages
@@ -28,6 +29,8 @@ ATTEMPTS = 1 if WRITE else 2
 
 
 def test_the_reference_says_what_the_api_is(calamari: Calamari) -> None:
+    if ceph_release() != 16:
+        pytest.skip("the reference shows the replies of Ceph 16")
     committed = {path.name: path.read_text() for path in REFERENCE.glob("*.md")}
     for token in calamari.admin.get("auth/token").json():
         calamari.admin.delete(f"auth/token/{token['id']}")  # of other tests

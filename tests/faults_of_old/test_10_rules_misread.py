@@ -7,6 +7,7 @@ from collections.abc import Iterator
 
 import pytest
 
+from tests.fixtures.release import ceph_release
 from tests.fixtures.stack import Calamari
 from tests.integration.crush import carried_out, ceph_rules, put_back
 
@@ -67,6 +68,7 @@ def test_a_rule_with_steps_of_every_shape_is_what_was_asked_for(calamari: Calama
     # Two is free, though there were three rules.
     assert ceph_rules(calamari)["every"]["rule_id"] == 2
     text = calamari.admin.get(calamari.cluster_path("crush_map")).json()
-    assert f"rule every {{\n\tid 2\n{TEXT}}}\n" in text
+    rule = TEXT if ceph_release() == 16 else TEXT.replace("\tmin_size 3\n\tmax_size 6\n", "")
+    assert f"rule every {{\n\tid 2\n{rule}}}\n" in text
     row = calamari.admin.get(f"{path}/2").json()
     assert (row["type"], row["ruleset"], row["steps"]) == ("erasure", 2, STEPS)

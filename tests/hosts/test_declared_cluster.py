@@ -21,14 +21,14 @@ def test_it_is_ready_and_each_step_of_its_plan_is_done(grown: Grown) -> None:
 
 def test_drift_is_reported_or_repaired_and_there_is_a_way_back(grown: Grown) -> None:
     def value() -> str:
-        return grown.says("config get osd osd_max_backfills").strip()
+        return grown.says("config get osd osd_max_scrubs").strip()
 
     version = grown.declared()["version"]
-    (step,) = grown.change(config={"osd": {"osd max backfills": 3}})
-    assert step["headline"] == "Set osd_max_backfills of osd"
+    (step,) = grown.change(config={"osd": {"osd max scrubs": 3}})
+    assert step["headline"] == "Set osd_max_scrubs of osd"
     grown.wait_until_ready()
-    grown.says("config set osd osd_max_backfills 9")
-    grown.until(lambda: "osd_max_backfills" in str(grown.declared()["drift"]))
+    grown.says("config set osd osd_max_scrubs 9")
+    grown.until(lambda: "osd_max_scrubs" in str(grown.declared()["drift"]))
     assert value() == "9"
     grown.change(drift="repair")
     grown.until(lambda: value() == "3")

@@ -139,11 +139,18 @@ def test_programs_are_run_with_argument_lists(load_agent: LoadAgent) -> None:
     assert agent.ceph_command("nonsense", ["status"])["status"] != 0
 
 
+def no_containers(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The daemons of tools/newer-ceph.sh pass for containers, whose librados would be borrowed."""
+    containers = sys.modules["calamari_agent.containers"]
+    monkeypatch.setattr(containers, "of_process", lambda _: containers.OF_HOST)
+
+
 def test_without_the_bindings_the_ceph_program_serves_and_says_so(
     ceph: CephCluster, load_agent: LoadAgent, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     agent = load_agent()
     monkeypatch.setattr(sys.modules["calamari_agent.mon_client"], "HAS_RADOS", False)
+    no_containers(monkeypatch)
     server, clusters = agent.get_heartbeats()
     assert [item["code"] for item in server["problems"]] == ["no_rados_binding"]
     assert clusters[ceph.fsid]["versions"]["osd_map"] > 0
@@ -161,6 +168,7 @@ def test_without_the_bindings_every_kind_of_change_is_carried_out(
     """`ceph` takes --id, --name and --key for itself: they say who logs in."""
     agent = load_agent()
     monkeypatch.setattr(sys.modules["calamari_agent.mon_client"], "HAS_RADOS", False)
+    no_containers(monkeypatch)
     sure = "--yes-i-really-really-mean-it"
     answer = agent.rados_commands(
         ceph.fsid,
@@ -181,7 +189,10 @@ def test_without_the_bindings_every_kind_of_change_is_carried_out(
             ["config set", {"who": "osd", "name": "osd_max_backfills", "value": "2"}],
             ["config rm", {"who": "osd", "name": "osd_max_backfills"}],
             ["osd pool create", {"pool": "x", "pg_num": 1}],
-            ["osd pool delete", {"pool": "x", "pool2": "x", "sure": sure}],
+            [
+                "osd pool delete",
+                {"pool": "x", "pool2": "x", "yes_i_really_really_mean_it": True, "sure": sure},
+            ],
         ],
     )
     assert answer["error"] is False, answer

@@ -8,6 +8,7 @@ from typing import Any
 
 import pytest
 
+from tests.fixtures.release import ceph_release
 from tests.fixtures.stack import Calamari
 
 from .changes import accepted
@@ -85,7 +86,8 @@ def test_any_steps_come_back_as_they_went_in(calamari: Calamari) -> None:
         assert told[name]["steps"] == [as_ceph_prints(step) for step in steps]
         assert (told[name]["min_size"], told[name]["max_size"]) == (2, 7)
         assert told[name]["type"] == {"replicated": 1, "erasure": 3}[kinds[name]]
-        assert told[name]["rule_id"] == shown[name]["id"] == told[name]["ruleset"]
+        assert told[name]["rule_id"] == shown[name]["id"] == shown[name]["ruleset"]
+        assert ceph_release() > 16 or told[name]["ruleset"] == shown[name]["id"]
     assert weights(calamari) == before
 
 
@@ -105,7 +107,10 @@ def test_a_rule_lives_and_dies(calamari: Calamari) -> None:
     row = carried_out(calamari, calamari.admin.patch(f"{path}/9", change))
     assert row["headline"] == "Updating CRUSH rule in ceph"
     told = ceph_rules(calamari)["life2"]
-    assert (told["rule_id"], told["max_size"], told["steps"]) == (9, 4, steps)
+    assert (told["rule_id"], told["steps"]) == (9, steps)
+    assert told.get("max_size") == (4 if ceph_release() == 16 else None), (
+        "later rules have no sizes"
+    )
     assert "life" not in ceph_rules(calamari)
 
     row = carried_out(calamari, calamari.admin.delete(f"{path}/9"))
@@ -136,6 +141,8 @@ def test_a_rule_may_be_named_by_what_it_is_for(calamari: Calamari) -> None:
 
 def test_a_rule_that_never_comes_to_an_end_fails_in_the_monitors_words(calamari: Calamari) -> None:
     """They try a rule for 5 s; that this time was over is no doubt about what they have done."""
+    if ceph_release() > 16:
+        pytest.skip("newer monitors take this rule")
     endless = {"op": "set_choose_tries", "num": 2**31 - 1}
     steps = [endless, TAKE, {"op": "choose_firstn", "num": 9, "type": "osd"}, EMIT]
     body = {"name": "endless", "type": "replicated", "steps": steps}

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 import pytest
 
+from tests.fixtures.release import ceph_release
 from tests.fixtures.stack import Calamari
 
 from .changes import carried_out, ceph_json, ceph_pools, create_pool, wait_until_it_knows_enough
@@ -82,6 +83,8 @@ def test_more_placement_groups_than_the_monitors_allow_are_refused_in_their_word
     reply = calamari.admin.patch(path, {"pg_num": limit + 1})
     assert reply.status_code == 400
     assert reply.json()["pg_num"] == [f"Must be less than or equal to {limit}"]
+    if ceph_release() > 16:
+        return  # they count by CRUSH rule, which Calamari leaves to them
     # 60,000 placement groups of 10 copies are more than 100,000 for each of three OSDs.
     reply = calamari.admin.patch(path, {"pg_num": 60000, "size": 10})
     assert reply.status_code == 400

@@ -17,7 +17,7 @@ from .kit import DONE, States, Ui
 
 pytestmark = pytest.mark.slow
 
-OPTION = "osd_max_backfills"
+OPTION = "osd_max_scrubs"
 NO_PAGE: dict[str, Any] = {"count": 0, "next": None, "previous": None, "results": []}
 
 
@@ -52,7 +52,7 @@ def test_an_option_is_found_set_undone_and_followed(
     ui: Ui, calamari: Calamari, no_option: None
 ) -> None:
     ui.open("configuration")
-    ui.page.get_by_label("Filter options").fill("concurrent backfills osd_max")
+    ui.page.get_by_label("Filter options").fill("concurrent scrubs osd_max")
     row = ui.page.get_by_role("row").filter(
         has=ui.page.get_by_role("button", name=OPTION, exact=True)
     )

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from pathlib import Path
 
 from calamari_demo import processes
@@ -29,10 +28,11 @@ class Switch:
         log = self._directory / "switch.log"
         argv = ["unshare", "--net", "sleep", "infinity"]
         holder = processes.spawn(self._directory, SWITCH, argv, log=log)
-        ours = os.readlink("/proc/self/ns/net")
 
         def made() -> bool:
-            return os.readlink(f"/proc/{holder.pid}/ns/net") != ours
+            # Its mark cannot be read while it turns from `unshare` into `sleep`
+            name = Path(f"/proc/{holder.pid}/comm").read_text()
+            return name == "sleep\n" and processes.mark_of(holder.pid) is not None
 
         if not processes.wait_until(made, 10, 0.002):
             raise DemoError(f"The rack has no network: {log.read_text().strip()}")

@@ -8,6 +8,8 @@ import uuid
 from collections.abc import Mapping
 from pathlib import Path
 
+from calamari_demo.ceph_birth import MGR_MODULES, hide_bcrypt
+
 EMPTY = ("etc/ceph", "var/lib/ceph", "var/log/ceph", "root", "home")
 """Directories that hide what the machine has there."""
 
@@ -24,6 +26,7 @@ def furnish(upper: Path, fqdn: str, addresses: Mapping[str, str]) -> None:
         os.setxattr(path, "trusted.overlay.opaque", b"y")
         if place.startswith("var"):
             shutil.chown(path, "ceph", "ceph")
+    hide_bcrypt(upper / MGR_MODULES.relative_to("/"))
     known = {"localhost": "127.0.0.1", **addresses}
     lines = [f"{address}\t{name} {name.split('.')[0]}\n" for name, address in known.items()]
     files = {

@@ -283,7 +283,7 @@ class ProgramClient(MonClient):
             elif isinstance(value, list):
                 words += [str(item) for item in value]
             elif str(value).startswith("--yes-i-really"):
-                words.append(str(value))
+                words += [] if value in words else [value]  # it may have come as a flag, too
             elif place > placed:
                 words.append(f"--{key}={value}")
             elif isinstance(value, str) and value.startswith("-"):
