@@ -2,15 +2,24 @@
 
 from __future__ import annotations
 
+import os
+import sys
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
+import hypothesis
 import pytest
 from xdist.remote import Producer
 from xdist.scheduler import LoadFileScheduling
 
 HOSTS = "tests/hosts/"
+
+# The same cases in each run, and none fails because the machine is busy
+hypothesis.settings.load_profile("ci")
+
+if Path(sys.prefix, "bin/node").exists():  # the machine has none that is new enough
+    os.environ["PATH"] = f"{sys.prefix}/bin:{os.environ['PATH']}"
 
 pytest_plugins = [
     "tests.fixtures.ceph",

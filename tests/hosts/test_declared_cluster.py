@@ -23,18 +23,18 @@ def test_drift_is_reported_or_repaired_and_there_is_a_way_back(grown: Grown) -> 
     def value() -> str:
         return grown.says("config get osd osd_max_scrubs").strip()
 
-    version = grown.declared()["version"]
-    (step,) = grown.change(config={"osd": {"osd max scrubs": 3}})
+    version, default = grown.declared()["version"], value()
+    (step,) = grown.change(config={"osd": {"osd max scrubs": 5}})
     assert step["headline"] == "Set osd_max_scrubs of osd"
     grown.wait_until_ready()
     grown.says("config set osd osd_max_scrubs 9")
     grown.until(lambda: "osd_max_scrubs" in str(grown.declared()["drift"]))
     assert value() == "9"
     grown.change(drift="repair")
-    grown.until(lambda: value() == "3")
+    grown.until(lambda: value() == "5")
     assert "+drift: repair" in grown.admin.get("cluster_spec/lab/history").json()[0]["difference"]
     assert grown.admin.post("cluster_spec/lab/revert", {"version": version}).status_code == 200
-    grown.until(lambda: value() == "1")
+    grown.until(lambda: value() == default)
     assert grown.admin.put("cluster_spec/lab", {"document": tutorial()[0]}).status_code == 304
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any
@@ -128,7 +129,8 @@ def test_it_is_marked_out_lost_destroyed_and_purged(calamari: Calamari, doomed: 
 
     refused = command("purge")
     assert (refused.status_code, refused.json()["code"]) == (409, "conflict")
-    assert f"OSD(s) {doomed}" in refused.json()["detail"]
+    # Ceph's own words, which depend on whether the manager has heard of all placement groups yet
+    assert re.search(rf"OSD\(s\) {doomed}|pgs have unknown state", refused.json()["detail"])
     assert command("lost").json()["errors"]["confirm"] == ["Required during POST"]
     assert command("lost", confirm=False).status_code == 400
     carried_out(calamari, command("lost", confirm=True))

@@ -12,6 +12,7 @@ from calamari_demo.cluster_spec import Host
 from calamari_demo.salt_cluster import minion_name
 from calamari_demo.salt_master import fingerprint
 from tests.faults.freezing import frozen
+from tests.fixtures.release import ceph_release
 from tests.fixtures.stack import Calamari
 
 from .browser import PATIENCE, violations
@@ -66,7 +67,7 @@ def test_hosts_are_listed_and_one_shows_what_runs_on_it(
     expect(daemons.get_by_role("row").filter(has_text="mon.a")).to_contain_text(
         "running", timeout=PATIENCE
     )
-    expect(ui.card("Host")).to_contain_text("16.", timeout=PATIENCE)
+    expect(ui.card("Host")).to_contain_text(f"{ceph_release()}.", timeout=PATIENCE)
     expect(ui.card("Machine")).to_contain_text("Linux", timeout=DONE)
     ui.page.get_by_role("tab", name="Events").click()
     expect(ui.card("Events").get_by_text(f"Added server {first}")).to_be_visible(timeout=PATIENCE)
@@ -167,7 +168,7 @@ def test_monitors_and_managers_are_shown_with_their_clocks_and_hosts(
     row = ui.row(f"mon.{leader}")
     expect(row).to_contain_text("leader")
     # From the monitors themselves.
-    expect(row).to_contain_text("16.", timeout=DONE)
+    expect(row).to_contain_text(f"{ceph_release()}.", timeout=DONE)
     expect(row).to_contain_text(" ms")
     expect(ui.button("Sessions")).to_be_visible()
     expect(ui.row("mgr.x")).to_contain_text("active", timeout=DONE)

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import os
 import subprocess
-import sys
 
 import pytest
 
@@ -18,8 +16,6 @@ def test_npm_finds_nothing_wrong_with(script: str) -> None:
     run = subprocess.run(
         ["npm", "run", "--silent", script],
         cwd=UI,
-        # Where the machine has no Node.js, the environment has one
-        env=os.environ | {"PATH": f"{sys.prefix}/bin:{os.environ['PATH']}"},
         capture_output=True,
         text=True,
         timeout=240,

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import errno
 import json
+import re
 import shutil
 import struct
 import subprocess
@@ -16,6 +17,7 @@ import pytest
 from calamari_agent import crush_codec, crush_maps
 from calamari_agent.containers import OF_HOST
 from calamari_agent.crush_codec import NotACrushMap, Rule
+from tests.fixtures.release import ceph_release
 
 pytestmark = [
     pytest.mark.thorough,
@@ -139,7 +141,8 @@ def test_a_map_comes_back_bit_by_bit(compiled: bytes) -> None:
     crush = crush_codec.decode(compiled)
     assert crush_codec.encode(crush) == compiled
     assert crush.rules[1] is None
-    assert crush.rules[2] == Rule(2, 3, 3, 4, [(9, 5, 0), (1, -1, 0), (3, 0, 0), (4, 0, 0)])
+    sizes = (3, 4) if ceph_release() == 16 else (1, 100)  # later ones ignore those of the text
+    assert crush.rules[2] == Rule(2, 3, *sizes, [(9, 5, 0), (1, -1, 0), (3, 0, 0), (4, 0, 0)])
     assert crush.tunables["choose_total_tries"] == 50
 
 
@@ -191,7 +194,7 @@ def test_a_rule_is_changed_in_its_place(compiled: bytes) -> None:
     changed = crush_codec.decode(edited(compiled, rule={"id": 2, "max_size": 9, "name": "3rd"}))
     before = crush_codec.decode(compiled).rules[2]
     assert before is not None
-    assert changed.rules[2] == Rule(2, 3, 3, 9, before.steps)
+    assert changed.rules[2] == Rule(2, 3, before.min_size, 9, before.steps)
     assert changed.rule_names == {0: "first", 2: "3rd"}
 
 
@@ -257,7 +260,7 @@ def test_nor_one_of_a_weight_set_which_the_balancer_makes(tmp_path: Path) -> Non
     text = f"{TEXT}choose_args 18446744073709551615 {{\n {sets}\n}}\n"
     compiled = compile_by_crushtool(tmp_path, with_uneven_weights(text))
     assert crush_maps.compile_text(as_text(compiled), compiled) == compiled
-    changed = as_text(compiled).replace("2.000 ]", "3.000 ]")
+    changed = re.sub(r"2\.0+ ]", "3.000 ]", as_text(compiled))
     crush = crush_codec.decode(crush_maps.compile_text(changed, compiled))
     first = crush_codec.weight_sets(crush)[-1, -2, 0]
     assert struct.unpack_from("<II", crush.rest, first) == (UNEVEN, 3 * 0x10000)

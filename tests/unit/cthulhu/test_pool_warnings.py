@@ -92,4 +92,5 @@ def test_a_change_is_warned_of_by_what_it_changes() -> None:
 
 def test_from_ceph_18_on_a_new_pool_should_name_its_application() -> None:
     assert warned() == warned(release="reef", applications=["rbd"]) == []
-    assert warned(release="reef") == ["applications"]
+    [told] = warned(release="reef")
+    assert told.startswith("applications: ")

@@ -10,6 +10,7 @@ import pytest
 
 from cthulhu.orchestrator.drives import Device, Devices, choose
 from cthulhu.orchestrator.specs import DriveGroupSpec, ServiceSpec
+from tests.fixtures.release import only_with_ceph_16
 
 from .ceph_16 import DriveSelection, inventory, service_spec
 from .disks import disk
@@ -110,6 +111,7 @@ def test_disks_that_are_named_and_not_free_are_left_alone() -> None:
 
 
 def test_disks_are_the_same_json_to_ceph() -> None:
+    only_with_ceph_16()
     devices = [disk("/dev/sdc", ssd=True, device_id="A_1"), disk("/dev/sdb")]
     known = inventory.Devices.from_json(Devices(devices).to_json())
     again = Devices.from_json(known.to_json())

@@ -26,6 +26,7 @@ from cthulhu.orchestrator.specs import (
     PlacementSpec,
     ServiceSpec,
 )
+from tests.fixtures.release import only_with_ceph_16
 
 from .ceph_interface import interface as theirs
 from .small import SmallManager, SmallOrchestrator
@@ -38,6 +39,7 @@ def client_of(orchestrator: Orchestrator | None) -> OrchestratorClientMixin:
 
 
 def test_every_method_of_ceph_16_is_there_and_takes_its_arguments() -> None:
+    only_with_ceph_16()
     for name, method in vars(theirs.Orchestrator).items():
         if name.startswith("_"):
             continue

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from cthulhu.orchestrator.specs import HostPlacementSpec, HostSpec, PlacementSpec, SpecInvalid
+from tests.fixtures.release import only_with_ceph_16
 
 from .ceph_16 import service_spec
 
@@ -33,6 +34,7 @@ TEXTS = [
 
 @pytest.mark.parametrize("text", TEXTS)
 def test_a_text_means_what_it_means_to_ceph(text: str | None) -> None:
+    only_with_ceph_16()
     ours, theirs = PlacementSpec.from_string(text), service_spec.PlacementSpec.from_string(text)
     assert ours.to_json() == theirs.to_json()
     assert ours.pretty_str() == theirs.pretty_str()

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from cthulhu.orchestrator.specs import HostSpec, ServiceSpec, SpecInvalid
+from tests.fixtures.release import only_with_ceph_16
 
 from .ceph_16 import hostspec, service_spec
 
@@ -87,6 +88,7 @@ SPECS: list[dict[str, Any]] = [
 
 @pytest.mark.parametrize("data", SPECS, ids=lambda data: data["service_type"])
 def test_ceph_and_we_read_and_write_the_same(data: dict[str, Any]) -> None:
+    only_with_ceph_16()
     ours = ServiceSpec.from_json(copy.deepcopy(data))
     theirs = service_spec.ServiceSpec.from_json(copy.deepcopy(data))
     assert ours.to_json() == theirs.to_json()
