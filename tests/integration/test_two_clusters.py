@@ -38,7 +38,7 @@ def names(calamari: Calamari, fsid: str) -> set[str]:
 def test_each_cluster_answers_with_its_own_data(calamari: Calamari, second: CephCluster) -> None:
     listed = {row["id"] for row in calamari.admin.get("cluster").json()}
     assert {calamari.fsid, second.fsid} <= listed
-    assert names(calamari, second.fsid) == {"second-only"}
+    assert names(calamari, second.fsid) - {".mgr"} == {"second-only"}
     assert {"rbd", "data"} <= names(calamari, calamari.fsid)
     assert len(calamari.admin.get(f"cluster/{second.fsid}/osd").json()) == 1
     assert len(calamari.admin.get(f"cluster/{calamari.fsid}/osd").json()) == 3

@@ -26,7 +26,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(1800)]
 
 OBJECTS, OBJECT = 16_000, 1024
 """Enough of them that placement groups are of one size."""
-CALM = 4.0
+CALM = 7.0
 """Seconds without recovery after which it is over."""
 MOVING = {"backfill", "backfilling", "backfill_wait", "recovering", "recovery_wait"}
 MOVING |= {"peering", "activating", "creating", "unknown", "stale", "wait"}
@@ -83,6 +83,8 @@ class Bench:
 def ceph(request: pytest.FixtureRequest, new_path: NewPath) -> Iterator[CephCluster]:
     band = ports.claim_band(BAND)
     quick = {"osd_recovery_sleep": "0", "osd_recovery_sleep_hdd": "0", "osd_max_backfills": "8"}
+    # A copy that has moved away, and is not deleted yet, would spare the next step its work
+    quick |= {"osd_delete_sleep_hdd": "0", "osd_delete_sleep_ssd": "0"}
     spec = ClusterSpec(
         base_port=band.start,
         mons=1,
