@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from calamari_agent import api, ceph_conf, containers, mon_client, programs
+from calamari_agent.managing.host import Host
 from calamari_demo import ports, processes
 from calamari_demo.rack.obstacle import obstacle
 from tests.fixtures.containers import Contained
@@ -70,6 +71,10 @@ def test_a_program_of_the_container_has_no_rights_and_cannot_change_the_key(clus
     said = programs.run(tools.command(["sh", "-c", script, cluster.keyring]))["out"]
     assert said.split() == ["65534", "CapEff:", "0" * 16, "NoNewPrivs:", "1"]
     assert cluster.keyring.read_text() == key
+
+
+def test_the_code_that_rewrites_and_removes_ceph_conf_does_not_see_cephadms(cluster, host):
+    assert cluster.fsid not in {conf.fsid for conf in Host.of(host).confs()}
 
 
 def test_the_container_of_another_cluster_is_not_used(host):

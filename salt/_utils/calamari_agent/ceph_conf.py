@@ -117,7 +117,7 @@ def find(settings: Settings) -> tuple[list[ClusterConf], list[Problem]]:
     found: list[ClusterConf] = []
     problems: list[Problem] = []
     paths = {match for pattern in settings.ceph_conf for match in glob.glob(pattern)}
-    more = CONTAINERS_CONF if DEFAULT_CONF in settings.ceph_conf else ()
+    more = CONTAINERS_CONF if settings.containers and DEFAULT_CONF in settings.ceph_conf else ()
     of_containers = [match for pattern in more for match in sorted(glob.glob(pattern))]
     for path in map(Path, [*sorted(paths, key=_rank), *of_containers]):
         try:

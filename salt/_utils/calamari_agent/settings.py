@@ -44,6 +44,8 @@ class Settings:
     devices: tuple[str, ...] | None = None
     """Paths or globs of the disks that it may use. None: all."""
     pki_dir: Path = Path("/etc/salt/pki/minion")
+    containers: bool = True
+    """Whether the ceph.conf files of cephadm and Rook count; never for code that writes them."""
     master: str = ""
     """Where this host finds salt-master, and so Calamari."""
 

@@ -51,6 +51,7 @@ class Host:
     @classmethod
     def of(cls, settings: Settings) -> Host:
         """This host. Whether it may be managed is for `require_managed` to say."""
+        settings = dataclasses.replace(settings, containers=False)
         places = Places(run=settings.run_dir)
         has_systemd = Path("/run/systemd/system").is_dir()  # as sd_booted(3) knows it
         return cls(settings, places, SystemdUnits() if has_systemd else OwnUnits(places.home))
