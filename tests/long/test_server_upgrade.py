@@ -21,7 +21,7 @@ def test_the_services_are_soon_back_with_their_data_and_the_agent_follows(new_pa
         host.online("cd /opt/calamari; git checkout c1b455f; tools/install.sh server")
         host.initialize()
         host.join()
-        host.wait_for(lambda: host.api(f"key/{HOST}")["agent"])
+        host.wait_for(lambda: host.api(f"server/{HOST}"))
         events = {event["id"] for event in host.api("event")["results"]}
 
         host.online("cd /opt/calamari; git checkout -; tools/install.sh server")
@@ -38,5 +38,5 @@ def test_the_services_are_soon_back_with_their_data_and_the_agent_follows(new_pa
         version = host.run(
             "/opt/calamari/.venv/bin/python -c 'import calamari_agent as a; print(a.__version__)'"
         )
-        host.wait_for(lambda: version.strip() in str(host.api(f"key/{HOST}")["agent"]))
+        host.wait_for(lambda: host.api(f"server/{HOST}")["agent"]["version"] == version.strip())
         assert took <= 10
