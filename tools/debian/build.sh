@@ -4,6 +4,7 @@
 set -euo pipefail
 [ -e /etc/dpkg/dpkg.cfg.d/throwaway ] || { echo "this takes /opt/calamari apart: use make packages" >&2; exit 2; }
 cd /opt/calamari
+[ -z "${PIP_INDEX_URL:-}" ] || export UV_DEFAULT_INDEX=$PIP_INDEX_URL
 tools/install.sh package
 say() { .venv/bin/python -c "$1"; }
 . /etc/os-release
@@ -30,7 +31,7 @@ agent=/opt/calamari-agent
 # It sees the distribution's librados
 /usr/bin/python3 -m venv --without-pip --system-site-packages $agent
 mapfile -t names < <(cd webapp/calamari_web/bootstrap && /usr/bin/python3 -c 'import needs; print(*needs.MINION_PACKAGES, sep="\n")')
-.venv/bin/uv pip install --quiet --python $agent --offline --no-deps --compile-bytecode --link-mode copy \
+.venv/bin/uv pip install --quiet --python $agent --system-certs --no-deps --compile-bytecode --link-mode copy \
   -c requirements/run.txt salt "${names[@]}"
 say "import runpy; print(runpy.run_path('webapp/calamari_web/bootstrap/minion.py')['UNIT'].format(environment='$agent'))" |
   sed 1d >"$stage/usr/lib/systemd/system/salt-minion.service"
