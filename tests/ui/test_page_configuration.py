@@ -201,13 +201,13 @@ def test_a_tab_has_its_own_order_and_filter(ui: Ui) -> None:
     ui.button("Ends").click(timeout=PATIENCE)
     expect(page).to_have_url(re.compile("sort=left"))
     page.get_by_role("tab", name="Options").click()
-    page.get_by_label("Filter options").fill("osd_max_backfills", timeout=PATIENCE)
+    page.get_by_label("Filter options").fill("osd_max_scrubs", timeout=PATIENCE)
     expect(page.get_by_role("button", name=OPTION, exact=True)).to_be_visible(timeout=PATIENCE)
     page.get_by_role("tab", name="Flags").click()
     expect(page).to_have_url(re.compile("sort=left"))
     expect(page.get_by_label("Filter flags")).to_have_value("")
     # Somebody may have been sent such an address.
-    ui.open("configuration?sort=left&find=osd_max_backfills")
+    ui.open("configuration?sort=left&find=osd_max_scrubs")
     expect(page.get_by_role("button", name=OPTION, exact=True)).to_be_visible(timeout=PATIENCE)
 
 
