@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import os
 import shutil
+import signal
 import subprocess
 import tempfile
 from pathlib import Path
@@ -73,3 +74,22 @@ def test_root_installs_them_without_services_and_leaves_no_setting_behind(tree: 
     assert (tree / "no-cluster").read_text() == "create_main_cluster = false\n"
     assert policy.exists() == before
     assert not Path("/etc/postgresql-common/createcluster.d/calamari.conf").exists()
+
+
+def test_ctrl_c_ends_what_it_does_in_the_background_too(tree: Path) -> None:
+    (tree / "bin/dpkg-query").write_text("#!/bin/sh\necho installed\n")
+    # The first program that the work in the background calls
+    slow = tree / "bin/sha256sum"
+    slow.write_text("#!/bin/sh\necho working >&2\nexec sleep 100\n")
+    slow.chmod(0o755)
+    with subprocess.Popen(
+        ["env", "--default-signal=INT", tree / "tools/install.sh", "run"],
+        env={**os.environ, "PATH": f"{tree}/bin:{os.environ['PATH']}"},
+        stderr=subprocess.PIPE,
+        text=True,
+        start_new_session=True,
+    ) as script:
+        assert "working\n" in script.stderr
+        os.killpg(script.pid, signal.SIGINT)
+        script.communicate(timeout=30)
+    assert script.returncode == -signal.SIGINT
