@@ -176,7 +176,7 @@ class SaltMaster(ABC):
         return sum(row[2].endswith(port) and row[3] == established for row in rows)
 
 
-PROGRAMS = {"salt-minion": REPOSITORY / "minion/lean_minion.py"}
+PROGRAMS = {"salt-minion": REPOSITORY / "minion/lean_salt_minion.py"}
 
 
 def program_words(program: str, config_dir: Path) -> list[str]:

@@ -67,7 +67,12 @@ def n4(hosts: dict[str, RackHost]) -> RackHost:
 
 def minion_of(host: RackHost) -> str:
     """The process id of a host's salt-minion, if it runs."""
-    return host.run("pgrep", "--parent", "1", "--full", "lean_minion", check=False).stdout
+    return host.run("pgrep", "--parent", "1", "--full", "lean_salt_minion", check=False).stdout
+
+
+def test_salt_lists_a_job_that_runs_on_a_host(rack: Rack, n1: RackHost) -> None:
+    jid = rack.salt.salt("--async", n1.fqdn, "test.sleep", "120").split()[-1]
+    assert "test.sleep" in rack.salt.salt("--timeout=50", n1.fqdn, "saltutil.find_job", jid)
 
 
 def test_a_new_host_knows_nothing_of_the_machines_clusters_and_people(n1: RackHost) -> None:

@@ -35,7 +35,7 @@ mapfile -t names < <(cd webapp/calamari_web/bootstrap && /usr/bin/python3 -c 'im
   -c requirements/run.txt salt "${names[@]}"
 say "import runpy; print(runpy.run_path('webapp/calamari_web/bootstrap/minion.py')['UNIT'].format(environment='$agent'))" |
   sed 1d >"$stage/usr/lib/systemd/system/salt-minion.service"
-cp minion/lean_minion.py $agent/bin/salt-minion-lean
+cp minion/lean_salt_minion.py $agent/bin/salt-minion-lean
 ln -s $agent/bin/salt-{minion,call} "$stage/usr/bin/"
 pack $agent
 

@@ -200,11 +200,7 @@ class JournalledRunner(Driver):
         """
         minion_id = self.request.record.minion_id or ""
         try:
-            state, result = self._outcome(minion_id, forbid=True)
-            if state == "started" and not (raised is None and self._is_running(minion_id)):
-                # It may have come to its end just now: look again.
-                state, result = self._outcome(minion_id, forbid=False)
-                state = "interrupted" if state == "started" else state
+            state, result = self._outcome(minion_id)
         except (NoAnswer, JobFailed, GatewayError) as error:
             self._doubt(f"{minion_id} does not say whether this was done: {error}")
             return
@@ -214,17 +210,18 @@ class JournalledRunner(Driver):
             self._fail("agent_error", raised)
         elif state == "forbidden":
             self._move(State.NEW, status=f"Not executed by {minion_id}; trying again")
-        elif state == "interrupted":
+        elif state == "started" and (self._lost or raised is not None):
+            # The journal knows the process. Salt's list of jobs may lack one that still works.
             self._decide(f"The agent on {minion_id} died while it executed this")
         elif state == "started" and self.request.state is State.UNKNOWN:
             self._move(State.SUBMITTED, status="Running")
 
-    def _outcome(self, minion_id: str, forbid: bool) -> tuple[str, Any]:
+    def _outcome(self, minion_id: str) -> tuple[str, Any]:
         """State and result of our key in the minion's journal. Raises NoAnswer or JobFailed."""
         answer = self._jobs.run(
             minion_id,
             "ceph.request_outcome",
-            [self.request.key, forbid],
+            [self.request.key, True],  # and forbid it if it is absent
             timeout=driver.ASK_TIMEOUT,
             resume=True,
         )
@@ -232,11 +229,6 @@ class JournalledRunner(Driver):
             raise JobFailed(f"request_outcome answered {answer!r:.200}")
         self._lost = bool(answer.get("lost"))
         return str(answer["state"]), answer.get("result")
-
-    def _is_running(self, minion_id: str) -> bool:
-        """Does any process on the minion still work on our job? No answer counts as yes."""
-        jid = self.request.record.jid or ""
-        return self._jobs.still_runs(jid, minion_id, driver.ASK_TIMEOUT)
 
     def _executed(self, result: Any) -> None:
         if not isinstance(result, dict) or "error" not in result:

@@ -87,10 +87,6 @@ class ProgramRunner(EndingRunner):
         if not self._is_being_cancelled:
             self._ask()
 
-    def _is_running(self, minion_id: str) -> bool:
-        """The job ended when the program began; the journal knows the program's keeper."""
-        return not self._lost
-
     def _executed(self, result: Any) -> None:
         ended = _ending(result)
         if ended is not None:

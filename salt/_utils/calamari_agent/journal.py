@@ -57,7 +57,12 @@ class Journal:
             self._create(path, {"state": "forbidden", "at": time.time()})
         mine = {"state": "started", "at": time.time(), "by": _process(os.getpid())}
         if self._create(path, mine):
-            result = action()
+            try:
+                result = action()
+            except BaseException:
+                # Lost, although the process lives on where Salt runs its jobs in threads
+                self._replace(path, {**mine, "by": {"pid": os.getpid()}})
+                raise
             self._replace(path, {**mine, "state": "finished", "result": result})
             return result
         entry = self._settled(path, 60.0)

@@ -99,6 +99,12 @@ def test_a_request_whose_executor_died_is_not_executed_again(settings: Settings)
     }
 
 
+def test_one_that_raised_is_lost_although_its_process_lives(settings: Settings) -> None:
+    with pytest.raises(ZeroDivisionError):
+        Journal(settings).execute("k", lambda: {"share": 1 / 0}, refused)
+    assert Journal(settings).outcome("k", forbid=False)["lost"]
+
+
 def test_entries_are_forgotten_after_seven_days(settings: Settings) -> None:
     Journal(settings).execute("old", lambda: {}, refused)
     path = settings.state_dir / "requests" / "old.json"

@@ -94,6 +94,7 @@ class SimulatedMinion:
         """Where the next execution is cut off: "begun", when its "effect" is there, or "finished"
         but not yet returned."""
         self.slow = 0.0
+        self.lists_jobs = True
         self.versions_known = True
         self.raises: str | None = None
 
@@ -109,7 +110,7 @@ class SimulatedMinion:
         if function == "ceph_daemon.trial":
             return self._failure(errno.EADDRINUSE, REJECTED)
         if function == "saltutil.find_job":
-            return {"jid": arg[0]} if arg[0] in self.running else {}
+            return {"jid": arg[0]} if arg[0] in self.running and self.lists_jobs else {}
         if function == "saltutil.kill_job":
             return None
         raise AssertionError(function)
@@ -125,7 +126,7 @@ class SimulatedMinion:
                 return known["result"]
             code = errno.ECANCELED if known["state"] == "forbidden" else errno.EOWNERDEAD
             return self._failure(code, known["state"])
-        self.journal[key] = {"state": "started"}
+        self.journal[key] = {"state": "started", "by": jid}
         self.running.add(jid)
         try:
             self._maybe_die("begun")
@@ -164,7 +165,8 @@ class SimulatedMinion:
         if forbid:
             self.journal.setdefault(key, {"state": "forbidden"})
         entry = self.journal.get(key, {"state": "absent"})
-        return {"state": entry["state"], "result": entry.get("result")}
+        lost = entry["state"] == "started" and entry["by"] not in self.running
+        return {"state": entry["state"], "result": entry.get("result"), "lost": lost}
 
     def _failure(self, code: int, words: str) -> dict[str, Any]:
         return {

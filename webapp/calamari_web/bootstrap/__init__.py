@@ -53,7 +53,7 @@ def script(request: HttpRequest, master: MasterStatus) -> str:
         "ret_port": str(master.ret_port),
         "url": request.build_absolute_uri("/bootstrap"),
         "minion_conf": MINION_CONF.read_text(),
-        "program": (TREE / "minion/lean_minion.py").read_text(),
+        "program": (TREE / "minion/lean_salt_minion.py").read_text(),
         "salt": version("salt"),
         "packages": " ".join(f"{name}=={version(name)}" for name in MINION_PACKAGES),
     }

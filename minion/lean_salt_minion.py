@@ -2,6 +2,8 @@
 
 Salt has no settings for what is changed here. This runs only in environments that Calamari has made, with
 the server's version of Salt; `make bench ARGS=idle_host` compares it with Salt's own program.
+
+Keep "salt" in its name: Salt forgets a running job whose command line lacks that word.
 """
 
 import functools
