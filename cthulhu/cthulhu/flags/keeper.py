@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import logging
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from datetime import datetime
 from typing import TYPE_CHECKING
 from uuid import uuid4
@@ -58,6 +59,8 @@ class FlagKeeper:
         self._holds: dict[Key, FlagHold] = {}
         self._settled: set[str] = set()
         """Requests that are known to have ended well: they need not be looked up again."""
+        self._submitting: set[str] = set()
+        """Requests that a hold names already, and that are not in the journal yet."""
         self._retry_at: dict[Key, float] = {}
 
     def restore(self) -> None:
@@ -81,31 +84,41 @@ class FlagKeeper:
         self, fsid: str, place: Place, reason: str, expires_at: datetime | None, caller: Caller
     ) -> str:
         """Set a flag, or take over one that is set; returns the id of the request."""
-        identifier = str(uuid4())
-        before = self._holds.get((fsid, place))
-        hold = FlagHold(
-            fsid, *place, reason, caller.user, now(), expires_at, set_request=identifier
-        )
-        self._keep(hold)
-        plan = place.plan(True, self._cluster_of(fsid).name, reason)
-        try:
-            return self._requests.submit(fsid, plan, caller, identifier)
-        except BaseException:
-            if before is None:
-                self._drop(hold)
-            else:
-                self._keep(before)
-            raise
+        with self._new_request() as identifier:
+            before = self._holds.get((fsid, place))
+            hold = FlagHold(
+                fsid, *place, reason, caller.user, now(), expires_at, set_request=identifier
+            )
+            self._keep(hold)
+            plan = place.plan(True, self._cluster_of(fsid).name, reason)
+            try:
+                return self._requests.submit(fsid, plan, caller, identifier)
+            except BaseException:
+                if before is None:
+                    self._drop(hold)
+                else:
+                    self._keep(before)
+                raise
 
     def unset(self, fsid: str, place: Place, caller: Caller) -> str:
         """Unset a flag; returns the id of the request. The hold ends with the flag."""
+        with self._new_request() as identifier:
+            hold = self._holds.get((fsid, place))
+            if hold is not None:
+                hold.unset_request = identifier
+                self._keep(hold)
+            plan = place.plan(False, self._cluster_of(fsid).name)
+            return self._requests.submit(fsid, plan, caller, identifier)
+
+    @contextmanager
+    def _new_request(self) -> Iterator[str]:
+        """Its id. The ticker runs while we wait for the disk, and must not take it for lost."""
         identifier = str(uuid4())
-        hold = self._holds.get((fsid, place))
-        if hold is not None:
-            hold.unset_request = identifier
-            self._keep(hold)
-        plan = place.plan(False, self._cluster_of(fsid).name)
-        return self._requests.submit(fsid, plan, caller, identifier)
+        self._submitting.add(identifier)
+        try:
+            yield identifier
+        finally:
+            self._submitting.remove(identifier)
 
     def forget_cluster(self, fsid: str) -> None:
         self._holds = {key: hold for key, hold in self._holds.items() if key[0] != fsid}
@@ -169,6 +182,8 @@ class FlagKeeper:
 
     def _phase(self, request_id: str) -> str:
         """pending, complete, failed or cancelled; `lost` when the journal has no such request."""
+        if request_id in self._submitting:
+            return "pending"
         if request_id in self._settled:
             return "complete"
         try:

@@ -34,10 +34,12 @@ class Requests:
         self.phases: dict[str, str] = {}
         self.plans: list[Plan] = []
         self.broken = False
+        self.meanwhile = lambda: None
 
     def submit(self, fsid: str, plan: Plan, caller: Caller, identifier: str) -> str:
         if self.broken:
             raise RuntimeError("no database")
+        self.meanwhile()
         self.phases[identifier] = "new"
         self.plans.append(plan)
         return identifier
@@ -121,6 +123,23 @@ def test_an_expired_flag_is_unset_once(setting: Setting) -> None:
         ("INFO", "Flag noout of cluster 'ceph' has expired (set by admin: why)")
     ]
     assert setting.world.store.run(table.load) == []
+
+
+def test_a_look_while_the_request_is_being_written_keeps_the_end_of_a_flag(
+    setting: Setting,
+) -> None:
+    setting.requests.meanwhile = setting.look
+    setting.end(setting.set(-1), "complete", "noout")
+    setting.look()
+    assert setting.unsetting in setting.requests.phases
+
+
+def test_such_a_look_does_not_make_our_unsetting_one_by_hand(setting: Setting) -> None:
+    setting.end(setting.set(), "complete", "noout")
+    setting.requests.meanwhile = setting.look
+    setting.end(setting.keeper.unset(FSID, NOOUT, ADMIN))
+    setting.look()
+    assert (setting.hold, setting.world.events()) == (None, [])
 
 
 def test_nothing_ends_before_it_has_been_set(setting: Setting) -> None:
