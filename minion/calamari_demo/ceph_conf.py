@@ -70,6 +70,8 @@ def cluster_conf(
             "mon_allow_pool_delete": "true",
             "auth_allow_insecure_global_id_reclaim": "false",
             "mon_warn_on_pool_no_redundancy": "false",
+            # Ceph 16 may keep a message from an election as a slow op until the monitor restarts
+            "mon_op_complaint_time": "86400",
             # a full disk of the machine is not what this cluster is to warn about
             "mon_data_avail_warn": "2",
             "mon_data_avail_crit": "1",

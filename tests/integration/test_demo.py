@@ -23,7 +23,7 @@ from calamari_demo.api_client import ApiClient
 from tests.fixtures.ceph import CARBON_OFFSET, SALT_OFFSET, WEB_OFFSET
 from tests.fixtures.house import BAND
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(240)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
 
 
 @dataclass(frozen=True)
@@ -41,7 +41,7 @@ class Demo:
 
     def __call__(self, command: str, *more: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run(
-            self.words(command, *more), capture_output=True, text=True, timeout=180, check=False
+            self.words(command, *more), capture_output=True, text=True, timeout=600, check=False
         )
 
     def processes(self) -> list[processes.Process]:

@@ -156,7 +156,7 @@ def test_it_is_marked_out_lost_destroyed_and_purged(calamari: Calamari, doomed: 
     assert doomed not in {osd["osd"] for osd in ceph_json(calamari, "osd", "dump")["osds"]}
     assert all(found["id"] != doomed for found in ceph_json(calamari, "osd", "tree")["nodes"])
     assert calamari.admin.get(calamari.cluster_path(f"osd/{doomed}")).status_code == 404
-    events = calamari.admin.get(calamari.cluster_path("event?page_size=100")).json()["results"]
+    events = calamari.admin.get(calamari.cluster_path("event?page_size=1000")).json()["results"]
     server = calamari.cluster.host_of(f"osd.{doomed}").fqdn
     told = {event["message"] for event in events}
     assert f"OSD ceph.{doomed} (on {server}) removed from the cluster map" in told

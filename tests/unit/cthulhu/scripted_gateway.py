@@ -66,7 +66,7 @@ class ScriptedGateway:
         payload = {
             "fsid": fsid,
             "name": "ceph",
-            "period": 5,
+            "period": 600,  # it does not report again by itself
             "leader": True,
             "versions": versions or {},
             "objects": objects,
