@@ -117,11 +117,17 @@ def test_an_osd_that_is_up_cannot_be_ended(calamari: Calamari, command: str) -> 
     assert (reply.status_code, reply.json()["detail"]) == (403, f"{command} not valid on 0")
 
 
-def test_it_is_marked_out_lost_destroyed_and_purged(calamari: Calamari, doomed: int) -> None:
+def test_it_is_marked_out_lost_destroyed_and_purged(
+    calamari: Calamari, doomed: int, pool_name: str
+) -> None:
     def command(name: str, **body: Any) -> Any:
         path = calamari.cluster_path(f"osd/{doomed}/command/{name}")
         return calamari.admin.post(path, body)
 
+    # Of older pools the former holders may still have whole copies: nothing would be missed of it
+    pool = {"name": pool_name, "pg_num": 32}
+    carried_out(calamari, calamari.admin.post(calamari.cluster_path("pool"), pool))
+    calamari.cluster.wait_for_health()
     calamari.cluster.stop_daemon(f"osd.{doomed}")
     calamari.wait_for(lambda: not row(calamari, doomed)["up"], 60)
     down, endings = row(calamari, doomed), ["lost", "destroy", "purge", "move"]
