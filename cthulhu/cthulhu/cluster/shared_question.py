@@ -67,9 +67,10 @@ class SharedQuestion:
         try:
             ask()
         except CalamariError as error:
-            ended = time.monotonic()
-            self._rests_until = ended + min(REST, ended - began)
-            self._mark = mark
+            if tells_nothing(error):
+                ended = time.monotonic()
+                self._rests_until = ended + min(REST, ended - began)
+                self._mark = mark
             return error.with_traceback(None)
         return None
 

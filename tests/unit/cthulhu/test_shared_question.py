@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import errno
-import time
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Any
+from unittest import mock
 
 import gevent
 import msgspec
@@ -16,6 +18,7 @@ from cthulhu.cluster.shared_question import SharedQuestion
 from cthulhu.errors import CommandRefused, NoReply
 from cthulhu.rpc.cluster_calls import Answer, ClusterCalls
 
+from .pretend_hosts import wait_for
 from .rpc_calls import Service
 from .world import FSID, mon_map
 
@@ -24,22 +27,27 @@ STATS = {
     "pools": [],
 }
 
-NOBODY_WAITS = 15.0
-"""Half of what many would need together if each waited for PATIENCE."""
-MANY = 150
-
 
 class Cluster:
-    """Answers when it is told to, and counts how often it was asked."""
+    """Answers when it is told to, and counts how often it was asked.
+
+    It has the clock too, so that a question takes what the test says, however busy the machine is.
+    """
 
     def __init__(self) -> None:
         self.asked = 0
         self.answers = Event()
         self.error: Exception | None = None
         self.current = False
+        self.takes = 0.0
+        self.now = 0.0
+
+    def monotonic(self) -> float:
+        return self.now
 
     def ask(self, *_: Any, **__: Any) -> list[Any]:
         self.asked += 1
+        self.now += self.takes
         self.answers.wait()
         if self.error is not None:
             raise self.error
@@ -49,8 +57,18 @@ class Cluster:
 
 @pytest.fixture
 def silent(monkeypatch: pytest.MonkeyPatch) -> Cluster:
-    monkeypatch.setattr(shared_question, "PATIENCE", 0.2)
-    return Cluster()
+    monkeypatch.setattr(shared_question, "PATIENCE", 3600.0)
+    cluster = Cluster()
+    monkeypatch.setattr(shared_question, "time", cluster)
+    return cluster
+
+
+@contextmanager
+def patience_running_out(cluster: Cluster) -> Iterator[None]:
+    """Within, it is short. Who waited anew afterwards would outlast the test."""
+    with mock.patch.object(shared_question, "PATIENCE", 0.05):
+        yield
+    cluster.now += shared_question.PATIENCE
 
 
 def settle(question: SharedQuestion, cluster: Cluster, **words: Any) -> bool:
@@ -60,7 +78,7 @@ def settle(question: SharedQuestion, cluster: Cluster, **words: Any) -> bool:
 def test_all_who_want_to_know_wait_for_one_question(silent: Cluster) -> None:
     question = SharedQuestion()
     readers = [gevent.spawn(settle, question, silent, has_older=False) for _ in range(5)]
-    gevent.sleep(0.01)
+    gevent.idle()
     silent.answers.set()
     assert [reader.get(timeout=20) for reader in readers] == [True] * 5
     assert silent.asked == 1
@@ -68,13 +86,12 @@ def test_all_who_want_to_know_wait_for_one_question(silent: Cluster) -> None:
 
 def test_who_has_an_older_answer_does_not_wait_for_a_silent_cluster(silent: Cluster) -> None:
     question = SharedQuestion()
+    with patience_running_out(silent):
+        assert not settle(question, silent)
     assert not settle(question, silent)
-    began = time.monotonic()
-    assert not any(settle(question, silent) for _ in range(MANY))
-    assert time.monotonic() - began < NOBODY_WAITS
     assert silent.asked == 1
     silent.answers.set()
-    gevent.sleep(0.01)
+    gevent.idle()
     assert settle(question, silent)
     assert silent.asked == 1  # what came late serves the next ones
 
@@ -84,7 +101,8 @@ def test_a_cluster_that_was_silent_is_left_alone_until_there_is_a_sign_of_it(
 ) -> None:
     question = SharedQuestion()
     silent.error = NoReply("silent")
-    gevent.spawn_later(0.1, silent.answers.set)
+    silent.takes = 5.0
+    silent.answers.set()
     assert not settle(question, silent, mark=1)
     assert not settle(question, silent, mark=1)
     assert silent.asked == 1
@@ -92,11 +110,20 @@ def test_a_cluster_that_was_silent_is_left_alone_until_there_is_a_sign_of_it(
     assert settle(question, silent, mark=2)
 
 
+def test_a_refusal_is_no_silence_and_the_next_reader_is_told_it_too(silent: Cluster) -> None:
+    question = SharedQuestion()
+    silent.error, silent.takes = CommandRefused(errno.EACCES, "access denied"), 5.0
+    silent.answers.set()
+    for _ in range(2):
+        with pytest.raises(CommandRefused):
+            settle(question, silent)
+
+
 def test_an_error_is_told_to_everybody_who_has_nothing_else(silent: Cluster) -> None:
     question = SharedQuestion()
     silent.error = NoReply("silent")
     readers = [gevent.spawn(settle, question, silent, has_older=False) for _ in range(3)]
-    gevent.sleep(0.01)
+    gevent.idle()
     silent.answers.set()
     gevent.joinall(readers, timeout=20)
     assert [type(reader.exception) for reader in readers] == [NoReply] * 3
@@ -126,13 +153,11 @@ def test_the_last_rows_are_served_as_stale_while_the_cluster_is_silent(
     assert not stale
     silent.answers.clear()
     service.manager.cluster(FSID).changes += 1
+    with patience_running_out(silent):
+        assert read(calls, service) == (rows, True)
     assert read(calls, service) == (rows, True)
-    began = time.monotonic()
-    assert [read(calls, service) for _ in range(MANY)] == [(rows, True)] * MANY
-    assert time.monotonic() - began < NOBODY_WAITS
     silent.answers.set()
-    gevent.sleep(0.01)
-    assert read(calls, service) == (rows, False)
+    wait_for(lambda: read(calls, service) == (rows, False))
 
 
 def test_ceph_s_own_time_out_is_silence_too_and_other_errors_are_not(
