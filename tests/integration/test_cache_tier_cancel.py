@@ -57,7 +57,7 @@ def test_a_removal_shows_what_is_left_and_a_cancel_ends_the_flush(
 
         left = f"Emptying the cache: {OBJECTS} of {OBJECTS} objects are left"
         calamari.wait_for(lambda: status() == left, 60, why=left)
-        assert running_flushes(calamari, cache_name)
+        calamari.wait_for(lambda: running_flushes(calamari, cache_name), 60, why="the flush runs")
         row = calamari.admin.post(f"request/{request_id}/cancel").json()
         assert (row["phase"], row["status"].partition(" on ")[0]) == (
             "submitted",

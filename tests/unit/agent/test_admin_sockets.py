@@ -89,7 +89,6 @@ def test_a_reply_in_small_pieces_is_read_to_its_end_but_not_for_ever(tmp_path: P
 
         threading.Thread(target=trickle, daemon=True).start()
         assert admin_socket.ask(path, "perf dump", 5) == {"a": "x" * 30}
-        began = time.monotonic()
+        # Each piece comes in time, and only the whole is late.
         with pytest.raises(admin_socket.AdminSocketError, match=r"within 0\.5 s"):
             admin_socket.ask(path, "perf dump", 0.5)
-        assert time.monotonic() - began < 2

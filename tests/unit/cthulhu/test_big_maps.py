@@ -238,7 +238,9 @@ def test_readers_see_the_former_map_or_the_new_one_with_its_servers(
     looker = gevent.spawn(look)
     cluster.hear(versions={"osd_map": 2})
     cluster.wait_for(2)
-    gevent.sleep(0.05)
+    before = turns
+    while turns == before and not looker.dead:
+        gevent.sleep(0.01)
     looker.kill()
     assert looker.successful()
     assert seen == {(1, 1, 1), (2, 0, 0)}

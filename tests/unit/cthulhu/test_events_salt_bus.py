@@ -41,7 +41,7 @@ def test_an_event_has_the_original_s_tag_and_data(bus: Bus, cluster: ClusterStat
     cluster.receive(SyncType.OSD_MAP, osd_map({"a": [3]}, epoch=1))
     cluster.receive(SyncType.OSD_MAP, osd_map({"a": [3]}, epoch=2, down=(3,)))
     cluster.world.eventer.on_contact("ceph", FSID, late=True)
-    gevent.sleep(0.01)
+    gevent.idle()
     assert bus.heard == [
         (
             "calamari/ceph/osd/propertyChanged",
@@ -65,7 +65,7 @@ def test_an_event_has_the_original_s_tag_and_data(bus: Bus, cluster: ClusterStat
 def test_servers_have_tags_too(bus: Bus, world: World) -> None:
     world.heartbeat("node1", boot_time=1_700_000_000)
     world.heartbeat("node1", boot_time=1_700_001_000, ceph_version="17.2.0")
-    gevent.sleep(0.01)
+    gevent.idle()
     assert [tag for tag, _ in bus.heard] == [
         "calamari/ceph/server/added",
         "calamari/ceph/server/reboot",
@@ -79,9 +79,9 @@ def test_what_the_original_did_not_know_stays_off_the_bus_and_a_lost_gateway_hol
     world.eventer.emit(Severity.INFO, "Started: something")
     bus.up = False
     world.eventer.on_start()
-    gevent.sleep(0.01)
+    gevent.idle()
     bus.up = True
     world.eventer.on_contact("ceph", FSID, late=False)
-    gevent.sleep(0.01)
+    gevent.idle()
     assert [tag for tag, _ in bus.heard] == ["calamari/ceph/cluster/regainedContact"]
     assert len(world.events()) == 3

@@ -21,9 +21,11 @@ class Receiver:
         self.lines: list[str] = []
         lines = self.lines
         ending = self._ending = threading.Event()
+        connected = self.connected = threading.Event()
 
         class Handler(socketserver.StreamRequestHandler):
             def handle(self) -> None:
+                connected.set()
                 if deaf:
                     ending.wait()
                     return

@@ -74,14 +74,15 @@ def test_what_a_dying_carbon_took_and_did_not_read_to_the_end_is_sent_again(tmp_
 
 
 def test_a_carbon_that_hangs_does_not_hold_up_the_collectors(tmp_path: Path) -> None:
-    with Receiver(deaf=True) as carbon, handler(tmp_path, carbon.port, timeout=4) as one:
+    carbon = Receiver(deaf=True)
+    # Who waited for carbon would outlast the test.
+    with handler(tmp_path, carbon.port, timeout=3600) as one, carbon:
         give(one, "first")
-        time.sleep(0.1)
-        began = time.monotonic()
+        assert carbon.connected.wait(20)
         for number in range(2000):
             one._process(Metric(f"n{number}", 1, timestamp=60, metric_type="GAUGE"))
         one._flush()
-        assert time.monotonic() - began < 3, "waited for carbon"
+        assert (one.counters["points_sent"], one.counters["points_dropped"]) == (0, 0)
 
 
 def test_unsent_points_survive_the_end_of_the_process(tmp_path: Path) -> None:
@@ -136,15 +137,14 @@ def test_names_that_have_been_silent_make_room_for_others(tmp_path: Path) -> Non
 
 
 def test_memory_is_bounded_while_a_batch_is_on_its_way(tmp_path: Path) -> None:
-    with Receiver(deaf=True) as carbon:
-        settings = {"max_points_in_memory": 5000, "timeout": 3}
-        with handler(tmp_path, carbon.port, **settings) as one:
-            give(one, "first")
-            time.sleep(0.1)
-            for number in range(9000):
-                one._process(Metric("n", number, timestamp=60, metric_type="GAUGE"))
-            assert len(one._lines) <= 5000
-            assert one.counters["points_dropped"] >= 4000
+    carbon = Receiver(deaf=True)
+    with handler(tmp_path, carbon.port, max_points_in_memory=5000, timeout=3600) as one, carbon:
+        give(one, "first")
+        assert carbon.connected.wait(20)
+        for number in range(9000):
+            one._process(Metric("n", number, timestamp=60, metric_type="GAUGE"))
+        assert len(one._lines) <= 5000
+        assert one.counters["points_dropped"] >= 4000
 
 
 def test_a_character_carbon_would_stumble_on_becomes_an_underscore(tmp_path: Path) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import threading
 import time
 from pathlib import Path
 
@@ -25,19 +26,9 @@ def clock(monkeypatch: pytest.MonkeyPatch) -> Clock:
 
 
 def test_others_go_on_while_a_result_is_made() -> None:
-    turns = 0
-
-    def count() -> None:
-        nonlocal turns
-        while True:
-            turns += 1
-            gevent.sleep(0.005)
-
-    other = gevent.spawn(count)
-    kept = Computed().get("key", 60, lambda: time.sleep(0.3) or "made")
-    other.kill()
-    assert kept.value == "made"
-    assert turns > 10
+    went_on = threading.Event()
+    gevent.spawn_later(0.05, went_on.set)
+    assert Computed().get("key", 60, lambda: went_on.wait(20)).value
 
 
 def test_it_is_made_once_for_all_who_ask_at_the_same_time() -> None:
@@ -61,8 +52,10 @@ def test_an_old_result_is_shown_at_once_while_a_newer_one_is_made(clock: Clock) 
     assert computed.get("key", 60, lambda: "old").value == "old"
     clock.now += 61
     assert computed.get("key", 60, lambda: "new").value == "old"
-    gevent.sleep(0.2)
-    assert computed.get("key", 60, lambda: "newer").value == "new"
+    with gevent.Timeout(20):
+        while (shown := computed.get("key", 60, lambda: "newer").value) == "old":
+            gevent.sleep(0.01)
+    assert shown == "new"
 
 
 def test_a_result_that_is_too_old_is_not_shown(clock: Clock) -> None:
