@@ -32,7 +32,7 @@ _sleep = monkey.get_original("time", "sleep")
 
 class HubWatch:
     """A greenlet that wants a turn each PERIOD and remembers how long it took to get one; and a
-    thread, a real one, that looks where the others are while it waits too long."""
+    thread, a real one, that looks where the others are while they compute too long."""
 
     def __init__(self) -> None:
         self._longest = 0.0
@@ -45,13 +45,14 @@ class HubWatch:
         """In this slice the log has a line already."""
         self._greenlet: gevent.Greenlet[..., None] | None = None
         self._turn = 0.0
+        """Processor time of the watched thread at the last turn: who only waits is not to blame."""
         self._seen = ""
         """Where the thread saw the others since the last turn."""
 
     def start(self) -> None:
-        self._turn = time.perf_counter()
+        self._turn = time.thread_time()
         self._greenlet = gevent.spawn(self._watch)
-        _start_thread(self._look, (_get_ident(),))
+        _start_thread(self._look, (_get_ident(), time.pthread_getcpuclockid(_get_ident())))
 
     def stop(self) -> None:
         if self._greenlet is not None:
@@ -76,7 +77,7 @@ class HubWatch:
             now, worked = time.perf_counter(), time.thread_time()
             gap, before = now - before, now
             busy, worked_before = worked - worked_before, worked
-            self._turn = now
+            self._turn = worked
             where, self._seen = self._seen, ""
             if now >= slice_ends:
                 self._slices.append(0.0)
@@ -93,12 +94,12 @@ class HubWatch:
                 self._told = True
                 log.warning("Computed %.0f ms without a pause, in %s", busy * 1000, where or "?")
 
-    def _look(self, watched: int) -> None:
+    def _look(self, watched: int, clock: int) -> None:
         """In a thread of its own until `stop`. What holds the interpreter's lock (a long call of C)
         is seen when it lets go: still in the function that called it."""
         while self._greenlet is not None:
             _sleep(LOOK)
-            if time.perf_counter() - self._turn > TOO_LONG / 2 + PERIOD and not self._seen:
+            if time.clock_gettime(clock) - self._turn > TOO_LONG / 2 and not self._seen:
                 self._seen = _where(sys._current_frames().get(watched))
 
 

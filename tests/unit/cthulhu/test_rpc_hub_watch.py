@@ -11,10 +11,24 @@ from cthulhu.rpc.hub_watch import HubWatch
 pytestmark = pytest.mark.thorough
 
 
+@pytest.fixture(autouse=True)
+def no_collection():
+    """Clearing away what earlier tests have left would be computing, too."""
+    gc.disable()
+    yield
+    gc.enable()
+
+
+def idle() -> None:
+    """As when the machine has other things to do."""
+    time.sleep(0.2)
+
+
 def test_a_greenlet_that_does_not_pause_is_noticed() -> None:
     watch = HubWatch()
     watch.start()
     gevent.sleep(0.05)
+    idle()
     until = time.thread_time() + 0.3
     while time.thread_time() < until:
         pass
@@ -25,6 +39,7 @@ def test_a_greenlet_that_does_not_pause_is_noticed() -> None:
     assert status.recent == status.longest
     assert status.longest_at.startswith("20")
     assert "test_rpc_hub_watch.py" in status.where
+    assert " idle " not in status.where
     assert "test_a_greenlet_that_does_not_pause_is_noticed" in status.where
 
 
@@ -45,8 +60,6 @@ def test_what_held_up_the_others_is_logged_but_not_again_and_again(
 
 
 def test_waiting_is_no_computing() -> None:
-    # What earlier tests have left is cleared away now, and not while this one waits.
-    gc.collect()
     watch = HubWatch()
     watch.start()
     gevent.sleep(1)
