@@ -118,7 +118,7 @@ class Manager:
         self.alerts.forget_cluster(fsid)
         self.declared.release(fsid)
         self.orchestrator.forget_cluster(fsid)
-        del self._clusters[fsid]
+        self._clusters.pop(fsid).forget()
         self.servers.forget_cluster(fsid)
         self.store.run(cluster_table.forget, fsid)
         self.store.run(health_table.forget, fsid)

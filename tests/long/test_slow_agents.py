@@ -37,7 +37,7 @@ def crowd(new_path: NewPath) -> Iterator[Crowd]:
 def test_a_cluster_whose_maps_must_all_be_asked_for_is_shown_within_five_minutes(
     crowd: Crowd,
 ) -> None:
-    # Its hosts have sent the maps already, and do not send them twice.
+    # Its hosts do not send their maps twice.
     assert crowd.admin.delete(crowd.path("cluster0", "").rstrip("/")).status_code == 204
 
     def missing() -> list[str]:

@@ -62,6 +62,15 @@ class Fetcher:
         self._jobs = jobs
         self._take = take
         self._lanes: dict[str, _Lane] = {}
+        self._closed = False
+
+    def close(self) -> None:
+        """Nothing more is asked, and an answer that still comes is dropped."""
+        self._closed = True
+
+    def _require_open(self) -> None:
+        if self._closed:
+            raise JobFailed("the cluster has been forgotten")
 
     def is_under_way(self, sync_type: SyncType) -> bool:
         """Whether an agent is being asked for it, or will be next."""
@@ -161,6 +170,7 @@ class Fetcher:
         self, minion_id: str, lane: _Lane, function: str, arguments: list[Any]
     ) -> dict[str, Any]:
         """Waits for as long as the agent works on it. Raises one of ERRORS."""
+        self._require_open()
         jid = self._jobs.publish(minion_id, function, arguments)
         began = time.monotonic()
         patience = self._jobs.patience(minion_id, LEAST)
@@ -170,6 +180,7 @@ class Fetcher:
                 reply = self._jobs.wait(jid, minion_id, LOOK if doubt else patience)
                 break
             except NoAnswer as error:
+                self._require_open()
                 if doubt is None:
                     lane.late = True
                     self._refuse(lane, error)
@@ -185,6 +196,7 @@ class Fetcher:
                     if time.monotonic() - began > LONGEST:
                         raise
                     lane.stuck, doubt, patience = True, None, 2 * patience
+        self._require_open()
         if not isinstance(reply, dict) or reply.get("fsid") != self._fsid:
             raise JobFailed(f"{minion_id} answered {reply!r:.200}")
         return reply

@@ -245,6 +245,10 @@ class ClusterMonitor:
         candidate = SyncObject.from_raw(sync_type, row.version, row.raw, row.when.timestamp())
         self.sync_objects.accept(candidate)
 
+    def forget(self) -> None:
+        """A map that is on its way would bring the cluster's services and rows back."""
+        self._fetcher.close()
+
     def tick(self) -> None:
         """Each ten seconds: has the cluster fallen silent, or come back?"""
         late = self._contacts.is_late(self.age)

@@ -24,6 +24,7 @@ from cthulhu.remote import jobs
 from cthulhu.remote.gateway import Gateway
 from cthulhu.remote.jobs import Jobs, NoAnswer
 
+from .pretend_hosts import wait_for
 from .world import World, config
 
 pytestmark = pytest.mark.thorough
@@ -110,6 +111,7 @@ class Cluster:
 
     def close(self) -> None:
         gevent.killall(self._pulses)
+        self.monitor.forget()
 
     def held(self) -> set[SyncType]:
         return {held.type for held in self.monitor.sync_objects.held()}
@@ -138,6 +140,20 @@ def test_a_slow_cluster_is_shown_after_one_question(cluster: Cluster, busy: Busy
     fetched = {host: count for (host, name), count in busy.asked.items() if "objects" in name}
     assert list(fetched.values()) == [1]
     assert max(busy.most.values()) <= 2  # that one, and whether it is being worked on
+
+
+@pytest.mark.parametrize("takes", [1, 25])
+def test_a_forgotten_cluster_asks_no_more_and_takes_no_answer(
+    cluster: Cluster, busy: BusyHosts, world: World, takes: float
+) -> None:
+    busy.takes = dict.fromkeys(HOSTS, takes)
+    with busy._turns["node-1"], busy._turns["node-2"], busy._turns["node-3"]:
+        wait_for(lambda: bool(busy.asked))
+        cluster.close()
+        asked = busy.asked.copy()
+    wait_for(lambda: not busy.under_way.total())
+    gevent.sleep(10 * SECOND)
+    assert (busy.asked, cluster.held(), list(world.servers.servers())) == (asked, set(), [])
 
 
 def test_the_bus_may_lose_what_comes_late(cluster: Cluster, busy: BusyHosts) -> None:
