@@ -7,6 +7,7 @@ import json
 import subprocess
 import sys
 import time
+import uuid
 from collections.abc import Callable, Iterator
 from random import Random
 from typing import Any
@@ -115,7 +116,7 @@ def rack(new_path: NewPath) -> Iterator[Rack]:
     """Hosts of this file's own: those of the session have a cluster."""
     if reason := obstacle():
         pytest.skip(reason)
-    made = Rack(new_path("two"), hosts=2)
+    made = Rack(new_path("three"), hosts=3)
     try:
         made.start()
         yield made
@@ -217,6 +218,84 @@ def test_a_disk_is_used_only_when_nothing_is_on_it(n1: RackHost) -> None:
     call(n1, "remove", fsid=FSID, name="osd.1")
     n1.run("ceph", "osd", "purge", "1", "--force", "--yes-i-really-mean-it")
     n1.pull_disk(disk)
+
+
+@contextlib.contextmanager
+def broken(host: RackHost, program: str) -> Iterator[None]:
+    path = host.run("which", program).stdout.strip()
+    host.run("mount", "--bind", "/bin/false", path)
+    try:
+        yield
+    finally:
+        host.run("umount", path)
+
+
+@pytest.fixture
+def osd(n1: RackHost) -> Iterator[dict[str, Any]]:
+    """What makes osd.1 of a new disk; both go afterwards."""
+    disk = n1.add_disk()
+    yield {"fsid": FSID, "uuid": str(uuid.uuid4()), "data": disk, "service": "osd.all"}
+    call(n1, "remove", fsid=FSID, name="osd.1")
+    n1.run("ceph", "osd", "down", "1")
+    n1.run("ceph", "osd", "purge", "1", "--force", "--yes-i-really-mean-it")
+    n1.pull_disk(disk)
+
+
+def test_an_osd_that_cannot_be_formatted_leaves_nothing(n1: RackHost, osd: dict[str, Any]) -> None:
+    with broken(n1, "ceph-osd"):
+        assert refused(n1, "create_osd", **osd) == "program_failed"
+    assert ceph(n1, "osd", "ls") == [0]
+    assert call(n1, "create_osd", **osd) == {"id": 1}
+
+
+def test_an_osd_is_prepared_and_started_later(n1: RackHost, osd: dict[str, Any]) -> None:
+    named = {key: osd[key] for key in ("fsid", "uuid", "service")}
+    assert refused(n1, "activate", **named) == "unknown_osd"
+    assert call(n1, "create_osd", **osd, start=False) == {"id": 1}
+    assert "osd.1" not in daemons(n1)
+    assert call(n1, "activate", **named) == {"id": 1}
+    wait_for(lambda: ceph(n1, "osd", "stat")["num_up_osds"] == 2)
+
+
+def without_activation(host: RackHost) -> None:
+    """These hosts have no device-mapper: LVM keeps its books, and no volume can be opened."""
+    host.run("tee", "/etc/lvm/lvm.conf", stdin="global { activation = 0 }\n")
+
+
+@pytest.mark.parametrize("slots", [1, 2])
+def test_a_replacement_that_fails_on_lvm_leaves_number_place_and_disk_as_they_were(
+    n1: RackHost, osd: dict[str, Any], slots: int
+) -> None:
+    without_activation(n1)
+    call(n1, "create_osd", **osd)
+    wait_for(lambda: ceph(n1, "osd", "stat")["num_up_osds"] == 2)
+    call(n1, "remove", fsid=FSID, name="osd.1")
+    n1.run("ceph", "osd", "down", "1")
+    n1.run("ceph", "osd", "destroy", "1", "--force", "--yes-i-really-mean-it")
+    call(n1, "zap", path=osd["data"], uuid=osd["uuid"])
+
+    def place() -> list[list[Any]]:
+        facts = ("name", "children", "status", "crush_weight", "device_class")
+        return [[node.get(fact) for fact in facts] for node in ceph(n1, "osd", "tree")["nodes"]]
+
+    before = place()
+    replacement = {**osd, "uuid": str(uuid.uuid4()), "id": 1}
+    answer = ask(n1, "create_osd", **replacement, method="lvm", slots=slots)
+    assert "lvm prepare" in answer["error_status"], answer["error_status"]
+    assert place() == before
+    assert not n1.run("pvs", "--options", "pv_name,vg_name,lv_name").stdout
+    assert call(n1, "create_osd", **replacement) == {"id": 1}
+
+
+def test_a_failure_on_a_shared_disk_spares_the_other_volumes(
+    n1: RackHost, osd: dict[str, Any]
+) -> None:
+    without_activation(n1)
+    group = f"ceph-{uuid.uuid4()}"
+    n1.run("vgcreate", group, osd["data"])
+    n1.run("lvcreate", "--extents", "50%VG", "--name", "other", group)
+    assert "lvm prepare" in ask(n1, "create_osd", **osd, slots=2)["error_status"]
+    assert n1.run("lvs", "--noheadings", "--options", "lv_name").stdout.split() == ["other"]
 
 
 @pytest.mark.parametrize("seed", range(1, 20))

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import re
 from dataclasses import dataclass
 from typing import Any
 
@@ -61,8 +62,15 @@ def make(order: Order, volumes: Volumes) -> int:
 
 def take_back(order: Order, disk: str) -> None:
     """Number and volumes, unless the OSD has run."""
-    if osd_ids.give_back(order) and _volumes_of(order):
-        tools.run(*zap_command(order), limit=300, more=_more(order))
+    if osd_ids.give_back(order):
+        try:
+            if _volumes_of(order):
+                tools.run(*zap_command(order), limit=300, more=_more(order))
+        except AgentError:  # a volume that cannot be opened is not wiped, but it can be removed
+            _clear(order, disk)
+            if _volumes_of(order):
+                raise
+        _clear(order, disk)
     files.remove(order.host.places.home / "prepared" / order.uuid)
 
 
@@ -112,6 +120,20 @@ def _share(order: Order, volumes: Volumes) -> str:
         tools.run(*make_group)
     tools.run(*make_volume)
     return f"{group}/osd-block-{order.uuid}"
+
+
+def _clear(order: Order, disk: str) -> None:
+    """What ceph-volume does not find: a volume that has no tags yet, and a group without any."""
+    group, own = _group_of(order, disk), f"osd-block-{order.uuid}"
+    if not group:
+        return
+    said = tools.run("lvs", "--reportformat", "json", "--options", "lv_name", group)
+    names = {row["lv_name"] for row in json.loads(said)["report"][0]["lv"]}
+    if own in names:
+        tools.run("lvremove", "--yes", f"{group}/{own}")
+    if names <= {own} and re.fullmatch(f"{GROUP}[0-9a-f-]{{36}}", group):  # not one made by hand
+        tools.run("vgremove", group)
+        tools.run("pvremove", disk)
 
 
 def _group_of(order: Order, path: str) -> str:

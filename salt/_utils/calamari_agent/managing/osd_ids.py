@@ -101,12 +101,14 @@ def restore_claim(order: Order) -> None:
     if not path.exists():
         return
     number, client = order.claimed, order.client
-    if all(osd["osd"] != number for osd in client.json("osd dump")["osds"]):
-        kept = json.loads(path.read_text())
+    osd = next((osd for osd in client.json("osd dump")["osds"] if osd["osd"] == number), None)
+    if osd is None:
         client.bytes("osd new", uuid=order.uuid, id=number)
         client.bytes("osd destroy-actual", id=number, yes_i_really_mean_it=True)
+    if osd is None or "destroyed" in osd["state"]:  # also after an interruption just here
+        kept = json.loads(path.read_text())
         place = [f"{kind}={name}" for kind, name in kept["place"].items()]
-        client.bytes("osd crush set", id=number, weight=kept["weight"], args=place)
+        client.bytes("osd crush add", id=number, weight=kept["weight"], args=place)
         if kept["class"]:
             client.bytes(
                 "osd crush set-device-class", **{"class": kept["class"]}, ids=[str(number)]
