@@ -64,7 +64,10 @@ class Follower:
                 self._manager.eventer.emit(
                     Severity.INFO, f"{self.row.name}: {words}, and is put back", fsid=world.fsid
                 )
-            self._write_rows(world, then)
+            try:
+                self._write_rows(world, then)
+            except Conflict:
+                return  # a host returns amid a step of its draining, whose end brings the next pass
             if self._config.found:
                 self._config.repair()
         cluster = world.cluster
@@ -95,12 +98,11 @@ class Follower:
                 continue
             # Into the row that there is now: another cluster may have changed it meanwhile
             host = self._manager.hosts.peek(row.name) or row
-            returns = NO_SCHEDULE in host.labels and NO_SCHEDULE not in row.labels
+            if NO_SCHEDULE in host.labels and NO_SCHEDULE not in row.labels:
+                hosts.stop_draining(self._manager, host, self._caller, wait=False)
             host.labels, host.location, host.addr = row.labels, row.location, row.addr
             host.clusters = list(dict.fromkeys([*host.clusters, world.fsid]))
             self._engine.save_host(host)
-            if returns:
-                hosts.stop_draining(self._manager, host, self._caller)
 
     def _retire(self, cluster: WantedCluster) -> None:
         """Hosts that the document no longer names are drained, then removed."""

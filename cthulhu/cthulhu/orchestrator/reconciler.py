@@ -20,6 +20,7 @@ from typing import TYPE_CHECKING
 
 import gevent
 from gevent.event import Event
+from gevent.lock import RLock
 
 from ..breathing import Breath, Pause, go_on
 from ..requests.host_runner import KIND
@@ -103,6 +104,8 @@ class Reconciler:
         """Monitors outside of the quorum, in monotonic seconds."""
         self.done: set[str] = set()
         self.questions = Questions(lambda: engine.cluster_of(fsid).view, self.wake)
+        self.passing = RLock()
+        """Held by a pass. Whoever else holds it knows that no step begins."""
         self._engine = engine
         self._woken = Event()
         self._greenlet = gevent.spawn(self._run)
@@ -143,7 +146,8 @@ class Reconciler:
             self._woken.clear()
             try:
                 self._engine.before_pass(self.fsid)
-                self._pass()
+                with self.passing:
+                    self._pass()
                 self._engine.after_pass(self.fsid)
             except Exception:  # whatever is wrong with one pass, the next one starts afresh
                 log.exception("A pass of %s failed", self.fsid)

@@ -6,8 +6,10 @@ from pathlib import Path
 
 import pytest
 
+from cthulhu.orchestrator.specs import HostSpec
 from cthulhu.persistence.store import Store
 
+from .pretend_hosts import PretendHosts
 from .rpc_calls import Service
 from .scripted_gateway import CthulhuProcess, cthulhu_process, migrated
 from .three_osds import show
@@ -60,3 +62,15 @@ def cthulhu(_running: CthulhuProcess) -> CthulhuProcess:
     """A running cthulhu that has just heard of a cluster of three OSDs."""
     show(_running)
     return _running
+
+
+@pytest.fixture
+def there(tmp_path: Path, transactional_db: None) -> Iterator[PretendHosts]:
+    """Three hosts, of which the first has a monitor and a manager; they have been added."""
+    hosts = PretendHosts(tmp_path)
+    for name in hosts.model.hosts:
+        hosts.result_of(hosts.orchestrator.add_host(HostSpec(name, labels=["all"])), effective=True)
+    yield hosts
+    hosts.manager.orchestrator.forget_cluster(hosts.orchestrator.fsid)
+    hosts.manager.eventer.flush(5)
+    hosts.manager.store.close()

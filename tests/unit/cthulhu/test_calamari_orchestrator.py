@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from pathlib import Path
-
 import pytest
 
 from cthulhu.orchestrator.interface import (
@@ -16,24 +13,11 @@ from cthulhu.orchestrator.interface import (
 from cthulhu.orchestrator.specs import (
     DeviceSelection,
     DriveGroupSpec,
-    HostSpec,
     PlacementSpec,
     ServiceSpec,
 )
 
 from .pretend_hosts import PretendHosts
-
-
-@pytest.fixture
-def there(tmp_path: Path, transactional_db: None) -> Iterator[PretendHosts]:
-    """Three hosts, of which the first has a monitor and a manager; they have been added."""
-    hosts = PretendHosts(tmp_path)
-    for name in hosts.model.hosts:
-        hosts.result_of(hosts.orchestrator.add_host(HostSpec(name, labels=["all"])), effective=True)
-    yield hosts
-    hosts.manager.orchestrator.forget_cluster(hosts.orchestrator.fsid)
-    hosts.manager.eventer.flush(5)
-    hosts.manager.store.close()
 
 
 def test_hosts(there: PretendHosts) -> None:
@@ -181,3 +165,20 @@ def test_what_makes_no_sense_is_refused_at_once(there: PretendHosts) -> None:
     features = api.get_feature_set()
     missing = {name for name, feature in features.items() if not feature["available"]}
     assert missing == {"apply_cephadm_exporter", "upgrade_ls"}
+
+
+def test_an_upgrade_is_checked_begun_and_steered(there: PretendHosts) -> None:
+    api, result_of = there.orchestrator, there.result_of
+    api.pause()  # it stays at its beginning
+    assert not result_of(api.upgrade_status()).in_progress
+    assert "mon.a" in result_of(api.upgrade_check(version="17.2.7"))
+    with pytest.raises(OrchestratorError, match="n9"):
+        result_of(api.upgrade_start(version="17.2.7", hosts="n9"))
+    result_of(api.upgrade_start(version="17.2.7", hosts="n1"))
+    result_of(api.upgrade_pause())
+    status = result_of(api.upgrade_status())
+    assert (status.progress, status.is_paused) == ("0/2 daemons upgraded", True)
+    result_of(api.upgrade_resume())
+    assert not result_of(api.upgrade_status()).is_paused
+    result_of(api.upgrade_stop())
+    assert not result_of(api.upgrade_status()).in_progress

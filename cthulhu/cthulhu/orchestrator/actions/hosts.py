@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import ExitStack
 from typing import TYPE_CHECKING, Any
 
 from gevent.lock import Semaphore
@@ -157,14 +158,19 @@ def empty_osds(manager: Manager, host: WantedHost, caller: Caller) -> None:
                 osds.remove(manager, fsid, osd_id, {}, caller)
 
 
-def stop_draining(manager: Manager, host: WantedHost, caller: Caller) -> None:
-    """What has gone is gone; the rest stays."""
-    host.labels = [label for label in host.labels if label != NO_SCHEDULE]
-    manager.orchestrator.save_host(host)
-    for fsid in host.clusters:
-        for removal in manager.orchestrator.removals(fsid):
-            if removal.host == host.name and not removal.replace:
-                osds.stay(manager, removal, caller)
+def stop_draining(manager: Manager, host: WantedHost, caller: Caller, wait: bool = True) -> None:
+    """What has gone is gone; the rest stays. Raises Conflict, as `osds.halted`."""
+    engine, removals = manager.orchestrator, []
+    with ExitStack() as halts:
+        for fsid in sorted(host.clusters):
+            own = [it for it in engine.removals(fsid) if it.host == host.name and not it.replace]
+            halts.enter_context(osds.halted(manager, fsid, own, wait))
+            world = engine.look(fsid)
+            removals += [removal for removal in own if not osds.is_gone(world, removal)]
+        host.labels = [label for label in host.labels if label != NO_SCHEDULE]
+        engine.save_host(host)
+        for removal in removals:
+            osds.stay(manager, removal, caller)
 
 
 def enter_maintenance(manager: Manager, host: WantedHost, force: bool) -> None:

@@ -2,7 +2,12 @@
 
 from __future__ import annotations
 
+import time
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any
+
+import gevent
 
 from ...clock import now
 from ...errors import Conflict, Invalid, NotFound
@@ -13,11 +18,14 @@ from ..drives import Device, NewOsd
 from ..reports import identity_of
 from ..steps.osds import create
 from ..steps.packages import install
-from ..steps.removals import Phase, phase_of
+from ..steps.removals import Phase, changing_steps, phase_of
 from ..world import HostNow, World
 
 if TYPE_CHECKING:
     from ...manager import Manager
+
+STEP_PATIENCE = 10.0
+"""Seconds for which the end of a removal waits for its step that is under way."""
 
 
 def remove(
@@ -68,17 +76,45 @@ def remove(
     return removal
 
 
+@contextmanager
+def halted(
+    manager: Manager, fsid: str, removals: Sequence[OsdRemoval], wait: bool = True
+) -> Iterator[None]:
+    """Within, nothing is done to these OSDs, so the map tells what there is to undo. Raises Conflict."""
+    keys = {key for removal in removals for key in changing_steps(removal)}
+    deadline = time.monotonic() + STEP_PATIENCE
+    with manager.orchestrator.reconciler(fsid).passing:
+        for request in manager.requests.under_way(fsid):
+            while request.plan.note.get("step") in keys and not request.finished:
+                if not wait or time.monotonic() > deadline:
+                    raise Conflict(
+                        f"The task '{request.plan.headline}' is under way: let it end, or cancel it, and ask again"
+                    )
+                gevent.sleep(0.05)
+        yield
+
+
+def is_gone(world: World, removal: OsdRemoval) -> bool:
+    return phase_of(world, removal) not in (Phase.DRAINING, Phase.STOPPING, Phase.ENDING)
+
+
 def stay(manager: Manager, removal: OsdRemoval, caller: Caller) -> str | None:
     """End a removal; what was marked out is marked in again. Returns the request that does it.
 
-    Raises Conflict when the OSD is gone already.
+    Raises Conflict when the OSD is gone already, or something that is done to it does not end.
     """
-    world = manager.orchestrator.look(removal.fsid)
-    phase = phase_of(world, removal)
+    with halted(manager, removal.fsid, [removal]):
+        world = manager.orchestrator.look(removal.fsid)
+        gone = is_gone(world, removal)
+        if gone and not removal.replace:
+            raise Conflict(f"osd.{removal.osd_id} is gone: it can no longer stay")
+        manager.orchestrator.drop_removal(removal)
+    host = world.hosts.get(removal.host)
+    if removal.zap and not gone and host and host.report:
+        own = {identity_of(disk) for disk in host.report.disks if disk.path == removal.disk}
+        host.wanted.kept_empty = sorted(set(host.wanted.kept_empty) - own)
+        manager.hosts.save(host.wanted)
     osd = world.osd_map.osd_by_id.get(removal.osd_id) if world.osd_map else None
-    if phase not in (Phase.DRAINING, Phase.STOPPING, Phase.ENDING) and not removal.replace:
-        raise Conflict(f"osd.{removal.osd_id} is gone: it can no longer stay")
-    manager.orchestrator.drop_removal(removal)
     if osd is None or osd.destroyed or osd.in_:
         return None
     plan = plan_marking(osd, f"{world.name}-osd.{osd.id}", True)

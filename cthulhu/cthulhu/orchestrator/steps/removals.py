@@ -64,6 +64,11 @@ def draining(world: World) -> Iterator[OsdRemoval]:
             yield removal
 
 
+def changing_steps(removal: OsdRemoval) -> set[str]:
+    """The keys of the steps by which the monitors change the OSD."""
+    return {f"{verb} osd.{removal.osd_id}" for verb in ("out", "destroy", "purge")}
+
+
 def _next(world: World, removal: OsdRemoval) -> Iterator[Finding]:
     name = f"osd.{removal.osd_id}"
     host = world.hosts.get(removal.host)
