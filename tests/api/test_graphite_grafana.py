@@ -3,10 +3,13 @@ of the answers. And the searches themselves."""
 
 from __future__ import annotations
 
+import json
+import pickle
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlencode
 
+import msgpack
 import pytest
 from django.test import Client
 
@@ -115,6 +118,28 @@ def test_it_is_told_what_is_wrong_with_an_expression(grafana: Grafana) -> None:
     reply = grafana.post("/render", target="nosuch(a)", format="json")
     assert reply.status_code == 400
     assert "nosuch" in reply.json()["detail"]
+
+
+def test_a_name_that_is_being_typed_is_completed(grafana: Grafana) -> None:
+    def offered(typed: str, **more: int) -> list[str]:
+        found = grafana.get("/metrics/find", query=typed, format="completer", **more).json()
+        return [each.get("path", each["name"]) for each in found["metrics"]]
+
+    assert offered("se") == ["servers."]
+    assert offered(f"{HOST}.cp..total.u") == [USER]
+    assert offered(f"{HOST}.cpu.total.", wildcards=1) == [SYSTEM, USER, "*"]
+    assert offered(f"{HOST}.cpu,gpu.total.s", automatic_variants=1) == [SYSTEM]
+
+
+@pytest.mark.parametrize("codec", [json, msgpack, pickle], ids=lambda module: module.__name__)
+def test_a_search_is_answered_in_the_formats_of_other_graphites(
+    grafana: Grafana, codec: Any
+) -> None:
+    reply = grafana.get("/metrics/find", query=USER, format=codec.__name__)
+    assert reply.status_code == 200, reply.content
+    assert [(each["path"], each["is_leaf"]) for each in codec.loads(reply.content)] == [
+        (USER, True)
+    ]
 
 
 def test_the_original_s_searches_and_tables(reader: Client, graphite: EngineSettings) -> None:

@@ -204,3 +204,23 @@ def test_a_limit_of_recovery_stays_or_is_refused_with_the_cure(calamari: Calamar
     carried_out(calamari, put("osd_max_backfills", "5"))
     calamari.wait_for(lambda: used("osd_max_backfills") == "5", 30)
     assert dump(calamari)["osd", "osd_max_backfills"] == "5"
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("name", "expected"),
+    [
+        ("osd_scrub_auto_repair", "true or false"),
+        ("osd_memory_target", "a size"),
+        ("mgr_tick_period", "a time"),
+        ("osd_recovery_sleep", "a number"),
+    ],
+)
+def test_a_value_of_another_type_is_refused_with_the_type(
+    calamari: Calamari, name: str, expected: str
+) -> None:
+    reply = calamari.admin.put(
+        calamari.cluster_path(f"config_option/global:{name}"), {"value": "much"}
+    )
+    assert reply.status_code == 400
+    assert f"Expected {expected}" in reply.text

@@ -58,3 +58,25 @@ def test_a_pool_comes_and_goes(crowd: Crowd) -> None:
     assert pools["guest"]["pg_num"] == 64
     crowd.carried_out(crowd.admin.delete(crowd.path("cluster2", f"pool/{pools['guest']['id']}")))
     assert "guest" not in {pool["name"] for pool in crowd.get(crowd.path("cluster2", "pool"))}
+
+
+def test_a_pool_and_a_weight_are_changed(crowd: Crowd) -> None:
+    pools = crowd.path("cluster2", "pool")
+    crowd.carried_out(crowd.admin.post(pools, {"name": "a", "pg_num": 8, "applications": ["rbd"]}))
+    pool = next(f"{pools}/{row['id']}" for row in crowd.get(pools) if row["name"] == "a")
+    osd = crowd.path("cluster2", "osd/1")
+    for path, change in (
+        (pool, {"name": "b", "size": 2, "quota_max_objects": 9, "pg_autoscale_mode": "warn"}),
+        (osd, {"reweight": 0.5}),
+        (osd, {"reweight": 1}),
+    ):
+        crowd.carried_out(crowd.admin.patch(path, change))
+        assert crowd.get(path).items() >= change.items()
+    assert len(crowd.get(f"{pool}/pg")) == 8
+    crowd.carried_out(crowd.admin.delete(pool))
+
+
+def test_the_doctor_finds_nothing_and_no_space_is_used(crowd: Crowd) -> None:
+    report = crowd.get(f"server/{crowd.fqdn('cluster0', 0)}/doctor")
+    assert report["broken"] is None, report
+    assert crowd.get(crowd.path("cluster0", "stats"))["kb_used"] == 0
