@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import errno
 import json
+import time
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -53,7 +54,11 @@ def take(order: Order) -> int:
     if order.claimed is not None:
         request["id"] = order.claimed
     facts = {"crush_device_class": order.device_class} if order.device_class else {}
-    code, out, said = order.client.raw(request, json.dumps(facts).encode() if facts else b"")
+    for _ in range(20):
+        code, out, said = order.client.raw(request, json.dumps(facts).encode() if facts else b"")
+        if -code != errno.EAGAIN:  # the monitors are just changing this OSD
+            break
+        time.sleep(0.5)
     if order.claimed is not None and -code in (errno.EEXIST, errno.EINVAL):
         raise refusal(
             "id_taken",
