@@ -28,6 +28,8 @@ class DaemonReport(msgspec.Struct, frozen=True, gc=False):
     address: str = ""
     options: str | None = None
     """A digest of the options that it was made with."""
+    uuid: str | None = None
+    """Of an OSD that Calamari has made: the next one may have the same id."""
 
     @property
     def name(self) -> str:

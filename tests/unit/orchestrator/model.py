@@ -10,6 +10,7 @@ import itertools
 from collections.abc import Callable, Iterable
 from typing import Any
 
+import msgspec
 from msgspec.structs import replace
 
 from calamari_agent.managing import digest
@@ -314,7 +315,8 @@ class Model:
                 osd=OsdOnDisk(FSID, number, given["uuid"]),
             )
         )
-        host.daemons[f"osd.{number}"] = self._daemon("osd", str(number), given["service"])
+        daemon = self._daemon("osd", str(number), given["service"])
+        host.daemons[daemon.name] = msgspec.structs.replace(daemon, uuid=given["uuid"])
 
     def _stop(self, host: ModelHost, given: dict[str, Any], state: str = "stopped") -> None:
         daemon = host.daemons[given["name"]]

@@ -50,6 +50,20 @@ def test_a_disk_is_replaced_and_the_osd_keeps_its_id() -> None:
     assert daemons(model, "osd") == ["osd.0", "osd.1", "osd.2", "osd.3"]
 
 
+def test_the_new_osd_is_left_alone_while_the_map_still_shows_the_old_one_destroyed() -> None:
+    model = grown()
+    removal = model.remove_osd(2, replace=True)
+    model.settle()
+    outdated = model.osd_map()
+    model.osd_map = lambda: outdated
+    model.hosts[removal.host].disks = [empty_disk("/dev/sdx")]
+    assert model.settle() == [f"Making osd.2 of /dev/sdx on {removal.host}"]
+    assert phase_of(model.world(), removal) == "creating"
+    del model.osd_map
+    model.settle()
+    assert model.removals == {}
+
+
 def test_a_failed_preparation_does_not_lose_the_id() -> None:
     model = grown()
     removal = model.remove_osd(2, replace=True)

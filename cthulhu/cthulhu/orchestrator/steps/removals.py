@@ -54,7 +54,8 @@ def phase_of(world: World, removal: OsdRemoval) -> Phase:
         return Phase.CLEANING
     if osd is None or not removal.replace:
         return Phase.GONE
-    return Phase.CREATING if new_disks(world, removal) else Phase.WAITING_FOR_DISK
+    has_disk = _has_successor(world, removal) or new_disks(world, removal)
+    return Phase.CREATING if has_disk else Phase.WAITING_FOR_DISK
 
 
 def draining(world: World) -> Iterator[OsdRemoval]:
@@ -136,7 +137,7 @@ def _create(
     world: World, removal: OsdRemoval, host: HostNow | None, name: str
 ) -> Iterator[Finding]:
     osd = world.osd_map.osd_by_id[removal.osd_id] if world.osd_map else None
-    if osd is not None and not osd.destroyed:
+    if osd is not None and (not osd.destroyed or _has_successor(world, removal)):
         if osd.up:
             plan = plan_marking(osd, f"{world.name}-{name}", True)
             yield by_monitors(plan, key=f"in {name}", about=name)
@@ -195,7 +196,13 @@ def _runs(world: World, removal: OsdRemoval) -> DaemonReport | None:
 def _left_on_host(world: World, removal: OsdRemoval) -> bool:
     """Its unit and directory."""
     daemon = _daemon(world, removal)
-    return daemon is not None and daemon.ours
+    return daemon is not None and daemon.ours and not _has_successor(world, removal)
+
+
+def _has_successor(world: World, removal: OsdRemoval) -> bool:
+    """The host may tell of the next OSD with this id before the map does."""
+    daemon = _daemon(world, removal)
+    return daemon is not None and daemon.uuid not in (None, removal.uuid)
 
 
 def _must_be_wiped(world: World, removal: OsdRemoval) -> bool:

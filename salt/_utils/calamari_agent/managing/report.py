@@ -117,6 +117,7 @@ def _ours(site: Site, unit: UnitState, service: Report | None) -> Report:
         else site.kind.ports(daemon.options),
         "address": daemon.address,
         "options": digest.of(dict(daemon.options)),
+        "uuid": daemon.options.get("uuid") if daemon.type == "osd" else None,
         "why": ": ".join([unit.why, *words]) if unit.why else "",
     }
 
