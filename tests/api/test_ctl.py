@@ -148,6 +148,21 @@ def test_a_new_password_comes_from_the_environment_and_ends_tokens(
     assert "horses" not in capsys.readouterr().out
 
 
+@pytest.mark.parametrize(
+    ("typed", "status"),
+    [([""], 1), (["5 horses staple", "5 horses"], 1), (["5 horses staple"] * 2, 0)],
+)
+def test_at_a_terminal_a_new_password_is_typed_twice(
+    db: None, state: Path, monkeypatch: pytest.MonkeyPatch, typed: list[str], status: int
+) -> None:
+    make_user("ada", Role.READONLY)
+    lines = iter(typed)
+    monkeypatch.setattr(sys.stdin, "isatty", lambda: True)
+    monkeypatch.setattr("getpass.getpass", lambda _: next(lines))
+    assert run("change_password", "ada") == status
+    assert User.objects.get(username="ada").check_password(PASSWORD if status else typed[0])
+
+
 def test_keys_are_shown_and_accepted_by_their_fingerprint(
     db: None, state: Path, cthulhu: FakeCthulhu, capsys: pytest.CaptureFixture[str]
 ) -> None:

@@ -88,6 +88,7 @@ def refused(host: RackHost, function: str, /, **arguments: Any) -> str:
     """The code with which it is refused; nothing without a cure."""
     answer = ask(host, function, **arguments)
     assert answer["error"]
+    print(answer["error_code"], answer["error_status"])
     assert answer["problem"]["fix"]
     return str(answer["problem"]["code"])
 
@@ -196,10 +197,10 @@ def test_a_killed_osd_is_started_again_and_a_stopped_one_is_not(n1: RackHost) ->
 
 
 def test_a_disk_is_used_only_when_nothing_is_on_it(n1: RackHost) -> None:
-    disk = n1.add_disk()
+    used, disk = n1.disks[0], n1.add_disk()
     osd = {"fsid": FSID, "uuid": f"{OSD}1", "data": disk, "service": "osd.all"}
-    assert refused(n1, "zap", path=n1.disks[0]) == "disk_in_use"
-    assert refused(n1, "create_osd", **{**osd, "data": n1.disks[0]}) == "disk_has_osd"
+    assert refused(n1, "zap", path=used) == "disk_in_use"
+    assert refused(n1, "create_osd", **{**osd, "data": used}) == "disk_has_osd"
     assert refused(n1, "create_osd", **{**osd, "data": "/dev/vda"}) == "disk_not_found"
     n1.run("mkfs.ext4", "-q", disk)
     assert refused(n1, "create_osd", **osd) == "disk_has_data"
@@ -248,12 +249,31 @@ def test_an_osd_that_cannot_be_formatted_leaves_nothing(n1: RackHost, osd: dict[
     assert call(n1, "create_osd", **osd) == {"id": 1}
 
 
+def test_a_disk_of_somebody_else_is_refused(n1: RackHost, osd: dict[str, Any]) -> None:
+    disk = osd["data"]
+    n1.run("pvcreate", disk)
+    assert refused(n1, "create_osd", **osd) == "disk_in_lvm"
+    n1.run("pvremove", disk)
+    n1.run("parted", "--script", disk, "mklabel", "gpt")
+    assert refused(n1, "create_osd", **osd) == "disk_partitioned"
+    assert ceph(n1, "osd", "ls") == [0]
+
+
+def test_an_osd_that_does_not_start_is_taken_back(n1: RackHost, osd: dict[str, Any]) -> None:
+    call(n1, "create_osd", **osd, start=False)
+    with broken(n1, "ceph-osd"):
+        assert refused(n1, "create_osd", **osd) == "did_not_start"
+    assert ceph(n1, "osd", "ls") == [0]
+    assert "osd.1" not in daemons(n1)
+
+
 def test_an_osd_is_prepared_and_started_later(n1: RackHost, osd: dict[str, Any]) -> None:
     named = {key: osd[key] for key in ("fsid", "uuid", "service")}
     assert refused(n1, "activate", **named) == "unknown_osd"
     assert call(n1, "create_osd", **osd, start=False) == {"id": 1}
     assert "osd.1" not in daemons(n1)
     assert call(n1, "activate", **named) == {"id": 1}
+    assert daemons(n1)["osd.1"]["uuid"] == osd["uuid"]
     wait_for(lambda: ceph(n1, "osd", "stat")["num_up_osds"] == 2)
 
 

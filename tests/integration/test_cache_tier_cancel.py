@@ -27,8 +27,8 @@ def objects_in(calamari: Calamari, name: str) -> int:
 
 
 def running_flushes(calamari: Calamari, pool: str) -> list[int]:
-    """The processes on the minions that empty this pool."""
-    words = {f"--pool={pool}".encode(), b"cache-flush-evict-all"}
+    """The processes on the minions that empty this pool, or first ask whether they may."""
+    words = {f"--pool={pool}".encode(), b"rados"}
     return [
         process.pid
         for process in processes.find(calamari.salt.directory)

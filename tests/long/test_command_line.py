@@ -70,12 +70,16 @@ def test_hosts_are_added_and_labelled(ctl):
     assert ctl("host label n1 fast") == "n1: fast, old\n"
     assert ctl("host label n2 old --remove") == "n2: no labels\n"
     assert "fast,old" in ctl.rows("host list")["n1"]
+    ctl("host add n3")
+    assert ctl("host remove n3") == "removing n3\n"
+    assert list(ctl.rows("host list")) == ["n1", "n2"]
     assert "n9" in ctl.refuses("host add n9")
 
 
 def test_a_cluster_is_made_and_a_file_gives_it_a_host_and_osds(ctl):
     fsid = ctl("cluster create n1 --join n2").split()[-1]
     assert "mon.a" in ctl.rows(f"daemon list --cluster {fsid}")
+    assert ctl("mgr-module status") == "absent\n"
     assert "There is no cluster other" in ctl.refuses("daemon list --cluster other")
     assert "No such file" in ctl.refuses("service apply -f /nowhere.yaml")
     assert "+ an OSD of" in ctl("service apply -f - --dry-run", SERVICES)

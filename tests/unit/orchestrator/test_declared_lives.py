@@ -115,3 +115,13 @@ def test_what_waits_for_a_silent_host_is_not_called_done() -> None:
     told = progress(model.world(), plan, outlook(model.world()))
     assert [step.done for step in told if step.host == "n4"] == [False, False]
     assert all(step.done for step in told if step.host != "n4")
+
+
+@pytest.mark.parametrize(("state", "words"), [("starting", "is starting"), ("error", "has failed")])
+def test_an_upgrade_waits_for_a_daemon_that_is_not_well(
+    model: Model, state: str, words: str
+) -> None:
+    declared_model(f"{TEXT}ceph_version: 18.2.7", model)
+    model._stop(model.hosts["n1"], {"name": "mgr.n1"}, state)
+    assert not [line for line in model.settle() if "18.2.7" in line]
+    assert any(f"mgr.n1 on n1 {words}" in wait.why for wait in model.waits)

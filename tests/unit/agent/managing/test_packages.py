@@ -71,3 +71,16 @@ def test_what_cannot_be_had_is_refused(host: Host, calls: Path, version: str, co
 )
 def test_a_package_has_the_version_of_what_is_in_it(text: str, version: str) -> None:
     assert packages.upstream(text) == version
+
+
+def test_dnf_is_told_the_version_in_the_name(
+    host: Host, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Scripts stand for the programs of a Red Hat."""
+    offers = "echo ceph-mon 18.2.7; echo ceph-mon 18.2.8"
+    for name, text in (("rpm", ""), ("dnf", f'echo "$@" >{tmp_path}/told; {offers}')):
+        (tmp_path / name).write_text(f"#!/bin/sh\n{text}\n")
+        (tmp_path / name).chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path))
+    packages.install(host, ["mon"], "18.2.7")
+    assert (tmp_path / "told").read_text() == "-y install ceph-mon-18.2.7\n"
