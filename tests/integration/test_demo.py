@@ -199,6 +199,16 @@ def test_a_start_after_a_crash_of_everything_is_ready_in_forty_seconds(running: 
 
 
 @pytest.mark.long
+def test_ready_after_a_restart_means_that_a_change_is_accepted(running: Demo) -> None:
+    assert running("stop").returncode == 0
+    done = running("start")
+    assert done.returncode == 0, done.stdout + done.stderr
+    (fsid,) = running.described()["fsids"]
+    reply = running.client().post(f"cluster/{fsid}/pool", {"name": "at-once", "pg_num": 8})
+    assert reply.status_code == 202, reply.text
+
+
+@pytest.mark.long
 def test_a_start_over_a_crashs_leftovers_ends_them_first(running: Demo) -> None:
     old = running.described()["pids"]
     os.kill(old["demo"], signal.SIGKILL)
