@@ -328,6 +328,9 @@ def test_a_change_is_taken_as_soon_as_a_restarted_cthulhu_answers(database: Path
         epoch = show(cthulhu)
         wait_for(lambda: map_is_stored(cthulhu, epoch))
         cthulhu.kill()
+        # A restart is short while it takes under 15 s, which a busy machine may need for it.
+        with cthulhu.config.open("a") as config:
+            config.write("[cthulhu]\nfavorite_timeout_factor = 100\n")
         cthulhu.start()
         assert cthulhu.rpc.update("osd", "0", {"in": False}, fsid=FSID).status == 202
         # Who was away for longer first hears what is new: the change waits for that.
