@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import signal
 import threading
 import time
 from collections.abc import Callable, Iterator
@@ -12,7 +13,7 @@ from typing import Any
 import pytest
 
 from calamari_demo.ceph_cluster import CephCluster
-from calamari_demo.processes import wait_until
+from calamari_demo.processes import send, wait_until
 from tests.fixtures.agent import LoadAgent
 
 pytestmark = pytest.mark.slow
@@ -93,6 +94,27 @@ def test_it_waits_for_a_ceph_conf(ceph: CephCluster, load_agent: LoadAgent, tmp_
         assert wait_until(lambda: "no_ceph_conf" in problems(sent), 10)
         conf.write_bytes(ceph.hosts[0].conf.read_bytes())
         assert wait_until(lambda: bool(clusters(sent)), 10)
+
+
+def test_a_manager_that_does_not_answer_hides_nothing_that_the_monitors_know(
+    ceph: CephCluster, load_agent: LoadAgent
+) -> None:
+    manager = ceph.pids()[f"mgr.{ceph.command('mgr dump')['active_name']}"]
+    with supervised(load_agent) as sent:
+        assert wait_until(lambda: bool(clusters(sent)), 20)
+        before = clusters(sent)[-1]["versions"]["osd_map"]
+        send(manager, signal.SIGSTOP)
+        try:
+            # A new OSD map, after which the placement groups are asked for
+            ceph.command("osd primary-affinity", id=0, weight=1.0)
+            assert wait_until(lambda: clusters(sent)[-1]["versions"]["osd_map"] > before, 20)
+            told = len(clusters(sent))
+            assert wait_until(lambda: len(clusters(sent)) > told, 20), "it goes on"
+        finally:
+            send(manager, signal.SIGCONT)
+    servers = [data for tag, data in sent if tag == "ceph/server"]
+    assert "command_failed" not in {item["code"] for data in servers for item in data["problems"]}
+    ceph.wait_for_health()
 
 
 def test_a_failing_watch_costs_next_to_nothing(load_agent: LoadAgent, tmp_path: Path) -> None:

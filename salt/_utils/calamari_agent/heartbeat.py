@@ -114,8 +114,8 @@ def cluster(settings: Settings, conf: ceph_conf.ClusterConf, monitor: daemons.Mo
         status = client.json("status")
         versions = maps.versions_of(status)
         versions["health"] = maps.health(client).version
-        if maps.manager_available(status):
-            versions["pg_summary"] = maps.pg_summary(client).version
+        if maps.manager_available(status) and (summary := maps.pg_summary_in_time(client)):
+            versions["pg_summary"] = summary.version
         versions["config"] = maps.config(client, monitor.socket).version
     return event(settings, conf.name, monitor, versions, {}, "heartbeat")
 

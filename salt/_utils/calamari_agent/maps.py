@@ -7,6 +7,7 @@ decoded here: the monitors' JSON is spliced together as it came.
 
 from __future__ import annotations
 
+import errno
 import hashlib
 import json
 import re
@@ -199,6 +200,17 @@ def pg_summary(client: MonClient) -> SyncObject:
         dump = json.loads(text)
         data = summarize_pgs(dump["pg_stats"] if isinstance(dump, dict) else dump)
     return SyncObject("pg_summary", digest(data), compact(data))
+
+
+def pg_summary_in_time(client: MonClient) -> SyncObject | None:
+    """The same; None when the manager does not answer. The monitors go on calling one that has
+    died or restarts available for half a minute, and can tell all the rest meanwhile."""
+    try:
+        return pg_summary(client)
+    except CommandError as error:
+        if error.code != errno.ETIMEDOUT:
+            raise
+        return None
 
 
 def summarize_pgs(rows: Sequence[Mapping[str, Any]]) -> dict[str, Any]:

@@ -52,7 +52,7 @@ class Reporter:
         self._osd_map_parts: dict[str, bytes] = {}
         self._pg_key: Any = None
         self._pg_at = 0.0
-        self._pg_cost = 0.0
+        self._pg_earliest = 0.0
         self._config_at = 0.0
         self._config_changed_at: float | None = None
         self._too_many_osds: int | None = None
@@ -177,15 +177,18 @@ class Reporter:
         stale = pulse and now - self._pg_at > PG_SUMMARY_AGE
         if key == self._pg_key and not osd_map_changed and not stale:
             return None
-        earliest = self._pg_at + max(PG_SUMMARY_PAUSE, PG_SUMMARY_SHARE * self._pg_cost)
-        if self._pg_at and now < earliest:
-            self._pg_key = None  # not forgotten: looked at as soon as it is affordable
-            self.due = earliest
-            return None
-        made = maps.pg_summary(self._client)
-        self._pg_key, self._pg_at = key, now
-        self._pg_cost = time.monotonic() - now
-        return made
+        if now >= self._pg_earliest:
+            made = maps.pg_summary_in_time(self._client)
+            ended = time.monotonic()
+            if made is not None:
+                self._pg_key, self._pg_at = key, now
+                self._pg_earliest = now + max(PG_SUMMARY_PAUSE, PG_SUMMARY_SHARE * (ended - now))
+                return made
+            # Again just after the next pulse, so that the wait does not make the cluster stale
+            self._pg_earliest = ended + self._settings.pulse_period + 1
+        self._pg_key = None  # not forgotten: looked at as soon as it is affordable
+        self.due = self._pg_earliest
+        return None
 
     def _config(self, monitor: daemons.Monitor, changed: bool) -> maps.SyncObject | None:
         """Anew after a change, and again until it has reached every monitor: the log tells of it
