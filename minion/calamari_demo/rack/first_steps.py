@@ -81,6 +81,7 @@ def missing(admin: ApiClient, fsid: str, osds: int) -> str | None:
         for row in admin.get(f"cluster/{fsid}/osd_removal").json()
     ]
     found += [f"{told['hosts_offline']} hosts do not report"] if told["hosts_offline"] else []
+    found += ["no monitor's host confirms what is known"] if cluster.json()["stale"] else []
     for service in reply.json():
         wanted = osds if service["type"] == "osd" else service["size"]
         if service["running"] != wanted or len(service["daemons"]) != wanted:
