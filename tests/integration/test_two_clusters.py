@@ -91,6 +91,14 @@ def test_a_dead_cluster_goes_stale_and_slows_nothing(
     late = "Cluster 'ceph' is late reporting in"
     mine_late = events(calamari.fsid).count(late)
     before = median()
+    # Until its watch has begun, a new cluster is expected once a minute only.
+    reports: set[str] = set()
+
+    def pulses() -> bool:
+        reports.add(calamari.admin.get(f"cluster/{second.fsid}").json()["update_time"])
+        return len(reports) >= 3
+
+    calamari.wait_for(pulses, 60)
     second.stop()
     theirs = f"cluster/{second.fsid}/osd"
 

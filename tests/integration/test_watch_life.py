@@ -128,10 +128,13 @@ def test_a_failing_watch_costs_next_to_nothing(load_agent: LoadAgent, tmp_path: 
 def test_a_heartbeat_leaves_out_what_is_watched(ceph: CephCluster, load_agent: LoadAgent) -> None:
     with supervised(load_agent) as sent:
         assert wait_until(lambda: bool(clusters(sent)), 20)
-        time.sleep(3)
         agent = load_agent()
+        from calamari_agent import heartbeat
+
+        assert wait_until(lambda: heartbeat.read_watch_state(agent._settings()).watched, 20)
         agent.heartbeat()
         assert [tag for tag, _data in agent.sent] == ["ceph/server", f"ceph/cluster/{ceph.fsid}"]
+        assert agent.sent[1][1]["period"] == 5, "the watch's next pulse, not the next heartbeat"
         again = load_agent()
         again.heartbeat()
         assert [tag for tag, _data in again.sent] == ["ceph/server"]

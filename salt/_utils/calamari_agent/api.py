@@ -84,6 +84,9 @@ def heartbeat(settings: Settings, send: Callable[[str, Payload], bool]) -> bool:
         watch = beats.read_watch_state(settings)
         if not watch.fresh:
             server["period"] = settings.fallback_period
+        # The watch's next pulse comes first: the cluster is stale when that is missed
+        for fsid in clusters.keys() & watch.watched:
+            clusters[fsid]["period"] = settings.pulse_period
         server["problems"] += [
             found for found in watch.problems
             if found["code"] not in {told["code"] for told in server["problems"]}
