@@ -33,4 +33,6 @@ def test_each_site_has_two_monitors_and_two_copies(managed: Managed) -> None:
     mons = wide.ceph("mon", "dump")
     assert mons["stretch_mode"]
     assert wide.daemon(f"mon.{mons['tiebreaker_mon']}")["host"] == "n5"
+    # The manager makes its pool when it gets round to it
+    wide.until(lambda: wide.ceph("osd", "dump")["pools"])
     assert {pool["size"] for pool in wide.ceph("osd", "dump")["pools"]} == {4}
