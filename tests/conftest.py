@@ -25,8 +25,6 @@ pytest_plugins = [
     "tests.fixtures.ceph",
     "tests.fixtures.salt",
     "tests.fixtures.stack",
-    "tests.fixtures.rack",
-    "tests.fixtures.grown",
     "tests.fixtures.agent",
     "tests.fixtures.contact",
 ]
@@ -41,9 +39,11 @@ def short_path() -> Iterator[Path]:
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """What runs on real daemons has a second try: they share two cores with all the others, and
-    one late answer among thousands is to cost a look, not the whole run. It comes first, so that no
-    worker has a long file left when the others are done."""
-    items.sort(key=lambda item: item.get_closest_marker("slow") is None)
+    one late answer among thousands is to cost a look, not the whole run."""
+    on_stack = {item.path for item in items if "ceph" in item.fixturenames}
+    # The rack has the longest way. A worker's stack computes even when nobody asks it anything, so
+    # it starts when all is done that can do without it.
+    items.sort(key=lambda item: (not item.nodeid.startswith(HOSTS), item.path in on_stack))
     for item in items:
         if item.get_closest_marker("slow"):
             item.add_marker(pytest.mark.flaky(reruns=1))
