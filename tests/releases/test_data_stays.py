@@ -121,8 +121,8 @@ def test_everything_that_was_told_is_told(opened: Opened) -> None:
                 found += [f"{path}: {line}" for line in lost(then, reply.json())]
         return found
 
-    # An unfinished request says again what it waits for as soon as it has tried once.
-    processes.wait_until(lambda: not uncorrected(missing()), 30, interval=0.5)
+    # Agents that do not report are `late` again once cthulhu has listened for half a minute.
+    processes.wait_until(lambda: not uncorrected(missing()), 120, interval=2)
     require_nothing_lost(missing(), opened.release)
 
 
