@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import json
 import time
 from collections.abc import Mapping
@@ -160,7 +161,14 @@ def gather(settings: Settings, skip: tuple[str, ...] = ()) -> tuple[Payload, dic
 
 
 def command_problem(settings: Settings, fsid: str, error: CommandError) -> Problem:
-    """A refused probe: mostly capabilities that are too small."""
+    """A probe that failed: for want of time, or mostly for capabilities that are too small."""
+    if error.code == errno.ETIMEDOUT:
+        return problem(
+            "command_failed",
+            f"Cluster {fsid} did not tell its state in time: {error.message}",
+            "See whether the monitors are overloaded or holding an election: ceph -s; "
+            "the agent asks again by itself",
+        )
     return problem(
         "command_failed",
         f"Cluster {fsid} refused to tell its state: {error.message}",

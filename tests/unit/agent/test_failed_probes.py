@@ -1,0 +1,20 @@
+"""The advice for a cluster that does not tell its state follows from the cause."""
+
+from __future__ import annotations
+
+import errno
+
+from calamari_agent.heartbeat import command_problem
+from calamari_agent.problems import CommandError
+from calamari_agent.settings import Settings
+
+
+def test_a_refusal_is_laid_to_the_key(settings: Settings) -> None:
+    found = command_problem(settings, "f", CommandError(errno.EACCES, "access denied"))
+    assert "ceph auth caps" in found["fix"]
+
+
+def test_a_time_out_is_not(settings: Settings) -> None:
+    found = command_problem(settings, "f", CommandError(errno.ETIMEDOUT, "timed out"))
+    assert "in time" in found["message"]
+    assert "caps" not in found["fix"]
