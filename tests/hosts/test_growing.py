@@ -95,6 +95,15 @@ def test_a_daemon_is_restarted(grown: Grown) -> None:
     assert after["since"] != standby["since"]
 
 
+def test_a_standby_takes_over_from_a_manager_that_is_stopped(grown: Grown) -> None:
+    before = grown.ceph("mgr", "dump")["active_name"]
+    grown.wait_for_request(grown.admin.post(grown.path(f"daemon/mgr.{before}/stop")))
+    after = grown.ceph("mgr", "dump")["active_name"]
+    grown.wait_for_request(grown.admin.post(grown.path(f"daemon/mgr.{before}/start")))
+    grown.until(lambda: grown.ceph("mgr", "dump")["available"])
+    assert after not in ("", before)
+
+
 def test_what_would_stop_the_cluster_is_refused(grown: Grown) -> None:
     reply = grown.admin.delete("host/n1")
     assert reply.status_code == 409

@@ -80,6 +80,9 @@ class DaemonType:
     def leave(self, site: Site) -> None:
         """Before it is removed: take it out of what the cluster keeps about it, its key aside."""
 
+    def hand_over(self, site: Site) -> None:
+        """After it was stopped: tell the cluster, where that would go on waiting for it."""
+
 
 class CephDaemonType(DaemonType):
     """A daemon of Ceph's own: configured by arguments, and asked by its admin socket."""

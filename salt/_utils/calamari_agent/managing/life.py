@@ -8,6 +8,7 @@ A daemon that was begun and not completed is completed by asking again.
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import errno
 import time
@@ -228,9 +229,16 @@ def stop(host: Host, fsid: Uuid, name: DaemonName) -> Nothing:
     """Stop it. It stays stopped when the host boots."""
     if recall(host, fsid, name) is None and packaged.control(host, fsid, name, "stop"):
         return {}
-    with host.alone(f"calamari-{fsid}-{name}"):
-        host.units.stop(ours(host, fsid, name).unit)
+    with host.alone(f"calamari-{fsid}-{name}"), Site(host, ours(host, fsid, name)) as site:
+        host.units.stop(site.daemon.unit)
+        _hand_over(site)
     return {}
+
+
+def _hand_over(site: Site) -> None:
+    """A cluster that cannot be told finds out by itself: the daemon has stopped all the same."""
+    with contextlib.suppress(AgentError, CommandError):
+        site.kind.hand_over(site)
 
 
 def redeploy(host: Host, fsid: Uuid, name: DaemonName) -> Nothing:
@@ -254,6 +262,8 @@ def remove(host: Host, fsid: Uuid, name: DaemonName, last: Switch | None = None)
         if not last:
             site.kind.leave(site)
         host.units.stop(daemon.unit)
+        if not last:
+            _hand_over(site)
         if site.kind.has_key and not site.kind.on_disk and not last:
             site.client.bytes("auth del", entity=site.kind.entity(daemon.id))
         if site.kind.keeps_removed and site.directory.is_dir():

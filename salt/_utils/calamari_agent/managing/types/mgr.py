@@ -20,5 +20,9 @@ class Mgr(CephDaemonType):
     def caps(self, site: Site) -> dict[str, str]:
         return {"mon": "allow profile mgr", "osd": "allow *", "mds": "allow *"}
 
+    def hand_over(self, site: Site) -> None:
+        """It ends without a word, and the monitors would count on it for another half minute."""
+        site.client.bytes("mgr fail", who=site.daemon.id)
+
 
 TYPE = Mgr()
