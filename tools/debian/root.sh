@@ -10,6 +10,9 @@ shift 2
 base=/var/cache/calamari/roots/$suite
 
 if [ ! -d "$dir/usr" ]; then
+  mkdir -p "${base%/*}"
+  exec {lock}>"$base.lock"
+  flock $lock
   if [ ! -d "$base" ]; then
     command -v debootstrap >/dev/null || { apt-get update -qq && apt-get install -qq -y debootstrap; }
     mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' | grep '/debian/*$' | sed -n 1p)
@@ -18,6 +21,7 @@ if [ ! -d "$dir/usr" ]; then
     unshare --mount debootstrap --variant=minbase "$suite" "$base.new" "$mirror" >&2
     mv "$base.new" "$base"
   fi
+  exec {lock}>&-
   mkdir -p "$dir"
   cp -a "$base/." "$dir"
   # It reaches what this machine reaches, and trusts whom this machine trusts
