@@ -12,7 +12,7 @@ from ..events.eventer import Severity
 from ..orchestrator import versions
 from ..orchestrator.actions import hosts
 from ..orchestrator.outlook import PlannedRow, outlook
-from ..orchestrator.steps import deletion
+from ..orchestrator.steps import deletion, locations
 from ..orchestrator.watched import with_watched
 from ..orchestrator.world import NO_SCHEDULE, HostNow, World
 from ..persistence.orchestrator import Declaration, WantedCluster, WantedHost
@@ -59,6 +59,7 @@ class Follower:
         if deletion.is_due(world):
             return
         then, is_new = self.wished(world), not wishes.is_applied(world, self.row)
+        begun = then.cluster.noted.items() - world.cluster.noted.items()
         if is_new or (self.document.cluster.drift == "repair" and not world.cluster.paused):
             for words in [] if is_new else self._repairable(world, then):
                 self._manager.eventer.emit(
@@ -73,7 +74,8 @@ class Follower:
         cluster = world.cluster
         if is_new:
             cluster.upgrade, cluster.mgr_module = then.cluster.upgrade, then.cluster.mgr_module
-            cluster.note(wishes.APPLIED, str(self.row.version))
+            for name, value in (*begun, (wishes.APPLIED, str(self.row.version))):
+                cluster.note(name, value)
         if is_new or cluster.policy != then.cluster.policy:
             cluster.policy = then.cluster.policy
             self._engine.save_cluster(cluster)
@@ -145,6 +147,10 @@ class Follower:
             f"The host {h.hostname} is not in the cluster"
             for h in self.document.hosts
             if h.hostname not in seen.hosts
+        ]
+        found += [
+            f"The host {host.name} is not in {locations.words(then, host)} in the CRUSH map"
+            for host in locations.misplaced(then)
         ]
         if version and not world.cluster.upgrade:
             found += [

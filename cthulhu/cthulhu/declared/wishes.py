@@ -8,7 +8,7 @@ from dataclasses import replace
 from ..orchestrator import versions
 from ..orchestrator.scheduler import schedule
 from ..orchestrator.specs import HostSpec
-from ..orchestrator.steps import birth
+from ..orchestrator.steps import birth, failure_domain, locations
 from ..orchestrator.world import NO_SCHEDULE, HostNow, Wish, World
 from ..persistence.orchestrator import (
     Declaration,
@@ -87,6 +87,12 @@ def _begin(then: World, row: Declaration, document: Document) -> None:
         )
         upgrade = Upgrade(version=version, types=[], hosts=[], services=[], limit=None, paused="")
         cluster.upgrade = upgrade if is_behind else None
+    if birth.is_due(then):
+        cluster.note(failure_domain.KEY, failure_domain.NEW)
+    for spec in document.hosts:
+        host = then.hosts.get(spec.hostname)
+        if host and spec.location and not locations.is_in_place(then, host):
+            cluster.note(locations.KEY + host.name, locations.ASKED)
     if document.mgr.module and (not cluster.mgr_module or cluster.mgr_module["state"] == "leaving"):
         cluster.mgr_module = WantedModule(
             state="installed", nonce=row.changed_at.isoformat(), former_backend=""

@@ -14,12 +14,23 @@ from .preview import preview
 from .reports import DaemonReport
 from .scheduler import matching
 from .specs import DriveGroupSpec
-from .steps import birth, deletion, mgr_module, mirroring, settings, stretch, upgrade
+from .steps import (
+    birth,
+    deletion,
+    failure_domain,
+    locations,
+    mgr_module,
+    mirroring,
+    settings,
+    stretch,
+    upgrade,
+)
 from .steps.daemons import is_outdated
 from .steps.osds import choice_on
 from .world import Wish, World
 
 ADD = "Add a daemon of"
+NEW_OSD = "Make an OSD of"
 FIRST = ("mon", "mgr", "osd")
 RESTARTS = {
     "mon": "The other monitors keep the quorum",
@@ -74,6 +85,7 @@ def outlook(world: World) -> list[PlannedRow]:
             later, wish.name, [step.host for step in steps if step.headline.startswith(ADD)]
         )
         rows += steps
+    rows += _crush(world, {step.host for step in rows if step.headline.startswith(NEW_OSD)})
     rows += _the_rest(world)
     return [*rows, *(of_upgrade(world, world.cluster.upgrade) if world.cluster.upgrade else ())]
 
@@ -167,12 +179,29 @@ def _osds(world: World, wish: Wish) -> Iterator[PlannedRow]:
         elif any(disk.available for disk in host.report.disks):
             for osd in choice_on(world, wish.spec, host).osds:
                 yield PlannedRow(
-                    f"Make an OSD of {osd.data} on {host.name}",
+                    f"{NEW_OSD} {osd.data} on {host.name}",
                     "moves_data" if has_data else "none",
                     effect,
                     wish.name,
                     host.name,
                 )
+
+
+def _crush(world: World, getting_osds: set[str]) -> Iterator[PlannedRow]:
+    has_data = bool(world.osd_map and world.osd_map.pools and world.osd_map.osds)
+    impact = "moves_data" if has_data else "none"
+    if domain := failure_domain.planned(world, getting_osds):
+        effect = f"Pools of the default CRUSH rule survive the loss of one {domain}"
+        if domain == failure_domain.OSD:
+            effect = "All replicas of an object may be on one host"
+        yield PlannedRow(f"Place {failure_domain.words(domain)}", impact, effect)
+    for host in locations.to_move(world):
+        yield PlannedRow(
+            f"Move {host.name} to {locations.words(world, host)} in the CRUSH map",
+            impact,
+            "Data are copied to where the CRUSH rules then place them",
+            host=host.name,
+        )
 
 
 def _the_rest(world: World) -> Iterator[PlannedRow]:

@@ -14,6 +14,7 @@ from ...requests.plan import Plan
 from ...resource import Caller
 from ..engine import BIRTH
 from ..specs import PlacementSpec, ServiceSpec
+from ..steps import failure_domain
 from ..steps.access import why_not_yet
 from ..steps.monitors import mon_address, name_of
 from ..world import World
@@ -55,7 +56,8 @@ def bootstrap(manager: Manager, attributes: dict[str, Any], caller: Caller) -> s
         note=msgspec.to_builtins(HostNote(host=host.name, minion=host.minion_id, step=BIRTH)),
         about=["cluster", fsid],
     )
-    manager.orchestrator.save_cluster(WantedCluster(fsid, mons_made=1))
+    noted = {failure_domain.KEY: failure_domain.initial_note(attributes.get("settings") or {})}
+    manager.orchestrator.save_cluster(WantedCluster(fsid, mons_made=1, noted=noted))
     for member in members:
         member.clusters = [*member.clusters, fsid]
         manager.orchestrator.save_host(member)

@@ -13,6 +13,7 @@ from ...osds.safety import ok_to_stop
 from ...persistence.orchestrator import WantedHost
 from ...remote.jobs import FunctionMissing, JobFailed, NoAnswer
 from ...resource import Caller
+from ..steps import locations
 from ..steps.leaving import osds_on
 from ..steps.monitors import quorum_without
 from ..world import NO_SCHEDULE
@@ -52,11 +53,9 @@ def add(manager: Manager, attributes: dict[str, Any], caller: Caller) -> WantedH
         raise Conflict(f"{known.name} is there already", field="name")
     host = newcomer(manager, name, caller)
     host.leaving = False
-    _take(host, attributes)
     if fsid is not None:
         host.clusters = [*host.clusters, fsid]
-    manager.orchestrator.save_host(host)
-    return host
+    return update(manager, host, attributes)
 
 
 def newcomer(manager: Manager, name: str, caller: Caller) -> WantedHost:
@@ -87,8 +86,14 @@ def is_managed(manager: Manager, minion_id: str) -> bool:
 
 
 def update(manager: Manager, host: WantedHost, attributes: dict[str, Any]) -> WantedHost:
+    """A new location also moves its CRUSH bucket. Forms send the old one back: that moves nothing."""
+    engine, former = manager.orchestrator, host.location
     _take(host, attributes)
-    manager.orchestrator.save_host(host)
+    engine.save_host(host)
+    for fsid in host.clusters if host.location != former else ():
+        cluster = engine.cluster(fsid)
+        cluster.note(locations.KEY + host.name, locations.ASKED)
+        engine.save_cluster(cluster)
     return host
 
 

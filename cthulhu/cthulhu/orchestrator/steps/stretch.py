@@ -8,7 +8,7 @@ from ...cluster.crush_steps import parse
 from ...cluster.osd_map import OsdMap
 from ...requests.plan import Command, Plan
 from ..world import World
-from . import osds
+from . import locations, osds
 from .step import Finding, Wait, by_monitors
 
 KEY = RULE = "stretch"
@@ -29,14 +29,11 @@ def steps(world: World) -> Iterator[Finding]:
         if mon.host and mon.in_quorum
     }
     arbiters = [name for name, zone in zones.items() if zone == world.cluster.policy["arbiter"]]
-    sites = [node for node in world.osd_map.tree.nodes if node.type == kind]
-    if (
-        len(zones) != wish.spec.placement.count
-        or not arbiters
-        or len(sites) < 2
-        or any(osds.steps(world))
-    ):
+    if len(zones) != wish.spec.placement.count or not arbiters or any(osds.steps(world)):
         yield Wait("mon", "Stretch mode begins when all monitors and OSDs are there")
+        return
+    if why := _why_no_sites(world, world.osd_map, kind):
+        yield Wait("mon", f"Stretch mode begins when {why}")
         return
     commands: list[Command] = [("mon set election_strategy", {"strategy": "connectivity"})]
     commands += [
@@ -55,6 +52,15 @@ def steps(world: World) -> Iterator[Finding]:
         kind="osd_map", headline=f"Stretching {world.name} over two sites", commands=commands
     )
     yield by_monitors(plan, key=KEY, about="mon")
+
+
+def _why_no_sites(world: World, osd_map: OsdMap, kind: str) -> str:
+    """Its rule would leave out the OSDs of a host that is in no site."""
+    for host in locations.misplaced(world):
+        cure = "" if host in locations.to_move(world) else ": apply the document again to move it"
+        return f"{host.name} is in {locations.words(world, host)} in the CRUSH map{cure}"
+    sites = sum(node.type == kind for node in osd_map.tree.nodes)
+    return "" if sites >= 2 else f"two CRUSH buckets of type {kind} have OSDs"
 
 
 def _rule(osd_map: OsdMap, kind: str) -> Command:

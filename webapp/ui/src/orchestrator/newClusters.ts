@@ -21,12 +21,7 @@ export function newCluster({ hosts, which, disks, copies }: Parsed, known: reado
   const chosen = new Set(disks as string[] | undefined);
   const services = which === "all" ? [EVERY_DISK] : disksOf(known.filter(({ id }) => chosen.has(id)));
   const wanted = Number(copies ?? Math.min(COPIES, Math.max(join.length + 1, 2)));
-  const settings = {
-    ...(wanted === COPIES ? {} : { osd_pool_default_size: String(wanted) }),
-    // On a single host the copies can only be on different disks.
-    ...(join.length > 0 ? {} : { osd_crush_chooseleaf_type: "0" }),
-  };
-  return { host, join, services, ...(Object.keys(settings).length > 0 ? { settings: { global: settings } } : {}) };
+  return { host, join, services, ...(wanted === COPIES ? {} : { settings: { global: { osd_pool_default_size: String(wanted) } } }) };
 }
 
 const EVERY_DISK = { service_type: "osd", service_id: "all", placement: { host_pattern: "*" }, data_devices: { all: true } };

@@ -1,0 +1,140 @@
+"""The failure domain of the default CRUSH rule, in a cluster that Calamari bootstraps.
+
+    bootstrap ─► one host: `osd` ─► a second host has OSDs: `host`
+            └──► several hosts: `host`, or what `osd_crush_chooseleaf_type` says
+
+Ceph reads that option only while its first monitor writes the first map, before there is a
+configuration database. So the rule is edited afterwards. Once the last state is reached, or somebody
+has given the rule other steps, it is never touched again.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ...cluster.crush import Crush, CrushRule
+from ...cluster.crush_steps import parse
+from ...requests.crush_expectations import CrushRuleIs
+from ...requests.plan import Plan
+from ..world import World
+from . import osds
+from .step import Finding, Fulfilled, Step, Wait, by_monitors
+
+KEY = "failure domain"
+"""Noted for as long as the rule is ours to change: `NEW`, the option's value, or `ONE_HOST`."""
+NEW, ONE_HOST = "new", "one host"
+OPTION = "osd_crush_chooseleaf_type"
+RULE, OSD, HOST = "replicated_rule", "osd", "host"
+
+
+def initial_note(settings: Mapping[str, Mapping[str, Any]]) -> str:
+    """What to note of a cluster that is about to be bootstrapped with these options."""
+    return _option(settings) or NEW
+
+
+def steps(world: World) -> Iterator[Finding]:
+    state = world.cluster.noted.get(KEY)
+    if state is None or not world.current or not world.osd_map or KEY in world.doing:
+        return
+    crush, rule = world.osd_map.crush, world.osd_map.rule_by_name.get(RULE)
+    domain = _domain_of(rule) if rule else None
+    wanted = target(world)
+    if rule is None or domain is None:
+        yield Fulfilled(KEY)
+    elif wanted is None:
+        yield Wait("osd", f"{OPTION} is not the number of a CRUSH bucket type: 0 is osd, 1 is host")
+    elif state != ONE_HOST:
+        then = ONE_HOST if wanted == OSD and len(world.hosts) == 1 else None
+        if then or wanted != domain:
+            yield _edit(world, crush, rule, wanted).noting(KEY, then)
+        else:
+            yield Fulfilled(KEY)
+    elif len(_hosts_with_osds(world)) < 2:
+        return
+    elif domain != OSD:
+        yield Fulfilled(KEY)
+    elif wanted == OSD:
+        yield Wait(
+            "osd",
+            f"All replicas of an object may be on one host: take {OPTION} out of the document",
+        )
+    elif not _osds_are_coming(world):
+        yield _edit(world, crush, rule, wanted).noting(KEY, None)
+
+
+def target(world: World) -> str | None:
+    """The bucket type that the rule is to have next. None: the option names no type."""
+    state = world.cluster.noted.get(KEY, NEW)
+    number = _option(world.cluster.policy.get("config", {}))
+    number = number or ("" if state in (NEW, ONE_HOST) else state)
+    if not number:
+        return OSD if state == NEW and len(world.hosts) == 1 else HOST
+    types = {"0": OSD, "1": HOST}
+    if world.osd_map:
+        types |= {str(kind.type_id): kind.name for kind in world.osd_map.crush.types}
+    return types.get(number)
+
+
+def planned(world: World, getting_osds: set[str]) -> str | None:
+    """The bucket type that a step is going to give the rule, once these hosts have OSDs too."""
+    state, wanted = world.cluster.noted.get(KEY), target(world)
+    if state == ONE_HOST:
+        has_grown = len(_hosts_with_osds(world) | getting_osds) > 1
+        return wanted if has_grown and wanted != OSD else None
+    return wanted if state is not None and wanted != HOST else None
+
+
+def words(domain: str) -> str:
+    return f"replicas on different {'OSD' if domain == OSD else domain}s"
+
+
+def _option(settings: Mapping[str, Mapping[str, Any]]) -> str:
+    values = [
+        str(value).strip()
+        for section in ("mon", "global")
+        for name, value in settings.get(section, {}).items()
+        if re.sub("[ -]", "_", name) == OPTION
+    ]
+    return values[0] if values else ""
+
+
+def _domain_of(rule: CrushRule) -> str | None:
+    """None: it is not of the form that Ceph gives the default rule."""
+    match rule.steps:
+        case [{"op": "take"}, {"op": "choose_firstn" | "chooseleaf_firstn", "num": 0} as how, _]:
+            return str(how["type"])
+    return None
+
+
+def _osds_are_coming(world: World) -> bool:
+    """Without waiting for them, the first OSD of the second host would get a replica of everything."""
+    return any(isinstance(it, Step) and it.key not in world.troubles for it in osds.steps(world))
+
+
+def _hosts_with_osds(world: World) -> set[str]:
+    """Those that the rule can choose from."""
+    rule = world.osd_map.rule_by_name.get(RULE) if world.osd_map else None
+    if rule is None or world.osd_map is None:
+        return set()
+    crush, usable = world.osd_map.crush, world.osd_map.osds_by_rule[rule.rule_id]
+    return {
+        bucket.name
+        for bucket in crush.nodes
+        if any(item.id in usable and item.weight for item in bucket.items)
+    }
+
+
+def _edit(world: World, crush: Crush, rule: CrushRule, domain: str) -> Step:
+    take, _, emit = rule.steps
+    op = "choose_firstn" if domain == OSD else "chooseleaf_firstn"
+    edited = parse([take, {"op": op, "num": 0, "type": domain}, emit], crush)
+    plan = Plan(
+        kind="osd_map",
+        headline=f"Placing {words(domain)} in {world.name}",
+        commands=[("calamari crush edit", {"rule": {"id": rule.rule_id, "steps": edited}})],
+        expect=[CrushRuleIs(id=rule.rule_id, steps=edited)],
+        about=["crush_rule", str(rule.rule_id)],
+    )
+    return by_monitors(plan, key=KEY, about="osd")

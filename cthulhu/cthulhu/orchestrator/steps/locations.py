@@ -1,0 +1,140 @@
+"""A host's `location` reaches the CRUSH map.
+
+A starting OSD creates the buckets that are missing, but never moves a host that is there. Moving one
+moves data, so it is done once for each time that somebody gives the location, and not because
+the two differ: an operator may have moved the bucket.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import pairwise
+
+from ...cluster.crush import Crush, CrushBucket
+from ...requests.plan import Command, Plan
+from ..world import HostNow, World
+from .step import Finding, Fulfilled, Wait, by_monitors
+
+KEY = "location "
+"""With a host's name, noted until its bucket is where it was asked to be."""
+ASKED = "asked"
+Level = tuple[str, str]
+"""A bucket's type and name."""
+
+
+class CannotMove(Exception):
+    """The location contradicts the map; its text says how."""
+
+
+def steps(world: World) -> Iterator[Finding]:
+    if not world.current or not world.osd_map:
+        return
+    for key in [key for key in world.cluster.noted if key.startswith(KEY)]:
+        host = world.hosts.get(key.removeprefix(KEY))
+        if host is None or not host.wanted.location or is_in_place(world, host):
+            yield Fulfilled(key)
+        elif is_misplaced(world, host):
+            try:
+                commands = _moves(world, world.osd_map.crush, host)
+            except CannotMove as why:
+                yield Wait(host.name, f"{host.name} is not moved to {words(world, host)}: {why}")
+                continue
+            headline = f"Moving {host.name} to {words(world, host)} in the CRUSH map"
+            plan = Plan(
+                kind="osd_map", headline=headline, commands=commands, about=["host", host.name]
+            )
+            yield by_monitors(plan, key=key, about=host.name)
+
+
+def to_move(world: World) -> list[HostNow]:
+    return [host for host in misplaced(world) if KEY + host.name in world.cluster.noted]
+
+
+def misplaced(world: World) -> list[HostNow]:
+    return [host for host in world.hosts.values() if is_misplaced(world, host)]
+
+
+def is_misplaced(world: World, host: HostNow) -> bool:
+    """A host that has no bucket yet is neither this nor in place: its first OSD puts it there."""
+    return _lies_in_its_location(world, host) is False
+
+
+def is_in_place(world: World, host: HostNow) -> bool:
+    return _lies_in_its_location(world, host) is True
+
+
+def words(world: World, host: HostNow) -> str:
+    """`rack=r1 zone=a`."""
+    assert world.osd_map is not None
+    return " ".join(_arguments(_levels(world.osd_map.crush, host)))
+
+
+def _lies_in_its_location(world: World, host: HostNow) -> bool | None:
+    bucket = _bucket(world.osd_map.crush, host.name) if world.osd_map else None
+    if bucket is None or world.osd_map is None:
+        return None
+    crush = world.osd_map.crush
+    return not host.wanted.location or {*_levels(crush, host)} <= {*_above(crush, bucket)}
+
+
+def _moves(world: World, crush: Crush, host: HostNow) -> list[Command]:
+    """Ceph moves only the bucket that is named, and creates those that are missing above it. From the
+    top down, so that the host is below its root at every moment. Raises CannotMove."""
+    own, named = crush.node_by_id[crush.id_by_name[host.name]], _levels(crush, host)
+    rank = crush.type_by_name
+    # What the location does not say stays: a host in another root than `default` keeps it
+    kept = [level for level in _above(crush, own) if rank[level[0]] > rank[named[-1][0]]]
+    path = [(own.type_name, own.name), *named, *kept]
+    types = {bucket.name: bucket.type_name for bucket in crush.nodes}
+    for kind, name in named:
+        if types.setdefault(name, kind) != kind:
+            raise CannotMove(f"{name} is the name of a {types[name]}")
+    commands: list[Command] = []
+    for at, ((kind, name), parent) in enumerate(pairwise(path[: len(named) + 2])):
+        bucket = _bucket(crush, name)
+        above = _above(crush, bucket) if bucket else []
+        if bucket is None or parent in above:
+            continue
+        if at == len(named) and above:  # its highest bucket, which has a place already
+            if above[-1] != kept[-1]:
+                raise CannotMove(f"{name} lies in {above[-1][1]}; if that is meant, name it too")
+            continue
+        for other in _holders_below(crush, bucket):
+            theirs = world.hosts[other].wanted.location if other in world.hosts else {}
+            if other != host.name and (parent not in named or theirs.get(parent[0]) != parent[1]):
+                raise CannotMove(f"{other} is in the {kind} {name} too, and would move with it")
+        commands.insert(0, ("osd crush move", {"name": name, "args": _arguments(path[at + 1 :])}))
+    return commands
+
+
+def _levels(crush: Crush, host: HostNow) -> list[Level]:
+    """Lowest first. Like Ceph, this ignores types that the map does not have above hosts."""
+    rank = crush.type_by_name
+    levels = [
+        (kind, name)
+        for kind, name in host.wanted.location.items()
+        if rank.get(kind, 0) > rank.get("host", 1)
+    ]
+    return sorted(levels, key=lambda level: rank[level[0]])
+
+
+def _arguments(levels: list[Level]) -> list[str]:
+    return [f"{kind}={name}" for kind, name in levels]
+
+
+def _bucket(crush: Crush, name: str) -> CrushBucket | None:
+    return crush.node_by_id.get(crush.id_by_name.get(name, 0))
+
+
+def _above(crush: Crush, bucket: CrushBucket) -> list[Level]:
+    found = [crush.node_by_id[above] for above in crush.ancestors(bucket.id)]
+    return [(each.type_name, each.name) for each in found]
+
+
+def _holders_below(crush: Crush, top: CrushBucket) -> list[str]:
+    """Names of the buckets below it that hold OSDs."""
+    return [
+        bucket.name
+        for bucket in crush.nodes
+        if any(item.id >= 0 for item in bucket.items) and top.id in crush.ancestors(bucket.id)
+    ]
