@@ -26,6 +26,7 @@ from .mgr.modules import Modules
 from .notifications.notifier import Notifier
 from .orchestrator.engine import Engine
 from .orchestrator.hosts import HostBook
+from .orchestrator.sources import Sources
 from .persistence import clusters as cluster_table
 from .persistence import health as health_table
 from .persistence.store import Store
@@ -69,6 +70,7 @@ class Manager:
         self.agents = AgentKeeper(self.jobs, self.eventer)
         self.plugins = PluginMonitor(config.plugin_path, self.jobs, self._agents)
         self.hosts = HostBook(self.store, self.servers, self.jobs)
+        self.sources = Sources(self.jobs)
         self.requests = RequestCollection(
             self.store, self.stream, self.eventer, self.gateway, self.jobs, self.cluster, self.hosts
         )

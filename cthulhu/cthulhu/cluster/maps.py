@@ -66,11 +66,19 @@ class MdsInfo(msgspec.Struct):
 class RankMap(msgspec.Struct):
     fs_name: str = ""
     max_mds: int = 1
+    flags: int = 0
+    in_: list[int] = msgspec.field(name="in", default_factory=list)
+    """The ranks that have not stopped, with or without a daemon."""
     info: dict[str, MdsInfo] = {}
+
+    @property
+    def allow_standby_replay(self) -> bool:
+        return bool(self.flags & 1 << 5)
 
 
 class FileSystem(msgspec.Struct):
     mdsmap: RankMap = msgspec.field(default_factory=RankMap)
+    id: int = 0
 
 
 class MdsMetadata(msgspec.Struct):

@@ -136,6 +136,7 @@ class OsdMetadata(msgspec.Struct, gc=False):
     back_iface: str = ""
     osd_data: str | None = None
     osd_journal: str | None = None
+    osd_objectstore: str | None = None
     backend_partition_path: str | None = msgspec.field(
         name="bluestore_bdev_partition_path", default=None
     )

@@ -32,6 +32,13 @@ class HealthMuting(Kind):
         return Done()
 
 
+class MdsMapModifying(Kind):
+    """Complete when we hold a map of the file systems from after the change."""
+
+    name = "mds_map"
+    looks_at = SyncType.MDS_MAP
+
+
 class AsyncCommand(Kind):
     """Complete when the program has ended with exit status 0. ProgramRunner drives it."""
 
@@ -47,6 +54,7 @@ KINDS: dict[str, Kind] = {
         PgCreating,
         PgMerging,
         HealthMuting,
+        MdsMapModifying,
         AsyncCommand,
         CacheRemoving,
     )

@@ -29,6 +29,8 @@ class Step:
     """Of a new monitor: which name it takes, to be remembered before anything is done."""
     flag: Place | None = None
     """The flag that `plan` sets or unsets: why it is set is kept, too."""
+    note_first: tuple[str, str] | None = None
+    """Name and value for `WantedCluster.noted`, which has them before anything is done."""
 
     def noting(self, name: str, value: str | None) -> Step:
         """When it has succeeded, `WantedCluster.noted` says so; None takes the name out."""
