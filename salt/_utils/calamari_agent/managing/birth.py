@@ -47,7 +47,8 @@ def bootstrap(
         wanted = _merged(wanted, {"global": {"ms_bind_ipv6": "true", "ms_bind_ipv4": "false"}})
     daemon = Daemon(fsid, "mon", mon, "mon", address)
     with host.alone("birth"):  # two at once would take the same ports
-        if not all(packaged.has_program(TYPES[kind].program) for kind in FIRST) or version:
+        needed = ["monmaptool", *(TYPES[kind].program for kind in FIRST)]
+        if not all(packaged.has_program(program) for program in needed) or version:
             packages.install(host, list(FIRST), version)
         with host.alone(daemon.unit):
             _first_monitor(host, daemon)

@@ -1,7 +1,7 @@
 """Ceph's packages, from the host's own sources: which are there, and installing others.
 
 An installation takes the version that is asked for, or the newest of the sources, and never goes back to
-an older one. No daemon starts because its package is installed.
+an older one. No daemon is started, restarted or enabled because a package is installed.
 """
 
 from __future__ import annotations
@@ -11,12 +11,14 @@ import json
 import os
 import re
 import shutil
+import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
 from .. import programs
+from ..problems import AgentError
 from ..settings import Settings
 from . import files, tools
 from .host import Host
@@ -32,17 +34,35 @@ POLICY_TEXT = """\
 [ -d /proc/{pid} ] && exit 101
 exit 0
 """
+PRESET = Path("/run/systemd/system-preset/00-calamari.preset")
+PRESET_TEXT = """\
+# Written by Calamari while it installs packages: it runs their daemons in units of its own.
+enable ceph*.target
+enable logrotate.timer
+enable lvm2-*
+enable dm-event.socket
+enable blk-availability.service
+disable *
+"""
+"""Packages consult it when they are first installed. It disables nothing that is enabled."""
+APT_ENVIRONMENT = {"DEBIAN_FRONTEND": "noninteractive", "LC_ALL": "C", "NEEDRESTART_SUSPEND": "1"}
 LIMIT = 3600.0
+LOCK_LIMIT = 600
+FOR_LOGS = ("logrotate", "procps")
+"""Installed with every type of daemon, where the sources have them."""
 OF_RED_HAT = {
     "radosgw": "ceph-radosgw",
     "udev": "systemd-udev",
+    "cryptsetup-bin": "cryptsetup",
+    "procps": "procps-ng",
 }
 
 
 def installed(settings: Settings) -> dict[str, str]:
     """Version by package (`{"ceph-mon": "16.2.15"}`), of those that types of daemons need. What was
     found is kept as long as the host's database of packages is the same."""
-    mark = [os.stat(path).st_mtime_ns for path in DATABASES if os.path.exists(path)]
+    names = sorted(names_of(list(TYPES)))
+    mark = [names, *(os.stat(path).st_mtime_ns for path in DATABASES if os.path.exists(path))]
     place = settings.make_state_dir() / "packages.json"
     try:
         kept = json.loads(place.read_text())
@@ -50,12 +70,11 @@ def installed(settings: Settings) -> dict[str, str]:
             return dict(kept["packages"])
     except (OSError, ValueError, KeyError):
         pass
-    names = [name for kind in TYPES for name in names_of([kind])]
     if shutil.which("dpkg-query"):
         words = ["dpkg-query", "-W", "-f=${Package} ${Version} ${db:Status-Status}\n"]
     else:
         words = ["rpm", "-q", "--qf", "%{NAME} %{VERSION} installed\n"]
-    said = programs.run([*words, *sorted(set(names))])["out"]
+    said = programs.run([*words, *names])["out"]
     rows = [line.split() for line in said.splitlines()]
     found = {row[0]: upstream(row[1]) for row in rows if row[2:] == ["installed"]}
     programs.replace(place, json.dumps({"mark": mark, "packages": found}))
@@ -65,7 +84,10 @@ def installed(settings: Settings) -> dict[str, str]:
 def as_debian_calls_them(packages: dict[str, str]) -> dict[str, str]:
     """The server compares them with what the types of daemons name."""
     names = {theirs: ours for ours, theirs in OF_RED_HAT.items()}
-    return {names.get(name, name): version for name, version in packages.items()}
+    found = {names.get(name, name): version for name, version in packages.items()}
+    if "ceph-osd" in found and shutil.which("ceph-volume"):  # before Ceph 17 they are one package
+        found.setdefault("ceph-volume", found["ceph-osd"])
+    return found
 
 
 def upstream(version: str) -> str:
@@ -75,10 +97,11 @@ def upstream(version: str) -> str:
 
 
 def names_of(types: Sequence[str], some: bool = True) -> list[str]:
-    """The packages of these types, as this host calls them; `some`: those of some releases as well."""
+    """The packages of these types, as this host calls them; `some`: also those that may be missing."""
     kinds = [TYPES[kind] for kind in types]
-    names = [name for kind in kinds for name in kind.packages]
-    names += [name for kind in kinds for name in kind.packages_of_some if some]
+    names = [name for kind in kinds for name in kind.packages if name not in kind.packages_of_some]
+    if some:
+        names += [*(name for kind in kinds for name in kind.packages_of_some), *FOR_LOGS]
     if not shutil.which("apt-get"):
         names = [OF_RED_HAT.get(name, name) for name in names]
     return list(dict.fromkeys(names))
@@ -100,9 +123,11 @@ def install(host: Host, types: TypeNames, version: Version | None = None) -> dic
                     f"{name} is installed in version {has}, which is newer than {version}",
                     "Ceph cannot go back to an older version: ask for this one or a newer one",
                 )
-        complete = set(names_of(types, some=False)) <= set(there)
+        needed = {name for kind in types for name in TYPES[kind].packages}
+        complete = needed <= set(as_debian_calls_them(there))
         if not complete or version is None or set(of_ceph.values()) != {version}:
-            (_apt if shutil.which("apt-get") else _dnf)(types, version)
+            with _nothing_enabled():
+                (_apt if shutil.which("apt-get") else _dnf)(types, version)
     return {"packages": installed(host.settings)}
 
 
@@ -116,10 +141,8 @@ def _numbers(version: str) -> list[int]:
 
 
 def _apt(types: Sequence[str], version: str | None) -> None:
-    more = {"DEBIAN_FRONTEND": "noninteractive", "LC_ALL": "C"}
-    options = ["-q", "-y", "-o", "DPkg::Lock::Timeout=600", "-o", "Dpkg::Options::=--force-confold"]
-    tools.run("apt-get", *options, "update", limit=LIMIT, more=more)
-    rows = tools.run("apt-cache", "madison", *names_of(types), more=more).splitlines()
+    _apt_get("update")
+    rows = tools.run("apt-cache", "madison", *names_of(types), more=APT_ENVIRONMENT).splitlines()
     offered: dict[str, set[str]] = {}
     for row in rows:
         name, has = (part.strip() for part in row.split("|")[:2])
@@ -128,26 +151,24 @@ def _apt(types: Sequence[str], version: str | None) -> None:
     names = ["--no-install-recommends", *(name for name in names_of(types) if name in offered)]
     with _pinned(version) as pinned, _no_services():
         if any(Path("/var/lib/dpkg/updates").glob("*")):  # interrupted: apt refuses until then
-            tools.run(
-                "dpkg",
-                "--force-confold",
-                "--configure",
-                "-a",
-                limit=LIMIT,
-                more=more,
-                accepted=(1, 2),
-            )
-            tools.run(
-                "apt-get",
-                *options,
-                *pinned,
-                "--no-remove",
-                "--fix-broken",
-                "install",
-                limit=LIMIT,
-                more=more,
-            )
-        tools.run("apt-get", *options, *pinned, "install", *names, limit=LIMIT, more=more)
+            words = ["dpkg", "--force-confold", "--configure", "-a"]
+            tools.run(*words, limit=LIMIT, more=APT_ENVIRONMENT, accepted=(1, 2))
+            _apt_get(*pinned, "--no-remove", "--fix-broken", "install")
+        _apt_get(*pinned, "install", *names)
+
+
+def _apt_get(*words: str) -> None:
+    """apt itself waits only for dpkg's lock, not for those of its lists and downloads."""
+    options = ["-o", f"DPkg::Lock::Timeout={LOCK_LIMIT}", "-o", "Dpkg::Options::=--force-confold"]
+    deadline = time.monotonic() + LOCK_LIMIT
+    while True:
+        try:
+            tools.run("apt-get", "-q", "-y", *options, *words, limit=LIMIT, more=APT_ENVIRONMENT)
+            return
+        except AgentError as error:
+            if "Could not get lock" not in error.problem["message"] or time.monotonic() > deadline:
+                raise
+        time.sleep(2)
 
 
 def _dnf(types: Sequence[str], version: str | None) -> None:
@@ -214,3 +235,14 @@ def _no_services() -> Iterator[None]:
         yield
     finally:
         files.remove(POLICY)
+
+
+@contextmanager
+def _nothing_enabled() -> Iterator[None]:
+    """A package's own unit would take the port of our daemon at the next boot."""
+    files.make_directory(PRESET.parent, mode=0o755)
+    files.write(PRESET, PRESET_TEXT, mode=0o644)
+    try:
+        yield
+    finally:
+        files.remove(PRESET)

@@ -20,7 +20,7 @@ AGREED_WITHIN = 60.0
 class Mon(CephDaemonType):
     name = "mon"
     program = "ceph-mon"
-    packages = ("ceph-mon",)
+    packages = ("ceph-mon", "ceph-base")  # monmaptool, and the plugins for erasure codes
     default_count = 3
     stateful = True
     keeps_removed = True

@@ -44,7 +44,8 @@ RADOS_URLS {{
 class Nfs(DaemonType):
     name = "nfs"
     program = "ganesha.nfsd"
-    packages = ("nfs-ganesha", "nfs-ganesha-ceph", "nfs-ganesha-rados-grace")
+    packages = ("nfs-ganesha", "nfs-ganesha-ceph", "nfs-ganesha-rados-grace", "ceph-common")
+    packages_of_some = ("nfs-ganesha-rados-urls", "nfs-ganesha-rgw")
     needs_service_id = True
     needs_osds = True
     options = {"port": "Port; by default 2049."}
