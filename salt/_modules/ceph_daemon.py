@@ -207,7 +207,7 @@ def redeploy(
 def remove(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """Take a daemon out of the cluster and off this host. `fsid`, `name`, `last`?."""
+    """Take a daemon out of the cluster and off this host. `fsid`, `name`, `last`?, `uuid`?."""
     answer: dict[str, Any] = _call("remove", arguments, request_key, not_after)
     return answer
 

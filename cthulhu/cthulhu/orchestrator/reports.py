@@ -29,7 +29,7 @@ class DaemonReport(msgspec.Struct, frozen=True, gc=False):
     options: str | None = None
     """A digest of the options that it was made with."""
     uuid: str | None = None
-    """Of an OSD that Calamari has made: the next one may have the same id."""
+    """Of an OSD, where the host knows it: the next one may have the same id."""
 
     @property
     def name(self) -> str:

@@ -22,7 +22,7 @@ class DaemonType:
     packages: tuple[str, ...] = ()
     """As Debian calls them; `packages.py` knows the names that Red Hat has for some."""
     packages_of_some: tuple[str, ...] = ()
-    """Packages that only some releases have: in others they are a part of those above."""
+    """Packages that only some releases have; they are installed where the sources have them."""
     needs_service_id = False
     """Whether a service of this type needs a name of its own: `mds.home`, but `mgr`."""
     default_count: int | None = 1
@@ -79,6 +79,9 @@ class DaemonType:
 
     def leave(self, site: Site) -> None:
         """Before it is removed: take it out of what the cluster keeps about it, its key aside."""
+
+    def clear(self, site: Site) -> None:
+        """When it is removed, after it was stopped: remove what it has outside its directory."""
 
     def hand_over(self, site: Site) -> None:
         """After it was stopped: tell the cluster, where that would go on waiting for it."""

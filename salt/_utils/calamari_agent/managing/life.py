@@ -13,6 +13,7 @@ import dataclasses
 import errno
 import time
 from collections.abc import Callable
+from pathlib import Path
 from typing import Any
 
 from ..problems import AgentError, CommandError
@@ -140,25 +141,30 @@ def write(site: Site) -> None:
 
 def run(site: Site, begin: Callable[[str], None]) -> None:
     """Start it, and wait until it answers. Raises AgentError (`did_not_start`, `still_starting`)."""
-    name = site.daemon.name
     begin(site.daemon.unit)
+    _wait(site, site.daemon.name, site.logs, lambda: site.kind.answers(site))
+
+
+def _wait(
+    daemon: Site | packaged.PackagedDaemon, name: str, logs: Path, answers: Callable[[], bool]
+) -> None:
     deadline = time.monotonic() + START_LIMIT
     while True:
-        state = site.state()
+        state = daemon.state()
         if state.state != "running":
             raise refusal(
                 "did_not_start",
-                f"{name} did not start. {state.why}. Its last words: {site.last_words()}",
-                f"See {site.logs} on the host, repair what it complains about, and start it again",
+                f"{name} did not start. {state.why}. Its last words: {daemon.last_words()}",
+                f"See {logs} on the host, repair what it complains about, and start it again",
                 errno.EIO,
             )
-        if site.kind.answers(site):
+        if answers():
             return
         if time.monotonic() > deadline:
             raise refusal(
                 "still_starting",
                 f"{name} runs, but has not answered for {START_LIMIT:g} s",
-                f"Wait and look again. If it stays so, {site.logs} on the host may say why",
+                f"Wait and look again. If it stays so, {logs} on the host may say why",
                 errno.ETIMEDOUT,
             )
         time.sleep(0.1)
@@ -185,6 +191,7 @@ def take_back(site: Site) -> None:
 def clear(site: Site) -> None:
     """Remove what the host has of a daemon that is stopped."""
     site.host.units.remove(site.daemon.unit)
+    site.kind.clear(site)
     files.remove(site.directory)
     files.remove(site.socket)
     forget(site.host, site.daemon)
@@ -218,20 +225,31 @@ def restart(host: Host, fsid: Uuid, name: DaemonName) -> Nothing:
 
 
 def _begin(host: Host, fsid: str, name: str, how: str) -> Nothing:
-    if recall(host, fsid, name) is None and packaged.control(host, fsid, name, how):
-        return {}
-    with host.alone(f"calamari-{fsid}-{name}"), Site(host, ours(host, fsid, name)) as site:
-        run(site, host.units.start if how == "start" else host.units.restart)
+    with host.alone(f"calamari-{fsid}-{name}"):
+        if found := _packaged(host, fsid, name):
+            found.start(how)
+            _wait(found, name, host.places.log, found.answers)
+            return {}
+        with Site(host, ours(host, fsid, name)) as site:
+            run(site, host.units.start if how == "start" else host.units.restart)
     return {}
+
+
+def _packaged(host: Host, fsid: str, name: str) -> packaged.PackagedDaemon | None:
+    return None if recall(host, fsid, name) else packaged.find(host, fsid, name)
 
 
 def stop(host: Host, fsid: Uuid, name: DaemonName) -> Nothing:
     """Stop it. It stays stopped when the host boots."""
-    if recall(host, fsid, name) is None and packaged.control(host, fsid, name, "stop"):
-        return {}
-    with host.alone(f"calamari-{fsid}-{name}"), Site(host, ours(host, fsid, name)) as site:
-        host.units.stop(site.daemon.unit)
-        _hand_over(site)
+    with host.alone(f"calamari-{fsid}-{name}"):
+        if found := _packaged(host, fsid, name):
+            found.stop()
+            daemon = Daemon(fsid, found.type, found.id)
+        else:
+            daemon = ours(host, fsid, name)
+            host.units.stop(daemon.unit)
+        with Site(host, daemon) as site:
+            _hand_over(site)
     return {}
 
 
@@ -249,16 +267,38 @@ def redeploy(host: Host, fsid: Uuid, name: DaemonName) -> Nothing:
     return {}
 
 
-def remove(host: Host, fsid: Uuid, name: DaemonName, last: Switch | None = None) -> Nothing:
+def remove(
+    host: Host, fsid: Uuid, name: DaemonName, last: Switch | None = None, uuid: Uuid | None = None
+) -> Nothing:
     """Take a daemon out of the cluster and off this host. What is gone already is no error.
 
     Data of a monitor is put aside into `removed/`. An OSD keeps its disk, key and id: those are for
     `zap` and for the commands that destroy or purge it. `last`: the cluster ends, and is not told.
+    `uuid`: of the OSD that is meant, since numbers are used again. Of the daemons in Ceph's own units
+    only OSDs are removed, after the cluster has destroyed or purged them.
     """
-    daemon = recall(host, fsid, name)
-    if daemon is None:
-        return {}
-    with host.alone(daemon.unit), Site(host, daemon) as site:
+    with host.alone(f"calamari-{fsid}-{name}"):
+        if daemon := recall(host, fsid, name):
+            _require_uuid(name, daemon.options.get("uuid"), uuid)
+            _remove(host, daemon, bool(last))
+        elif (found := packaged.find(host, fsid, name)) and found.type == "osd":
+            _require_uuid(name, found.uuid, uuid)
+            found.remove()
+    return {}
+
+
+def _require_uuid(name: str, found: str | None, expected: str | None) -> None:
+    if found and expected and found != expected:
+        raise refusal(
+            "other_osd",
+            f"{name} of this host has the uuid {found}, not {expected}",
+            "It is another OSD with the same number: see the list of this host's daemons",
+            errno.ESTALE,
+        )
+
+
+def _remove(host: Host, daemon: Daemon, last: bool) -> None:
+    with Site(host, daemon) as site:
         if not last:
             site.kind.leave(site)
         host.units.stop(daemon.unit)
@@ -268,6 +308,5 @@ def remove(host: Host, fsid: Uuid, name: DaemonName, last: Switch | None = None)
             site.client.bytes("auth del", entity=site.kind.entity(daemon.id))
         if site.kind.keeps_removed and site.directory.is_dir():
             removed = files.make_directory(site.directory.parent / "removed", files.ceph())
-            site.directory.replace(removed / f"{name}_{time.strftime('%Y-%m-%dT%H:%M:%S')}")
+            site.directory.replace(removed / f"{daemon.name}_{time.strftime('%Y-%m-%dT%H:%M:%S')}")
         clear(site)
-    return {}

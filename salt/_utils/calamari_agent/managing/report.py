@@ -84,16 +84,13 @@ def _daemons(host: Host, found: daemons.Found) -> list[Report]:
     for daemon in made:
         service = answering.pop((daemon.fsid, daemon.type, daemon.id), None)
         rows.append(_ours(Site(host, daemon), states[daemon.unit], service))
-    for (fsid, kind, ident), service in answering.items():
-        row = _row(fsid, kind, ident, service["pid"])
-        rows.append({**row, "state": "running", "version": service["version"]})
-    running = {(row["fsid"], row["type"], row["id"]) for row in rows}
+    ours = {(daemon.fsid, daemon.name) for daemon in made}
     for fsid in {conf.fsid for conf in host.confs() if conf.fsid}:
-        rows += [
-            _row(fsid, packaged_one.type, packaged_one.id)
-            for packaged_one in packaged.daemons(host, fsid)
-            if (fsid, packaged_one.type, packaged_one.id) not in running
-        ]
+        for other, state in packaged.daemons(host, fsid):
+            if (fsid, other.name) not in ours:
+                service = answering.pop((fsid, other.type, other.id), None)
+                rows.append(_packaged(other, state, service))
+    rows += [_answering(service) for service in answering.values()]
     return sorted(rows, key=lambda row: (row["fsid"] or "", row["type"], row["id"]))
 
 
@@ -103,9 +100,6 @@ def _ours(site: Site, unit: UnitState, service: Report | None) -> Report:
     if state == "running" and service is None:
         ready, version = site.kind.readiness(site)
         state = "running" if ready else "starting"
-    # Of one that was killed, the last words tell nothing
-    has_words = state == "error" and "status" in unit.why
-    words = site.last_words().splitlines()[-1:] if has_words else []
     return {
         **_row(daemon.fsid, daemon.type, daemon.id, unit.pid),
         "service": daemon.service or None,
@@ -118,8 +112,31 @@ def _ours(site: Site, unit: UnitState, service: Report | None) -> Report:
         "address": daemon.address,
         "options": digest.of(dict(daemon.options)),
         "uuid": daemon.options.get("uuid") if daemon.type == "osd" else None,
-        "why": ": ".join([unit.why, *words]) if unit.why else "",
+        "why": _why(site, unit),
     }
+
+
+def _packaged(daemon: packaged.PackagedDaemon, unit: UnitState, service: Report | None) -> Report:
+    if service is not None:
+        return {**_answering(service), "uuid": daemon.uuid}
+    return {
+        **_row(daemon.fsid, daemon.type, daemon.id, unit.pid),
+        "state": "starting" if unit.state == "running" else unit.state,
+        "uuid": daemon.uuid,
+        "why": _why(daemon, unit),
+    }
+
+
+def _answering(service: Report) -> Report:
+    row = _row(service["fsid"], service["type"], service["id"], service["pid"])
+    return {**row, "state": "running", "version": service["version"]}
+
+
+def _why(daemon: Site | packaged.PackagedDaemon, unit: UnitState) -> str:
+    # Of one that was killed, the last words tell nothing
+    has_words = unit.state == "error" and "status" in unit.why
+    words = daemon.last_words().splitlines()[-1:] if has_words else []
+    return ": ".join([unit.why, *words]) if unit.why else ""
 
 
 def _row(fsid: str | None, kind: str, ident: str, pid: int | None = None) -> Report:
@@ -131,13 +148,20 @@ def _row(fsid: str | None, kind: str, ident: str, pid: int | None = None) -> Rep
         "service": None,
         "ours": False,
         "state": "stopped",
-        "since": round(programs.started_at(pid)) if pid else None,
+        "since": _since(pid) if pid else None,
         "version": None,
         "pid": pid,
         "memory": _memory(pid) if pid else None,
         "ports": [],
         "why": "",
     }
+
+
+def _since(pid: int) -> int | None:
+    try:
+        return round(programs.started_at(pid))
+    except OSError:  # it has just ended
+        return None
 
 
 def _memory(pid: int) -> int | None:

@@ -38,7 +38,7 @@ ProtectSystem=full
 [Install]
 WantedBy=multi-user.target
 """
-FACTS = "Id,ActiveState,SubState,MainPID,Result,ExecMainStatus"
+FACTS = "Id,ActiveState,SubState,MainPID,Result,ExecMainStatus,UnitFileState"
 
 
 def text_of(unit: Unit) -> str:
@@ -74,13 +74,29 @@ def systemctl(*words: str, limit: float = STOP_LIMIT) -> str:
     return str(done["out"])
 
 
+def reset_failed(name: str) -> None:
+    """Clear a unit's failure and its count of starts. One that is not loaded has neither."""
+    programs.run(["systemctl", "reset-failed", f"{name}.service"])
+
+
+def show(names: Iterable[str]) -> dict[str, dict[str, str]]:
+    """`FACTS` by name, of services by their names or by patterns."""
+    shown = systemctl("show", f"--property={FACTS}", *(f"{name}.service" for name in names))
+    found = {}
+    for block in shown.strip().split("\n\n"):
+        facts = dict(line.split("=", 1) for line in block.splitlines() if "=" in line)
+        if "Id" in facts:
+            found[facts["Id"].rpartition(".")[0]] = facts
+    return found
+
+
 class SystemdUnits(Units):
     """Our units are enabled while they shall run."""
 
     kind = "systemd"
 
     def __init__(self, directory: Path = Path("/etc/systemd/system")) -> None:
-        self._directory = directory
+        self.directory = directory
 
     def put(self, unit: Unit) -> None:
         path = self._path(unit.name)
@@ -99,6 +115,7 @@ class SystemdUnits(Units):
     def stop(self, name: str) -> None:
         if self._path(name).exists():
             systemctl("disable", "--now", f"{name}.service")
+            reset_failed(name)  # else one that had failed would never count as stopped
 
     def remove(self, name: str) -> None:
         files.remove(self._path(name))
@@ -106,14 +123,8 @@ class SystemdUnits(Units):
 
     def states(self, names: Iterable[str]) -> dict[str, UnitState]:
         wanted = list(names)
-        if not wanted:
-            return {}
-        shown = systemctl("show", f"--property={FACTS}", *(f"{name}.service" for name in wanted))
-        found = {}
-        for block in shown.strip().split("\n\n"):
-            facts = dict(line.split("=", 1) for line in block.splitlines() if "=" in line)
-            found[facts.get("Id", "")] = _state(facts)
-        return {name: found.get(f"{name}.service", STOPPED) for name in wanted}
+        found = show(wanted) if wanted else {}
+        return {name: state_of(found[name]) if name in found else STOPPED for name in wanted}
 
     def look_after(self) -> None:
         """systemd does so by itself."""
@@ -123,14 +134,14 @@ class SystemdUnits(Units):
         return str(programs.run(words, limit=10)["out"])
 
     def _path(self, name: str) -> Path:
-        return self._directory / f"{name}.service"
+        return self.directory / f"{name}.service"
 
 
-def _state(facts: dict[str, str]) -> UnitState:
+def state_of(facts: dict[str, str]) -> UnitState:
     pid = int(facts.get("MainPID") or 0) or None
-    if pid and facts["ActiveState"] != "failed":
+    if (pid and facts["ActiveState"] != "failed") or facts.get("SubState") == "start-pre":
         return UnitState("running", pid)
-    if facts.get("ActiveState") == "inactive":
+    if facts.get("ActiveState") == "inactive" or facts.get("Result") == "success":
         return STOPPED
     status = facts.get("ExecMainStatus", "")
     return UnitState("error", None, f"systemd: {facts.get('Result')}, status {status}")

@@ -14,7 +14,10 @@ import pytest
 
 from calamari_agent.managing.host import Host, Places
 from calamari_agent.managing.own_units import OwnUnits
+from calamari_agent.managing.systemd_units import SystemdUnits
 from calamari_agent.settings import Settings
+
+FSID = "0f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a69"
 
 
 @pytest.fixture
@@ -37,3 +40,28 @@ def host(settings: Settings, tmp_path: Path) -> Iterator[Host]:
     if supervisor.exists():
         os.kill(int(supervisor.read_text()), signal.SIGTERM)
     shutil.rmtree(sockets)
+
+
+class Systemctl:
+    def __init__(self, directory):
+        self.program, self.log = directory / "systemctl", directory / "told"
+        self.does("")
+
+    def does(self, script):
+        self.program.write_text(f'#!/bin/sh\necho "$@" >>{self.log}\n{script}\n')
+        self.program.chmod(0o755)
+
+    def told(self):
+        return self.log.read_text().splitlines()
+
+
+@pytest.fixture
+def systemctl(tmp_path, monkeypatch):
+    monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
+    return Systemctl(tmp_path)
+
+
+@pytest.fixture
+def booted(host, systemctl, tmp_path):
+    (host.places.etc / "ceph.conf").write_text(f"[global]\nfsid = {FSID}\n")
+    return Host(host.settings, host.places, SystemdUnits(tmp_path))

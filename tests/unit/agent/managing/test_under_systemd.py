@@ -1,50 +1,21 @@
 """What systemd is told, and how its answers are read.
 
-The tests' machines run no systemd: a script stands for `systemctl`.
+A script stands for `systemctl`; tests/systemd has the real one.
 """
 
 from __future__ import annotations
 
 import configparser
 import errno
-import os
 from unittest.mock import Mock
 
 import pytest
 
-from calamari_agent.managing import life
-from calamari_agent.managing.host import Host
 from calamari_agent.managing.site import Daemon, Site
-from calamari_agent.managing.systemd_units import SystemdUnits
 from calamari_agent.managing.units import STOPPED, Unit, UnitState
 from calamari_agent.problems import AgentError, CommandError
 
-FSID = "0f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a69"
-
-
-class Systemctl:
-    def __init__(self, directory):
-        self.program, self.log = directory / "systemctl", directory / "told"
-        self.does("")
-
-    def does(self, script):
-        self.program.write_text(f'#!/bin/sh\necho "$@" >>{self.log}\n{script}\n')
-        self.program.chmod(0o755)
-
-    def told(self):
-        return self.log.read_text().splitlines()
-
-
-@pytest.fixture
-def systemctl(tmp_path, monkeypatch):
-    monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
-    return Systemctl(tmp_path)
-
-
-@pytest.fixture
-def booted(host, systemctl, tmp_path):
-    (host.places.etc / "ceph.conf").write_text(f"[global]\nfsid = {FSID}\n")
-    return Host(host.settings, host.places, SystemdUnits(tmp_path))
+from .conftest import FSID
 
 
 def test_a_unit_is_enabled_just_while_it_shall_run_and_nothing_is_said_twice(booted, systemctl):
@@ -59,6 +30,7 @@ def test_a_unit_is_enabled_just_while_it_shall_run_and_nothing_is_said_twice(boo
         "enable a.service",
         "restart a.service",
         "disable --now a.service",
+        "reset-failed a.service",
         "daemon-reload",
     ]
 
@@ -81,17 +53,6 @@ def test_a_refusal_is_passed_on_in_its_words(booted, systemctl):
     systemctl.does("echo Unit is masked >&2; exit 1")
     with pytest.raises(AgentError, match="Unit is masked"):
         booted.units.start("a")
-
-
-def test_daemons_of_ceph_s_packages_are_steered_by_their_own_units(booted, systemctl):
-    for place in ("osd/ceph-3", "radosgw/ceph-rgw.web"):
-        (booted.places.lib / place).mkdir(parents=True)
-    life.stop(booted, FSID, "osd.3")
-    life.restart(booted, FSID, "rgw.web")
-    for fsid, name in ((FSID, "osd.4"), (FSID.replace("0", "1"), "osd.3")):
-        with pytest.raises(AgentError, match=name):
-            life.stop(booted, fsid, name)
-    assert systemctl.told() == ["stop ceph-osd@3.service", "restart ceph-radosgw@rgw.web.service"]
 
 
 def test_iscsi_gateways_share_a_password_that_only_root_reads(booted, host, systemctl):

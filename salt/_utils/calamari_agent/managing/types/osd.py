@@ -4,17 +4,20 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from .. import osd_directory
 from ..daemon_type import CephDaemonType
 from ..own_units import install_program, python
 
 if TYPE_CHECKING:
+    from pathlib import Path
+
     from ..site import Site
 
 
 class Osd(CephDaemonType):
     name = "osd"
     program = "ceph-osd"
-    packages = ("ceph-osd", "udev")
+    packages = ("ceph-osd", "ceph-base", "ceph-volume", "udev", "lvm2", "cryptsetup-bin")
     packages_of_some = ("ceph-volume",)
     default_count = None
     stateful = True
@@ -41,9 +44,18 @@ class Osd(CephDaemonType):
         location = " ".join(f"{kind}={name}" for kind, name in place.items())
         arguments: dict[str, object] = {**super().arguments(site), "crush-location": location}
         if site.daemon.options["method"] == "lvm":
-            mounted = f"/var/lib/ceph/osd/{site.conf.stem}-{site.daemon.id}"
+            mounted = _mounted(site)
             arguments |= {"osd-data": mounted, "keyring": f"{mounted}/keyring"}
         return arguments
+
+    def clear(self, site: Site) -> None:
+        if site.daemon.options["method"] == "lvm":
+            osd_directory.remove(_mounted(site), site.daemon.options["uuid"])
+
+
+def _mounted(site: Site) -> Path:
+    """Where ceph-volume puts the files of an OSD on LVM."""
+    return site.host.places.lib / "osd" / f"{site.conf.stem}-{site.daemon.id}"
 
 
 TYPE = Osd()
