@@ -30,6 +30,8 @@ class DaemonReport(msgspec.Struct, frozen=True, gc=False):
     """A digest of the options that it was made with."""
     uuid: str | None = None
     """Of an OSD, where the host knows it: the next one may have the same id."""
+    kv_store: str | None = None
+    """`leveldb` or `rocksdb`, of monitors and FileStore OSDs; None: not known."""
 
     @property
     def name(self) -> str:

@@ -10,7 +10,7 @@ from typing import Any
 from .. import daemons, programs
 from ..problems import AgentError
 from ..settings import Settings
-from . import digest, facts, inventory, mgr_module, packaged, packages
+from . import digest, facts, inventory, kv_store, mgr_module, packaged, packages
 from .access import is_ours
 from .host import Host
 from .inputs import monitor_address
@@ -91,6 +91,7 @@ def _daemons(host: Host, found: daemons.Found) -> list[Report]:
                 service = answering.pop((fsid, other.type, other.id), None)
                 rows.append(_packaged(other, state, service))
     rows += [_answering(service) for service in answering.values()]
+    rows = [{**row, "kv_store": kv_store.of(host, row)} for row in rows]
     return sorted(rows, key=lambda row: (row["fsid"] or "", row["type"], row["id"]))
 
 
