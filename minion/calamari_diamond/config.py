@@ -194,6 +194,7 @@ def main() -> int:
     """Prints `changed` or `unchanged`."""
     given = parser().parse_args()
     carbon_host, _, carbon_port = given.carbon.rpartition(":")
+    carbon_host = carbon_host.strip("[]")
     try:
         host = HostConfig(
             fqdn=given.fqdn,

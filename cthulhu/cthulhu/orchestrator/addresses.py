@@ -13,25 +13,38 @@ def address_of(
     world: World, host: HostNow, place: Place | None = None, within: Sequence[str] = ()
 ) -> str:
     """In the network that the placement names, else the host's own address; else where the monitors
-    are, else the first that it reports. Empty: it has none `within` the service's networks."""
+    are, else the first that it reports. Empty: it has none `within` the service's networks, or none of
+    the monitors' version of IP."""
     report = host.report
     known = [each.address for each in report.addresses] if report else []
     wanted = place.asked.network if place and place.asked else ""
     if wanted:
+        if "v1:" in wanted or "v2:" in wanted:
+            return first_of(wanted)[0]
         if "/" not in wanted:
-            return wanted
+            return wanted.strip("[]")
         return next((each for each in known if _is_in(each, wanted)), wanted.partition("/")[0])
     if within:
         return in_networks(known, within)
-    if host.wanted.addr and _is_address(host.wanted.addr):
-        return host.wanted.addr
+    mons = [address for mon in world.mons if _is_address(address := first_of(mon.addresses)[0])]
     networks = [each.network for each in report.addresses if each.network] if report else []
-    for mon in world.mons:
-        for network in networks:
-            first = mon.addresses.strip("[]").split(",")[0].removeprefix("v2:").removeprefix("v1:")
-            if _is_in(first.partition("/")[0].rpartition(":")[0].strip("[]"), network):
-                return next(each for each in known if _is_in(each, network))
-    return (report.address if report else "") or next(iter(known), host.wanted.addr)
+    candidates = [
+        host.wanted.addr if _is_address(host.wanted.addr) else "",
+        in_networks(known, [net for net in networks if in_networks(mons, [net])]),
+        report.address if report else "",
+        *known,
+        host.wanted.addr,
+    ]
+    # Salt may reach a host by IPv4 while its cluster speaks IPv6
+    versions = {":" in address for address in mons} or {True, False}
+    return next((each for each in candidates if each and (":" in each) in versions), "")
+
+
+def first_of(addresses: str) -> tuple[str, str]:
+    """IP address and port of the first in `[v2:[2001:db8::1]:3300/0,v1:…]`."""
+    first = addresses.strip("[]").split(",")[0].removeprefix("v2:").removeprefix("v1:")
+    address, _, port = first.partition("/")[0].rpartition(":")
+    return address.strip("[]"), port
 
 
 def in_networks(addresses: Sequence[str], networks: Sequence[str]) -> str:
@@ -40,7 +53,7 @@ def in_networks(addresses: Sequence[str], networks: Sequence[str]) -> str:
 
 
 def why_no_address(host: HostNow, networks: Sequence[str]) -> str:
-    return f"{host.name} has no address in {', '.join(networks) or 'any network'}: give it one"
+    return f"{host.name} has no address in {', '.join(networks) or 'the network of the monitors'}: give it one"
 
 
 def _is_address(text: str) -> bool:

@@ -32,6 +32,8 @@ class DaemonReport(msgspec.Struct, frozen=True, gc=False):
     """Of an OSD, where the host knows it: the next one may have the same id."""
     kv_store: str | None = None
     """`leveldb` or `rocksdb`, of monitors and FileStore OSDs; None: not known."""
+    controllable: bool = True
+    """Whether it can be started and stopped: not one in a container, or one started by hand."""
 
     @property
     def name(self) -> str:

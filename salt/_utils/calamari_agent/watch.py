@@ -18,6 +18,7 @@ from typing import Any
 from . import admin_socket, ceph_conf, daemons, heartbeat, mon_client
 from .log_forward import LogForwarder, LogLine
 from .log_lines import LogReader
+from .managing import upkeep
 from .managing.host_watch import HostWatch
 from .problems import AgentError, CommandError, Problem, problem
 from .program_reports import ProgramReports
@@ -212,6 +213,8 @@ class Supervisor:
         """Work while `go_on()`; called every half second."""
         next_scan = 0.0
         self._programs.start()
+        if self._settings.manage:
+            threading.Thread(target=upkeep.run, args=[self._settings], daemon=True).start()
         try:
             while go_on():
                 if time.monotonic() >= next_scan:

@@ -12,7 +12,7 @@ from typing import Any
 from .. import ceph_conf
 from ..mon_client import MonClient
 from ..settings import DEFAULT_CLIENT
-from . import files, keys, mgr_module, sealing
+from . import cluster_rules, files, keys, mgr_module, sealing
 from .host import Host, manager_of
 from .inputs import Document, Ident, Monitors, Uuid
 from .refusals import invalid, refusal
@@ -134,7 +134,8 @@ def require_no_daemons(host: Host, fsid: str) -> None:
 
 
 def forget(host: Host, fsid: str) -> None:
-    """Remove what we have written of a cluster into /etc/ceph."""
+    """Remove what we have written of a cluster into /etc."""
+    cluster_rules.remove(host, fsid)
     for path in _remembered(host, fsid):
         files.remove(Path(path))
     files.remove(_record(host, fsid))

@@ -87,7 +87,7 @@ def _first_monitor(host: Host, daemon: Daemon) -> None:
     try:
         if not (site.directory / "store.db").is_dir():
             mon.make_store(site, _new_key(site), _first_map(site))
-        host.units.put(site.unit())
+        life.define(site)
         life.run(site, host.units.start)
         _wait_for_quorum(site)
     except AgentError as error:

@@ -11,6 +11,16 @@ from typing import TYPE_CHECKING, Any
 if TYPE_CHECKING:
     from .site import Site
 
+CEPH_PORTS = "6800-7568/tcp"
+"""Where OSDs, managers and metadata servers listen: `ms_bind_port_min` to `ms_bind_port_max`."""
+SERVES_MOUNTS = {"before": ("remote-fs-pre.target",)}
+"""For `unit`: the daemon stops only after the host has unmounted what it has of its own cluster."""
+
+
+def endpoint(address: str, port: int) -> str:
+    """`192.0.2.1:80`, `[2001:db8::1]:80`."""
+    return f"[{address}]:{port}" if ":" in address else f"{address}:{port}"
+
 
 class DaemonType:
     """Base of all types. Methods that take a `Site` run on the daemon's host."""
@@ -39,6 +49,12 @@ class DaemonType:
     """Whether it has a user of its own in Ceph."""
     options: Mapping[str, str] = {}
     """Fields of the service's specification that it understands, each with a sentence."""
+    more_ports: tuple[str, ...] = ()
+    """What a firewall must let pass besides `ports`: `3260/tcp`, `6800-7568/tcp`."""
+    package_units: tuple[str, ...] = ()
+    """Services of its packages that would take its place if they were enabled."""
+    unit: Mapping[str, Any] = {}
+    """Fields of its `Unit` that differ from the defaults: `crash_limit`, `after`, `before`, ..."""
 
     def ports(self, options: Mapping[str, Any]) -> list[int]:
         """Where it listens, as far as that is known before."""
@@ -67,6 +83,14 @@ class DaemonType:
     def environment(self, site: Site) -> dict[str, str]:
         """Variables for the program."""
         return {}
+
+    def tmpfs(self, site: Site) -> str:
+        """A directory that needs a tmpfs before each start; empty: none does."""
+        return ""
+
+    def is_outdated(self, site: Site) -> bool:
+        """Whether what `prepare` of an older agent wrote has to be written again."""
+        return False
 
     def answers(self, site: Site) -> bool:
         """Whether the daemon, which runs, is ready to serve."""

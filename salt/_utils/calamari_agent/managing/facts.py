@@ -48,7 +48,9 @@ def addresses() -> dict[str, Any]:
     found = []
     for interface in interfaces:
         for item in interface.get("addr_info", []):
-            if item.get("scope") == "global" and "local" in item:
+            # IPv6's privacy addresses are gone after a day
+            is_stable = not any(item.get(flag) for flag in ("temporary", "dadfailed"))
+            if item.get("scope") == "global" and "local" in item and is_stable:
                 network = ipaddress.ip_interface(f"{item['local']}/{item['prefixlen']}").network
                 found.append(
                     {
@@ -63,11 +65,15 @@ def addresses() -> dict[str, Any]:
 
 
 def _default_interface() -> str | None:
-    """Of the IPv4 route to everywhere."""
+    """Of the default route: that of IPv4, else that of IPv6."""
     for line in _text("/proc/net/route").splitlines()[1:]:
         fields = line.split()
         if fields[1] == "00000000":
             return fields[0]
+    for line in _text("/proc/net/ipv6_route").splitlines():
+        fields = line.split()
+        if fields[1] == "00" and fields[-1] != "lo":
+            return fields[-1]
     return None
 
 

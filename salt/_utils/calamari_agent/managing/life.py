@@ -11,19 +11,22 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import errno
+import logging
 import time
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 from ..problems import AgentError, CommandError
-from . import files, keys, packaged
+from . import cluster_rules, files, firewalld, keys, packaged
 from .daemon_type import DaemonType
 from .host import Host
 from .inputs import DaemonName, Ident, Object, Switch, Text, TypeName, Uuid
 from .refusals import invalid, refusal
 from .site import Daemon, Site, forget, recall, remember
 from .types import TYPES
+
+log = logging.getLogger(__name__)
 
 START_LIMIT = 120.0
 """Seconds in which a daemon must answer after its start."""
@@ -136,7 +139,22 @@ def write(site: Site) -> None:
         key = keys.obtain(site.client, entity, kind.caps(site))
         site.write("keyring", keys.keyring(entity, key))
     kind.prepare(site)
+    define(site)
+
+
+def define(site: Site) -> None:
+    """What the host needs to run it: its unit, the rotation of its log, and open ports."""
     site.host.units.put(site.unit())
+    cluster_rules.write(site.host, site.daemon.fsid)
+    _update_firewall(site.host)
+
+
+def _update_firewall(host: Host) -> None:
+    """A firewall that refuses holds up no daemon: the report names the ports that stay blocked."""
+    try:
+        firewalld.update(host)
+    except AgentError as error:
+        log.warning("The firewall was not updated: %s", error)
 
 
 def run(site: Site, begin: Callable[[str], None]) -> None:
@@ -195,6 +213,7 @@ def clear(site: Site) -> None:
     files.remove(site.directory)
     files.remove(site.socket)
     forget(site.host, site.daemon)
+    _update_firewall(site.host)
 
 
 # -- daemons that are there -------------------------------------------------------------------------
@@ -231,6 +250,7 @@ def _begin(host: Host, fsid: str, name: str, how: str) -> Nothing:
             _wait(found, name, host.places.log, found.answers)
             return {}
         with Site(host, ours(host, fsid, name)) as site:
+            _update_firewall(host)  # it may have been switched on since
             run(site, host.units.start if how == "start" else host.units.restart)
     return {}
 

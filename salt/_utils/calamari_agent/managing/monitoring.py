@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
-from .daemon_type import DaemonType
+from .daemon_type import DaemonType, endpoint
 
 if TYPE_CHECKING:
     from .site import Site
@@ -24,7 +24,7 @@ class MonitoringType(DaemonType):
 
     def command(self, site: Site) -> list[str]:
         as_ceph = ["setpriv", "--reuid=ceph", "--regid=ceph", "--clear-groups", "--no-new-privs"]
-        listen = f"--web.listen-address={site.daemon.address}:{self.ports(site.daemon.options)[0]}"
+        listen = f"--web.listen-address={endpoint(site.daemon.address, site.ports[0])}"
         return [*as_ceph, self.program, listen, *self.arguments(site)]
 
     def arguments(self, site: Site) -> list[str]:

@@ -16,7 +16,7 @@ from typing import Any
 
 from ..programs import environment
 from . import files, standalone
-from .units import STOP_LIMIT, STOPPED, Unit, Units, UnitState, did_not_stop
+from .units import CRASH_WINDOW, STOP_LIMIT, STOPPED, Unit, Units, UnitState, did_not_stop
 
 HOST_PYTHON = "/usr/bin/python3"
 """Present wherever Ceph is: its own tools need it. The minion's may go away when that is updated."""
@@ -52,6 +52,7 @@ class OwnUnits(Units):
                 "argv": list(unit.argv),
                 "sockets": unit.sockets,
                 "environment": dict(unit.environment),
+                "crashes": [unit.crash_limit, CRASH_WINDOW * 60],
                 "run": self._read("units", unit.name).get("run"),
             },
         )

@@ -10,10 +10,9 @@ from typing import Any
 from .. import daemons, programs
 from ..problems import AgentError
 from ..settings import Settings
-from . import digest, facts, inventory, kv_store, mgr_module, packaged, packages
+from . import blocked_ports, digest, facts, inventory, kv_store, mgr_module, packaged, packages
 from .access import is_ours
 from .host import Host
-from .inputs import monitor_address
 from .site import Site, all_daemons
 from .units import UnitState
 
@@ -81,16 +80,21 @@ def _daemons(host: Host, found: daemons.Found) -> list[Report]:
     rows = []
     made = all_daemons(host)
     states = host.units.states([daemon.unit for daemon in made])
-    for daemon in made:
-        service = answering.pop((daemon.fsid, daemon.type, daemon.id), None)
-        rows.append(_ours(Site(host, daemon), states[daemon.unit], service))
+    sites = [Site(host, daemon) for daemon in made]
+    blocked = blocked_ports.find(host, (ports for site in sites for ports in site.firewall_ports))
+    for site in sites:
+        service = answering.pop((site.daemon.fsid, site.daemon.type, site.daemon.id), None)
+        row = _ours(site, states[site.daemon.unit], service)
+        rows.append(
+            {**row, "why": row["why"] or blocked_ports.in_words(blocked, site.firewall_ports)}
+        )
     ours = {(daemon.fsid, daemon.name) for daemon in made}
     for fsid in {conf.fsid for conf in host.confs() if conf.fsid}:
         for other, state in packaged.daemons(host, fsid):
             if (fsid, other.name) not in ours:
                 service = answering.pop((fsid, other.type, other.id), None)
                 rows.append(_packaged(other, state, service))
-    rows += [_answering(service) for service in answering.values()]
+    rows += [{**_answering(service), "controllable": False} for service in answering.values()]
     rows = [{**row, "kv_store": kv_store.of(host, row)} for row in rows]
     return sorted(rows, key=lambda row: (row["fsid"] or "", row["type"], row["id"]))
 
@@ -107,9 +111,7 @@ def _ours(site: Site, unit: UnitState, service: Report | None) -> Report:
         "ours": True,
         "state": state,
         "version": version,
-        "ports": monitor_address(daemon.address)[1]
-        if daemon.type == "mon"
-        else site.kind.ports(daemon.options),
+        "ports": site.ports,
         "address": daemon.address,
         "options": digest.of(dict(daemon.options)),
         "uuid": daemon.options.get("uuid") if daemon.type == "osd" else None,
@@ -148,6 +150,7 @@ def _row(fsid: str | None, kind: str, ident: str, pid: int | None = None) -> Rep
         "id": ident,
         "service": None,
         "ours": False,
+        "controllable": True,
         "state": "stopped",
         "since": _since(pid) if pid else None,
         "version": None,

@@ -17,6 +17,7 @@ from ..ceph_conf import ClusterConf
 from ..mon_client import MonClient
 from . import files
 from .host import Host
+from .inputs import monitor_address
 from .types import TYPES
 from .units import Unit, UnitState
 
@@ -116,7 +117,20 @@ class Site:
             (shutil.which(program) or program, *words),
             str(self.socket.parent),
             self.kind.environment(self),
+            tmpfs=self.kind.tmpfs(self),
+            **self.kind.unit,
         )
+
+    @property
+    def ports(self) -> list[int]:
+        """Where it listens, as far as that is known before."""
+        if self.daemon.type == "mon":
+            return monitor_address(self.daemon.address)[1]
+        return self.kind.ports(self.daemon.options)
+
+    @property
+    def firewall_ports(self) -> list[str]:
+        return [*(f"{port}/tcp" for port in self.ports), *self.kind.more_ports]
 
     # -- the daemon that runs -----------------------------------------------------------------------
 

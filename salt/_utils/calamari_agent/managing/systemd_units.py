@@ -10,24 +10,25 @@ from pathlib import Path
 from .. import programs
 from . import files
 from .refusals import refusal
-from .units import STOP_LIMIT, STOPPED, Unit, Units, UnitState
+from .units import CRASH_WINDOW, STOP_LIMIT, STOPPED, Unit, Units, UnitState
 
 TEXT = """\
-# Written by Calamari, and written anew when the daemon is redeployed. Changes of yours belong into
+# Written by Calamari, which replaces it at any time. Changes of yours belong into
 # {name}.service.d/*.conf
 [Unit]
 Description={description}
-After=network-online.target local-fs.target time-sync.target
-Wants=network-online.target local-fs.target time-sync.target
+After={after}
+Before={before}
+Wants={after} {before}
 StartLimitIntervalSec=0
 
 [Service]
 {environment}ExecStartPre=/usr/bin/install -d -o ceph -g ceph -m 750 {sockets}
-ExecStart={command}
-ExecReload=/bin/kill -HUP $MAINPID
+{tmpfs}ExecStart={command}
+{crashes}ExecReload=/bin/kill -HUP $MAINPID
 Restart=on-failure
 RestartSec=10
-TimeoutStopSec=90
+TimeoutStopSec={stop_timeout}
 LimitNOFILE=1048576
 LimitNPROC=1048576
 TasksMax=infinity
@@ -38,6 +39,23 @@ ProtectSystem=full
 [Install]
 WantedBy=multi-user.target
 """
+NEEDED = ("network-online.target", "local-fs.target", "time-sync.target")
+# In the host's mount namespace: the unit has one of its own, where nobody else would see it
+MOUNT = (
+    *("/usr/bin/nsenter", "--mount=/proc/1/ns/mnt", "/bin/sh", "-c"),
+    'mkdir -p "$0" && { mountpoint -q "$0" || mount -t tmpfs -o mode=750 tmpfs "$0"; }',
+)
+# StartLimitBurst would count every start: an operator's, and those while a disk or the monitors are late.
+# systemd keeps the directory, with a file for each crash, until the unit is stopped.
+CRASHES = """\
+# Gives up after {limit} crashes in {minutes} minutes
+RuntimeDirectory=%n
+RuntimeDirectoryPreserve=restart
+ExecStopPost=-/bin/sh -c 'case $$SERVICE_RESULT in signal|core-dump|oom-kill) \\
+  touch %t/%n/$$INVOCATION_ID; \\
+  [ $$(find %t/%n -type f -mmin -{minutes} | wc -l) -lt {limit} ] || systemctl stop --no-block %n;; \\
+  esac'
+"""
 FACTS = "Id,ActiveState,SubState,MainPID,Result,ExecMainStatus,UnitFileState"
 
 
@@ -46,13 +64,23 @@ def text_of(unit: Unit) -> str:
     environment = "".join(
         f"Environment={_quoted(f'{key}={value}')}\n" for key, value in unit.environment.items()
     )
+    crashes = CRASHES.format(limit=unit.crash_limit, minutes=CRASH_WINDOW)
     return TEXT.format(
         name=unit.name,
         description=unit.description.replace("%", "%%"),
         environment=environment,
         sockets=_quoted(unit.sockets),
-        command=" ".join(_quoted(word).replace("$", "$$") for word in unit.argv),
+        command=_command(unit.argv),
+        after=" ".join(NEEDED + unit.after),
+        before=" ".join(unit.before),
+        stop_timeout=unit.stop_timeout,
+        tmpfs=f"ExecStartPre={_command([*MOUNT, unit.tmpfs])}\n" if unit.tmpfs else "",
+        crashes=crashes if unit.crash_limit else "",
     )
+
+
+def _command(words: Iterable[str]) -> str:
+    return " ".join(_quoted(word).replace("$", "$$") for word in words)
 
 
 def _quoted(word: str) -> str:
@@ -110,11 +138,11 @@ class SystemdUnits(Units):
 
     def restart(self, name: str) -> None:
         systemctl("enable", f"{name}.service")
-        systemctl("restart", f"{name}.service")
+        systemctl("restart", f"{name}.service", limit=self._stop_limit(name))
 
     def stop(self, name: str) -> None:
         if self._path(name).exists():
-            systemctl("disable", "--now", f"{name}.service")
+            systemctl("disable", "--now", f"{name}.service", limit=self._stop_limit(name))
             reset_failed(name)  # else one that had failed would never count as stopped
 
     def remove(self, name: str) -> None:
@@ -132,6 +160,20 @@ class SystemdUnits(Units):
     def last_words(self, name: str) -> str:
         words = ["journalctl", "-u", f"{name}.service", "-n", "20", "-o", "cat", "--no-pager"]
         return str(programs.run(words, limit=10)["out"])
+
+    def disable_idle(self, names: Iterable[str]) -> None:
+        """Those that are enabled and do not run. One that runs is the administrator's."""
+        wanted = list(names)
+        for name, facts in (show(wanted) if wanted else {}).items():
+            if facts["UnitFileState"] == "enabled" and facts["ActiveState"] in (
+                "inactive",
+                "failed",
+            ):
+                systemctl("disable", f"{name}.service")
+
+    def _stop_limit(self, name: str) -> float:
+        found = re.search(r"^TimeoutStopSec=(\d+)", self._path(name).read_text(), re.MULTILINE)
+        return int(found[1]) + 30 if found else STOP_LIMIT
 
     def _path(self, name: str) -> Path:
         return self.directory / f"{name}.service"

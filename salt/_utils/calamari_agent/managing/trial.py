@@ -12,6 +12,7 @@ from typing import Any
 
 from ..problems import AgentError
 from . import files, life
+from .daemon_type import CEPH_PORTS
 from .host import Host
 from .inputs import Count, Monitors, Number, Peers, monitor_address
 from .refusals import refusal
@@ -95,6 +96,7 @@ def _reach(peer: str, port: int) -> None:
         raise refusal(
             "peer_unreachable",
             f"The monitor at {peer}:{port} cannot be reached from this host: {error}",
-            f"Let the firewalls between the two pass port {port}, and check that it runs",
+            f"Check that it runs, and let the firewalls between the hosts pass port {port}, "
+            f"6789/tcp and {CEPH_PORTS}",
             errno.EHOSTUNREACH,
         ) from error

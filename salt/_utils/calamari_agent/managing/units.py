@@ -9,6 +9,8 @@ from dataclasses import dataclass, field
 
 from .refusals import refusal
 
+CRASH_WINDOW = 30
+"""Minutes in which the crashes of a daemon are counted."""
 STOP_LIMIT = 120.0
 """Seconds for a daemon's end: after 90 of them it is killed."""
 
@@ -23,6 +25,17 @@ class Unit:
     sockets: str
     """A directory that the user `ceph` must find at each start: boots empty /run."""
     environment: Mapping[str, str] = field(default_factory=dict)
+    crash_limit: int = 0
+    """After so many crashes within `CRASH_WINDOW` it is not restarted; 0: it always is. A crash is an
+    end by a signal. An exit status is none: that is how a daemon ends whose disk or monitors are late."""
+    # The rest is for systemd alone
+    after: tuple[str, ...] = ()
+    """Units that start before it, and stop after it."""
+    before: tuple[str, ...] = ()
+    stop_timeout: int = 90
+    """Seconds between SIGTERM and SIGKILL."""
+    tmpfs: str = ""
+    """A directory that gets one before the start."""
 
 
 @dataclass(frozen=True)

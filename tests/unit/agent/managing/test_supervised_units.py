@@ -89,3 +89,18 @@ def test_a_unit_that_is_removed_is_forgotten(host: Host) -> None:
     units.stop(NAME)
     units.remove(NAME)
     assert list(host.places.home.glob("*/*")) == []
+
+
+def test_a_daemon_that_keeps_crashing_is_given_up_until_it_is_started(host: Host) -> None:
+    units = host.units
+    units.put(Unit(NAME, "A test", ("sh", "-c", "echo once; kill -KILL $$"), "/", crash_limit=2))
+    for crashes in (2, 4):
+        units.start(NAME)
+        wait_for(lambda: "given up after 2 crashes" in state(units).why)
+        assert (state(units).state, units.last_words(NAME)) == ("error", "once\n" * crashes)
+
+
+def test_an_exit_status_is_no_crash(host: Host) -> None:
+    host.units.put(Unit(NAME, "A test", ("sh", "-c", "echo late; exit 1"), "/", crash_limit=1))
+    host.units.start(NAME)
+    wait_for(lambda: host.units.last_words(NAME) == "late\n" * 2)

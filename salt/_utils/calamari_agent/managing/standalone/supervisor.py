@@ -2,9 +2,10 @@
 
     supervisor.py HOME
 
-`HOME/units/<name>.json` says what is wanted: `{"argv", "environment", "sockets", "run"}`. A daemon runs
+`HOME/units/<name>.json` says what is wanted: `{"argv", "environment", "sockets", "crashes", "run"}`. A daemon runs
 as long as `run` is a text, and is started anew when that becomes another one. `sockets` is a directory
-that the user `ceph` must have.
+that the user `ceph` must have. `crashes`, `[limit, seconds]`, has a daemon given up (`failed`) that
+signals have ended so often in that time: until another run is wanted, or the host boots.
 `HOME/states/<name>.json` tells what is: `{"state", "run", "pid", "mark", "why"}`, and
 `HOME/output/<name>` what it said. The states:
 
@@ -53,6 +54,11 @@ def mark_of(pid: int) -> "str | None":
     return None if state in "ZX" else facts[18] + " " + boot
 
 
+def boot_mark() -> "str | None":
+    """Changes when the host boots, also if that is a container."""
+    return mark_of(1)
+
+
 class Daemon:
     """One daemon, as it is wanted and as it is. Times are monotonic."""
 
@@ -63,19 +69,20 @@ class Daemon:
         self.told = _read(self.place) or {"state": "stopped", "run": None}
         self.is_child = False
         self.pause = FIRST_PAUSE
+        self.crashes = []  # type: list[float]
         self.started = self.due = time.monotonic()
 
     def look(self, now: float) -> float:
         """Do what is due. Returns in how many seconds to look again, though no signal comes."""
         unit = _read(self.unit) or {"run": None}
         if self.told["state"] in ("running", "ending"):
-            self._look_at_process(unit["run"], now)
+            self._look_at_process(unit, now)
         if self.told["state"] not in ("running", "ending"):
             if unit["run"] is None:
                 if self.told["state"] != "stopped":
                     self._tell("stopped", run=None)
-            elif unit["run"] != self.told["run"]:
-                self.pause = FIRST_PAUSE
+            elif unit["run"] != self.told["run"] or self._failed_before_boot():
+                self.pause, self.crashes = FIRST_PAUSE, []
                 self._start(unit, now)
             elif self.told["state"] == "waiting" and now >= self.due:
                 self._start(unit, now)
@@ -83,11 +90,14 @@ class Daemon:
             return 1.0  # no signal tells of its end: an earlier supervisor has started it
         return max(0.1, self.due - now) if self.told["state"] in ("waiting", "ending") else LOOK
 
-    def _look_at_process(self, wanted: "str | None", now: float) -> None:
+    def _failed_before_boot(self) -> bool:
+        return bool(self.told["state"] == "failed" and self.told["boot"] != boot_mark())
+
+    def _look_at_process(self, unit: "dict[str, Any]", now: float) -> None:
         status = self._status()
         if status is not None:
-            self._has_ended(status, now)
-        elif self.told["state"] == "running" and wanted != self.told["run"]:
+            self._has_ended(unit, status, now)
+        elif self.told["state"] == "running" and unit["run"] != self.told["run"]:
             os.kill(self.told["pid"], signal.SIGTERM)
             self.due = now + PATIENCE
             self._tell("ending")
@@ -104,7 +114,7 @@ class Daemon:
         self.is_child = True
         return status if pid else None
 
-    def _has_ended(self, status: int, now: float) -> None:
+    def _has_ended(self, unit: "dict[str, Any]", status: int, now: float) -> None:
         if self.is_child:
             with contextlib.suppress(ProcessLookupError, PermissionError):
                 os.killpg(self.told["pid"], signal.SIGKILL)  # what it has left behind
@@ -112,12 +122,22 @@ class Daemon:
             self._tell("stopped", run=None, why="")
         elif status == 0:
             self._tell("ended", why="It ended by itself")
+        elif self._crashes_too_often(unit, status, now):
+            why = f"{_in_words(status)}, and is given up after {len(self.crashes)} crashes"
+            self._tell("failed", why=why, boot=boot_mark())
         else:
             if now - self.started >= GOOD_LIFE:
                 self.pause = FIRST_PAUSE
             self.due = now + self.pause
             self.pause = min(self.pause * 2, LONGEST_PAUSE)
             self._tell("waiting", why=_in_words(status))
+
+    def _crashes_too_often(self, unit: "dict[str, Any]", status: int, now: float) -> bool:
+        limit, seconds = unit.get("crashes") or (0, 0)
+        if status == -1 or not os.WIFSIGNALED(status):
+            return False
+        self.crashes = [at for at in self.crashes if now - at < seconds] + [now]
+        return bool(0 < limit <= len(self.crashes))
 
     def _start(self, unit: "dict[str, Any]", now: float) -> None:
         if os.path.exists(self.output) and os.path.getsize(self.output) > MOST_OUTPUT:

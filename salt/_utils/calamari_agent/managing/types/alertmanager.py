@@ -17,6 +17,8 @@ class Alertmanager(MonitoringType):
     packages = ("prometheus-alertmanager",)
     stateful = True
     port = 9093
+    more_ports = ("9094/tcp", "9094/udp")
+    package_units = (program,)
     options = {
         "port": PORT.format(port),
         "webhooks": "URLs that get each alert.",
@@ -34,6 +36,8 @@ class Alertmanager(MonitoringType):
     def arguments(self, site: Site) -> list[str]:
         place = site.directory
         peers = [f"--cluster.peer={peer}" for peer in site.daemon.options.get("peers") or []]
+        if ":" in site.daemon.address:  # by default it meets its peers by IPv4 alone
+            peers.append(f"--cluster.listen-address=[{site.daemon.address}]:9094")
         return [f"--config.file={place}/alertmanager.yml", f"--storage.path={place}/data", *peers]
 
 

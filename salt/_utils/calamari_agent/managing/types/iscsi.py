@@ -28,6 +28,10 @@ class Iscsi(DaemonType):
     packages = ("ceph-iscsi", "tcmu-runner")
     needs_service_id = True
     default_count = 2
+    more_ports = ("3260/tcp",)
+    package_units = ("rbd-target-api", "rbd-target-gw")
+    # It takes its targets down one by one when it stops
+    unit = {"after": ("tcmu-runner.service", "sys-kernel-config.mount"), "stop_timeout": 600}
     options = {
         "pool": "Pool that keeps the gateways' configuration; it must exist.",
         "trusted_ip_list": "Addresses that may use the gateways' API, separated by commas.",

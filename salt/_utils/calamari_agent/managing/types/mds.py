@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from ..daemon_type import CephDaemonType
+from ..daemon_type import CEPH_PORTS, SERVES_MOUNTS, CephDaemonType
 
 if TYPE_CHECKING:
     from ..site import Site
@@ -17,6 +17,8 @@ class Mds(CephDaemonType):
     needs_service_id = True
     default_count = 2
     data_option = "mds-data"
+    more_ports = (CEPH_PORTS,)
+    unit = SERVES_MOUNTS
 
     def caps(self, site: Site) -> dict[str, str]:
         return {

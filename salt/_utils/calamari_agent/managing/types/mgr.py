@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from ..daemon_type import CephDaemonType
+from ..daemon_type import CEPH_PORTS, SERVES_MOUNTS, CephDaemonType
 
 if TYPE_CHECKING:
     from ..site import Site
@@ -16,6 +16,8 @@ class Mgr(CephDaemonType):
     packages = ("ceph-mgr",)
     default_count = 2
     data_option = "mgr-data"
+    more_ports = (CEPH_PORTS, "9283/tcp")  # for Prometheus
+    unit = SERVES_MOUNTS
 
     def caps(self, site: Site) -> dict[str, str]:
         return {"mon": "allow profile mgr", "osd": "allow *", "mds": "allow *"}

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from ...problems import CommandError
 from .. import files, tools
-from ..daemon_type import CephDaemonType
+from ..daemon_type import SERVES_MOUNTS, CephDaemonType
 from ..refusals import refusal
 
 if TYPE_CHECKING:
@@ -26,6 +26,7 @@ class Mon(CephDaemonType):
     keeps_removed = True
     has_key = False  # all monitors of a cluster share one
     data_option = "mon-data"
+    unit = SERVES_MOUNTS
 
     def prepare(self, site: Site) -> None:
         """Make its store from the other monitors' key and map, unless it has one."""

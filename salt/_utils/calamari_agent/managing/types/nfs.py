@@ -37,6 +37,13 @@ RADOS_URLS {{
     UserId = "{user}";
     watch_url = "{url}";
 }}
+CEPH {{
+    ceph_conf = "{conf}";
+}}
+RGW {{
+    ceph_conf = "{conf}";
+    name = "client.{user}";
+}}
 %url {url}
 """
 
@@ -48,6 +55,7 @@ class Nfs(DaemonType):
     packages_of_some = ("nfs-ganesha-rados-urls", "nfs-ganesha-rgw")
     needs_service_id = True
     needs_osds = True
+    package_units = ("nfs-ganesha",)
     options = {"port": "Port; by default 2049."}
 
     def ports(self, options: Mapping[str, Any]) -> list[int]:
@@ -57,7 +65,12 @@ class Nfs(DaemonType):
         return f"client.nfs.{ident}"
 
     def caps(self, site: Site) -> dict[str, str]:
-        return {"mon": "allow r", "osd": f"allow rw pool={POOL} namespace={_namespace(site)}"}
+        """Exports of CephFS bring keys of their own; for those of buckets it is an object gateway."""
+        exports = f"allow rw pool={POOL} namespace={_namespace(site)}"
+        return {"mon": "allow r", "osd": f"{exports}, allow rwx tag rgw *=*"}
+
+    def is_outdated(self, site: Site) -> bool:
+        return "RGW {" not in (site.directory / "ganesha.conf").read_text()
 
     def prepare(self, site: Site) -> None:
         """The pool, the object that lists the exports, and this gateway's place among the others."""

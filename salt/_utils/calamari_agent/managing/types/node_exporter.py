@@ -11,6 +11,7 @@ class NodeExporter(MonitoringType):
     packages = ("prometheus-node-exporter",)
     default_count = None
     port = 9100
+    package_units = (program,)
     options = {"port": PORT.format(port)}
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from .. import osd_directory
-from ..daemon_type import CephDaemonType
+from ..daemon_type import CEPH_PORTS, SERVES_MOUNTS, CephDaemonType
 from ..own_units import install_program, python
 
 if TYPE_CHECKING:
@@ -23,9 +23,20 @@ class Osd(CephDaemonType):
     stateful = True
     on_disk = True
     data_option = "osd-data"
+    more_ports = (CEPH_PORTS,)
+    unit = {**SERVES_MOUNTS, "crash_limit": 3}  # on a dying disk it must stay down to be marked out
 
     def caps(self, site: Site) -> dict[str, str]:
         return {"mon": "allow profile osd", "mgr": "allow profile osd", "osd": "allow *"}
+
+    def prepare(self, site: Site) -> None:
+        """A new OSD does not inherit the place to which a purged one with its number was moved."""
+        in_crush = {device["id"] for device in site.client.json("osd crush tree")["nodes"]}
+        if int(site.daemon.id) not in in_crush:
+            site.client.bytes("config rm", who=site.daemon.name, name="crush_location")
+
+    def tmpfs(self, site: Site) -> str:
+        return str(_mounted(site)) if site.daemon.options["method"] == "lvm" else ""
 
     def command(self, site: Site) -> list[str]:
         """A program of ours becomes the OSD as soon as it has found the disk."""
@@ -42,7 +53,11 @@ class Osd(CephDaemonType):
         here = {"root": "default", "host": site.host.settings.hostname}
         place = {**here, **(site.daemon.options.get("location") or {})}
         location = " ".join(f"{kind}={name}" for kind, name in place.items())
-        arguments: dict[str, object] = {**super().arguments(site), "crush-location": location}
+        # A default, so that the place of a moved OSD in the monitors' database overrules it
+        arguments: dict[str, object] = {
+            **super().arguments(site),
+            "default-crush-location": location,
+        }
         if site.daemon.options["method"] == "lvm":
             mounted = _mounted(site)
             arguments |= {"osd-data": mounted, "keyring": f"{mounted}/keyring"}

@@ -8,6 +8,7 @@ import time
 from typing import TYPE_CHECKING, Any
 
 from ...problems import CommandError
+from ..daemon_type import endpoint
 from ..monitoring import PORT, MonitoringType
 
 if TYPE_CHECKING:
@@ -23,6 +24,7 @@ class Prometheus(MonitoringType):
     packages = ("prometheus",)
     stateful = True
     port = 9090
+    package_units = (program,)
     options = {
         "port": PORT.format(port),
         "retention_time": "How long figures are kept, such as 15d.",
@@ -37,7 +39,7 @@ class Prometheus(MonitoringType):
         _enable_module(site)
         managers = sorted({manager["addr"] for manager in site.client.json("mgr metadata")})
         jobs: dict[str, Any] = {
-            "ceph": [f"{address}:{MANAGERS_PORT}" for address in managers],
+            "ceph": [endpoint(address.strip("[]"), MANAGERS_PORT) for address in managers],
             **(options.get("targets") or {}),
         }
         alertmanagers = [{"static_configs": [{"targets": options.get("alertmanagers") or []}]}]

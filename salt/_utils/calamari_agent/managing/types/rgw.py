@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
-from ..daemon_type import CephDaemonType
+from ..daemon_type import CephDaemonType, endpoint
 
 if TYPE_CHECKING:
     from ..site import Site
@@ -22,6 +22,7 @@ class Rgw(CephDaemonType):
     data_option = "rgw-data"
     options = {
         "rgw_realm": "Realm of a gateway that shares its objects with other sites; it must exist.",
+        "rgw_zonegroup": "Zone group of that realm.",
         "rgw_zone": "Zone of that realm.",
         "rgw_frontend_port": "Port; by default 80, with `ssl` 443.",
         "rgw_frontend_type": "Its web server: beast.",
@@ -53,14 +54,14 @@ class Rgw(CephDaemonType):
     def arguments(self, site: Site) -> dict[str, object]:
         options = site.daemon.options
         port = self.ports(options)[0]
-        at = f"{site.daemon.address}:{port}" if site.daemon.address else None
+        at = endpoint(site.daemon.address, port) if site.daemon.address else None
         frontend = f"beast {'ssl_' if options.get('ssl') else ''}"
         frontend += f"endpoint={at}" if at else f"port={port}"
         if options.get("ssl"):
             frontend += f" ssl_certificate={options['rgw_frontend_ssl_certificate']}"
         places = {
             f"rgw-{part}": options[f"rgw_{part}"]
-            for part in ("realm", "zone")
+            for part in ("realm", "zonegroup", "zone")
             if options.get(f"rgw_{part}")
         }
         return {"rgw-frontends": frontend, **places}
