@@ -153,9 +153,7 @@ def _matches(match: dict[str, Any], ports: str) -> bool | None:
     if "payload" in left and what.get("protocol") not in (protocol, "th", "ip", "ip6", None):
         return False
     if key == "dport":
-        ranges = [
-            value.get("range") if isinstance(value, dict) else [value] * 2 for value in values
-        ]
+        ranges: list[Any] = [v.get("range") if isinstance(v, dict) else [v, v] for v in values]
         if all(each and isinstance(each[0], int) for each in ranges):
             return any(overlaps(f"{low}-{high}/{protocol}", ports) for low, high in ranges)
     return None
