@@ -33,7 +33,7 @@ packages=(libcairo2 fonts-dejavu-core)
 case $kind in hosts | test) packages+=(ceph-mds radosgw udev iproute2) ;; esac
 # A package of its own from Debian 13 on
 case $kind in hosts | test) grep -qs '^12' /etc/debian_version || packages+=(ceph-volume) ;; esac
-[ "$kind" != test ] || packages+=(chromium-headless-shell postgresql carbon-c-relay)
+[ "$kind" != test ] || packages+=(chromium-headless-shell postgresql carbon-c-relay systemd-container mmdebstrap)
 [ "$kind" != bench ] || packages+=(ceph-mgr-dashboard chromium)
 
 updated=
@@ -69,6 +69,12 @@ fetch_ceph_18() {
     say "Unpacking Ceph 18 in $place"
     tools/newer-ceph.sh trixie $place
   fi
+}
+
+# For tests/systemd. Where this fails, their fixture says why: it tries again, or skips them.
+build_guest_image() {
+  [ "$(id -u)" = 0 ] && unshare --mount true 2>/dev/null || return 0
+  tests/systemd/image.sh >/dev/null || say "The image for tests/systemd could not be built"
 }
 
 # -- the virtual environment ----------------------------------------------------------------------
@@ -160,39 +166,6 @@ install_lighthouse() {
   )
 }
 
-# -- a server -------------------------------------------------------------------------------------
-# An operator's file is his: what we ship lies beside it when the two differ.
-place_settings() {
-  if [ ! -e "$2" ]; then
-    install -D -m 644 "$1" "$2"
-  elif ! cmp -s "$1" "$2"; then
-    install -m 644 "$1" "$2.new"
-    say "Kept your $2; the one of this version is $2.new"
-  fi
-}
-
-place_server() {
-  local unit program
-  place_settings conf/calamari.conf /etc/calamari/calamari.conf
-  place_settings conf/salt/master.d/calamari.conf /etc/salt/master.d/calamari.conf
-  [ -e /etc/salt/master ] || echo '# Settings are in master.d/' >/etc/salt/master
-  install -D -m 644 conf/systemd/calamari.sysusers /usr/lib/sysusers.d/calamari.conf
-  install -D -m 644 conf/systemd/calamari.tmpfiles /usr/lib/tmpfiles.d/calamari.conf
-  systemd-sysusers calamari.conf
-  systemd-tmpfiles --create calamari.conf
-  for unit in conf/systemd/*.service conf/systemd/*.target; do
-    # A salt-master that was here before keeps its own
-    [ ! -e "/lib/systemd/system/${unit##*/}" ] || continue
-    install -m 644 "$unit" /etc/systemd/system/
-  done
-  [ ! -d /run/systemd/system ] || systemctl daemon-reload
-  for program in calamari-ctl salt salt-key; do
-    [ -e /usr/bin/$program ] || ln -sfn "$venv/bin/$program" /usr/local/bin/$program
-  done
-  setpriv --reuid calamari --regid calamari --clear-groups "$venv/bin/python" -c 'import cthulhu' ||
-    die "the user calamari cannot read $PWD: chmod -R a+rX $PWD"
-}
-
 if [ "$kind" = server ]; then
   [ "$(id -u)" = 0 ] || die "a server is installed by root"
   [ "$PWD" = /opt/calamari ] || die "systemd's units expect this repository in /opt/calamari, not in $PWD"
@@ -208,9 +181,14 @@ install_packages "${for_python[@]}"
   fill_venv
   wait $!
 ) &
+environment=$!
 install_packages "${packages[@]}"
-[ "$kind" != test ] || fetch_ceph_18
-wait $!
+if [ "$kind" = test ]; then
+  (build_guest_image) &
+  fetch_ceph_18
+  wait $!
+fi
+wait $environment
 "$venv/bin/python" tools/link_packages.py "$kind"
 [ "$kind" != bench ] || install_lighthouse
-[ "$kind" != server ] || place_server
+[ "$kind" != server ] || tools/place-server.sh

@@ -1,0 +1,34 @@
+#!/bin/bash
+# The last step of `install.sh server`: put settings, user, units and commands into their places.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+venv=$PWD/.venv
+
+# An operator's file is his: what we ship lies beside it when the two differ.
+place_settings() {
+  if [ ! -e "$2" ]; then
+    install -D -m 644 "$1" "$2"
+  elif ! cmp -s "$1" "$2"; then
+    install -m 644 "$1" "$2.new"
+    echo "==> Kept your $2; the one of this version is $2.new"
+  fi
+}
+
+place_settings conf/calamari.conf /etc/calamari/calamari.conf
+place_settings conf/salt/master.d/calamari.conf /etc/salt/master.d/calamari.conf
+[ -e /etc/salt/master ] || echo '# Settings are in master.d/' >/etc/salt/master
+install -D -m 644 conf/systemd/calamari.sysusers /usr/lib/sysusers.d/calamari.conf
+install -D -m 644 conf/systemd/calamari.tmpfiles /usr/lib/tmpfiles.d/calamari.conf
+systemd-sysusers calamari.conf
+systemd-tmpfiles --create calamari.conf
+for unit in conf/systemd/*.service conf/systemd/*.target; do
+  # A salt-master that was here before keeps its own
+  [ ! -e "/lib/systemd/system/${unit##*/}" ] || continue
+  install -m 644 "$unit" /etc/systemd/system/
+done
+[ ! -d /run/systemd/system ] || systemctl daemon-reload
+for program in calamari-ctl salt salt-key; do
+  [ -e /usr/bin/$program ] || ln -sfn "$venv/bin/$program" /usr/local/bin/$program
+done
+setpriv --reuid calamari --regid calamari --clear-groups "$venv/bin/python" -c 'import cthulhu' ||
+  { echo "install: the user calamari cannot read $PWD: chmod -R a+rX $PWD" >&2; exit 1; }
