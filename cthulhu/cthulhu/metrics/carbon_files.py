@@ -205,7 +205,7 @@ def _relay(config: Config, members: tuple[Cache, ...]) -> str:
     line = config.carbon_line[1] if config.carbon_line else 2003
     lines = [f"        {one.host}:{one.line}={one.instance} proto tcp" for one in members]
     return HEAD + RELAY.format(
-        bind=config.carbon_bind,
+        bind=f"[{config.carbon_bind}]" if ":" in config.carbon_bind else config.carbon_bind,
         line=line,
         members="\n".join(lines),
         interval=max(config.metrics_interval, 60),

@@ -365,6 +365,8 @@ def connection(master: str, name: str) -> str:
         ("publish_port", int(SETTINGS["publish_port"])),
         ("master_port", int(SETTINGS["ret_port"])),
     ]
+    if master.count(":") > 1:  # without this, Salt's sockets speak IPv4 alone
+        settings.append(("ipv6", True))
     lines = ["# Written by " + SETTINGS["url"]]
     lines += [key + ": " + json.dumps(value) for key, value in settings]
     return "\n".join(lines) + "\n"
