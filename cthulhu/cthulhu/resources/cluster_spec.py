@@ -19,7 +19,6 @@ from cthulhu.formats import Time
 from cthulhu.orchestrator.command_lines import TypedResource
 from cthulhu.orchestrator.outlook import PlannedRow, progress
 from cthulhu.orchestrator.steps import deletion
-from cthulhu.orchestrator.watched import with_watched
 from cthulhu.persistence.orchestrator import Declaration
 from cthulhu.redaction import redacted
 from cthulhu.resource import Caller, Query, Result
@@ -114,7 +113,8 @@ class ClusterSpecResource(TypedResource):
                 200, _draft(manager, declared.draft(identifier, arguments["document"], caller).row)
             )
         if command == "adopt":
-            return Result(201, _adopt(manager, identifier, arguments["fsid"], caller))
+            adopted, notes = adoption.adopt(manager, identifier, arguments["fsid"], caller)
+            return Result(201, _draft(manager, adopted, notes))
         cluster = manager.orchestrator.cluster(declared.get(identifier).row.fsid)
         if command == "revert":
             for row in declared.versions(identifier):
@@ -130,18 +130,6 @@ class ClusterSpecResource(TypedResource):
         else:
             raise CommandNotValid(f"{command} not valid on {identifier}")
         return Result(204)
-
-
-def _adopt(manager: Manager, name: str, fsid: str, caller: Caller) -> ClusterDraftRow:
-    manager.cluster(fsid).require_contact()
-    if manager.declared.versions(name):
-        raise Conflict(f"A cluster is declared as {name} already")
-    document, notes = adoption.document_of(
-        with_watched(manager.orchestrator.look(fsid), manager.servers)
-    )
-    follower = manager.declared.draft(name, document, caller)
-    manager.declared.declare(follower)
-    return _draft(manager, follower.row, notes)
 
 
 def _row(manager: Manager, follower: Follower) -> ClusterSpecRow:

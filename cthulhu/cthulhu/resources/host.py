@@ -115,10 +115,16 @@ class HostResource(TypedResource):
         return Result(200, _row(manager, host))
 
 
+def _maintenance_waits_for(manager: Manager, host: WantedHost) -> str:
+    clusters = sorted({fsid for fsid, _ in host.stopped} & {*host.clusters})
+    waits = [wait for fsid in clusters for wait in manager.orchestrator.reconciler(fsid).waits]
+    return next((wait.why for wait in waits if wait.about == host.name), "")
+
+
 def _row(manager: Manager, host: WantedHost) -> HostRow:
     there = manager.orchestrator.host_now(host)
     report = there.report
-    why = why_not_yet(there)
+    why = why_not_yet(there) or _maintenance_waits_for(manager, host)
     status = "ok"
     if host.leaving:
         status = "leaving"

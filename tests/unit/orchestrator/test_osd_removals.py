@@ -102,7 +102,7 @@ def test_a_host_is_put_to_rest_and_comes_back() -> None:
     assert done[-1] == "Stopping mon.a on n1"
     assert {daemon.state for daemon in host.daemons.values()} == {"stopped"}
     host.wanted.maintenance = False
-    assert model.settle()[1] == "Starting mon.a on n1"
+    assert model.settle()[0] == "Starting mon.a on n1"
     assert model.flags == {"n1": []}
     assert {daemon.state for daemon in host.daemons.values()} == {"running"}
     assert host.wanted.stopped == []

@@ -13,8 +13,10 @@ from ...osds.safety import ok_to_stop
 from ...persistence.orchestrator import WantedHost
 from ...remote.jobs import FunctionMissing, JobFailed, NoAnswer
 from ...resource import Caller
+from ..reports import DaemonReport
 from ..steps import locations
 from ..steps.leaving import osds_on
+from ..steps.maintenance import ACTIVE
 from ..steps.monitors import quorum_without
 from ..world import NO_SCHEDULE
 from . import osds
@@ -41,6 +43,12 @@ class NotAdmitted(Conflict):
     """The key of the host's minion has not been accepted."""
 
     code, title = "not_admitted", "The host is not admitted"
+
+
+class NotControllable(Conflict):
+    """A daemon runs in a container, or was started by hand."""
+
+    code, title = "not_controllable", "Calamari cannot stop a daemon of this host"
 
 
 def add(manager: Manager, attributes: dict[str, Any], caller: Caller) -> WantedHost:
@@ -179,20 +187,41 @@ def stop_draining(manager: Manager, host: WantedHost, caller: Caller, wait: bool
 
 
 def enter_maintenance(manager: Manager, host: WantedHost, force: bool) -> None:
-    """Raises Conflict when data or the quorum would not be available meanwhile, unless forced."""
+    """Raises NotManaged, NotControllable; and unless forced, Conflict when data or the quorum would
+    not be available meanwhile."""
     with _ONE_AT_A_TIME:  # each of two hosts could rest, both together could not
         if host.maintenance:
             return
+        daemons = _daemons_to_stop(manager, host, force)
         if not force:
             check_to_stop(manager, host)
-        host.stopped = [
-            [fsid, daemon.name]
-            for fsid in host.clusters
-            for daemon in manager.orchestrator.look(fsid).hosts[host.name].daemons(fsid)
-            if daemon.ours and daemon.state != "stopped"
-        ]
+        # The last maintenance may not have started all of its daemons yet
+        names = [[daemon.fsid, daemon.name] for daemon in daemons]
+        host.stopped = [*host.stopped, *(name for name in names if name not in host.stopped)]
         host.maintenance = True
         manager.orchestrator.save_host(host)
+
+
+def _daemons_to_stop(manager: Manager, host: WantedHost, force: bool) -> list[DaemonReport]:
+    """Whoever begins a maintenance is about to switch the host off: nothing may run on unnoticed."""
+    report = manager.hosts.report(host.minion_id)
+    if report is None or not report.manage:
+        raise NotManaged(f"{host.fqdn}: {MANAGE}")
+    active = [daemon for daemon in report.daemons if daemon.state in ACTIVE]
+    daemons = [daemon for daemon in active if daemon.fsid in host.clusters]
+    if names := [daemon.name for daemon in daemons if not daemon.controllable]:
+        raise NotControllable(
+            f"Calamari cannot stop {', '.join(names)} on {host.name}: it controls its own daemons and"
+            " those in the units of Ceph's packages, not those in containers or started by hand. Use"
+            " what runs them, such as cephadm's `ceph orch host maintenance enter`"
+        )
+    others = [daemon for daemon in active if daemon.fsid not in host.clusters]
+    if others and not force:
+        raise Conflict(
+            f"{others[0].name} of cluster {others[0].fsid} would run on, without noout: add"
+            f" {host.name} to that cluster first"
+        )
+    return daemons
 
 
 def check_to_stop(manager: Manager, host: WantedHost) -> None:

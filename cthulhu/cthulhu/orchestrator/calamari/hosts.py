@@ -21,7 +21,9 @@ from ..interface import (
     OrchestratorValidationError,
 )
 from ..specs import HostSpec
+from ..steps import access
 from ..steps.leaving import osds_on
+from ..steps.maintenance import ACTIVE
 from ..steps.step import on_host
 from ..world import HostNow
 from .answering import Answering, in_background, lines
@@ -34,7 +36,7 @@ class HostAnswers(Answering):
         return self._write(
             f"Adding host {spec.hostname}",
             lambda: self._add(spec),
-            lambda: float(self._host(spec.hostname).has_access(self.fsid)),
+            lambda: float(not access.is_needed(self._world(), self._host(spec.hostname))),
         )
 
     def _add(self, spec: HostSpec) -> str:
@@ -132,8 +134,7 @@ class HostAnswers(Answering):
 
         def progress() -> float:
             daemons = self._host(hostname).daemons(self.fsid)
-            ours = [daemon for daemon in daemons if daemon.ours]
-            return sum(d.state == "stopped" for d in ours) / len(ours) if ours else 1.0
+            return sum(d.state not in ACTIVE for d in daemons) / len(daemons) if daemons else 1.0
 
         return self._write(f"Stopping the daemons of host {hostname}", enter, progress)
 

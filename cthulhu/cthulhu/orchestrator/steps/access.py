@@ -13,7 +13,7 @@ def steps(world: World) -> Iterator[Finding]:
     givers = [host for host in world.hosts.values() if host.online and host.has_access(world.fsid)]
     givers.sort(key=lambda host: not any(d.type == "mon" for d in host.daemons(world.fsid)))
     for host in world.hosts.values():
-        if host.wanted.leaving or host.has_access(world.fsid):
+        if host.wanted.leaving or not is_needed(world, host):
             continue
         if why := why_not_yet(host):
             yield Wait(host.name, why)
@@ -42,6 +42,20 @@ def steps(world: World) -> Iterator[Finding]:
                     gives=True,
                 ),
             )
+
+
+def is_needed(world: World, host: HostNow) -> bool:
+    """A host that has daemons already is adopted as it is, until there is something to do."""
+    if host.has_access(world.fsid):
+        return False
+    return not host.daemons(world.fsid) or _is_anything_wanted(world)
+
+
+def _is_anything_wanted(world: World) -> bool:
+    cluster = world.cluster
+    return any(not wish.spec.unmanaged for wish in world.services) or bool(
+        world.removals or cluster.errands or cluster.upgrade or cluster.mgr_module
+    )
 
 
 _NO_GIVER = (

@@ -1,12 +1,14 @@
 """Every ceph.conf that Calamari has written names the monitors that there are. So do the others on
-managed hosts, once monitors come and go by Calamari."""
+managed hosts, once monitors come and go by Calamari; those are left alone for as long as they lead to
+the same monitors, however they spell them."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from ipaddress import ip_address
 
-from ..world import World
+from ..world import MonNow, World
 from . import monitors
 from .step import Finding, Step, on_host
 
@@ -19,7 +21,7 @@ def steps(world: World) -> Iterator[Finding]:
         held = host.report.clusters.get(world.fsid) if host.report else None
         if held is None or not host.online or host.wanted.leaving:
             continue
-        if not held.ours and world.wish("mon") is None:
+        if not held.ours and (not _are_managed(world) or leads_to(held.mon_host, world.mons)):
             continue
         if addresses(held.mon_host) != addresses(mon_host):
             yield on_host(
@@ -41,11 +43,35 @@ def _are_changing(world: World) -> bool:
     return any(isinstance(found, Step) for found in monitors.steps(world))
 
 
-def addresses(mon_host: str) -> frozenset[str]:
-    """Addresses with their ports, in whatever form a ceph.conf lists them."""
-    plain = re.sub(r"v[12]:", "", mon_host)
-    return frozenset(
-        part.partition("/")[0].strip("[]")
-        for part in re.split(r"[,;\s]+", plain)
-        if part.strip("[]")
+def _are_managed(world: World) -> bool:
+    """An adopted cluster has a service `mon` too, which is unmanaged."""
+    wish = world.wish("mon")
+    return wish is not None and (not wish.spec.unmanaged or world.cluster.mons_made > 0)
+
+
+def leads_to(mon_host: str, mons: Sequence[MonNow]) -> bool:
+    """Whether it names each of these monitors, and nothing else. An address without a port stands for
+    both of Ceph's; a host name is taken for another address, as it cannot be resolved here."""
+    entries = [
+        {(ip, port)} if port else {(ip, each) for each in monitors.PORTS}
+        for ip, port in addresses(mon_host)
+    ]
+    actual = [addresses(mon.addresses) for mon in mons]
+    return all(any(entry & mon for mon in actual) for entry in entries) and all(
+        any(entry & mon for entry in entries) for mon in actual
     )
+
+
+def addresses(mon_host: str) -> frozenset[tuple[str, int]]:
+    """Addresses with their ports (0: none), in whatever form a ceph.conf lists them."""
+    words = re.split(r"[,;\s]+", re.sub(r"\b(v[12]|any):", "", mon_host))
+    return frozenset(_address(word.partition("/")[0]) for word in words if word.strip("[]"))
+
+
+def _address(word: str) -> tuple[str, int]:
+    with_port = re.fullmatch(r"(.*\]|[^:]*):(\d+)\]?", word)
+    host, port = (with_port[1], int(with_port[2])) if with_port else (word, 0)
+    try:
+        return str(ip_address(host.strip("[]"))), port
+    except ValueError:
+        return host.strip("[]"), port

@@ -1,12 +1,14 @@
 """Daemons of a host in maintenance are stopped, those that use others first, and started afterwards.
 
-Meanwhile its OSDs have the flag `noout`, so that no data are copied because of them.
+Its OSDs have the flag `noout` from before they stop until they are up again, so that no data are
+copied because of them: after a long maintenance the monitors would mark them out at once.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ...cluster.osd_map import OsdMap
 from ...flags.places import Place
 from ..world import HostNow, World
 from .step import Finding, Fulfilled, Step, Wait, on_host
@@ -14,55 +16,109 @@ from .step import Finding, Fulfilled, Step, Wait, on_host
 REASON = "Maintenance of the host"
 LAST = ("mgr", "osd", "mon")
 """In this order, after all others; they start the other way round."""
+ACTIVE = ("running", "starting")
 
 
 def steps(world: World) -> Iterator[Finding]:
     for host in world.hosts.values():
-        if host.wanted.maintenance or host.wanted.stopped:
-            yield from _on(world, host)
+        names = sorted(
+            (name for fsid, name in host.wanted.stopped if fsid == world.fsid), key=_rank
+        )
+        if not host.online and (names or host.wanted.maintenance):
+            yield Wait(host.name, f"{host.name} does not report")
+        if names:
+            yield from (_enter if host.wanted.maintenance else _exit)(world, host, names)
 
 
-def _on(world: World, host: HostNow) -> Iterator[Finding]:
+def _enter(world: World, host: HostNow, names: list[str]) -> Iterator[Finding]:
+    if world.current and world.osd_map:
+        places = _places(world.osd_map, host, names)
+        if missing := [place for place in places if not place.is_set(world.osd_map)]:
+            yield from (_flag(world, host, place, True) for place in missing)
+            return
+    for name in names if host.online else ():
+        if _state(world, host, name) in ACTIVE:
+            yield _do(world, host, "stop", name)
+
+
+def _exit(world: World, host: HostNow, names: list[str]) -> Iterator[Finding]:
     if not host.online:
-        yield Wait(host.name, f"{host.name} does not report")
         return
-    state = {daemon.name: daemon.state for daemon in host.daemons(world.fsid)}
-    names = [name for fsid, name in host.wanted.stopped if fsid == world.fsid and name in state]
-    names.sort(key=_rank)
-    if any(name.startswith("osd.") for name in names):
-        yield from _flag(world, host)
-    if host.wanted.maintenance:
-        for name in names:
-            if state[name] in ("running", "starting"):
-                yield _do(world, host, "stop", name)
+    down = [name for name in reversed(names) if _state(world, host, name) == "stopped"]
+    starts = [_do(world, host, "start", name) for name in down]
+    yield from starts
+    osd_map = world.osd_map
+    # An OSD may have been moved, or removed, since the flags were set
+    places = {_of_host(host), *(_places(osd_map, host, names) if osd_map else ())}
+    has_osds = bool(_osd_ids(names))
+    flagged = sorted(place for place in places if has_osds and osd_map and place.is_set(osd_map))
+    if flagged and osd_map:
+        waits = list(_osds_not_back(world, osd_map, host, names, flagged))
+        yield from waits
+        if world.current and not waits:
+            yield from (_flag(world, host, place, False) for place in flagged)
         return
-    down = [name for name in reversed(names) if state[name] == "stopped"]
-    for name in down:
-        yield _do(world, host, "start", name)
-    if not (down or _is_flagged(world, host) or _is_under_way(world, host)):
+    # What was begun before the maintenance ended may still stop a daemon, or set a flag
+    is_under_way = host.name in world.doing.values() or any(
+        _key(place) in world.doing for place in places
+    )
+    # An OSD that does not start, and holds no flag, has been given up
+    is_starting = any(
+        not (step.about.startswith("osd.") and step.key in world.troubles) for step in starts
+    )
+    if not (is_under_way or is_starting or (has_osds and not world.current)):
         yield Fulfilled(host.wanted)
 
 
-def _is_under_way(world: World, host: HostNow) -> bool:
-    """What was begun before the maintenance ended may still stop a daemon, or set the flag."""
-    return host.name in world.doing.values() or f"flag {_place(host).id}" in world.doing
+def _osds_not_back(
+    world: World, osd_map: OsdMap, host: HostNow, names: list[str], flagged: list[Place]
+) -> Iterator[Wait]:
+    """The map alone does not tell: it may be from before the OSD stopped."""
+    for number in _osd_ids(names):
+        osd, name = osd_map.osd_by_id.get(number), f"osd.{number}"
+        daemon = world.daemon(host.name, name)
+        if osd is None or not osd.in_ or (osd.up and (not daemon or daemon.state == "running")):
+            continue
+        why = f" ({daemon.why})" if daemon and daemon.why else ""
+        yield Wait(
+            host.name,
+            f"{flagged[0].words} stays until {name} is up{why}. If it will not come back, mark it"
+            f" out (`ceph osd out {number}`), or replace it",
+        )
 
 
-def _place(host: HostNow) -> Place:
+def _places(osd_map: OsdMap, host: HostNow, names: list[str]) -> list[Place]:
+    """The host's bucket, and each OSD that lies elsewhere in the CRUSH map."""
+    inside = {
+        child for node in osd_map.tree.nodes if node.name == host.name for child in node.children
+    }
+    places = [
+        _of_host(host) if number in inside else Place("noout", "osd", str(number))
+        for number in _osd_ids(names)
+        if number in osd_map.osd_by_id
+    ]
+    return list(dict.fromkeys(places))
+
+
+def _of_host(host: HostNow) -> Place:
     return Place("noout", "host", host.name)
 
 
-def _flag(world: World, host: HostNow) -> Iterator[Finding]:
-    wanted = host.wanted.maintenance
-    if world.current and wanted != _is_flagged(world, host):
-        place = _place(host)
-        plan = place.plan(wanted, world.name, REASON)
-        yield Step(f"flag {place.id}", "", plan, host.name, flag=place)
+def _osd_ids(names: list[str]) -> list[int]:
+    return [int(name.removeprefix("osd.")) for name in names if name.startswith("osd.")]
 
 
-def _is_flagged(world: World, host: HostNow) -> bool:
-    flags = world.osd_map.crush_node_flags if world.osd_map else {}
-    return "noout" in flags.get(host.name, ())
+def _state(world: World, host: HostNow, name: str) -> str | None:
+    daemon = world.daemon(host.name, name)
+    return daemon.state if daemon else None
+
+
+def _key(place: Place) -> str:
+    return f"flag {place.id}"
+
+
+def _flag(world: World, host: HostNow, place: Place, wanted: bool) -> Step:
+    return Step(_key(place), "", place.plan(wanted, world.name, REASON), host.name, flag=place)
 
 
 def _do(world: World, host: HostNow, verb: str, name: str) -> Step:
