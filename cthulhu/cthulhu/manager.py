@@ -146,6 +146,7 @@ class Manager:
             self.jobs,
             self._resources_of,
         )
+        self.declared.name_clusters()
         self._clusters[fsid].on_change = lambda: self.orchestrator.wake([fsid])
         return self._clusters[fsid]
 
@@ -185,7 +186,7 @@ class Manager:
                 return
             known = self._add_cluster(fsid, str(payload.get("name") or "ceph")[:255])
             # Before any request of this cluster is journalled: a restart must know it.
-            self.store.later(cluster_table.touch, fsid, known.name, now())
+            self.store.later(cluster_table.touch, fsid, known.view.conf_name, now())
         known.on_heartbeat(minion_id, payload)
 
     def _on_gap(self) -> None:

@@ -158,7 +158,8 @@ def checked(program: Program, view: ClusterView) -> Program:
     Ceph's programs take every configuration option as an argument (`--log-file`, `--plugin-dir`),
     so each name that the cluster's configuration knows is refused, but for _CLUSTER_SETTINGS.
     """
-    program = Program(program.tool, _without_cluster(program.arguments, {view.name, "ceph"}))
+    names = {view.name, view.conf_name, "ceph"}
+    program = Program(program.tool, _without_cluster(program.arguments, names))
     try:
         settings: Container[str] = view.config
     except NotReady:

@@ -14,7 +14,11 @@ from tests.fixtures.rack import own_rack
 pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(3600)]
 PATIENCE = 900
 ON_N1 = {"placement": {"hosts": ["n1"]}, "data_devices": {"all": True}}
-ON_N2 = {"service_id": "n2", "placement": {"hosts": ["n2"]}, "data_devices": {"size": "1G:", "limit": 1}}
+ON_N2 = {
+    "service_id": "n2",
+    "placement": {"hosts": ["n2"]},
+    "data_devices": {"size": "1G:", "limit": 1},
+}
 
 
 @pytest.fixture(scope="module")

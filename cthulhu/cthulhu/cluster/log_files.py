@@ -25,7 +25,7 @@ _LINE = re.compile(
 def read_files(view: ClusterView, channel: str) -> list[LogEntryRow]:
     """The end of the file of a channel (`cluster`, `audit`), oldest first; nothing when no monitor's
     host has one that can be read."""
-    name = view.name if channel == "cluster" else f"{view.name}.{channel}"
+    name = view.conf_name if channel == "cluster" else f"{view.conf_name}.{channel}"
     paths = [f"ceph/{name}.log", f"ceph/{view.fsid}/{name}.log"]  # the latter: of cephadm
     for minion_id in _hosts(view)[:MOST_HOSTS]:
         try:

@@ -59,7 +59,6 @@ class ClusterMonitor:
         resources_of: Callable[[SyncType], list[str]],
     ) -> None:
         self.fsid = fsid
-        self.name = name
         self._config = config
         self._store = store
         self._stream = stream
@@ -102,6 +101,10 @@ class ClusterMonitor:
         self._to_persist: set[SyncType] = set()
 
     # Freshness
+
+    @property
+    def name(self) -> str:
+        return self.view.name
 
     @property
     def update_time(self) -> datetime:
@@ -261,7 +264,7 @@ class ClusterMonitor:
     def remember(self) -> None:
         """Have all that a restart needs in the database."""
         if self._confirmed:
-            self._store.later(table.touch, self.fsid, self.name, self.update_time)
+            self._store.later(table.touch, self.fsid, self.view.conf_name, self.update_time)
         self.store_maps()
 
     def store_maps(self) -> None:

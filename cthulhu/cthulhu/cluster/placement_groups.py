@@ -182,7 +182,7 @@ class PlacementGroups:
     def _fetch(self, wanted: list[int], seen: tuple[Any, ...]) -> dict[int, PoolGroups]:
         began = time.time()
         answer = self._view.call(
-            self._function, self._view.fsid, self._view.name, wanted, timeout=TIMEOUT
+            self._function, self._view.fsid, self._view.conf_name, wanted, timeout=TIMEOUT
         )
         if not isinstance(answer, dict) or answer.get("fields") != self._fields:
             raise AgentFailed(f"The agent answered {answer!r:.200}")

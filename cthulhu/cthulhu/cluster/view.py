@@ -31,7 +31,10 @@ class ClusterView:
         health_log: HealthLog | None = None,
     ) -> None:
         self.fsid = fsid
+        self.conf_name = name
+        """What hosts call it: the stem of its ceph.conf, and of its log files."""
         self.name = name
+        """What people call it: as its document does, if it has one."""
         self.sync_objects = sync_objects
         self.servers = servers
         self._asker = asker

@@ -57,6 +57,7 @@ class Registry:
                 self._followers[name] = Follower(self._manager, rows[-1])
             except CalamariError as error:
                 log.error("The document of %s cannot be read: %s", name, error)
+        self.name_clusters()
 
     def all(self) -> list[Follower]:
         return [self._followers[name] for name in sorted(self._followers)]
@@ -73,6 +74,12 @@ class Registry:
 
     def fsids(self) -> dict[str, str]:
         return {name: rows[-1].fsid for name, rows in self._versions.items()}
+
+    def name_clusters(self) -> None:
+        """Each is called as its document is; one without a document as its hosts call it."""
+        names = {fsid: name for name, fsid in self.fsids().items()}
+        for cluster in self._manager.clusters():
+            cluster.view.name = names.get(cluster.fsid, cluster.view.conf_name)
 
     def draft(self, name: str, given: Any, caller: Caller) -> Follower:
         """The next version with its plan; nothing is written down. Raises Invalid, Conflict."""
@@ -173,6 +180,7 @@ class Registry:
             versions = self._versions.setdefault(row.name, [])
             versions.append(row)
             self._followers[row.name] = follower
+            self.name_clusters()
             if len(versions) > KEPT_VERSIONS:
                 store.later(table.drop, versions.pop(0))
             follower.write()
@@ -194,6 +202,7 @@ class Registry:
                 cluster.policy = Policy()
                 self._engine.save_cluster(cluster)
                 self._engine.tell(fsid)
+            self.name_clusters()
 
     def _of(self, fsid: str) -> Follower | None:
         return next((each for each in self._followers.values() if each.row.fsid == fsid), None)

@@ -57,7 +57,7 @@ class Runner(JournalledRunner):
         self._gateway.publish(
             record.minion_id or "",
             "ceph.rados_commands",
-            [self._cluster.fsid, self._cluster.name, self.request.plan.commands],
+            [self._cluster.fsid, self._cluster.view.conf_name, self.request.plan.commands],
             jid,
             {"request_key": self.request.key, "not_after": self._not_after()},
         )

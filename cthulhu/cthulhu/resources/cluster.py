@@ -26,6 +26,9 @@ class ClusterRow(msgspec.Struct):
     id: str
     """FSID"""
     name: str
+    """That of its document; without one, `conf_name`"""
+    conf_name: str
+    """What its hosts call it, as in `ceph --cluster`: mostly `ceph`"""
     update_time: Time | None
     """When a monitor last confirmed what we know of the cluster"""
     age: float | None
@@ -70,6 +73,7 @@ def _row(manager: Manager, cluster: ClusterMonitor) -> ClusterRow:
     return ClusterRow(
         id=cluster.fsid,
         name=cluster.name,
+        conf_name=cluster.view.conf_name,
         update_time=iso(cluster.update_time) if age is not None else None,
         age=age,
         stale=cluster.stale,

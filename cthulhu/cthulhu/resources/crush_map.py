@@ -24,7 +24,7 @@ class CrushMapRequestFactory(RequestFactory):
         if not isinstance(text, str) or not text.strip():
             raise Invalid("The body must be the text of a CRUSH map", field="text")
         checked = self.view.call(
-            "ceph.crush_check", self.view.fsid, self.view.name, text, timeout=COMPILE_TIMEOUT
+            "ceph.crush_check", self.view.fsid, self.view.conf_name, text, timeout=COMPILE_TIMEOUT
         )
         if not checked["ok"]:
             raise Invalid(str(checked["message"]), field="text")

@@ -76,7 +76,7 @@ class PreviewResource(ServiceResource):
         sums = Sums(pgs=sum(pool.pg_num for pool in view.osd_map.pools))
         if any(call["path"].partition("/")[0] != POOL for call in attributes["changes"]):
             given = msgspec.to_builtins(changes)
-            answer = view.call("ceph.preview", view.fsid, view.name, given, timeout=TIMEOUT)
+            answer = view.call("ceph.preview", view.fsid, view.conf_name, given, timeout=TIMEOUT)
             sums = typed(answer, Sums)
         preview: Preview = judged(view.osd_map, changes, sums, uncounted, warnings)
         return Result(200, preview)

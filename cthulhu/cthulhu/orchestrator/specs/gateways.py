@@ -26,8 +26,14 @@ class RGWSpec(ServiceSpec, kw_only=True):
         "rgw_realm",
         "rgw_frontends",
     )
+    FILLED_IN: ClassVar = {"rgw_exit_timeout_secs": 120}
+    IMPOSSIBLE: ClassVar = {
+        **ServiceSpec.IMPOSSIBLE,
+        "rgw_exit_timeout_secs": "is an option of Ceph, which goes under `config` here",
+    }
 
     rgw_realm: str | None = None
+    rgw_zonegroup: str | None = None
     rgw_zone: str | None = None
     rgw_frontend_port: int | None = None
     """80 unless given, with `ssl` 443"""
@@ -108,6 +114,7 @@ class IngressSpec(ServiceSpec, kw_only=True):
     )
     TYPES: ClassVar = ("ingress",)
     HAS_ID: ClassVar = True
+    FILLED_IN: ClassVar = {"first_virtual_router_id": 50}
 
     backend_service: str | None = None
     """Such as `rgw.myrealm`"""

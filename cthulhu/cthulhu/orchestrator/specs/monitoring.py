@@ -49,6 +49,7 @@ class GrafanaSpec(MonitoringSpec, kw_only=True):
         " initial_admin_password",
     )
     TYPES: ClassVar = ("grafana",)
+    FILLED_IN: ClassVar = {"anonymous_access": True, "protocol": "https"}
 
     initial_admin_password: str | None = None
 

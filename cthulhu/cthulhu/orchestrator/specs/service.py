@@ -37,6 +37,8 @@ class ServiceSpec(Record, kw_only=True):
         ("image", "extra_container_args", "extra_entrypoint_args", "custom_configs"), _OF_CONTAINERS
     )
     """Fields that Ceph knows and that are refused here: why"""
+    FILLED_IN: ClassVar[dict[str, object]] = {}
+    """Fields that later releases of Ceph send although nobody wrote them, with the values they send"""
 
     service_type: str = ""
     service_id: str | None = None
@@ -58,6 +60,11 @@ class ServiceSpec(Record, kw_only=True):
 
     @classmethod
     def _tidied(cls, fields: dict[str, Any]) -> dict[str, Any]:
+        fields = {
+            name: value
+            for name, value in fields.items()
+            if (name, value) not in cls.FILLED_IN.items()
+        }
         for name, reason in cls.IMPOSSIBLE.items():
             if fields.pop(name, None):
                 raise SpecInvalid(

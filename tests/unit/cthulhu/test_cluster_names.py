@@ -1,0 +1,45 @@
+"""A cluster is called by the name of its document; hosts go on calling it by that of its ceph.conf."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+from cthulhu.flags.places import Place
+from cthulhu.persistence import clusters
+from tests.unit.orchestrator.model import FSID
+
+from .pretend_hosts import PretendHosts, wait_for
+from .rpc_calls import Service
+
+
+def declare(there: PretendHosts) -> None:
+    there.service.write("PUT", "cluster_spec/lab", document={"fsid": FSID, "external": True})
+
+
+def test_lists_and_events_use_the_name_of_the_document(there: PretendHosts, tmp_path: Path) -> None:
+    declare(there)
+    (row,) = there.service.get("cluster")
+    assert (row["name"], row["conf_name"]) == ("lab", "ceph")
+    there.model.osds[0] = {"uuid": "u", "up": True, "in": True, "state": (), "host": "n1"}
+    there.tell_maps()
+    there.manager.eventer.flush(5)
+    assert "OSD lab.0" in str(there.service.get("event"))
+    restarted = Service(tmp_path).manager
+    restarted._add_cluster(FSID, "ceph")
+    restarted.declared.restore()
+    restarted.store.close()
+    assert restarted.cluster(FSID).name == "lab"
+    there.service.write("POST", "cluster_spec/lab/command/release")
+    assert there.service.get("cluster")[0]["name"] == "ceph"
+
+
+def test_agents_and_the_database_keep_the_name_of_the_conf(there: PretendHosts) -> None:
+    declare(there)
+    gateway: Any = there.manager.gateway
+    sent: list[Any] = []
+    gateway.publish = lambda _minion, _function, arguments, *_, **__: sent.append(arguments)
+    there.manager.flags.set(FSID, Place("noout", "host", "n1"), "", None, there.orchestrator.caller)
+    wait_for(lambda: any(FSID in arguments for arguments in sent))
+    assert next(arguments for arguments in sent if FSID in arguments)[:2] == [FSID, "ceph"]
+    assert [stored.name for stored in there.manager.store.run(clusters.load)] == ["ceph"]
