@@ -57,6 +57,7 @@ FUNCTIONS = frozenset(
         "ceph_daemon.take_access",
         "ceph_daemon.take_peer",
         "ceph_daemon.trial",
+        "ceph_daemon.versions",
         "ceph_daemon.zap",
         "grains.items",
         "log_tail.list_logs",

@@ -123,8 +123,16 @@ def trial(
 def install(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """Install or upgrade packages: `{"packages": {name: version}}`. `types`, `version`?."""
+    """Install or upgrade packages: `{"packages": {name: version}}`. `types`, `version`?, `or_newer`?."""
     answer: dict[str, Any] = _call("install", arguments, request_key, not_after)
+    return answer
+
+
+def versions(
+    arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
+) -> dict[str, Any]:
+    """Which versions of Ceph the package sources offer: `{"versions": [version]}`. No arguments."""
+    answer: dict[str, Any] = _call("versions", arguments, request_key, not_after)
     return answer
 
 

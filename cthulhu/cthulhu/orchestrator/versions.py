@@ -16,6 +16,11 @@ def numbers(version: str) -> tuple[int, ...]:
     return tuple(int(part) for part in re.findall(r"\d+", version)[:3])
 
 
+def plain(version: str) -> str:
+    """`16.2.15` of `16.2.15-1.el9`."""
+    return ".".join(map(str, numbers(version)))
+
+
 def running(world: World) -> list[str]:
     """The oldest first."""
     found = {
@@ -36,7 +41,11 @@ def check(world: World, version: str, field: str) -> None:
         )
     for there in running(world):
         if numbers(there) > numbers(version):
-            raise Invalid(f"Ceph {there} runs, and cannot go back to {version}", field=field)
+            newest = plain(running(world)[-1])
+            raise Invalid(
+                f"Ceph {there} runs, and cannot go back to {version}: ask for {newest} or later",
+                field=field,
+            )
         if numbers(version)[0] > (last := numbers(there)[0] + LONGEST_JUMP):
             raise Invalid(
                 f"Ceph {there} cannot skip so many releases: go to {last} first", field=field

@@ -1,11 +1,14 @@
-"""A host has Ceph's packages before it gets a daemon that needs them, in the cluster's version."""
+"""A host has Ceph's packages before it gets a daemon that needs them, in the cluster's version.
+
+Where a security update has replaced that version, the host takes a later one of the same release.
+"""
 
 from __future__ import annotations
 
 from calamari_agent.managing.packages import is_of_ceph
 
 from ..daemon_types import type_of
-from ..versions import numbers
+from ..versions import numbers, plain
 from ..world import HostNow, World
 from .step import Step, on_host
 
@@ -28,11 +31,12 @@ def install(world: World, host: HostNow, kind: str) -> Step | None:
     if not missing:
         return None
     what = ", ".join(missing)
+    version = world.version and plain(world.version)
     return on_host(
         world,
         host,
         "install",
-        {"types": [kind], "version": world.version and ".".join(map(str, numbers(world.version)))},
+        {"types": [kind], "version": version, "or_newer": True},
         f"Installing {what} on {host.name}",
         key=f"install {kind} {host.name}",
         about=host.name,

@@ -22,8 +22,8 @@ from . import (
     mgr_module,
     mirroring,
     osds,
-    packages,
     report,
+    sources,
     trial,
 )
 from .host import Host
@@ -38,7 +38,8 @@ FUNCTIONS: Mapping[str, Callable[..., dict[str, Any]]] = {
     "revoke_access": access.revoke_access,
     "configure": access.configure,
     "leave": access.leave,
-    "install": packages.install,
+    "install": sources.install,
+    "versions": sources.versions,
     "create": life.create,
     "create_osd": osds.create_osd,
     "prepare": functools.partial(osds.create_osd, start=False),

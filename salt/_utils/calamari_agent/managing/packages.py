@@ -117,7 +117,7 @@ def install(host: Host, types: TypeNames, version: Version | None = None) -> dic
         there = installed(host.settings)
         of_ceph = {name: has for name, has in there.items() if is_of_ceph(name)}
         for name, has in of_ceph.items():
-            if version and _numbers(has) > _numbers(version):
+            if version and numbers(has) > numbers(version):
                 raise refusal(
                     "version_older",
                     f"{name} is installed in version {has}, which is newer than {version}",
@@ -136,17 +136,31 @@ def is_of_ceph(name: str) -> bool:
     return name.startswith(("ceph-", "radosgw", "rbd-")) and name != "ceph-iscsi"
 
 
-def _numbers(version: str) -> list[int]:
+def numbers(version: str) -> list[int]:
     return [int(part) for part in version.split(".")]
 
 
-def _apt(types: Sequence[str], version: str | None) -> None:
-    _apt_get("update")
-    rows = tools.run("apt-cache", "madison", *names_of(types), more=APT_ENVIRONMENT).splitlines()
+def in_sources(names: Sequence[str], strict: bool = False) -> dict[str, set[str]]:
+    """The versions of those of these packages that the sources have, which are read again for it.
+
+    `strict`: a source that cannot be reached is an error.
+    """
+    if shutil.which("apt-get"):
+        _apt_get(*(["-o", "APT::Update::Error-Mode=any"] if strict else []), "update")
+        said = tools.run("apt-cache", "madison", *names, more=APT_ENVIRONMENT).replace("|", " ")
+    else:
+        options = ["--setopt=*.skip_if_unavailable=False"] if strict else []
+        words = ["repoquery", "--qf", "%{name} %{version}\n", *names]
+        said = tools.run("dnf", "-q", "--refresh", *options, *words, limit=LIMIT)
     offered: dict[str, set[str]] = {}
-    for row in rows:
-        name, has = (part.strip() for part in row.split("|")[:2])
-        offered.setdefault(name, set()).add(upstream(has))
+    for row in map(str.split, said.splitlines()):
+        if len(row) > 1 and row[-1] != "Sources":
+            offered.setdefault(row[0], set()).add(upstream(row[1]))
+    return offered
+
+
+def _apt(types: Sequence[str], version: str | None) -> None:
+    offered = in_sources(names_of(types))
     _require_offered(types, offered, version)
     names = ["--no-install-recommends", *(name for name in names_of(types) if name in offered)]
     with _pinned(version) as pinned, _no_services():
@@ -172,12 +186,7 @@ def _apt_get(*words: str) -> None:
 
 
 def _dnf(types: Sequence[str], version: str | None) -> None:
-    form = "%{name} %{version}\n"
-    said = tools.run("dnf", "-q", "repoquery", "--qf", form, *names_of(types), limit=LIMIT)
-    offered: dict[str, set[str]] = {}
-    for line in said.splitlines():
-        name, _, has = line.partition(" ")
-        offered.setdefault(name, set()).add(has)
+    offered = in_sources(names_of(types))
     _require_offered(types, offered, version)
     names = [
         f"{name}-{version}" if version in offered[name] else name
