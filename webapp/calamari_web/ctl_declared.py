@@ -157,6 +157,30 @@ def upgrade(verb: str) -> Run:
     return run
 
 
+def versions(options: argparse.Namespace, config: Config) -> None:
+    calls = Calls(options, config)
+    told = calls.client.get("orchestrator", calls.cluster(), detail="versions").decode()
+    rows = []
+    for row in told["versions"]:
+        offered = {True: "all hosts", None: "unknown"}.get(row["offered"])
+        upgrade = "allowed" if row["newer"] else "runs already"
+        offered = offered or f"not on {', '.join(row['missing_on'])}"
+        rows.append((row["version"], offered, row["why"] or upgrade))
+    table(rows, ("VERSION", "OFFERED", "UPGRADE"))
+    print()
+    table(
+        (
+            (
+                row["host"],
+                None if row["age"] is None else f"{row['age']} s ago",
+                f"unknown: {row['why']}" if row["why"] else " ".join(row["versions"]),
+            )
+            for row in told["hosts"]
+        ),
+        ("HOST", "CHECKED", "VERSIONS"),
+    )
+
+
 def add_commands(
     group: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand
 ) -> None:
@@ -189,6 +213,7 @@ def add_commands(
             )
 
     add = commands_below(group, command, "upgrade", "A newer Ceph, daemon by daemon")
+    add("ls", versions, "Show the versions that the hosts' package sources offer", False)
     made = add("start", upgrade("start"), "Begin")
     made.add_argument("version", help="such as 18.2.7")
     for name, text in (

@@ -162,7 +162,7 @@ class Registry:
         others = {it.row.name: it.document for it in self.all() if it.row.name != follower.row.name}
         fitting.check(seen, then, document, others)
         if then.cluster.upgrade and then.cluster.upgrade != world.cluster.upgrade:
-            upgrades.checked(manager, then, then.cluster.upgrade)
+            upgrades.checked(manager, then, then.cluster.upgrade, "ceph_version")
         if world.mons and then.cluster.mgr_module != world.cluster.mgr_module:
             installing.check(manager, then, replace=False)
         return then

@@ -41,7 +41,9 @@ READS = (
     "plan",
     "preview_",
     "remove_osds_status",
+    "upgrade_available",
     "upgrade_check",
+    "upgrade_ls",
     "upgrade_status",
 )
 CONFIRMATIONS = ("yes_i_really_mean_it", "keep_conf_keyring")
@@ -69,7 +71,7 @@ class Calls:
         self._api = api
         self._late: dict[bytes, AsyncResult[Any]] = {}
         self._followed: deque[ProgressReference] = deque(maxlen=FOLLOWED)
-        self._names = {"available", "set_unmanaged"}
+        self._names = {"available", "set_unmanaged", "upgrade_available"}
         self._names |= {name for name, it in api.get_feature_set().items() if it["available"]}
 
     def answer(self, name: str, given: dict[str, Any]) -> Any:

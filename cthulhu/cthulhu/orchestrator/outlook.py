@@ -24,6 +24,7 @@ from .steps import (
     settings,
     stretch,
     upgrade,
+    upgrade_cephfs,
 )
 from .steps.daemons import is_outdated
 from .steps.osds import choice_on
@@ -238,7 +239,13 @@ def _the_rest(world: World) -> Iterator[PlannedRow]:
 
 def of_upgrade(world: World, wanted: Upgrade) -> Iterator[PlannedRow]:
     version, seen = wanted["version"], set()
-    for host, daemon in upgrade.chosen(world, wanted):
+    chosen = upgrade.chosen(world, wanted)
+    servers = [daemon for _, daemon in chosen if daemon.type == "mds" and daemon.state != "stopped"]
+    before, after = upgrade_cephfs.planned(world)
+    for host, daemon in chosen:
+        if daemon in servers[:1]:
+            effect = "One metadata server carries the file system until all have been restarted"
+            yield from (PlannedRow(headline, "interrupts", effect) for headline in before)
         if host.name not in seen and host.report and upgrade.old_packages(host, version):
             others = ", ".join(sorted({each.fsid for each in host.report.daemons} - {world.fsid}))
             effect = f"These clusters share the packages, and get them as their daemons restart: {others}"
@@ -255,6 +262,8 @@ def of_upgrade(world: World, wanted: Upgrade) -> Iterator[PlannedRow]:
             yield PlannedRow(
                 f"Restart {daemon.name} with Ceph {version}", "interrupts", effect, host=host.name
             )
+        if daemon in servers[-1:]:
+            yield from map(PlannedRow, after)
 
 
 def _deletion(world: World) -> Iterator[PlannedRow]:

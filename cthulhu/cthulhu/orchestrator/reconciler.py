@@ -180,6 +180,8 @@ class Reconciler:
         for step in steps:
             if step.mon_number is not None:
                 self._engine.keep_mon_number(self.fsid, step.mon_number)
+            if step.note_first is not None:
+                self._engine.note(self.fsid, *step.note_first)
             log.info("%s: %s", world.name, step.plan.headline)
             if step.flag is not None:
                 self._engine.turn_flag(self.fsid, step.flag, CALAMARI)

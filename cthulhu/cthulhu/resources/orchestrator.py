@@ -6,10 +6,11 @@ from typing import TYPE_CHECKING, Any
 
 import msgspec
 
-from cthulhu.errors import CommandNotValid
+from cthulhu.errors import CommandNotValid, NotFound
 from cthulhu.formats import Uuid
 from cthulhu.mgr import installing
-from cthulhu.orchestrator.actions import upgrades
+from cthulhu.orchestrator.actions import available, upgrades
+from cthulhu.orchestrator.actions.available import CephVersionsRow as CephVersionsRow
 from cthulhu.orchestrator.command_lines import TypedResource
 from cthulhu.orchestrator.world import World
 from cthulhu.persistence.orchestrator import WantedCluster
@@ -60,6 +61,14 @@ class OrchestratorResource(TypedResource):
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> OrchestratorRow:
         return _row(manager, _find(manager, identifier))
+
+    def detail(
+        self, manager: Manager, fsid: str | None, identifier: str, name: str, query: Query
+    ) -> CephVersionsRow:
+        """`versions`: those of Ceph that the hosts' package sources offer."""
+        if name != "versions":
+            raise NotFound.of(self.name, f"{identifier}/{name}")
+        return available.row_of(manager, _find(manager, identifier).fsid)
 
     def update(
         self,

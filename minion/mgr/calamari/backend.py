@@ -58,6 +58,7 @@ PLAIN = """
     create_osds apply_drivegroups preview_osdspecs remove_osds stop_remove_osds
     zap_device blink_device_light
     upgrade_check upgrade_start upgrade_pause upgrade_resume upgrade_stop upgrade_status
+    upgrade_available upgrade_ls
 """
 """Those whose answer is texts, or JSON as it is."""
 

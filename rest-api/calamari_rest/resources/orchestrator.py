@@ -6,7 +6,7 @@ from rest_framework import serializers
 
 from calamari_rest.faces import FSID, ResourceFace, Scope
 from calamari_rest.inputs import InputSerializer, WholeNumber
-from cthulhu.resources.orchestrator import OrchestratorRow
+from cthulhu.resources.orchestrator import CephVersionsRow, OrchestratorRow
 
 
 class OrchestratorUpdate(InputSerializer):
@@ -47,11 +47,13 @@ FACE = ResourceFace(
     scope=Scope.ORCHESTRATOR,
     help="The clusters whose daemons Calamari runs: what is under way, and why something that is wanted "
     "is not done. `retry` tries again at once what has failed. `install_module` makes Calamari the "
-    "backend of `ceph orch`, and `remove_module` undoes that.",
+    "backend of `ceph orch`, and `remove_module` undoes that. `versions` asks the hosts which versions of "
+    "Ceph their package sources offer.",
     row=OrchestratorRow,
     is_global=True,
     id_pattern=FSID,
     update=OrchestratorUpdate,
+    details={"versions": CephVersionsRow},
     posts=POSTS,
     arguments={"install_module": InstallModule, "start_upgrade": StartUpgrade},
     replies={name: {"200": OrchestratorRow} for name in ("partial_update", *POSTS)},

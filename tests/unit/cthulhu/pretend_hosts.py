@@ -32,6 +32,8 @@ class PretendHosts:
         self.manager = self.service.manager
         self.called: list[tuple[str, str, dict[str, Any]]] = []
         """Host, function and arguments of all that was done there."""
+        self.offers = {name: ["16.2.15"] for name in self.model.hosts}
+        """The versions in each host's package sources; one that is missing here cannot read them."""
         gateway: Any = self.manager.gateway
         gateway._error = None
         gateway.publish = self._publish
@@ -61,6 +63,9 @@ class PretendHosts:
             for name in self.model.hosts
         }
         told = osd_map(homes, epoch=self._epoch)
+        told["require_osd_release"] = self.model.release
+        for metadata in told["osd_metadata"]:
+            metadata["osd_objectstore"] = "bluestore"
         for osd in told["osds"]:
             known = self.model.osds[osd["osd"]]
             osd |= {"uuid": known["uuid"], "up": int(known["up"]), "in": int(known["in"])}
@@ -97,6 +102,10 @@ class PretendHosts:
 
     def _work(self, host: ModelHost, name: str, given: dict[str, Any]) -> dict[str, Any]:
         self.called.append((host.wanted.name, name, given))
+        if name == "versions":
+            offer = self.offers.get(host.wanted.name)
+            why = "`apt-get update` failed" if offer is None else ""
+            return {"error": bool(why), "error_status": why, "results": [{"versions": offer}]}
         if name not in QUIET:
             getattr(self.model, f"_{name}")(host, given)
         if name == "create_osd":

@@ -164,7 +164,7 @@ def test_what_makes_no_sense_is_refused_at_once(there: PretendHosts) -> None:
             call()
     features = api.get_feature_set()
     missing = {name for name, feature in features.items() if not feature["available"]}
-    assert missing == {"apply_cephadm_exporter", "upgrade_ls"}
+    assert missing == {"apply_cephadm_exporter"}
 
 
 def test_an_upgrade_is_checked_begun_and_steered(there: PretendHosts) -> None:

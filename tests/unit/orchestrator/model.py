@@ -15,7 +15,8 @@ from msgspec.structs import replace
 
 from calamari_agent.managing import digest
 from cthulhu.clock import now
-from cthulhu.cluster.osd_map import Osd, OsdMap, Tree, TreeNode
+from cthulhu.cluster.maps import MdsInfo, MdsMap
+from cthulhu.cluster.osd_map import Osd, OsdMap, OsdMetadata, Tree, TreeNode
 from cthulhu.orchestrator.drives import Device, OsdOnDisk
 from cthulhu.orchestrator.reconciler import decide
 from cthulhu.orchestrator.reports import (
@@ -172,7 +173,13 @@ class Model:
             tree=Tree(nodes),
             crush_node_flags=self.flags,
             require_osd_release=self.release,
+            osd_metadata=[OsdMetadata(n, osd_objectstore="bluestore") for n in self.osds],
         )
+
+    def mds_map(self) -> MdsMap:
+        daemons = (each for host in self.hosts.values() for each in host.daemons.values())
+        running = [each.id for each in daemons if (each.type, each.state) == ("mds", "running")]
+        return MdsMap(1, [MdsInfo(name, "up:standby") for name in running])
 
     def world(self) -> World:
         return World(
@@ -187,6 +194,7 @@ class Model:
             removals=list(self.removals.values()),
             mons=self.mons(),
             osd_map=self.osd_map(),
+            mds_map=self.mds_map(),
             current=True,
             version="16.2.15",
             safe={n: SafeToDestroyRow([n], self.safe, None) for n in self.removals},
@@ -219,6 +227,8 @@ class Model:
         self.steps.append(step)
         if step.mon_number is not None:
             self.cluster.mons_made = max(self.cluster.mons_made, step.mon_number + 1)
+        if step.note_first is not None:
+            self.cluster.note(*step.note_first)
         if why := self.fails(step):
             self.troubles[step.key] = why
             return
@@ -252,7 +262,8 @@ class Model:
     def _daemon(
         self, kind: str, name: str, service: str, ports: tuple[int, ...] = ()
     ) -> DaemonReport:
-        return DaemonReport(FSID, kind, name, service, True, "running", 0.0, "16.2.15", 1, 1, ports)
+        made = DaemonReport(FSID, kind, name, service, True, "running", 0.0, "16.2.15", 1, 1, ports)
+        return replace(made, kv_store="rocksdb") if kind == "mon" else made
 
     def _take_access(self, host: ModelHost, _given: dict[str, Any]) -> None:
         host.access, host.mon_host = True, self.mon_host()

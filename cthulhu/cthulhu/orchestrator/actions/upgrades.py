@@ -9,7 +9,7 @@ import msgspec
 
 from ...errors import Conflict, Invalid
 from ...persistence.orchestrator import Upgrade
-from .. import versions
+from .. import prerequisites, versions
 from ..steps import upgrade as steps
 from ..steps.step import UPGRADE
 from ..watched import with_watched
@@ -48,24 +48,36 @@ def row_of(manager: Manager, world: World) -> UpgradeRow | None:
     )
 
 
-def checked(manager: Manager, world: World, given: Mapping[str, Any]) -> Upgrade:
-    """`hosts` may name failure domains, too. Raises Invalid, Conflict."""
-    version = str(given["version"])
-    versions.check(world, version, "version")
+def check_version(manager: Manager, world: World, version: str, field: str = "version") -> None:
+    """Whether the cluster may go to this version. Raises Invalid, Conflict."""
+    versions.check(world, version, field)
     if others := sorted(with_watched(world, manager.servers).hosts.keys() - world.hosts.keys()):
         raise Conflict(
             f"{', '.join(others[:5])} would be left behind: let Calamari manage all hosts first"
         )
+    if reasons := prerequisites.unmet(world, version):
+        raise Conflict(". ".join(reasons), field=field)
+
+
+def checked(
+    manager: Manager, world: World, given: Mapping[str, Any], field: str = "version"
+) -> Upgrade:
+    """`hosts` may name failure domains, too. `field`: what the caller calls the version.
+
+    Raises Invalid, Conflict.
+    """
+    version = str(given["version"])
+    check_version(manager, world, version, field)
     places = {h.name: {h.name, *h.wanted.location.values()} for h in world.hosts.values()}
     known = {
         "types": set(steps.ORDER),
         "hosts": {name for names in places.values() for name in names},
         "services": {wish.name for wish in world.services},
     }
-    lists = {field: list(given.get(field) or ()) for field in known}
-    for field, names in lists.items():
-        if wrong := set(names) - known[field]:
-            raise Invalid(f"{min(wrong)} is none of the cluster's {field}", field=field)
+    lists = {key: list(given.get(key) or ()) for key in known}
+    for key, names in lists.items():
+        if wrong := set(names) - known[key]:
+            raise Invalid(f"{min(wrong)} is none of the cluster's {key}", field=key)
     hosts = [host for host, names in places.items() if names & set(lists["hosts"])]
     upgrade = Upgrade(
         version=version,

@@ -2,17 +2,45 @@
 
 from __future__ import annotations
 
-from ..actions import upgrades
+from typing import Any
+
+import msgspec
+
+from ..actions import available, upgrades
 from ..interface import Completion, OrchestratorValidationError
 from ..interface.upgrades import UpgradeStatusSpec
 from ..outlook import of_upgrade
 from ..scheduler import matching
 from ..specs import PlacementSpec
 from ..steps.upgrade import all_daemons, outdated
-from .answering import Answering, lines
+from .answering import Answering, in_background, lines
+
+NO_IMAGE = "Daemons run from packages here, not from an image"
 
 
 class UpgradeAnswers(Answering):
+    def upgrade_available(self) -> Completion[list[str]]:
+        return in_background(lambda: available.row_of(self.manager, self.fsid).available)
+
+    def upgrade_ls(
+        self, image: str | None = None, tags: bool = False, show_all_versions: bool = False
+    ) -> Completion[dict[str, Any]]:
+        def listed() -> dict[str, Any]:
+            if image:
+                raise OrchestratorValidationError(f"{NO_IMAGE}: leave out --image")
+            row = available.row_of(self.manager, self.fsid)
+            every = [each.version for each in row.versions]
+            return {
+                "tags" if tags else "versions": every
+                if tags or show_all_versions
+                else row.available,
+                "running": row.running,
+                "details": msgspec.to_builtins(row.versions),
+                "hosts": msgspec.to_builtins(row.hosts),
+            }
+
+        return in_background(listed)
+
     def upgrade_check(
         self, image: str | None = None, version: str | None = None
     ) -> Completion[str]:
@@ -88,7 +116,5 @@ class UpgradeAnswers(Answering):
 
 def _version(image: str | None, version: str | None) -> str:
     if image or not version:
-        raise OrchestratorValidationError(
-            "Daemons run from packages here, not from an image: give --ceph-version"
-        )
+        raise OrchestratorValidationError(f"{NO_IMAGE}: give --ceph-version")
     return version.removeprefix("v")

@@ -28,7 +28,7 @@ class UpgradeStatusSpec(msgspec.Struct):
 class UpgradeMethods:
     @hidden
     def upgrade_available(self) -> Completion[list[str]]:
-        """Versions that could be had."""
+        """The versions to which the cluster can be upgraded now, the newest first."""
         raise NotImplementedError
 
     def upgrade_check(
@@ -38,8 +38,9 @@ class UpgradeMethods:
         raise NotImplementedError
 
     def upgrade_ls(
-        self, image: str | None = None, tags: bool = False
+        self, image: str | None = None, tags: bool = False, show_all_versions: bool = False
     ) -> Completion[dict[str, Any]]:
+        """Those as `versions`; with `show_all_versions` all that exist, with `tags` those as `tags`."""
         raise NotImplementedError
 
     def upgrade_start(

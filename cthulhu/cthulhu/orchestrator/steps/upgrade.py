@@ -1,35 +1,47 @@
 """A newer Ceph: type by type, failure domain by failure domain, one daemon at a time.
 
 A host gets the packages just before the first of its daemons is restarted. A step that fails pauses
-the upgrade, with its reason (`Engine`).
+the upgrade, with its reason (`Engine`). Before each step the release's prerequisites are checked again,
+and every daemon that the upgrade has restarted has to be back.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from ...persistence.orchestrator import Upgrade
 from ...requests.plan import Plan
 from ..daemon_types import TYPES
+from ..prerequisites import unmet
 from ..reports import DaemonReport
 from ..versions import RELEASES, numbers
 from ..world import HostNow, World, service_of
+from . import upgrade_cephfs
 from .access import why_not_yet
 from .interruptions import KEY, key_of, when_safe
-from .step import UPGRADE, Finding, Fulfilled, Wait, by_monitors, on_host
+from .step import UPGRADE, Finding, Fulfilled, Step, Wait, by_monitors, on_host
 
 ORDER = ("mon", "mgr", "crash", "osd", "mds", "rgw", "rbd-mirror")
 RESTARTED = "upgraded "
-"""Noted of each daemon: some never tell their version."""
+"""Noted of each daemon, with the version: some never tell theirs."""
+BEGUN = " begun"
+"""Follows that version from before the restart until it has succeeded."""
 Placed = tuple[HostNow, DaemonReport]
 
 
 def all_daemons(world: World) -> list[Placed]:
     """In the order in which they are upgraded."""
     found = [(h, d) for h in world.hosts.values() for d in h.daemons(world.fsid) if d.type in ORDER]
+    active = upgrade_cephfs.active(world)  # after the standbys, so that each rank moves only once
     return sorted(
         found,
-        key=lambda it: (ORDER.index(it[1].type), sorted(it[0].wanted.location.items()), it[0].name),
+        key=lambda it: (
+            ORDER.index(it[1].type),
+            it[1].name in active,
+            sorted(it[0].wanted.location.items()),
+            it[0].name,
+        ),
     )
 
 
@@ -69,46 +81,83 @@ def old_packages(host: HostNow, version: str) -> list[str]:
 def _is_old(world: World, host: HostNow, daemon: DaemonReport, version: str) -> bool:
     if daemon.version:
         return numbers(daemon.version) < numbers(version)
-    is_new = (
-        daemon.state == "stopped" or world.cluster.noted.get(RESTARTED + daemon.name) == version
-    )
+    if daemon.state == "running":
+        is_new = world.cluster.noted.get(RESTARTED + daemon.name) == version
+    else:  # one that somebody else has stopped needs only the packages
+        is_new = daemon.state == "stopped" and not _was_restarted(world, daemon, version)
     return not is_new or bool(old_packages(host, version))
+
+
+def _was_restarted(world: World, daemon: DaemonReport, version: str) -> bool:
+    """By the upgrade, whatever came of it."""
+    return world.cluster.noted.get(RESTARTED + daemon.name) in (version, version + BEGUN)
 
 
 def steps(world: World) -> Iterator[Finding]:
     upgrade = world.cluster.upgrade
-    if upgrade is None or any(key.startswith((UPGRADE, KEY)) for key in world.doing):
+    if any(key.startswith((UPGRADE, KEY)) for key in world.doing):
         return
+    left = chosen(world, upgrade) if upgrade else []
+    if not any(daemon.type == "mds" for _, daemon in left):
+        for found in upgrade_cephfs.restore(world):
+            yield found
+            if isinstance(found, Step):
+                return
+    if upgrade is None:
+        return
+    version = upgrade["version"]
     if upgrade["paused"]:
         yield Wait(UPGRADE, f"The upgrade is paused: {upgrade['paused']}")
-    elif why := _why_not_now(world):
+    elif why := _why_not_now(world, version):
         yield Wait(UPGRADE, why)
-    elif left := chosen(world, upgrade):
-        for found in _next(world, *left[0], upgrade["version"]):
-            yield Wait(UPGRADE, found.why, found.asks) if isinstance(found, Wait) else found
+    elif not left:
+        yield _end(world, version)
+    elif reasons := unmet(world, version):
+        yield Wait(UPGRADE, ". ".join(reasons))
     else:
-        yield _end(world, upgrade["version"])
+        for found in _next(world, *left[0], version):
+            yield Wait(UPGRADE, found.why, found.asks) if isinstance(found, Wait) else found
 
 
-def _why_not_now(world: World) -> str:
+def _why_not_now(world: World, version: str) -> str:
     if not world.current:
         return "No monitor is in contact"
+    for host, daemon in all_daemons(world):
+        where = f"{daemon.name} on {host.name}"
+        if host.online and daemon.state == "starting":
+            return f"{where} is starting"
+        if _was_restarted(world, daemon, version) and (why := _why_not_back(world, host, daemon)):
+            return (
+                f"{where} {why} after its restart for Ceph {version}: see its log, and start it. "
+                "To go on without it, stop it and start the upgrade again"
+            )
+        if host.online and daemon.state == "error":
+            return f"{where} has failed ({daemon.why}): start or stop it"
     if world.health and world.health.level == "HEALTH_ERR":
         return (
             f"The cluster is in HEALTH_ERR ({', '.join(world.health.checks)}): repair or mute that"
         )
-    for host, daemon in all_daemons(world):
-        if host.online and daemon.state == "starting":
-            return f"{daemon.name} on {host.name} is starting"
-        if host.online and daemon.state == "error":
-            return f"{daemon.name} on {host.name} has failed ({daemon.why}): start or stop it"
+    return ""
+
+
+def _why_not_back(world: World, host: HostNow, daemon: DaemonReport) -> str:
+    """A process that runs is not enough: the monitors may not have admitted it."""
+    if not host.online:
+        return "is not heard of"
+    if daemon.state != "running":
+        return f"has failed ({daemon.why})" if daemon.state == "error" else "does not run"
+    if daemon.type == "mon" and any(m.name == daemon.id and not m.in_quorum for m in world.mons):
+        return "is not in the quorum"
+    if daemon.type == "osd" and world.osd_map:
+        osd = world.osd_map.osd_by_id.get(int(daemon.id))
+        return "is not up" if osd and not osd.up else ""
+    if daemon.type == "mds" and world.mds_map and daemon.id not in world.mds_map.daemons:
+        return "is not known to the monitors"
     return ""
 
 
 def _next(world: World, host: HostNow, daemon: DaemonReport, version: str) -> Iterator[Finding]:
     name = daemon.name
-    systems = [each.mdsmap for each in world.mds_map.filesystems] if world.mds_map else []
-    several = [system.fs_name for system in systems if system.max_mds > 1]
     if why := why_not_yet(host):
         yield Wait(name, why)
     elif types := old_packages(host, version):
@@ -128,11 +177,8 @@ def _next(world: World, host: HostNow, daemon: DaemonReport, version: str) -> It
             name,
             f"{name} was restarted, and still runs {daemon.version}: is its program the packages'?",
         )
-    elif daemon.type == "mds" and several:
-        yield Wait(
-            name,
-            f"Active metadata servers must have one version: run `ceph fs set {several[0]} max_mds 1`",
-        )
+    elif first := upgrade_cephfs.prepare(world, daemon):
+        yield first
     else:
         headline = f"Restarting {name} on {host.name} with Ceph {version}"
         step = on_host(
@@ -145,6 +191,7 @@ def _next(world: World, host: HostNow, daemon: DaemonReport, version: str) -> It
             about=UPGRADE,
             resource="orchestrator",
         )
+        step = replace(step, note_first=(RESTARTED + name, version + BEGUN))
         yield from when_safe(world, host, daemon, step.noting(RESTARTED + name, version))
 
 

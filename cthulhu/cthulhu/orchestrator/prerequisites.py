@@ -1,0 +1,111 @@
+"""What Ceph's release notes demand of a cluster before it is upgraded. Monitors cannot go back.
+
+What is not known counts as not met.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from ..cluster.osd_map import OsdMap
+from .daemon_types import TYPES
+from .versions import LONGEST_JUMP, RELEASES, numbers, plain, running
+from .world import World
+
+NO_LEVELDB, NO_FILESTORE = 17, 18
+"""The first releases without them."""
+NEW_CEPHX = (19, 2, 6), (20, 2, 4)
+"""The first versions of Squid and Tentacle with the repaired cephx."""
+MOST_NAMED = 10
+
+
+def unmet(world: World, version: str) -> list[str]:
+    """Why the cluster cannot go to this version yet, each with its cure."""
+    target, there = numbers(version), [numbers(each) for each in running(world)]
+    reasons = list(_newer_packages(world, version))
+    if there and there[0][0] >= target[0]:
+        return reasons
+    if not world.current or world.osd_map is None or not there:
+        return ["No monitor is in contact, so it is not known whether the cluster can be upgraded"]
+    squid, tentacle = NEW_CEPHX
+    if (tentacle[0],) <= target < tentacle and any(squid <= each < (20,) for each in there):
+        reasons.append(
+            "Ceph 19.2.6 and later cannot go to 20 before 20.2.4: ask for 20.2.4 or later"
+        )
+    return [
+        *reasons,
+        *_osd_release(world.osd_map, there[0][0], target[0]),
+        *_monitors(world, target[0]),
+        *_osds(world, world.osd_map, target[0]),
+    ]
+
+
+def _newer_packages(world: World, version: str) -> Iterator[str]:
+    names = {TYPES[kind].packages[0] for kind in ("mon", "mgr", "crash", "osd", "mds", "rgw")}
+    newer = {
+        host.name: has
+        for host in world.hosts.values()
+        if host.report and host.daemons(world.fsid)
+        for name, has in host.report.packages.items()
+        if name in names and numbers(has) > numbers(version)
+    }
+    if newer:
+        newest = plain(max(newer.values(), key=numbers))
+        yield f"Newer packages are installed on {_named(list(newer))}: ask for {newest} or later"
+
+
+def _osd_release(osd_map: OsdMap, oldest: int, target: int) -> Iterator[str]:
+    """The monitors count the two releases from this flag, not from what runs."""
+    needed = chr(ord("a") + target - LONGEST_JUMP - 1)  # the nth release begins with the nth letter
+    if not osd_map.is_at_least(needed):
+        yield (
+            f"require_osd_release is {osd_map.require_osd_release or 'not known'}, so OSDs of Ceph "
+            f"{target} could not join: run `ceph osd require-osd-release {RELEASES[oldest]}`"
+        )
+
+
+def _monitors(world: World, target: int) -> Iterator[str]:
+    reports = {mon.name: world.daemon(mon.host or "", f"mon.{mon.name}") for mon in world.mons}
+    stores = {
+        f"mon.{name}": report.kv_store if report else None
+        for name, report in reports.items()
+        if not (report and report.version and numbers(report.version)[0] >= target)
+    }
+    # min_mon_release rises only when all are in the quorum
+    if stores and (absent := [f"mon.{mon.name}" for mon in world.mons if not mon.in_quorum]):
+        yield f"The quorum lacks {_named(absent)}: start or remove each"
+    if target < NO_LEVELDB:
+        return
+    if old := [name for name, store in stores.items() if store == "leveldb"]:
+        yield (
+            f"Ceph {target} has no LevelDB, which is the store of {_named(old)}: remove each and "
+            "deploy it again, one at a time"
+        )
+    if unknown := [name for name, store in stores.items() if store is None]:
+        yield (
+            f"Ceph {target} has no LevelDB, and the store of {_named(unknown)} is not known: each "
+            "needs a managed host that reports, and the file kv_backend in its data directory"
+        )
+
+
+def _osds(world: World, osd_map: OsdMap, target: int) -> Iterator[str]:
+    if target < NO_LEVELDB:
+        return
+    told = {each.id: each.osd_objectstore for each in osd_map.osd_metadata}
+    stores = {f"osd.{osd.id}": told.get(osd.id) for osd in osd_map.osds if not osd.destroyed}
+    old = [name for name, store in stores.items() if store == "filestore"]
+    what = f"Ceph {target} has no FileStore, which is the store of"
+    if target < NO_FILESTORE:
+        daemons = (each for host in world.hosts.values() for each in host.daemons(world.fsid))
+        rocksdb = {each.name for each in daemons if each.kv_store == "rocksdb"}
+        old = [name for name in old if name not in rocksdb]
+        what = f"Ceph {target} has no LevelDB, and RocksDB was not found in the FileStore of"
+    if old:
+        yield f"{what} {_named(old)}: replace each with a BlueStore OSD"
+    if unknown := [name for name, store in stores.items() if not store]:
+        yield f"The object store of {_named(unknown)} is not known: start each once, or purge it"
+
+
+def _named(names: Sequence[str]) -> str:
+    more = f" and {len(names) - MOST_NAMED} more" if len(names) > MOST_NAMED else ""
+    return ", ".join(names[:MOST_NAMED]) + more

@@ -1,0 +1,104 @@
+"""Metadata servers are upgraded by Ceph's procedure, and each file system gets its settings back."""
+
+from __future__ import annotations
+
+import pytest
+
+from cthulhu.orchestrator.outlook import outlook
+from cthulhu.orchestrator.reconciler import decide
+
+from .upgrading import Upgrading
+
+SKIP_SANITY = ("mon", "mon_mds_skip_sanity")
+
+
+@pytest.fixture
+def model() -> Upgrading:
+    return Upgrading().begin()
+
+
+def of_cephfs(headlines: list[str]) -> list[str]:
+    return [line.split(" on ")[0] for line in headlines if "home" in line]
+
+
+def test_one_rank_is_left_then_the_standbys_restart_then_the_active_one(model: Upgrading) -> None:
+    plan = [row.headline for row in outlook(model.world())]
+    done = of_cephfs(model.settle())
+    assert done == [
+        "Setting allow_standby_replay of home to false",
+        "Setting max_mds of home to 1",
+        "Restarting mds.home.n2",
+        "Restarting mds.home.n3",
+        "Restarting mds.home.n4",
+        "Restarting mds.home.n1",
+        "Restoring max_mds of home to 2",
+        "Restoring allow_standby_replay of home to true",
+    ]
+    assert [line.split()[1][:4] for line in of_cephfs(plan)] == [it.split()[1][:4] for it in done]
+    assert (model.max_mds, model.standby_replay, model.cluster.upgrade) == (2, True, None)
+    assert not [key for key in model.cluster.noted if key.startswith("before")]
+
+
+def test_none_restarts_while_a_rank_is_still_stopping(model: Upgrading) -> None:
+    model.stops_ranks = False
+    assert model.settle()[-1] == "Setting max_mds of home to 1"
+    assert "mds.home.n2 is up:stopping" in model.why()
+    del model.ranks["home.n2"]
+    assert "Restoring max_mds of home to 2" in model.settle()
+
+
+def test_the_settings_come_back_though_the_end_of_no_step_was_recorded(model: Upgrading) -> None:
+    """As when cthulhu is killed each time that Ceph has taken a setting."""
+    model.settle_until("Setting allow_standby_replay")
+    for _ in range(2):
+        (step,) = decide(model.world())[0]
+        step.plan.note.pop("noting", None)
+        model.do(step)
+        model.done.clear()
+    assert (model.max_mds, model.standby_replay) == (1, False)
+    model.settle()
+    assert (model.max_mds, model.standby_replay) == (2, True)
+
+
+def test_they_come_back_when_the_upgrade_is_stopped(model: Upgrading) -> None:
+    model.settle_until("Restarting mds")
+    model.cluster.upgrade["paused"] = "by somebody"
+    assert model.settle() == []
+    model.cluster.upgrade = None
+    assert len(model.settle()) == 2
+    assert (model.max_mds, model.standby_replay) == (2, True)
+
+
+def test_but_not_while_two_versions_would_share_the_file_system(model: Upgrading) -> None:
+    model.settle_until("Restarting mds.home.n1")
+    upgrade, model.cluster.upgrade = model.cluster.upgrade, None
+    assert model.settle() == []
+    assert "max_mds of home is restored to 2 when the metadata servers run one" in model.why()
+    model.cluster.upgrade = upgrade
+    model.settle()
+    assert (model.max_mds, model.standby_replay) == (2, True)
+
+
+def test_a_value_that_an_operator_has_set_since_stays(model: Upgrading) -> None:
+    model.settle_until("Restarting mds")
+    model.cluster.upgrade, model.max_mds = None, 3
+    assert model.settle() == ["Restoring allow_standby_replay of home to true"]
+    assert not [key for key in model.cluster.noted if key.startswith("before")]
+
+
+def test_a_file_system_that_is_down_stays_down(model: Upgrading) -> None:
+    model.max_mds, model.standby_replay, model.ranks = 0, False, {}
+    model.settle_until("Restarting mds")
+    assert not [step for step in model.steps if "of home" in step.plan.headline]
+
+
+@pytest.mark.parametrize(("version", "skips"), [("16.2.5", True), ("16.2.6", False)])
+def test_new_monitors_accept_the_map_of_an_early_pacific(version: str, skips: bool) -> None:
+    model = Upgrading()
+    model.run(version)
+    model.begin().settle_until("Restarting mon.a")
+    assert (SKIP_SANITY in model.config) == skips
+    model.settle_until("Restarting mds.home.n1")
+    assert (SKIP_SANITY in model.config) == skips
+    model.settle()
+    assert SKIP_SANITY not in model.config
