@@ -121,7 +121,8 @@ def _ours(site: Site, unit: UnitState, service: Report | None) -> Report:
 
 def _packaged(daemon: packaged.PackagedDaemon, unit: UnitState, service: Report | None) -> Report:
     if service is not None:
-        return {**_answering(service), "uuid": daemon.uuid}
+        # One that answers while its unit does not run was started by hand
+        return {**_answering(service), "uuid": daemon.uuid, "controllable": unit.state == "running"}
     return {
         **_row(daemon.fsid, daemon.type, daemon.id, unit.pid),
         "state": "starting" if unit.state == "running" else unit.state,

@@ -73,6 +73,12 @@ def test_one_that_has_crashed_is_an_error_with_its_last_words(booted, osd, syste
     assert changes(systemctl) == ["reset-failed ceph-osd@3.service", "restart ceph-osd@3.service"]
 
 
+def test_one_that_runs_outside_its_unit_cannot_be_controlled(booted, osd):
+    service = {"fsid": FSID, "type": "osd", "id": "3", "pid": None, "version": "16.2.15"}
+    (row,) = report.of(booted, Found({"ceph-osd.3": service}, [], []))["daemons"]
+    assert (row["state"], row["controllable"]) == ("running", False)
+
+
 def test_one_that_the_host_does_not_have_is_refused(booted, osd):
     for fsid, name in ((FSID, "osd.4"), (OTHER, "osd.3")):
         with pytest.raises(AgentError, match=name):
