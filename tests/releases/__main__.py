@@ -3,8 +3,8 @@
     python -m tests.releases NAME [--tree CLONE]
 
 The release is the code of this clone, or of another one that is installed (`tools/install.sh test`).
-Its demonstration is started and used for some minutes (used_server.py), since only real parts write
-real data.
+Its demonstration (used_server.py) and its pretend hosts (used_rack.py) are started and used for some
+minutes, since only real parts write real data.
 """
 
 from __future__ import annotations
@@ -18,9 +18,8 @@ from pathlib import Path
 
 from .api_shape import shapes_of
 from .data import write_data
-from .released import HERE, write_lines
-
-REPOSITORY = HERE.parents[1]
+from .managed_data import write_managed
+from .released import HERE, REPOSITORY, write_lines
 
 
 def write_interfaces(tree: Path, target: Path) -> None:
@@ -45,6 +44,7 @@ def main() -> None:
         made.mkdir()
         write_interfaces(tree, made)
         write_data(tree, made / "data")
+        write_managed(tree, made / "managed")
         shutil.copytree(made, target)
     print(f"Wrote {target}")
 

@@ -10,6 +10,7 @@ import socket
 import subprocess
 import tarfile
 import tempfile
+from collections.abc import Callable, Mapping
 from datetime import UTC, datetime
 from pathlib import Path
 
@@ -19,7 +20,7 @@ from tests.integration.private_postgres import PrivatePostgres
 from . import database_text
 from .opened_server import HOME, OpenedServer
 from .released import write_lines
-from .replies import all_replies, common
+from .replies import Replies, all_replies, common
 from .series_names import general
 from .used_server import PASSWORD, UsedServer
 
@@ -52,7 +53,12 @@ def write_data(tree: Path, target: Path) -> None:
             json.dumps({**facts, **used.secrets}, indent=1) + "\n"
         )
         _keep_tables_of_postgresql(tree, Path(name) / "empty", target)
-        _keep_replies(tree, Path(name), target, used.fsid)
+        keep_replies(
+            tree,
+            Path(name),
+            target,
+            lambda server: all_replies(server.login("susan", PASSWORD), used.fsid),
+        )
 
 
 def _keep(used: UsedServer, target: Path) -> None:
@@ -75,9 +81,7 @@ def _keep(used: UsedServer, target: Path) -> None:
     files = (str(file.relative_to(whisper)) for file in whisper.rglob("*.wsp"))
     series = general({name.removesuffix(".wsp").replace("/", ".") for name in files})
     (target.parent / "series.txt").write_text("".join(f"{name}\n" for name in series))
-    for file in target.rglob("*"):
-        if file.suffix in (".jsonl", ".conf", ".json"):
-            file.write_text(_anywhere(file.read_text(), used))
+    make_anonymous(target, used.directory, used.tree, used.ports)
 
 
 def _nobodys(member: tarfile.TarInfo) -> tarfile.TarInfo:
@@ -86,18 +90,22 @@ def _nobodys(member: tarfile.TarInfo) -> tarfile.TarInfo:
     return member
 
 
-def _anywhere(text: str, used: UsedServer) -> str:
-    """Without this machine's names and places."""
+def make_anonymous(target: Path, home: Path, tree: Path, used_ports: Mapping[int, int]) -> None:
+    """Take this machine's names and places out of the files in `target`."""
     names = {
-        str(used.directory): HOME,
-        str(used.tree): "/opt/calamari",
+        str(home): HOME,
+        str(tree): "/opt/calamari",
         socket.gethostname(): "calamari",
         platform.release(): "6.1.0",
-        **{f"127.0.0.1:{ours}": f"127.0.0.1:{told}" for ours, told in used.ports.items()},
+        platform.version(): "#1 SMP",
+        **{f"127.0.0.1:{ours}": f"127.0.0.1:{told}" for ours, told in used_ports.items()},
     }
-    for ours, told in names.items():
-        text = re.sub(rf"(?<!\w){re.escape(ours)}(?!\w)", told, text)
-    return text
+    for file in target.rglob("*"):
+        if file.suffix in (".jsonl", ".conf", ".json"):
+            text = file.read_text()
+            for ours, told in names.items():
+                text = re.sub(rf"(?<!\w){re.escape(ours)}(?!\w)", told, text)
+            file.write_text(text)
 
 
 def _keep_tables_of_postgresql(tree: Path, empty: Path, target: Path) -> None:
@@ -121,7 +129,9 @@ def _keep_tables_of_postgresql(tree: Path, empty: Path, target: Path) -> None:
     (target / "tables.postgresql.sql").write_text(tables)
 
 
-def _keep_replies(tree: Path, scratch: Path, target: Path, fsid: str) -> None:
+def keep_replies(
+    tree: Path, scratch: Path, target: Path, ask: Callable[[OpenedServer], Replies]
+) -> None:
     """What the release itself tells of this data, twice, without what has to do with the hour."""
     band = ports.claim_band(600)
     told = []
@@ -133,20 +143,24 @@ def _keep_replies(tree: Path, scratch: Path, target: Path, fsid: str) -> None:
             unpack(target, server.directory)
             server.settle()
             with server.running():
-                told.append(all_replies(server.login("susan", PASSWORD), fsid))
+                told.append(ask(server))
     finally:
         band.release()
     write_lines(target / "replies.json", common(*told))
 
 
 def unpack(data: Path, directory: Path, rows: str | None = None) -> None:
-    """Lay everything out as the release left it; the database as SQLite."""
-    state = directory / "state"
+    """Lay out `data/` or `managed/` as the release left it; the database as SQLite.
+
+    The tables and the secret key of both are those in `data/`.
+    """
+    state, shared = directory / "state", data.parent / "data"
     (state / "graphite/whisper").mkdir(parents=True)
     shutil.copy(data / "calamari.conf", directory)
-    shutil.copy(data / "secret.key", state)
-    (state / "secret.key").chmod(0o600)
-    with tarfile.open(data / "whisper.tar.xz") as archive:
-        archive.extractall(state / "graphite/whisper")
+    for secret in (shared / "secret.key", *data.glob("mgr.pem")):
+        Path(shutil.copy(secret, state)).chmod(0o600)
+    for packed in data.glob("whisper.tar.xz"):
+        with tarfile.open(packed) as archive:
+            archive.extractall(state / "graphite/whisper")
     rows = rows or (data / "rows.jsonl").read_text()
-    database_text.load_into_sqlite(data, rows, state / "calamari.db")
+    database_text.load_into_sqlite(shared, rows, state / "calamari.db")

@@ -51,7 +51,7 @@ class _Caught(Exception):
 
 
 def _lines(parser: argparse.ArgumentParser, words: str) -> Iterator[str]:
-    whole, shortest = words, words
+    whole, shortest, other_spellings = words, words, []
     for action in parser._actions:
         if isinstance(action, argparse._HelpAction):
             continue
@@ -64,7 +64,8 @@ def _lines(parser: argparse.ArgumentParser, words: str) -> Iterator[str]:
         whole += f" {said}"
         if action.required:
             shortest += f" {said}"
-    yield from dict.fromkeys((shortest, whole))
+        other_spellings += [f"{option} {value}".strip() for option in action.option_strings[1:]]
+    yield from dict.fromkeys((shortest, whole, " ".join([shortest, *other_spellings])))
 
 
 def settings() -> Iterator[str]:
@@ -110,15 +111,22 @@ def agent_functions(salt: Path) -> Iterator[str]:
 
 
 def main() -> None:
+    import orchestrator_calls  # beside this file, which is run by its path
+    import python_names
+
     import cthulhu
 
+    document = api()  # which sets Django up
     tree = Path(cthulhu.__file__).resolve().parents[2]
     lines = {
         "calamari-ctl.txt": list(command_lines()),
         "every-key.conf": list(settings()),
         "agent.txt": list(agent_functions(tree / "salt")),
+        "ceph_daemon.txt": list(orchestrator_calls.host_calls()),
+        "ceph.txt": list(orchestrator_calls.of_the_module(tree)),
+        "imports.txt": list(python_names.documented(tree)),
     }
-    json.dump({"api": api(), "lines": lines}, sys.stdout)
+    json.dump({"api": document, "lines": lines}, sys.stdout)
 
 
 if __name__ == "__main__":

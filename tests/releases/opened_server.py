@@ -21,8 +21,8 @@ from calamari_demo.server import listener_of
 
 HOME = "/srv/calamari"
 """Where the servers of all sets say that they live."""
-WEB_PORT, CARBON_PORT, QUERY_PORT = 8000, 2003, 7002
-CARBON_OFFSET, QUERY_OFFSET = 1, 2
+WEB_PORT, CARBON_PORT, QUERY_PORT, MGR_PORT = 8000, 2003, 7002, 4507
+CARBON_OFFSET, QUERY_OFFSET, MGR_OFFSET = 1, 2, 3
 _WEB = ("-m", "gunicorn", "-c", "python:calamari_web.gunicorn_conf", "calamari_web.wsgi")
 PROCESSES = {"cthulhu": ("-m", "cthulhu"), "web": _WEB}
 LONGEST_START = 180
@@ -30,7 +30,7 @@ LONGEST_START = 180
 
 
 class OpenedServer:
-    """`directory` holds a release's `calamari.conf` and `state`. `port` and the two after it are free.
+    """`directory` holds a release's `calamari.conf` and `state`. `port` and the three after it are free.
 
     `python` is the interpreter of the release that opens them; today's by default.
     """
@@ -38,6 +38,7 @@ class OpenedServer:
     def __init__(self, directory: Path, port: int, python: str | Path = sys.executable) -> None:
         self.directory = directory
         self.url = f"http://127.0.0.1:{port}"
+        self.mgr_port = port + MGR_OFFSET
         self._python = str(python)
         self._port = port
         self._config = directory / "calamari.conf"
@@ -50,6 +51,7 @@ class OpenedServer:
             (WEB_PORT, self._port),
             (CARBON_PORT, self._port + CARBON_OFFSET),
             (QUERY_PORT, self._port + QUERY_OFFSET),
+            (MGR_PORT, self.mgr_port),
         ):
             text = text.replace(f"127.0.0.1:{told}", f"127.0.0.1:{ours}")
         if database_url is not None:

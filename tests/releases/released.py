@@ -7,11 +7,23 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 from .corrections import CORRECTIONS
 
 HERE = Path(__file__).resolve().parent
+REPOSITORY = HERE.parents[1]
 LONG_LINE = 500
-RELEASES = sorted(path.parent for path in HERE.glob("*/api.json"))
+
+
+def releases_with(part: str) -> list[Path]:
+    """Those whose directory has this file or directory, the oldest first: it lacks what came later."""
+    found = (path.parent for path in HERE.glob(f"*/{part}"))
+    return sorted(found, key=lambda release: json_of(release / "data/credentials.json")["made_at"])
+
+
+def each_release_with(part: str) -> pytest.MarkDecorator:
+    return pytest.mark.parametrize("release", releases_with(part), ids=lambda path: path.name)
 
 
 def lines_of(path: Path) -> list[str]:

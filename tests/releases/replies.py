@@ -14,7 +14,20 @@ NOT_KEPT = (
 )
 """Endless, about this machine, longer with each call, or about the present hour."""
 PAGED = ("event", "request", "health_history")
-NAMES = ("id", "fqdn", "name", "key", "type")
+NAMES = (
+    "id",
+    "fqdn",
+    "name",
+    "daemon_name",
+    "service_name",
+    "hostname",
+    "key",
+    "type",
+    "osd",
+    "osd_id",
+    "version",
+    "path",
+)
 """Members that tell the rows of a list apart, the first that they have."""
 Replies = dict[str, Any]
 

@@ -6,7 +6,6 @@ import hashlib
 import hmac
 import json
 from collections.abc import Iterator
-from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any, NoReturn
 
@@ -18,93 +17,18 @@ from calamari_agent.settings import Settings
 from calamari_demo import processes
 from calamari_demo.api_client import ApiClient
 from calamari_demo.errors import DemoError
-from tests.fixtures.ceph import WEB_OFFSET, NewPath
+from tests.fixtures.ceph import NewPath
 from tests.fixtures.receivers import WebServer, listening
-from tests.integration.private_postgres import PrivatePostgres
 from tests.unit.cthulhu.scripted_gateway import ScriptedGateway, wait_for
 
-from .data import unpack
-from .database_text import load_into_postgresql, moved
-from .opened_server import OpenedServer
-from .released import RELEASES, json_of, require_nothing_lost, uncorrected
+from .opened_data import Opened, cases, running
+from .released import each_release_with, json_of, require_nothing_lost, uncorrected
 from .replies import lost
-from .whisper_time import COARSEST_STEP, move
-
-DATABASES = [pytest.param(name, marks=pytest.mark.slow) for name in ("sqlite", "postgresql")]
 
 
-class Opened:
-    """A release's data, moved to the present, with today's processes on them."""
-
-    def __init__(self, release: Path, directory: Path, port: int) -> None:
-        self.release = release
-        self.data = release / "data"
-        self.facts = json_of(self.data / "credentials.json")
-        age = datetime.now(UTC) - datetime.fromisoformat(self.facts["made_at"])
-        self._later = age // timedelta(seconds=COARSEST_STEP) * COARSEST_STEP
-        self.server = OpenedServer(directory, port)
-        self._clients: dict[str, ApiClient] = {}
-
-    def unpack(self, postgres: PrivatePostgres | None) -> None:
-        rows = self.at_present("rows.jsonl")
-        unpack(self.data, self.server.directory, rows)
-        for file in self.server.directory.rglob("*.wsp"):
-            move(file, self._later)
-        if postgres is not None:
-            (self.server.directory / "state/calamari.db").unlink()
-            load_into_postgresql(self.data, rows, postgres.url)
-        self.server.settle(postgres and postgres.url)
-
-    def at_present(self, name: str) -> str:
-        return moved((self.data / name).read_text(), timedelta(seconds=self._later))
-
-    def login(self, name: str) -> ApiClient:
-        """With the password of then; the work of checking it is done once."""
-        if name not in self._clients:
-            self._clients[name] = self.server.login(name, self.facts["password"])
-        return self._clients[name]
-
-    def with_token(self, name: str) -> ApiClient:
-        return TokenClient(self.server.url, self.facts["tokens"][name])
-
-
-class TokenClient(ApiClient):
-    """A program that has kept its token."""
-
-    def __init__(self, url: str, token: str) -> None:
-        super().__init__(url)
-        self._token = token
-
-    def session_headers(self) -> dict[str, str]:
-        return {"Accept": "application/json", "Authorization": f"Token {self._token}"}
-
-
-@pytest.fixture(scope="module", params=DATABASES)
-def postgres(request: pytest.FixtureRequest, port_band: int) -> Iterator[PrivatePostgres | None]:
-    if request.param == "sqlite":
-        yield None
-        return
-    server = PrivatePostgres(port_band + WEB_OFFSET + 40)
-    try:
-        server.start()
-        yield server
-    finally:
-        server.destroy()
-
-
-@pytest.fixture(scope="module", params=RELEASES, ids=lambda path: path.name)
-def opened(
-    request: pytest.FixtureRequest,
-    postgres: PrivatePostgres | None,
-    new_path: NewPath,
-    port_band: int,
-) -> Iterator[Opened]:
-    if postgres is not None:
-        postgres.query("DROP DATABASE IF EXISTS calamari", database="postgres")
-        postgres.create_database()
-    found = Opened(request.param, new_path("release"), port_band + WEB_OFFSET + 41)
-    found.unpack(postgres)
-    with found.server.running():
+@pytest.fixture(scope="module", params=cases("data"))
+def opened(request: pytest.FixtureRequest, new_path: NewPath, port_band: int) -> Iterator[Opened]:
+    with running(*request.param, new_path("release"), port_band) as found:
         yield found
 
 
@@ -210,7 +134,7 @@ def completed(client: ApiClient, path: str) -> dict[str, Any] | None:
     return row if row["state"] == "complete" else None
 
 
-@pytest.mark.parametrize("release", RELEASES, ids=lambda path: path.name)
+@each_release_with("data")
 def test_the_minions_journal_prevents_a_second_execution(
     release: Path, settings_of_agent: Settings
 ) -> None:

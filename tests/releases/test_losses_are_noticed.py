@@ -1,14 +1,26 @@
-"""The promise of the API is only worth what its comparison notices."""
+"""A promise is only worth what its comparison notices."""
 
 from __future__ import annotations
 
+import re
+import shutil
 from copy import deepcopy
+from pathlib import Path
 from typing import Any
 
 import pytest
 
+from calamari_agent.managing import api
+from calamari_agent.managing.inputs import Device, Uuid
+from cthulhu.orchestrator import specs
+from cthulhu.orchestrator.calamari import CalamariOrchestrator
+from cthulhu.orchestrator.interface import Orchestrator
+
 from .api_losses import losses
 from .api_shape import shapes_of
+from .orchestrator_calls import lost_of_the_module, refused_host_calls
+from .released import HERE, REPOSITORY, lines_of
+from .signatures import lost_functions, lost_imports
 
 ROW = {
     "type": "object",
@@ -114,3 +126,66 @@ def test_what_is_lost_is_named(path: str, value: Any, told: str) -> None:
 )
 def test_more_is_no_loss_and_neither_are_other_words(path: str, value: Any) -> None:
     assert list(losses(shapes_of(document()), shapes_of(changed(path, value)))) == []
+
+
+@pytest.mark.parametrize(
+    "now",
+    [
+        "f",
+        "f(b, a=..., *, c=...)",
+        "f(a, b, *, c=...)",
+        "f(a, new=..., b=..., *, c=...)",
+        "f(a, *, b=..., c=...)",
+        "f(a, b=...)",
+        "f(a, b=..., *, c=..., new)",
+    ],
+)
+def test_a_function_that_refuses_a_call_of_then_is_named(now: str) -> None:
+    then = "f(a, b=..., *, c=...)"
+    assert list(lost_functions([then], [now])) == [f"{then} is now {now}"]
+
+
+@pytest.mark.parametrize(
+    "now", ["f(a=..., b=..., c=...)", "f(a, b=..., new=..., *more, c=...)", "f(a, b=..., **rest)"]
+)
+def test_a_function_that_takes_more_is_no_loss(now: str) -> None:
+    assert list(lost_functions(["f(a, b=..., *, c=...)"], [now])) == []
+
+
+def test_a_documented_name_that_is_gone_or_takes_less_is_named(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.delattr(specs, "read_specs")
+    monkeypatch.setattr(specs.PlacementSpec, "with_count", lambda self: self)
+    first, second = lost_imports(lines_of(HERE / "9941781/imports.txt"))
+    method = "cthulhu.orchestrator.specs.PlacementSpec.with_count"
+    assert first == f"{method}(self, count) is now {method}(self)"
+    assert re.fullmatch(r"cthulhu.orchestrator.specs.read_specs\(.*\) is gone", second)
+
+
+def test_a_call_that_a_managed_host_would_refuse_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
+    def zap(host: Any, path: Device, uuid: Uuid) -> None: ...
+    def stop(host: Any, fsid: Uuid) -> None: ...
+
+    monkeypatch.delitem(api.FUNCTIONS, "rescan")
+    monkeypatch.setitem(api.FUNCTIONS, "zap", zap)
+    monkeypatch.setitem(api.FUNCTIONS, "stop", stop)
+    stopping, wiping, looking = refused_host_calls(lines_of(HERE / "9941781/ceph_daemon.txt"))
+    assert re.match(r"ceph_daemon.stop: .*name.* is not known", stopping)
+    assert re.match(r"ceph_daemon.zap: .*uuid.* is missing", wiping)
+    assert looking == "ceph_daemon.rescan is gone"
+
+
+def test_a_command_or_method_that_ceph_has_lost_is_named(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """One is taken out of the commands, one is not handed on, and one is not answered."""
+    module = Path(shutil.copytree(REPOSITORY / "minion/mgr", tmp_path / "minion/mgr"), "calamari")
+    for name, old in (("commands.py", " hosts"), ("backend.py", "zap_device")):
+        (module / name).write_text((module / name).read_text().replace(old, f"{old}_2"))
+    monkeypatch.setattr(CalamariOrchestrator, "drain_host", Orchestrator.drain_host)
+    assert list(lost_of_the_module(lines_of(HERE / "9941781/ceph.txt"), tmp_path)) == [
+        "ceph calamari hosts (needs r) is gone",
+        "method drain_host is gone",
+        "method zap_device is gone",
+    ]

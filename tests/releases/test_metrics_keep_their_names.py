@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from .published import of_a_cluster, of_a_host, of_the_service
-from .released import RELEASES, lines_of, require_nothing_lost
+from .released import each_release_with, lines_of, require_nothing_lost
 from .series_names import general
 
 pytestmark = pytest.mark.thorough
@@ -15,7 +15,7 @@ pytestmark = pytest.mark.thorough
 POOL = "ceph.cluster.F.pool.N."
 
 
-@pytest.mark.parametrize("release", RELEASES, ids=lambda path: path.name)
+@each_release_with("series.txt")
 def test_every_series_is_still_published(
     release: Path, short_path: Path, transactional_db: None
 ) -> None:

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from inspect import Signature, signature
 from pathlib import Path
-from typing import Any
 
 import pytest
 
@@ -15,17 +13,18 @@ from cthulhu.config import Config
 from .api_losses import losses
 from .api_shape import shapes_of
 from .interfaces import agent_functions
-from .released import HERE, RELEASES, json_of, lines_of, require_nothing_lost
+from .orchestrator_calls import lost_of_the_module, refused_host_calls
+from .released import REPOSITORY, each_release_with, json_of, lines_of, require_nothing_lost
+from .signatures import lost_functions, lost_imports
 
-pytestmark = pytest.mark.parametrize("release", RELEASES, ids=lambda path: path.name)
-SALT = HERE.parents[1] / "salt"
 
-
+@each_release_with("api.json")
 def test_the_api_takes_and_answers_all_that_it_did(release: Path) -> None:
     now = shapes_of(openapi_document())
     require_nothing_lost(losses(json_of(release / "api.json"), now), release)
 
 
+@each_release_with("calamari-ctl.txt")
 def test_calamari_ctl_takes_every_command_line(
     release: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -40,34 +39,27 @@ def test_calamari_ctl_takes_every_command_line(
     require_nothing_lost(refused, release)
 
 
+@each_release_with("every-key.conf")
 def test_every_key_of_calamari_conf_still_counts(release: Path) -> None:
     require_nothing_lost(Config.load(release / "every-key.conf").warnings, release)
 
 
+@each_release_with("agent.txt")
 def test_the_agents_functions_take_what_they_did(release: Path) -> None:
-    now = dict(map(_function, agent_functions(SALT)))
-    lost = []
-    for line in lines_of(release / "agent.txt"):
-        name, then = _function(line)
-        if name not in now:
-            lost.append(f"{line} is gone")
-        elif not _takes(now[name], then):
-            lost.append(f"{line} is now {name}{now[name]}")
-    require_nothing_lost(lost, release)
+    then = lines_of(release / "agent.txt")
+    require_nothing_lost(lost_functions(then, agent_functions(REPOSITORY / "salt")), release)
 
 
-def _function(line: str) -> tuple[str, Signature]:
-    """Name and signature out of `ceph.pg_query(fsid, pgid, osd_id)`."""
-    name, _, arguments = line.partition("(")
-    made: dict[str, Any] = {}
-    exec(f"def function({arguments}: ...", made)
-    return name, signature(made["function"])
+@each_release_with("ceph_daemon.txt")
+def test_managed_hosts_take_the_arguments_that_they_did(release: Path) -> None:
+    require_nothing_lost(refused_host_calls(lines_of(release / "ceph_daemon.txt")), release)
 
 
-def _takes(now: Signature, then: Signature) -> bool:
-    """Whether each call that fitted fits, with its arguments by place or by name."""
-    known, old = list(now.parameters.values()), list(then.parameters.values())
-    needed = {each.name for each in known if each.default is each.empty}
-    return [each.name for each in known[: len(old)]] == [each.name for each in old] and needed <= {
-        each.name for each in old if each.default is each.empty
-    }
+@each_release_with("ceph.txt")
+def test_ceph_has_the_commands_options_and_methods_of_our_module(release: Path) -> None:
+    require_nothing_lost(lost_of_the_module(lines_of(release / "ceph.txt"), REPOSITORY), release)
+
+
+@each_release_with("imports.txt")
+def test_what_the_manual_said_to_import_is_there_and_takes_what_it_did(release: Path) -> None:
+    require_nothing_lost(lost_imports(lines_of(release / "imports.txt")), release)

@@ -38,6 +38,20 @@ HOOK = "http://127.0.0.1:9/hooks/made-up"
 LONGEST_WAIT = 180
 
 
+def done(reply: ApiResponse) -> Any:
+    assert reply.status_code < 300, reply
+    return reply.json()
+
+
+def wait(what: str, condition: Callable[[], T], patience: float = LONGEST_WAIT) -> T:
+    deadline = time.monotonic() + patience
+    print(time.strftime("%H:%M:%S"), what, flush=True)
+    while not (value := condition()):
+        assert time.monotonic() < deadline, f"not within {patience:g} s: {what}"
+        time.sleep(0.3)
+    return value
+
+
 class UsedServer:
     """`tree` is a clone of the release with its `.venv`. DemoError, CommandFailed, AssertionError."""
 
@@ -76,8 +90,8 @@ class UsedServer:
         self._change_the_cluster()
         self._watch()
         self._fail()
-        self._wait("an alert fires", lambda: self.admin.get("alert").json())
-        self._done(self.otto.post(f"request/{writing}/cancel"))
+        wait("an alert fires", lambda: self.admin.get("alert").json())
+        done(self.otto.post(f"request/{writing}/cancel"))
         self._completed(writing)
         self._ctl("disable_user", "dora")
 
@@ -97,10 +111,10 @@ class UsedServer:
         try:
             for pid in minions:
                 processes.send(pid, signal.SIGSTOP)
-            asked = self._done(self.admin.post(self._in("osd/0/command/deep_scrub")))
+            asked = done(self.admin.post(self._in("osd/0/command/deep_scrub")))
             identifier: str = asked["request_id"]
             request = f"request/{identifier}"
-            self._wait(
+            wait(
                 "a request is with its minion",
                 lambda: self.admin.get(request).json()["phase"] == "submitted",
             )
@@ -109,7 +123,7 @@ class UsedServer:
         finally:
             for pid in minions:
                 processes.send(pid, signal.SIGCONT)
-        self._wait("the minion has carried it out", lambda: self._finished(identifier))
+        wait("the minion has carried it out", lambda: self._finished(identifier))
         processes.end(self.directory, ["web"])
         return identifier
 
@@ -127,12 +141,12 @@ class UsedServer:
     def _people(self) -> None:
         grants = {"pool": ["read", "create", "update"], "cluster": ["read"], "task": ["read"]}
         role = {"name": "pool-keeper", "description": "Looks after pools", "grants": grants}
-        self._done(self.admin.post("role", role))
+        done(self.admin.post("role", role))
         for name, role_name in PEOPLE.items():
             person = {"username": name, "email": f"{name}@example.com", "password": PASSWORD}
             if role_name is not None:
                 person["role"] = role_name
-            self._done(self.admin.post("user", person))
+            done(self.admin.post("user", person))
         self._ctl("add_user", "carla", "--email", "carla@example.com")
         self._ctl("assign_role", "carla", "--role", "readonly")
         tokens = {
@@ -142,7 +156,7 @@ class UsedServer:
         }
         for name, wanted in tokens.items():
             asked = {"username": name, "password": PASSWORD, **wanted}
-            self.secrets["tokens"][name] = self._done(self.admin.post("auth/token", asked))["token"]
+            self.secrets["tokens"][name] = done(self.admin.post("auth/token", asked))["token"]
         self.otto = self._client("otto")
         self.secrets["session"] = dict(self.otto.cookies)
 
@@ -166,7 +180,7 @@ class UsedServer:
         )
         for flag in flags:
             self._carried_out(self.otto.post(self._in("flag"), flag))
-        self._wait(
+        wait(
             "the flag is a health check",
             lambda: (
                 "OSDMAP_FLAGS"
@@ -183,14 +197,14 @@ class UsedServer:
             {"graph": "osd_latency", "fsid": self.fsid, "object": "0"},
         ]
         board = {"name": "Morning", "graphs": graphs, "from": "-1h", "shared": True}
-        self._done(self.otto.post("metrics/board", board))
+        done(self.otto.post("metrics/board", board))
         rules = (
             {"name": "Any load", "scope": "host", "measure": "load", "threshold": 0, "lasting": 0},
             {"name": "Slow disk", "scope": "osd", "measure": "latency", "threshold": 0.5},
         )
-        made = [self._done(self.otto.post("alert_rule", rule))["id"] for rule in rules]
+        made = [done(self.otto.post("alert_rule", rule))["id"] for rule in rules]
         mute = {"id": str(made[1]), "ttl": 7 * 86400, "reason": "New disks are coming"}
-        self._done(self.otto.post("alert_mute", mute))
+        done(self.otto.post("alert_mute", mute))
         targets = (
             {
                 "name": "Chat",
@@ -211,7 +225,7 @@ class UsedServer:
         )
         for target in targets:
             # Off: nothing is sent anywhere, neither now nor when a test opens this.
-            self._done(self.admin.post("notification_target", {**target, "enabled": False}))
+            done(self.admin.post("notification_target", {**target, "enabled": False}))
 
     def _write_to_an_image(self) -> str:
         """A program that writes slowly and for ever, so that the graphs have something to show."""
@@ -220,7 +234,7 @@ class UsedServer:
             ["rbd", "create", image, "-s8M"],
             ["rbd", "config", "image", "set", image, "rbd_qos_iops_limit", "10"],
         ):
-            assert self._done(self.admin.post(self._in("cli"), {"command": words}))["status"] == 0
+            assert done(self.admin.post(self._in("cli"), {"command": words}))["status"] == 0
         words = [
             "rbd",
             "bench",
@@ -233,12 +247,12 @@ class UsedServer:
             image,
         ]
         asked = self.otto.post(self._in("async_command"), {"command": words})
-        identifier: str = self._done(asked)["request_id"]
+        identifier: str = done(asked)["request_id"]
         return identifier
 
     def _fail(self) -> None:
         words = ["ceph", "osd", "no-such-thing"]
-        asked = self._done(self.otto.post(self._in("async_command"), {"command": words}))
+        asked = done(self.otto.post(self._in("async_command"), {"command": words}))
         assert self._completed(asked["request_id"])["error"]
 
     # -- ways to say it --------------------------------------------------------------------------
@@ -252,7 +266,7 @@ class UsedServer:
         return f"cluster/{self.fsid}/{path}"
 
     def _carried_out(self, reply: ApiResponse) -> None:
-        request = self._completed(self._done(reply)["request_id"])
+        request = self._completed(done(reply)["request_id"])
         assert not request["error"], request
 
     def _completed(self, identifier: str) -> dict[str, Any]:
@@ -260,7 +274,7 @@ class UsedServer:
             row: dict[str, Any] = self.admin.get(f"request/{identifier}").json()
             return row if row["state"] == "complete" else None
 
-        found = self._wait(f"request {identifier} ends", completed)
+        found = wait(f"request {identifier} ends", completed)
         assert found is not None
         return found
 
@@ -272,20 +286,6 @@ class UsedServer:
             if identifier in file.name
         ]
         return any(json.loads(file.read_text())["state"] == "finished" for file in files)
-
-    @staticmethod
-    def _done(reply: ApiResponse) -> Any:
-        assert reply.status_code < 300, reply
-        return reply.json()
-
-    @staticmethod
-    def _wait(what: str, condition: Callable[[], T]) -> T:
-        deadline = time.monotonic() + LONGEST_WAIT
-        print(time.strftime("%H:%M:%S"), what, flush=True)
-        while not (value := condition()):
-            assert time.monotonic() < deadline, f"not within {LONGEST_WAIT} s: {what}"
-            time.sleep(0.3)
-        return value
 
     def _demo(self, command: str, *options: Any) -> None:
         argv = [self.python, "-m", "calamari_demo", command, "--dir", self.directory, *options]

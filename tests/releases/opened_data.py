@@ -1,0 +1,93 @@
+"""What a release has stored, opened by today's processes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from calamari_demo.api_client import ApiClient
+from tests.fixtures.ceph import WEB_OFFSET
+from tests.integration.private_postgres import PrivatePostgres
+
+from .data import unpack
+from .database_text import load_into_postgresql, moved
+from .opened_server import OpenedServer
+from .released import json_of, releases_with
+from .whisper_time import COARSEST_STEP, move
+
+
+class Opened:
+    """A release's data, moved to the present, with today's processes on them."""
+
+    def __init__(self, data: Path, directory: Path, port: int) -> None:
+        self.release = data.parent
+        self.data = data
+        self.facts = json_of(self.data / "credentials.json")
+        age = datetime.now(UTC) - datetime.fromisoformat(self.facts["made_at"])
+        self._later = age // timedelta(seconds=COARSEST_STEP) * COARSEST_STEP
+        self.server = OpenedServer(directory, port)
+        self._clients: dict[str, ApiClient] = {}
+
+    def unpack(self, postgres: PrivatePostgres | None) -> None:
+        rows = self.at_present("rows.jsonl")
+        unpack(self.data, self.server.directory, rows)
+        for file in self.server.directory.rglob("*.wsp"):
+            move(file, self._later)
+        if postgres is not None:
+            (self.server.directory / "state/calamari.db").unlink()
+            load_into_postgresql(self.release / "data", rows, postgres.url)
+        self.server.settle(postgres and postgres.url)
+
+    def at_present(self, name: str) -> str:
+        return moved((self.data / name).read_text(), timedelta(seconds=self._later))
+
+    def login(self, name: str) -> ApiClient:
+        """With the password of then; the work of checking it is done once."""
+        if name not in self._clients:
+            self._clients[name] = self.server.login(name, self.facts["password"])
+        return self._clients[name]
+
+    def with_token(self, name: str) -> ApiClient:
+        return TokenClient(self.server.url, self.facts["tokens"][name])
+
+
+class TokenClient(ApiClient):
+    """A program that has kept its token."""
+
+    def __init__(self, url: str, token: str) -> None:
+        super().__init__(url)
+        self._token = token
+
+    def session_headers(self) -> dict[str, str]:
+        return {"Accept": "application/json", "Authorization": f"Token {self._token}"}
+
+
+def cases(part: str) -> Iterator[Any]:
+    """`data/` or `managed/` of each release, in each database. `make test` takes the oldest release
+    that has it, since that passes all migrations."""
+    for number, release in enumerate(releases_with(part)):
+        marks = [pytest.mark.slow, *([pytest.mark.long] if number else [])]
+        for database in ("sqlite", "postgresql"):
+            name = f"{release.name}-{database}"
+            yield pytest.param((release / part, database), id=name, marks=marks)
+
+
+@contextmanager
+def running(data: Path, database: str, directory: Path, port_band: int) -> Iterator[Opened]:
+    postgres = PrivatePostgres(port_band + WEB_OFFSET + 40) if database == "postgresql" else None
+    opened = Opened(data, directory, port_band + WEB_OFFSET + 41)
+    try:
+        if postgres is not None:
+            postgres.start()
+            postgres.create_database()
+        opened.unpack(postgres)
+        with opened.server.running():
+            yield opened
+    finally:
+        if postgres is not None:
+            postgres.destroy()
