@@ -127,7 +127,7 @@ def install(host: Host, types: TypeNames, version: Version | None = None) -> dic
         complete = needed <= set(as_debian_calls_them(there))
         if not complete or version is None or set(of_ceph.values()) != {version}:
             with _nothing_enabled():
-                (_apt if shutil.which("apt-get") else _dnf)(types, version)
+                (_apt if shutil.which("apt-get") else _dnf)(types, version, there)
     return {"packages": installed(host.settings)}
 
 
@@ -159,9 +159,9 @@ def in_sources(names: Sequence[str], strict: bool = False) -> dict[str, set[str]
     return offered
 
 
-def _apt(types: Sequence[str], version: str | None) -> None:
+def _apt(types: Sequence[str], version: str | None, there: dict[str, str]) -> None:
     offered = in_sources(names_of(types))
-    _require_offered(types, offered, version)
+    _require_offered(types, offered, version, there)
     names = ["--no-install-recommends", *(name for name in names_of(types) if name in offered)]
     with _pinned(version) as pinned, _no_services():
         if any(Path("/var/lib/dpkg/updates").glob("*")):  # interrupted: apt refuses until then
@@ -185,9 +185,9 @@ def _apt_get(*words: str) -> None:
         time.sleep(2)
 
 
-def _dnf(types: Sequence[str], version: str | None) -> None:
+def _dnf(types: Sequence[str], version: str | None, there: dict[str, str]) -> None:
     offered = in_sources(names_of(types))
-    _require_offered(types, offered, version)
+    _require_offered(types, offered, version, there)
     names = [
         f"{name}-{version}" if version in offered[name] else name
         for name in names_of(types)
@@ -197,12 +197,14 @@ def _dnf(types: Sequence[str], version: str | None) -> None:
 
 
 def _require_offered(
-    types: Sequence[str], offered: dict[str, set[str]], version: str | None
+    types: Sequence[str], offered: dict[str, set[str]], version: str | None, there: dict[str, str]
 ) -> None:
-    """Raises AgentError (`package_missing`)."""
+    """What is `there` as it is needed does not have to be. Raises AgentError (`package_missing`)."""
     for name in names_of(types, some=False):
         has = offered.get(name, set())
         wanted = version if is_of_ceph(name) else None
+        if name in there and wanted in (None, there[name]):
+            continue
         if not has or (wanted and wanted not in has):
             raise refusal(
                 "package_missing",

@@ -24,7 +24,8 @@ APT_GET = """\
 case " $* " in *" update "*) exec {real} "$@";; esac
 for word; do case "$word" in Dir::Etc::preferences=*) grep Pin: "${{word#*=}}" >>{pins};; esac; done
 """
-NAMES = ("ceph-base", "ceph-common", "ceph-mon", "ceph-mds")
+NAMES = ("ceph-base", "ceph-common", "ceph-mon", "ceph-mds", "ceph-osd")
+STATUS = "Status: install ok installed\nMaintainer: nobody\nDescription: Ceph\n"
 
 
 class Apt:
@@ -46,8 +47,7 @@ class Apt:
 
     def has(self, installed: str | None, *offered: str, but: str = "") -> None:
         """A monitor's packages in one version. `but`: a package that the newest offer lacks."""
-        status = "Status: install ok installed\nMaintainer: nobody\nDescription: Ceph\n"
-        rows = [_entry(name, installed, status) for name in NAMES[:3] if installed]
+        rows = [_entry(name, installed, STATUS) for name in NAMES[:3] if installed]
         (self.root / "var/lib/dpkg/status").write_text("\n".join(rows))
         pairs = [(name, it) for name in NAMES for it in offered if (name, it) != (but, offered[-1])]
         rows = [_entry(name, version, "Filename: none.deb\nSize: 1\n") for name, version in pairs]
@@ -132,3 +132,13 @@ def test_an_upgrade_takes_only_the_version_that_it_asks_for(host: Host, apt: Apt
     with pytest.raises(AgentError) as caught:
         sources.install(host, ["mds"], "16.2.11")
     assert caught.value.problem["code"] == "package_missing"
+
+
+def test_sources_with_nothing_but_ceph_do_for_a_host_that_has_the_rest(
+    host: Host, apt: Apt
+) -> None:
+    apt.has(None, "18.2.7")
+    rest = [name for name in packages.names_of(["osd"]) if not packages.is_of_ceph(name)]
+    (apt.root / "var/lib/dpkg/status").write_text("\n".join(_entry(it, "2", STATUS) for it in rest))
+    sources.install(host, ["osd"], "18.2.7")
+    assert apt.pins.read_text() == "Pin: version 18.2.7*\n"
