@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from ..errors import Conflict
 from ..orchestrator import versions
+from ..orchestrator.actions import hosts
 from ..orchestrator.outlook import outlook
 from ..orchestrator.reconciler import decide
 from ..orchestrator.steps import locations
@@ -21,11 +22,19 @@ if TYPE_CHECKING:
 
 
 def adopt(manager: Manager, name: str, fsid: str, caller: Caller) -> tuple[Declaration, list[str]]:
-    """Declare the cluster as it is; returns also what does not fit. Raises NotFound, Conflict."""
+    """Declare the cluster as it is; returns also what does not fit. Raises NotFound, Conflict,
+    NoReply."""
     manager.cluster(fsid).require_contact()
     if manager.declared.versions(name):
         raise Conflict(f"A cluster is declared as {name} already")
-    managed = {report.hostname for report in manager.hosts.reports().values() if report.manage}
+    managed = {
+        server.hostname
+        for server in manager.servers.servers(fsid)
+        if server.manage
+        and server.minion_id
+        # One that has just been admitted is asked: what would be done there follows from its report
+        and (server.late or hosts.is_managed(manager, server.minion_id))
+    }
     seen = with_watched(manager.orchestrator.look(fsid), manager.servers)
     document, notes = document_of(seen, managed)
     follower = manager.declared.draft(name, document, caller)

@@ -72,6 +72,16 @@ def test_the_flag_stays_until_the_osd_is_up(returning: Model) -> None:
     assert (returning.flags, returning.hosts["n4"].wanted.stopped) == ({"n4": []}, [])
 
 
+def test_a_daemon_that_somebody_stops_meanwhile_is_not_started_again(returning: Model) -> None:
+    host = returning.hosts["n4"]
+    returning._stop(host, {"name": f"osd.{osd_of(returning)}"})
+    assert returning.settle() == []
+    returning.osds[osd_of(returning)]["in"] = False
+    returning.settle()
+    assert not [name for name in returning.cluster.noted if name.startswith("started")]
+    assert host.wanted.stopped == []
+
+
 def test_a_map_from_before_the_osd_stopped_does_not_end_it(model: Model) -> None:
     host = enter(model)
     model.settle()

@@ -44,7 +44,15 @@ def _enter(world: World, host: HostNow, names: list[str]) -> Iterator[Finding]:
 def _exit(world: World, host: HostNow, names: list[str]) -> Iterator[Finding]:
     if not host.online:
         return
-    down = [name for name in reversed(names) if _state(world, host, name) == "stopped"]
+    # Waiting for one OSD can take days: what somebody stops meanwhile is not started again
+    started = [
+        _started(host, name) for name in names if _started(host, name) in world.cluster.noted
+    ]
+    down = [
+        name
+        for name in reversed(names)
+        if _state(world, host, name) == "stopped" and _started(host, name) not in started
+    ]
     starts = [_do(world, host, "start", name) for name in down]
     yield from starts
     osd_map = world.osd_map
@@ -68,6 +76,7 @@ def _exit(world: World, host: HostNow, names: list[str]) -> Iterator[Finding]:
     )
     if not (is_under_way or is_starting or (has_osds and not world.current)):
         yield Fulfilled(host.wanted)
+        yield from map(Fulfilled, started)
 
 
 def _osds_not_back(
@@ -124,7 +133,13 @@ def _flag(world: World, host: HostNow, place: Place, wanted: bool) -> Step:
 def _do(world: World, host: HostNow, verb: str, name: str) -> Step:
     headline = f"{'Stopping' if verb == 'stop' else 'Starting'} {name} on {host.name}"
     key = f"{verb} {host.name} {name}"
-    return on_host(world, host, verb, {"name": name}, headline, key=key, about=name)
+    step = on_host(world, host, verb, {"name": name}, headline, key=key, about=name)
+    return step.noting(_started(host, name), "yes" if verb == "start" else None)
+
+
+def _started(host: HostNow, name: str) -> str:
+    """Noted of a daemon from its start until the end of the maintenance."""
+    return f"started {host.name} {name}"
 
 
 def _rank(name: str) -> int:
