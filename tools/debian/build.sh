@@ -1,11 +1,10 @@
 #!/bin/bash
-# Run by packages.sh in a throwaway root. Both environments are made where they will run, since they
-# cannot be moved; then they are packed. The argument is the packages' revision.
+# Run by packages.sh in a throwaway root that has the environments of environments.sh, and packs them with
+# Calamari's code. The argument is the packages' revision.
 set -euo pipefail
 [ -e /etc/dpkg/dpkg.cfg.d/throwaway ] || { echo "this takes /opt/calamari apart: use make packages" >&2; exit 2; }
 cd /opt/calamari
-[ -z "${PIP_INDEX_URL:-}" ] || export UV_DEFAULT_INDEX=$PIP_INDEX_URL
-tools/install.sh package
+.venv/bin/python tools/link_packages.py package
 say() { .venv/bin/python -c "$1"; }
 . /etc/os-release
 version=$(say 'import cthulhu; print(cthulhu.__version__.replace(".dev", "~dev"))')-$1+deb$VERSION_ID
@@ -28,11 +27,6 @@ pack() {
 
 begin calamari-agent
 agent=/opt/calamari-agent
-# It sees the distribution's librados
-/usr/bin/python3 -m venv --without-pip --system-site-packages $agent
-mapfile -t names < <(cd webapp/calamari_web/bootstrap && /usr/bin/python3 -c 'import needs; print(*needs.MINION_PACKAGES, sep="\n")')
-.venv/bin/uv pip install --quiet --python $agent --system-certs --no-deps --compile-bytecode --link-mode copy \
-  -c requirements/run.txt salt "${names[@]}"
 say "import runpy; print(runpy.run_path('webapp/calamari_web/bootstrap/minion.py')['UNIT'].format(environment='$agent'))" |
   sed 1d >"$stage/usr/lib/systemd/system/salt-minion.service"
 cp minion/lean_salt_minion.py $agent/bin/salt-minion-lean
