@@ -58,6 +58,7 @@ def test_they_serve_keep_their_data_and_leave_nothing(suite, number, new_path, t
         assert host.run("tail -1 /etc/calamari/calamari.conf") == "# mine\n"
 
         host.stop(*SERVER, "salt-minion")
+        host.run("rm /etc/salt/minion.d/test.conf")  # a purge keeps the administrator's files
         host.online("apt-get -y purge calamari-server calamari-agent")
         left = host.run(
             "find / -xdev -name '*calamari*' -o -name 'salt*' -o -nouser; getent passwd calamari || true"
