@@ -5,12 +5,15 @@ from __future__ import annotations
 import argparse
 import os
 import signal
+from contextlib import ExitStack
 from pathlib import Path
 
 from calamari_demo import reaper
+from tests.systemd import cgroups
 
 from .guest import Guest
 from .network import Network
+from .server import Server
 
 
 def parser() -> argparse.ArgumentParser:
@@ -20,7 +23,11 @@ def parser() -> argparse.ArgumentParser:
     up = commands.add_parser("up", help="start a guest; all of it goes when this command ends")
     up.add_argument("--debian", default="bookworm", choices=("bookworm", "trixie"))
     up.add_argument("--no-ceph", action="store_true", help="without Ceph's packages")
-    up.add_argument("--disks", type=int, default=6)
+    up.add_argument("--disks", type=int, default=12)
+    up.add_argument("--server", action="store_true", help="and a server that manages it")
+    on_server = commands.add_parser("server", help="run a command line on the server, or a shell")
+    on_server.add_argument("line", nargs=argparse.REMAINDER)
+    commands.add_parser("sync", help="give server and agent the Python code of this checkout")
     run = commands.add_parser("run", help="run a command line in the guest, or a shell")
     run.add_argument("line", nargs=argparse.REMAINDER)
     copy = commands.add_parser("copy", help="copy a file or directory into a directory there")
@@ -34,14 +41,14 @@ def parser() -> argparse.ArgumentParser:
 
 def up(network: Network, given: argparse.Namespace) -> None:
     network.directory.mkdir()
-    guard = reaper.guard(network.directory)
-    try:
+    with reaper.guard(network.directory), ExitStack() as stack:
         guest = Guest(network.start()).create(given.debian, ceph=not given.no_ceph)
         guest.boot(range(1, given.disks + 1))
+        if given.server:
+            cgroup = stack.enter_context(cgroups.subtree())
+            Server(network).start(given.debian, cgroup).add_host(guest)
         print(f"Ready. To end it: Ctrl-C, or kill {os.getpid()}", flush=True)
         signal.pause()
-    finally:
-        guard.communicate()
 
 
 def main() -> None:
@@ -50,8 +57,11 @@ def main() -> None:
     guest = Guest(network)
     if given.command == "up":
         up(network, given)
-    elif given.command == "run":
-        os.execvp(guest.ssh[0], [*guest.ssh, *given.line])
+    elif given.command in ("run", "server"):
+        ssh = (guest if given.command == "run" else Server(network)).ssh
+        os.execvp(ssh[0], [*ssh, *given.line])
+    elif given.command == "sync":
+        Server(network).take_sources()
     elif given.command == "copy":
         print(guest.copy_in(given.source.resolve(), given.target))
     elif given.command == "reboot":

@@ -78,7 +78,8 @@ class Guest(Machine):
             f"vec0:transport=tap,ifname=tap{self.number},mac={mac},gro=1",
             f"ip={self.address}:::255.255.255.0::vec0:none",
             f"systemd.hostname={self.name}",
-            *("con=null", "con0=null,fd:1", "ssl=null"),
+            # udev would spend most of the boot on 512 terminals
+            *("pty.legacy_count=0", "con=null", "con0=null,fd:1", "ssl=null"),
         ]
 
     def shut_down(self) -> None:

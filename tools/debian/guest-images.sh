@@ -29,7 +29,7 @@ install_there() { in_root apt-get -qq -y install --no-install-recommends -o Dpkg
 
 install_here() {
   local missing=() package
-  for package in e2fsprogs iproute2 openssh-client apt-utils; do
+  for package in e2fsprogs iproute2 openssh-client apt-utils systemd-container; do
     [ "$(dpkg-query -W -f '${db:Status-Status}' $package 2>/dev/null)" = installed ] || missing+=("$package")
   done
   [ ${#missing[@]} = 0 ] || { apt-get update -qq && apt-get install -qq -y --no-install-recommends "${missing[@]}"; }
