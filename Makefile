@@ -29,6 +29,7 @@ help:
 	@echo "make test-long  what takes long: stories, crashes, hundreds of hosts, thousands of generated calls (hours)"
 	@echo "make release-set NAME=2.1.0  what a release promises, for the tests of later ones"
 	@echo "make test-newer-ceph  the tests on real daemons against Ceph 18 and 20"
+	@echo "make test-guests  the packages on Debian 12 and 13, in guests with LVM and encryption (DEBIANS=trixie: one)"
 	@echo "make wheel      build/calamari-*.whl, with the pages and Graphite in it"
 	@echo "make packages   build/*.deb: server and agent for Debian 12 and 13"
 	@echo "make bench      measure against the peers, write bench/results/"
@@ -76,9 +77,10 @@ test-fast: install-test
 	@$(PYTHON) -m pytest -n auto -m "not slow and not thorough and not long" $(ARGS)
 
 test-long: install-test
-	@$(PYTHON) -m pytest -m long --ignore=tests/long -n $(WORKERS) --dist loadfile $(ARGS)
+	@$(PYTHON) -m pytest -m long --ignore=tests/long --ignore=tests/guests -n $(WORKERS) --dist loadfile $(ARGS)
 	@$(PYTHON) -m pytest -m long tests/long $(ARGS)
 	@$(MAKE) --no-print-directory test-newer-ceph
+	@$(MAKE) --no-print-directory test-guests
 
 # What `make test` runs on real daemons, against Ceph 18 (trixie) and 20 (forky). The hosts of
 # tests/hosts take Ceph from the machine's packages.
@@ -94,6 +96,10 @@ DEBIANS ?= bookworm trixie
 .PHONY: packages
 packages: install
 	@tools/debian/packages.sh build $(DEBIANS)
+
+.PHONY: test-guests
+test-guests: install-test
+	@DEBIANS='$(DEBIANS)' $(PYTHON) -m pytest -m long tests/guests $(ARGS)
 
 .PHONY: wheel
 wheel: install
