@@ -137,9 +137,7 @@ def n1(rack: Rack) -> Iterator[RackHost]:
     names = daemons(host)
     for name in sorted(names, key=lambda name: name.startswith("mon.")):
         call(host, "remove", fsid=FSID, name=name, last=name.startswith("mon."))
-    call(host, "zap", path=host.disks[0])
-    call(host, "leave", fsid=FSID)
-    host.run("rm", "-r", f"/var/lib/ceph/{FSID}", f"/var/log/ceph/{FSID}")
+    call(host, "erase", fsid=FSID, disks=True)
 
 
 def test_a_new_cluster_becomes_healthy_and_serves(n1: RackHost) -> None:
@@ -301,7 +299,7 @@ def test_a_replacement_that_fails_on_lvm_leaves_number_place_and_disk_as_they_we
     before = place()
     replacement = {**osd, "uuid": str(uuid.uuid4()), "id": 1}
     answer = ask(n1, "create_osd", **replacement, method="lvm", slots=slots)
-    assert "lvm prepare" in answer["error_status"], answer["error_status"]
+    assert "cannot be activated" in answer["error_status"], answer["error_status"]
     assert place() == before
     assert not n1.run("pvs", "--options", "pv_name,vg_name,lv_name").stdout
     assert call(n1, "create_osd", **replacement) == {"id": 1}
@@ -314,7 +312,7 @@ def test_a_failure_on_a_shared_disk_spares_the_other_volumes(
     group = f"ceph-{uuid.uuid4()}"
     n1.run("vgcreate", group, osd["data"])
     n1.run("lvcreate", "--extents", "50%VG", "--name", "other", group)
-    assert "lvm prepare" in ask(n1, "create_osd", **osd, slots=2)["error_status"]
+    assert "cannot be activated" in ask(n1, "create_osd", **osd, slots=2)["error_status"]
     assert n1.run("lvs", "--noheadings", "--options", "lv_name").stdout.split() == ["other"]
 
 

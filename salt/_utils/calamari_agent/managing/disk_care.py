@@ -2,15 +2,20 @@
 
 from __future__ import annotations
 
+import contextlib
 import errno
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from . import disks, inventory, lvm, tools
+from ..problems import AgentError, CommandError
+from . import inventory, osd_ids, tools
 from .host import Host
-from .inputs import Device, Light, Switch, Uuid
+from .inputs import Device, Light, Switch, Text, Uuid
 from .refusals import refusal
 from .site import all_daemons
+from .storage import guard, model, scan, writes
+from .storage.guard import Target
 
 SCSI_HOSTS = Path("/sys/class/scsi_host")
 PATTERNS = {"ident": ("locate", "locate_off"), "fault": ("failure", "normal")}
@@ -18,63 +23,92 @@ PATTERNS = {"ident": ("locate", "locate_off"), "fault": ("failure", "normal")}
 Done = dict[str, Any]
 
 
-def zap(host: Host, path: Device, uuid: Uuid | None = None) -> Done:
-    """Wipe a disk that an OSD had, so that it can be used again. An empty disk is no error.
+def zap(host: Host, path: Device, uuid: Uuid | None = None, identity: Text | None = None) -> Done:
+    """Wipe the OSDs on a device, so that it can be used again. An empty device is no error.
 
-    `uuid` is that of the OSD which the caller expects there: names of disks change. Without it only an
-    OSD of a cluster that this host knows is wiped. Anything but OSDs is left alone.
+    With `uuid` only that OSD's parts are wiped, and all else stays. Without it the device must hold
+    nothing but OSDs, of clusters that this host knows. `identity` is the device's in the report.
     """
-    settings = host.settings
-    with host.alone("disks"):
-        disk = disks.require_ours(settings, path)
-        label = disks.label_of(disk)
-        if label is None:
-            held = lvm.osds_on(settings, disk)
-        else:
-            held = {label["osd_uuid"]: label.get("ceph_fsid", "")}
-        if not held:
-            disks.refuse_content(disk)
-            return {}
-        for osd, fsid in held.items():
-            _require_wiped(host, path, osd, fsid, uuid)
-        if label is not None and disks.is_in_use(disk):
-            raise disks.busy(path, f"{disks.in_words(label)} runs")
-        words = ["ceph-volume", "lvm", "zap", "--destroy", disk]
-        tools.run(*words, limit=600, more=disks.ceph_volume_environment(settings))
-        inventory.outdate(settings)
+    settings, target = host.settings, Target(path, identity)
+    with inventory.changing(host):
+        storage = scan.look(settings, path, identity)
+        device = guard.resolve(storage, target)
+        held = {each.osd.uuid: each.osd for each in device.contents if each.osd}
+        if uuid is not None and held and uuid not in held and identity is None:
+            raise guard.changed(f"{path} does not hold the OSD {uuid}, but {', '.join(held)}")
+        if uuid is None:
+            for osd in held.values():
+                _require_losable(host, path, osd, confirmed=False)
+        if uuid is None or not held:
+            guard.admit(device, held)
+        for each in held if uuid is None else {uuid} & held.keys():
+            wipe_osd(host, each, storage.parts_of(each, device))
+        writes.remove_group(settings, Target.of(device))
     return {}
 
 
-def _require_wiped(host: Host, path: str, osd: str, fsid: str, expected: str | None) -> None:
-    """Raises AgentError unless this OSD may be lost."""
-    if expected is not None and expected != osd:
-        raise refusal(
-            "disk_changed",
-            f"{path} does not hold the OSD {expected}, but {osd}",
-            "Names of disks change when a host boots: look at its disks again",
-            errno.ESTALE,
-        )
+def wipe_osd(host: Host, uuid: str, parts: Sequence[model.Device]) -> None:
+    """Erase devices of an OSD that its cluster no longer has. Raises AgentError."""
+    for part in parts[:1]:
+        assert part.osd is not None
+        _require_losable(host, part.path, part.osd, confirmed=True)
+    writes.wipe(host.settings, uuid, parts)
+
+
+def _require_losable(host: Host, path: str, osd: model.OsdPart, confirmed: bool) -> None:
+    """Raises AgentError unless the monitors say now that this OSD is gone. Of a cluster that the host
+    cannot ask, the caller must have named it (`confirmed`)."""
     for daemon in all_daemons(host):
-        if daemon.options.get("uuid") == osd:
+        if daemon.options.get("uuid") == osd.uuid:
             raise refusal(
                 "disk_in_use",
                 f"{path} belongs to {daemon.name}, which is on this host",
                 f"Remove {daemon.name} first",
                 errno.EBUSY,
             )
-    known = {conf.fsid for conf in host.confs()}
-    if expected is None and fsid not in known:
+    known = {conf.fsid for conf in host.confs() if conf.fsid}
+    if osd.fsid not in known and not confirmed:
         raise refusal(
             "disk_has_osd",
-            f"{path} holds the OSD {osd} of cluster {fsid or 'unknown'}, which this host does not know",
-            f"If nobody needs its data, ask again with uuid {osd}",
+            f"{path} holds {osd}, and this host does not know its cluster",
+            f"If nobody needs its data, ask again with uuid {osd.uuid}",
             errno.EEXIST,
         )
+    # The label of a DB or WAL does not name its cluster
+    for fsid in sorted(known & {osd.fsid} if osd.fsid else known):
+        try:
+            with host.connect(fsid) as client:
+                found = osd_ids.find(client, osd.uuid)
+        except (AgentError, CommandError) as error:
+            raise refusal(
+                "disk_has_osd",
+                f"{path} holds {osd}, and cluster {fsid} cannot be asked whether it needs it: {error}",
+                "Ask again when its monitors answer. If that cluster is gone for good, remove its "
+                f"ceph.conf from {host.places.etc} first",
+                errno.EEXIST,
+            ) from error
+        if found is not None and "destroyed" not in found["state"]:
+            raise refusal(
+                "disk_has_osd",
+                f"{path} holds {osd}, which is in the cluster's map",
+                f"Remove osd.{found['osd']} first",
+                errno.EEXIST,
+            )
+
+
+def close_mappings(host: Host, uuid: str) -> None:
+    """dm-crypt forgets the key of an OSD that is removed, also where its disk is dead or pulled. The
+    kernel refuses a mapping that is in use; wiping the disk then says by whom."""
+    for layout in inventory.known(host.settings).layouts:
+        for path in layout.get("mappings", ()) if layout["uuid"] == uuid else ():
+            with contextlib.suppress(AgentError):
+                tools.run("cryptsetup", "close", path)
 
 
 def light(host: Host, path: Device, light: Light, on: Switch) -> Done:
     """Switch the light of a disk's slot that identifies it (`ident`), or marks it as broken (`fault`)."""
-    tools.run(*light_command(disks.require_known(host.settings, path), light, on))
+    device = guard.find(host.settings, Target(path))
+    tools.run(*light_command(device.node, light, on))
     return {}
 
 
@@ -86,7 +120,8 @@ def light_command(path: str, light: str, on: bool) -> list[str]:
 
 def rescan(host: Host) -> Done:
     """Have the kernel look for new disks: `{"found": [path]}`."""
-    before = set(disks.find(host.settings))
-    for adapter in sorted(SCSI_HOSTS.glob("*/scan")):
-        adapter.write_text("- - -")
-    return {"found": sorted(set(disks.find(host.settings)) - before)}
+    with inventory.changing(host):
+        before = {disk.path for disk in scan.look(host.settings).disks}
+        for adapter in sorted(SCSI_HOSTS.glob("*/scan")):
+            adapter.write_text("- - -")
+        return {"found": sorted({disk.path for disk in scan.look(host.settings).disks} - before)}

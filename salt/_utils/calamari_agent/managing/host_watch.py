@@ -24,7 +24,7 @@ DISKS = 2.0
 
 class HostWatch:
     """Looks after this host's daemons and disks. `look` is called every half second, and costs next to
-    nothing as long as nothing changes; ceph-volume works in a thread of its own."""
+    nothing as long as nothing changes; the disks are read in a thread of its own."""
 
     def __init__(self, settings: Settings, send: Callable[[str, dict[str, Any]], None]) -> None:
         self._host = Host.of(settings)
@@ -64,7 +64,7 @@ class HostWatch:
         if self._inventory is not None and self._inventory.is_alive():
             return
         settings = self._host.settings
-        if inventory.is_outdated(settings):
+        if inventory.is_outdated(settings) and not inventory.is_changing(settings):
             self._inventory = threading.Thread(
                 target=inventory.refresh, args=[settings], name="inventory", daemon=True
             )

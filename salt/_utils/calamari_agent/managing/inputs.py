@@ -125,7 +125,7 @@ RULES: Mapping[str, Callable[[Any], str]] = {
     "TypeName": lambda value: "" if value in TYPES else f"must be one of {', '.join(TYPES)}",
     "TypeNames": _type_names,
     "Monitors": _matches(r"[][0-9a-zA-Z:.,/ -]+", "must be as mon_host in ceph.conf"),
-    "Device": _matches(r"/dev/[\w@:.+/-]+", "must be the path of a device"),
+    "Device": _matches(r"/dev/[^\x00-\x20]+", "must be the path of a device"),
     "Light": lambda value: "" if value in ("ident", "fault") else "must be ident or fault",
     "Number": _is((int, float), "must be a number"),
     "Switch": _is(bool, "must be true or false"),

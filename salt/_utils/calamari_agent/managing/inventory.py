@@ -1,34 +1,53 @@
-"""The disks of a host as `ceph-volume inventory` describes them.
+"""The disks in a host's report: the storage model, in the words of `ceph-volume inventory` and more.
 
-That takes seconds, so what it said is kept, and asked for again when the block devices are others than
-then, or when one of our functions has changed a disk (`is_outdated`). Which OSD a disk holds is known at
-once: it is read from the disks' labels.
+A scan reads every disk, so its result is kept, and renewed when the devices have changed. The inventory
+only informs: no command that overwrites a device relies on it.
 """
 
 from __future__ import annotations
 
+import dataclasses
+import fcntl
 import json
+import re
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
 from .. import programs
+from ..problems import AgentError
 from ..settings import Settings
-from . import disks
-from .standalone.start_osd import read_label
+from . import osd_layouts
+from .host import Host
+from .storage import guard, scan
+from .storage.model import Content, Device
 
-LIMIT = 300.0
+FORMAT = 2
+PERIOD = 900.0
+"""Seconds after which the disks are read again anyway: not every write is noticed."""
 RETRY = 60.0
-"""Seconds after which ceph-volume is tried again when it has failed."""
-Device = dict[str, Any]
+"""The same after a scan that has failed."""
+SMALLEST = 5 * 1024**3
+REASONS = {
+    "osd": "Has BlueStore device label", "osd_group": "LVM detected", "lvm": "LVM detected",
+    "volume": "LVM detected", "partition": "Has partitions", "partition_table": "Has partitions",
+    "file_system": "Has a FileSystem", "mounted": "Is mounted", "swap": "Has swap space",
+    "raid": "Is a member of a RAID", "luks": "Is encrypted", "mapping": "Is in use",
+    "unreadable": "Cannot be read", "unknown": "Has unknown data",
+}  # fmt: skip
+"""Kind of content to a reason against the disk; where ceph-volume has one, its words."""
+Described = dict[str, Any]
 
 
 @dataclass(frozen=True)
 class Inventory:
-    """`devices` as ceph-volume writes them, with `osd`. `at`: when it was asked; None: never yet."""
+    """`at`: when the disks were read; None: not since the host has booted."""
 
-    devices: list[Device]
+    devices: list[Described]
+    layouts: list[Described]
     at: float | None
     error: str
 
@@ -36,51 +55,57 @@ class Inventory:
 def known(settings: Settings) -> Inventory:
     """What was found last."""
     kept = _kept(settings)
-    osds = kept.get("osds", {})
-    devices = [_as_it_is(device, osds.get(device["path"])) for device in kept.get("devices", [])]
-    return Inventory(devices, kept.get("at"), kept.get("error", ""))
+    layouts = [layout for layout, _ in kept.get("layouts", {}).values()]
+    if kept.get("fingerprint", [None])[0] != scan.boot_id():  # the names are others now
+        return Inventory([], layouts, None, "")
+    return Inventory(kept["devices"], layouts, kept["at"], kept["error"])
 
 
 def refresh(settings: Settings) -> None:
-    """Ask ceph-volume. Its failure is told in the inventory; what was known before stays."""
-    _marker(settings).unlink(missing_ok=True)
-    signature = _signature(settings)
-    found = disks.find(settings)
-    kept: dict[str, Any] = {"at": time.time(), "signature": signature, "devices": [], "error": ""}
-    if found:
-        done = programs.run(
-            ["ceph-volume", "inventory", "--format", "json"],
-            limit=LIMIT,
-            dies_with_us=True,
-            more=disks.ceph_volume_environment(settings),
-        )
+    """Read the disks. A failure is told in the inventory, and no disk is available then."""
+    with (settings.make_state_dir() / "disks.lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)  # an older scan must not be written over a newer one
+        layouts = _kept(settings).get("layouts", {})
+        kept = {"format": FORMAT, "at": time.time(), "fingerprint": scan.fingerprint(settings)}
         try:
-            devices = json.loads(done["out"].strip().splitlines()[-1])
-            kept["devices"] = [
-                device for device in devices if disks.kernel_name(device["path"]) in found
-            ]
-        except (ValueError, IndexError):
-            said = done["err"].strip().splitlines()[-1:] or [f"exit status {done['status']}"]
-            kept["error"] = f"`ceph-volume inventory` failed: {said[0]}"
-            kept["devices"] = _kept(settings).get("devices", [])
-    _keep(settings, kept)
+            storage = scan.look(settings)
+            devices, error = [describe(disk) for disk in storage.disks], ""
+            layouts = osd_layouts.update(layouts, storage)
+        except AgentError as failure:
+            unknown = {"available": False, "rejected_reasons": ["Is not known"], "volumes": []}
+            devices = [{**disk, **unknown, "free": 0} for disk in known(settings).devices]
+            error = str(failure)
+        kept |= {"devices": devices, "layouts": layouts, "error": error}
+        programs.replace(place(settings), json.dumps(kept))
 
 
 def is_outdated(settings: Settings) -> bool:
-    """Whether the disks are others than those that ceph-volume saw, or it is time to try it again. Costs
-    no program."""
+    """Whether it is time for `refresh`. Costs no program."""
     kept = _kept(settings)
-    if kept.get("error") and time.time() - kept["at"] > RETRY:
+    if kept.get("fingerprint") != scan.fingerprint(settings):
         return True
-    return _marker(settings).exists() or bool(kept.get("signature") != _signature(settings))
+    return not 0 <= time.time() - kept["at"] < (RETRY if kept["error"] else PERIOD)
 
 
-def outdate(settings: Settings) -> None:
-    """What is on a disk has changed: which OSD it holds is told at once, all else soon."""
-    _marker(settings).touch()
-    kept = _kept(settings)
-    if kept:
-        _keep(settings, kept)
+@contextmanager
+def changing(host: Host) -> Iterator[None]:
+    """Nobody else changes disks meanwhile; afterwards the report tells of them as they are, also of
+    what has led to a refusal."""
+    with host.alone("disks"):
+        try:
+            yield
+        finally:
+            refresh(host.settings)
+
+
+def is_changing(settings: Settings) -> bool:
+    """Whether a function is within `changing`, and will renew the inventory at its end."""
+    try:
+        with (settings.state_dir / "locks" / "disks").open() as lock:
+            fcntl.flock(lock, fcntl.LOCK_SH | fcntl.LOCK_NB)
+    except OSError as error:
+        return isinstance(error, BlockingIOError)
+    return False
 
 
 def place(settings: Settings) -> Path:
@@ -88,49 +113,132 @@ def place(settings: Settings) -> Path:
     return settings.make_state_dir() / "disks.json"
 
 
-def _marker(settings: Settings) -> Path:
-    """A file that is there while the inventory is outdated, though the disks are the same."""
-    return settings.make_state_dir() / "disks_outdated"
-
-
-def _keep(settings: Settings, found: dict[str, Any]) -> None:
-    osds = {device["path"]: _osd_on(device["path"]) for device in found["devices"]}
-    programs.replace(place(settings), json.dumps({**found, "osds": osds}))
-
-
 def _kept(settings: Settings) -> dict[str, Any]:
     try:
         found: dict[str, Any] = json.loads(place(settings).read_text())
-    except FileNotFoundError:
+    except (FileNotFoundError, ValueError):  # a power cut may leave it empty
         return {}
-    return found
+    return found if found.get("format") == FORMAT else {}
 
 
-def _signature(settings: Settings) -> list[Any]:
-    """What changes when a disk comes or goes, is partitioned, mounted or used by LVM."""
-    mounted = {line.split()[0] for line in Path("/proc/self/mounts").read_text().splitlines()}
-    signature = []
-    for path in disks.find(settings):
-        parts = disks.parts(path)
-        uses = [use for use in (path, *parts) if use in mounted]
-        facts = [path, disks.sequence(path), disks.size(path), parts, disks.holders(path), uses]
-        signature.append(facts)
-    return signature
+def describe(device: Device, is_disk: bool = True) -> Described:
+    """A disk, with the partitions and logical volumes on it as `volumes`."""
+    contents = device.contents
+    reasons = _reasons(device, is_disk)
+    volumes = [each for each in (device, *device.children) if each.volume]
+    blocks = [c.osd for c in contents if c.osd and c.osd.role in ("block", "data")]
+    osd = min((each for each in blocks if each.id is not None), key=str, default=None)
+    is_shared = device.group is not None and [c.kind for c in device.own] == ["osd_group"]
+    below = [each for each in dict.fromkeys(device.below()) if is_disk and each is not device]
+    return {
+        "path": device.path,
+        "identity": device.identity,
+        "names": sorted(_names(device) - {device.path}),
+        "device_id": device.device_id if is_disk else "",
+        "sys_api": _kernel_facts(device),
+        "available": not reasons,
+        "rejected_reasons": reasons,
+        "lvs": [_volume(each) for each in volumes],
+        "lsm_data": {},
+        "ceph_device": any(content.osd for content in contents),
+        "osd": osd and {"fsid": osd.fsid, "id": osd.id, "uuid": osd.uuid},
+        "holds": [_content(each) for each in _worth_telling(contents)],
+        "free": device.group.free if device.group and is_shared else 0 if reasons else None,
+        "volumes": [
+            describe(each, is_disk=False)
+            for each in below
+            if not each.is_disposable and not any(above.osd for above in each.above())
+        ],
+    }
 
 
-def _osd_on(path: str) -> dict[str, Any] | None:
-    try:
-        label = read_label(path)
-    except OSError:
-        return None
-    if label is None or "whoami" not in label:
-        return None
-    return {"fsid": label.get("ceph_fsid"), "id": int(label["whoami"]), "uuid": label["osd_uuid"]}
+def _names(device: Device) -> set[str]:
+    paths = device.parents if device.type == "mpath" else ()
+    return device.names.union(*(path.names for path in paths))
 
 
-def _as_it_is(device: Device, osd: dict[str, Any] | None) -> Device:
-    """With its OSD, of which ceph-volume may not have heard yet."""
+def _reasons(device: Device, is_disk: bool) -> list[str]:
+    reasons = [REASONS[content.kind] for content in guard.obstacles(device)]
+    if any(each.ambiguous for each in (device, *device.above())):
+        reasons.append("Cannot be told from another device")
+    if device.facts.get("ro") == "1":
+        reasons.append("read-only")
+    if device.facts.get("ID_BUS") == "usb":
+        reasons.append("id_bus")
+    if device.group and device.group.free < 40 * 1024**2:
+        reasons.append("Insufficient space (<10 extents) on vgs")
+    if is_disk and device.size < SMALLEST:  # a partition for a WAL may be smaller
+        reasons.append("Insufficient space (<5GB)")
+    return list(dict.fromkeys(reasons))
+
+
+def _worth_telling(contents: list[Content]) -> list[Content]:
+    """Without a volume group or partition table whose volumes or partitions are told."""
+    implied = {"osd": "osd_group", "volume": "osd_group", "partition": "partition_table"}
+    left_out = {implied.get(content.kind) for content in contents}
+    return [content for content in contents if content.kind not in left_out]
+
+
+def _content(content: Content) -> Described:
+    osd = dataclasses.asdict(content.osd) if content.osd else None
+    return {"kind": content.kind, "path": content.path, "text": content.text, "osd": osd}
+
+
+def _volume(device: Device) -> Described:
+    volume, osd = device.volume, device.osd
+    assert volume is not None
     if osd is None:
-        return {**device, "osd": None}
-    reasons = device.get("rejected_reasons") or ["Has BlueStore device label"]
-    return {**device, "osd": osd, "available": False, "rejected_reasons": reasons}
+        return {"name": volume.name, "comment": "not used by ceph"}
+    return {
+        "name": volume.name,
+        "osd_id": str(osd.id) if osd.id is not None else "",
+        "osd_fsid": osd.uuid,
+        "cluster_fsid": osd.fsid,
+        "cluster_name": volume.tags.get("ceph.cluster_name", ""),
+        "osdspec_affinity": volume.tags.get("ceph.osdspec_affinity", ""),
+        "type": osd.role,
+        f"{osd.role}_uuid": volume.uuid,
+    }
+
+
+def _kernel_facts(device: Device) -> Described:
+    """`sys_api`. What a partition or mapping does not know of itself is that of its disk."""
+    facts: dict[str, str] = {}
+    for each in (device, *device.above()):
+        facts = {**each.facts, **facts}
+    texts = "removable ro vendor model rev sas_address sas_device_handle support_discard rotational"
+    scheduler = re.search(r"\[(.*)\]", facts.get("scheduler", ""))
+    name = Path(device.node or device.path).name
+    return {
+        **{key: facts.get(key, "") for key in (*texts.split(), "nr_requests")},
+        **_sizes(device, facts),
+        "sectors": 0,
+        "path": device.path,
+        "devname": name,
+        "parent": name,
+        "type": device.type,
+        "device_nodes": ",".join(Path(each.node).name for each in device.parents) or name,
+        "id_bus": facts.get("ID_BUS", ""),
+        "actuators": "",
+        "scheduler_mode": scheduler[1] if scheduler else "",
+        "partitions": {
+            Path(part.node).name: {
+                **_sizes(part, facts),
+                "start": part.facts.get("start", "0"),
+                "sectors": str(part.size // 512),
+                "holders": [Path(each.node).name for each in part.children if each.node],
+            }
+            for part in device.children
+            if part.type == "part"
+        },
+    }
+
+
+def _sizes(device: Device, facts: dict[str, str]) -> Described:
+    power = min(max(device.size.bit_length() - 1, 0) // 10, 5)
+    unit = ("B", "KB", "MB", "GB", "TB", "PB")[power]
+    return {
+        "size": float(device.size),
+        "human_readable_size": f"{device.size / 1024**power:.2f} {unit}",
+        "sectorsize": facts.get("sectorsize", "512"),
+    }

@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import Any
 
 from ..problems import AgentError, CommandError
-from . import cluster_rules, files, firewalld, keys, packaged
+from . import cluster_rules, disk_care, files, firewalld, keys, packaged
 from .daemon_type import DaemonType
 from .host import Host
 from .inputs import DaemonName, Ident, Object, Switch, Text, TypeName, Uuid
@@ -301,9 +301,13 @@ def remove(
         if daemon := recall(host, fsid, name):
             _require_uuid(name, daemon.options.get("uuid"), uuid)
             _remove(host, daemon, bool(last))
+            uuid = daemon.options.get("uuid")
         elif (found := packaged.find(host, fsid, name)) and found.type == "osd":
             _require_uuid(name, found.uuid, uuid)
+            uuid = found.uuid or uuid
             found.remove()
+        if uuid:
+            disk_care.close_mappings(host, uuid)
     return {}
 
 

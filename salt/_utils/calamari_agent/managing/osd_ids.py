@@ -10,12 +10,10 @@ import errno
 import json
 import time
 from dataclasses import dataclass
-from pathlib import Path
 from typing import Any
 
 from ..mon_client import MonClient
 from ..problems import CommandError, in_words
-from . import files
 from .host import Host
 from .refusals import refusal
 
@@ -80,51 +78,4 @@ def give_back(order: Order) -> bool:
             return False
         prefix = "osd purge-new" if order.claimed is None else "osd destroy-actual"
         order.client.bytes(prefix, id=int(found["osd"]), yes_i_really_mean_it=True)
-    if order.claimed is not None:
-        restore_claim(order)
     return True
-
-
-def keep_claim(order: Order) -> None:
-    """Remember the place of the destroyed OSD: ceph-volume purges what it cannot complete."""
-    path = _claim(order)
-    if order.claimed is None or path.exists():
-        return
-    nodes = order.client.json("osd tree")["nodes"]
-    node = next((node for node in nodes if node["id"] == order.claimed), None)
-    if node is None:
-        return
-    place = order.client.json("osd find", id=order.claimed)["crush_location"]
-    files.make_directory(path.parent)
-    kept = {"weight": node["crush_weight"], "class": node.get("device_class"), "place": place}
-    files.write(path, json.dumps(kept))
-
-
-def restore_claim(order: Order) -> None:
-    """Make the claimed OSD destroyed again, where it was, if it is gone."""
-    path = _claim(order)
-    if not path.exists():
-        return
-    number, client = order.claimed, order.client
-    osd = next((osd for osd in client.json("osd dump")["osds"] if osd["osd"] == number), None)
-    if osd is None:
-        client.bytes("osd new", uuid=order.uuid, id=number)
-        client.bytes("osd destroy-actual", id=number, yes_i_really_mean_it=True)
-    if osd is None or "destroyed" in osd["state"]:  # also after an interruption just here
-        kept = json.loads(path.read_text())
-        place = [f"{kind}={name}" for kind, name in kept["place"].items()]
-        client.bytes("osd crush add", id=number, weight=kept["weight"], args=place)
-        if kept["class"]:
-            client.bytes(
-                "osd crush set-device-class", **{"class": kept["class"]}, ids=[str(number)]
-            )
-    files.remove(path)
-
-
-def forget_claim(order: Order) -> None:
-    """It has been honoured."""
-    files.remove(_claim(order))
-
-
-def _claim(order: Order) -> Path:
-    return order.host.places.home / "claims" / f"{order.fsid}-osd.{order.claimed}.json"

@@ -12,12 +12,15 @@ import errno
 from typing import Any
 
 from ..problems import AgentError, CommandError
-from . import disks, inventory, life, lvm, osd_ids, plain_disks
+from . import inventory, life, osd_ids, preparing
 from .host import Host
 from .inputs import Count, Device, Ident, Object, OsdId, Switch, Text, Uuid
+from .lvm import Place
 from .osd_ids import Order
 from .refusals import invalid, refusal
 from .site import Daemon, Site
+from .storage import scan
+from .storage.guard import Target
 
 Made = dict[str, Any]
 
@@ -39,21 +42,33 @@ def create_osd(
     slots: Count | None = None,
     location: Object | None = None,
     start: Switch | None = None,
+    identities: Object | None = None,
+    replaces: Uuid | None = None,
 ) -> Made:
     """Make an OSD out of a disk, and start it: `{"id"}`. Sizes are in bytes.
 
-    The same `uuid` again answers the same OSD. `id` is that of a destroyed OSD, which it replaces.
+    The same `uuid` again answers the same OSD. `id` is that of a destroyed OSD, which it replaces;
+    `replaces` is that one's uuid, whose DB and WAL make room. `identities` has, by path, those that the
+    devices had in the report.
     """
-    volumes = lvm.Volumes(data, db, wal, db_size, wal_size, bool(encrypted), slots or 1)
-    method = method or ("lvm" if volumes.need_lvm else "raw")
-    if method not in ("raw", "lvm") or (method == "raw" and volumes.need_lvm):
+    known = identities or {}
+    places = {
+        role: Place(Target(path, known.get(path)), size, shares or 1)
+        for role, path, size, shares in (
+            ("block", data, None, slots),
+            ("db", db, db_size, 1),
+            ("wal", wal, wal_size, 1),
+        )
+        if path is not None
+    }
+    needs_lvm = bool(db or wal or encrypted or (slots or 1) > 1)
+    method = method or ("lvm" if needs_lvm else "raw")
+    if method not in ("raw", "lvm") or (method == "raw" and needs_lvm):
         raise invalid("method", "must be lvm for more than one plain disk, else raw or lvm")
     life.require_program(Site(host, Daemon(fsid, "osd", "0")))
-    with host.alone("disks"), host.connect(fsid) as client:
+    with inventory.changing(host), host.connect(fsid) as client:
         order = Order(host, client, fsid, uuid, id, device_class)
-        is_raw = method == "raw"
-        number = plain_disks.make(order, data) if is_raw else lvm.make(order, volumes)
-        inventory.outdate(host.settings)
+        number = preparing.prepare(order, places, method, bool(encrypted), replaces)
         if start is not False:
             site = _site(order, number, service, method, location)
             try:
@@ -63,7 +78,7 @@ def create_osd(
                 if not life.is_still_starting(error) and osd_ids.is_new(client, uuid):
                     host.units.stop(site.daemon.unit)
                     life.clear(site)
-                    (plain_disks if is_raw else lvm).take_back(order, data)
+                    preparing.take_back(order)
                 raise
     return {"id": number}
 
@@ -79,10 +94,12 @@ def activate(
             raise refusal(
                 "unknown_osd",
                 f"Cluster {fsid} knows no OSD with the uuid {uuid}",
-                "It was purged, or belongs to another cluster: wipe its disk (zap) to use it anew",
+                "It was purged, or belongs to another cluster: wipe its disk (zap) to use it again",
                 errno.ENOENT,
             )
-        method = "raw" if disks.holder_of(host.settings, uuid) else "lvm"
+        parts = scan.look(host.settings).parts_of(uuid)
+        tagged = any(part.volume and "ceph.osd_fsid" in part.volume.tags for part in parts)
+        method = "lvm" if tagged else "raw"
         site = _site(order, int(found["osd"]), service, method, location)
         with host.alone(site.daemon.unit):
             life.establish(site)

@@ -37,6 +37,7 @@ def of(host: Host, found: daemons.Found | None = None) -> Report:
         "clusters": _clusters(host),
         "daemons": _daemons(host, found or daemons.look(settings)),
         "disks": disks.devices,
+        "osd_layouts": disks.layouts,
         "disks_at": disks.at,
         "disks_error": disks.error,
     }

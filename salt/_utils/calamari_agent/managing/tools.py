@@ -16,12 +16,16 @@ def run(
     more: Mapping[str, str] | None = None,
     accepted: Sequence[int] = (),
     owner: files.Owner | None = None,
+    secret: str = "",
 ) -> str:
     """What a program prints. It is ended with us. Raises AgentError (`package_missing`,
     `program_failed`) with its last words, unless its exit status is 0 or `accepted`.
-    `owner`: as whom it runs. A program that changes its user itself would survive us."""
+    `owner`: as whom it runs. A program that changes its user itself would survive us.
+    `secret` is its input, and appears in no message."""
     user = (owner.uid, owner.gid) if owner else None
-    done = programs.run(words, limit=limit, dies_with_us=True, more=more, user=user)
+    done = programs.run(
+        words, secret.encode(), limit=limit, dies_with_us=True, more=more, user=user
+    )
     if done["status"] == errno.ENOENT and "not installed" in done["err"]:
         raise refusal(
             "package_missing",
@@ -30,9 +34,11 @@ def run(
             errno.ENOENT,
         )
     if done["status"] and done["status"] not in accepted:
+        hidden = [text.replace(secret, "…") if secret else text for text in (*words, done["err"])]
+        said = last_lines(hidden.pop() or done["out"], done["status"])
         raise refusal(
             "program_failed",
-            f"`{shown(words)}` failed: {last_lines(done['err'] or done['out'], done['status'])}",
+            f"`{shown(hidden)}` failed: {said}",
             "Run the command on the host to see all that it says",
             errno.EIO,
         )

@@ -15,19 +15,24 @@ import subprocess
 import sys
 
 MAGIC = b"bluestore block device\n"
+LABEL_SIZE = 4096
+OFFSETS = (0, 1 << 30, 10 << 30, 100 << 30, 1000 << 30)
+"""Of the label, and of the copies that Ceph keeps from 19.2.1 on."""
 DISKS = "/sys/class/block"
 
 
-def read_label(path: str) -> "dict[str, str] | None":
-    """What BlueStore wrote at the beginning of a device: `osd_uuid`, `description` (main, bluefs db,
-    bluefs wal), `ceph_fsid`, `whoami`, `ready`, ... without the key. None: nothing. Raises OSError."""
+def read_labels(path: str) -> "dict[int, dict[str, str]]":
+    """What BlueStore wrote about a device, by offset: `osd_uuid`, `description` (main, bluefs db,
+    bluefs wal), `ceph_fsid`, `whoami`, `ready`, ... without the key. Raises OSError."""
     descriptor = os.open(path, os.O_RDONLY | os.O_NONBLOCK)
     try:
-        block = os.read(descriptor, 4096)
+        blocks = {offset: os.pread(descriptor, LABEL_SIZE, offset) for offset in OFFSETS}
     finally:
         os.close(descriptor)
-    if not block.startswith(MAGIC):
-        return None
+    return {offset: _label(block) for offset, block in blocks.items() if block.startswith(MAGIC)}
+
+
+def _label(block: bytes) -> "dict[str, str]":
     label = {"osd_uuid": block[len(MAGIC) : len(MAGIC) + 36].decode("ascii", "replace")}
     # The same as text, version and length (6 bytes), uuid (16), size and time (8 each)
     place = len(MAGIC) + 37 + 6 + 16 + 8 + 8
@@ -57,14 +62,22 @@ def find(wanted: str, known: str) -> "str | None":
     names = os.listdir(DISKS)
     # What looks like a partition of a disk with a label is none
     names.sort(key=lambda name: (os.path.exists(os.path.join(DISKS, name, "partition")), name))
-    for path in [known] + ["/dev/" + name.replace("!", "/") for name in names]:
+    by_copy = None
+    for name in [known[len("/dev/") :].replace("/", "!"), *names]:
+        path, place = "/dev/" + name.replace("!", "/"), os.path.join(DISKS, name)
         try:
-            label = read_label(path)
+            if os.listdir(os.path.join(place, "holders")):  # a path of a multipath disk
+                continue
+            labels = read_labels(path)
         except OSError:
             continue
-        if label and label["osd_uuid"] == wanted and label.get("description") == "main":
-            return path
-    return None
+        for offset, label in labels.items():
+            if label["osd_uuid"] == wanted and label.get("description") == "main":
+                if offset == 0:
+                    return path
+                if 0 not in labels:
+                    by_copy = path
+    return by_copy
 
 
 def prepare(wanted: str, directory: str) -> None:
@@ -84,6 +97,20 @@ def prepare(wanted: str, directory: str) -> None:
         os.replace(link + ".new", link)
 
 
+def require_own(directory: str, wanted: str) -> None:
+    """ceph-volume writes into this directory, whose name has only the OSD's number. One of FileStore or
+    ceph-disk has files there that no label brings back."""
+    try:
+        with open(os.path.join(directory, "fsid")) as file:
+            found = file.read().strip()
+    except OSError:
+        return
+    with open("/proc/self/mounts") as mounts:
+        is_temporary = any(line.split()[1:3] == [directory, "tmpfs"] for line in mounts)
+    if found not in ("", wanted) and not is_temporary:
+        sys.exit(directory + " belongs to the OSD " + found + ": move or unmount it")
+
+
 def become_ceph() -> None:
     """The directory is that user's: what root writes there could end up elsewhere."""
     user = pwd.getpwnam("ceph")
@@ -98,6 +125,7 @@ def main(words: "list[str]") -> None:
         prepare(wanted, words[2])
         program = words[3:]
     else:
+        require_own("/var/lib/ceph/osd/" + words[3] + "-" + words[2], wanted)
         activate = ["ceph-volume", "--cluster", words[3], "lvm", "activate", "--bluestore"]
         subprocess.check_call([*activate, "--no-systemd", words[2], wanted])
         program = words[4:]

@@ -1,0 +1,112 @@
+"""Empty devices become an OSD that has a number and is formatted, but does not run yet."""
+
+from __future__ import annotations
+
+import errno
+from collections.abc import Mapping
+
+from . import disk_care, files, keys, lvm, osd_ids
+from .lvm import Place
+from .osd_ids import Order
+from .refusals import invalid, refusal
+from .site import Daemon, Site
+from .storage import guard, scan, writes
+from .storage.model import Device, Storage
+
+SMALLEST = 5 * 10**9
+"""Bytes of an OSD's data. ceph-volume offers no smaller disks, either."""
+
+
+def prepare(
+    order: Order, places: Mapping[str, Place], method: str, encrypted: bool, replaces: str | None
+) -> int:
+    """The OSD's number. Raises AgentError, CommandError; then nothing is left of it.
+
+    The DB and WAL of the destroyed OSD `replaces` are erased where the new ones go.
+    """
+    settings = order.host.settings
+    storage, found = scan.look(settings), osd_ids.find(order.client, order.uuid)
+    parts = storage.parts_of(order.uuid)
+    if found is not None and ("new" not in found["state"] or _is_whole(storage, parts)):
+        return int(found["osd"])
+    try:
+        if found is not None or parts:
+            take_back(order)  # what an attempt that was interrupted has left
+            storage = scan.look(settings)
+        devices = {role: guard.resolve(storage, place.target) for role, place in places.items()}
+        _admit(order, "block", devices, places, method)
+        old = {
+            part: None
+            for role, device in devices.items()
+            for part in (storage.parts_of(replaces, device) if replaces and role != "block" else ())
+            if part.osd and part.osd.role != "block"
+        }
+        if old:
+            assert replaces is not None
+            disk_care.wipe_osd(order.host, replaces, list(old))
+            devices = {role: guard.find(settings, place.target) for role, place in places.items()}
+        for role in devices:
+            _admit(order, role, devices, places, method)
+        number = osd_ids.take(order)
+        site = Site(order.host, Daemon(order.fsid, "osd", str(number)), order.client)
+        if method == "raw":
+            # The disk does not get the key: whoever has it one day shall not be in the cluster
+            _format(site, order.uuid, devices, ["--no-mon-config"])
+        else:
+            volumes = lvm.create_volumes(order, places, encrypted)
+            opened, lockbox = lvm.encrypt(order, volumes) if encrypted else (volumes, "")
+            # ceph-volume restores the OSD's directory, with its key, from the label
+            key = keys.obtain(order.client, site.daemon.name, site.kind.caps(site))
+            _format(site, order.uuid, opened, ["--keyfile", "-"], key)
+            lvm.complete(order, number, volumes, lockbox)
+    except Exception:
+        take_back(order)
+        raise
+    return number
+
+
+def take_back(order: Order) -> None:
+    """Number and devices, unless the OSD has run."""
+    if osd_ids.give_back(order):
+        writes.take_back(order.host.settings, order.uuid)
+
+
+def _is_whole(storage: Storage, parts: list[Device]) -> bool:
+    return bool(parts) and all(storage.is_ready(part) for part in parts)
+
+
+def _admit(
+    order: Order,
+    role: str,
+    devices: Mapping[str, Device],
+    places: Mapping[str, Place],
+    method: str,
+) -> None:
+    """Refuse early what the guard would refuse later, when a number is taken."""
+    device, place = devices[role], places[role]
+    if role != "block" and device is devices["block"]:
+        raise invalid(role, f"{place.target.path} is the OSD's data device already")
+    if method == "raw":
+        guard.admit(device)
+    else:
+        writes.admit_for_volume(device, order.fsid, place.size, place.slots)
+    if role == "block" and device.size < SMALLEST:
+        raise refusal(
+            "disk_too_small",
+            f"{place.target.path} has {device.size / 10**9:.1f} GB; an OSD needs 5 GB",
+            "Choose a bigger disk",
+            errno.ENOSPC,
+        )
+
+
+def _format(
+    site: Site, uuid: str, parts: Mapping[str, Device], words: list[str], key: str = ""
+) -> None:
+    place = site.directory.parent / f"new-{uuid}"  # the label has all that is written there
+    files.remove(place)
+    files.make_directory(place, files.ceph())
+    words = [*words, "--id", site.daemon.id, "--conf", str(site.conf), "--osd-data", str(place)]
+    try:
+        writes.format_osd(site.host.settings, uuid, parts, words, key)
+    finally:
+        files.remove(place)
