@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterator
 from typing import Any
 
 import msgspec
 
 from .drives import Device
+from .drives.disk import is_at
+from .drives.layout import OsdLayout
 
 
 class DaemonReport(msgspec.Struct, frozen=True, gc=False):
@@ -77,6 +80,7 @@ class HostReport(msgspec.Struct, frozen=True):
     disks: tuple[Device, ...] = ()
     disks_at: float | None = None
     disks_error: str = ""
+    osd_layouts: tuple[OsdLayout, ...] = ()
 
     def daemons_of(self, fsid: str) -> list[DaemonReport]:
         return [daemon for daemon in self.daemons if daemon.fsid == fsid]
@@ -84,10 +88,38 @@ class HostReport(msgspec.Struct, frozen=True):
     def disk(self, path: str) -> Device | None:
         return next((disk for disk in self.disks if disk.path == path), None)
 
+    @property
+    def knows_disks(self) -> bool:
+        """Whether what it says of them holds: a missing disk is then really not there."""
+        return not self.disks_error and (self.disks_at is not None or bool(self.disks))
+
+    def devices(self) -> Iterator[Device]:
+        """Each disk, followed by its partitions and logical volumes."""
+        for disk in self.disks:
+            yield from (disk, *disk.volumes)
+
+    def device(self, path: str, identity: str = "") -> Device | None:
+        """By its identity where one is given, else by any of its names."""
+        return next(
+            (d for d in self.devices() if (d.identity == identity if identity else is_at(d, path))),
+            None,
+        )
+
+    def holder(self, uuid: str, role: str) -> Device | None:
+        """The device that was given to an OSD for this role: a partition rather than its disk."""
+        return next((d for d in reversed([*self.devices()]) if role in d.roles_of(uuid)), None)
+
 
 def identity_of(disk: Device) -> str:
     """What tells a disk from the one that is put into its place: its serial number, if it has one."""
-    return disk.device_id or disk.path
+    lasts = disk.sys_api.get("type") == "part" and not disk.identity.startswith("boot-")
+    return disk.device_id or (disk.identity if lasts else disk.path)
+
+
+def is_among(disk: Device, kept: Collection[str]) -> bool:
+    """Whether a stored list of paths and `identity_of` means this disk. Ceph 16 has left the blanks in
+    the names of models."""
+    return any(each.replace(" ", "_") in (disk.path, identity_of(disk)) for each in kept)
 
 
 def parse(payload: Any) -> HostReport:

@@ -360,6 +360,8 @@ class OsdRemovalRecord(models.Model):
     force = models.BooleanField()
     known_disks = models.JSONField()
     new_disk = models.CharField(max_length=255)
+    new_identity = models.TextField(default="")
+    layout = models.JSONField(null=True)
     device_class = models.CharField(max_length=64)
     service = models.CharField(max_length=255)
     started_at = models.DateTimeField()

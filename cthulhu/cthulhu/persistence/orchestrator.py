@@ -171,6 +171,10 @@ class OsdRemoval:
     new_disk: str = ""
     device_class: str = ""
     service: str = ""
+    new_identity: str = ""
+    """Of `new_disk`, whose name may change"""
+    layout: dict[str, Any] | None = None
+    """An `OsdLayout`; empty: the host did not know it; None: stored in format 2"""
 
 
 Row = TypeVar(

@@ -9,11 +9,13 @@ import msgspec
 
 from cthulhu.errors import CommandNotValid, Conflict, MethodNotAllowed, NotFound
 from cthulhu.formats import one_of
-from cthulhu.orchestrator.actions import osds
+from cthulhu.orchestrator.actions import disks, osds
+from cthulhu.orchestrator.actions.disks import OsdMaps, id_of
 from cthulhu.orchestrator.command_lines import TypedResource
 from cthulhu.orchestrator.drives import Device, NewOsd
+from cthulhu.orchestrator.drives.devices import Content
 from cthulhu.orchestrator.drives.disk import kind_of, size_of
-from cthulhu.orchestrator.reports import identity_of
+from cthulhu.orchestrator.reports import identity_of, is_among
 from cthulhu.orchestrator.steps.step import on_host
 from cthulhu.orchestrator.world import HostNow, World
 from cthulhu.resource import Caller, Query, Result
@@ -21,6 +23,32 @@ from cthulhu.rpc.wire import RequestAccepted
 
 if TYPE_CHECKING:
     from cthulhu.manager import Manager
+
+
+KINDS = (
+    "osd", "osd_group", "mounted", "file_system", "swap", "raid", "luks", "lvm", "volume",
+    "partition_table", "partition", "mapping", "unreadable", "unknown",
+)  # fmt: skip
+
+
+class DiskContent(msgspec.Struct):
+    """Something that a disk holds."""
+
+    kind: Annotated[str, one_of(*KINDS)]
+    """`osd_group`: an empty volume group for OSDs; `lvm`: any other; `mapping`: a device made of the disk"""
+    path: str
+    """The disk, or its partition or volume"""
+    text: str
+    """In words"""
+    osd: int | None = None
+    osd_uuid: str | None = None
+    cluster: str | None = None
+    """fsid of the OSD's cluster"""
+    role: str | None = None
+    """What it is to the OSD: `block`, `db` or `wal`; of FileStore, `data` or `journal`"""
+    encrypted: bool = False
+    in_map: bool | None = None
+    """Whether the cluster still has this OSD; null: no OSD, or of a cluster whose map is not known"""
 
 
 class DiskRow(msgspec.Struct):
@@ -42,11 +70,17 @@ class DiskRow(msgspec.Struct):
     rejected_reasons: list[str]
     """Why not"""
     osd: int | None
-    """The OSD that it holds"""
+    """The OSD whose data it holds; of several, the first"""
     cluster: str | None
     """fsid of the cluster that this OSD belongs to"""
     kept_empty: bool
     """No service takes it, though it is available: an OSD was removed from it for good"""
+    identity: str
+    """What stays when its name changes; without a serial number it holds until the host boots"""
+    names: list[str]
+    """Its other paths, such as those below /dev/disk/by-id/"""
+    holds: list[DiskContent]
+    """All that is on it"""
 
 
 class DiskResource(TypedResource):
@@ -58,15 +92,16 @@ class DiskResource(TypedResource):
             reports = [(host.name, host.report, host.wanted.kept_empty) for host in hosts]
         else:
             reports = [(told.hostname, told, []) for told in manager.hosts.reports().values()]
+        maps = OsdMaps(manager)
         return [
-            _row(name, disk, kept)
+            _row(name, disk, kept, maps)
             for name, report, kept in reports
             for disk in (report.disks if report else ())
         ]
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> DiskRow:
         host, disk = _find(manager.orchestrator.look(fsid or ""), identifier)
-        return _row(host.name, disk, host.wanted.kept_empty)
+        return _row(host.name, disk, host.wanted.kept_empty, OsdMaps(manager))
 
     def update(
         self,
@@ -77,12 +112,12 @@ class DiskResource(TypedResource):
         caller: Caller,
     ) -> Result:
         host, disk = _find(manager.orchestrator.look(fsid or ""), identifier)
-        kept = set(host.wanted.kept_empty) - {identity_of(disk), disk.path}
+        kept = {each for each in host.wanted.kept_empty if not is_among(disk, [each])}
         if attributes.get("kept_empty"):
             kept.add(identity_of(disk))
         host.wanted.kept_empty = sorted(kept)
         manager.orchestrator.save_host(host.wanted)
-        return Result(200, _row(host.name, disk, host.wanted.kept_empty))
+        return Result(200, _row(host.name, disk, host.wanted.kept_empty, OsdMaps(manager)))
 
     def apply(
         self,
@@ -102,6 +137,7 @@ class DiskResource(TypedResource):
         host, disk = _find(world, identifier)
         if not host.online:
             raise Conflict(f"{host.name} does not report, so nothing can be done there now")
+        disks.disk_of(host, disk.path, arguments.get("identity"))
         if command == "make_osd":
             new = NewOsd(
                 data=disk.path,
@@ -110,40 +146,28 @@ class DiskResource(TypedResource):
             )
             request = osds.make(manager, fsid, host.name, new, "osd", caller)
             return Result(202, RequestAccepted(request))
-        headlines = {
-            "zap": f"Wiping {disk.path} on {host.name}",
-            "light": f"Switching a light of {disk.path} on {host.name}",
-        }
-        if command not in headlines:
+        if command == "zap":
+            uuid = str(arguments["uuid"]) if arguments.get("uuid") else None
+            return Result(202, RequestAccepted(disks.wipe(manager, fsid, host, disk, uuid, caller)))
+        if command != "light":
             raise CommandNotValid(f"{command} not valid on {identifier}")
         given = {"path": disk.path, **arguments}
+        headline = f"Switching a light of {disk.path} on {host.name}"
         step = on_host(
-            world,
-            host,
-            command,
-            given,
-            headlines[command],
-            key="",
-            about=identifier,
-            resource="disk",
+            world, host, command, given, headline, key="", about=identifier, resource="disk"
         )
         return Result(202, RequestAccepted(manager.requests.submit(fsid, step.plan, caller)))
 
 
-def id_of(host: str, path: str) -> str:
-    """`n1:sdb`; slashes within a name are written as in /sys."""
-    return f"{host}:{path.removeprefix('/dev/').replace('/', '!')}"
-
-
 def _find(world: World, identifier: str) -> tuple[HostNow, Device]:
     for host in world.hosts.values():
-        for disk in host.report.disks if host.report else ():
+        for disk in host.report.devices() if host.report else ():
             if id_of(host.name, disk.path) == identifier:
                 return host, disk
     raise NotFound.of("disk", identifier)
 
 
-def _row(host: str, disk: Device, kept_empty: Sequence[str]) -> DiskRow:
+def _row(host: str, disk: Device, kept_empty: Sequence[str], maps: OsdMaps) -> DiskRow:
     facts = disk.sys_api
     return DiskRow(
         id=id_of(host, disk.path),
@@ -158,8 +182,19 @@ def _row(host: str, disk: Device, kept_empty: Sequence[str]) -> DiskRow:
         rejected_reasons=disk.rejected_reasons,
         osd=disk.osd.id if disk.osd else None,
         cluster=disk.osd.fsid if disk.osd else None,
-        kept_empty=bool({identity_of(disk), disk.path} & set(kept_empty)),
+        kept_empty=is_among(disk, kept_empty),
+        identity=disk.identity,
+        names=disk.names,
+        holds=[_content(each, maps) for each in disk.holds],
     )
+
+
+def _content(content: Content, maps: OsdMaps) -> DiskContent:
+    osd = content.osd
+    whose = (
+        (osd.id, osd.uuid, osd.fsid or None, osd.role, osd.encrypted, maps.have(osd)) if osd else ()
+    )
+    return DiskContent(content.kind, content.path, content.text, *whose)
 
 
 RESOURCE = DiskResource()

@@ -12,7 +12,8 @@ from cthulhu.errors import MethodNotAllowed, NotFound
 from cthulhu.formats import Time, one_of
 from cthulhu.orchestrator.actions import osds
 from cthulhu.orchestrator.command_lines import TypedResource
-from cthulhu.orchestrator.steps.removals import Phase, new_disks, phase_of
+from cthulhu.orchestrator.steps.removals import Phase, phase_of
+from cthulhu.orchestrator.steps.replacements import layout_of, new_disks, old_disk
 from cthulhu.orchestrator.world import World
 from cthulhu.persistence.orchestrator import OsdRemoval
 from cthulhu.resource import Caller, Query, Result
@@ -29,7 +30,7 @@ class OsdRemovalRow(msgspec.Struct):
     osd: int
     host: str
     disk: str
-    """The disk that it is on; empty: not known"""
+    """The disk that it is or was on, by its name now; empty: not known"""
     replace: bool
     """It keeps its id and its place, and comes back on a new disk"""
     zap: bool
@@ -48,6 +49,8 @@ class OsdRemovalRow(msgspec.Struct):
     started_at: Time | None
     user: str
     """Who asked for it"""
+    encrypted: bool
+    """Its replacement is encrypted"""
 
 
 class OsdRemovalResource(TypedResource):
@@ -83,8 +86,9 @@ class OsdRemovalResource(TypedResource):
         removal = _find(manager, fsid, identifier)
         if "new_disk" in attributes:
             osds.choose_disk(manager, removal, str(attributes["new_disk"]))
-        if "force" in attributes:
-            removal.force = bool(attributes["force"])
+        if attributes.keys() & {"force", "zap"}:
+            removal.force = bool(attributes.get("force", removal.force))
+            removal.zap = removal.zap and bool(attributes.get("zap", True))
             manager.orchestrator.save_removal(removal)
         return Result(200, _row(manager, manager.orchestrator.look(removal.fsid), removal))
 
@@ -107,7 +111,7 @@ def _row(manager: Manager, world: World, removal: OsdRemoval) -> OsdRemovalRow:
     return OsdRemovalRow(
         osd=removal.osd_id,
         host=removal.host,
-        disk=removal.disk,
+        disk=old_disk(world, removal),
         replace=removal.replace,
         zap=removal.zap,
         force=removal.force,
@@ -118,6 +122,7 @@ def _row(manager: Manager, world: World, removal: OsdRemoval) -> OsdRemovalRow:
         new_disks=[disk.path for disk in new_disks(world, removal)],
         started_at=iso(removal.started_at),
         user=removal.user,
+        encrypted=removal.replace and layout_of(world, removal).encrypted,
     )
 
 

@@ -17,8 +17,16 @@ class OsdRemovalCreate(InputSerializer):
 
 
 class OsdRemovalUpdate(InputSerializer):
-    new_disk = serializers.RegexField(r"^/dev/[A-Za-z0-9_./-]{1,250}\Z", required=False)
+    new_disk = serializers.RegexField(r"^/dev/[!-~]{1,250}\Z", required=False)
     force = serializers.BooleanField(required=False)
+    zap = serializers.BooleanField(
+        required=False, help_text="Only false: give up wiping a disk that cannot be wiped"
+    )
+
+    def validate_zap(self, value: bool) -> bool:
+        if value:
+            raise serializers.ValidationError("A disk is wiped afterwards with its own `zap`")
+        return value
 
 
 FACE = ResourceFace(

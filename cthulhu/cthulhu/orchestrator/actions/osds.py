@@ -8,18 +8,22 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any
 
 import gevent
+import msgspec
 
 from ...clock import now
-from ...errors import Conflict, Invalid, NotFound
+from ...errors import Conflict, NotFound
 from ...osds.changes import plan_marking
 from ...persistence.orchestrator import OsdRemoval
 from ...resource import Caller
 from ..drives import Device, NewOsd
+from ..drives.layout import OsdLayout
 from ..reports import identity_of
 from ..steps.osds import create
 from ..steps.packages import install
 from ..steps.removals import Phase, changing_steps, phase_of
+from ..steps.replacements import has_room
 from ..world import HostNow, World
+from .disks import disk_of
 
 if TYPE_CHECKING:
     from ...manager import Manager
@@ -46,10 +50,13 @@ def remove(
         raise Conflict(
             f"osd.{osd_id} is on no host that Calamari manages: add its host first", field="osd"
         )
-    disk = next(
-        (d for d in (host.report.disks if host.report else ()) if d.osd and d.osd.uuid == osd.uuid),
-        None,
+    report = host.report
+    disk = (report.holder(osd.uuid, "block") or report.holder(osd.uuid, "data")) if report else None
+    layout = next(
+        (each for each in (report.osd_layouts if report else ()) if each.uuid == osd.uuid), None
     )
+    if layout is None and disk and not disk.lvs:
+        layout = OsdLayout(osd.uuid)
     daemon = next((d for d in host.daemons(fsid) if d.name == f"osd.{osd_id}"), None)
     node = world.osd_map.osd_node_by_id.get(osd_id)
     replace = bool(attributes.get("replace", False))
@@ -67,6 +74,7 @@ def remove(
         known_disks=[identity_of(each) for each in host.report.disks] if host.report else [],
         device_class=node.device_class if node else "",
         service=(daemon.service if daemon else None) or "osd",
+        layout=msgspec.to_builtins(layout) if layout else {},
     )
     if disk is not None and removal.zap:
         # Otherwise the drive group that made it would make the next one of it at once
@@ -111,7 +119,7 @@ def stay(manager: Manager, removal: OsdRemoval, caller: Caller) -> str | None:
         manager.orchestrator.drop_removal(removal)
     host = world.hosts.get(removal.host)
     if removal.zap and not gone and host and host.report:
-        own = {identity_of(disk) for disk in host.report.disks if disk.path == removal.disk}
+        own = {identity_of(disk) for disk in host.report.devices() if disk.roles_of(removal.uuid)}
         host.wanted.kept_empty = sorted(set(host.wanted.kept_empty) - own)
         manager.hosts.save(host.wanted)
     osd = world.osd_map.osd_by_id.get(removal.osd_id) if world.osd_map else None
@@ -126,8 +134,11 @@ def choose_disk(manager: Manager, removal: OsdRemoval, path: str) -> OsdRemoval:
     """Say which disk replaces the old one. Raises Invalid, Conflict."""
     if not removal.replace:
         raise Conflict(f"osd.{removal.osd_id} is not to be replaced")
-    empty_disk(manager.orchestrator.look(removal.fsid), removal.host, path)
-    removal.new_disk = path
+    world = manager.orchestrator.look(removal.fsid)
+    disk = disk_of(_reporting(world, removal.host), path)
+    if not has_room(world, removal, disk):
+        raise _cannot_be_used(disk)
+    removal.new_disk, removal.new_identity = disk.path, disk.identity
     manager.orchestrator.save_removal(removal)
     return removal
 
@@ -137,7 +148,10 @@ def make(
 ) -> str:
     """Make an OSD of a disk now; returns the request. Raises NotFound, Invalid, Conflict."""
     world = manager.orchestrator.look(fsid)
-    host = empty_disk(world, host_name, new.data)
+    host = _reporting(world, host_name)
+    disk = disk_of(host, new.data)
+    if not disk.available and not (new.slots > 1 and disk.free):
+        raise _cannot_be_used(disk)
     if missing := install(world, host, "osd"):
         raise Conflict(
             f"{missing.plan.headline} comes first: add a service of OSDs, or install them"
@@ -146,24 +160,15 @@ def make(
     return manager.requests.submit(fsid, step.plan, caller)
 
 
-def empty_disk(world: World, host_name: str, path: str) -> HostNow:
-    """The host, if that disk of it can become an OSD. Raises NotFound, Invalid, Conflict."""
+def _reporting(world: World, host_name: str) -> HostNow:
     host = world.hosts.get(host_name)
     if host is None or host.report is None:
         raise NotFound.of("host", host_name)
-    disk = disk_of(host, path)
-    if not disk.available:
-        raise Conflict(f"{path} cannot be used: {', '.join(disk.rejected_reasons)}", field="disk")
     return host
 
 
-def disk_of(host: HostNow, path: str) -> Device:
-    """Raises Invalid."""
-    disks = {disk.path: disk for disk in (host.report.disks if host.report else ())}
-    if path not in disks:
-        known = ", ".join(disks) or "none"
-        raise Invalid(f"{host.name} has no disk {path}; it has {known}", field="disk")
-    return disks[path]
+def _cannot_be_used(disk: Device) -> Conflict:
+    return Conflict(f"{disk.path} cannot be used: {', '.join(disk.rejected_reasons)}", field="disk")
 
 
 def home_of(world: World, osd_id: int) -> HostNow | None:

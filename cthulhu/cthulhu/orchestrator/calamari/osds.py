@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from ...persistence.orchestrator import OsdRemoval
-from ..actions import osds
+from ..actions import disks, osds
 from ..drives import NewOsd
 from ..interface import Completion, DeviceLightLoc, OrchestratorError, OrchestratorValidationError
 from ..interface.osds import OsdRemovalStatus
@@ -117,9 +117,13 @@ class OsdAnswers(Answering):
 
     def zap_device(self, host: str, path: str) -> Completion[str]:
         headline = f"Wiping {path} on {host}"
-        return self._ask(
-            headline, lambda: [self._on_disk(host, path, "zap", headline)], f"{headline}..."
-        )
+
+        def submit() -> list[str]:
+            there = self._host(host)
+            disk = disks.disk_of(there, path)
+            return [disks.wipe(self.manager, self.fsid, there, disk, None, self.caller)]
+
+        return self._ask(headline, submit, f"{headline}...")
 
     def blink_device_light(
         self, ident_fault: str, on: bool, locations: list[DeviceLightLoc]
@@ -138,12 +142,6 @@ class OsdAnswers(Answering):
         return self._ask(f"Switching {ident_fault} lights {word}", submit, texts)
 
     def _on_disk(self, host: str, path: str, function: str, headline: str, **more: Any) -> str:
-        disk = osds.disk_of(self._host(host), path) if function == "zap" else None
-        osd_map = self._world().osd_map
-        if disk and disk.osd and osd_map:
-            osd = osd_map.osd_by_id.get(disk.osd.id)
-            if osd is not None and osd.uuid == disk.osd.uuid and not osd.destroyed:
-                raise OrchestratorError(f"{path} holds osd.{osd.id}: remove that OSD first")
         given = {"path": path, **more}
         step = on_host(
             self._world(),

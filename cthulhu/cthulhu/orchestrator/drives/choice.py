@@ -9,7 +9,7 @@ from typing import Any, Literal, NamedTuple
 import msgspec
 
 from ..specs import DriveGroupSpec
-from .disk import Disk
+from .disk import Disk, has_slot, is_divisible
 from .fast import Fast
 from .selecting import Selecting
 
@@ -61,9 +61,11 @@ def choose(
     """
     host = Selecting(group, disks, osds)
     each = group.osds_per_device or 1
-    data = [(disk, each) for disk in host.pick("data_devices")]
+    data = [(disk, each if is_divisible(disk) else 1) for disk in host.pick("data_devices")]
     begun = [(disk, host.parts(disk, "data_devices")) for disk in host.disks]
-    data += [(disk, each - there) for disk, there in begun if 0 < there < each]
+    data += [
+        (disk, each - there) for disk, there in begun if 0 < there < each and has_slot(disk, each)
+    ]
     new = sum(count for _, count in data)
     wal, db = Fast(host, "wal", new), Fast(host, "db", new)
     made: list[NewOsd] = []
@@ -78,7 +80,7 @@ def choose(
                 data=disk.path,
                 db=db.take(),
                 wal=wal.take(),
-                slots=each,
+                slots=each if is_divisible(disk) else 1,
                 db_size=db.size,
                 wal_size=wal.size,
                 id=next(ids),

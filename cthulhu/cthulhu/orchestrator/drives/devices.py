@@ -21,6 +21,27 @@ class OsdOnDisk(msgspec.Struct, frozen=True):
     uuid: str = ""
 
 
+class OsdPart(msgspec.Struct, frozen=True):
+    """One device of an OSD."""
+
+    uuid: str
+    fsid: str = ""
+    """Of the cluster; empty: the device does not say"""
+    id: int | None = None
+    role: str = "block"
+    """`block`, `db` or `wal`; of FileStore, `data` or `journal`"""
+    encrypted: bool = False
+
+
+class Content(msgspec.Struct, frozen=True):
+    """Something on a disk, or on the partition or volume `path` of it (docs/wire.md has the kinds)."""
+
+    kind: str
+    path: str
+    text: str
+    osd: OsdPart | None = None
+
+
 class Device(msgspec.Struct):
     """A disk of a host, and whether an OSD can be made of it."""
 
@@ -38,7 +59,16 @@ class Device(msgspec.Struct):
     """When this was found out"""
     ceph_device: bool | None = None
     osd: OsdOnDisk | None = None
-    """Known to our agent only"""
+    """Known to our agent only, as are those that follow. Of several OSDs, the first."""
+    identity: str = ""
+    """What the host checks before it writes to the disk: names change"""
+    names: list[str] = []
+    """Its other paths, such as those below /dev/disk/by-id/"""
+    holds: list[Content] = []
+    free: int | None = None
+    """Bytes that further volumes of OSDs can have; None: all, it is empty"""
+    volumes: list[Device] = []
+    """Partitions and logical volumes on it. A drive group takes them only by their paths."""
 
     @classmethod
     def from_json(cls, data: dict[str, Any]) -> Self:
@@ -47,10 +77,29 @@ class Device(msgspec.Struct):
         return msgspec.convert(given, cls)
 
     def to_json(self) -> dict[str, Any]:
+        """In Ceph's form, which has no room for what only our agent knows, but for `osd`."""
         members = msgspec.structs.asdict(self) | {"human_readable_type": self.human_readable_type}
         members["created"] = to_text(self.created) if self.created else None
-        osd = members.pop("osd")
-        return members | ({"osd": msgspec.structs.asdict(osd)} if osd else {})
+        for name in ("osd", "identity", "names", "holds", "free", "volumes"):
+            del members[name]
+        return members | ({"osd": msgspec.structs.asdict(self.osd)} if self.osd else {})
+
+    @property
+    def osd_parts(self) -> list[OsdPart]:
+        """All that it holds of OSDs, of any cluster."""
+        if self.holds:
+            return [content.osd for content in self.holds if content.osd]
+        # The report of an agent that is not yet updated
+        parts = [OsdPart(self.osd.uuid, self.osd.fsid, self.osd.id)] if self.osd else []
+        return parts + [
+            OsdPart(lv["osd_fsid"], lv.get("cluster_fsid", ""), role=lv.get("type", "block"))
+            for lv in self.lvs or ()
+            if "osd_fsid" in lv
+        ]
+
+    def roles_of(self, uuid: str) -> set[str]:
+        """What it holds of one OSD."""
+        return {part.role for part in self.osd_parts if part.uuid == uuid}
 
     @property
     def human_readable_type(self) -> str:

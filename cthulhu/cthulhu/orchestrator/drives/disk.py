@@ -56,6 +56,30 @@ def kind_of(disk: Disk) -> str:
 
 
 def is_at(disk: Disk, path: str) -> bool:
-    """Whether the path means this disk, also one in `/dev/disk/by-id/`, which outlives a reboot."""
-    by_id = disk.device_id and path.startswith("/dev/disk/by-id/")
-    return path == disk.path or bool(by_id and path.endswith(f"-{disk.device_id}"))
+    """Whether the path means this disk: any of its names, or `group/volume` for a logical volume."""
+    path = path if path.startswith("/") else f"/dev/{path}"
+    # Ceph's descriptions of disks have no names
+    names = getattr(disk, "names", ())
+    by_id = not names and disk.device_id and path.startswith("/dev/disk/by-id/")
+    return path in (disk.path, *names) or bool(by_id and path.endswith(f"-{disk.device_id}"))
+
+
+def volumes_of(disk: Disk) -> Sequence[Disk]:
+    """Its partitions and logical volumes, where the description has them."""
+    return getattr(disk, "volumes", ())
+
+
+def room_of(disk: Disk) -> float:
+    """Bytes that new volumes of OSDs can have on it, as far as the description tells."""
+    free: int | None = getattr(disk, "free", None)
+    return size_of(disk) or 0 if free is None else free
+
+
+def is_divisible(disk: Disk) -> bool:
+    """A logical volume takes one part of one OSD."""
+    return disk.sys_api.get("type") != "lvm"
+
+
+def has_slot(disk: Disk, slots: int) -> bool:
+    """Whether the `slots`th part of it is free. LVM keeps a few extents for itself."""
+    return is_divisible(disk) and room_of(disk) >= (size_of(disk) or 0) / slots - 8 * 1024**2

@@ -6,7 +6,7 @@ from math import ceil
 from typing import Literal
 
 from ..specs.sizes import parse_size
-from .disk import Disk, size_of
+from .disk import Disk, is_divisible, room_of, size_of
 from .selecting import Role, Selecting
 
 EXTENT = 4 * 1024**2
@@ -62,5 +62,12 @@ def _free(disk: Disk, slots: int, size: int | None) -> range:
     """The slots that nothing is in yet."""
     if any(reason.startswith(FULL) for reason in disk.rejected_reasons):
         return range(0)
-    most = int((size_of(disk) or 0) // size) if size else slots
-    return range(len(disk.lvs or ()), min(slots, most))
+    taken = len(disk.lvs or ())
+    if not is_divisible(disk):
+        return range(taken, 1)
+    most = (
+        min(int((size_of(disk) or 0) // size), taken + int(room_of(disk) // size))
+        if size
+        else slots
+    )
+    return range(taken, min(slots, most))

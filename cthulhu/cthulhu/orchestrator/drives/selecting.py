@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable, Iterator
 from typing import Literal
 
 from ..specs import DeviceSelection, DriveGroupSpec
-from .disk import Disk, is_at
+from .disk import Disk, is_at, volumes_of
 from .filters import refusal
 
 Role = Literal["data_devices", "wal_devices", "db_devices"]
@@ -23,7 +23,9 @@ class Selecting:
 
     def __init__(self, group: DriveGroupSpec, disks: Iterable[Disk], osds: Collection[int]) -> None:
         self.group = group
-        self.disks = sorted(disks, key=lambda disk: disk.path)
+        paths = [path for role in PARTS for path in getattr(getattr(group, role), "paths", ())]
+        named = {each.path: each for disk in disks for each in _named(disk, paths)}
+        self.disks = [named[path] for path in sorted(named)]
         self._left = self.disks
         self._osds = {str(osd) for osd in osds}
         self._refusals: dict[str, dict[str, str]] = {}
@@ -65,6 +67,14 @@ class Selecting:
             return max(1, len(volumes))
         return len(volumes)
 
+    def is_only_for_fast_parts(self, disk: Disk) -> bool:
+        """Whether the group would put DBs or WALs on this empty disk, and no data."""
+        selections = {role: getattr(self.group, role) for role in PARTS}
+        roles = {
+            role for role, each in selections.items() if each and not self._why_not(each, disk)
+        }
+        return bool(roles) and "data_devices" not in roles
+
     def refuse(self, disk: Disk, role: str, why: str) -> None:
         self._refusals.setdefault(disk.path, {})[role] = why
 
@@ -88,3 +98,9 @@ class Selecting:
         if not disk.available:
             return f"it is not free ({', '.join(disk.rejected_reasons) or 'no reason reported'})"
         return None if selection.paths else refusal(selection, self.group.filter_logic, disk)
+
+
+def _named(disk: Disk, paths: Collection[str]) -> list[Disk]:
+    """The partitions and logical volumes of it that the paths name; else the disk itself."""
+    named = [each for each in volumes_of(disk) if any(is_at(each, path) for path in paths)]
+    return named or [disk]

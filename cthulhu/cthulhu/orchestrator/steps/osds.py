@@ -6,8 +6,10 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 from uuid import uuid4
 
+from msgspec.structs import replace
+
 from ..drives import Choice, Device, NewOsd, choose
-from ..reports import identity_of
+from ..reports import is_among
 from ..scheduler import matching
 from ..specs import DriveGroupSpec
 from ..world import HostNow, Wish, World
@@ -33,11 +35,12 @@ def _on(world: World, wish: Wish, group: DriveGroupSpec, host: HostNow) -> Itera
         return
     if not host.takes_daemons or not host.has_access(world.fsid):
         return
-    if missing := install(world, host, "osd"):  # without ceph-volume it sees no disk
+    if missing := install(world, host, "osd"):
         yield missing
         return
     divided = group.osds_per_device or group.db_slots or group.wal_slots
-    if not divided and not any(disk.available for disk in free_disks(world, host)):
+    assert host.report is not None
+    if not divided and not any(each.available for each in host.report.devices()):
         return
     chosen = choice_on(world, group, host).osds
     if chosen:
@@ -46,33 +49,79 @@ def _on(world: World, wish: Wish, group: DriveGroupSpec, host: HostNow) -> Itera
 
 def choice_on(world: World, group: DriveGroupSpec, host: HostNow) -> Choice:
     """What becomes of the disks of a host now."""
-    name = group.service_name()
-    there = [int(d.id) for d in host.daemons(world.fsid) if d.type == "osd" and d.service == name]
     claims = [int(each) for each in group.osd_id_claims.get(host.name, ())]
     destroyed = [osd_id for osd_id in claims if _is_destroyed(world, osd_id)]
+    there = osds_of(world, host, group.service_name())
     return choose(group, free_disks(world, host, destroyed), osds=there, claims=destroyed)
+
+
+def osds_of(world: World, host: HostNow, service: str) -> list[int]:
+    return [int(d.id) for d in host.daemons(world.fsid) if d.type == "osd" and d.service == service]
+
+
+def disks_for(world: World, host: HostNow) -> list[Device]:
+    """The host's disks as this cluster may count on them. Numbers of OSDs are used again, and by each
+    cluster: what is not an OSD of this one now is nameless, and a disk of another has no room."""
+    assert host.report is not None
+    uuids = {d.id: d.uuid for d in host.daemons(world.fsid) if d.type == "osd"}
+
+    def is_own(fsid: str | None, number: object, uuid: str | None) -> bool:
+        return fsid in (None, world.fsid) and uuids.get(str(number)) in (None, uuid)
+
+    def seen(disk: Device) -> Device:
+        osd = disk.osd
+        lvs = [
+            lv if is_own(lv.get("cluster_fsid"), lv.get("osd_id"), lv.get("osd_fsid")) else {}
+            for lv in disk.lvs or ()
+        ]
+        is_foreign = any(part.fsid not in ("", world.fsid) for part in disk.osd_parts)
+        return replace(
+            disk,
+            lvs=lvs,
+            osd=osd if osd and is_own(osd.fsid, osd.id, osd.uuid) else None,
+            free=0 if is_foreign else disk.free,
+            volumes=[seen(each) for each in disk.volumes],
+        )
+
+    return [seen(disk) for disk in host.report.disks]
 
 
 def free_disks(world: World, host: HostNow, claimed: Sequence[int] = ()) -> Sequence[Device]:
     """What drive groups may choose from: not what an OSD was taken off for good. While an OSD is being
     replaced, its old disk and all new ones are kept for it, unless the group has `claimed` its id."""
+    removals = [r for r in world.removals if r.host == host.name and r.osd_id not in claimed]
+    waiting = [removal for removal in removals if removal.replace and not removal.new_disk]
+
+    def is_free(disk: Device) -> bool:
+        return not is_among(disk, host.wanted.kept_empty) and not any(
+            disk.path in (r.disk, r.new_disk)
+            or (r.new_identity and disk.identity == r.new_identity)
+            for r in removals
+        )
+
+    return [
+        replace(disk, volumes=[each for each in disk.volumes if is_free(each)])
+        for disk in disks_for(world, host)
+        if is_free(disk)
+        and all(is_among(disk, r.known_disks) for r in waiting if disk.available or disk.free)
+    ]
+
+
+def create(
+    world: World, host: HostNow, service: str, osd: NewOsd, replaces: str | None = None
+) -> Step:
+    """Make an OSD. The uuid makes a repetition find the one that the first attempt has begun.
+
+    `replaces` is the uuid of the destroyed OSD whose DB and WAL make room.
+    """
     assert host.report is not None
-    kept = {*host.wanted.kept_empty}
-    for removal in world.removals:
-        if removal.host == host.name and removal.osd_id not in claimed:
-            kept |= {removal.disk, removal.new_disk}
-            if removal.replace and not removal.new_disk:
-                empty = {identity_of(disk) for disk in host.report.disks if disk.available}
-                kept |= empty - {*removal.known_disks}
-    return [disk for disk in host.report.disks if not kept & {disk.path, identity_of(disk)}]
-
-
-def create(world: World, host: HostNow, service: str, osd: NewOsd) -> Step:
-    """Make an OSD. The uuid makes a repetition find the one that the first attempt has begun."""
+    devices = [host.report.device(path) for path in (osd.data, osd.db, osd.wal) if path]
     what = f"osd.{osd.id}" if osd.id is not None else "an OSD"
     arguments: dict[str, Any] = {
         **osd.arguments(),
         "uuid": str(uuid4()),
+        "identities": {each.path: each.identity for each in devices if each},
+        **({"replaces": replaces} if replaces else {}),
         "service": service,
         "location": {**host.wanted.location, "host": host.name},
     }

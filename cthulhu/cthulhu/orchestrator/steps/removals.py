@@ -17,10 +17,10 @@ from enum import StrEnum
 from ...osds.changes import plan_marking
 from ...osds.commands import ending
 from ...persistence.orchestrator import OsdRemoval
-from ..drives import Device, NewOsd
-from ..reports import DaemonReport, identity_of
+from ..drives import Device
+from ..reports import DaemonReport
 from ..world import HostNow, World
-from .osds import create
+from .replacements import layout_of, new_disks, replace_on
 from .step import Finding, Fulfilled, Wait, by_monitors, on_host
 
 
@@ -50,7 +50,7 @@ def phase_of(world: World, removal: OsdRemoval) -> Phase:
         return Phase.STOPPING if osd.up or _runs(world, removal) else Phase.ENDING
     if osd is not None and not osd.destroyed:
         return Phase.GONE if osd.up and osd.in_ else Phase.CREATING
-    if _left_on_host(world, removal) or _must_be_wiped(world, removal):
+    if _left_on_host(world, removal) or _to_wipe(world, removal) or _doubt(world, removal):
         return Phase.CLEANING
     if osd is None or not removal.replace:
         return Phase.GONE
@@ -118,19 +118,24 @@ def _clean(world: World, removal: OsdRemoval, host: HostNow | None, name: str) -
         yield Wait(name, f"{removal.host} does not report: what {name} left there is still to go")
     elif _left_on_host(world, removal):
         headline = f"Removing what {name} left on {host.name}"
-        given = {"name": name}
+        given = {"name": name, "uuid": removal.uuid}
         yield on_host(world, host, "remove", given, headline, key=f"remove {name}", about=name)
-    else:
+    elif disks := _to_wipe(world, removal):
+        disk = disks[0]
         yield on_host(
             world,
             host,
             "zap",
-            {"path": removal.disk},
-            f"Wiping {removal.disk} on {host.name}",
-            key=f"zap {host.name} {removal.disk}",
-            about=f"{host.name}:{removal.disk}",
+            {"path": disk.path, "identity": disk.identity, "uuid": removal.uuid},
+            f"Wiping {disk.path} on {host.name}"
+            if len(disk.holds) < 2
+            else f"Wiping what {name} had on {disk.path} on {host.name}",
+            key=f"zap {host.name} {name}",
+            about=f"{host.name}:{disk.path}",
             resource="disk",
         )
+    else:
+        yield Wait(name, f"{name} is not wiped: {_doubt(world, removal)}")
 
 
 def _create(
@@ -153,26 +158,7 @@ def _create(
             name, f"{removal.host} has several new disks ({paths}): say which one is for {name}"
         )
     else:
-        kind = removal.device_class or None
-        new = NewOsd(data=disks[0].path, id=removal.osd_id, device_class=kind)
-        yield create(world, host, removal.service, new)
-
-
-def new_disks(world: World, removal: OsdRemoval) -> list[Device]:
-    """The empty disks that may replace the old one: the one that was named, or those that have come."""
-    host = world.hosts.get(removal.host)
-    if host is None or host.report is None or not host.online:
-        return []
-    free = [disk for disk in host.report.disks if disk.available]
-    if removal.new_disk:
-        return [disk for disk in free if disk.path == removal.new_disk]
-    return [
-        disk
-        for disk in free
-        # What is empty in the old one's place, and was not wiped by us, is another one
-        if identity_of(disk) not in removal.known_disks
-        or (disk.path == removal.disk and not removal.zap and not disk.device_id)
-    ]
+        yield replace_on(world, removal, host, disks[0])
 
 
 def _is_safe(world: World, removal: OsdRemoval) -> bool:
@@ -196,7 +182,7 @@ def _runs(world: World, removal: OsdRemoval) -> DaemonReport | None:
 def _left_on_host(world: World, removal: OsdRemoval) -> bool:
     """Its unit and directory."""
     daemon = _daemon(world, removal)
-    return daemon is not None and daemon.ours and not _has_successor(world, removal)
+    return daemon is not None and daemon.controllable and not _has_successor(world, removal)
 
 
 def _has_successor(world: World, removal: OsdRemoval) -> bool:
@@ -205,9 +191,28 @@ def _has_successor(world: World, removal: OsdRemoval) -> bool:
     return daemon is not None and daemon.uuid not in (None, removal.uuid)
 
 
-def _must_be_wiped(world: World, removal: OsdRemoval) -> bool:
+def _to_wipe(world: World, removal: OsdRemoval) -> list[Device]:
+    """The disks that still hold something of it; that with its data last, since its tags may be all
+    that tells of the others. A replacement takes over the room of DB and WAL itself."""
     host = world.hosts.get(removal.host)
-    disk = host.report.disk(removal.disk) if host and host.report else None
-    return (
-        removal.zap and disk is not None and disk.osd is not None and disk.osd.uuid == removal.uuid
-    )
+    disks = host.report.disks if removal.zap and host and host.report else ()
+    kept = {"db", "wal"} if removal.replace else set()
+    found = [disk for disk in disks if disk.roles_of(removal.uuid) - kept]
+    return sorted(found, key=lambda disk: bool(disk.roles_of(removal.uuid) - {"db", "wal"}))
+
+
+def _doubt(world: World, removal: OsdRemoval) -> str:
+    """Why it is not known that nothing is left to wipe."""
+    host = world.hosts.get(removal.host)
+    if not removal.zap or host is None or host.report is None:
+        return ""
+    if not host.report.knows_disks:
+        return host.report.disks_error or f"{host.name} has not yet read its disks"
+    layout = layout_of(world, removal)
+    for identity in filter(
+        None, (layout.data, *(p.identity for p in (layout.db, layout.wal) if p))
+    ):
+        disk = host.report.device("", identity)
+        if disk and any(content.kind == "unreadable" for content in disk.holds):
+            return f"{disk.path} cannot be read. Pull it out, or set `zap` of this removal to false"
+    return ""

@@ -1,0 +1,82 @@
+"""Disks: found by any of their names, and wiped."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from ...cluster.sync_objects import SyncType
+from ...errors import Conflict, Invalid
+from ...resource import Caller
+from ..drives.devices import Device, OsdPart
+from ..steps.step import on_host
+from ..world import HostNow
+
+if TYPE_CHECKING:
+    from ...manager import Manager
+
+
+class OsdMaps:
+    """The OSDs of all clusters: a disk may hold one of any."""
+
+    def __init__(self, manager: Manager) -> None:
+        self.clusters: dict[str, set[str] | None] = {}
+        for cluster in manager.clusters():
+            held = cluster.view.sync_objects.peek(SyncType.OSD_MAP)
+            uuids = {osd.uuid for osd in held.data.osds if not osd.destroyed} if held else None
+            self.clusters[cluster.fsid] = uuids
+
+    def have(self, part: OsdPart) -> bool | None:
+        """Whether its cluster still has this OSD; None: that cluster's map is not known."""
+        if any(part.uuid in (uuids or ()) for uuids in self.clusters.values()):
+            return True
+        return None if self.clusters.get(part.fsid) is None else False
+
+
+def disk_of(host: HostNow, path: str, identity: str | None = None) -> Device:
+    """The disk, partition or logical volume. `identity` is the one that the caller has seen there.
+
+    Raises Invalid, Conflict.
+    """
+    found = host.report.device(path) if host.report else None
+    if found is None:
+        known = ", ".join(disk.path for disk in (host.report.disks if host.report else ()))
+        raise Invalid(f"{host.name} has no disk {path}; it has {known or 'none'}", field="disk")
+    if identity and identity != found.identity:
+        raise Conflict(
+            f"{path} on {host.name} is {found.identity} now, not {identity}: look at its disks again",
+            field="identity",
+        )
+    return found
+
+
+def wipe(
+    manager: Manager, fsid: str, host: HostNow, disk: Device, uuid: str | None, caller: Caller
+) -> str:
+    """Wipe the OSDs on a disk, or the one with `uuid`; returns the request. The host refuses all else
+    that is there. Raises Invalid, Conflict."""
+    parts = [part for part in disk.osd_parts if uuid in (None, part.uuid)]
+    if uuid is not None and not parts:
+        raise Invalid(f"{disk.path} on {host.name} holds nothing of the OSD {uuid}", field="uuid")
+    # The host asks the monitors too, but only those of clusters that it has a key for
+    maps = OsdMaps(manager)
+    for part in parts:
+        if maps.have(part) or (maps.have(part) is None and part.fsid in maps.clusters):
+            name = f"osd.{part.id}" if part.id is not None else f"the OSD {part.uuid}"
+            whose = "" if part.fsid in ("", fsid) else f" of cluster {part.fsid}"
+            raise Conflict(f"{disk.path} holds {name}{whose}: remove that OSD first", field="disk")
+    step = on_host(
+        manager.orchestrator.look(fsid),
+        host,
+        "zap",
+        {"path": disk.path, "identity": disk.identity, **({"uuid": uuid} if uuid else {})},
+        f"Wiping {disk.path} on {host.name}",
+        key="",
+        about=id_of(host.name, disk.path),
+        resource="disk",
+    )
+    return manager.requests.submit(fsid, step.plan, caller)
+
+
+def id_of(host: str, path: str) -> str:
+    """`n1:sdb`; slashes within a name are written as in /sys."""
+    return f"{host}:{path.removeprefix('/dev/').replace('/', '!')}"
