@@ -71,7 +71,7 @@ function Disks({ fsid, rows, ofOne }: { fsid: string; rows: DiskRow[]; ofOne: bo
 }
 
 function groupOf(disk: DiskRow): (typeof SHOWN)[number] {
-  if (disk.osd !== null) return "used";
+  if (disk.osd !== null || disk.holds.some(({ kind }) => kind === "osd")) return "used";
   return disk.available ? "free" : "unfit";
 }
 
@@ -91,14 +91,21 @@ function diskColumns(fsid: string, fqdns: ReadonlyMap<string, string>, t: TFunct
     { key: "size", title: t("disk.column.size"), cell: ({ size }) => size > 0 && format.bytes(size), sort: ({ size }) => size, end: true, optional: true },
     { key: "type", title: t("disk.column.type"), cell: ({ type }) => (type === "unknown" ? null : type.toUpperCase()), sort: ({ type }) => type, optional: true },
     { key: "model", title: t("disk.column.model"), cell: ({ vendor, model }) => `${vendor} ${model}`.trim(), sort: ({ vendor, model }) => `${vendor} ${model}`, optional: true },
-    { key: "holds", title: t("disk.column.holds"), cell: (disk) => <Holds fsid={fsid} disk={disk} />, sort: (disk) => `${groupOf(disk)} ${disk.osd ?? ""} ${disk.rejected_reasons.join(" ")}` },
+    { key: "holds", title: t("disk.column.holds"), cell: (disk) => <Holds fsid={fsid} disk={disk} />, sort: (disk) => `${groupOf(disk)} ${disk.osd ?? ""} ${disk.holds.map(({ text }) => text).join(" ")}` },
     { key: "serial", title: t("disk.column.serial"), cell: ({ device_id: id }) => <span className="calamari-code calamari-break">{id}</span>, sort: ({ device_id: id }) => id, extra: true },
   ];
 }
 
-/** The OSD on a disk, or what it can be used for, or why not. */
+/** All that is on a disk; of an empty one, what it can be used for, or why not. */
 function Holds({ fsid, disk }: { fsid: string; disk: DiskRow }) {
   const { t } = useTranslation("orchestrator");
+  if (disk.holds.length > 0) {
+    return disk.holds.map((content) => (
+      <div key={`${content.path} ${content.text}`} className="calamari-break">
+        {content.kind === "osd" ? <OsdPart fsid={fsid} part={content} /> : content.kind === "unreadable" ? <StateMark tone="warn" icon="warning">{t("disk.unreadable", { why: content.text })}</StateMark> : content.text}
+      </div>
+    ));
+  }
   if (disk.osd !== null) {
     const name = `osd.${disk.osd}`;
     return disk.cluster === fsid ? <PageLink page="osds" id={disk.osd}>{name}</PageLink> : t("disk.ofAnother", { osd: name });
@@ -108,5 +115,19 @@ function Holds({ fsid, disk }: { fsid: string; disk: DiskRow }) {
     <StateMark tone={isFree(disk) ? "ok" : "quiet"} icon={isFree(disk) ? "ok" : "lock"}>
       {t(isFree(disk) ? "disk.free" : "disk.kept")}
     </StateMark>
+  );
+}
+
+function OsdPart({ fsid, part }: { fsid: string; part: DiskRow["holds"][number] }) {
+  const { t } = useTranslation("orchestrator");
+  const osd = typeof part.osd === "number" ? `osd.${part.osd}` : t("disk.unnumbered");
+  const name = part.role === "block" || part.role === "data" ? osd : t("disk.partOf", { role: part.role?.toUpperCase(), osd });
+  const notes = [part.encrypted && t("disk.isEncrypted"), part.in_map === false && t("disk.removed")].filter(Boolean).join(", ");
+  const isLinked = part.cluster === fsid && part.in_map && typeof part.osd === "number";
+  return (
+    <>
+      {isLinked ? <PageLink page="osds" id={part.osd ?? 0}>{name}</PageLink> : part.cluster && part.cluster !== fsid ? t("disk.ofAnother", { osd: name }) : name}
+      {notes && <span className="calamari-quiet"> ({notes})</span>}
+    </>
   );
 }

@@ -45,13 +45,16 @@ export function keepEmpty(fsid: string, { id }: DiskRow, kept: boolean): Action 
   return action("patch", "/api/v2/cluster/{fsid}/disk/{id}", { params: { fsid, id }, body: { kept_empty: kept }, refresh: changed(fsid, "disk") });
 }
 
-export function makeOsd(fsid: string, { id }: Pick<DiskRow, "id">, { device_class: deviceClass, encrypted }: Parsed = {}): Action {
-  const body = { ...(deviceClass ? { device_class: String(deviceClass) } : {}), ...(encrypted ? { encrypted: true } : {}) };
+/** The page may be older than the host's last boot, at which disks get their names. */
+const sameDisk = (identity: string) => (identity ? { identity } : {});
+
+export function makeOsd(fsid: string, { id, identity }: DiskRow, { device_class: deviceClass, encrypted }: Parsed = {}): Action {
+  const body = { ...sameDisk(identity), ...(deviceClass ? { device_class: String(deviceClass) } : {}), ...(encrypted ? { encrypted: true } : {}) };
   return action("post", "/api/v2/cluster/{fsid}/disk/{id}/make_osd", { params: { fsid, id }, body });
 }
 
-export function wipeDisk(fsid: string, { id }: DiskRow): Action {
-  return action("post", "/api/v2/cluster/{fsid}/disk/{id}/zap", { params: { fsid, id }, body: {} as never });
+export function wipeDisk(fsid: string, { id, identity }: DiskRow): Action {
+  return action("post", "/api/v2/cluster/{fsid}/disk/{id}/zap", { params: { fsid, id }, body: sameDisk(identity) });
 }
 
 export function switchLight(fsid: string, disk: string, on: boolean, light: "ident" | "fault" = "ident"): Action {

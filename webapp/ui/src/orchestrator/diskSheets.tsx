@@ -12,6 +12,9 @@ type Focus = HTMLElement | null;
 /** An OSD can be made of it at once. */
 export const isFree = ({ available, kept_empty: kept }: DiskRow) => available && !kept;
 
+/** All that it holds is left of OSDs that their cluster no longer has. Nothing else is ever wiped. */
+export const isWipeable = ({ holds }: DiskRow) => holds.length > 0 && holds.every(({ kind, in_map: inMap }) => kind === "osd_group" || inMap === false);
+
 /** What can be done with the disks of managed hosts. */
 export function useDiskSheets(fsid: string) {
   const { t } = useTranslation("orchestrator");
@@ -65,7 +68,7 @@ export function useDiskSheets(fsid: string) {
         actions: [wipeDisk(fsid, disk)],
         title: t("disk.wipe.title", { disk: disk.path, host: disk.host }),
         text: t("disk.wipe.text"),
-        facts: facts([disk]),
+        facts: [...facts([disk]), { label: t("disk.column.serial"), value: disk.device_id }, { label: t("disk.column.holds"), value: disk.holds.map(({ text }) => text).join(", ") }],
         button: t("disk.wipe.button"),
         headline: t("disk.wipe.headline", { disk: disk.path, host: disk.host }),
         danger: true,
@@ -107,7 +110,7 @@ export function useDiskSheets(fsid: string) {
         }
         actions.push({ key: "light", label: t("disk.light.action"), icon: "sun", run: (from) => lights(disk, from) });
       }
-      if (can("orchestrator", "delete") && !disk.available && disk.osd === null) {
+      if (can("orchestrator", "delete") && isWipeable(disk)) {
         actions.push({ key: "wipe", label: t("disk.wipe.button"), icon: "trash", danger: true, run: (from) => wipe(disk, from) });
       }
       return actions;

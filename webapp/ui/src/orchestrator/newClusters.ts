@@ -26,13 +26,13 @@ export function newCluster({ hosts, which, disks, copies }: Parsed, known: reado
 
 const EVERY_DISK = { service_type: "osd", service_id: "all", placement: { host_pattern: "*" }, data_devices: { all: true } };
 
-/** A service for each host: its disks by their names. */
+/** A service for each host: its disks by names that outlast a boot, where they have such. */
 function disksOf(disks: readonly DiskRow[]): Members[] {
   const hosts = [...new Set(disks.map(({ host }) => host))];
   return hosts.map((host) => ({
     service_type: "osd",
     service_id: host,
     placement: { hosts: [host] },
-    data_devices: { paths: disks.filter((disk) => disk.host === host).map(({ path }) => path) },
+    data_devices: { paths: disks.filter((disk) => disk.host === host).map(({ path, names }) => names?.find((name) => name.startsWith("/dev/disk/by-id/")) ?? path) },
   }));
 }

@@ -142,7 +142,7 @@ function Swap({ fsid, removal, host, sheets }: Omit<NowProps, "stage">) {
   const here = useQuery(orchestrator.disks(fsid)).data?.data.filter((disk) => disk.host === host.name) ?? [];
   const old = here.find(({ id, available }) => !available && id === diskId(removal.host, removal.disk));
   const free = here.filter(({ available }) => available);
-  const fresh = free.filter(({ path }) => removal.new_disks.includes(path));
+  const fresh = here.filter(({ path }) => removal.new_disks.includes(path));
   const offered = fresh.length > 0 ? fresh : free;
   const describe = (disk: DiskRow) => [disk.path, format.bytes(disk.size), disk.vendor, disk.model].filter(Boolean).join(" · ");
   return (
