@@ -150,7 +150,8 @@ def create_osd(
     """An OSD out of a disk: `{"id"}`. The caller's `uuid` makes it the same OSD each time.
 
     `fsid`, `uuid`, `data`, `service`, `id`? (of a destroyed OSD), `db`?, `wal`?, `db_size`?,
-    `wal_size`?, `device_class`?, `encrypted`?, `method`? (raw or lvm), `slots`?, `location`?.
+    `wal_size`?, `device_class`?, `encrypted`?, `method`? (raw or lvm), `slots`?, `location`?,
+    `identities`? `{path: identity}`, `replaces`? (uuid of the destroyed OSD).
     """
     answer: dict[str, Any] = _call("create_osd", arguments, request_key, not_after)
     return answer
@@ -223,7 +224,10 @@ def remove(
 def zap(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """Wipe a disk that an OSD had. `path`, `uuid`? (of the OSD that the caller expects there)."""
+    """Wipe the OSDs on a device that their cluster no longer has.
+
+    `path`, `uuid`? (only this OSD), `identity`? (of the device, as the report had it).
+    """
     answer: dict[str, Any] = _call("zap", arguments, request_key, not_after)
     return answer
 

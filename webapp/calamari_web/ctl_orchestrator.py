@@ -259,7 +259,7 @@ def disk_list(options: argparse.Namespace, config: Config) -> None:
                 f"{row['size'] / 2**30:.0f} GiB",
                 f"osd.{row['osd']}" if row["osd"] is not None else "",
                 "yes" if row["available"] else "no",
-                ", ".join(row["rejected_reasons"]),
+                ", ".join([each["text"] for each in row["holds"]] or row["rejected_reasons"]),
             )
             for row in rows
         ),
