@@ -14,6 +14,9 @@ from .kit import States, Ui
 
 pytestmark = pytest.mark.slow
 
+REEF = {"version": "18.2.7", "newer": True, "offered": False, "missing_on": ["node2"], "why": ""}
+OFFERED = {"running": ["16.2.15"], "available": [], "versions": [REEF], "hosts": []}
+
 
 @pytest.fixture(autouse=True)
 def released(calamari: Calamari) -> Iterator[None]:
@@ -31,6 +34,12 @@ def test_a_cluster_is_adopted_with_an_empty_plan_and_no_restart(ui: Ui, calamari
     ui.page.get_by_role("link", name="old", exact=True).click(timeout=PATIENCE)
     expect(ui.card("Plan")).to_contain_text("Nothing to do", timeout=PATIENCE)
     expect(ui.card("Conditions")).to_contain_text("node1 only reports")
+    ui.button("Check the package sources").click()
+    expect(ui.card("Ceph versions")).to_contain_text("node1 is unknown", timeout=PATIENCE)
+    # These hosts only report, so this reply stands for that of managed ones
+    ui.page.route("**/versions", lambda route: route.fulfill(json=OFFERED))
+    ui.button("Check the package sources").click()
+    expect(ui.card("Ceph versions")).to_contain_text("18.2.7 Not offered by node2.")
     assert "cannot remove it" in calamari.admin.delete("cluster_spec/old").json()["detail"]
     ui.button("Edit").click()
     text = ui.field("Document").input_value()

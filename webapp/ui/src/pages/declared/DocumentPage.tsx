@@ -13,6 +13,7 @@ import { useFormat } from "@/format/useFormat";
 import { type Declared, declared, type Planned } from "./data";
 import { ConditionMark, DeclaredMark, isWanted } from "./marks";
 import { edit, end, revert, steer } from "./sheets";
+import { Versions } from "./Versions";
 
 /** One declared cluster: how it stands, what is left to do, and who has wanted what. */
 export default function DocumentPage() {
@@ -41,6 +42,7 @@ export default function DocumentPage() {
             <Card title={t("document")}>
               <CodeBlock label={t("document")} text={row.text} />
             </Card>
+            {!row.document.external && holds(row, "Connected") && <Versions key={row.fsid} fsid={row.fsid} />}
             <History row={row} mayWrite={mayWrite} />
           </div>
         )}
