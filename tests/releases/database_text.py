@@ -18,7 +18,8 @@ from typing import Any
 
 MOST_MEMBERS = 100
 """Of the map of Ceph's 1,800 options the first tell as much as all."""
-_TIME = re.compile(r"20\d\d-\d\d-\d\d([T ])\d\d:\d\d:\d\d")
+_TIME = re.compile(r'(?<!nonce\\": \\")20\d\d-\d\d-\d\d([T ])\d\d:\d\d:\d\d')
+"""Not the time that serves as the nonce of the managers' token."""
 _TABLES = "SELECT name, sql FROM sqlite_master WHERE type = 'table' AND name NOT LIKE 'sqlite_%'"
 _REST = "SELECT sql FROM sqlite_master WHERE type != 'table' AND sql IS NOT NULL ORDER BY name"
 _SUPERSEDED = (

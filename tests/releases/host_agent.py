@@ -28,6 +28,7 @@ case " $* " in
   place=/var/lib/ceph/osd/ceph-$id
   [ ! -e "$place/ready" ] || exit 0
   mkdir -p "$place"
+  mountpoint -q "$place" || mount -t tmpfs tmpfs "$place"
   printf '[osd.%s]\\nkey = {KEY}\\n' "$id" >"$place/keyring"
   chown -R ceph:ceph "$place"
   ceph-osd --mkfs --id "$id" --osd-uuid "$uuid" --osd-objectstore memstore --no-mon-config \\

@@ -35,9 +35,11 @@ NOT_KEPT = frozenset(
     (
         *("why", "waiting", "message", "help", "which", "last_refresh"),
         *("conditions", "plan", "left", "mgr_module"),
+        *("since", "started", "created"),
     )
 )
-"""Members that are sentences for people, or that follow from the code of the server that is asked."""
+"""Sentences for people; what follows from the code of the server that is asked; and times out of the
+hosts' reports, which are epoch seconds there, and so are not moved to the present."""
 
 
 def write_managed(tree: Path, target: Path) -> None:
@@ -84,6 +86,8 @@ def keep_host(used: UsedRack, target: Path) -> None:
 def replies_of(server: OpenedServer, facts: dict[str, Any], tree: Path) -> Replies:
     susan = server.login("susan", PASSWORD)
     found = {path: done(susan.get(path.format(fsid=facts["fsid"]))) for path in ROUTES}
+    for service in found["cluster/{fsid}/service"]:
+        del service["text"]  # `spec` again, in the order in which the database keeps its keys
     link = link_to(server, facts, tree)
     found |= {MODULE + name: link.call(name, {}) for name in MODULE_CALLS}
     link.close()

@@ -40,9 +40,16 @@ def systemd_units(tree: Path) -> dict[str, str]:
     return {f"{unit.name}.service": systemd_units.text_of(unit) for unit in units}
 
 
+def upkeep(tree: Path) -> None:
+    """What the agent does to the files of an older one when its minion starts."""
+    sys.path.insert(0, str(tree / "salt/_utils"))
+    from calamari_agent.managing.upkeep import run
+    from calamari_agent.settings import Settings
+
+    run(Settings.from_salt(OPTIONS, {}))
+
+
 if __name__ == "__main__":
-    clone, wanted = Path(sys.argv[1]), sys.argv[2]
-    if wanted == "systemd_units":
-        print(json.dumps(systemd_units(clone)))
-    else:
-        print(json.dumps(call(clone, wanted, json.loads(sys.argv[3]))))
+    clone, wanted, given = Path(sys.argv[1]), sys.argv[2], json.loads(sys.argv[3])
+    own = {"systemd_units": systemd_units, "upkeep": upkeep}
+    print(json.dumps(own[wanted](clone) if wanted in own else call(clone, wanted, given)))

@@ -54,6 +54,8 @@ class OpenedServer:
             (MGR_PORT, self.mgr_port),
         ):
             text = text.replace(f"127.0.0.1:{told}", f"127.0.0.1:{ours}")
+        # Each worker takes seconds of a core to start
+        text = text.replace("[calamari_web]\n", "[calamari_web]\nworkers = 1\n")
         if database_url is not None:
             text += f"\n[database]\nurl = {database_url}\n"
         self._config.write_text(text)

@@ -15,18 +15,8 @@ NOT_KEPT = (
 """Endless, about this machine, longer with each call, or about the present hour."""
 PAGED = ("event", "request", "health_history")
 NAMES = (
-    "id",
-    "fqdn",
-    "name",
-    "daemon_name",
-    "service_name",
-    "hostname",
-    "key",
-    "type",
-    "osd",
-    "osd_id",
-    "version",
-    "path",
+    *("id", "fqdn", "name", "daemon_name", "service_name", "hostname", "key", "type"),
+    *("path", "osd", "osd_id", "version"),
 )
 """Members that tell the rows of a list apart, the first that they have."""
 Replies = dict[str, Any]

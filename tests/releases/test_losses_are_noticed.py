@@ -19,7 +19,9 @@ from cthulhu.orchestrator.interface import Orchestrator
 from .api_losses import losses
 from .api_shape import shapes_of
 from .orchestrator_calls import lost_of_the_module, refused_host_calls
-from .released import HERE, REPOSITORY, lines_of
+from .released import HERE, REPOSITORY, json_of, lines_of
+from .replies import lost
+from .report_losses import lost_of_report
 from .signatures import lost_functions, lost_imports
 
 ROW = {
@@ -57,16 +59,21 @@ def document() -> dict[str, Any]:
 
 
 def changed(path: str, value: Any) -> dict[str, Any]:
-    """The document with another value at `a b c`; None removes it."""
-    made = document()
+    return with_value(document(), path, value)
+
+
+def with_value(original: Any, path: str, value: Any) -> Any:
+    """A copy with another value at `a b c`; None removes it."""
+    made = deepcopy(original)
     *way, last = path.split()
     place: Any = made
     for step in way:
         place = place[int(step) if step.isdigit() and isinstance(place, list) else step]
+    key = int(last) if isinstance(place, list) else last
     if value is None:
-        del place[last]
+        del place[key]
     else:
-        place[last] = value
+        place[key] = value
     return made
 
 
@@ -189,3 +196,46 @@ def test_a_command_or_method_that_ceph_has_lost_is_named(
         "method drain_host is gone",
         "method zap_device is gone",
     ]
+
+
+@pytest.mark.parametrize(
+    ("path", "value", "told"),
+    [
+        ("disks_error", None, "report.disks_error is gone"),
+        ("facts cpu_cores", "2", "report.facts.cpu_cores as number is gone"),
+        ("disks 0 sys_api rotational", None, "report.disks[].sys_api.rotational is gone"),
+        ("disks 0 sys_api rotational", False, "report.disks[].sys_api.rotational as str is gone"),
+        ("disks 0 device_id", None, "report.disks[].device_id is gone"),
+        ("disks 0 sys_api size", 6.0, "report.disks.osd.2.size is 6.0 and was 6442450944.0"),
+        ("disks 0 available", True, "report.disks.osd.2.available is True and was False"),
+        ("daemons 4 ours", False, "report.daemons.osd.3.ours is False and was True"),
+        ("daemons 4", None, "report.daemons.osd.3 is gone"),
+    ],
+)
+def test_what_a_hosts_report_has_lost_is_named(path: str, value: Any, told: str) -> None:
+    then = json_of(HERE / "9941781/managed/host.json")["report"]
+    then["disks"] = [disk for disk in then["disks"] if disk["osd"] and disk["osd"]["id"] == 2]
+    assert list(lost_of_report(then, with_value(then, "disks 0 more", 1))) == []
+    found = lost_of_report(then, with_value(then, path, value))
+    assert any(line.startswith(told) for line in found)
+
+
+@pytest.mark.parametrize(
+    ("route", "path", "value", "told"),
+    [
+        ("host", "0 location rack", None, "[n1.rack.demo].location.rack is gone"),
+        ("module:orch/get_hosts", "2 status", "", "[n3].status is '' and was 'maintenance'"),
+        ("cluster/{fsid}/service", "4 spec spec encrypted", None, "[osd.fast].spec.spec.encrypted"),
+        ("cluster/{fsid}/osd_removal", "0 replace", False, "[1].replace is False and was True"),
+        ("cluster/{fsid}/osd_removal", "2", None, " lacks osd 3"),
+        ("cluster_spec/lab/history", "1", None, " lacks version 1"),
+        ("module:orch/get_inventory", "1 devices 0", None, "[n2].devices lacks path /dev/loop4"),
+    ],
+)
+def test_what_is_no_longer_stored_of_a_managed_cluster_is_named(
+    route: str, path: str, value: Any, told: str
+) -> None:
+    then = json_of(HERE / "9941781/managed/replies.json")[route]
+    assert list(lost(then, with_value(then, "0 more", 1))) == []
+    (line,) = lost(then, with_value(then, path, value))
+    assert line.lstrip(".").startswith(told)
