@@ -78,7 +78,7 @@ def test_a_daemon_that_somebody_stops_meanwhile_is_not_started_again(returning: 
     assert returning.settle() == []
     returning.osds[osd_of(returning)]["in"] = False
     returning.settle()
-    assert not [name for name in returning.cluster.noted if name.startswith("started")]
+    assert not [name for name in returning.cluster.noted if name.startswith("maintenance")]
     assert host.wanted.stopped == []
 
 
@@ -112,6 +112,18 @@ def test_an_osd_outside_of_its_hosts_bucket_gets_a_flag_of_its_own(model: Model)
     model.osds[number]["host"] = "n4-ssd"
     enter(model)
     assert [step.flag.id for step in decide(model.world())[0]] == [f"noout.osd.{number}"]
+
+
+def test_that_flag_goes_although_the_osd_has_returned_to_the_bucket(model: Model) -> None:
+    osd = model.osds[number := osd_of(model)]
+    osd |= {"host": "n4-ssd", "state": ("noout",)}
+    host = enter(model)
+    model.settle()
+    host.wanted.maintenance = False
+    model.settle()
+    osd |= {"host": "n4", "up": True}
+    (step,) = decide(model.world())[0]
+    assert step.plan.headline.startswith(f"Unsetting noout on osd {number}")
 
 
 def test_what_another_cluster_waits_for_is_left_to_that_one(model: Model) -> None:

@@ -17,6 +17,8 @@ REASON = "Maintenance of the host"
 LAST = ("mgr", "osd", "mon")
 """In this order, after all others; they start the other way round."""
 ACTIVE = ("running", "starting")
+STARTED, OWN_FLAG = "started", "own-flag"
+"""Noted of a daemon until the maintenance has ended."""
 
 
 def steps(world: World) -> Iterator[Finding]:
@@ -45,19 +47,18 @@ def _exit(world: World, host: HostNow, names: list[str]) -> Iterator[Finding]:
     if not host.online:
         return
     # Waiting for one OSD can take days: what somebody stops meanwhile is not started again
-    started = [
-        _started(host, name) for name in names if _started(host, name) in world.cluster.noted
-    ]
+    noted = {name: _noted(world, host, name) for name in names}
     down = [
         name
         for name in reversed(names)
-        if _state(world, host, name) == "stopped" and _started(host, name) not in started
+        if _state(world, host, name) == "stopped" and STARTED not in noted[name]
     ]
     starts = [_do(world, host, "start", name) for name in down]
     yield from starts
     osd_map = world.osd_map
-    # An OSD may have been moved, or removed, since the flags were set
+    # An OSD may have moved since the flags were set: a starting one returns to its host's bucket
     places = {_of_host(host), *(_places(osd_map, host, names) if osd_map else ())}
+    places |= {_of_osd(osd) for osd in _osd_ids(names) if OWN_FLAG in noted[f"osd.{osd}"]}
     has_osds = bool(_osd_ids(names))
     flagged = sorted(place for place in places if has_osds and osd_map and place.is_set(osd_map))
     if flagged and osd_map:
@@ -76,7 +77,7 @@ def _exit(world: World, host: HostNow, names: list[str]) -> Iterator[Finding]:
     )
     if not (is_under_way or is_starting or (has_osds and not world.current)):
         yield Fulfilled(host.wanted)
-        yield from map(Fulfilled, started)
+        yield from (Fulfilled(_note(host, name)) for name in names if noted[name])
 
 
 def _osds_not_back(
@@ -102,7 +103,7 @@ def _places(osd_map: OsdMap, host: HostNow, names: list[str]) -> list[Place]:
         child for node in osd_map.tree.nodes if node.name == host.name for child in node.children
     }
     places = [
-        _of_host(host) if number in inside else Place("noout", "osd", str(number))
+        _of_host(host) if number in inside else _of_osd(number)
         for number in _osd_ids(names)
         if number in osd_map.osd_by_id
     ]
@@ -111,6 +112,10 @@ def _places(osd_map: OsdMap, host: HostNow, names: list[str]) -> list[Place]:
 
 def _of_host(host: HostNow) -> Place:
     return Place("noout", "host", host.name)
+
+
+def _of_osd(number: int) -> Place:
+    return Place("noout", "osd", str(number))
 
 
 def _osd_ids(names: list[str]) -> list[int]:
@@ -134,12 +139,20 @@ def _do(world: World, host: HostNow, verb: str, name: str) -> Step:
     headline = f"{'Stopping' if verb == 'stop' else 'Starting'} {name} on {host.name}"
     key = f"{verb} {host.name} {name}"
     step = on_host(world, host, verb, {"name": name}, headline, key=key, about=name)
-    return step.noting(_started(host, name), "yes" if verb == "start" else None)
+    words = _noted(world, host, name) - {STARTED}
+    if verb == "start":
+        words.add(STARTED)
+    elif world.osd_map and {*_places(world.osd_map, host, [name])} - {_of_host(host)}:
+        words.add(OWN_FLAG)
+    return step.noting(_note(host, name), " ".join(sorted(words)) or None)
 
 
-def _started(host: HostNow, name: str) -> str:
-    """Noted of a daemon from its start until the end of the maintenance."""
-    return f"started {host.name} {name}"
+def _note(host: HostNow, name: str) -> str:
+    return f"maintenance {host.name} {name}"
+
+
+def _noted(world: World, host: HostNow, name: str) -> set[str]:
+    return set(world.cluster.noted.get(_note(host, name), "").split())
 
 
 def _rank(name: str) -> int:
