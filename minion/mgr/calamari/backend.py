@@ -12,7 +12,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import orchestrator
-from ceph.deployment.service_spec import service_spec_allow_invalid_from_json
+from ceph.deployment.service_spec import ServiceSpec, service_spec_allow_invalid_from_json
 from ceph.utils import str_to_datetime
 from orchestrator import Orchestrator, OrchestratorError, OrchResult
 
@@ -34,6 +34,10 @@ class OsdRemoval(SimpleNamespace):
 
 def _service(row: dict[str, Any]) -> Any:
     deleted = row.pop("deleted", None)
+    # An option of a later release, such as rgw_zonegroup on Ceph 16, would fail the whole list
+    known = inspect.signature(ServiceSpec._cls(row["service_type"]).__init__).parameters
+    if "spec" in row:
+        row["spec"] = {name: value for name, value in row["spec"].items() if name in known}
     with service_spec_allow_invalid_from_json():  # of daemons that nobody has specified
         service = orchestrator.ServiceDescription.from_json(row)
     service.deleted = deleted and str_to_datetime(deleted)
