@@ -85,6 +85,9 @@ def test_no_trap_is_formatted_or_wiped(agent):
     for name in ("unmounted", "other_cluster"):
         db = agent.host.disk(traps.DISKS[name])
         assert agent.refused("create_osd", **osd(agent.host.disk(DATA), db=db)) == codes[name]
+    assert (
+        agent.refused("create_osd", **osd(agent.host.disk(DATA), uuid=traps.OTHER_OSD)) == "invalid"
+    )
     assert numbers(agent) == [1]
 
 

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import errno
 from typing import Any
 
-from . import access, files, inventory
+from . import access, files, inventory, packaged
 from .host import Host
 from .inputs import Switch, Uuid
+from .refusals import refusal
 from .storage import scan, writes
 
 
@@ -14,6 +16,13 @@ def erase(host: Host, fsid: Uuid, disks: Switch | None = None) -> dict[str, Any]
     """Its data, logs and keys; with `disks`, also its OSDs. All else on their disks stays."""
     access.require_no_daemons(host, fsid)
     if disks:
+        if left := [daemon.name for daemon, _ in packaged.daemons(host, fsid)]:
+            raise refusal(
+                "daemons_left",
+                f"{host.settings.hostname} still has {', '.join(left)} of cluster {fsid} in Ceph's own units",
+                "Remove these daemons first",
+                errno.EBUSY,
+            )
         with inventory.changing(host):
             storage = scan.look(host.settings)
             osds = [each.osd for each in storage.devices if each.osd and each.allowed]

@@ -27,26 +27,15 @@ def prepare(
     settings = order.host.settings
     storage, found = scan.look(settings), osd_ids.find(order.client, order.uuid)
     parts = storage.parts_of(order.uuid)
+    if any(part.osd and part.osd.fsid not in ("", order.fsid) for part in parts):
+        raise invalid("uuid", f"is that of another cluster's OSD on {parts[0].path}")
     if found is not None and ("new" not in found["state"] or _is_whole(storage, parts)):
         return int(found["osd"])
+    if found is not None or parts:
+        take_back(order)  # what an attempt that was interrupted has left
+        storage = scan.look(settings)
+    devices = _make_room(order, storage, places, method, replaces)
     try:
-        if found is not None or parts:
-            take_back(order)  # what an attempt that was interrupted has left
-            storage = scan.look(settings)
-        devices = {role: guard.resolve(storage, place.target) for role, place in places.items()}
-        _admit(order, "block", devices, places, method)
-        old = {
-            part: None
-            for role, device in devices.items()
-            for part in (storage.parts_of(replaces, device) if replaces and role != "block" else ())
-            if part.osd and part.osd.role != "block"
-        }
-        if old:
-            assert replaces is not None
-            disk_care.wipe_osd(order.host, replaces, list(old))
-            devices = {role: guard.find(settings, place.target) for role, place in places.items()}
-        for role in devices:
-            _admit(order, role, devices, places, method)
         number = osd_ids.take(order)
         site = Site(order.host, Daemon(order.fsid, "osd", str(number)), order.client)
         if method == "raw":
@@ -75,17 +64,25 @@ def _is_whole(storage: Storage, parts: list[Device]) -> bool:
     return bool(parts) and all(storage.is_ready(part) for part in parts)
 
 
-def _admit(
-    order: Order,
-    role: str,
-    devices: Mapping[str, Device],
-    places: Mapping[str, Place],
-    method: str,
-) -> None:
-    """Refuse early what the guard would refuse later, when a number is taken."""
-    device, place = devices[role], places[role]
-    if role != "block" and device is devices["block"]:
-        raise invalid(role, f"{place.target.path} is the OSD's data device already")
+def _make_room(
+    order: Order, storage: Storage, places: Mapping[str, Place], method: str, replaces: str | None
+) -> dict[str, Device]:
+    """The devices by role. Refuses early what the guard would refuse when a number is taken."""
+    devices = {role: guard.resolve(storage, place.target) for role, place in places.items()}
+    _admit(order, "block", devices["block"], places["block"], method)
+    for role in sorted(devices.keys() - {"block"}):
+        if devices[role] is devices["block"]:
+            raise invalid(role, f"{places[role].target.path} is the OSD's data device already")
+    for role in sorted(devices.keys() - {"block"}):
+        found = storage.parts_of(replaces, devices[role]) if replaces else []
+        if replaces and (old := [part for part in found if part.osd and part.osd.role == role]):
+            disk_care.wipe_osd(order.host, replaces, old)
+        device = guard.find(order.host.settings, places[role].target) if found else devices[role]
+        _admit(order, role, device, places[role], method)
+    return devices
+
+
+def _admit(order: Order, role: str, device: Device, place: Place, method: str) -> None:
     if method == "raw":
         guard.admit(device)
     else:

@@ -98,7 +98,8 @@ def fingerprint(settings: Settings) -> list[Any]:
     if settings.devices == ():
         return [boot_id()]
     mounted = {line.split()[0] for line in Path("/proc/self/mounts").read_text().splitlines()}
-    found: list[Any] = [boot_id(), sorted(name for name in mounted if name.startswith("/dev/"))]
+    disks = [name for name in mounted if name.startswith("/dev/") and not NOT_DISKS.match(name)]
+    found: list[Any] = [boot_id(), sorted(disks)]
     for place in sorted(BLOCKS.iterdir()):
         if NOT_DISKS.match(f"/dev/{place.name}") or not _is_wanted(settings, f"/dev/{place.name}"):
             continue
