@@ -95,3 +95,19 @@ def test_a_location_given_through_the_api_moves_the_host(lab: Grown) -> None:
     assert lab.admin.post("cluster_spec/lab/release").status_code == 204
     assert lab.admin.patch("host/n2", {"location": {"rack": "r2"}}).status_code == 200
     lab.until(lambda: above(lab, "n2") == {"rack": "r2", "zone": "a", "root": "default"})
+
+
+def test_an_osd_outside_of_its_hosts_bucket_has_noout_during_maintenance(lab: Grown) -> None:
+    (number,) = lab.ceph("osd", "ls-tree", "n2")
+
+    def state() -> set[str]:
+        osds = lab.ceph("osd", "dump")["osds"]
+        return {*next(osd["state"] for osd in osds if osd["osd"] == number)} & {"up", "noout"}
+
+    lab.says(f"osd crush move osd.{number} host=n2-fast root=default")
+    lab.until(lambda: "n2-fast" in str(lab.get("crush_node")))
+    assert lab.admin.post("host/n2/enter_maintenance", {"force": True}).status_code == 200
+    lab.wait_until(lambda: state() == {"noout"}, state)
+    assert lab.admin.post("host/n2/exit_maintenance").status_code == 200
+    lab.wait_until(lambda: "noout" not in state(), state)
+    assert state() == {"up"}
