@@ -39,9 +39,7 @@ class Calls:
         )
         if self._given in declared:
             return str(declared[self._given])
-        found = [
-            each["id"] for each in known if self._given in (None, each["id"], each["conf_name"])
-        ]
+        found = [each["id"] for each in known if self._given in (None, each["id"], each["name"])]
         if len(found) == 1:
             return str(found[0])
         if self._given is None and found:

@@ -130,6 +130,8 @@ def status(options: argparse.Namespace, config: Config) -> None:
     )
     clusters = client.list("cluster").decode()
     for cluster in clusters:
-        print(f"cluster {cluster['name']} {cluster['id']}, last update {cluster['update_time']}")
+        print(
+            f"cluster {cluster['display_name']} {cluster['id']}, last update {cluster['update_time']}"
+        )
     if not clusters:
         print("no cluster has reported in yet")

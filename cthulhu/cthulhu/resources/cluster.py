@@ -26,9 +26,9 @@ class ClusterRow(msgspec.Struct):
     id: str
     """FSID"""
     name: str
-    """That of its document; without one, `conf_name`"""
-    conf_name: str
     """What its hosts call it, as in `ceph --cluster`: mostly `ceph`"""
+    display_name: str
+    """What pages, tasks and events call it: the name of its document, else `name`"""
     update_time: Time | None
     """When a monitor last confirmed what we know of the cluster"""
     age: float | None
@@ -72,8 +72,8 @@ def _row(manager: Manager, cluster: ClusterMonitor) -> ClusterRow:
     age = cluster.age
     return ClusterRow(
         id=cluster.fsid,
-        name=cluster.name,
-        conf_name=cluster.view.conf_name,
+        name=cluster.view.conf_name,
+        display_name=cluster.name,
         update_time=iso(cluster.update_time) if age is not None else None,
         age=age,
         stale=cluster.stale,

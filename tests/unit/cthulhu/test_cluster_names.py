@@ -20,7 +20,7 @@ def declare(there: PretendHosts) -> None:
 def test_lists_and_events_use_the_name_of_the_document(there: PretendHosts, tmp_path: Path) -> None:
     declare(there)
     (row,) = there.service.get("cluster")
-    assert (row["name"], row["conf_name"]) == ("lab", "ceph")
+    assert (row["display_name"], row["name"]) == ("lab", "ceph")
     there.model.osds[0] = {"uuid": "u", "up": True, "in": True, "state": (), "host": "n1"}
     there.tell_maps()
     there.manager.eventer.flush(5)
@@ -31,7 +31,7 @@ def test_lists_and_events_use_the_name_of_the_document(there: PretendHosts, tmp_
     restarted.store.close()
     assert restarted.cluster(FSID).name == "lab"
     there.service.write("POST", "cluster_spec/lab/command/release")
-    assert there.service.get("cluster")[0]["name"] == "ceph"
+    assert there.service.get("cluster")[0]["display_name"] == "ceph"
 
 
 def test_agents_and_the_database_keep_the_name_of_the_conf(there: PretendHosts) -> None:

@@ -20,7 +20,7 @@ def test_a_cluster_is_shown_with_its_health_and_the_age_of_what_we_know(calls: S
     assert row == {
         "id": FSID,
         "name": "ceph",
-        "conf_name": "ceph",
+        "display_name": "ceph",
         "stale": False,
         "health": "HEALTH_WARN",
         "error": None,

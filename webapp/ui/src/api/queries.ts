@@ -29,7 +29,11 @@ export const queries = {
   clusters: () =>
     queryOptions<Reply<ClusterRow[]>>({
       queryKey: keys.clusters(),
-      queryFn: ({ signal }: Signal) => wholeList(api.GET("/api/v2/cluster", { signal })),
+      queryFn: async ({ signal }: Signal) => {
+        const found = await wholeList(api.GET("/api/v2/cluster", { signal }));
+        // The API's `name` is that of the ceph.conf, the same for most clusters.
+        return { ...found, data: found.data.map((row) => ({ ...row, name: row.display_name })) };
+      },
     }),
 
   osds: (fsid: string) =>
