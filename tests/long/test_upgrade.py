@@ -1,9 +1,14 @@
-"""From Ceph 16 to 18 by Debian's packages, while clients write. Then `ceph orch` is tried on 18."""
+"""From Ceph 16 to 18 by Debian's packages, while clients write to a file system with two ranks.
+
+Then `ceph orch` is tried on 18. Each test takes the cluster as the one before has left it.
+"""
 
 from __future__ import annotations
 
+import json
+import random
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 import pytest
 
@@ -23,6 +28,8 @@ def managed(new_path: NewPath) -> Iterator[Managed]:
 
 
 NEWER = "18.2.7"
+RANKS = ["up:active", "up:active", "up:standby-replay"]
+FORCE = {"force": True}
 PACKAGES = (
     "ceph-base",
     "ceph-mon",
@@ -60,44 +67,109 @@ def grown(managed: Managed) -> Grown:
     return grow(managed)
 
 
-def test_a_failure_pauses_it_and_no_client_sees_an_error(grown: Grown) -> None:
-    def upgrade() -> dict | None:
-        return grown.admin.get(f"orchestrator/{grown.fsid}").json()["upgrade"]
+def upgrade(grown: Grown) -> dict | None:
+    return grown.admin.get(f"orchestrator/{grown.fsid}").json()["upgrade"]
 
+
+def ranks(grown: Grown) -> list[str]:
+    """The states of the file system's daemons."""
+    return sorted(
+        mds["state"] for mds in grown.ceph("fs", "get", "home")["mdsmap"]["info"].values()
+    )
+
+
+def test_the_versions_come_from_the_hosts_sources(grown: Grown) -> None:
+    *most, last = grown.hosts.values()
+    offer(most, *PACKAGES, suite="trixie")
+    offer([last], "rbd-mirror")
+    told = json.loads(grown.says("orch upgrade ls"))
+    newest = told["details"][0]
+    assert (told["versions"], newest["version"], newest["missing_on"]) == ([], NEWER, ["n4"])
+    assert newest["allowed"], newest
+    assert json.loads(grown.says("orch upgrade ls --tags"))["tags"] == [NEWER, *told["running"]]
+    assert "leave out --image" in grown.refuses("orch upgrade ls --image ceph/ceph")
+    row = grown.admin.get(f"orchestrator/{grown.fsid}/versions").json()
+    assert [host["versions"][0] == NEWER for host in row["hosts"]] == [True, True, True, False]
+    first = grown.managed.server.ctl("upgrade", "ls").stdout.splitlines()[1]
+    assert first.split() == [NEWER, "not", "on", "n4", "allowed"]
+
+
+def test_a_monitor_whose_store_is_marked_as_leveldb_is_named(grown: Grown) -> None:
+    def why() -> str:
+        return grown.admin.get(f"orchestrator/{grown.fsid}/versions").json()["versions"][0]["why"]
+
+    marker = f"/var/lib/ceph/{grown.fsid}/mon.a/kv_backend"
+    grown.hosts["n1"].run("tee", marker, stdin="leveldb\n")
+    try:
+        grown.until(why)
+        assert "store of mon.a" in grown.refuses(f"orch upgrade start --ceph-version {NEWER}")
+    finally:
+        grown.hosts["n1"].run("tee", marker, stdin="rocksdb\n")
+    grown.until(lambda: not why())
+
+
+def test_a_failure_pauses_it_and_no_client_sees_an_error(grown: Grown) -> None:
+    def wait_until(holds: Callable[[], object]) -> None:
+        grown.wait_until(holds, lambda: upgrade(grown), 1500)
+
+    services = grown.declared()["document"]["services"]
+    three = {"placement": {"count": 3}}
+    grown.change(services=[it | three if it["service_type"] == "mds" else it for it in services])
     for pool in ("plain", "meta", "data"):
         grown.says(f"osd pool create {pool} 8")
     grown.says("osd pool application enable plain rados")
     grown.says("fs new home meta data")
+    for setting in ("max_mds 2", "allow_standby_replay true", "standby_count_wanted 0"):
+        grown.says(f"fs set home {setting}")
+    grown.until(lambda: ranks(grown) == RANKS)
     for host in grown.hosts.values():
         # Debian 13's bcrypt cannot be loaded by more than one module of a manager
         host.run("touch", "/usr/share/ceph/mgr/bcrypt.py")
-    *most, last = grown.hosts.values()
-    offer(most, *PACKAGES, suite="trixie")
-    offer([last], "rbd-mirror")
-    words = [*most[0].entrance(), "python3", "-c", WRITE]
+    words = [*grown.hosts["n1"].entrance(), "python3", "-c", WRITE]
     with subprocess.Popen(
         words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
     ) as client:
         try:
             client.stdout.readline()
-            assert f"Install Ceph {NEWER} on n1" in grown.says(
-                f"orch upgrade check --ceph-version {NEWER}"
-            )
+            plan = grown.says(f"orch upgrade check --ceph-version {NEWER}")
+            assert f"Install Ceph {NEWER} on n1" in plan
+            assert "Set max_mds of home to 1" in plan
             grown.change(ceph_version=NEWER)
-            grown.wait_until(lambda: upgrade()["paused"], upgrade, 1500)
-            assert "on n4: The package sources of this host do not have" in upgrade()["why"]
-            assert upgrade()["why"] in grown.condition("Upgrading")["reason"]
-            offer([last], *PACKAGES, suite="trixie")
+            wait_until(lambda: upgrade(grown)["paused"])
+            assert "on n4: The package sources of this host do not have" in upgrade(grown)["why"]
+            assert upgrade(grown)["why"] in grown.condition("Upgrading")["reason"]
+            offer([grown.hosts["n4"]], *PACKAGES, suite="trixie")
             assert "do not have" in grown.says("orch upgrade status")
-            grown.says("orch upgrade resume")
-            grown.wait_until(lambda: not upgrade() or upgrade()["paused"], upgrade, 1500)
-            assert upgrade() is None
+
+            # A monitor that it has restarted is gone
+            grown.wait_for_request(grown.admin.post(grown.path("daemon/mon.c/stop"), FORCE))
+            grown.admin.post(f"orchestrator/{grown.fsid}/resume_upgrade")
+            grown.until(lambda: "does not run after its restart" in upgrade(grown)["why"])
+            grown.wait_for_request(grown.admin.post(grown.path("daemon/mon.c/start")))
+
+            wait_until(lambda: upgrade(grown)["paused"] or "Restarting mds" in grown.headlines()[0])
+            assert upgrade(grown)["paused"] is False, upgrade(grown)
+            assert len(ranks(grown)) <= 1
+            grown.managed.crash("cthulhu", random.Random(0))
+            wait_until(lambda: not upgrade(grown) or upgrade(grown)["paused"])
+            assert upgrade(grown) is None
             assert int(client.communicate(timeout=300)[0]) > 100
         finally:
             client.kill()
     grown.until(lambda: all(NEWER in version for version in grown.ceph("versions")["overall"]))
     assert grown.ceph("osd", "dump")["require_osd_release"] == "reef"
+    grown.until(lambda: ranks(grown) == RANKS)
+    done = [line.split()[0] for line in reversed(grown.headlines()) if "home" in line]
+    assert done[-7:] == ["Setting"] * 2 + ["Restarting"] * 3 + ["Restoring"] * 2
+    grown.says("fs set home max_mds 1")
+    grown.until(lambda: ranks(grown).count("up:active") == 1 and "up:stopping" not in ranks(grown))
+    grown.change(services=services)
     grown.wait_until_ready()
+
+
+def test_the_managers_of_18_list_versions(grown: Grown) -> None:
+    assert json.loads(grown.says("orch upgrade ls"))["versions"] == []
+    assert json.loads(grown.says("orch upgrade ls --show-all-versions"))["versions"] == [NEWER]
 
 
 for _tests in (test_ceph_orch, test_mgr_module):
