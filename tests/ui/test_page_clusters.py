@@ -28,7 +28,7 @@ def test_one_that_cannot_be_asked_says_so_and_leaves_the_others_alone(
 ) -> None:
     other = "00000000-0000-4000-8000-000000000000"
     known = calamari.admin.get("cluster").json()
-    lost = {**known[0], "id": other, "name": "far", "stale": True, "age": 4000.0}
+    lost = {**known[0], "id": other, "display_name": "far", "stale": True, "age": 4000.0}
     ui.page.route("**/api/v2/cluster", lambda route: route.fulfill(json=[*known, lost]))
     ui.page.route(
         f"**/api/v2/cluster/{other}/**", lambda route: route.fulfill(status=503, json=PROBLEM)
