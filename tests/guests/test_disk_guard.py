@@ -17,7 +17,8 @@ from .agent import Agent
 from .guest import Guest
 from .machine import wait_for
 
-pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(1800)]
+# Not `slow`: a second try would find the disks as the first has left them
+pytestmark = [pytest.mark.long, pytest.mark.timeout(1800)]
 
 FSID = "0f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a69"
 BY_HAND, ITS_DB, DATA, FAST, SPARE = range(9, 14)
@@ -165,17 +166,33 @@ def test_two_paths_to_one_disk_are_used_only_as_a_multipath_disk(agent):
     host = agent.host
     host.run("systemctl stop multipathd.socket multipathd")
     first, _ = traps.plug_two_paths(host)
-    assert agent.refused("create_osd", **osd(first)) == "disk_ambiguous"
+    wanted = osd(host.disk(DATA), db=first, start=False)
+    assert agent.refused("create_osd", **wanted) == "disk_ambiguous"
     host.run(f"modprobe -a dm_multipath dm_service_time; multipath {first}; udevadm settle")
-    disk = agent.disk(first)
-    assert disk["path"].startswith("/dev/mapper/")
-    wanted = osd(first, method="lvm", start=False)
     assert agent.call("create_osd", **wanted) == {"id": 0}
     record(agent, "multipath")
     purge(agent, 0)
+    disk = agent.disk(first)
+    assert disk["path"].startswith("/dev/mapper/")
     agent.call("zap", path=disk["path"], identity=disk["identity"])
-    assert agent.disk(first)["available"]
-    host.run("multipath -F; modprobe -r scsi_debug")
+    agent.call("zap", path=wanted["data"])
+    assert host.run(f"wipefs {disk['path']}; multipath -F; modprobe -r scsi_debug") == ""
+
+
+def test_an_osd_without_lvm_runs_on_the_multipath_disk_and_not_on_its_path(agent):
+    host = agent.host
+    host.run(f"""
+        modprobe -a dm_multipath dm_service_time; path=$(realpath {host.disk(DATA)})
+        dmsetup create one --uuid mpath-one \\
+          --table "0 $(blockdev --getsz $path) multipath 0 0 1 1 service-time 0 1 1 $path 1" """)
+    assert agent.call("create_osd", **osd(host.disk(DATA))) == {"id": 0}
+    assert (
+        len(set(host.run(f"realpath /var/lib/ceph/{FSID}/osd.0/block /dev/mapper/one").split()))
+        == 1
+    )
+    purge(agent, 0)
+    agent.call("zap", path="/dev/mapper/one")
+    assert host.run(f"dmsetup remove --retry one; wipefs {host.disk(DATA)}") == ""
 
 
 def test_what_is_killed_in_its_middle_completes_when_it_is_asked_again(agent):

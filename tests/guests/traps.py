@@ -56,18 +56,16 @@ def lay(host: Guest, fsid: str) -> None:
 
 def plug_unreadable(host: Guest) -> str:
     """A SCSI disk of 6 GB whose first sectors give errors: its path."""
-    return _scsi(host, "opts=2 medium_error_start=0 medium_error_count=8")[0]
+    return _scsi(host, "virtual_gb=6 opts=2 medium_error_start=0 medium_error_count=8")[0]
 
 
 def plug_two_paths(host: Guest) -> list[str]:
-    """One SCSI disk behind two adapters."""
-    return _scsi(host, "add_host=2 vpd_use_hostno=0")
+    """One SCSI disk, in memory and so of 600 MB, behind two adapters."""
+    return _scsi(host, "dev_size_mb=600 add_host=2 vpd_use_hostno=0")
 
 
 def _scsi(host: Guest, options: str) -> list[str]:
-    host.run(
-        f"modprobe -r scsi_debug; modprobe -a sd_mod; modprobe scsi_debug virtual_gb=6 {options}"
-    )
+    host.run(f"modprobe -r scsi_debug; modprobe -a sd_mod; modprobe scsi_debug {options}")
     return host.run("udevadm settle; ls /dev/sd?").split()
 
 

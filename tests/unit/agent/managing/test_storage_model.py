@@ -184,10 +184,10 @@ def test_two_disks_with_one_serial_number_are_both_refused(scan):
 
 def test_a_multipath_disk_is_one_disk_by_any_of_its_names(scan):
     disks = [disk for disk in reported(scan("multipath")) if "scsi_debug" in disk.identity]
-    assert [(disk.sys_api["type"], disk.osd.id) for disk in disks] == [("mpath", 0)]
+    assert [(disk.sys_api["type"], disk.osd_parts[0].role) for disk in disks] == [("mpath", "db")]
     assert {"/dev/sda", "/dev/sdb"} < set(disks[0].names)
     assert any(name.startswith("/dev/disk/by-id/wwn-") for name in disks[0].names)
-    assert verdict(scan("multipath"), "/dev/sdb", [disks[0].osd.uuid]) is None
+    assert verdict(scan("multipath"), "/dev/sdb", [disks[0].osd_parts[0].uuid]) is None
 
 
 def test_a_partition_and_a_volume_of_the_user_are_wiped_without_their_disks(scan):
