@@ -14,7 +14,7 @@ from .host import Host
 from .inputs import Device, Light, Switch, Text, Uuid
 from .refusals import refusal
 from .site import all_daemons
-from .storage import guard, model, scan, writes
+from .storage import devices, guard, scan, writes
 from .storage.guard import Target
 
 SCSI_HOSTS = Path("/sys/class/scsi_host")
@@ -47,7 +47,7 @@ def zap(host: Host, path: Device, uuid: Uuid | None = None, identity: Text | Non
     return {}
 
 
-def wipe_osd(host: Host, uuid: str, parts: Sequence[model.Device]) -> None:
+def wipe_osd(host: Host, uuid: str, parts: Sequence[devices.Device]) -> None:
     """Erase devices of an OSD that its cluster no longer has. Raises AgentError."""
     for part in parts[:1]:
         assert part.osd is not None
@@ -55,7 +55,7 @@ def wipe_osd(host: Host, uuid: str, parts: Sequence[model.Device]) -> None:
     writes.wipe(host.settings, uuid, parts)
 
 
-def _require_losable(host: Host, path: str, osd: model.OsdPart, confirmed: bool) -> None:
+def _require_losable(host: Host, path: str, osd: devices.OsdPart, confirmed: bool) -> None:
     """Raises AgentError unless the monitors say now that this OSD is gone. Of a cluster that the host
     cannot ask, the caller must have named it (`confirmed`)."""
     for daemon in all_daemons(host):

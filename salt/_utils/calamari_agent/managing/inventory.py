@@ -23,7 +23,7 @@ from ..settings import Settings
 from . import osd_layouts
 from .host import Host
 from .storage import guard, scan
-from .storage.model import Content, Device
+from .storage.devices import Content, Device
 
 FORMAT = 2
 PERIOD = 900.0

@@ -16,8 +16,8 @@ from ..problems import CommandError, in_words
 from . import keys, tools
 from .osd_ids import Order
 from .storage import writes
+from .storage.devices import Device
 from .storage.guard import Target
-from .storage.model import Device
 
 
 @dataclass(frozen=True)

@@ -8,7 +8,8 @@ from __future__ import annotations
 import time
 from typing import Any
 
-from .storage.model import Device, Storage
+from .storage.devices import Device
+from .storage.model import Storage
 
 KEPT_FOR = 365 * 86400.0
 """Seconds after the last device of an OSD was seen."""

@@ -11,7 +11,8 @@ from .osd_ids import Order
 from .refusals import invalid, refusal
 from .site import Daemon, Site
 from .storage import guard, scan, writes
-from .storage.model import Device, Storage
+from .storage.devices import Device
+from .storage.model import Storage
 
 SMALLEST = 5 * 10**9
 """Bytes of an OSD's data. ceph-volume offers no smaller disks, either."""

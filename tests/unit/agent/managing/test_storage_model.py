@@ -145,6 +145,12 @@ def test_only_blkid_s_nothing_found_means_empty(scan, answer):
     assert verdict(found, by_id(DATA)) == "disk_unreadable"
 
 
+def test_a_disk_is_not_empty_when_wipefs_fails(scan):
+    found = scan()
+    probe(found, DATA)["wipefs"] = {"status": 1, "out": "", "err": ""}
+    assert verdict(found, by_id(DATA)) == "disk_unreadable"
+
+
 def test_a_disk_that_was_not_read_or_whose_volumes_lvm_hides_is_refused(scan):
     assert verdict({**scan(), "probes": {}}, by_id(DATA)) == "disk_has_data"
     hidden = {**scan(), "pvs": [], "lvs": []}

@@ -21,7 +21,8 @@ from ...problems import AgentError
 from ...settings import Settings
 from ..refusals import refusal
 from . import scan
-from .model import Content, Device, Storage
+from .devices import Content, Device
+from .model import Storage
 
 PATIENCE = 15.0
 """Seconds for which a device may stay open: udev reads it after each write, and a program that was

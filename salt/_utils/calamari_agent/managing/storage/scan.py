@@ -215,7 +215,8 @@ def _probe(name: str) -> dict[str, Any]:
         return {"error": error.strerror}
     blkid = programs.run(["blkid", "-p", "-o", "export", name], limit=PROBE_LIMIT)
     probe: dict[str, Any] = {"labels": labels, "blkid": blkid}
-    if blkid["status"] == 8:
+    # Of several signatures blkid names none, and that of util-linux 2.41 ends as if there were none
+    if not re.search("^TYPE=", blkid["out"], re.MULTILINE):
         words = ["wipefs", "--no-act", "--noheadings", "--output", "TYPE", name]
-        probe["signatures"] = sorted(set(programs.run(words, limit=PROBE_LIMIT)["out"].split()))
+        probe["wipefs"] = programs.run(words, limit=PROBE_LIMIT)
     return probe

@@ -19,8 +19,8 @@ from .. import files, tools
 from ..refusals import invalid, refusal
 from ..standalone.start_osd import LABEL_SIZE, read_labels
 from . import guard, scan
+from .devices import Device
 from .guard import Target
-from .model import Device
 
 EXTENT = 4 * 1024**2
 HEAD = 16 * 1024**2
