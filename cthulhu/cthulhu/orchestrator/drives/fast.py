@@ -64,7 +64,7 @@ def _free(disk: Disk, slots: int, size: int | None) -> range:
         return range(0)
     taken = len(disk.lvs or ())
     if not is_divisible(disk):
-        return range(taken, 1)
+        return range(1 if disk.available else 0)
     most = (
         min(int((size_of(disk) or 0) // size), taken + int(room_of(disk) // size))
         if size
