@@ -77,7 +77,8 @@ test-fast: install-test
 	@$(PYTHON) -m pytest -n auto -m "not slow and not thorough and not long" $(ARGS)
 
 test-long: install-test
-	@$(PYTHON) -m pytest -m long --ignore=tests/long --ignore=tests/guests -n $(WORKERS) --dist loadfile $(ARGS)
+	@$(PYTHON) -m pytest -m long --ignore=tests/long --ignore=tests/guests --ignore=tests/systemd/test_cephadm.py \
+	  -n $(WORKERS) --dist loadfile $(ARGS)
 	@$(PYTHON) -m pytest -m long tests/long $(ARGS)
 	@$(MAKE) --no-print-directory test-newer-ceph
 	@$(MAKE) --no-print-directory test-guests
@@ -99,7 +100,7 @@ packages: install
 
 .PHONY: test-guests
 test-guests: install-test
-	@DEBIANS='$(DEBIANS)' $(PYTHON) -m pytest -m long tests/guests $(ARGS)
+	@DEBIANS='$(DEBIANS)' $(PYTHON) -m pytest -m long tests/guests tests/systemd/test_cephadm.py $(ARGS)
 
 .PHONY: wheel
 wheel: install

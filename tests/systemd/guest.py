@@ -14,6 +14,7 @@ from pathlib import Path
 import pytest
 
 from calamari_demo import processes
+from calamari_demo.ceph_birth import MGR_MODULES, hide_bcrypt
 from calamari_demo.errors import CommandFailed, DemoError
 from calamari_demo.patience import wait_while_it_moves
 from calamari_demo.rack import disks as loops
@@ -90,6 +91,7 @@ class Guest:
         }.items():
             words = ["install", "-D", "-m", "644", "/dev/stdin", home / "upper/etc" / name]
             processes.run(words, stdin=text)
+        hide_bcrypt(home / "upper" / MGR_MODULES.relative_to("/"))
 
     def add_disk(self) -> str:
         """An empty loop device, which the guest has from its next boot on."""

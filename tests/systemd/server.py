@@ -107,10 +107,14 @@ class Server:
         if finger == "salt-call":
             finger = guest.run("salt-call", "--local", "key.finger").stdout.split()[-1]
         self.ctl("key", "accept", guest.fqdn, "--fingerprint", finger)
-        guest.wait_for(
-            lambda: (
-                None
-                if (self.get(f"server/{guest.fqdn}") or {}).get("managed")
-                else "its agent has not reported"
-            )
-        )
+        watch = "/var/cache/salt/minion/calamari/watch.json"
+
+        def missing() -> str | None:
+            # The first report comes before the restart of the minion, with which the watch begins
+            if not guest.path(watch).exists():
+                return "its agent does not watch"
+            known = self.get(f"server/{guest.fqdn}") or {}
+            return None if known.get("managed") else "its agent has not reported"
+
+        # The server asks a minion that was too slow again after 5, 20, 80 and 320 seconds
+        guest.wait_for(missing, 600)
