@@ -23,7 +23,7 @@ pytestmark = [pytest.mark.long, pytest.mark.timeout(1800)]
 FSID = "0f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a69"
 BY_HAND, ITS_DB, DATA, FAST, SPARE = range(9, 14)
 UNTOUCHED = [*traps.DISKS.values(), BY_HAND, ITS_DB]
-RECORDED = Path(__file__).parents[1] / "fixtures/recorded"
+RECORDED = Path(__file__).parents[1] / "fixtures/scans"
 
 
 @pytest.fixture(scope="module")
@@ -68,7 +68,7 @@ def purge(agent, number):
 def record(agent, name):
     if os.environ.get("CALAMARI_RECORD"):
         text = json.dumps(agent.ask("scan"), separators=(",", ":"), sort_keys=True)
-        (RECORDED / f"scan_{name}_{agent.host.suite}.json").write_text(text + "\n")
+        (RECORDED / f"{name}_{agent.host.suite}.json").write_text(text + "\n")
 
 
 def test_no_trap_is_formatted_or_wiped(agent):

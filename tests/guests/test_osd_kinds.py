@@ -25,6 +25,7 @@ mon: {count: 1}
 mgr: {count: 1}
 config:
   global: {osd_pool_default_size: 2, osd_pool_default_pg_autoscale_mode: "off"}
+  mon: {mon_osd_reporter_subtree_level: osd}
   osd: {osd_op_num_shards: 1, osd_recovery_sleep_ssd: 0}
 osds:
 - {service_id: plain, data_devices: {paths: [@1]}}

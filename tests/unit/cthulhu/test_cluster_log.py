@@ -36,7 +36,7 @@ class Host:
 class Monitor:
     """What is used here of a ClusterView; counts what it is asked."""
 
-    name, fsid, servers = "ceph", FSID, Host()
+    name, conf_name, fsid, servers = "ceph", "ceph", FSID, Host()
 
     def __init__(self) -> None:
         self.asked = 0

@@ -158,7 +158,16 @@ class SystemdUnits(Units):
         """systemd does so by itself."""
 
     def last_words(self, name: str) -> str:
-        words = ["journalctl", "-u", f"{name}.service", "-n", "20", "-o", "cat", "--no-pager"]
+        # Not `-u`, whose last lines are systemd's own: the time that the unit has consumed
+        words = [
+            "journalctl",
+            f"_SYSTEMD_UNIT={name}.service",
+            "-n",
+            "20",
+            "-o",
+            "cat",
+            "--no-pager",
+        ]
         return str(programs.run(words, limit=10)["out"])
 
     def disable_idle(self, names: Iterable[str]) -> None:

@@ -20,18 +20,14 @@ from cthulhu.orchestrator.drives import Device, choose
 from cthulhu.orchestrator.specs import ServiceSpec
 from tests.guests.traps import BESIDE, DISKS, GONE_OSD, OTHER_CLUSTER, OTHER_OSD
 
-RECORDED = Path(__file__).parents[3] / "fixtures/recorded"
+RECORDED = Path(__file__).parents[3] / "fixtures/scans"
 FSID = "0f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a69"
 BY_HAND, ITS_DB, DATA, FAST, SPARE = range(9, 14)
 
 
-@pytest.fixture(
-    params=sorted(path.stem.rpartition("_")[2] for path in RECORDED.glob("scan_traps_*"))
-)
+@pytest.fixture(params=sorted(path.stem.rpartition("_")[2] for path in RECORDED.glob("traps_*")))
 def scan(request):
-    return lambda name="traps": json.loads(
-        (RECORDED / f"scan_{name}_{request.param}.json").read_text()
-    )
+    return lambda name="traps": json.loads((RECORDED / f"{name}_{request.param}.json").read_text())
 
 
 def by_id(number):

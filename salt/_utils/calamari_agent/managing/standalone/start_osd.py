@@ -127,7 +127,10 @@ def main(words: "list[str]") -> None:
     else:
         require_own("/var/lib/ceph/osd/" + words[3] + "-" + words[2], wanted)
         activate = ["ceph-volume", "--cluster", words[3], "lvm", "activate", "--bluestore"]
-        subprocess.check_call([*activate, "--no-systemd", words[2], wanted])
+        if subprocess.call([*activate, "--no-systemd", words[2], wanted]):
+            sys.exit(
+                "ceph-volume cannot activate it: a disk is missing, or the monitors with its key"
+            )
         program = words[4:]
     os.execvp(program[0], program)
 
