@@ -8,6 +8,8 @@ import signal
 from collections.abc import Sequence
 from pathlib import Path
 
+import psutil
+
 from calamari_demo import processes
 
 from .machine import Machine, images, wait_for
@@ -20,6 +22,14 @@ START = """
 mount --bind "$0/lib/x86_64-linux-gnu" /usr/lib/x86_64-linux-gnu
 TMPDIR=/dev/shm exec "$0/bin/linux.uml" "$@"
 """
+
+
+def _core() -> int:
+    """Each system call goes back and forth between two processes, so a guest stays on one core: that
+    with the fewest guests."""
+    kernels = psutil.process_iter(["name", "cpu_affinity"])
+    taken = [p.info["cpu_affinity"] for p in kernels if p.info["name"] == "linux.uml"]
+    return min(os.sched_getaffinity(0), key=lambda core: taken.count([core]))
 
 
 class Guest(Machine):
@@ -59,11 +69,8 @@ class Guest(Machine):
         if disks is None:
             disks = json.loads(plugged.read_text()) if plugged.exists() else []
         plugged.write_text(json.dumps(list(disks)))
-        # Each system call goes back and forth between two processes: they stay on one core
-        cores = sorted(os.sched_getaffinity(0))
-        core = cores[(self.network.directory.stat().st_ino + self.number) % len(cores)]
         start = ["sh", "-ec", START, self.directory / "images/kernel/usr"]
-        self._boot(["taskset", "--cpu-list", str(core), *start, *self._kernel_options(disks)])
+        self._boot(["taskset", "--cpu-list", str(_core()), *start, *self._kernel_options(disks)])
         return self
 
     def _kernel_options(self, disks: Sequence[int]) -> list[str]:
