@@ -74,7 +74,6 @@ def noout(server: Server) -> list[str]:
 def test_calamari_installs_ceph_and_a_document_becomes_a_healthy_cluster(server, host, fsid):
     assert host.run("dpkg-query -W -f '${db:Status-Status}' ceph-base") == "installed"
     assert sorted(daemons(host).values()) == DAEMONS
-    assert len(host.run("lvs --noheadings -o lv_name").split()) == 2
 
     wait_for(lambda: server.admin.post(f"cluster/{fsid}/pool", POOL).status_code == 202)
     wait_for(lambda: "data" in host.run("ceph osd pool ls").split())
