@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import sys
+from typing import Any
 
 import pytest
 
@@ -22,7 +23,7 @@ name: lab
 hosts: [ceph1]
 mon: {count: 1}
 mgr: {count: 1}
-osds: [{data_devices: {all: true}}]
+osds: [{data_devices: {all: true}, method: lvm}]
 config: {global: {osd_pool_default_size: 2}}
 """
 DAEMONS = ["ceph-mgr", "ceph-mon", "ceph-osd", "ceph-osd"]
@@ -67,13 +68,14 @@ def health(host: Guest) -> list[str]:
     return list(json.loads(host.run("ceph health -f json"))["checks"])
 
 
-def noout(server: Server) -> list[str]:
-    return [flag["id"] for flag in server.get("flag") if flag["id"].startswith("noout")]
+def osd_map(host: Guest) -> dict[str, Any]:
+    return json.loads(host.run("ceph osd dump -f json"))
 
 
 def test_calamari_installs_ceph_and_a_document_becomes_a_healthy_cluster(server, host, fsid):
     assert host.run("dpkg-query -W -f '${db:Status-Status}' ceph-base") == "installed"
     assert sorted(daemons(host).values()) == DAEMONS
+    assert len(host.run("lvs --noheadings -o lv_name").split()) == 2
 
     wait_for(lambda: server.admin.post(f"cluster/{fsid}/pool", POOL).status_code == 202)
     wait_for(lambda: "data" in host.run("ceph osd pool ls").split())
@@ -132,16 +134,18 @@ def test_logrotate_rotates_the_logs_and_the_daemons_write_to_the_new_ones(host, 
 
 
 def test_daemons_stay_stopped_over_a_reboot_in_maintenance_and_start_after_it(server, host, fsid):
+    epoch = osd_map(host)["epoch"]
     server.ctl("host", "enter-maintenance", "ceph1", "--force")
     wait_for(lambda: not daemons(host))
-    assert noout(server) == ["noout.host.ceph1"]
 
     host.reboot([2, 1])
     assert daemons(host) == {}
 
     server.ctl("host", "exit-maintenance", "ceph1")
-    wait_for(lambda: sorted(daemons(host).values()) == DAEMONS and not noout(server), 1800)
-    assert json.loads(host.run("ceph osd stat -f json"))["num_up_osds"] == 2
+    wait_for(lambda: "ceph-mon" in daemons(host).values())
+    without_noout = wait_for(lambda: not (now := osd_map(host))["crush_node_flags"] and now)
+    assert [osd["up"] and osd["up_from"] > epoch for osd in without_noout["osds"]] == [True, True]
+    assert sorted(daemons(host).values()) == DAEMONS
     assert host.run("rados -p data get object -") == CONTENT
     server.wait_until_ready("lab")
 
