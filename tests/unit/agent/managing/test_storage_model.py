@@ -101,10 +101,10 @@ def test_ceph_volume_s_encrypted_osd_is_known_with_its_db_on_a_partition(scan):
     storage = Storage(scan())
     (osd,) = [content.osd for content in storage.at(by_id(BY_HAND)).contents if content.osd]
     assert (osd.fsid, osd.id, osd.encrypted) == (FSID, 1, True)
-    assert [(part.type, part.osd.role) for part in storage.parts_of(osd.uuid)] == [
-        ("part", "db"),
-        ("lvm", "block"),
-    ]
+    parts = {part.osd.role: part for part in storage.parts_of(osd.uuid)}
+    assert parts.keys() == {"block", "db"}
+    # Ceph 16 takes the partition as it is, Ceph 18 puts a volume on it
+    assert f"disk{ITS_DB}-part1" in [each.identity for each in (parts["db"], *parts["db"].parents)]
     assert verdict(scan(), by_id(ITS_DB), [osd.uuid]) == "disk_partitioned"
     assert "secret=AQ" not in json.dumps(scan())
 
@@ -118,7 +118,7 @@ def test_a_layout_is_remembered_when_its_disks_are_gone(scan):
     layouts = [layout for layout, _ in osd_layouts.update(seen, Storage(without)).values()]
     (layout,) = [each for each in layouts if each.get("data") == f"disk{BY_HAND}"]
     assert (layout["method"], layout["encrypted"], layout["slots"]) == ("lvm", True, 1)
-    assert layout["db"] == {"identity": f"disk{ITS_DB}-part1", "size": None}
+    assert layout["db"]["identity"] == f"disk{ITS_DB}-part1"
 
 
 def test_a_disk_that_gave_errors_is_refused(scan):
