@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Mapping
+from contextlib import suppress
 from typing import Any, Protocol
 
 import gevent
 import msgspec
 from gevent.lock import Semaphore
 
-from ..errors import GatewayError
+from ..errors import GatewayError, GatewayUnavailable
 from ..remote.jobs import JobFailed, NoAnswer
 from . import driver
 from .journalled_runner import JournalledRunner
@@ -58,6 +59,7 @@ class Hosts(Protocol):
     def clock_of(self, minion_id: str) -> float: ...
     def wait_for_news(self, timeout: float) -> None: ...
     def take_report(self, minion_id: str, report: Any) -> None: ...
+    def ask(self, minion_id: str) -> object: ...
 
 
 class HostRunner(JournalledRunner):
@@ -135,6 +137,10 @@ class HostRunner(JournalledRunner):
     def _executed(self, result: Any) -> None:
         if isinstance(result, dict) and result.get("host"):
             self._hosts.take_report(self._note.minion, result["host"])
+        elif isinstance(result, dict) and result.get("error") is False and "host" not in result:
+            # The journal has answered, without a report: by the last one, this step is still to do
+            with suppress(NoAnswer, JobFailed, GatewayError, GatewayUnavailable):
+                self._hosts.ask(self._note.minion)
         super()._executed(result)
 
     def _decide(self, why: str) -> None:

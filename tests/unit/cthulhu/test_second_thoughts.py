@@ -126,3 +126,22 @@ def test_a_host_that_its_document_names_again_keeps_its_osd(there, write, slow_o
     arrives.set()
     wait_for(lambda: "osd out" in heard and there.model.osds[2]["in"])
     assert there.service.get("host/n3")["status"] == "ok"
+
+
+def test_a_step_whose_result_comes_from_the_journal_ends_with_a_new_report(there, write):
+    work = there._work
+    there._work = lambda *call: {key: value for key, value in work(*call).items() if key != "host"}
+    disk = disks(there, "n3")[1]
+    write("POST", f"disk/{disk}/command/make_osd")
+    wait_for(lambda: 3 in there.model.osds and at_rest(there))
+    assert there.service.get(f"disk/{disk}", FSID)["osd"] == 3
+
+
+def test_a_disk_is_wiped_by_its_identity_and_not_while_its_osd_is_in_the_map(there, write):
+    used, empty = disks(there, "n3")
+    with pytest.raises(Conflict, match=r"holds osd\.2: remove that OSD first"):
+        write("POST", f"disk/{used}/command/zap")
+    with pytest.raises(Conflict, match="look at its disks again"):
+        write("POST", f"disk/{empty}/command/zap", identity="another")
+    write("POST", f"disk/{empty}/command/zap")
+    wait_for(lambda: there.called[-1] == ("n3", "zap", {"path": "/dev/sdc", "identity": ""}))
