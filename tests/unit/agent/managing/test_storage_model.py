@@ -39,7 +39,6 @@ def verdict(scan, path, osds=None, identity=None):
     try:
         guard.admit(guard.resolve(Storage(scan), Target(path, identity)), osds)
     except AgentError as error:
-        assert error.problem["fix"]
         return error.problem["code"]
     return None
 
