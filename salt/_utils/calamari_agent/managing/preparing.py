@@ -49,7 +49,7 @@ def prepare(
             key = keys.obtain(order.client, site.daemon.name, site.kind.caps(site))
             _format(site, order.uuid, opened, ["--keyfile", "-"], key)
             lvm.complete(order, number, volumes, lockbox)
-    except Exception:
+    except Exception:  # whatever went wrong, no half-made OSD stays
         take_back(order)
         raise
     return number

@@ -26,7 +26,7 @@ def run(settings: Settings) -> None:
                 if (current := recall(host, daemon.fsid, daemon.name)) and current.complete:
                     with Site(host, current) as site:
                         update(site)
-        except Exception:
+        except Exception:  # one daemon's fault must not keep the others from their update
             log.exception("The files of %s cannot be updated; redeploy it", daemon.unit)
     if isinstance(host.units, OwnUnits):
         host.units.keep_running()
