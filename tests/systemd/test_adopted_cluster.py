@@ -134,3 +134,37 @@ def test_noout_stays_until_the_osd_is_back(server: Server) -> None:
     server.ctl("daemon", "start", "osd.0")
     host.wait_for(lambda: str(found) if (found := flags(server)) else None)
     assert json.loads(host.shell("ceph osd stat -f json"))["num_up_osds"] == 1
+
+
+def test_a_noout_of_the_operator_outlasts_a_maintenance(server: Server) -> None:
+    host = server.guest
+    host.shell("ceph osd set-group noout ceph1")
+    host.wait_for(
+        lambda: None if server.get(f"cluster/{FSID}/flag/noout.host.ceph1") else "no flag"
+    )
+    server.ctl("host", "enter-maintenance", "ceph1", "--force")
+    until_daemons_are(server, mon="stopped", mgr="stopped", osd="stopped")
+    server.ctl("host", "exit-maintenance", "ceph1")
+    until_daemons_are(server, mon="running", mgr="running", osd="running")
+    time.sleep(35)  # longer than the reconciler's timer
+    assert flags(server) == {"ceph1": ["noout"]}
+
+
+@pytest.mark.parametrize(("port", "stays"), [(3300, True), (3399, False)])
+def test_a_host_that_gets_its_keys_keeps_a_ceph_conf_that_works(
+    server: Server, port: int, stays: bool
+) -> None:
+    host, pki = server.guest, "/etc/salt/pki/minion"
+
+    def call(function: str, **arguments: object) -> dict:
+        words = [f"ceph_daemon.{function}", json.dumps({"fsid": FSID, **arguments})]
+        answer = json.loads(host.run("salt-call", "--out=json", *words).stdout)["local"]
+        assert not answer["error"], answer
+        return answer["results"][0]
+
+    given = call("give_access", host="ceph1", public_key=host.shell(f"cat {pki}/minion.pub"))
+    line = f"mon host = v2:{host.address}:{port}"
+    host.shell(f"sed -i 's/^mon.host.*/{line}/' /etc/ceph/ceph.conf")
+    call("take_access", **given)
+    assert (line in host.shell("cat /etc/ceph/ceph.conf")) is stays
+    host.shell("ceph --connect-timeout 60 status")

@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from cthulhu.orchestrator.reconciler import decide
+from cthulhu.orchestrator.steps.maintenance import flags_to_keep
 
 from .declared import declared_model
 from .model import FSID, Model, ModelHost
@@ -129,3 +130,16 @@ def test_that_flag_goes_although_the_osd_has_returned_to_the_bucket(model: Model
 def test_what_another_cluster_waits_for_is_left_to_that_one(model: Model) -> None:
     model.hosts["n4"].wanted.stopped = [["another fsid", "osd.0"]]
     assert decide(model.world()) == ([], [], [])
+
+
+def test_a_flag_that_was_set_before_stays_afterwards(model: Model) -> None:
+    model.flags["n4"] = ["noout"]
+    world = model.world()
+    for key in flags_to_keep(world, world.hosts["n4"], list(model.hosts["n4"].daemons)):
+        model.cluster.note(key, "kept")
+    host = enter(model)
+    model.settle()
+    host.wanted.maintenance = False
+    model.settle()
+    assert (model.flags, host.wanted.stopped) == ({"n4": ["noout"]}, [])
+    assert not [key for key in model.cluster.noted if key.startswith("maintenance")]

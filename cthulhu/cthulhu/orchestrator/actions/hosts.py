@@ -16,7 +16,7 @@ from ...resource import Caller
 from ..reports import DaemonReport
 from ..steps import locations
 from ..steps.leaving import osds_on
-from ..steps.maintenance import ACTIVE
+from ..steps.maintenance import ACTIVE, flags_to_keep
 from ..steps.monitors import quorum_without
 from ..world import NO_SCHEDULE
 from . import osds
@@ -195,6 +195,11 @@ def enter_maintenance(manager: Manager, host: WantedHost, force: bool) -> None:
         daemons = _daemons_to_stop(manager, host, force)
         if not force:
             check_to_stop(manager, host)
+        for fsid in set(host.clusters) - {fsid for fsid, _ in host.stopped}:
+            world = manager.orchestrator.look(fsid)
+            its = [daemon.name for daemon in daemons if daemon.fsid == fsid]
+            for key in flags_to_keep(world, world.hosts[host.name], its):
+                manager.orchestrator.note(fsid, key, "kept")
         # The last maintenance may not have started all of its daemons yet
         names = [[daemon.fsid, daemon.name] for daemon in daemons]
         host.stopped = [*host.stopped, *(name for name in names if name not in host.stopped)]

@@ -1,12 +1,13 @@
 """Daemons of a host in maintenance are stopped, those that use others first, and started afterwards.
 
 Its OSDs have the flag `noout` from before they stop until they are up again, so that no data are
-copied because of them: after a long maintenance the monitors would mark them out at once.
+copied because of them: after a long maintenance the monitors would mark them out at once. A flag
+that was set before the maintenance stays after it.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from ...cluster.osd_map import OsdMap
 from ...flags.places import Place
@@ -32,10 +33,18 @@ def steps(world: World) -> Iterator[Finding]:
             yield from (_enter if host.wanted.maintenance else _exit)(world, host, names)
 
 
+def flags_to_keep(world: World, host: HostNow, names: list[str]) -> list[str]:
+    """What to note before a maintenance that stops these daemons: its flags that are set already."""
+    osd_map = world.osd_map
+    places = _places(osd_map, host, names) if osd_map else []
+    return [_note(host, place.id) for place in places if osd_map and place.is_set(osd_map)]
+
+
 def _enter(world: World, host: HostNow, names: list[str]) -> Iterator[Finding]:
     if world.current and world.osd_map:
         places = _places(world.osd_map, host, names)
         if missing := [place for place in places if not place.is_set(world.osd_map)]:
+            yield from _forget_kept(world, host, missing)
             yield from (_flag(world, host, place, True) for place in missing)
             return
     for name in names if host.online else ():
@@ -60,7 +69,8 @@ def _exit(world: World, host: HostNow, names: list[str]) -> Iterator[Finding]:
     places = {_of_host(host), *(_places(osd_map, host, names) if osd_map else ())}
     places |= {_of_osd(osd) for osd in _osd_ids(names) if OWN_FLAG in noted[f"osd.{osd}"]}
     has_osds = bool(_osd_ids(names))
-    flagged = sorted(place for place in places if has_osds and osd_map and place.is_set(osd_map))
+    ours = [place for place in places if not _noted(world, host, place.id)]
+    flagged = sorted(place for place in ours if has_osds and osd_map and place.is_set(osd_map))
     if flagged and osd_map:
         waits = list(_osds_not_back(world, osd_map, host, names, flagged))
         yield from waits
@@ -78,6 +88,11 @@ def _exit(world: World, host: HostNow, names: list[str]) -> Iterator[Finding]:
     if not (is_under_way or is_starting or (has_osds and not world.current)):
         yield Fulfilled(host.wanted)
         yield from (Fulfilled(_note(host, name)) for name in names if noted[name])
+        yield from _forget_kept(world, host, places)
+
+
+def _forget_kept(world: World, host: HostNow, places: Iterable[Place]) -> Iterator[Fulfilled]:
+    return (Fulfilled(_note(host, place.id)) for place in places if _noted(world, host, place.id))
 
 
 def _osds_not_back(
