@@ -11,6 +11,7 @@ from typing import Any
 
 from .. import ceph_conf
 from ..mon_client import MonClient
+from ..problems import AgentError, CommandError
 from ..settings import DEFAULT_CLIENT
 from . import cluster_rules, files, keys, mgr_module, sealing
 from .host import Host, manager_of
@@ -85,16 +86,30 @@ def give_access(here: Host, fsid: Uuid, host: Ident, public_key: Document) -> di
 
 
 def take_access(host: Host, fsid: Uuid, conf: Document, sealed: Document) -> dict[str, Any]:
-    """Keep what `give_access` gave."""
+    """Keep what `give_access` gave. An administrator's ceph.conf that works is left as it is."""
     told = ceph_conf.parse(conf)["global"]
     if told.get("fsid") != fsid or not told.get("mon_host"):
         raise invalid("conf", f"must name the cluster {fsid} and its monitors")
     secrets = sealing.unseal(sealed, host.settings.pki_dir / "minion.pem")
     with host.alone("access"):
-        write_conf(host, fsid, told["mon_host"])
+        path = conf_path(host, fsid)
+        is_foreign = path.exists() and not is_ours(host, fsid, path)
+        if not is_foreign:
+            write_conf(host, fsid, told["mon_host"])
         for entity, key in secrets.items():
             write_keyring(host, fsid, entity, key)
+        if is_foreign and not _reaches_monitors(host, fsid):
+            write_conf(host, fsid, told["mon_host"])
     return {}
+
+
+def _reaches_monitors(host: Host, fsid: str) -> bool:
+    try:
+        with host.connect(fsid) as client:
+            client.bytes("version")
+    except (AgentError, CommandError):
+        return False
+    return True
 
 
 def revoke_access(here: Host, fsid: Uuid, host: Ident) -> dict[str, Any]:
