@@ -118,22 +118,24 @@ class OwnUnits(Units):
         for name in ("states", "output"):
             files.make_directory(self._home / name)
         deadline = time.monotonic() + HEARD_WITHIN
+        started = None
         while time.monotonic() < deadline:
             pid = self._supervisor()
             if pid is not None:
                 os.kill(pid, signal.SIGUSR1 if is_new else signal.SIGHUP)
                 return
-            subprocess.Popen(
-                [python(), "-I", "-S", str(program), str(self._home)],
-                stdin=subprocess.DEVNULL,
-                stdout=subprocess.DEVNULL,
-                stderr=subprocess.DEVNULL,
-                cwd="/",
-                env=environment(),
-                start_new_session=True,
-            )
+            if started is None or started.poll() is not None:  # on a busy host it takes its time
+                started = subprocess.Popen(
+                    [python(), "-I", "-S", str(program), str(self._home)],
+                    stdin=subprocess.DEVNULL,
+                    stdout=subprocess.DEVNULL,
+                    stderr=subprocess.DEVNULL,
+                    cwd="/",
+                    env=environment(),
+                    start_new_session=True,
+                )
             is_new = False
-            time.sleep(0.2)
+            time.sleep(0.05)
 
     def _supervisor(self) -> int | None:
         """Its process; None when there is none, whatever the file says."""
