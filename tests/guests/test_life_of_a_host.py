@@ -155,7 +155,8 @@ def test_the_cluster_outlives_a_purge_of_the_agent(host, fsid):
     host.write("/etc/salt/minion.d/mine.conf", "log_level: info\n")
     host.run("DEBIAN_FRONTEND=noninteractive apt-get -qq -y purge calamari-agent")
     assert host.run("find /etc/salt ! -type d").split() == ["/etc/salt/minion.d/mine.conf"]
-    assert not host.succeeds("test -e /opt/calamari-agent")
+    assert host.run("ls /opt") == ""
+    assert "calamari-diamond.service" not in running(host)
     assert daemons(host) == before
 
     host.reboot()
