@@ -132,8 +132,7 @@ def test_each_kind_is_replaced_like_for_like(server, host, fsid, first):
     before = {number: volumes(host, number) for number in (DB, WAL, HALVED)}
     server.ctl("osd", "replace", *(str(first[number]) for number in SUCCESSOR))
     for old, new in SUCCESSOR.items():
-        path = f"cluster/{fsid}/osd_removal/{first[old]}"
-        assert server.admin.patch(path, {"new_disk": host.disk(new)}).status_code == 200
+        server.ctl("osd", "new-disk", str(first[old]), host.disk(new))
     wait_for_removals(server, fsid)
     assert {number: layout(host, first[number]) for number in LAYOUTS} == LAYOUTS
     for old, new in SUCCESSOR.items():
@@ -152,8 +151,7 @@ def test_the_old_disk_is_wiped_on_request_but_not_one_that_is_shared_with_an_osd
     server.admin.patch(
         f"cluster/{fsid}/disk/{disk(server, fsid, SHARING)['id']}", {"kept_empty": True}
     )
-    reply = server.admin.post(f"cluster/{fsid}/disk/{disk(server, fsid, SHARING)['id']}/zap", {})
-    assert reply.status_code == 202
+    server.ctl("disk", "zap", "ceph1", host.disk(SHARING))
     wait_for(lambda: disk(server, fsid, SHARING)["available"])
     assert host.run(f"wipefs {host.disk(SHARING)}") == ""
 

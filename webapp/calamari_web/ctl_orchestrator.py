@@ -265,6 +265,19 @@ def disk_list(options: argparse.Namespace, config: Config) -> None:
     )
 
 
+def disk_zap(options: argparse.Namespace, config: Config) -> None:
+    calls = Calls(options, config)
+    fsid = calls.cluster()
+    for row in calls.client.list("disk", fsid=fsid).decode():
+        if row["host"] == options.host and options.path in (row["path"], *row["names"]):
+            body = {"identity": row["identity"], "uuid": options.uuid}
+            reply = calls.client.apply(
+                "disk", row["id"], "zap", body, fsid=fsid, caller=calls.caller
+            )
+            return calls.follow(reply.decode()["request_id"])
+    raise CommandError(f"{options.host} has no disk {options.path}: see `calamari-ctl disk list`")
+
+
 def osd_remove(replace: bool) -> Run:
     def run(options: argparse.Namespace, config: Config) -> None:
         calls = Calls(options, config)
@@ -275,6 +288,15 @@ def osd_remove(replace: bool) -> Run:
             print(f"osd.{row['osd']} on {row['host']}: {row['phase']}")
 
     return run
+
+
+def osd_new_disk(options: argparse.Namespace, config: Config) -> None:
+    calls = Calls(options, config)
+    body = {"new_disk": options.path}
+    row = calls.client.update(
+        "osd_removal", str(options.osd), body, fsid=calls.cluster(), caller=calls.caller
+    ).decode()
+    print(f"osd.{row['osd']} is recreated on {row['new_disk']} of {row['host']}")
 
 
 def osd_keep(options: argparse.Namespace, config: Config) -> None:
@@ -370,6 +392,10 @@ def add_commands(
 
     add = below("disk", "The disks of the hosts")
     add("list", disk_list, "Show them", False)
+    made = add("zap", disk_zap, "Wipe a disk that holds nothing but removed OSDs")
+    made.add_argument("host")
+    made.add_argument("path", help="any of its names, such as /dev/disk/by-id/wwn-0x5000c500a1b2")
+    made.add_argument("--uuid", help="wipe only this OSD, also one of an unknown cluster")
 
     add = below("osd", "Remove or replace OSDs")
     add("removals", osd_removals, "Show what is being removed or replaced", False)
@@ -381,5 +407,8 @@ def add_commands(
         made.add_argument("osd", nargs="+", type=int)
         made.add_argument("--zap", action="store_true", help="wipe the disk afterwards")
         made.add_argument("--force", action="store_true", help="do not wait until they are empty")
+    made = add("new-disk", osd_new_disk, "Choose the disk for an OSD that is being replaced")
+    made.add_argument("osd", type=int)
+    made.add_argument("path")
     made = add("keep", osd_keep, "End a removal: the OSD stays")
     made.add_argument("osd", nargs="+", type=int)
