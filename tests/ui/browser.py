@@ -91,6 +91,8 @@ def card(page: Page, title: str) -> Any:
 
 
 COLOUR_RULES = ("color-contrast", "link-in-text-block")
+SETTLING = 4
+"""Looks at a page: a dialog or notification that is fading has little contrast for a moment."""
 
 
 def violations(page: Page, *, colours_only: bool = False, without_frame: bool = False) -> list[str]:
@@ -104,7 +106,11 @@ def violations(page: Page, *, colours_only: bool = False, without_frame: bool = 
     if colours_only:
         options["runOnly"] = {"type": "rule", "values": COLOUR_RULES}
     where = json.dumps({"include": ["#content", "[role=dialog]"]}) if without_frame else "document"
-    found = page.evaluate(f"{source}; axe.run({where}, {json.dumps(options)})")
+    for _ in range(SETTLING):
+        found = page.evaluate(f"{source}; axe.run({where}, {json.dumps(options)})")
+        if not found["violations"]:
+            break
+        page.wait_for_timeout(300)
     return [
         f"{violation['id']}: {node['html'][:200]} {node['failureSummary']}"
         for violation in found["violations"]

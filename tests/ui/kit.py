@@ -16,8 +16,6 @@ from .browser import PATIENCE, chip, violations
 
 # Changes go over the agent to the cluster and come back with the next map.
 DONE = 60_000
-# What is wrong for the eye is still wrong when axe has looked so often.
-SETTLING = 4
 TWO_FRAMES = "new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))"
 
 
@@ -220,12 +218,8 @@ class States:
             expect(root).to_have_attribute("data-mantine-color-scheme", theme, timeout=PATIENCE)
             # Colours are on their way for some frames after a change of the theme.
             page.evaluate(TWO_FRAMES)
-            for _ in range(SETTLING):
-                # Nothing else is different in the other theme, and the other rules take half the time.
-                found = violations(
-                    page, colours_only=theme == "dark", without_frame="loaded" not in what
-                )
-                if not found:
-                    break
-                page.wait_for_timeout(300)
+            # Nothing else is different in the other theme, and the other rules take half the time.
+            found = violations(
+                page, colours_only=theme == "dark", without_frame="loaded" not in what
+            )
             assert found == [], f"{what}, {theme}: {found}"
