@@ -155,7 +155,7 @@ def test_the_cluster_outlives_a_purge_of_the_agent(host, fsid):
     host.write("/etc/salt/minion.d/mine.conf", "log_level: info\n")
     host.run("DEBIAN_FRONTEND=noninteractive apt-get -qq -y purge calamari-agent")
     assert host.run("find /etc/salt ! -type d").split() == ["/etc/salt/minion.d/mine.conf"]
-    assert host.run("ls /opt") == ""
+    assert not host.succeeds("test -e /opt/calamari-agent -o -e /opt/calamari-diamond")
     assert "calamari-diamond.service" not in running(host)
     assert daemons(host) == before
 

@@ -52,7 +52,8 @@ def restore(options: argparse.Namespace, config: Config) -> None:
 
     if cthulhu_runs(config):
         raise CommandError(
-            "Calamari runs: `systemctl stop calamari.target salt-master` comes first"
+            "Calamari runs: `systemctl stop calamari.target salt-master salt-gateway cthulhu"
+            " calamari-web 'calamari-carbon*'` comes first"
         )
     with tempfile.TemporaryDirectory(dir=config.state_dir) as directory:
         scratch = Path(directory)
