@@ -122,9 +122,6 @@ def test_a_failure_pauses_it_and_no_client_sees_an_error(grown: Grown) -> None:
     for setting in ("max_mds 2", "allow_standby_replay true", "standby_count_wanted 0"):
         grown.says(f"fs set home {setting}")
     grown.until(lambda: ranks(grown) == RANKS)
-    for host in grown.hosts.values():
-        # Debian 13's bcrypt cannot be loaded by more than one module of a manager
-        host.run("touch", "/usr/share/ceph/mgr/bcrypt.py")
     words = [*grown.hosts["n1"].entrance(), "python3", "-c", WRITE]
     with subprocess.Popen(
         words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True

@@ -77,7 +77,7 @@ _EXPLANATIONS: dict[str, Explanation] = {
         "A module of the manager cannot run because something it needs is missing on the host.",
         "Install what the details name on every manager's host, or disable the module."
         " If they name PyO3, as on Debian 13, nothing is missing: a library such as bcrypt cannot be loaded"
-        " by more than one module, and only other packages of Ceph or of that library mend it.",
+        " by more than one module, and managers that Calamari deploys get around that for bcrypt.",
     ),
     "MODULE_OPTION": Explanation(
         "An option of a manager's module has a value that the module does not take.",

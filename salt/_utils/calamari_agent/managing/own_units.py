@@ -29,7 +29,7 @@ def python() -> str:
 
 def install_program(home: Path, name: str) -> tuple[Path, bool]:
     """Copy one of the standalone programs to the host: where it is, and whether it is another one."""
-    source = Path(standalone.__file__).with_name(name).read_bytes()
+    source = standalone.source_of(name)
     target = files.make_directory(home) / name
     if target.is_file() and target.read_bytes() == source:
         return target, False

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from .. import standalone
 from ..daemon_type import CEPH_PORTS, SERVES_MOUNTS, CephDaemonType
 
 if TYPE_CHECKING:
@@ -21,6 +22,16 @@ class Mgr(CephDaemonType):
 
     def caps(self, site: Site) -> dict[str, str]:
         return {"mon": "allow profile mgr", "osd": "allow *", "mds": "allow *"}
+
+    def prepare(self, site: Site) -> None:
+        site.write("bcrypt.py", standalone.source_of("mgr_bcrypt.py"))
+
+    def is_outdated(self, site: Site) -> bool:
+        there = site.directory / "bcrypt.py"
+        return not there.is_file() or there.read_bytes() != standalone.source_of("mgr_bcrypt.py")
+
+    def environment(self, site: Site) -> dict[str, str]:
+        return {**super().environment(site), "PYTHONPATH": str(site.directory)}
 
     def hand_over(self, site: Site) -> None:
         """It ends without a word, and the monitors would count on it for another half minute."""
