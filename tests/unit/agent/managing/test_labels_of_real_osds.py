@@ -1,0 +1,48 @@
+"""The labels that this Ceph writes are all read, and all wiped. `make test-newer-ceph` has their copies."""
+
+from __future__ import annotations
+
+import os
+
+import pytest
+
+from calamari_agent.managing.standalone.start_osd import read_labels
+from calamari_agent.managing.storage import writes
+from calamari_demo.processes import run
+from tests.fixtures.release import ceph_release
+
+from .test_disk_labels import FSID, OSD
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture
+def disk(tmp_path):
+    path = tmp_path / "disk"
+    path.touch()
+    os.truncate(path, 12 << 30)
+    (tmp_path / "osd").mkdir()
+    run(
+        f"ceph-osd --mkfs -i 3 -c /dev/null --no-mon-config --log-file= --fsid {FSID} --osd-uuid {OSD}"
+        f" --osd-objectstore bluestore --osd-data {tmp_path}/osd --bluestore-block-path {path}".split()
+    )
+    return str(path)
+
+
+def is_seen_by_ceph(disk):
+    shown = run(["ceph-bluestore-tool", "show-label", "--dev", disk], check=False)
+    return OSD in shown.stdout
+
+
+def test_each_label_names_the_osd_and_its_cluster(disk):
+    found = {
+        at: (it["osd_uuid"], it["ceph_fsid"], it["whoami"]) for at, it in read_labels(disk).items()
+    }
+    offsets = (0, 1 << 30, 10 << 30) if ceph_release() >= 19 else (0,)
+    assert found == dict.fromkeys(offsets, (OSD, FSID, "3"))
+
+
+def test_ceph_finds_none_after_a_wipe(disk):
+    assert is_seen_by_ceph(disk)
+    writes._zero(disk)
+    assert (is_seen_by_ceph(disk), read_labels(disk)) == (False, {})
