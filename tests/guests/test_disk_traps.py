@@ -5,6 +5,8 @@ Each test goes on where the last ended.
 
 from __future__ import annotations
 
+from concurrent.futures import ThreadPoolExecutor
+
 import pytest
 
 from . import traps
@@ -114,8 +116,18 @@ def test_a_step_that_was_planned_before_the_names_changed_is_refused(server, hos
         assert "look at its disks again" in outcome(server, reply)
 
 
-def test_deleting_the_cluster_wipes_its_own_disk_alone(server, host, fsid):
+def test_of_two_calls_at_once_for_one_disk_only_one_formats_it(server, host, fsid):
+    path = f"cluster/{fsid}/disk/{disks(server, fsid)[f'disk{LATER}']['id']}/make_osd"
+    with ThreadPoolExecutor(2) as pool:
+        replies = list(pool.map(server.admin.post, [path] * 2, [{}, {"device_class": "hdd"}]))
+    made, refused = sorted(outcome(server, reply) for reply in replies)
+    assert made == ""
+    assert "holds osd.1" in refused or "cannot be used" in refused
+    assert [osd["id"] for osd in server.get(f"cluster/{fsid}/osd")] == [0, 1]
+
+
+def test_deleting_the_cluster_wipes_its_own_disks_alone(server, host, fsid):
     server.ctl("declared", "delete", "lab", "--confirm", "lab")
     wait_for(lambda: server.get("cluster_spec/lab") is None, 1800)
-    assert host.run(f"wipefs {host.disk(EMPTY)}") == ""
+    assert host.run(f"wipefs {host.disk(EMPTY)} {host.disk(LATER)}") == ""
     assert host.succeeds("test -s /var/lib/ceph/bootstrap-osd/ceph.keyring")

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import random
+import re
 import subprocess
 from collections.abc import Callable, Iterator
 
@@ -17,8 +18,10 @@ from tests.fixtures.grown import Grown, grow
 from tests.fixtures.packages import offer
 from tests.fixtures.rack import Managed, own_rack
 from tests.hosts import test_ceph_orch, test_mgr_module
+from tests.hosts.conftest import orch  # noqa: F401 (the fixture of their tests)
 
-pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(3600)]
+# Not `slow`: a second try would begin in the middle of the story
+pytestmark = [pytest.mark.long, pytest.mark.timeout(3600)]
 
 
 @pytest.fixture(scope="module")
@@ -157,7 +160,9 @@ def test_a_failure_pauses_it_and_no_client_sees_an_error(grown: Grown) -> None:
     assert grown.ceph("osd", "dump")["require_osd_release"] == "reef"
     grown.until(lambda: ranks(grown) == RANKS)
     done = [line.split()[0] for line in reversed(grown.headlines()) if "home" in line]
-    assert done[-7:] == ["Setting"] * 2 + ["Restarting"] * 3 + ["Restoring"] * 2
+    print(*reversed(grown.headlines()), sep="\n")
+    # One that loses its rank or its standby-replay restarts by itself, and then has the new version
+    assert re.search("(Setting ){2}(Restarting ){1,3}Restoring Restoring$", " ".join(done)), done
     grown.says("fs set home max_mds 1")
     grown.until(lambda: ranks(grown).count("up:active") == 1 and "up:stopping" not in ranks(grown))
     grown.change(services=services)

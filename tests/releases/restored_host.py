@@ -1,4 +1,4 @@
-"""The managed host of a release's set, made anew with real daemons.
+"""The managed host of a release's set, restored with real daemons.
 
 Its files are those of then. The monitor's store and the raw OSD's disk are made by this machine's Ceph.
 `start_osd.py` is today's, as after the creation of any OSD: the other units keep their command lines.
