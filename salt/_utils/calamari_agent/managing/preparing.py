@@ -26,6 +26,10 @@ def prepare(
     The DB and WAL of the destroyed OSD `replaces` are erased where the new ones go.
     """
     settings = order.host.settings
+    for left in (order.host.places.lib / order.fsid).glob(
+        "new-*"
+    ):  # by a `_format` that was killed
+        files.remove(left)
     storage, found = scan.look(settings), osd_ids.find(order.client, order.uuid)
     parts = storage.parts_of(order.uuid)
     if any(part.osd and part.osd.fsid not in ("", order.fsid) for part in parts):
@@ -101,7 +105,6 @@ def _format(
     site: Site, uuid: str, parts: Mapping[str, Device], words: list[str], key: str = ""
 ) -> None:
     place = site.directory.parent / f"new-{uuid}"  # the label has all that is written there
-    files.remove(place)
     files.make_directory(place, files.ceph())
     words = [*words, "--id", site.daemon.id, "--conf", str(site.conf), "--osd-data", str(place)]
     try:
