@@ -10,7 +10,7 @@ from tests.fixtures.ceph import NewPath
 from tests.fixtures.grown import declare
 from tests.fixtures.rack import Managed, own_rack
 
-pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.long, pytest.mark.timeout(3600)]
 
 
 @pytest.fixture(scope="module")
@@ -33,6 +33,7 @@ def test_each_site_has_two_monitors_and_two_copies(managed: Managed) -> None:
     mons = wide.ceph("mon", "dump")
     assert mons["stretch_mode"]
     assert wide.daemon(f"mon.{mons['tiebreaker_mon']}")["host"] == "n5"
-    # The manager makes its pool when it gets round to it
-    wide.until(lambda: wide.ceph("osd", "dump")["pools"])
-    assert {pool["size"] for pool in wide.ceph("osd", "dump")["pools"]} == {4}
+    wide.says("osd pool create later 4")
+    rule = wide.ceph("osd", "crush", "rule", "dump", "stretch")["rule_id"]
+    pools = wide.ceph("osd", "dump")["pools"]
+    assert [(pool["size"], pool["crush_rule"]) for pool in pools] == [(4, rule)] * 2

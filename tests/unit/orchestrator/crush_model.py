@@ -21,6 +21,7 @@ class CrushModel(Model):
         self.buckets: dict[str, tuple[str, str | None]] = {"default": ("root", None)}
         """Name to type and parent."""
         self.choose: dict[str, Any] = {"op": "chooseleaf_firstn", "num": 0, "type": "host"}
+        self.pools: list[dict[str, Any]] = []
 
     def add_host(self, name: str, disks: int = 1) -> None:
         self.hosts[name] = ModelHost(name, len(self.hosts) + 1, disks)
@@ -55,7 +56,10 @@ class CrushModel(Model):
             buckets=buckets,
             rules=[CrushRule(0, "replicated_rule", steps=steps)],
         )
-        return msgspec.structs.replace(super().osd_map(), crush=crush, tree=Tree(nodes))
+        pools = msgspec.convert({"epoch": 1, "pools": self.pools}, OsdMap).pools
+        return msgspec.structs.replace(
+            super().osd_map(), crush=crush, tree=Tree(nodes), pools=pools
+        )
 
     def _create_osd(self, host: ModelHost, given: dict[str, Any]) -> None:
         super()._create_osd(host, given)

@@ -109,4 +109,7 @@ def test_stretch_mode_begins_once_hosts_with_osds_are_in_their_sites() -> None:
     assert "n1 is in zone=a in the CRUSH map: apply the document again" in model.waits[0].why
     declared_model(stretched, model)
     model.fails = lambda step: "the model has no stretch mode" if step.key == "stretch" else None
-    assert [line.split()[0] for line in model.settle()] == [*["Moving"] * 4, "Stretching"]
+    assert [line.split()[0] for line in model.settle()] == ["Moving"] * 4
+    assert "when there is a pool" in model.waits[0].why
+    model.pools = [{"pool": 1, "pool_name": ".mgr"}]
+    assert [line.split()[0] for line in model.settle()] == ["Stretching"]

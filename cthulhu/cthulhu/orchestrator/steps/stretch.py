@@ -35,6 +35,12 @@ def steps(world: World) -> Iterator[Finding]:
     if why := _why_no_sites(world, world.osd_map, kind):
         yield Wait("mon", f"Stretch mode begins when {why}")
         return
+    # The manager creates its pool just now, and one of the same epoch would not be stretched
+    if not world.osd_map.pools:
+        yield Wait(
+            "mon", "Stretch mode begins when there is a pool: the manager's, or one of yours"
+        )
+        return
     commands: list[Command] = [("mon set election_strategy", {"strategy": "connectivity"})]
     commands += [
         ("mon set_location", {"name": name, "args": [f"{kind}={zone}"]})
