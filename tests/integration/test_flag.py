@@ -149,8 +149,9 @@ def test_a_flag_found_in_the_map_has_no_reason_and_can_be_taken_over(calamari: C
 
 def test_a_flag_unset_by_hand_is_held_no_longer(calamari: Calamari) -> None:
     text = "Flag noout of cluster 'ceph' was unset by hand"
-    before = messages(calamari).count(text)
     carried_out(calamari, post(calamari, flag="noout", expires_in=3600))
+    # Only now: the same is told of the flag that the test before has left
+    before = messages(calamari).count(text)
     calamari.ceph("osd", "unset", "noout")
     calamari.wait_for(lambda: messages(calamari).count(text) > before, 30, why=text)
     calamari.ceph("osd", "set", "noout")

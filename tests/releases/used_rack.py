@@ -54,6 +54,14 @@ UNMANAGED = {
     },
 }
 """A service that no document names."""
+ON_LVM = """
+echo 'global { activation = 0 }' >/etc/lvm/lvm.conf
+id=$(/usr/local/sbin/ceph-volume lvm prepare --osd-fsid $2)
+vgcreate ceph-$2 $0
+lvcreate --extents 100%VG --name osd-block-$2 ceph-$2 --addtag ceph.type=block \\
+  --addtag ceph.cluster_fsid=$1 --addtag ceph.osd_fsid=$2 --addtag ceph.osd_id=$id
+"""
+"""Without device-mapper LVM keeps its books, and no volume can be formatted."""
 LONGEST_GROWTH = 900
 
 
@@ -140,7 +148,8 @@ class UsedRack:
         agent, host = self.agents["n1"], self.hosts["n1"]
         agent.stand_in_for_lvm()
         given = {"fsid": self.fsid, "uuid": str(uuid.uuid4()), "service": "osd.fast"}
-        agent.do("create_osd", **given, data=host.add_disk(), encrypted=True)
+        host.run("sh", "-ec", ON_LVM, host.add_disk(), self.fsid, given["uuid"])
+        agent.do("activate", **given)
         for name in ("mds.home.n1", "mgr.n1"):
             agent.do("stop", fsid=self.fsid, name=name)
 
