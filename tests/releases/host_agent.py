@@ -36,6 +36,12 @@ case " $* " in
 *) exec /usr/sbin/ceph-volume "$@" ;;
 esac
 """
+VOLUME = """
+echo 'global { activation = 0 }' >/etc/lvm/lvm.conf
+vgcreate ceph-$3 $0
+lvcreate --extents 100%VG --name osd-block-$3 ceph-$3 --addtag ceph.type=block \\
+  --addtag ceph.cluster_fsid=$1 --addtag ceph.osd_id=$2 --addtag ceph.osd_fsid=$3
+"""
 
 
 class HostAgent:
@@ -60,3 +66,7 @@ class HostAgent:
     def stand_in_for_lvm(self) -> None:
         script = 'cat >"$0" && chmod 755 "$0"'
         self.host.run("sh", "-c", script, "/usr/local/sbin/ceph-volume", stdin=CEPH_VOLUME)
+
+    def tag_volume(self, disk: str, fsid: str, osd: int, uuid: str) -> None:
+        """Without device-mapper LVM keeps its books, though no volume can be opened."""
+        self.host.run("sh", "-ec", VOLUME, disk, fsid, str(osd), uuid)

@@ -23,6 +23,9 @@ from tests.unit.diamond.receiver import Receiver
 RECORDING = Path(__file__).parents[1] / "fixtures/recorded/osd_16.2.15.json"
 FSID = "5c3aa5c4-d5d4-4d0a-b8a0-b2a6f3a5d001"
 
+OF_NEW_POOLS = "creating+activating+peered"
+"""States that have a series only once they were seen, as they may be while a set is written."""
+
 
 def of_a_host(directory: Path) -> set[str]:
     """What Diamond sends from a host with an OSD."""
@@ -69,7 +72,7 @@ def of_a_cluster(counters: set[str]) -> Iterator[str]:
         "monmap": {"num_mons": 1},
         "quorum": [0],
         "osdmap": {"num_osds": 1, "num_up_osds": 1, "num_in_osds": 1},
-        "pgmap": {"num_pgs": 1, "pgs_by_state": []},
+        "pgmap": {"num_pgs": 1, "pgs_by_state": [{"state_name": OF_NEW_POOLS, "count": 1}]},
     }
     groups = cluster.PlacementGroups(Totals(0.1))
     points = [*cluster.status_points(status), *cluster.df_points(df), *groups.state_points(status)]

@@ -10,7 +10,7 @@ from .replies import lost
 OF_THE_MACHINE = ("packages",)
 """Members whose keys differ from one Debian to the next."""
 SAME_OF_A_DAEMON = ("fsid", "service", "ours", "state", "ports", "address", "options", "uuid")
-SAME_OF_A_DISK = ("available", "osd", "device_id", "lvs")
+SAME_OF_A_DISK = ("available", "osd", "device_id")
 
 
 def lost_of_report(then: dict[str, Any], now: dict[str, Any]) -> Iterator[str]:
@@ -56,6 +56,8 @@ def _values(report: dict[str, Any]) -> dict[str, Any]:
         "disks": {
             use_of(disk): {key: disk.get(key) for key in SAME_OF_A_DISK}
             | {key: disk["sys_api"].get(key) for key in ("size", "human_readable_size")}
+            # LVM draws the uuid of a volume
+            | {"lvs": [{**lv, "block_uuid": ""} for lv in disk["lvs"]]}
             for disk in report["disks"]
         },
     }

@@ -84,7 +84,7 @@ def supervised(kept: dict[str, Any], directory: Path) -> Iterator[HostAgent]:
 
 
 def _boot(host: RackHost | Guest, kept: dict[str, Any], tree: Path) -> HostAgent:
-    disk, _empty = host.add_disk(), host.add_disk()
+    disk, second = host.add_disk(), host.add_disk()
     host.boot()
     if isinstance(host, RackHost):
         host.kill_minion()
@@ -92,6 +92,9 @@ def _boot(host: RackHost | Guest, kept: dict[str, Any], tree: Path) -> HostAgent
     agent.stand_in_for_lvm()
     host.run("tee", f"{HOME}/start_osd.py", stdin=START_OSD.read_text())
     mon, raw = record_of(kept, "mon"), record_of(kept, "osd", "raw")
+    if any(each["lvs"] for each in kept["report"]["disks"]):
+        lvm = record_of(kept, "osd", "lvm")
+        agent.tag_volume(second, mon["fsid"], int(lvm["id"]), lvm["options"]["uuid"])
     given = (mon["fsid"], mon["address"], raw["id"], raw["options"]["uuid"], disk)
     host.run("sh", "-c", CEPHS_OWN, *given, stdin=kept["users"], timeout=300)
     return agent

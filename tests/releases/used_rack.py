@@ -54,14 +54,6 @@ UNMANAGED = {
     },
 }
 """A service that no document names."""
-ON_LVM = """
-echo 'global { activation = 0 }' >/etc/lvm/lvm.conf
-id=$(/usr/local/sbin/ceph-volume lvm prepare --osd-fsid $2)
-vgcreate ceph-$2 $0
-lvcreate --extents 100%VG --name osd-block-$2 ceph-$2 --addtag ceph.type=block \\
-  --addtag ceph.cluster_fsid=$1 --addtag ceph.osd_fsid=$2 --addtag ceph.osd_id=$id
-"""
-"""Without device-mapper LVM keeps its books, and no volume can be formatted."""
 LONGEST_GROWTH = 900
 
 
@@ -148,7 +140,10 @@ class UsedRack:
         agent, host = self.agents["n1"], self.hosts["n1"]
         agent.stand_in_for_lvm()
         given = {"fsid": self.fsid, "uuid": str(uuid.uuid4()), "service": "osd.fast"}
-        host.run("sh", "-ec", ON_LVM, host.add_disk(), self.fsid, given["uuid"])
+        said = host.run(
+            "/usr/local/sbin/ceph-volume", "lvm", "prepare", "--osd-fsid", given["uuid"]
+        )
+        agent.tag_volume(host.add_disk(), self.fsid, int(said.stdout), given["uuid"])
         agent.do("activate", **given)
         for name in ("mds.home.n1", "mgr.n1"):
             agent.do("stop", fsid=self.fsid, name=name)
