@@ -59,6 +59,12 @@ def lines_for(
             verb = "replace" if given.get("replace") else "remove"
             wipe = ["--zap"] if given.get("zap") else []
             yield ["osd", verb, *wipe, *force, str(given["osd"])], ""
+        case ("osd_removal", "PATCH", osd) if given.keys() == {"new_disk"}:
+            yield ["osd", "new-disk", osd, str(given["new_disk"])], ""
+        case ("disk", "POST", disk, _, "zap"):
+            host, _, name = disk.partition(":")
+            one = ["--uuid", str(given["uuid"])] if given.get("uuid") else []
+            yield ["disk", "zap", host, f"/dev/{name.replace('!', '/')}", *one], ""
         case ("osd_removal", "DELETE", osd):
             yield ["osd", "keep", osd], ""
         case ("cluster_spec", "PUT", name):

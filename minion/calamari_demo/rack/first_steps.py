@@ -51,6 +51,8 @@ def make_cluster(admin: ApiClient, rack: Rack, timeout: float = 120) -> str:
         "mon": {"count": 3 if count >= 3 else 1},
         "mgr": {"module": True},
         "services": SERVICES,
+        # The monitors are on this machine's disk, which need not have 30 % free
+        "config": {"mon": {"mon_data_avail_warn": 2}},
         "drift": "report",  # whoever tries things is not overruled
     }
     reply = admin.put("cluster_spec/lab", {"document": document})

@@ -25,6 +25,8 @@ CALLS = [
     ("osd_removal", "POST", (), {"osd": 3, "replace": True}, "osd replace 3"),
     ("osd_removal", "POST", (), {"osd": 3, "zap": True, "force": True}, "osd remove --zap --force 3"),
     ("osd_removal", "DELETE", ("3",), {}, "osd keep 3"),
+    ("osd_removal", "PATCH", ("3",), {"new_disk": "/dev/sdc"}, "osd new-disk 3 /dev/sdc"),
+    ("disk", "POST", ("n1:mapper!mpatha", "command", "zap"), {}, "disk zap n1 /dev/mapper/mpatha"),
     ("cluster", "POST", (), {"host": "n1", "join": ["n2", "n3"]}, "cluster create n1 --join n2 n3"),
 ]  # fmt: skip
 

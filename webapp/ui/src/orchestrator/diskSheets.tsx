@@ -68,7 +68,7 @@ export function useDiskSheets(fsid: string) {
         actions: [wipeDisk(fsid, disk)],
         title: t("disk.wipe.title", { disk: disk.path, host: disk.host }),
         text: t("disk.wipe.text"),
-        facts: [...facts([disk]), { label: t("disk.column.serial"), value: disk.device_id }, { label: t("disk.column.holds"), value: disk.holds.map(({ text }) => text).join(", ") }],
+        facts: [...facts([disk]), { label: t("disk.column.serial"), value: disk.device_id }, { label: t("disk.column.holds"), value: disk.holds.map(({ text }) => text).join(", ") }].filter(({ value }) => value),
         button: t("disk.wipe.button"),
         headline: t("disk.wipe.headline", { disk: disk.path, host: disk.host }),
         danger: true,
