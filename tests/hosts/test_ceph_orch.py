@@ -135,7 +135,8 @@ def test_a_service_restarts_daemon_by_daemon_though_cthulhu_dies(orch: Grown, se
 def test_a_host_rests(orch: Grown) -> None:
     orch.wait_until_settled()
     # Its answer follows the statistics of placement groups, which lag behind the last restart
-    orch.until(lambda: "safe" in orch.hosts["n1"].run(*OK_TO_STOP, check=False).stdout)
+    orch.until(lambda: orch.hosts["n1"].run(*OK_TO_STOP, check=False).returncode == 0)
+    assert "safe" in orch.says("orch host ok-to-stop n4")
     orch.says("orch host maintenance enter n4")
     orch.until(lambda: not orch.get("daemon?host=n4&state=running"))
     assert orch.admin.get("host/n4").json()["status"] == "maintenance"

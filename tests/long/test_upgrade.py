@@ -160,7 +160,6 @@ def test_a_failure_pauses_it_and_no_client_sees_an_error(grown: Grown) -> None:
     assert grown.ceph("osd", "dump")["require_osd_release"] == "reef"
     grown.until(lambda: ranks(grown) == RANKS)
     done = [line.split()[0] for line in reversed(grown.headlines()) if "home" in line]
-    print(*reversed(grown.headlines()), sep="\n")
     # One that loses its rank or its standby-replay restarts by itself, and then has the new version
     assert re.search("(Setting ){2}(Restarting ){1,3}Restoring Restoring$", " ".join(done)), done
     grown.says("fs set home max_mds 1")

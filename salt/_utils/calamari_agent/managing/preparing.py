@@ -26,9 +26,8 @@ def prepare(
     The DB and WAL of the destroyed OSD `replaces` are erased where the new ones go.
     """
     settings = order.host.settings
-    for left in (order.host.places.lib / order.fsid).glob(
-        "new-*"
-    ):  # by a `_format` that was killed
+    # What a `_format` that was killed has left
+    for left in (order.host.places.lib / order.fsid).glob("new-*"):
         files.remove(left)
     storage, found = scan.look(settings), osd_ids.find(order.client, order.uuid)
     parts = storage.parts_of(order.uuid)

@@ -39,6 +39,7 @@ def verdict(scan, path, osds=None, identity=None):
     try:
         guard.admit(guard.resolve(Storage(scan), Target(path, identity)), osds)
     except AgentError as error:
+        assert error.problem["fix"]  # noqa: PT017 (the helper answers with or without an error)
         return error.problem["code"]
     return None
 
