@@ -7,7 +7,7 @@ import statistics
 import time
 
 from cthulhu.rpc.client import RpcClient
-from cthulhu.rpc.wire import HubStatus
+from cthulhu.wire import HubStatus
 
 from .client import Api
 from .dashboard import Dashboard

@@ -22,7 +22,7 @@ LAUNCHER = """\
 #!{python}
 import sys
 
-from calamari_web.ctl import main
+from calamari_ctl.main import main
 
 sys.exit(main())
 """

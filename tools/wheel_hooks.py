@@ -21,7 +21,15 @@ from hatchling.metadata.plugin.interface import MetadataHookInterface
 ROOT = Path(__file__).resolve().parents[1]
 HOME = "calamari_home"
 ROOTS = ("rest-api", "webapp", "cthulhu", "minion", "as-is")
-COPIED = ("rest-api", "webapp/calamari_web", "cthulhu", "minion", "salt", "conf")
+COPIED = (
+    "rest-api",
+    "webapp/calamari_web",
+    "webapp/calamari_ctl",
+    "cthulhu",
+    "minion",
+    "salt",
+    "conf",
+)
 MADE = shutil.ignore_patterns("__pycache__", "node_modules", "dist")
 
 

@@ -13,8 +13,10 @@ from typing import Any
 import gevent
 from gevent.lock import Semaphore
 
+from .backoff import backoff
 from .errors import GatewayError, GatewayUnavailable
 from .events.eventer import Eventer, Severity
+from .hooks import Hooks
 from .remote.jobs import FunctionMissing, JobFailed, Jobs, NoAnswer
 
 log = logging.getLogger(__name__)
@@ -86,6 +88,14 @@ class AgentKeeper:
         self._cares: dict[str, _Care] = {}
         self._places = Semaphore(AT_ONCE)
 
+    def register(self, hooks: Hooks) -> None:
+        hooks.subscribe("salt/minion/*/*", lambda minion_id, *_: self.on_start(minion_id))
+        hooks.subscribe(
+            "ceph/server",
+            lambda minion_id, data: self.on_report(minion_id, data.get("agent_version")),
+        )
+        hooks.on_unseen_minions.append(self.on_accepted)
+
     def trouble(self, minion_id: str) -> str | None:
         """Why the agent could not be brought there, in words; None when nothing has failed."""
         care = self._cares.get(minion_id)
@@ -153,7 +163,7 @@ class AgentKeeper:
             care.failures, care.work = 0, None
             care.quiet_until = self._monotonic() + OBEYED_AFTER
             return
-        pause = min(FIRST_PAUSE * 4 ** (care.failures - 1), LONGEST_PAUSE)
+        pause = backoff(care.failures, FIRST_PAUSE, LONGEST_PAUSE, factor=4)
         care.work = gevent.spawn_later(pause, self._attempt, minion_id, care)
 
     def _tell(self, minion_id: str, care: _Care, why: str) -> None:

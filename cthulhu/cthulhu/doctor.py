@@ -9,7 +9,7 @@ from __future__ import annotations
 import time
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import gevent
 import msgspec
@@ -18,10 +18,8 @@ from .clock import iso, now
 from .cluster.server_state import ServerState
 from .errors import GatewayError, GatewayUnavailable, NotFound
 from .formats import Time, one_of
+from .manager import Manager
 from .remote.jobs import FunctionMissing, JobFailed, NoAnswer
-
-if TYPE_CHECKING:
-    from .manager import Manager
 
 PING_LIMIT = 4.0
 LIMIT = 7.5

@@ -6,7 +6,7 @@ import errno
 from collections.abc import Sequence
 from typing import Any
 
-from .rpc.wire import Problem
+from .wire import Problem
 
 
 class CalamariError(Exception):

@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 import msgspec
 
-from .cluster.asking import ask_minion
-from .cluster.asking_log import line_count
+from .cluster.log_queries import line_count
+from .cluster.queries import ask_minion
 from .errors import AgentFailed, NoReply, NotFound
-
-if TYPE_CHECKING:
-    from .manager import Manager
+from .manager import Manager
 
 TIMEOUT = 10.0
 

@@ -36,26 +36,25 @@ def main() -> int:
 
     # These use the models, so Django must be set up first.
     from .manager import Manager
-    from .metrics.housekeeper import Housekeeper
-    from .metrics.own_health import OwnHealth
     from .metrics.sender import Sender
+    from .own_metrics import OwnMetrics
+    from .resource import discover
     from .rpc.discovery import DiscoveryError
-    from .rpc.server import RpcServer
+    from .rpc_server.server import RpcServer
 
     stop = Event()
     for number in (signal.SIGTERM, signal.SIGINT):
         gevent.signal_handler(number, stop.set)
     try:
-        manager = Manager(config)
+        manager = Manager(config, discover(config.resource_path))
         server = RpcServer(config, manager)
         manager.start()
         _freeze()
         server.start()
-        Housekeeper(manager).start()
         health = None
         if config.carbon_line is not None:
             sender = Sender(config.carbon_line)
-            health = OwnHealth(manager, server.times, server.hub_watch.status, sender)
+            health = OwnMetrics(manager, server.times, server.hub_watch.status, sender)
             health.start()
     except (DiscoveryError, OSError) as error:
         log.error("cthulhu cannot start: %s", error)

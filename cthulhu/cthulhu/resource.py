@@ -10,18 +10,19 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, ClassVar
+from pathlib import Path
+from typing import Any, ClassVar
 
 import msgspec
 
 from .cluster.sync_objects import SyncType
 from .cluster.view import ClusterView
 from .errors import CommandNotValid, Invalid, MethodNotAllowed, NotFound
-from .requests.asked import RequestCall
+from .manager import Manager
+from .requests.caller import Caller as Caller
 from .requests.factory import RequestFactory
-
-if TYPE_CHECKING:
-    from .manager import Manager
+from .requests.plan import Plan
+from .rpc import discovery
 
 Query = dict[str, list[str]]
 """A query string: name to all its values."""
@@ -32,20 +33,6 @@ def integer_of(name: str, text: str) -> int:
     if not (text.isascii() and text.isdigit() and len(text) <= 10):
         raise Invalid(f"{name} must be an integer", field=name)
     return int(text)
-
-
-@dataclass(frozen=True)
-class Caller:
-    """Who asks, for the journal: user name, remote address, Idempotency-Key and body digest; and
-    the call, when it was one of the API."""
-
-    user: str = ""
-    remote: str = ""
-    idempotency_key: str | None = None
-    fingerprint: str = ""
-    call: RequestCall | None = None
-    only_asks: bool = False
-    """Nothing is changed: the answer is the commands that the call would run."""
 
 
 @dataclass(frozen=True)
@@ -247,3 +234,48 @@ class ServiceResource(ABC):
 
 
 AnyResource = ClusterResource | ServiceResource
+
+
+def discover(resource_path: Sequence[Path]) -> dict[str, AnyResource]:
+    """All resources by name. Raises DiscoveryError."""
+    discovery.require_twins(resource_path)
+    found: dict[str, AnyResource] = {}
+    for name, resource in discovery.load(discovery.SERVICE, resource_path).items():
+        if not isinstance(resource, AnyResource):
+            raise discovery.DiscoveryError(f"RESOURCE of {name!r} is not a resource")
+        if resource.name != name:
+            raise discovery.DiscoveryError(
+                f"The module {name!r} defines the resource {resource.name!r}: names must agree"
+            )
+        found[name] = resource
+    return found
+
+
+def plan_call(
+    factory: RequestFactory,
+    resource: ClusterResource,
+    method: str,
+    rest: list[str],
+    attributes: dict[str, Any],
+    existing: Callable[[str], Any],
+) -> Plan | None:
+    """What the factory makes of a call; `rest` is its path below the resource.
+
+    `existing` is given the text of an id and answers that of an object that is there, or raises NotFound.
+    """
+    if method == "POST" and not rest:
+        return factory.create(attributes)
+    if method == "PATCH" and not rest and resource.singleton:
+        return factory.update(None, attributes)
+    if method == "PATCH" and len(rest) == 1:
+        return factory.update(existing(rest[0]), attributes)
+    if method == "PUT" and len(rest) == 1:
+        return factory.replace(resource.parse_id(rest[0]), attributes)
+    if method == "DELETE" and len(rest) == 1:
+        return factory.delete(existing(rest[0]))
+    if method == "POST" and len(rest) == 3 and rest[1] == "command":
+        identifier, command = existing(rest[0]), rest[2]
+        if command not in factory.valid_commands([identifier])[identifier]:
+            raise CommandNotValid(f"{command} not valid on {identifier}")
+        return factory.apply(identifier, command, attributes)
+    raise MethodNotAllowed(f"{method} is not possible on {'/'.join([resource.name, *rest])}")

@@ -139,7 +139,7 @@ class CalamariServer:
         self._say("Calamari: preparing the database")
         # they are made anew each time, since the ports may be others
         (self.directory / "carbon" / "carbon.conf").unlink(missing_ok=True)
-        argv = [sys.executable, "-m", "calamari_web.ctl", "initialize", "--admin-username", ADMIN]
+        argv = [sys.executable, "-m", "calamari_ctl.main", "initialize", "--admin-username", ADMIN]
         secret = {"CALAMARI_PASSWORD": self.password()}
         processes.run(argv, environment=self.environment() | secret, timeout=120)
 
@@ -147,7 +147,7 @@ class CalamariServer:
         self, *words: str, check: bool = True, stdin: str = ""
     ) -> subprocess.CompletedProcess[str]:
         """Run calamari-ctl. CommandFailed."""
-        argv = [sys.executable, "-m", "calamari_web.ctl", *words]
+        argv = [sys.executable, "-m", "calamari_ctl.main", *words]
         return processes.run(
             argv, check=check, stdin=stdin, environment=self.environment(), timeout=900
         )

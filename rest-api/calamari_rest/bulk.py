@@ -14,7 +14,7 @@ from rest_framework import serializers
 from rest_framework.exceptions import ValidationError
 from rest_framework.request import Request
 
-from cthulhu.rpc.wire import MAX_BULK
+from cthulhu.wire import MAX_BULK
 
 from .inputs import InputSerializer
 from .problems import ProblemError

@@ -16,7 +16,7 @@ from rest_framework import serializers
 from rest_framework.exceptions import ValidationError
 from rest_framework.request import Request
 
-from cthulhu.rpc.wire import LIST_OPERATORS, LIST_WORDS, MAX_PAGE_SIZE
+from cthulhu.wire import LIST_OPERATORS, LIST_WORDS, MAX_PAGE_SIZE
 
 from .inputs import Parameter, WholeNumber, read_parameters
 from .rows import described

@@ -48,5 +48,5 @@ def caller_of(request: Request) -> Sender:
             "invalid_idempotency_key",
             f"Idempotency-Key must be 1 to {MAX_IDEMPOTENCY_KEY} printable ASCII characters",
         )
-    only_asks = getattr(request, "only_asks", False)
-    return Sender(request.user.get_username(), remote_address(request._request), key, only_asks)
+    dry_run = getattr(request, "dry_run", False)
+    return Sender(request.user.get_username(), remote_address(request._request), key, dry_run)

@@ -19,7 +19,7 @@ import msgspec
 
 from cthulhu import __version__
 from cthulhu.rpc.client import LostRemote, RpcClient, RpcError
-from cthulhu.rpc.wire import StreamMessage
+from cthulhu.wire import StreamMessage
 
 from .remote import rpc
 

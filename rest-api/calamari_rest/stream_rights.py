@@ -13,7 +13,7 @@ from django.db import DatabaseError, connections
 from rest_framework.exceptions import AuthenticationFailed
 from rest_framework.request import Request
 
-from cthulhu.rpc.wire import StreamMessage
+from cthulhu.wire import StreamMessage
 
 from .auth_cache import auth_stamp
 from .authentication import CalamariAuthentication

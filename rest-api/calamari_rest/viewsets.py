@@ -11,7 +11,7 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 from rest_framework.viewsets import ViewSet
 
-from cthulhu.rpc import wire
+from cthulhu import wire
 from cthulhu.rpc.client import Options, Reply
 
 from .base import CalamariView, json_response

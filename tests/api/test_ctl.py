@@ -11,9 +11,10 @@ import pytest
 from django.contrib.auth.models import Group, User
 from django.utils import timezone
 
+from calamari_ctl import main as ctl
+from calamari_ctl import users
 from calamari_rest.models import ApiToken, AuditRecord
 from calamari_rest.roles import Role, role_of_user
-from calamari_web import ctl, ctl_users
 from cthulhu.persistence.models import EventRecord, ServerRecord
 
 from .conftest import PASSWORD, make_role, make_user
@@ -287,7 +288,7 @@ def test_an_error_in_the_program_is_kept_in_a_private_file_without_passwords(
     def broken(name: str) -> None:
         raise RuntimeError("something unforeseen")
 
-    monkeypatch.setattr(ctl_users, "_require_free_name", broken)
+    monkeypatch.setattr(users, "_require_free_name", broken)
     assert run("add_user", "ada", "--email", "a@example.com", "--password", PASSWORD) == 1
     (kept,) = (state / "failures").iterdir()
     assert str(kept) in capsys.readouterr().err

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 import whisper
 
+from calamari_ctl import main as ctl
 from calamari_rest.models import AuditRecord
-from calamari_web import ctl
 
 from .fake_cthulhu import FakeCthulhu
 from .test_ctl import state

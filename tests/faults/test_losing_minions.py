@@ -7,11 +7,11 @@ agent goes. Creating pools is in test_kill_the_others.py, programs are in integr
 from __future__ import annotations
 
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 
 import pytest
 
-from cthulhu.requests.kinds import KINDS
 from tests.fixtures.stack import Calamari
 from tests.integration.changes import (
     accepted,
@@ -23,6 +23,7 @@ from tests.integration.changes import (
     wait_until_it_knows_enough,
 )
 from tests.integration.test_cache_tiers import cache_name
+from tests.unit.cthulhu.rpc_calls import Service
 
 from .freezing import SALT_IN_TIME, frozen, host_of, is_mon, kill_minion
 
@@ -30,7 +31,7 @@ __all__ = ["cache_name"]
 
 pytestmark = [pytest.mark.long, pytest.mark.slow, pytest.mark.timeout(420)]
 
-ELSEWHERE = {"pool_create", "async_command"}
+ELSEWHERE = {"pool_create", "async_command", "mds_map", "salt", "host"}
 MUTED = "OSDMAP_FLAGS"
 
 
@@ -54,7 +55,7 @@ def shrinking(calamari: Calamari, pool_name: str) -> Iterator[str]:
 
 
 def test_requests_of_every_kind_survive_the_loss_of_their_agent(
-    calamari: Calamari, pool_name: str, cache_name: str, shrinking: str
+    calamari: Calamari, pool_name: str, cache_name: str, shrinking: str, tmp_path: Path
 ) -> None:
     base = create_pool(calamari, pool_name)
     cache = create_pool(calamari, cache_name)
@@ -71,7 +72,7 @@ def test_requests_of_every_kind_survive_the_loss_of_their_agent(
         "health_mute": ("POST", "health_check", {"id": MUTED, "sticky": True}),
         "cache_remove": ("DELETE", f"cache_tier/{cache['id']}", None),
     }
-    assert asked.keys() | ELSEWHERE == KINDS.keys()
+    assert asked.keys() | ELSEWHERE == Service(tmp_path).manager.requests.drivers.keys()
 
     with frozen(calamari, is_mon):
         requests = {

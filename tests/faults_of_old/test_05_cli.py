@@ -12,7 +12,7 @@ from cthulhu.cluster import contacts
 from cthulhu.errors import ClusterUnavailable
 from cthulhu.persistence.clusters import StoredCluster
 from cthulhu.resource import Caller, ServiceResource
-from cthulhu.rpc.service_calls import ServiceCalls
+from cthulhu.rpc_server.service_calls import ServiceCalls
 from tests.fixtures.stack import Calamari
 from tests.unit.cthulhu.rpc_calls import Service
 from tests.unit.cthulhu.world import FSID
@@ -35,7 +35,7 @@ def test_a_command_without_contact_is_refused_as_unavailable(
     service: Service, command: str
 ) -> None:
     stored = StoredCluster(FSID, "ceph", datetime.now(UTC), [])
-    service.manager._add_cluster(FSID, "ceph").restore(stored)
+    service.manager.cluster_table.add(FSID, "ceph").restore(stored)
     resource = service.manager.resources["cli"]
     assert isinstance(resource, ServiceResource)
     with pytest.raises(ClusterUnavailable) as refused:

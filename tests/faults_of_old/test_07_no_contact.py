@@ -15,7 +15,7 @@ from cthulhu.errors import ClusterUnavailable
 from cthulhu.persistence.clusters import StoredCluster, StoredMap
 from cthulhu.persistence.models import UserRequestRecord
 from cthulhu.resource import Caller, ClusterResource
-from cthulhu.rpc.cluster_calls import ClusterCalls
+from cthulhu.rpc_server.cluster_calls import ClusterCalls
 from tests.unit.cthulhu.rpc_calls import Service
 from tests.unit.cthulhu.world import FSID, osd_map
 
@@ -48,7 +48,7 @@ def test_a_change_without_contact_is_refused_as_unavailable(
     when = datetime.now(UTC) - timedelta(hours=1)
     raw = msgspec.json.encode(osd_map({"node1": [0]}, pools={1: "rbd"}))
     stored = StoredCluster(FSID, "ceph", when, [StoredMap(SyncType.OSD_MAP, "10", when, raw)])
-    service.manager._add_cluster(FSID, "ceph").restore(stored)
+    service.manager.cluster_table.add(FSID, "ceph").restore(stored)
     name, *rest = path.split("/")
     resource = service.manager.resources[name]
     assert isinstance(resource, ClusterResource)

@@ -24,7 +24,7 @@ from .machine import Machine, wait_for
 from .network import Network
 
 INSTALL = "DEBIAN_FRONTEND=noninteractive apt-get -qq -y install --no-install-recommends"
-SOURCES = "cthulhu rest-api webapp/calamari_web salt minion"
+SOURCES = "cthulhu rest-api webapp/calamari_web webapp/calamari_ctl salt minion"
 
 
 def packages(suite: str, directory: Path) -> Path:

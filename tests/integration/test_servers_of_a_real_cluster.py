@@ -51,7 +51,7 @@ def report(ceph: CephCluster, calls: Service, load_agent: LoadAgent) -> Report:
 
 
 def _tell(calls: Service, tag: str, minion_id: str, payload: dict[str, Any]) -> None:
-    calls.manager._on_event(tag, {"id": minion_id, "data": payload})
+    calls.manager.hooks.dispatch(tag, {"id": minion_id, "data": payload})
 
 
 def _quorum(ceph: CephCluster) -> list[int]:

@@ -32,7 +32,7 @@ def api() -> dict[str, Any]:
 
 def command_lines() -> Iterator[str]:
     """Of each command of calamari-ctl the shortest line, and one with everything that it takes."""
-    from calamari_web import ctl
+    from calamari_ctl import main as ctl
 
     def caught(parser: argparse.ArgumentParser, *_: Any, **__: Any) -> None:
         raise _Caught(parser)

@@ -12,10 +12,10 @@ from typing import Any
 from calamari_diamond import cluster, config
 from calamari_diamond.totals import Totals
 from calamari_sim.perf_sockets import Daemon, PerfSocket
-from cthulhu.metrics.calls import CallTimes
-from cthulhu.metrics.own_health import PREFIX, OwnHealth
 from cthulhu.metrics.sender import Sender
-from cthulhu.rpc.wire import HubStatus
+from cthulhu.own_metrics import PREFIX, OwnMetrics
+from cthulhu.rpc_server.call_times import CallTimes
+from cthulhu.wire import HubStatus
 from tests.unit.cthulhu.rpc_calls import Service
 from tests.unit.cthulhu.three_osds import a_map
 from tests.unit.diamond.receiver import Receiver
@@ -88,5 +88,5 @@ def of_the_service(directory: Path) -> Iterator[str]:
     times = CallTimes(["osd"])
     times.record("/v1/osd", 0.1)
     hub = HubStatus(0, "", 0, 0)
-    health = OwnHealth(service.manager, times, lambda: hub, Sender(("127.0.0.1", 1)))
+    health = OwnMetrics(service.manager, times, lambda: hub, Sender(("127.0.0.1", 1)))
     yield from (PREFIX + name for name, _ in health.points())

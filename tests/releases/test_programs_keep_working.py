@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
+from calamari_ctl import main as ctl
 from calamari_rest.views.schema import openapi_document
-from calamari_web import ctl
 from cthulhu.config import Config
 
 from .api_losses import losses

@@ -4,20 +4,17 @@ from __future__ import annotations
 
 from dataclasses import replace
 from datetime import datetime, timedelta
-from typing import TYPE_CHECKING
 
 import msgspec
 
 from ..clock import iso, now
+from ..cluster.view import ClusterView
 from ..errors import NotFound
 from ..formats import Time
 from ..persistence import alerts as table
 from ..persistence.alerts import Key, Mute, Rule
 from ..persistence.store import Store
 from .words import name_of
-
-if TYPE_CHECKING:
-    from ..cluster.view import ClusterView
 
 
 class AlertMuteRow(msgspec.Struct):

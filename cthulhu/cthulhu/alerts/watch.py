@@ -6,30 +6,29 @@ import logging
 import time
 from collections.abc import Callable, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import gevent
 from gevent.threadpool import ThreadPool
 
-from ..breathing import Breath, breathing
 from ..clock import now
+from ..cluster.monitor import ClusterMonitor
+from ..cluster.servers import ServerMonitor
 from ..cluster.sync_objects import SyncType
 from ..config import Config
 from ..errors import Invalid, NotFound
 from ..events.event import Severity
 from ..events.eventer import Eventer
+from ..hooks import Hooks
 from ..metrics.measures import MEASURE, Measure, Scope
 from ..metrics.readings import StoreUnavailable, read_measure
 from ..persistence import alerts as table
 from ..persistence.alerts import Alert, Mute, Rule
 from ..persistence.store import Store
+from ..yielding import Yielder, yielding
 from . import words
-from .judge import Judge, Verdict, is_beyond
+from .evaluator import Evaluator, Verdict, is_beyond
 from .mutes import Mutes, key_of
-
-if TYPE_CHECKING:
-    from ..cluster.monitor import ClusterMonitor
-    from ..cluster.servers import ServerMonitor
 
 log = logging.getLogger(__name__)
 
@@ -61,18 +60,20 @@ class AlertWatch:
         self._servers = servers
         self._clusters = clusters
         self._rules: dict[int, Rule] = {}
-        self._judge = Judge([])
+        self._judge = Evaluator([])
         self.mutes = Mutes(store)
         self._pool = ThreadPool(1)
 
     def restore(self) -> None:
         rules, firing = self._store.run(table.load)
         self._rules = {rule.id: rule for rule in rules}
-        self._judge = Judge(firing)
+        self._judge = Evaluator(firing)
         self.mutes.restore()
 
-    def start(self) -> None:
-        gevent.spawn(self._forever)
+    def register(self, hooks: Hooks) -> None:
+        hooks.on_start.append(lambda: gevent.spawn(self._forever))
+        hooks.on_restore.append(self.restore)
+        hooks.on_forget_cluster.append(self.forget_cluster)
 
     def rules(self) -> list[Rule]:
         return [self._rules[number] for number in sorted(self._rules)]
@@ -156,7 +157,7 @@ class AlertWatch:
     def _look_at(
         self, rule: Rule, cluster: ClusterMonitor, objects: Sequence[str], values: Values
     ) -> None:
-        moment, pause = now(), Breath()
+        moment, pause = now(), Yielder()
         for begin in range(0, len(objects), PART):
             if not self._is_known(rule, cluster):
                 return
@@ -220,7 +221,7 @@ class AlertWatch:
         if not self.mutes.has_ended(moment):
             return
         views = {cluster.fsid: cluster.view for cluster in self._clusters()}
-        for alert in breathing(self.firing()):
+        for alert in yielding(self.firing()):
             is_over = self.mutes.is_quiet(alert.key) and not self.mutes.of(alert.key, moment)
             rule, view = self._rules.get(alert.rule), views.get(alert.fsid)
             if is_over and rule is not None and view is not None:
@@ -230,7 +231,7 @@ class AlertWatch:
 
     def _drop(self, rule: Rule, alerts: list[Alert]) -> None:
         """They are not watched any more, and whoever was told of them hears it."""
-        for alert in breathing(alerts):
+        for alert in yielding(alerts):
             if not self.mutes.is_quiet(alert.key):
                 message = f"Over: {rule.name}: {rule.scope} {alert.object} is not watched any more"
                 self._emit(Severity.RECOVERY, message, rule, alert)

@@ -2,14 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from ..cluster.sync_objects import SyncType
+from ..cluster.view import ClusterView
 from ..metrics.measures import MEASURE, Measure, Scope
 from ..persistence.alerts import Alert, Rule
-
-if TYPE_CHECKING:
-    from ..cluster.view import ClusterView
 
 
 def measure_of(rule: Rule) -> Measure:

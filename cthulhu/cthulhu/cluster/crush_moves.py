@@ -8,9 +8,9 @@ from collections.abc import Iterable, Sequence
 from typing import Any
 
 from ..errors import Invalid, NotFound
-from ..requests.plan import Command
 from .crush import ONE, Crush, CrushBucket
 from .osd_map import OsdMap
+from .queries import Command
 
 HOST = "host"
 WEIGHT_STEP = 2

@@ -10,7 +10,7 @@ from typing import Any, TypeVar, cast
 
 import msgspec
 
-from ..breathing import LOOK, Pause
+from ..yielding import LOOK, Pause
 
 S = TypeVar("S", bound=msgspec.Struct)
 

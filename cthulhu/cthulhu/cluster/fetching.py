@@ -10,6 +10,7 @@ from typing import Any
 import gevent
 from gevent.event import AsyncResult
 
+from ..backoff import backoff
 from ..errors import GatewayError, GatewayUnavailable
 from ..remote.jobs import FunctionMissing, JobFailed, Jobs, NoAnswer
 from .sync_objects import SyncType, Version
@@ -45,8 +46,8 @@ class _Lane:
         self.works = False
         self.late = False
         self.stuck = False
-        self.pauses: dict[SyncType, tuple[float, float]] = {}
-        """Maps that it did not give: not to be asked again before when, and the pause until then."""
+        self.pauses: dict[SyncType, tuple[float, int]] = {}
+        """Maps that it did not give: when to try again, and the failures in a row."""
 
 
 class Fetcher:
@@ -88,7 +89,7 @@ class Fetcher:
     def rests(self, minion_id: str, sync_type: SyncType) -> bool:
         """Whether that agent just failed to give this map."""
         lane = self._lanes.get(minion_id)
-        return lane is not None and time.monotonic() < lane.pauses.get(sync_type, (0.0, 0.0))[0]
+        return lane is not None and time.monotonic() < lane.pauses.get(sync_type, (0.0, 0))[0]
 
     def order(self, sync_type: SyncType, minion_id: str) -> AsyncResult[Version]:
         """Have the agent asked for this map from now on; the version that it had then, or one of ERRORS."""
@@ -126,8 +127,9 @@ class Fetcher:
     def _fail(
         self, lane: _Lane, sync_type: SyncType, order: AsyncResult[Version], error: Exception
     ) -> None:
-        pause = min(2 * lane.pauses.get(sync_type, (0.0, FIRST_PAUSE / 2))[1], LONGEST_PAUSE)
-        lane.pauses[sync_type] = time.monotonic() + pause, pause
+        failures = lane.pauses.get(sync_type, (0.0, 0))[1] + 1
+        pause = backoff(failures, FIRST_PAUSE, LONGEST_PAUSE)
+        lane.pauses[sync_type] = time.monotonic() + pause, failures
         order.set_exception(error)
 
     def _ask(self, minion_id: str, lane: _Lane) -> None:

@@ -5,8 +5,8 @@ from __future__ import annotations
 import logging
 import re
 
-from ..breathing import breathing
 from ..errors import AgentFailed, GatewayUnavailable, NoReply
+from ..yielding import yielding
 from .cluster_log import LEVEL_OF_PRIORITY, LogEntryRow, row_of
 from .view import ClusterView
 
@@ -43,7 +43,7 @@ def read_files(view: ClusterView, channel: str) -> list[LogEntryRow]:
 def rows_of_text(text: str) -> list[LogEntryRow]:
     """Lines as a monitor writes them; what follows the first line of a message is left out."""
     rows = []
-    for line in breathing(text.splitlines()):
+    for line in yielding(text.splitlines()):
         found = _LINE.fullmatch(line)
         if found:
             level = LEVEL_OF_PRIORITY.get(found["priority"], found["priority"].strip("[]").lower())

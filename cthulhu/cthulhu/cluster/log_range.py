@@ -6,9 +6,9 @@ from datetime import datetime
 
 from ..errors import Invalid
 from ..persistence.listing import moment
-from .asking_log import MOST_LINES, last_lines, log_query
 from .cluster_log import FILED, ClusterLog, LogEntryRow, is_at_least
 from .log_files import read_files
+from .log_queries import MOST_LINES, last_lines, log_query
 from .view import ClusterView
 
 

@@ -12,7 +12,6 @@ import gevent
 from gevent.event import Event
 from gevent.lock import Semaphore
 
-from ..breathing import Breath, Pause, go_on
 from ..clock import from_epoch
 from ..config import Config
 from ..events.eventer import Eventer
@@ -20,13 +19,15 @@ from ..events.stream import Stream
 from ..persistence import clusters as table
 from ..persistence.store import Store
 from ..remote.jobs import JobFailed, Jobs, NoAnswer
-from .asking import Asker
+from ..yielding import Pause, Yielder, no_yield
 from .cluster_log import ClusterLog
 from .contacts import Contacts
 from .fetching import Fetcher
-from .figures import Figures
 from .health_log import HealthLog
+from .map_events import emit_changes, emit_contact
+from .queries import QueryClient
 from .servers import OsdPlaces, ServerMonitor
+from .statistics import Figures
 from .summaries import summary_of
 from .sync_objects import ORDERED, BadSyncObject, SyncObject, SyncObjects, SyncType, Version
 from .view import ClusterView
@@ -57,6 +58,7 @@ class ClusterMonitor:
         servers: ServerMonitor,
         jobs: Jobs,
         resources_of: Callable[[SyncType], list[str]],
+        on_change: Callable[[str], None] = lambda _: None,
     ) -> None:
         self.fsid = fsid
         self._config = config
@@ -68,12 +70,12 @@ class ClusterMonitor:
         self._resources_of = resources_of
         self.sync_objects = SyncObjects()
         self.last_error: str | None = None
-        asker = Asker(fsid, name, jobs, self._minion_to_ask, lambda: self.last_error)
+        asker = QueryClient(fsid, name, jobs, self._minion_to_ask, lambda: self.last_error)
         self.health_log = HealthLog(fsid, store)
         self.log = ClusterLog(fsid, stream)
         self._figures = Figures(fsid, stream)
         self.view = ClusterView(fsid, name, self.sync_objects, servers, asker, self.health_log)
-        self.on_change: Callable[[], None] = lambda: None
+        self._on_change = on_change
         """Called when a map or the contact has changed. Must not block."""
         self.changes = 0
         """Grows whenever a request has changed something: what was asked before is then old."""
@@ -257,7 +259,7 @@ class ClusterMonitor:
         late = self._contacts.is_late(self.age)
         if late != self._late:
             self._late = late
-            self._eventer.on_contact(self.name, self.fsid, late)
+            emit_contact(self._eventer, self.name, self.fsid, late)
         self._tell_contact(always=True)
         self.remember()
 
@@ -280,7 +282,7 @@ class ClusterMonitor:
     def _notify(self) -> None:
         self._changed.set()
         self._changed.clear()
-        self.on_change()
+        self._on_change(self.fsid)
 
     def _tell_contact(self, always: bool = False) -> None:
         stale = self.stale
@@ -327,10 +329,10 @@ class ClusterMonitor:
     ) -> bool:
         """A map that was fetched: it may be of 10,000 OSDs, and all of it 100 ms of work."""
         with self._taking[sync_type]:
-            taken = self._take(minion_id, sync_type, wire, when, Breath())
+            taken = self._take(minion_id, sync_type, wire, when, Yielder())
             while sync_type in self._next:
                 other, newer, then = self._next.pop(sync_type)
-                self._take(other, sync_type, newer, then, Breath())
+                self._take(other, sync_type, newer, then, Yielder())
         return taken
 
     def _take(
@@ -339,7 +341,7 @@ class ClusterMonitor:
         sync_type: str,
         wire: dict[str, Any],
         when: float,
-        pause: Pause = go_on,
+        pause: Pause = no_yield,
     ) -> bool:
         """Keep a map if it is news. False when it cannot be read.
 
@@ -396,7 +398,7 @@ class ClusterMonitor:
             },
         )
         pause()
-        if self._eventer.on_map(self.view, old, new, pause):
+        if emit_changes(self._eventer, self.view, old, new, pause):
             # After a crash the map before it would make the same events again: it is stored at
             # once, but behind them, so that none gets lost.
             self._to_persist.add(new.type)

@@ -16,10 +16,10 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar, overload
 
 import msgspec
 
-from ..breathing import Breath, breathing
 from ..errors import AgentFailed, NotFound, NotReady
+from ..yielding import Yielder, yielding
 from .osd_map import Pool
-from .shared_question import SharedQuestion
+from .single_flight import SingleFlight
 from .sync_objects import SyncType
 
 if TYPE_CHECKING:
@@ -111,7 +111,7 @@ class PlacementGroups:
         self._fields = STATS_FIELDS if with_stats else FIELDS
         self._pools: OrderedDict[int, PoolGroups] = OrderedDict()
         self._decoded: OrderedDict[bytes, list[PgBrief]] = OrderedDict()
-        self._question = SharedQuestion()
+        self._question = SingleFlight()
         self.scans: OrderedDict[tuple[Any, ...], Scan[Any]] = OrderedDict()
 
     def pool(self, pool_id: int) -> Pool:
@@ -187,7 +187,7 @@ class PlacementGroups:
         if not isinstance(answer, dict) or answer.get("fields") != self._fields:
             raise AgentFailed(f"The agent answered {answer!r:.200}")
         cost = time.time() - began
-        fetched, pause = {}, Breath()
+        fetched, pause = {}, Yielder()
         for pool_id in wanted:
             blocks, count = tuple(answer["pools"].get(str(pool_id)) or ()), 0
             for block in blocks:
@@ -268,7 +268,7 @@ class GroupList(Sequence[T]):
         known = self._groups.scans.get(key)
         if known is not None and all(map(operator.is_, known.held, held)):
             return known
-        made: Scan[T] = Scan(held, list(breathing(self)), {})
+        made: Scan[T] = Scan(held, list(yielding(self)), {})
         self._groups.scans.pop(key, None)
         if len(made.rows) <= KEPT_ROWS:
             self._groups.scans[key] = made
@@ -330,7 +330,7 @@ class GroupList(Sequence[T]):
         return rows
 
     def _blocks(self) -> Iterator[tuple[Pool, bytes]]:
-        breath = Breath()
+        breath = Yielder()
         for pool, held in self.by_pool():
             for block in held.blocks:
                 yield pool, block

@@ -10,7 +10,6 @@ from typing import Any, NamedTuple
 
 import msgspec
 
-from ..breathing import Pause, breathing, go_on
 from ..clock import from_epoch, now
 from ..config import Config
 from ..errors import NotFound
@@ -18,6 +17,7 @@ from ..events.eventer import Eventer
 from ..events.stream import Stream
 from ..persistence import servers as table
 from ..persistence.store import Store
+from ..yielding import Pause, no_yield, yielding
 from .heartbeat import BadHeartbeat, ServerHeartbeat, ServiceKey, opinion_of, parse
 from .inventory import MAPPED, Inventory
 from .maps import MdsMap, MonMap, MonStatus
@@ -98,6 +98,11 @@ class ServerMonitor:
             return self._inventory.servers[fqdn]
         except KeyError:
             raise NotFound.of("server", fqdn) from None
+
+    def agents_in_contact(self) -> dict[str, str]:
+        """FQDN to minion id."""
+        working = (it for it in self.servers() if it.agent_state in ("ok", "error"))
+        return {it.fqdn: it.minion_id for it in working if it.minion_id is not None}
 
     def of_minion(self, minion_id: str) -> ServerState | None:
         """The server that this minion reports for. Its id is the FQDN, mostly."""
@@ -180,19 +185,19 @@ class ServerMonitor:
                 self._events.added(server, inventory.servers.values())
             self._take_facts(server, heartbeat, is_new)
 
-    def compare(self, fsid: str, osd_map: OsdMap, pause: Pause = go_on) -> OsdPlaces:
+    def compare(self, fsid: str, osd_map: OsdMap, pause: Pause = no_yield) -> OsdPlaces:
         """What `on_osd_map` will have to do: looked up in steps, so that it is done in a moment."""
         placements = osd_placements(osd_map, self._config.crush_host_type)
         names = self._inventory.fqdns_by_hostname(fsid)
         moved = []
-        for osd in breathing(osd_map.osds, pause):
+        for osd in yielding(osd_map.osds, pause):
             key, placement = ServiceKey(fsid, "osd", str(osd.id)), placements.get(osd.id)
             if not self._inventory.is_located(key, placement, bool(osd.up), names):
                 moved.append((key, placement, bool(osd.up)))
         return OsdPlaces(frozenset(str(osd.id) for osd in osd_map.osds), moved)
 
     def on_osd_map(
-        self, fsid: str, osd_map: OsdMap, places: OsdPlaces | None = None, pause: Pause = go_on
+        self, fsid: str, osd_map: OsdMap, places: OsdPlaces | None = None, pause: Pause = no_yield
     ) -> None:
         """Find the hosts without an agent, and forget OSDs that are gone.
 
@@ -349,7 +354,7 @@ class ServerMonitor:
     # Telling
 
     @contextmanager
-    def _changes(self, pause: Pause = go_on) -> Iterator[Inventory]:
+    def _changes(self, pause: Pause = no_yield) -> Iterator[Inventory]:
         """Afterwards every server that looks different is stored and goes onto the stream."""
         try:
             yield self._inventory

@@ -9,8 +9,8 @@ from typing import Any
 
 import msgspec
 
-from ..breathing import Pause, go_on
 from ..errors import NotReady
+from ..yielding import Pause, no_yield
 from .decoding import Parts, assemble, parts_of, spliced, unpack
 from .maps import Config, Health, MdsMap, MonMap, MonStatus, PgSummary
 from .osd_map import OsdMap
@@ -77,7 +77,7 @@ class SyncObject:
         sync_type: str,
         payload: dict[str, Any],
         when: float,
-        pause: Pause = go_on,
+        pause: Pause = no_yield,
         former: SyncObject | None = None,
     ) -> SyncObject:
         """Out of an agent's `{"version", "encoding", "data"}`, or out of what has changed since the
@@ -106,7 +106,7 @@ class SyncObject:
         version: Version,
         raw: bytes,
         when: float,
-        pause: Pause = go_on,
+        pause: Pause = no_yield,
         former: SyncObject | None = None,
     ) -> SyncObject:
         """Raises BadSyncObject, or ValueError when the version is not one of this type."""

@@ -3,19 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from ..errors import ClusterUnavailable
-from ..requests.plan import Command
-from .asking import ASK_TIMEOUT, Asker
+from .health_log import HealthLog
 from .maps import Config, Health, MonMap, MonStatus, PgSummary
 from .osd_map import OsdMap
 from .placement_groups import PlacementGroups
+from .queries import ASK_TIMEOUT, Command, QueryClient
+from .servers import ServerMonitor
 from .sync_objects import SyncObject, SyncObjects, SyncType, Version
-
-if TYPE_CHECKING:
-    from .health_log import HealthLog
-    from .servers import ServerMonitor
 
 
 class ClusterView:
@@ -27,7 +24,7 @@ class ClusterView:
         name: str,
         sync_objects: SyncObjects,
         servers: ServerMonitor,
-        asker: Asker | None = None,
+        asker: QueryClient | None = None,
         health_log: HealthLog | None = None,
     ) -> None:
         self.fsid = fsid
@@ -44,18 +41,18 @@ class ClusterView:
         """None for a view without a cluster."""
 
     @property
-    def asker(self) -> Asker:
+    def asker(self) -> QueryClient:
         """For what the maps do not hold. Raises ClusterUnavailable for a view without a cluster."""
         if self._asker is None:
             raise ClusterUnavailable(f"The cluster {self.name} cannot be asked")
         return self._asker
 
     def ask(self, commands: Sequence[Command], timeout: float = ASK_TIMEOUT) -> list[Any]:
-        """Reading commands, carried out now: see `Asker.ask`."""
+        """Reading commands, carried out now: see `QueryClient.ask`."""
         return self.asker.ask(commands, timeout)
 
     def call(self, function: str, *arguments: Any, **keywords: Any) -> Any:
-        """A function of a minion's module, now: see `Asker.call`."""
+        """A function of a minion's module, now: see `QueryClient.call`."""
         return self.asker.call(function, *arguments, **keywords)
 
     def object(self, sync_type: SyncType) -> SyncObject:

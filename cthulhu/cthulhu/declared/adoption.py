@@ -3,94 +3,96 @@
 from __future__ import annotations
 
 from collections.abc import Set
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from ..errors import Conflict
 from ..orchestrator import versions
 from ..orchestrator.actions import hosts
-from ..orchestrator.outlook import outlook
+from ..orchestrator.pending_changes import pending_changes
 from ..orchestrator.reconciler import decide
+from ..orchestrator.snapshot import NO_SCHEDULE, ClusterSnapshot, service_of
 from ..orchestrator.steps import locations
-from ..orchestrator.watched import with_watched
-from ..orchestrator.world import NO_SCHEDULE, World, service_of
 from ..persistence.orchestrator import Declaration
-from ..resource import Caller
+from ..requests.caller import Caller
 from .document import MOST_MONS
-
-if TYPE_CHECKING:
-    from ..manager import Manager
+from .registry import Registry
 
 
-def adopt(manager: Manager, name: str, fsid: str, caller: Caller) -> tuple[Declaration, list[str]]:
+def adopt(
+    registry: Registry, name: str, fsid: str, caller: Caller
+) -> tuple[Declaration, list[str]]:
     """Declare the cluster as it is; returns also what does not fit. Raises NotFound, Conflict,
     NoReply."""
-    manager.cluster(fsid).require_contact()
-    if manager.declared.versions(name):
+    engine = registry.engine
+    engine.cluster_of(fsid).require_contact()
+    if registry.versions(name):
         raise Conflict(f"A cluster is declared as {name} already")
     managed = {
         server.hostname
-        for server in manager.servers.servers(fsid)
+        for server in engine.hosts.servers.servers(fsid)
         if server.manage
         and server.minion_id
         # One that has just been admitted is asked: what would be done there follows from its report
-        and (server.late or hosts.is_managed(manager, server.minion_id))
+        and (server.late or hosts.is_managed(engine, server.minion_id))
     }
-    seen = with_watched(manager.orchestrator.look(fsid), manager.servers)
+    seen = engine.full_snapshot(fsid)
     document, notes = document_of(seen, managed)
-    follower = manager.declared.draft(name, document, caller)
-    world = manager.orchestrator.look(fsid)
-    if changes := changes_between(world, follower.wished(world)):
+    controller = registry.draft(name, document, caller)
+    snapshot = engine.snapshot(fsid)
+    if changes := changes_between(snapshot, controller.wished(snapshot)):
         raise Conflict(
             f"Adopting would change the cluster ({changes[0]}), because Calamari runs services in it"
             " that would reach more hosts. Add those hosts first, or make the services unmanaged"
         )
-    manager.declared.declare(follower)
-    return follower.row, notes
+    registry.declare(controller)
+    return controller.row, notes
 
 
-def changes_between(world: World, then: World) -> list[str]:
+def changes_between(snapshot: ClusterSnapshot, then: ClusterSnapshot) -> list[str]:
     """What would be done `then`, and is not to be done anyway."""
-    planned = {step.headline for step in outlook(world)}
-    begun = {step.key for step in decide(world)[0]}
-    return [step.headline for step in outlook(then) if step.headline not in planned] + [
+    planned = {step.headline for step in pending_changes(snapshot)}
+    begun = {step.key for step in decide(snapshot)[0]}
+    return [step.headline for step in pending_changes(then) if step.headline not in planned] + [
         step.plan.headline for step in decide(then)[0] if step.key not in begun
     ]
 
 
-def document_of(world: World, managed: Set[str] = frozenset()) -> tuple[dict[str, Any], list[str]]:
+def document_of(
+    snapshot: ClusterSnapshot, managed: Set[str] = frozenset()
+) -> tuple[dict[str, Any], list[str]]:
     """And what does not fit into it. `world` has the hosts that only report, too; `managed` are the
     hosts that let Calamari run daemons, whether or not they have been added."""
     notes = [
         f"{host.name} is not managed by Calamari: nothing is changed there until it allows that"
-        for host in world.hosts.values()
-        if not host.wanted.clusters and host.name not in managed
+        for host in snapshot.hosts.values()
+        if not host.desired.clusters and host.name not in managed
     ]
-    misplaced = locations.misplaced(world)
+    misplaced = locations.misplaced(snapshot)
     notes += [
-        f"{host.name} is not in {locations.words(world, host)} in the CRUSH map: it is declared"
+        f"{host.name} is not in {locations.words(snapshot, host)} in the CRUSH map: it is declared"
         " without a location, and stays where it is"
         for host in misplaced
     ]
-    document: dict[str, Any] = {"fsid": world.fsid, "drift": "report"}
-    running = {versions.numbers(version) for version in versions.running(world)}
-    if world.cluster.upgrade:
+    document: dict[str, Any] = {"fsid": snapshot.fsid, "drift": "report"}
+    running = {versions.numbers(version) for version in versions.running(snapshot)}
+    if snapshot.cluster.upgrade:
         notes.append("No version is declared: an upgrade is under way")
     elif len(running) == 1 and min(running)[0] in versions.RELEASES:
         document["ceph_version"] = ".".join(map(str, min(running)))
     else:
         notes.append(
-            f"No version is declared: the daemons run {', '.join(versions.running(world))}"
+            f"No version is declared: the daemons run {', '.join(versions.running(snapshot))}"
         )
     document["hosts"] = []
-    for name, host in world.hosts.items():
+    for name, host in snapshot.hosts.items():
         more = {
-            "labels": [label for label in host.wanted.labels if label != NO_SCHEDULE],
-            "location": {} if host in misplaced else host.wanted.location,
+            "labels": [label for label in host.desired.labels if label != NO_SCHEDULE],
+            "location": {} if host in misplaced else host.desired.location,
         }
         more = {key: value for key, value in more.items() if value}
         document["hosts"].append({"hostname": name, **more} if more else name)
     for kind in ("mon", "mgr"):
-        wish, there = world.wish(kind), world.daemons(kind)
+        wish, there = snapshot.wish(kind), snapshot.daemons(kind)
         fits = kind == "mgr" or (len(there) % 2 and len(there) <= MOST_MONS)
         if wish and not wish.spec.unmanaged and there and fits:
             document[kind] = {"placement": {**wish.spec.placement.to_json(), "count": len(there)}}
@@ -106,15 +108,15 @@ def document_of(world: World, managed: Set[str] = frozenset()) -> tuple[dict[str
             document.setdefault("config", {})[kind] = wish.spec.config
     others = [
         w.service.spec
-        for w in world.services
-        if w.name not in ("mon", "mgr") and not w.service.leaving
+        for w in snapshot.services
+        if w.name not in ("mon", "mgr") and not w.service.deleting
     ]
     if others:
         document["services"] = others
     loose = {
         d.type
-        for host in world.hosts.values()
-        for d in host.daemons(world.fsid)
+        for host in snapshot.hosts.values()
+        for d in host.daemons(snapshot.fsid)
         if not service_of(d)
     }
     notes += [

@@ -1,4 +1,4 @@
-"""Conditions: how a declared cluster stands, each computed anew from the World."""
+"""Conditions: how a declared cluster stands, each computed anew from the ClusterSnapshot."""
 
 from __future__ import annotations
 
@@ -8,11 +8,11 @@ from typing import Annotated
 import msgspec
 
 from ..formats import Time, one_of
-from ..orchestrator.outlook import PlannedRow
+from ..orchestrator.pending_changes import PlannedRow
 from ..orchestrator.scheduler import schedule
-from ..orchestrator.steps import birth, deletion
+from ..orchestrator.snapshot import ClusterSnapshot
+from ..orchestrator.steps import bootstrap, deletion
 from ..orchestrator.steps.step import UPGRADE, Wait
-from ..orchestrator.world import World
 
 PARTS = {"mon": "MonsReady", "mgr": "MgrReady", "osd": "OsdsReady", "": "ServicesReady"}
 TYPES = (
@@ -45,49 +45,57 @@ class ConditionRow(msgspec.Struct):
 
 
 def conditions(
-    world: World, left: Sequence[PlannedRow], waits: Sequence[Wait], version: int, external: bool
+    snapshot: ClusterSnapshot,
+    left: Sequence[PlannedRow],
+    waits: Sequence[Wait],
+    version: int,
+    external: bool,
 ) -> list[ConditionRow]:
     """In the order of TYPES. `world` has the hosts that only report, too."""
-    unheard = [] if world.current else [("", "No host with a monitor reports this cluster")]
+    unheard = [] if snapshot.current else [("", "No host with a monitor reports this cluster")]
     rows = [_when("Connecting", unheard), _unless("Connected", unheard)]
     if external:
         return rows
-    lacking = {name: list(_lacking(world, left, kind)) for kind, name in PARTS.items()}
+    lacking = {name: list(_lacking(snapshot, left, kind)) for kind, name in PARTS.items()}
     parts = [_unless(name, reasons) for name, reasons in lacking.items()]
-    ends, upgrade = deletion.is_due(world), world.cluster.upgrade
+    ends, upgrade = deletion.is_due(snapshot), snapshot.cluster.upgrade
     todo = (
         [("", wait.why) for wait in waits] + [(step.host, step.headline) for step in left]
         if left
         else []
     )
     ready = _unless("Ready", [reason for reasons in lacking.values() for reason in reasons] or todo)
-    if unheard and not birth.is_due(world):
+    if unheard and not bootstrap.is_due(snapshot):
         ready, *parts = (ConditionRow(row.type, None, unheard[0][1]) for row in (ready, *parts))
     upgrading = [("", f"To Ceph {upgrade['version']}")] if upgrade else []
     upgrading += [("", wait.why) for wait in waits if upgrade and wait.about == UPGRADE]
     return [
         _when("Deleting", (todo or [("", "Nothing is left")]) if ends else []),
-        _when("Failure", [(_host_in(world, key), why) for key, why in world.troubles.items()]),
+        _when(
+            "Failure", [(_host_in(snapshot, key), why) for key, why in snapshot.failures.items()]
+        ),
         _when("Upgrading", upgrading),
-        _when("Updating", todo if version > 1 and not ends and not birth.is_due(world) else []),
-        _when("Progressing", [] if world.cluster.paused else todo),
+        _when(
+            "Updating", todo if version > 1 and not ends and not bootstrap.is_due(snapshot) else []
+        ),
+        _when("Progressing", [] if snapshot.cluster.paused else todo),
         ready,
-        _when("Ignored", list(_ignored(world))),
+        _when("Ignored", list(_ignored(snapshot))),
         *rows,
         *parts,
     ]
 
 
-def _lacking(world: World, left: Sequence[PlannedRow], part: str) -> Iterator[Reason]:
+def _lacking(snapshot: ClusterSnapshot, left: Sequence[PlannedRow], part: str) -> Iterator[Reason]:
     def belongs(service: str) -> bool:
         kind = service.partition(".")[0]
         return bool(kind) and (kind if kind in PARTS else "") == part
 
-    osds = world.osd_map.osd_by_id if world.osd_map else {}
-    quorum = {mon.name for mon in world.mons if mon.in_quorum}
-    mons = {daemon.id for _, daemon in world.daemons("mon")}
-    for host in world.hosts.values():
-        for daemon in host.daemons(world.fsid):
+    osds = snapshot.osd_map.osd_by_id if snapshot.osd_map else {}
+    quorum = {mon.name for mon in snapshot.mons if mon.in_quorum}
+    mons = {daemon.id for _, daemon in snapshot.daemons("mon")}
+    for host in snapshot.hosts.values():
+        for daemon in host.daemons(snapshot.fsid):
             if not belongs(daemon.type):
                 continue
             # The maps know better than a host that is silent
@@ -110,30 +118,30 @@ def _lacking(world: World, left: Sequence[PlannedRow], part: str) -> Iterator[Re
     yield from (
         (step.host, f"Still to do: {step.headline}") for step in left if belongs(step.service)
     )
-    for wish in world.services:
-        is_counted = part != "osd" and not wish.spec.unmanaged and not wish.service.leaving
-        if belongs(wish.name) and is_counted and (why := schedule(world, wish.spec).why):
+    for wish in snapshot.services:
+        is_counted = part != "osd" and not wish.spec.unmanaged and not wish.service.deleting
+        if belongs(wish.name) and is_counted and (why := schedule(snapshot, wish.spec).why):
             yield "", f"{wish.name}: {why}"
     if part == "osd":
         yield from (
             (each.host, f"osd.{each.osd_id} on {each.host} is being replaced")
-            for each in world.removals
+            for each in snapshot.removals
             if each.replace
         )
-        if not osds and any(belongs(wish.name) for wish in world.services):
+        if not osds and any(belongs(wish.name) for wish in snapshot.services):
             yield "", "There is no OSD yet"
 
 
-def _ignored(world: World) -> Iterator[Reason]:
-    if world.cluster.paused:
+def _ignored(snapshot: ClusterSnapshot) -> Iterator[Reason]:
+    if snapshot.cluster.paused:
         yield "", "The orchestrator is paused"
-    for host in world.hosts.values():
-        if not host.wanted.clusters:
+    for host in snapshot.hosts.values():
+        if not host.desired.clusters:
             yield host.name, f"{host.name} only reports"
 
 
-def _host_in(world: World, key: str) -> str:
-    return next((word for word in key.split() if word in world.hosts), "")
+def _host_in(snapshot: ClusterSnapshot, key: str) -> str:
+    return next((word for word in key.split() if word in snapshot.hosts), "")
 
 
 def _when(name: str, reasons: Sequence[Reason]) -> ConditionRow:

@@ -31,7 +31,7 @@ class ConfigDrift:
         self._looked_at: object = None
         self._asking = False
 
-    def look(self) -> None:
+    def check(self) -> None:
         """Beside the pass, and only when the configuration has a new version."""
         marks = self._marks()
         state = self._engine.cluster_of(self._fsid).view.version(SyncType.CONFIG), marks
@@ -48,11 +48,11 @@ class ConfigDrift:
         self.found, self._looked_at = [], None
 
     def _wanted(self) -> dict[str, str]:
-        options = settings.wanted(self._engine.look(self._fsid))
+        options = settings.desired(self._engine.snapshot(self._fsid))
         return {f"{who} {name}": value for _, who, name, value in options}
 
     def _marks(self) -> dict[str, str]:
-        noted = self._engine.cluster(self._fsid).noted
+        noted = self._engine.cluster(self._fsid).annotations
         return {
             key.removeprefix(KEY): mark
             for key, mark in noted.items()
@@ -82,7 +82,7 @@ class ConfigDrift:
 
     def _differs(self, option: str, mark: str, value: str | None) -> bool:
         now = mark + sha256(repr(value).encode()).hexdigest()[:16]
-        seen = self._engine.cluster(self._fsid).noted.get(SEEN + option, "")
+        seen = self._engine.cluster(self._fsid).annotations.get(SEEN + option, "")
         if not seen.startswith(mark):
             wanted = self._wanted().get(option, "")
             if wanted.isdecimal() and (value or "").isdecimal() and int(wanted) != int(value or ""):

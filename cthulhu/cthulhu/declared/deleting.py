@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
 
 from ..errors import CalamariError, Conflict, Invalid
-from ..orchestrator.steps import birth, deletion
-from ..orchestrator.watched import with_watched
-
-if TYPE_CHECKING:
-    from ..manager import Manager
+from ..orchestrator.engine import Engine
+from ..orchestrator.steps import bootstrap, deletion
+from ..orchestrator.unmanaged_hosts import with_unmanaged
+from .registry import Registry
 
 CEPHS_OWN = re.compile(r"\.mgr|device_health_metrics|\.rgw\.root|.+\.rgw\.(log|control)")
 """Pools that have objects before anybody has stored one."""
@@ -20,32 +18,37 @@ class HoldsData(Conflict):
     code, title = "holds_data", "The cluster may hold data"
 
 
-def delete(manager: Manager, name: str, confirmation: str | None, user: str) -> None:
+def delete(registry: Registry, name: str, confirmation: str | None, user: str) -> None:
     """Of an external cluster only the document goes. Raises Conflict, Invalid, NotFound."""
-    follower = manager.declared.get(name)
-    world = manager.orchestrator.look(follower.row.fsid)
-    if follower.document.cluster.external:
-        manager.declared.release(world.fsid)
+    engine = registry.engine
+    controller = registry.get(name)
+    snapshot = engine.snapshot(controller.row.fsid)
+    if controller.document.cluster.external:
+        registry.release(snapshot.fsid)
         return
-    if deletion.is_due(world):
+    if deletion.is_due(snapshot):
         return
     if confirmation not in (None, name):
         raise Invalid(f"To confirm, give the cluster's name: {name}", field="confirm")
-    for host in with_watched(world, manager.servers).hosts.values():
-        for daemon in host.daemons(world.fsid):
+    for host in with_unmanaged(snapshot, engine.hosts.servers).hosts.values():
+        for daemon in host.daemons(snapshot.fsid):
             if not daemon.ours:
                 raise Conflict(
                     f"Calamari has not made {daemon.name} on {host.name}, and cannot remove it: `release` forgets the document"
                 )
-    if confirmation is None and not birth.is_due(world) and (why := _data(manager, world.fsid)):
+    if (
+        confirmation is None
+        and not bootstrap.is_due(snapshot)
+        and (why := _data(engine, snapshot.fsid))
+    ):
         raise HoldsData(f"{why}. To destroy it all the same, confirm with the cluster's name")
-    world.cluster.note(deletion.DELETING, user)
-    manager.orchestrator.save_cluster(world.cluster)
+    snapshot.cluster.note(deletion.DELETING, user)
+    engine.save_cluster(snapshot.cluster)
 
 
-def _data(manager: Manager, fsid: str) -> str:
+def _data(engine: Engine, fsid: str) -> str:
     try:
-        space, status = manager.cluster(fsid).view.ask([("df", {}), ("status", {})])
+        space, status = engine.cluster_of(fsid).view.ask([("df", {}), ("status", {})])
     except CalamariError as error:
         return f"Whether it holds data is not known ({error.detail})"
     pools = [

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import logging
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from uuid import uuid4
 
 import gevent
@@ -13,26 +13,26 @@ from gevent.lock import RLock
 
 from ..clock import now
 from ..errors import CalamariError, Conflict, Invalid, NotFound
-from ..events.eventer import Severity
+from ..events.eventer import Eventer, Severity
+from ..hooks import Hooks
 from ..mgr import installing
 from ..orchestrator.actions import hosts, upgrades
 from ..orchestrator.actions.services import with_secrets
-from ..orchestrator.outlook import outlook
+from ..orchestrator.engine import Engine
+from ..orchestrator.pending_changes import pending_changes
+from ..orchestrator.snapshot import ClusterSnapshot
 from ..orchestrator.specs.files import read_document
 from ..orchestrator.specs.making import named
 from ..orchestrator.steps import deletion, settings
-from ..orchestrator.watched import with_watched
-from ..orchestrator.world import World
+from ..orchestrator.unmanaged_hosts import with_unmanaged
 from ..persistence import orchestrator as table
-from ..persistence.orchestrator import Declaration, Policy, WantedCluster
-from ..resource import Caller
-from . import fitting
+from ..persistence.orchestrator import Declaration, DesiredCluster, Policy
+from ..persistence.store import Store
+from ..requests.caller import Caller
+from . import validation
+from .controller import SpecController
+from .desired_state import APPLIED
 from .document import Document, require
-from .follower import Follower
-from .wishes import APPLIED
-
-if TYPE_CHECKING:
-    from ..manager import Manager
 
 log = logging.getLogger(__name__)
 
@@ -40,33 +40,42 @@ KEPT_VERSIONS = 100
 
 
 class Registry:
-    def __init__(self, manager: Manager) -> None:
-        self._manager = manager
-        self._engine = manager.orchestrator
+    def __init__(self, store: Store, eventer: Eventer, engine: Engine) -> None:
+        self._store = store
+        self._eventer = eventer
+        self.engine = engine
         self._versions: dict[str, list[Declaration]] = {}
-        self._followers: dict[str, Follower] = {}
+        self._controllers: dict[str, SpecController] = {}
         self._writing = RLock()
         """Held only while the database is written: no host is waited for."""
-        self._engine.before_pass, self._engine.after_pass = self._before_pass, self._after_pass
+
+    def register(self, hooks: Hooks) -> None:
+        hooks.on_restore.append(self.restore)
+        hooks.on_cluster_added.append(lambda _: self.name_clusters())
+        hooks.on_forget_cluster.append(self.release)
+        self.engine.before_pass.append(self._before_pass)
+        self.engine.after_pass.append(self._after_pass)
 
     def restore(self) -> None:
-        for row in self._manager.store.run(table.load, Declaration):
+        for row in self._store.run(table.load, Declaration):
             self._versions.setdefault(row.name, []).append(row)
         for name, rows in self._versions.items():
             try:
-                self._followers[name] = Follower(self._manager, rows[-1])
+                self._controllers[name] = SpecController(
+                    rows[-1], self.engine, self._eventer, self.fsids
+                )
             except CalamariError as error:
                 log.error("The document of %s cannot be read: %s", name, error)
         self.name_clusters()
 
-    def all(self) -> list[Follower]:
-        return [self._followers[name] for name in sorted(self._followers)]
+    def all(self) -> list[SpecController]:
+        return [self._controllers[name] for name in sorted(self._controllers)]
 
-    def get(self, name: str) -> Follower:
+    def get(self, name: str) -> SpecController:
         """Raises NotFound."""
-        if name not in self._followers:
+        if name not in self._controllers:
             raise NotFound.of("cluster_spec", name)
-        return self._followers[name]
+        return self._controllers[name]
 
     def versions(self, name: str) -> list[Declaration]:
         """The oldest first."""
@@ -78,10 +87,10 @@ class Registry:
     def name_clusters(self) -> None:
         """Each is called as its document is; one without a document as its hosts call it."""
         names = {fsid: name for name, fsid in self.fsids().items()}
-        for cluster in self._manager.clusters():
+        for cluster in self.engine.monitors.all():
             cluster.view.name = names.get(cluster.fsid, cluster.view.conf_name)
 
-    def draft(self, name: str, given: Any, caller: Caller) -> Follower:
+    def draft(self, name: str, given: Any, caller: Caller) -> SpecController:
         """The next version with its plan; nothing is written down. Raises Invalid, Conflict."""
         try:
             return self._draft(name, given, caller)
@@ -89,7 +98,7 @@ class Registry:
             error.detail = f"{error.field}: {error.detail}" if error.field else error.detail
             raise
 
-    def _draft(self, name: str, given: Any, caller: Caller) -> Follower:
+    def _draft(self, name: str, given: Any, caller: Caller) -> SpecController:
         former = next(reversed(self.versions(name)), None)
         data = {"name": name, **named(read_document(given) if isinstance(given, str) else given)}
         data = with_secrets(data, json.loads(former.document)) if former else data
@@ -99,11 +108,11 @@ class Registry:
         require(top.fsid in (None, fsid), "fsid", f"{name} is the cluster {fsid}", "Keep that")
         if (
             former
-            and name in self._followers
+            and name in self._controllers
             and top.external != self.get(name).document.cluster.external
         ):
             raise Conflict(f"Release {name} first", field="external")
-        is_known = any(cluster.fsid == fsid for cluster in self._manager.clusters())
+        is_known = any(cluster.fsid == fsid for cluster in self.engine.monitors.all())
         require(
             former or is_known or top.external or not top.fsid,
             "fsid",
@@ -123,32 +132,36 @@ class Registry:
             "\\u0000" not in row.document, "document", "It has the character NUL", "Take it out"
         )
         self._check_free(row)
-        follower = Follower(self._manager, row)
+        controller = SpecController(row, self.engine, self._eventer, self.fsids)
         if not top.external:
-            world = (
-                self._engine.look(fsid)
+            snapshot = (
+                self.engine.snapshot(fsid)
                 if former or is_known
-                else World(fsid, name, WantedCluster(fsid), {})
+                else ClusterSnapshot(fsid, name, DesiredCluster(fsid), {})
             )
-            row.plan = msgspec.to_builtins(outlook(self._fitted(world, follower, caller)))
-        return follower
+            row.plan = msgspec.to_builtins(
+                pending_changes(self._fitted(snapshot, controller, caller))
+            )
+        return controller
 
     def _check_free(self, row: Declaration) -> None:
         for name, fsid in self.fsids().items():
             if fsid == row.fsid and name != row.name:
                 raise Conflict(f"This cluster is declared as {name} already", field="fsid")
-        if deletion.DELETING in self._engine.cluster(row.fsid).noted:
+        if deletion.DELETING in self.engine.cluster(row.fsid).annotations:
             raise Conflict(f"{row.name} is being deleted")
         if any(each.version >= row.version for each in self.versions(row.name)):
             raise Conflict(f"{row.name} was changed meanwhile: look at it again")
 
-    def _fitted(self, world: World, follower: Follower, caller: Caller) -> World:
-        manager, document = self._manager, follower.document
-        seen = with_watched(world, manager.servers)
+    def _fitted(
+        self, snapshot: ClusterSnapshot, controller: SpecController, caller: Caller
+    ) -> ClusterSnapshot:
+        document = controller.document
+        seen = with_unmanaged(snapshot, self.engine.hosts.servers)
         for at, spec in enumerate(document.hosts):
             if spec.hostname not in seen.hosts:
                 try:
-                    host = hosts.newcomer(manager, spec.hostname, caller)
+                    host = hosts.newcomer(self.engine, spec.hostname, caller)
                 except CalamariError as error:
                     error.field = f"hosts[{at}]"
                     raise
@@ -158,32 +171,34 @@ class Registry:
                     "Ceph knows hosts by their short names",
                     f"Write {host.name}",
                 )
-        then = follower.wished(world)
-        others = {it.row.name: it.document for it in self.all() if it.row.name != follower.row.name}
-        fitting.check(seen, then, document, others)
-        if then.cluster.upgrade and then.cluster.upgrade != world.cluster.upgrade:
-            upgrades.checked(manager, then, then.cluster.upgrade, "ceph_version")
-        if world.mons and then.cluster.mgr_module != world.cluster.mgr_module:
-            installing.check(manager, then, replace=False)
+        then = controller.wished(snapshot)
+        others = {
+            it.row.name: it.document for it in self.all() if it.row.name != controller.row.name
+        }
+        validation.check(seen, then, document, others)
+        if then.cluster.upgrade and then.cluster.upgrade != snapshot.cluster.upgrade:
+            upgrades.checked(self.engine, then, then.cluster.upgrade, "ceph_version")
+        if snapshot.mons and then.cluster.mgr_module != snapshot.cluster.mgr_module:
+            installing.check(self.engine, then, replace=False)
         return then
 
-    def declare(self, follower: Follower) -> bool:
+    def declare(self, controller: SpecController) -> bool:
         """Whether anything has changed: the same document again does only where the cluster has drifted."""
-        row, store = follower.row, self._manager.store
+        row, store = controller.row, self._store
         with self._writing:
             self._check_free(row)
-            former = self._followers.get(row.name)
+            former = self._controllers.get(row.name)
             if former and json.loads(former.row.document) == json.loads(row.document):
                 return former.write_again()
-            self._engine.save_cluster(self._engine.cluster(row.fsid))
+            self.engine.save_cluster(self.engine.cluster(row.fsid))
             store.run(table.save, row)
             versions = self._versions.setdefault(row.name, [])
             versions.append(row)
-            self._followers[row.name] = follower
+            self._controllers[row.name] = controller
             self.name_clusters()
             if len(versions) > KEPT_VERSIONS:
                 store.later(table.drop, versions.pop(0))
-            follower.write()
+            controller.write()
         self._tell(row, f"{row.changed_by} has declared version {row.version} of {row.name}")
         return True
 
@@ -191,45 +206,45 @@ class Registry:
         """Forget the cluster's document, if it has one. All stays as it is, options too."""
         with self._writing:
             for name in [name for name, each in self.fsids().items() if each == fsid]:
-                self._followers.pop(name, None)
+                self._controllers.pop(name, None)
                 for row in self._versions.pop(name):
-                    self._manager.store.run(table.drop, row)
-                cluster = self._engine.cluster(fsid)
+                    self._store.run(table.drop, row)
+                cluster = self.engine.cluster(fsid)
                 for who, options in cluster.policy.get("config", {}).items():
                     for option in options:
                         cluster.note(f"{settings.KEY}{who} {option}", None)
                 cluster.note(APPLIED, None)
                 cluster.policy = Policy()
-                self._engine.save_cluster(cluster)
-                self._engine.tell(fsid)
+                self.engine.save_cluster(cluster)
+                self.engine.tell(fsid)
             self.name_clusters()
 
-    def _of(self, fsid: str) -> Follower | None:
-        return next((each for each in self._followers.values() if each.row.fsid == fsid), None)
+    def _of(self, fsid: str) -> SpecController | None:
+        return next((each for each in self._controllers.values() if each.row.fsid == fsid), None)
 
     def _before_pass(self, fsid: str) -> None:
         with self._writing:
-            if follower := self._of(fsid):
-                follower.write()
+            if controller := self._of(fsid):
+                controller.write()
 
     def _after_pass(self, fsid: str) -> None:
-        follower = self._of(fsid)
-        if follower is None and deletion.DELETING not in self._engine.cluster(fsid).noted:
+        controller = self._of(fsid)
+        if controller is None and deletion.DELETING not in self.engine.cluster(fsid).annotations:
             return
-        world = self._engine.look(fsid)
-        if deletion.is_due(world) and deletion.is_done(world):
-            gevent.spawn(self._end, world).join()  # which ends this greenlet
-        elif follower is not None:
-            follower.standing(world)
+        snapshot = self.engine.snapshot(fsid)
+        if deletion.is_due(snapshot) and deletion.is_done(snapshot):
+            gevent.spawn(self._end, snapshot).join()  # which ends this greenlet
+        elif controller is not None:
+            controller.standing(snapshot)
 
-    def _end(self, world: World) -> None:
+    def _end(self, snapshot: ClusterSnapshot) -> None:
         try:
-            self._manager.forget_cluster(world.fsid)
+            self.engine.monitors.forget(snapshot.fsid)
         except NotFound:  # it was never born
-            self.release(world.fsid)
-            self._engine.forget_cluster(world.fsid)
-        self._manager.eventer.emit(Severity.INFO, f"The cluster {world.name} is deleted")
+            self.release(snapshot.fsid)
+            self.engine.forget_cluster(snapshot.fsid)
+        self._eventer.emit(Severity.INFO, f"The cluster {snapshot.name} is deleted")
 
     def _tell(self, row: Declaration, words: str) -> None:
-        self._manager.eventer.emit(Severity.INFO, words, fsid=row.fsid)
-        self._engine.tell(row.fsid)
+        self._eventer.emit(Severity.INFO, words, fsid=row.fsid)
+        self.engine.tell(row.fsid)

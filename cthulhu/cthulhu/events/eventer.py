@@ -1,4 +1,4 @@
-"""Eventer: tells the database and the stream what happened. What counts is said in `rules`."""
+"""Eventer: tells the database and the stream what happened."""
 
 from __future__ import annotations
 
@@ -6,7 +6,6 @@ import logging
 from collections import deque
 from collections.abc import Callable
 from itertools import islice
-from typing import TYPE_CHECKING
 
 import gevent
 import msgspec
@@ -14,19 +13,13 @@ from django.db import Error as DatabaseError
 from django.db import InterfaceError, OperationalError
 from gevent.event import Event
 
-from ..breathing import Pause, breathing, go_on
 from ..clock import now
 from ..persistence import events as table
 from ..persistence.events import NewEvent
 from ..persistence.store import Store
 from .event import Severity, row_of
-from .rules import findings_of_map
+from .salt_bus import SaltBus
 from .stream import Stream
-
-if TYPE_CHECKING:
-    from ..cluster.sync_objects import SyncObject
-    from ..cluster.view import ClusterView
-    from .salt_bus import SaltBus
 
 log = logging.getLogger(__name__)
 
@@ -46,11 +39,15 @@ class Eventer:
     is away events wait for it, but not the stream: there they have ids below zero then.
     """
 
-    def __init__(self, store: Store, stream: Stream) -> None:
-        self.salt_bus: SaltBus | None = None
-        """Gets the events that the original sent there."""
-        self.on_stored: Callable[[], None] = lambda: None
-        """Called when there are new events in the database."""
+    def __init__(
+        self,
+        store: Store,
+        stream: Stream,
+        salt_bus: SaltBus | None = None,
+        on_stored: Callable[[], None] = lambda: None,
+    ) -> None:
+        self._salt_bus = salt_bus
+        self._on_stored = on_stored
         self._store = store
         self._stream = stream
         self._waiting: deque[NewEvent] = deque()
@@ -88,8 +85,8 @@ class Eventer:
         event = NewEvent(
             now(), int(severity), message, fsid, fqdn, service_type, service_id, ends, matter
         )
-        if self.salt_bus is not None and topic is not None:
-            self.salt_bus.send(topic, event)
+        if self._salt_bus is not None and topic is not None:
+            self._salt_bus.send(topic, event)
         if self._ahead:
             self._tell_ahead(event)
         if len(self._waiting) >= MOST_WAITING:
@@ -107,38 +104,6 @@ class Eventer:
 
     def on_start(self) -> None:
         self.emit(Severity.INFO, "Calamari server started", topic="ceph/calamari/started")
-
-    def on_map(
-        self, view: ClusterView, old: SyncObject | None, new: SyncObject, pause: Pause = go_on
-    ) -> bool:
-        """Emit what `new` changed; says whether that was anything. The first map of a type (`old`
-        is None) changed nothing."""
-        if old is None:
-            return False
-        found = False
-        for finding in breathing(findings_of_map(view, old, new), pause):
-            self.emit(
-                finding.severity,
-                finding.message,
-                fsid=view.fsid,
-                fqdn=finding.fqdn,
-                service_type=finding.service_type,
-                service_id=finding.service_id,
-                topic=finding.topic,
-                ends=finding.ends,
-                matter=finding.matter,
-            )
-            found = True
-        return found
-
-    def on_contact(self, view_name: str, fsid: str, late: bool) -> None:
-        """The cluster named `view_name` went silent (`late`), or is heard again."""
-        if late:
-            severity, what, topic = Severity.WARNING, "is late reporting in", "lateReporting"
-        else:
-            severity, what, topic = Severity.RECOVERY, "regained contact", "regainedContact"
-        message = f"Cluster '{view_name}' {what}"
-        self.emit(severity, message, fsid=fsid, topic=f"ceph/cluster/{topic}", matter="contact")
 
     def prune(self, days: float) -> None:
         """Forget events older than that."""
@@ -176,7 +141,7 @@ class Eventer:
                 self._waiting.popleft()
                 if not self._ahead:
                     self._tell(identifier, event)
-            self.on_stored()
+            self._on_stored()
             if not self._waiting and self._dropped:
                 self._tell_of_dropped()
         self._ahead = False

@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 import logging
-from typing import TYPE_CHECKING
 
 import gevent
 from gevent.queue import Empty, Queue
 
 from ..errors import GatewayError, GatewayUnavailable
 from ..persistence.events import NewEvent
+from ..remote.gateway import Gateway
 from .event import Severity
-
-if TYPE_CHECKING:
-    from ..remote.gateway import Gateway
 
 log = logging.getLogger(__name__)
 

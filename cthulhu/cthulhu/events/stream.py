@@ -10,7 +10,7 @@ from uuid import uuid4
 import msgspec
 from gevent.queue import Empty, Full, Queue
 
-from ..rpc.wire import StreamMessage
+from ..wire import StreamMessage
 
 RING_SIZE = 5000
 SUBSCRIBER_QUEUE = 2000

@@ -7,24 +7,22 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from datetime import datetime
-from typing import TYPE_CHECKING
 from uuid import uuid4
 
 import gevent
 
 from ..clock import now
+from ..cluster.monitor import ClusterMonitor
 from ..cluster.sync_objects import SyncType
 from ..errors import NotFound
 from ..events.eventer import Eventer, Severity
+from ..hooks import Hooks
 from ..persistence import flags as table
 from ..persistence.flags import FlagHold
 from ..persistence.store import Store
+from ..requests.caller import Caller
 from ..requests.collection import RequestCollection
-from ..resource import Caller
 from .places import Place
-
-if TYPE_CHECKING:
-    from ..cluster.monitor import ClusterMonitor
 
 log = logging.getLogger(__name__)
 
@@ -67,8 +65,10 @@ class FlagKeeper:
         for hold in self._store.run(table.load):
             self._holds[_key(hold)] = hold
 
-    def start(self) -> None:
-        gevent.spawn(self._look_forever)
+    def register(self, hooks: Hooks) -> None:
+        hooks.on_start.append(lambda: gevent.spawn(self._look_forever))
+        hooks.on_restore.append(self.restore)
+        hooks.on_forget_cluster.append(self.forget_cluster)
 
     def hold(self, fsid: str, place: Place) -> FlagHold | None:
         return self._holds.get((fsid, place))

@@ -8,7 +8,7 @@ from typing import Any
 
 import msgspec
 
-from ..breathing import BIG, Breath
+from ..yielding import BIG, Yielder
 
 
 def encode(value: Any) -> bytes:
@@ -24,7 +24,7 @@ def etag_of(body: bytes) -> str:
 
 
 def _pieces(rows: Sequence[Any]) -> list[bytes]:
-    pause = Breath()
+    pause = Yielder()
     pieces = []
     for start in range(0, len(rows), BIG):
         pieces.append(msgspec.json.encode(rows[start : start + BIG])[1:-1])

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import Any, Protocol, runtime_checkable
 
-from ..breathing import BIG, breathe, breathing
 from ..errors import Invalid
+from ..yielding import BIG, yield_now, yielding
 from .row_types import FieldType, UnknownField, field_of, project, tree_of
 from .words import Cursor, Filter, Listing, Order, Path, finite, integer
 
@@ -63,7 +63,7 @@ def query_rows(
     if listing.sort or listing.limit is not None:
         rows = _ordered(listing, rows, id_of, row_type, orders)
     if predicates:
-        rows = [row for row in breathing(rows) if all(test(row) for test in predicates)]
+        rows = [row for row in yielding(rows) if all(test(row) for test in predicates)]
     if listing.limit is not None:
         page = _around_cursor(listing, rows, id_of, row_type)
     elif listing.page is not None:
@@ -83,7 +83,7 @@ def chosen(listing: Listing, rows: Sequence[Any]) -> Any:
         return rows
     _check_fields(listing, type(rows[0]))
     tree = tree_of(listing.fields)
-    return [project(row, tree) for row in breathing(rows)]
+    return [project(row, tree) for row in yielding(rows)]
 
 
 def _check_fields(listing: Listing, row_type: type | None) -> None:
@@ -218,7 +218,7 @@ def _ordered(
     found = _sorted(rows, id_of, False)
     for order in reversed(listing.sort):
         if len(rows) > BIG:
-            breathe()
+            yield_now()
         found = _sorted(found, _sort_key(order, row_type), order.descending)
     if orders is not None:
         orders[listing.order] = found
@@ -239,8 +239,8 @@ def _sort_key(order: Order, row_type: type | None) -> Callable[[Any], Any]:
 def _sorted(rows: Sequence[Any], key: Callable[[Any], Any], descending: bool) -> list[Any]:
     """Stable. The keys are bare values, which the interpreter compares fastest."""
     if not isinstance(rows, list):
-        rows = list(breathing(rows))  # one that fetches its rows finds them slowly one by one
-    keys = [key(row) for row in breathing(rows)]
+        rows = list(yielding(rows))  # one that fetches its rows finds them slowly one by one
+    keys = [key(row) for row in yielding(rows)]
     there = [number for number, value in enumerate(keys) if value is not None]
     try:
         there.sort(key=keys.__getitem__, reverse=descending)

@@ -16,7 +16,7 @@ from typing import Any
 import msgspec
 
 from ..errors import Invalid
-from ..rpc.wire import LIST_OPERATORS, LIST_WORDS, MAX_PAGE_SIZE
+from ..wire import LIST_OPERATORS, LIST_WORDS, MAX_PAGE_SIZE
 
 PAGE_SIZE = 10
 """The original's default."""

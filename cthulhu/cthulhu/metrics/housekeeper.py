@@ -3,15 +3,20 @@
 from __future__ import annotations
 
 import logging
+from collections.abc import Callable
 from datetime import UTC, datetime
 
 import gevent
 from gevent.threadpool import ThreadPool
 
+from ..cluster.monitor import ClusterMonitor
+from ..cluster.servers import ServerMonitor
 from ..cluster.sync_objects import SyncType
 from ..cluster.view import ClusterView
+from ..config import Config
 from ..events.event import Severity
-from ..manager import Manager
+from ..events.eventer import Eventer
+from ..hooks import Hooks
 from .retirement import (
     DAEMONS,
     DAY,
@@ -38,9 +43,16 @@ WORDS = {
 class Housekeeper:
     """A greenlet; the files are walked and moved in a thread."""
 
-    def __init__(self, manager: Manager) -> None:
-        config = manager.config
-        self._manager = manager
+    def __init__(
+        self,
+        config: Config,
+        eventer: Eventer,
+        servers: ServerMonitor,
+        clusters: Callable[[], list[ClusterMonitor]],
+    ) -> None:
+        self._eventer = eventer
+        self._servers = servers
+        self._clusters = clusters
         self._days = config.archive_after_days
         self._retirement = Retirement(
             config.whisper_path, config.archive_path, self._days, config.delete_after_days
@@ -49,8 +61,8 @@ class Housekeeper:
         self._period = max(SHORTEST_PERIOD, min(LONGEST_PERIOD, tenth))
         self._pool = ThreadPool(1)
 
-    def start(self) -> None:
-        gevent.spawn(self._forever)
+    def register(self, hooks: Hooks) -> None:
+        hooks.on_start.append(lambda: gevent.spawn(self._forever))
 
     def _forever(self) -> None:
         while True:
@@ -72,7 +84,7 @@ class Housekeeper:
     def present(self) -> Present:
         """Only what is known for certain: of clusters in contact, whose OSD map is the newest."""
         osds, pools, daemons = {}, {}, {}
-        for cluster in self._manager.clusters():
+        for cluster in self._clusters():
             _, stale = cluster.freshness([SyncType.OSD_MAP])
             if stale or cluster.view.version(SyncType.OSD_MAP) is None:
                 continue
@@ -81,14 +93,14 @@ class Housekeeper:
             pools[cluster.fsid] = frozenset(pool.id for pool in osd_map.pools)
             daemons[cluster.fsid] = self._daemons(cluster.view)
         # A server that has just begun knows few hosts: those with a cluster in contact count
-        servers = self._manager.servers.servers() if osds else []
+        servers = self._servers.servers() if osds else []
         hosts = frozenset(host_component(server.fqdn) for server in servers)
         return Present(osds, pools, hosts or None, daemons)
 
     def _daemons(self, view: ClusterView) -> dict[str, frozenset[str]]:
         """By type: those that some host has, running or not, and those of the maps."""
         found: dict[str, set[str]] = {kind: set() for kind in DAEMONS}
-        for server in self._manager.servers.servers(view.fsid):
+        for server in self._servers.servers(view.fsid):
             for key in server.services:
                 if key.fsid == view.fsid and key.type in found:
                     found[key.type].add(key.id)
@@ -101,7 +113,7 @@ class Housekeeper:
         what = f"{WORDS.get(thing.kind, thing.kind)} {thing.name}"
         is_daemon = thing.kind not in ("pool", "host")
         since = datetime.fromtimestamp(archived.since, UTC)
-        self._manager.eventer.emit(
+        self._eventer.emit(
             Severity.INFO,
             f"Archived the metrics of {what}, gone since {since:%Y-%m-%d %H:%M} UTC",
             fsid=thing.fsid,

@@ -10,6 +10,8 @@ import gevent
 from gevent import socket
 from gevent.event import Event
 
+from ..backoff import backoff
+
 log = logging.getLogger(__name__)
 
 MAX_WAITING = 100_000
@@ -61,7 +63,7 @@ class Sender:
         self._news.set()
 
     def _forever(self) -> None:
-        pause = FIRST_PAUSE
+        failures = 0
         while True:
             self._news.wait()
             try:
@@ -69,14 +71,14 @@ class Sender:
                 while self._waiting:
                     self._send_batch()
                 self._news.clear()
-                pause = FIRST_PAUSE
+                failures = 0
             except OSError as error:
                 self._disconnect()
                 if self._error is None:
                     log.warning("carbon at %s:%d: %s", *self._address, error)
                 self._error = str(error)
-                gevent.sleep(pause)
-                pause = min(2 * pause, LONGEST_PAUSE)
+                failures += 1
+                gevent.sleep(backoff(failures, FIRST_PAUSE, LONGEST_PAUSE))
 
     def _connect(self) -> None:
         if self._socket is not None and self._is_open(self._socket):

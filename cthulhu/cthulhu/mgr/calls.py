@@ -12,7 +12,7 @@ import gevent
 import msgspec
 from gevent.event import AsyncResult
 
-from ..events.eventer import Severity
+from ..events.eventer import Eventer, Severity
 from ..orchestrator.calamari import CalamariOrchestrator
 from ..orchestrator.interface import (
     Completion,
@@ -26,6 +26,7 @@ from ..orchestrator.interface.completion import raise_if_exception
 from ..orchestrator.specs import HostSpec, ServiceSpec
 from ..orchestrator.specs.making import plain
 from ..orchestrator.times import to_text
+from ..persistence.store import Store
 
 PATIENCE = 1.3
 """Seconds; the module waits a little longer."""
@@ -67,7 +68,9 @@ class Calls:
     """Of one cluster. A call that has to ask a host may take too long: it goes on, and the same call
     again gets its outcome instead of doing it twice."""
 
-    def __init__(self, api: CalamariOrchestrator) -> None:
+    def __init__(self, api: CalamariOrchestrator, store: Store, eventer: Eventer) -> None:
+        self._store = store
+        self._eventer = eventer
         self._api = api
         self._late: dict[bytes, AsyncResult[Any]] = {}
         self._followed: deque[ProgressReference] = deque(maxlen=FOLLOWED)
@@ -152,7 +155,7 @@ class Calls:
     def _taken(self, name: str, result: Any) -> Any:
         """A change is an event; its caller hears when nothing can come of it for now."""
         api, lines = self._api, result if isinstance(result, list) else [result or name]
-        api.manager.eventer.emit(Severity.INFO, f"ceph orch: {'; '.join(lines)}", fsid=api.fsid)
+        self._eventer.emit(Severity.INFO, f"ceph orch: {'; '.join(lines)}", fsid=api.fsid)
         _, why, more = api.available()
         if why := why or ("The orchestrator is paused" if more["paused"] else ""):
             lines = [*lines, f"It has to wait. {why}"]

@@ -12,7 +12,7 @@ import msgspec
 from gevent import socket, ssl
 from gevent.pywsgi import WSGIServer
 
-from ..orchestrator.calamari.answering import told
+from ..orchestrator.calamari.base import translate_errors
 from ..orchestrator.interface import OrchestratorError
 
 log = logging.getLogger(__name__)
@@ -75,7 +75,7 @@ class Listener(WSGIServer):
             return {"error": f"At most {MAX_BODY >> 20} MiB are taken", "errno": -errno.E2BIG}
         try:
             given = msgspec.json.decode(body, type=dict[str, Any])
-            return {"result": told(lambda: self._answer(fsid, name, given))}
+            return {"result": translate_errors(lambda: self._answer(fsid, name, given))}
         except OrchestratorError as error:
             return {"error": str(error), "errno": error.errno}
         except msgspec.DecodeError as error:

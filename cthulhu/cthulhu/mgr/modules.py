@@ -8,27 +8,30 @@ import logging
 import time
 from functools import cached_property
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+import gevent
 import msgspec
 from gevent.lock import Semaphore
 
 from calamari_agent.managing import digest, sealing
 
+from ..config import Config
 from ..errors import GatewayError, GatewayUnavailable
+from ..events.eventer import Eventer
+from ..hooks import Hooks
 from ..orchestrator.calamari import CalamariOrchestrator
+from ..orchestrator.engine import Engine
 from ..orchestrator.interface import OrchestratorError
-from ..orchestrator.world import ModuleNow
-from ..persistence.orchestrator import WantedCluster
-from ..resource import Caller
-from . import news, standing
+from ..orchestrator.snapshot import ModuleState
+from ..persistence.orchestrator import DesiredCluster
+from ..persistence.store import Store
+from ..requests.caller import Caller
+from . import map_updates, status
 from .calls import Calls
 from .identity import Identity
 from .listener import Listener
 from .tickets import Tickets
-
-if TYPE_CHECKING:
-    from ..manager import Manager
 
 log = logging.getLogger(__name__)
 
@@ -40,30 +43,42 @@ EVERYWHERE = ("0.0.0.0", "::")
 class Modules:
     """Nothing listens unless a cluster has the module."""
 
-    def __init__(self, manager: Manager) -> None:
+    def __init__(
+        self, config: Config, store: Store, eventer: Eventer, orchestrator: Engine
+    ) -> None:
+        self.orchestrator = orchestrator
         self.tickets = Tickets()
         self.heard: dict[str, tuple[str, bool, float]] = {}
         """fsid to the manager that called last, whether it had a monitor, and when (epoch seconds)."""
         self.why = "Calamari does not listen for managers yet"
-        self._manager = manager
+        self._config = config
+        self._store = store
+        self._eventer = eventer
         self._listener: Listener | None = None
         self._place = ("", 0)
         self._opening = Semaphore()
         self._calls: dict[str, Calls] = {}
         self._code = {path.name: path.read_text() for path in SOURCE.glob("*.py")}
         self._digest = digest.of(self._code)
-        manager.orchestrator.module_of = self._now
-        manager.hosts.enclosure = self._enclosure
+
+    def register(self, hooks: Hooks) -> None:
+        # It listens beside salt-master, whose address only salt-gateway knows
+        for hook in (hooks.on_tick, hooks.on_reconnect):
+            hook.append(lambda: gevent.spawn(self.tick))
+        self.orchestrator.contributed["module"] = self._now
+        self.orchestrator.hosts.enclosures.update(
+            code=lambda *_: self._code, link=self._sealed_link
+        )
 
     @cached_property
     def _identity(self) -> Identity:
-        return Identity(self._manager.config.state_dir / "mgr.pem")
+        return Identity(self._config.state_dir / "mgr.pem")
 
     def tick(self) -> None:
         """Listen, or no longer, as the wishes are."""
-        fsids = [each.fsid for each in self._manager.orchestrator.clusters() if _has_module(each)]
+        fsids = [each.fsid for each in self.orchestrator.clusters() if _has_module(each)]
         if self._listener is None and fsids and self.listen():
-            self._manager.orchestrator.wake(fsids)
+            self.orchestrator.wake(fsids)
         elif self._listener is not None and not fsids:
             listener, self._listener = self._listener, None
             listener.stop(timeout=0)
@@ -74,7 +89,7 @@ class Modules:
             if self._listener is not None:
                 return True
             try:
-                self._place = self._manager.config.mgr_bind or self._beside_salt()
+                self._place = self._config.mgr_bind or self._beside_salt()
                 listener = Listener(self._place, self._identity.path, self._admits, self._answer)
                 listener.start()
             except (OSError, ValueError, GatewayError, GatewayUnavailable) as error:
@@ -86,56 +101,56 @@ class Modules:
 
     def _beside_salt(self) -> tuple[str, int]:
         """Where the hosts reach this server already."""
-        master = self._manager.gateway.call("master")
+        master = self.orchestrator.hosts.gateway.call("master")
         return master["interface"], int(master["ret_port"]) + 1
 
-    def link(self, cluster: WantedCluster) -> dict[str, Any]:
+    def link(self, cluster: DesiredCluster) -> dict[str, Any]:
         """What its module has to know. Without a `host`, each finds us where it finds salt-master."""
         host, port = self._place
         nonce = cluster.mgr_module["nonce"] if cluster.mgr_module else ""
         return {
-            "host": self._manager.config.master_address if host in EVERYWHERE else host,
+            "host": self._config.master_address if host in EVERYWHERE else host,
             "port": port,
             "fingerprint": self._identity.fingerprint,
             "token": self._identity.token(cluster.fsid, nonce),
         }
 
-    def _now(self, cluster: WantedCluster) -> ModuleNow:
+    def _now(self, cluster: DesiredCluster) -> ModuleState:
         link = digest.of(self.link(cluster)) if self._listener is not None else ""
-        return ModuleNow(self._digest, link, self.why)
+        return ModuleState(self._digest, link, self.why)
 
-    def _enclosure(self, name: str, fsid: str, minion_id: str) -> Any:
-        if name == "code":
-            return self._code
-        report = self._manager.hosts.report(minion_id)
+    def _sealed_link(self, fsid: str, minion_id: str) -> Any:
+        report = self.orchestrator.hosts.report(minion_id)
         if report is None or not self.listen():
             return None  # the host refuses, and the step is tried again
-        link = msgspec.json.encode(self.link(self._manager.orchestrator.cluster(fsid)))
+        link = msgspec.json.encode(self.link(self.orchestrator.cluster(fsid)))
         return sealing.seal({"link": link.decode()}, report.public_key)
 
     def _admits(self, fsid: str, token: str) -> bool:
-        cluster = self._manager.orchestrator.cluster(fsid)
+        cluster = self.orchestrator.cluster(fsid)
         return _has_module(cluster) and hmac.compare_digest(
             token.encode(), self.link(cluster)["token"].encode()
         )
 
     def _answer(self, fsid: str, name: str, given: dict[str, Any]) -> Any:
-        manager, url = self._manager, standing.web_url(self._manager.config)
-        api = CalamariOrchestrator(manager, fsid, CALLER)
-        calls = self._calls.get(fsid) or self._calls.setdefault(fsid, Calls(api))
+        engine, url = self.orchestrator, status.web_url(self._config)
+        api = CalamariOrchestrator(self, fsid, CALLER)
+        calls = self._calls.get(fsid) or self._calls.setdefault(
+            fsid, Calls(api, self._store, self._eventer)
+        )
         if name.startswith("orch/"):
             return calls.answer(name.removeprefix("orch/"), given)
         if name == "pulse":
-            pulse = msgspec.convert(given, news.Pulse)
+            pulse = msgspec.convert(given, map_updates.Pulse)
             self.heard[fsid] = pulse.mgr, pulse.current, time.time()
-            news.take(manager.cluster(fsid), pulse)
-            return {"url": url, "checks": standing.checks(manager, fsid), **calls.progress()}
+            map_updates.take(engine.cluster_of(fsid), pulse)
+            return {"url": url, "checks": status.checks(engine, fsid), **calls.progress()}
         if name == "status":
-            return standing.status(manager, fsid, api.available()[1])
+            return status.status(engine, fsid, url, api.available()[1])
         if name == "login":
             return {"url": url, "path": self.tickets.issue(fsid, str(given.get("page", "")))}
         raise OrchestratorError(f"Calamari does not know the call {name}", -errno.ENOENT)
 
 
-def _has_module(cluster: WantedCluster) -> bool:
+def _has_module(cluster: DesiredCluster) -> bool:
     return cluster.mgr_module is not None and cluster.mgr_module["state"] != "leaving"

@@ -10,13 +10,14 @@ from gevent.lock import RLock
 
 from ..errors import NotDelivered, NotFound
 from ..events.event import Severity
+from ..hooks import Hooks
 from ..persistence import notifications as table
 from ..persistence.notifications import PROGRESS, SETTINGS, Target
 from ..persistence.store import Store
-from .courier import Courier
 from .delivery import deliver
 from .kinds import Settings, checked
 from .message import test_message
+from .worker import DeliveryWorker
 
 TAKEN = "There is a target of that name already"
 DEFAULTS: dict[str, Any] = {"enabled": True, "severity": "WARNING", "lasting": 0, "clusters": []}
@@ -27,9 +28,13 @@ class Notifier:
 
     def __init__(self, store: Store) -> None:
         self._store = store
-        self._couriers: dict[int, Courier] = {}
+        self._couriers: dict[int, DeliveryWorker] = {}
         self._changing = RLock()
         """Two changes at once would leave a courier running that nobody knows."""
+
+    def register(self, hooks: Hooks) -> None:
+        hooks.on_restore.append(self.restore)
+        hooks.on_events_stored.append(self.wake)
 
     def restore(self) -> None:
         """Go on where the last process ended."""
@@ -68,7 +73,7 @@ class Notifier:
             try:
                 changed = self._changed(known, _common(attributes) | _kept(settings))
                 self._store.run_unique(TAKEN, table.save, changed, (*SETTINGS, *PROGRESS))
-                self._couriers[known.id] = Courier(self._store, changed)
+                self._couriers[known.id] = DeliveryWorker(self._store, changed)
             finally:
                 self._start(self._couriers[known.id])
             return changed
@@ -100,17 +105,17 @@ class Notifier:
             changed.error, changed.failing_since, changed.attempts = "", None, 0
         return changed
 
-    def _courier(self, identifier: str) -> Courier:
+    def _courier(self, identifier: str) -> DeliveryWorker:
         try:
             return self._couriers[int(identifier)]
         except (KeyError, ValueError):
             raise NotFound.of("notification_target", identifier) from None
 
     def _add(self, target: Target) -> None:
-        courier = self._couriers[target.id] = Courier(self._store, target)
+        courier = self._couriers[target.id] = DeliveryWorker(self._store, target)
         self._start(courier)
 
-    def _start(self, courier: Courier) -> None:
+    def _start(self, courier: DeliveryWorker) -> None:
         if courier.target.enabled:
             courier.start()
 

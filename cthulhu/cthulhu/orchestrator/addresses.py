@@ -6,11 +6,14 @@ from collections.abc import Sequence
 from ipaddress import ip_address, ip_network
 
 from .scheduler import Place
-from .world import HostNow, World
+from .snapshot import ClusterSnapshot, HostState
 
 
 def address_of(
-    world: World, host: HostNow, place: Place | None = None, within: Sequence[str] = ()
+    snapshot: ClusterSnapshot,
+    host: HostState,
+    place: Place | None = None,
+    within: Sequence[str] = (),
 ) -> str:
     """In the network that the placement names, else the host's own address; else where the monitors
     are, else the first that it reports. Empty: it has none `within` the service's networks, or none of
@@ -26,14 +29,14 @@ def address_of(
         return next((each for each in known if _is_in(each, wanted)), wanted.partition("/")[0])
     if within:
         return in_networks(known, within)
-    mons = [address for mon in world.mons if _is_address(address := first_of(mon.addresses)[0])]
+    mons = [address for mon in snapshot.mons if _is_address(address := first_of(mon.addresses)[0])]
     networks = [each.network for each in report.addresses if each.network] if report else []
     candidates = [
-        host.wanted.addr if _is_address(host.wanted.addr) else "",
+        host.desired.addr if _is_address(host.desired.addr) else "",
         in_networks(known, [net for net in networks if in_networks(mons, [net])]),
         report.address if report else "",
         *known,
-        host.wanted.addr,
+        host.desired.addr,
     ]
     # Salt may reach a host by IPv4 while its cluster speaks IPv6
     versions = {":" in address for address in mons} or {True, False}
@@ -52,7 +55,7 @@ def in_networks(addresses: Sequence[str], networks: Sequence[str]) -> str:
     return next((each for each in addresses for net in networks if _is_in(each, net)), "")
 
 
-def why_no_address(host: HostNow, networks: Sequence[str]) -> str:
+def why_no_address(host: HostState, networks: Sequence[str]) -> str:
     return f"{host.name} has no address in {', '.join(networks) or 'the network of the monitors'}: give it one"
 
 

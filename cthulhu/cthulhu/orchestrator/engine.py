@@ -8,39 +8,49 @@ from __future__ import annotations
 import logging
 import time
 from collections.abc import Callable, Iterable
-from typing import TYPE_CHECKING, Any
+from functools import partial
+from typing import Any
 
 import gevent
 
+from ..cluster.clusters import Clusters
+from ..cluster.monitor import ClusterMonitor
 from ..cluster.quorum import quorum_of
 from ..cluster.sync_objects import SyncType
 from ..errors import CalamariError, NotFound
 from ..events.stream import Stream
 from ..flags.keeper import FlagKeeper
 from ..flags.places import Place
+from ..hooks import Hooks, Listeners
 from ..persistence import orchestrator as table
-from ..persistence.orchestrator import Errand, OsdRemoval, WantedCluster, WantedHost, WantedService
+from ..persistence.orchestrator import (
+    DaemonAction,
+    DesiredCluster,
+    DesiredHost,
+    DesiredService,
+    OsdRemoval,
+)
 from ..persistence.store import Store
+from ..requests.caller import Caller
 from ..requests.collection import RequestCollection
 from ..requests.user_request import State, UserRequest
-from ..resource import Caller
-from .hosts import HostBook
+from .host_runner import KIND, HostRunner
+from .hosts import HostInventory
 from .reconciler import Reconciler
+from .snapshot import AppliedSpec, ClusterSnapshot, HostState, MonState
+from .sources import Sources
 from .specs import ServiceSpec
 from .steps.maintenance import REASON
 from .steps.step import UPGRADE
+from .unmanaged_hosts import with_unmanaged
 from .versions import numbers
-from .world import HostNow, ModuleNow, MonNow, Wish, World
-
-if TYPE_CHECKING:
-    from ..cluster.monitor import ClusterMonitor
 
 log = logging.getLogger(__name__)
 
 RESOURCES = ["cluster_spec", "daemon", "disk", "host", "orchestrator", "osd_removal", "service"]
 TELL_EVERY = 1.0
 """Seconds between two messages that these resources have changed."""
-BIRTH = "bootstrap"
+BOOTSTRAP = "bootstrap"
 """The step of the request that makes a cluster: when that fails, nothing is wanted of it any more."""
 
 
@@ -50,36 +60,49 @@ class Engine:
     def __init__(
         self,
         store: Store,
-        hosts: HostBook,
+        hosts: HostInventory,
         requests: RequestCollection,
-        cluster_of: Callable[[str], ClusterMonitor],
+        monitors: Clusters,
         stream: Stream,
         flags: FlagKeeper,
+        sources: Sources,
     ) -> None:
         self.started = time.monotonic()
         self.hosts = hosts
         self.requests = requests
-        self.cluster_of = cluster_of
-        self.module_of: Callable[[WantedCluster], ModuleNow] = lambda _: ModuleNow()
-        self.before_pass: Callable[[str], None] = lambda _: None
-        self.after_pass: Callable[[str], None] = lambda _: None
+        self.monitors = monitors
+        self.sources = sources
+        self.cluster_of = monitors.get
+        self.contributed: dict[str, Callable[[DesiredCluster], Any]] = {}
+        """Fields of ClusterSnapshot that other features supply."""
+        self.before_pass = Listeners[[str]]()
+        self.after_pass = Listeners[[str]]()
         self._store = store
-        self._clusters: dict[str, WantedCluster] = {}
-        self._services: dict[tuple[str, str], Wish] = {}
+        self._clusters: dict[str, DesiredCluster] = {}
+        self._services: dict[tuple[str, str], AppliedSpec] = {}
         self._removals: dict[tuple[str, int], OsdRemoval] = {}
         self._reconcilers: dict[str, Reconciler] = {}
         self._stream = stream
         self._flags = flags
         self._telling: set[str] = set()
         self._told = 0
-        hosts.on_change = self.wake
-        requests.on_end = self._on_end
+
+    def register(self, hooks: Hooks) -> None:
+        hooks.on_restore.extend([self.hosts.restore, self.restore])
+        hooks.on_start.append(self.start)
+        hooks.on_cluster_change.append(lambda fsid: self.wake([fsid]))
+        hooks.on_forget_cluster.append(self.forget_cluster)
+        hooks.subscribe("ceph/server", self.hosts.on_server)
+        hooks.subscribe("ceph/host", self.hosts.take_report)
+        self.hosts.on_change.append(self.wake)
+        self.requests.on_end.append(self._on_end)
+        self.requests.drivers[KIND] = partial(HostRunner, hosts=self.hosts, turns={})
 
     def restore(self) -> None:
         """Take up the wishes of before; the reconcilers begin with `start`."""
-        for cluster in self._store.run(table.load, WantedCluster):
+        for cluster in self._store.run(table.load, DesiredCluster):
             self._clusters[cluster.fsid] = cluster
-        for service in self._store.run(table.load, WantedService):
+        for service in self._store.run(table.load, DesiredService):
             try:
                 self._services[service.fsid, service.name] = _read(service)
             except CalamariError as error:
@@ -93,34 +116,34 @@ class Engine:
 
     # Wishes
 
-    def clusters(self) -> list[WantedCluster]:
+    def clusters(self) -> list[DesiredCluster]:
         return [self._clusters[fsid] for fsid in sorted(self._clusters)]
 
-    def cluster(self, fsid: str) -> WantedCluster:
+    def cluster(self, fsid: str) -> DesiredCluster:
         """What is wanted of a cluster; nothing yet of one that nobody has spoken of."""
-        return self._clusters.get(fsid) or WantedCluster(fsid)
+        return self._clusters.get(fsid) or DesiredCluster(fsid)
 
-    def save_cluster(self, cluster: WantedCluster) -> None:
+    def save_cluster(self, cluster: DesiredCluster) -> None:
         self._store.run(table.save, cluster)
         self._clusters[cluster.fsid] = cluster
-        self.reconciler(cluster.fsid).start_afresh()
+        self.reconciler(cluster.fsid).retry_now()
 
     def note(self, fsid: str, name: str, value: str | None) -> None:
         """On disk soon, and before any later request."""
         self.cluster(fsid).note(name, value)
         self._store.later(table.save, self.cluster(fsid))
 
-    def services(self, fsid: str) -> list[Wish]:
+    def services(self, fsid: str) -> list[AppliedSpec]:
         return [wish for key, wish in sorted(self._services.items()) if key[0] == fsid]
 
-    def service(self, fsid: str, name: str) -> Wish:
+    def service(self, fsid: str, name: str) -> AppliedSpec:
         """Raises NotFound."""
         try:
             return self._services[fsid, name]
         except KeyError:
             raise NotFound.of("service", name) from None
 
-    def save_service(self, service: WantedService) -> Wish:
+    def save_service(self, service: DesiredService) -> AppliedSpec:
         """Raises SpecInvalid."""
         wish = _read(service)
         self._store.run(table.save, service)
@@ -141,7 +164,7 @@ class Engine:
     def save_removal(self, removal: OsdRemoval) -> None:
         self._store.run(table.save, removal)
         self._removals[removal.fsid, removal.osd_id] = removal
-        self.reconciler(removal.fsid).questions.safe.pop(removal.osd_id, None)
+        self.reconciler(removal.fsid).safety_checks.safe.pop(removal.osd_id, None)
         self._change(removal.fsid)
 
     def drop_removal(self, removal: OsdRemoval) -> None:
@@ -149,48 +172,46 @@ class Engine:
         self._removals.pop((removal.fsid, removal.osd_id), None)
         self._change(removal.fsid)
 
-    def save_host(self, host: WantedHost) -> None:
+    def save_host(self, host: DesiredHost) -> None:
         for fsid in host.clusters:
             if fsid not in self._clusters:
-                self.save_cluster(WantedCluster(fsid))
+                self.save_cluster(DesiredCluster(fsid))
         self.hosts.save(host)
         for fsid in host.clusters:
-            self.reconciler(fsid).start_afresh()
+            self.reconciler(fsid).retry_now()
 
     def fulfil(
-        self, fsid: str, wish: WantedService | WantedHost | OsdRemoval | Errand | str
+        self, fsid: str, wish: DesiredService | DesiredHost | OsdRemoval | DaemonAction | str
     ) -> None:
         """Nothing is left to do for it in this cluster."""
-        if isinstance(wish, WantedService):
+        if isinstance(wish, DesiredService):
             self._store.run(table.drop, wish)
             self._services.pop((wish.fsid, wish.name), None)
         elif isinstance(wish, OsdRemoval):
             self.drop_removal(wish)
-        elif not isinstance(wish, WantedHost):
+        elif not isinstance(wish, DesiredHost):
             cluster = self.cluster(fsid)
             if wish == UPGRADE:
                 cluster.upgrade = None
             elif isinstance(wish, str):
                 cluster.note(wish, None)
-            cluster.errands = [errand for errand in cluster.errands if errand != wish]
+            cluster.daemon_actions = [errand for errand in cluster.daemon_actions if errand != wish]
             self._store.run(table.save, cluster)
             self.wake([fsid])
         else:
             wish.stopped = [daemon for daemon in wish.stopped if daemon[0] != fsid]
-            if wish.leaving:
+            if wish.deleting:
                 wish.clusters = [cluster for cluster in wish.clusters if cluster != fsid]
-            if wish.leaving and not wish.clusters:
+            if wish.deleting and not wish.clusters:
                 self.hosts.drop(wish)
             else:
                 self.hosts.save(wish)
 
-    def turn_flag(self, fsid: str, place: Place, caller: Caller) -> None:
-        """Unset a flag that is set, and the other way round."""
-        held = self.cluster_of(fsid).sync_objects.peek(SyncType.OSD_MAP)
-        if held is not None and place.is_set(held.data):
-            self._flags.unset(fsid, place, caller)
-        else:
+    def set_flag(self, fsid: str, place: Place, value: bool, caller: Caller) -> None:
+        if value:
             self._flags.set(fsid, place, REASON, None, caller)
+        else:
+            self._flags.unset(fsid, place, caller)
 
     def keep_mon_number(self, fsid: str, number: int) -> None:
         """The name of this number is given away, whatever comes of that monitor."""
@@ -243,15 +264,15 @@ class Engine:
     def _change(self, fsid: str) -> None:
         """A wish has changed."""
         if fsid not in self._clusters:
-            self.save_cluster(WantedCluster(fsid))
-        self.reconciler(fsid).start_afresh()
+            self.save_cluster(DesiredCluster(fsid))
+        self.reconciler(fsid).retry_now()
         self.tell(fsid)
 
     def _on_end(self, request: UserRequest) -> None:
         fsid = request.record.fsid
         if fsid not in self._reconcilers:
             return
-        if request.plan.note.get("step") == BIRTH and request.state is not State.COMPLETE:
+        if request.plan.note.get("step") == BOOTSTRAP and request.state is not State.COMPLETE:
             gevent.spawn(self.forget_cluster, fsid)  # it was never born
             return
         if request.state is State.COMPLETE and "noting" in request.plan.note:
@@ -265,10 +286,10 @@ class Engine:
 
     # The world
 
-    def look(self, fsid: str) -> World:
+    def snapshot(self, fsid: str) -> ClusterSnapshot:
         """All that the next steps for a cluster follow from."""
         reconciler = self.reconciler(fsid)
-        hosts = {host.name: self.host_now(host) for host in self.hosts.all(fsid)}
+        hosts = {host.name: self.host_state(host) for host in self.hosts.all(fsid)}
         under_way = self.requests.under_way(fsid)
         time_now = time.monotonic()
         facts: dict[str, Any] = {"name": "ceph"}
@@ -285,27 +306,27 @@ class Engine:
             for kind in (SyncType.OSD_MAP, SyncType.MDS_MAP, SyncType.HEALTH):
                 if held := cluster.view.sync_objects.peek(kind):
                     facts[kind.value] = held.data
+        facts |= {name: source(self.cluster(fsid)) for name, source in self.contributed.items()}
         policy = self.cluster(fsid).policy
         facts["name"] = policy.get("name", facts["name"])
         facts["peers"] = {
-            peer: host.wanted.minion_id
+            peer: host.desired.minion_id
             for peer in {each["fsid"] for each in policy.get("mirroring", ())}
-            for host in map(self.host_now, self.hosts.all(peer))
+            for host in map(self.host_state, self.hosts.all(peer))
             if host.online and host.has_access(peer)
         }
-        return World(
+        return ClusterSnapshot(
             fsid=fsid,
             cluster=self.cluster(fsid),
             hosts=hosts,
             services=self.services(fsid),
             removals=self.removals(fsid),
             version=_version(fsid, hosts),
-            safe=reconciler.questions.safe,
-            missed=reconciler.questions.missed,
-            module=self.module_of(self.cluster(fsid)),
-            troubles={
+            safe=reconciler.safety_checks.safe,
+            not_ok_to_stop=reconciler.safety_checks.not_ok_to_stop,
+            failures={
                 key: trouble.why
-                for key, trouble in reconciler.troubles.items()
+                for key, trouble in reconciler.failures.items()
                 if trouble.until > time_now
             },
             doing={
@@ -318,20 +339,24 @@ class Engine:
             **facts,
         )
 
-    def host_now(self, host: WantedHost) -> HostNow:
+    def full_snapshot(self, fsid: str) -> ClusterSnapshot:
+        """With the cluster's unmanaged hosts, for lists."""
+        return with_unmanaged(self.snapshot(fsid), self.hosts.servers)
+
+    def host_state(self, host: DesiredHost) -> HostState:
         """A host, with what it last said and whether that holds."""
         online = self.hosts.is_in_contact(host.minion_id) and self.hosts.is_current(host.minion_id)
-        return HostNow(host, self.hosts.report(host.minion_id), online)
+        return HostState(host, self.hosts.report(host.minion_id), online)
 
 
-def _read(service: WantedService) -> Wish:
+def _read(service: DesiredService) -> AppliedSpec:
     """Raises SpecInvalid."""
-    return Wish(service, ServiceSpec.from_json(service.spec))
+    return AppliedSpec(service, ServiceSpec.from_json(service.spec))
 
 
 def _mons(
-    cluster: ClusterMonitor, hosts: dict[str, HostNow], out_since: dict[str, float]
-) -> list[MonNow]:
+    cluster: ClusterMonitor, hosts: dict[str, HostState], out_since: dict[str, float]
+) -> list[MonState]:
     view = cluster.view
     held = view.sync_objects.peek(SyncType.MON_MAP)
     if held is None:
@@ -352,7 +377,7 @@ def _mons(
         if daemon.type == "mon"
     }
     return [
-        MonNow(
+        MonState(
             mon.name,
             mon.name in quorum.members,
             mon.addresses,
@@ -363,7 +388,7 @@ def _mons(
     ]
 
 
-def _version(fsid: str, hosts: dict[str, HostNow]) -> str | None:
+def _version(fsid: str, hosts: dict[str, HostState]) -> str | None:
     """The oldest that a monitor of ours runs: a new daemon shall not be newer than the cluster."""
     versions = [
         daemon.version

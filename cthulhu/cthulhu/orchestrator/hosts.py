@@ -1,4 +1,4 @@
-"""HostBook: the hosts on which daemons may run, what is wanted of each, and what it last said."""
+"""HostInventory: the hosts on which daemons may run, what is wanted of each, and what it last said."""
 
 from __future__ import annotations
 
@@ -13,9 +13,11 @@ from gevent.event import Event
 
 from ..cluster.servers import ServerMonitor
 from ..errors import GatewayError, GatewayUnavailable, NotFound
+from ..hooks import Listeners
 from ..persistence import orchestrator as table
-from ..persistence.orchestrator import HostReportRow, WantedHost
+from ..persistence.orchestrator import DesiredHost, HostReportRow
 from ..persistence.store import Store
+from ..remote.gateway import Gateway
 from ..remote.jobs import JobFailed, Jobs, NoAnswer
 from .reports import HostReport, parse
 
@@ -26,27 +28,29 @@ OVERDUE = 5.0
 REPORT_TIMEOUT = 60.0
 
 
-class HostBook:
+class HostInventory:
     """Reports are kept of every managed host, also of one that nobody has added yet.
 
     A report is current when the host has sent it, or confirmed its digest, since our start.
     """
 
-    def __init__(self, store: Store, servers: ServerMonitor, jobs: Jobs) -> None:
-        self.on_change: Callable[[Iterable[str]], None] = lambda _: None
-        """Told of the fsids for which something may have to be done. Must not block."""
-        self.enclosure: Callable[[str, str, str], Any] = lambda *_: None
+    def __init__(self, store: Store, servers: ServerMonitor, jobs: Jobs, gateway: Gateway) -> None:
+        self.on_change = Listeners[[set[str]]]()
+        """Called with the fsids of the affected clusters. Must not block."""
+        self.enclosures: dict[str, Callable[[str, str], Any]] = {}
+        """What supplies each argument that is not journalled, from fsid and minion id."""
+        self.gateway = gateway
         self._store = store
-        self._servers = servers
+        self.servers = servers
         self._jobs = jobs
-        self._wanted: dict[str, WantedHost] = {}
+        self._wanted: dict[str, DesiredHost] = {}
         self._reports: dict[str, HostReport] = {}
         self._current: set[str] = set()
         self._asked: set[str] = set()
         self._news = Event()
 
     def restore(self) -> None:
-        for host in self._store.run(table.load, WantedHost):
+        for host in self._store.run(table.load, DesiredHost):
             self._wanted[host.name] = host
         for row in self._store.run(table.load, HostReportRow):
             try:
@@ -56,28 +60,28 @@ class HostBook:
 
     # What is wanted
 
-    def all(self, fsid: str | None = None) -> list[WantedHost]:
+    def all(self, fsid: str | None = None) -> list[DesiredHost]:
         """Every host, or those of one cluster, by name."""
         hosts = (self._wanted[name] for name in sorted(self._wanted))
         return [host for host in hosts if fsid is None or fsid in host.clusters]
 
-    def get(self, name: str) -> WantedHost:
+    def get(self, name: str) -> DesiredHost:
         """Raises NotFound."""
         try:
             return self._wanted[name]
         except KeyError:
             raise NotFound.of("host", name) from None
 
-    def peek(self, name: str) -> WantedHost | None:
+    def peek(self, name: str) -> DesiredHost | None:
         return self._wanted.get(name)
 
-    def save(self, host: WantedHost) -> None:
+    def save(self, host: DesiredHost) -> None:
         """On disk when this returns."""
         self._store.run(table.save, host)
         self._wanted[host.name] = host
         self._tell(host.clusters)
 
-    def drop(self, host: WantedHost) -> None:
+    def drop(self, host: DesiredHost) -> None:
         self._store.run(table.drop, host)
         self._wanted.pop(host.name, None)
         self._tell(host.clusters)
@@ -158,12 +162,12 @@ class HostBook:
     # Contact
 
     def is_in_contact(self, minion_id: str) -> bool:
-        server = self._servers.of_minion(minion_id)
+        server = self.servers.of_minion(minion_id)
         return server is not None and server.agent_state in ("ok", "error")
 
     def clock_of(self, minion_id: str) -> float:
         """What the clock of that host shows now, in epoch seconds, as far as it has told."""
-        server = self._servers.of_minion(minion_id)
+        server = self.servers.of_minion(minion_id)
         return time.time() + ((server.clock.ahead or 0.0) if server else 0.0)
 
     def wait_for_news(self, timeout: float) -> None:

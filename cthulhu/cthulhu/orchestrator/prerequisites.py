@@ -9,8 +9,8 @@ from collections.abc import Iterator, Sequence
 
 from ..cluster.osd_map import OsdMap
 from .daemon_types import TYPES
+from .snapshot import ClusterSnapshot
 from .versions import LONGEST_JUMP, RELEASES, numbers, plain, running
-from .world import World
 
 NO_LEVELDB, NO_FILESTORE = 17, 18
 """The first releases without them."""
@@ -19,13 +19,13 @@ NEW_CEPHX = (19, 2, 6), (20, 2, 4)
 MOST_NAMED = 10
 
 
-def unmet(world: World, version: str) -> list[str]:
+def unmet(snapshot: ClusterSnapshot, version: str) -> list[str]:
     """Why the cluster cannot go to this version yet, each with its cure."""
-    target, there = numbers(version), [numbers(each) for each in running(world)]
-    reasons = list(_newer_packages(world, version))
+    target, there = numbers(version), [numbers(each) for each in running(snapshot)]
+    reasons = list(_newer_packages(snapshot, version))
     if there and there[0][0] >= target[0]:
         return reasons
-    if not world.current or world.osd_map is None or not there:
+    if not snapshot.current or snapshot.osd_map is None or not there:
         return ["No monitor is in contact, so it is not known whether the cluster can be upgraded"]
     squid, tentacle = NEW_CEPHX
     if (tentacle[0],) <= target < tentacle and any(squid <= each < (20,) for each in there):
@@ -34,18 +34,18 @@ def unmet(world: World, version: str) -> list[str]:
         )
     return [
         *reasons,
-        *_osd_release(world.osd_map, there[0][0], target[0]),
-        *_monitors(world, target[0]),
-        *_osds(world, world.osd_map, target[0]),
+        *_osd_release(snapshot.osd_map, there[0][0], target[0]),
+        *_monitors(snapshot, target[0]),
+        *_osds(snapshot, snapshot.osd_map, target[0]),
     ]
 
 
-def _newer_packages(world: World, version: str) -> Iterator[str]:
+def _newer_packages(snapshot: ClusterSnapshot, version: str) -> Iterator[str]:
     names = {TYPES[kind].packages[0] for kind in ("mon", "mgr", "crash", "osd", "mds", "rgw")}
     newer = {
         host.name: has
-        for host in world.hosts.values()
-        if host.report and host.daemons(world.fsid)
+        for host in snapshot.hosts.values()
+        if host.report and host.daemons(snapshot.fsid)
         for name, has in host.report.packages.items()
         if name in names and numbers(has) > numbers(version)
     }
@@ -64,15 +64,17 @@ def _osd_release(osd_map: OsdMap, oldest: int, target: int) -> Iterator[str]:
         )
 
 
-def _monitors(world: World, target: int) -> Iterator[str]:
-    reports = {mon.name: world.daemon(mon.host or "", f"mon.{mon.name}") for mon in world.mons}
+def _monitors(snapshot: ClusterSnapshot, target: int) -> Iterator[str]:
+    reports = {
+        mon.name: snapshot.daemon(mon.host or "", f"mon.{mon.name}") for mon in snapshot.mons
+    }
     stores = {
         f"mon.{name}": report.kv_store if report else None
         for name, report in reports.items()
         if not (report and report.version and numbers(report.version)[0] >= target)
     }
     # min_mon_release rises only when all are in the quorum
-    if stores and (absent := [f"mon.{mon.name}" for mon in world.mons if not mon.in_quorum]):
+    if stores and (absent := [f"mon.{mon.name}" for mon in snapshot.mons if not mon.in_quorum]):
         yield f"The quorum lacks {_named(absent)}: start or remove each"
     if target < NO_LEVELDB:
         return
@@ -88,7 +90,7 @@ def _monitors(world: World, target: int) -> Iterator[str]:
         )
 
 
-def _osds(world: World, osd_map: OsdMap, target: int) -> Iterator[str]:
+def _osds(snapshot: ClusterSnapshot, osd_map: OsdMap, target: int) -> Iterator[str]:
     if target < NO_LEVELDB:
         return
     told = {each.id: each.osd_objectstore for each in osd_map.osd_metadata}
@@ -96,7 +98,7 @@ def _osds(world: World, osd_map: OsdMap, target: int) -> Iterator[str]:
     old = [name for name, store in stores.items() if store == "filestore"]
     what = f"Ceph {target} has no FileStore, which is the store of"
     if target < NO_FILESTORE:
-        daemons = (each for host in world.hosts.values() for each in host.daemons(world.fsid))
+        daemons = (each for host in snapshot.hosts.values() for each in host.daemons(snapshot.fsid))
         rocksdb = {each.name for each in daemons if each.kv_store == "rocksdb"}
         old = [name for name in old if name not in rocksdb]
         what = f"Ceph {target} has no LevelDB, and RocksDB was not found in the FileStore of"

@@ -8,10 +8,10 @@ from dataclasses import replace
 import msgspec
 
 from .scheduler import matching, schedule
+from .snapshot import NO_SCHEDULE, ClusterSnapshot
 from .specs import DriveGroupSpec, ServiceSpec
 from .steps.daemons import is_outdated
 from .steps.osds import choice_on
-from .world import NO_SCHEDULE, World
 
 
 class PlacedRow(msgspec.Struct):
@@ -44,33 +44,33 @@ class ServicePlanRow(msgspec.Struct):
     """Why something that could be expected does not happen"""
 
 
-def drained(world: World, names: Set[str]) -> World:
+def drained(snapshot: ClusterSnapshot, names: Set[str]) -> ClusterSnapshot:
     """The same, if these hosts were drained."""
-    hosts = dict(world.hosts)
+    hosts = dict(snapshot.hosts)
     for name in names & hosts.keys():
         host = hosts[name]
-        labels = [*host.wanted.labels, NO_SCHEDULE]
-        hosts[name] = replace(host, wanted=replace(host.wanted, labels=labels))
-    return replace(world, hosts=hosts)
+        labels = [*host.desired.labels, NO_SCHEDULE]
+        hosts[name] = replace(host, desired=replace(host.desired, labels=labels))
+    return replace(snapshot, hosts=hosts)
 
 
-def preview(world: World, spec: ServiceSpec) -> ServicePlanRow:
+def preview(snapshot: ClusterSnapshot, spec: ServiceSpec) -> ServicePlanRow:
     name = spec.service_name()
     row = ServicePlanRow(name, [], [], [], [])
     if spec.unmanaged:
         row.notes.append("Nothing is done for a service that is unmanaged")
         return row
     if isinstance(spec, DriveGroupSpec):
-        for host in matching(spec.placement, list(world.hosts.values())):
+        for host in matching(spec.placement, list(snapshot.hosts.values())):
             if not host.takes_daemons:
                 row.notes.append(f"{host.name} takes no new daemons now")
                 continue
-            choice = choice_on(world, spec, host)
+            choice = choice_on(snapshot, spec, host)
             row.osds += [TakenRow(host.name, osd.data, osd.db, osd.wal) for osd in choice.osds]
             row.notes += [f"{host.name}: {note}" for note in choice.notes]
         return row
-    there = world.daemons(name)
-    places = schedule(world, spec)
+    there = snapshot.daemons(name)
+    places = schedule(snapshot, spec)
     chosen = [place.host.name for place in places.chosen]
     for host, daemon in there:
         if host.name in chosen:

@@ -22,22 +22,24 @@ import gevent
 from gevent.event import Event
 from gevent.lock import RLock
 
-from ..breathing import Breath, Pause, go_on
-from ..requests.host_runner import KIND
+from ..backoff import backoff
+from ..requests.caller import Caller
 from ..requests.user_request import State, UserRequest
-from ..resource import Caller
-from .questions import Questions
+from ..yielding import Pause, Yielder, no_yield
+from .host_runner import KIND
+from .safety_checks import SafetyChecks
+from .snapshot import ClusterSnapshot
 from .steps import (
     access,
-    birth,
+    bootstrap,
     conf,
+    daemon_actions,
     daemons,
     deletion,
-    errands,
     failover,
     failure_domain,
+    host_removal,
     interruptions,
-    leaving,
     locations,
     maintenance,
     mgr_module,
@@ -50,7 +52,6 @@ from .steps import (
     upgrade,
 )
 from .steps.step import Finding, Fulfilled, Step, Wait
-from .world import World
 
 if TYPE_CHECKING:
     from .engine import Engine
@@ -58,7 +59,7 @@ if TYPE_CHECKING:
 log = logging.getLogger(__name__)
 
 CONCERNS = (
-    leaving,
+    host_removal,
     access,
     settings,
     failure_domain,
@@ -69,7 +70,7 @@ CONCERNS = (
     removals,
     upgrade,
     mgr_module,
-    errands,
+    daemon_actions,
     daemons,
     osds,
     conf,
@@ -80,14 +81,14 @@ CONCERNS = (
 TIMER = 30.0
 SETTLE = 0.05
 """Seconds in which what comes together is taken together."""
-FIRST_REST, LONGEST_REST = 20.0, 1800.0
+FIRST_BACKOFF, LONGEST_BACKOFF = 20.0, 1800.0
 FIRST_WORD = 15.0
 """Seconds after our start in which every host that lives has reported."""
 CALAMARI = Caller(user="calamari")
 
 
 @dataclass
-class Trouble:
+class StepFailure:
     """A step that has failed."""
 
     why: str
@@ -103,11 +104,11 @@ class Reconciler:
         self.fsid = fsid
         self.waits: list[Wait] = []
         """Why nothing is done about what still differs, by the last pass."""
-        self.troubles: dict[str, Trouble] = {}
+        self.failures: dict[str, StepFailure] = {}
         self.out_since: dict[str, float] = {}
         """Monitors outside of the quorum, in monotonic seconds."""
         self.done: set[str] = set()
-        self.questions = Questions(lambda: engine.cluster_of(fsid).view, self.wake)
+        self.safety_checks = SafetyChecks(lambda: engine.cluster_of(fsid).view, self.wake)
         self.passing = RLock()
         """Held by a pass. Whoever else holds it knows that no step begins."""
         self._engine = engine
@@ -117,11 +118,11 @@ class Reconciler:
     def wake(self) -> None:
         self._woken.set()
 
-    def start_afresh(self) -> None:
+    def retry_now(self) -> None:
         """What failed may be tried again at once: somebody has changed a wish, or asks for it."""
-        failed = {trouble.why for trouble in self.troubles.values()}
+        failed = {trouble.why for trouble in self.failures.values()}
         self.waits = [wait for wait in self.waits if wait.why not in failed]
-        self.troubles.clear()
+        self.failures.clear()
         self.wake()
 
     def stop(self) -> None:
@@ -131,16 +132,16 @@ class Reconciler:
         """A request of this cluster has ended."""
         key = str(request.plan.note.get("step") or "")
         if key.startswith(interruptions.KEY) or (not key and request.plan.kind == KIND):
-            self.questions.on_interruption()
+            self.safety_checks.on_interruption()
         if key and request.state is State.COMPLETE:
-            self.troubles.pop(key, None)
+            self.failures.pop(key, None)
             self.done.add(key)
         elif key:
-            times = self.troubles[key].times + 1 if key in self.troubles else 1
-            rest = min(FIRST_REST * 4 ** (times - 1), LONGEST_REST)
+            times = self.failures[key].times + 1 if key in self.failures else 1
+            delay = backoff(times, FIRST_BACKOFF, LONGEST_BACKOFF, factor=4)
             why = request.record.error_message or request.record.status
-            self.troubles[key] = Trouble(why, times, time.monotonic() + rest)
-            gevent.spawn_later(rest, self.wake)
+            self.failures[key] = StepFailure(why, times, time.monotonic() + delay)
+            gevent.spawn_later(delay, self.wake)
         self.wake()
 
     def _run(self) -> None:
@@ -158,19 +159,19 @@ class Reconciler:
                 gevent.sleep(TIMER / 10)
 
     def _pass(self) -> None:
-        world = self._engine.look(self.fsid)
-        if world.cluster.paused:
+        snapshot = self._engine.snapshot(self.fsid)
+        if snapshot.cluster.paused:
             self.waits = [Wait("", "The orchestrator is paused")]
             return
         unheard = self._engine.started + FIRST_WORD - time.monotonic()
-        if unheard > 0 and not all(host.online for host in world.hosts.values()):
+        if unheard > 0 and not all(host.online for host in snapshot.hosts.values()):
             gevent.spawn_later(unheard, self.wake)  # or daemons would go to whoever speaks first
             return
         before = self.waits
-        steps, self.waits, fulfilled = decide(world, Breath())
-        if world.current:
-            self.questions.ask(
-                (removal.osd_id for removal in removals.draining(world)),
+        steps, self.waits, fulfilled = decide(snapshot, Yielder())
+        if snapshot.current:
+            self.safety_checks.ask(
+                (removal.osd_id for removal in removals.draining(snapshot)),
                 (wait.asks for wait in self.waits if wait.asks),
             )
         if self.waits != before:
@@ -182,30 +183,32 @@ class Reconciler:
                 self._engine.keep_mon_number(self.fsid, step.mon_number)
             if step.note_first is not None:
                 self._engine.note(self.fsid, *step.note_first)
-            log.info("%s: %s", world.name, step.plan.headline)
+            log.info("%s: %s", snapshot.name, step.plan.headline)
             if step.flag is not None:
-                self._engine.turn_flag(self.fsid, step.flag, CALAMARI)
+                self._engine.set_flag(self.fsid, *step.flag, CALAMARI)
             else:
                 self._engine.requests.submit(self.fsid, step.plan, CALAMARI)
 
 
-def decide(world: World, pause: Pause = go_on) -> tuple[list[Step], list[Wait], list[Fulfilled]]:
+def decide(
+    snapshot: ClusterSnapshot, pause: Pause = no_yield
+) -> tuple[list[Step], list[Wait], list[Fulfilled]]:
     """What to do now: at most one step on each host, and none that is under way or rests."""
     steps: list[Step] = []
     waits: list[Wait] = []
     fulfilled: list[Fulfilled] = []
-    busy = set(world.doing.values()) - {""}
-    begun = set(world.doing)
+    busy = set(snapshot.doing.values()) - {""}
+    begun = set(snapshot.doing)
     interrupted = False
-    for finding in _findings(world, pause):
+    for finding in _findings(snapshot, pause):
         if isinstance(finding, Wait):
             waits.append(finding)
         elif isinstance(finding, Fulfilled):
             fulfilled.append(finding)
         elif finding.key in begun:
             continue
-        elif finding.key in world.troubles:
-            waits.append(Wait(finding.about, world.troubles[finding.key]))
+        elif finding.key in snapshot.failures:
+            waits.append(Wait(finding.about, snapshot.failures[finding.key]))
         elif finding.host not in busy:
             if finding.key.startswith(interruptions.KEY):
                 if interrupted:
@@ -218,12 +221,12 @@ def decide(world: World, pause: Pause = go_on) -> tuple[list[Step], list[Wait], 
     return steps, waits, fulfilled
 
 
-def _findings(world: World, pause: Pause) -> Iterator[Finding]:
-    alone = [concern for concern in (deletion, birth) if concern.is_due(world)]
-    later = (mgr_module, daemons, osds) if not alone and monitors.come_first(world) else ()
+def _findings(snapshot: ClusterSnapshot, pause: Pause) -> Iterator[Finding]:
+    alone = [concern for concern in (deletion, bootstrap) if concern.is_due(snapshot)]
+    later = (mgr_module, daemons, osds) if not alone and monitors.come_first(snapshot) else ()
     for concern in alone[:1] or CONCERNS:
         pause()
         if concern not in later:
-            yield from concern.steps(world)
+            yield from concern.steps(snapshot)
     if later:
         yield Wait("mon", "The other daemons come when all monitors are in the quorum")

@@ -8,15 +8,15 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from .daemon_types import type_of
+from .snapshot import DISMISSED, SUCCESSOR, ClusterSnapshot, HostState
 from .specs import HostPlacementSpec, PlacementSpec, ServiceSpec
-from .world import DISMISSED, SUCCESSOR, HostNow, World
 
 
 @dataclass(frozen=True)
 class Place:
     """A daemon's place; there may be several on one host."""
 
-    host: HostNow
+    host: HostState
     asked: HostPlacementSpec | None = None
     """What the placement says of this host in particular."""
 
@@ -28,27 +28,29 @@ class Places:
     """Why there are fewer than wanted."""
 
 
-def matching(placement: PlacementSpec, hosts: Sequence[HostNow]) -> list[HostNow]:
+def matching(placement: PlacementSpec, hosts: Sequence[HostState]) -> list[HostState]:
     """The hosts that a placement speaks of, by name; all of them where it names none."""
     named = {asked.hostname for asked in placement.hosts or ()}
     return [
         host
         for host in hosts
-        if (not named or host.name in named or host.wanted.fqdn in named)
-        and (not placement.label or placement.label in host.wanted.labels)
+        if (not named or host.name in named or host.desired.fqdn in named)
+        and (not placement.label or placement.label in host.desired.labels)
         and (not placement.host_pattern or fnmatch.fnmatch(host.name, placement.host_pattern))
     ]
 
 
-def schedule(world: World, spec: ServiceSpec, unfit: frozenset[str] = frozenset()) -> Places:
+def schedule(
+    snapshot: ClusterSnapshot, spec: ServiceSpec, unfit: frozenset[str] = frozenset()
+) -> Places:
     """Keeps daemons where they are, as far as the placement allows. New ones go where they share the
     fewest failure domains with the others, then to the host with the fewest daemons.
 
     `unfit`: hosts where a new one was tried, and failed, lately.
     """
     placement = spec.placement or PlacementSpec()
-    candidates = matching(placement, list(world.hosts.values()))
-    at_home = {host.name for host, _ in world.daemons(spec.service_name())}
+    candidates = matching(placement, list(snapshot.hosts.values()))
+    at_home = {host.name for host, _ in snapshot.daemons(spec.service_name())}
     staying = [host for host in candidates if host.name in at_home and host.keeps_daemons]
     fresh = [
         host
@@ -58,23 +60,25 @@ def schedule(world: World, spec: ServiceSpec, unfit: frozenset[str] = frozenset(
     each = placement.count_per_host or 1
     wanted = _wanted(spec, placement, candidates, each)
     chosen = staying[:wanted]
-    load = Counter({host.name: len(host.daemons(world.fsid)) for host in fresh})
-    preferred = world.cluster.policy.get("preferred", {}).get(spec.service_name(), [])
+    load = Counter({host.name: len(host.daemons(snapshot.fsid)) for host in fresh})
+    preferred = snapshot.cluster.policy.get("preferred", {}).get(spec.service_name(), [])
     if spec.service_type == "mon":
-        tried = [host for key, host in world.cluster.noted.items() if key.startswith(SUCCESSOR)]
+        tried = [
+            host for key, host in snapshot.cluster.annotations.items() if key.startswith(SUCCESSOR)
+        ]
         preferred = tried or preferred
-        left = {host.name for host, _ in world.daemons(DISMISSED)}
+        left = {host.name for host, _ in snapshot.daemons(DISMISSED)}
         fresh = [host for host in fresh if host.name not in left]
     while len(chosen) < wanted and fresh:
         if spec.service_type == "mon":
-            fresh = _in_open_domains(world, fresh, chosen, candidates, wanted)
+            fresh = _in_open_domains(snapshot, fresh, chosen, candidates, wanted)
             if not fresh:
                 break
-        domains = Counter(item for host in chosen for item in host.wanted.location.items())
+        domains = Counter(item for host in chosen for item in host.desired.location.items())
         best = min(
             fresh,
             key=lambda host: (
-                sum(domains[item] for item in host.wanted.location.items()),
+                sum(domains[item] for item in host.desired.location.items()),
                 host.name not in preferred,
                 load[host.name],
                 host.name,
@@ -84,34 +88,34 @@ def schedule(world: World, spec: ServiceSpec, unfit: frozenset[str] = frozenset(
         chosen.append(best)
     asked = {each.hostname: each for each in placement.hosts or ()}
     places = [
-        Place(host, asked.get(host.name) or asked.get(host.wanted.fqdn))
+        Place(host, asked.get(host.name) or asked.get(host.desired.fqdn))
         for host in chosen
         for _ in range(each)
     ]
-    failures = {name: world.troubles[f"{spec.service_name()} on {name}"] for name in unfit}
+    failures = {name: snapshot.failures[f"{spec.service_name()} on {name}"] for name in unfit}
     return Places(places, _why_fewer(candidates, len(chosen), wanted, failures))
 
 
 def _in_open_domains(
-    world: World,
-    fresh: list[HostNow],
-    chosen: Sequence[HostNow],
-    candidates: Sequence[HostNow],
+    snapshot: ClusterSnapshot,
+    fresh: list[HostState],
+    chosen: Sequence[HostState],
+    candidates: Sequence[HostState],
     wanted: int,
-) -> list[HostNow]:
+) -> list[HostState]:
     """Where monitors are spread, no failure domain gets more than its share, and an arbiter one."""
-    kind = world.cluster.policy.get("spread")
+    kind = snapshot.cluster.policy.get("spread")
     if not kind:
         return fresh
-    domain = {host.name: host.wanted.location.get(kind, host.name) for host in candidates}
+    domain = {host.name: host.desired.location.get(kind, host.name) for host in candidates}
     share = -(-wanted // len(set(domain.values())))
     taken = Counter(domain[host.name] for host in chosen)
-    most = {world.cluster.policy.get("arbiter"): 1}
+    most = {snapshot.cluster.policy.get("arbiter"): 1}
     return [h for h in fresh if taken[domain[h.name]] < most.get(domain[h.name], share)]
 
 
 def _wanted(
-    spec: ServiceSpec, placement: PlacementSpec, candidates: Sequence[HostNow], each: int
+    spec: ServiceSpec, placement: PlacementSpec, candidates: Sequence[HostState], each: int
 ) -> int:
     """Hosts that shall have it."""
     if placement.count is not None:
@@ -124,7 +128,7 @@ def _wanted(
 
 
 def _why_fewer(
-    candidates: Sequence[HostNow], found: int, wanted: int, failures: Mapping[str, str]
+    candidates: Sequence[HostState], found: int, wanted: int, failures: Mapping[str, str]
 ) -> str:
     if not candidates:
         return "No host of this cluster matches the placement"
@@ -134,7 +138,7 @@ def _why_fewer(
     for host in candidates:
         if host.name in failures:
             reasons.append(f"{host.name}: {failures[host.name]}")
-        elif host.wanted.maintenance:
+        elif host.desired.maintenance:
             reasons.append(f"{host.name} is in maintenance")
         elif not host.keeps_daemons:
             reasons.append(f"{host.name} is being emptied")

@@ -12,8 +12,8 @@ from gevent.lock import BoundedSemaphore
 from ..clock import now
 from ..errors import GatewayError, GatewayUnavailable
 from ..remote.jobs import JobFailed, Jobs, NoAnswer
+from .snapshot import HostState
 from .steps.access import why_not_yet
-from .world import HostNow
 
 MAX_AGE = 60.0
 """Seconds in which a host is not asked again: it downloads its sources' indexes for each answer."""
@@ -41,10 +41,10 @@ class Sources:
         self._asking: dict[str, gevent.Greenlet[[str], None]] = {}
         self._slots = BoundedSemaphore(AT_ONCE)
 
-    def offers(self, hosts: Collection[HostNow]) -> dict[str, Offer]:
+    def offers(self, hosts: Collection[HostState]) -> dict[str, Offer]:
         """By the hosts' names."""
         found = {host.name: Offer(None, why=why_not_yet(host)) for host in hosts}
-        asked = {host.name: host.wanted.minion_id for host in hosts if not found[host.name].why}
+        asked = {host.name: host.desired.minion_id for host in hosts if not found[host.name].why}
         for minion_id in asked.values():
             held = self._offers.get(minion_id)
             is_recent = held and held.at and (now() - held.at).total_seconds() < MAX_AGE

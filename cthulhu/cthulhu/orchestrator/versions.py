@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 from ..errors import Invalid
-from .world import World
+from .snapshot import ClusterSnapshot
 
 RELEASES = {15: "octopus", 16: "pacific", 17: "quincy", 18: "reef", 19: "squid", 20: "tentacle"}
 LONGEST_JUMP = 2
@@ -21,15 +21,18 @@ def plain(version: str) -> str:
     return ".".join(map(str, numbers(version)))
 
 
-def running(world: World) -> list[str]:
+def running(snapshot: ClusterSnapshot) -> list[str]:
     """The oldest first."""
     found = {
-        d.version for host in world.hosts.values() for d in host.daemons(world.fsid) if d.version
+        d.version
+        for host in snapshot.hosts.values()
+        for d in host.daemons(snapshot.fsid)
+        if d.version
     }
     return sorted(found, key=numbers)
 
 
-def check(world: World, version: str, field: str) -> None:
+def check(snapshot: ClusterSnapshot, version: str, field: str) -> None:
     """Raises Invalid."""
     if (
         not re.fullmatch(r"\d{2}\.\d{1,2}\.\d{1,3}", version, re.ASCII)
@@ -39,9 +42,9 @@ def check(world: World, version: str, field: str) -> None:
             f"{version} is no version of Ceph {min(RELEASES)} to {max(RELEASES)}: write it like 18.2.7",
             field=field,
         )
-    for there in running(world):
+    for there in running(snapshot):
         if numbers(there) > numbers(version):
-            newest = plain(running(world)[-1])
+            newest = plain(running(snapshot)[-1])
             raise Invalid(
                 f"Ceph {there} runs, and cannot go back to {version}: ask for {newest} or later",
                 field=field,

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from ..cluster.osd_map import Osd
+from ..cluster.view import ClusterView
 from ..errors import Invalid
 from ..requests.expectations import (
     CRUSH_WEIGHT_STEP,
@@ -15,10 +17,6 @@ from ..requests.expectations import (
     OsdWentDown,
 )
 from ..requests.plan import Command, Plan
-
-if TYPE_CHECKING:
-    from ..cluster.osd_map import Osd
-    from ..cluster.view import ClusterView
 
 MOST_CRUSH_WEIGHT = 10_000.0
 """In TiB, usually; the CRUSH map's fixed point ends at 65535 for a whole bucket."""

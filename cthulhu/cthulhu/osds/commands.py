@@ -2,19 +2,17 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from ..cluster.crush_moves import bucket_named, placing, staying
+from ..cluster.osd_map import Osd
+from ..cluster.view import ClusterView
 from ..errors import Conflict, Invalid
-from ..requests.asked_expectations import OptionIs
 from ..requests.crush_expectations import OsdInBucket
 from ..requests.osd_expectations import OsdDestroyed, OsdGone, OsdLost
 from ..requests.plan import Command, Plan
+from ..requests.query_expectations import OptionIs
 from .safety import reason_not_to_destroy
-
-if TYPE_CHECKING:
-    from ..cluster.osd_map import Osd
-    from ..cluster.view import ClusterView
 
 SCRUBS = ("scrub", "deep_scrub", "repair")
 ENDINGS = ("lost", "destroy", "purge")

@@ -3,19 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import msgspec
 
-from ..breathing import breathing
 from ..clock import iso, now
+from ..cluster.osd_map import OsdMap
 from ..errors import Invalid
 from ..formats import Time
-from ..requests.plan import Warned
-
-if TYPE_CHECKING:
-    from ..cluster.osd_map import OsdMap
-    from ..requests.plan import Command
+from ..requests.plan import Command, Warned
+from ..yielding import yielding
 
 STILL = frozenset(
     {
@@ -180,7 +177,7 @@ def judged(
     ]
     fullest: tuple[float, int, float] | None = None
     nearfull, too_full = [], []
-    for osd_id, size, before, after in breathing(sums.osds):
+    for osd_id, size, before, after in yielding(sums.osds):
         ratio = after / size
         fullest = max(fullest or (-1.0, 0, 0.0), (ratio, osd_id, before / size))
         if after > before and ratio >= osd_map.backfillfull_ratio:

@@ -2,15 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 import msgspec
 
 from ..cluster.osd_map import Osd, OsdMap
+from ..cluster.view import ClusterView
 from .commands import valid_more, valid_scrubs
-
-if TYPE_CHECKING:
-    from ..cluster.view import ClusterView
 
 
 class OsdRow(msgspec.Struct, gc=False):

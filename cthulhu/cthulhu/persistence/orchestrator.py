@@ -11,6 +11,7 @@ from typing import Any, NotRequired, TypedDict, TypeVar
 
 from django.db import models
 
+from ..aliases import COLUMNS
 from .models import (
     DeclarationRecord,
     HostReportRecord,
@@ -22,7 +23,7 @@ from .models import (
 
 
 @dataclass
-class WantedHost:
+class DesiredHost:
     """A host on which daemons may run."""
 
     name: str
@@ -40,7 +41,7 @@ class WantedHost:
     maintenance: bool = False
     stopped: list[list[str]] = field(default_factory=list)
     """fsid and name of the daemons that ran when the maintenance began."""
-    leaving: bool = False
+    deleting: bool = False
     kept_empty: list[str] = field(default_factory=list)
     """Disks that no drive group takes: an OSD was taken off them for good."""
 
@@ -51,7 +52,7 @@ class HostReportRow:
     report: dict[str, Any]
 
 
-class Errand(TypedDict):
+class DaemonAction(TypedDict):
     """Something to be done once with one daemon."""
 
     verb: str
@@ -65,7 +66,7 @@ class Errand(TypedDict):
     """Of what is created."""
 
 
-class WantedModule(TypedDict):
+class DesiredModule(TypedDict):
     """Calamari's module in the cluster's managers."""
 
     state: str
@@ -123,32 +124,32 @@ class Declaration:
 
 
 @dataclass
-class WantedCluster:
+class DesiredCluster:
     fsid: str
     paused: bool = False
     mons_made: int = 0
-    errands: list[Errand] = field(default_factory=list)
-    noted: dict[str, str] = field(default_factory=dict)
+    daemon_actions: list[DaemonAction] = field(default_factory=list)
+    annotations: dict[str, str] = field(default_factory=dict)
     """What steps have done that no map or report shows (`Step.noting`)."""
-    mgr_module: WantedModule | None = None
+    mgr_module: DesiredModule | None = None
     upgrade: Upgrade | None = None
     policy: Policy = field(default_factory=lambda: Policy())
 
     def note(self, name: str, value: str | None) -> None:
         """In a new dictionary: the database's thread may be reading the old one."""
-        noted = {**self.noted, name: value}
-        self.noted = {key: kept for key, kept in noted.items() if kept is not None}
+        noted = {**self.annotations, name: value}
+        self.annotations = {key: kept for key, kept in noted.items() if kept is not None}
 
 
 @dataclass
-class WantedService:
+class DesiredService:
     fsid: str
     name: str
     spec: dict[str, Any]
     created_at: datetime
     changed_at: datetime
     changed_by: str
-    leaving: bool = False
+    deleting: bool = False
     """It goes as soon as its last daemon has."""
 
 
@@ -178,22 +179,22 @@ class OsdRemoval:
 
 
 Row = TypeVar(
-    "Row", WantedHost, HostReportRow, WantedCluster, WantedService, OsdRemoval, Declaration
+    "Row", DesiredHost, HostReportRow, DesiredCluster, DesiredService, OsdRemoval, Declaration
 )
 
 TABLES: dict[type, type[models.Model]] = {
-    WantedHost: WantedHostRecord,
+    DesiredHost: WantedHostRecord,
     HostReportRow: HostReportRecord,
-    WantedCluster: WantedClusterRecord,
-    WantedService: WantedServiceRecord,
+    DesiredCluster: WantedClusterRecord,
+    DesiredService: WantedServiceRecord,
     Declaration: DeclarationRecord,
     OsdRemoval: OsdRemovalRecord,
 }
 KEYS = {
-    WantedHost: 1,
+    DesiredHost: 1,
     HostReportRow: 1,
-    WantedCluster: 1,
-    WantedService: 2,
+    DesiredCluster: 1,
+    DesiredService: 2,
     OsdRemoval: 2,
     Declaration: 2,
 }
@@ -203,12 +204,12 @@ def load(kind: type[Row]) -> list[Row]:
     """All rows of a table, in the order of their keys."""
     names = [each.name for each in fields(kind)]
     records = TABLES[kind]._default_manager.order_by(*names[: KEYS[kind]])
-    return [kind(**{name: getattr(record, name) for name in names}) for record in records]
+    return [kind(*(getattr(record, _column(name)) for name in names)) for record in records]
 
 
 def save(row: Row) -> None:
     """Insert, or update the one of its key."""
-    values = asdict(row)
+    values = {_column(name): value for name, value in asdict(row).items()}
     TABLES[type(row)]._default_manager.update_or_create(
         **{name: values.pop(name) for name in _key(row)}, defaults=values
     )
@@ -217,6 +218,10 @@ def save(row: Row) -> None:
 def drop(row: Row) -> None:
     key = {name: getattr(row, name) for name in _key(row)}
     TABLES[type(row)]._default_manager.filter(**key).delete()
+
+
+def _column(name: str) -> str:
+    return COLUMNS.get(name, name)
 
 
 def _key(row: Row) -> list[str]:

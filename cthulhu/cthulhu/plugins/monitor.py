@@ -15,9 +15,10 @@ import msgspec
 from gevent.pool import Pool
 
 from ..clock import iso, now
-from ..cluster.asking import ask_minion
+from ..cluster.queries import ask_minion
 from ..errors import CalamariError
 from ..formats import Time
+from ..hooks import Hooks
 from ..remote.jobs import Jobs
 from .found import PROCESSOR, find, function_of
 
@@ -85,6 +86,9 @@ class PluginMonitor:
         self._jobs = jobs
         self._hosts = hosts
         self.plugins = [_load(name, place) for name, place in find(plugin_path).items()]
+
+    def register(self, hooks: Hooks) -> None:
+        hooks.on_start.append(self.start)
 
     def start(self) -> None:
         for plugin in self.plugins:

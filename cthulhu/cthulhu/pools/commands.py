@@ -6,9 +6,9 @@ from collections.abc import Sequence
 from typing import Any
 
 from ..cluster.osd_map import Pool
+from ..cluster.pool_attributes import FLAGS, OPTIONS, QUOTAS, RATIOS, current
 from ..cluster.view import ClusterView
 from ..requests.plan import Command
-from .attributes import FLAGS, OPTIONS, QUOTAS, RATIOS, current
 from .sizes import min_size
 
 BOUNDS: tuple[str, ...] = ("pg_num_min", "pg_num_max")

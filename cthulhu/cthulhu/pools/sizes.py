@@ -6,8 +6,8 @@ from typing import Any
 
 from ..cluster.crush import CrushRule
 from ..cluster.osd_map import OsdMap, Pool
+from ..cluster.pool_attributes import current
 from ..cluster.view import ClusterView
-from .attributes import current
 from .settings import allows, number
 
 MAX_PG_NUM = 65536

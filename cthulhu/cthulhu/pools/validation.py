@@ -8,9 +8,18 @@ from typing import Any
 from ..cluster.crush import CrushRule
 from ..cluster.crush_rules import TYPE_NAMES
 from ..cluster.osd_map import ERASURE, OsdMap, Pool
+from ..cluster.pool_attributes import (
+    CHANGEABLE,
+    CHOICES,
+    CREATABLE,
+    NAMES,
+    NUMBERS,
+    RATIOS,
+    SWITCHES,
+    current,
+)
 from ..cluster.view import ClusterView
 from ..errors import Conflict, Invalid
-from .attributes import CHANGEABLE, CHOICES, CREATABLE, NAMES, NUMBERS, RATIOS, SWITCHES, current
 from .sizes import check_pg_num, check_size
 
 Errors = dict[str, list[str]]

@@ -5,7 +5,7 @@ from __future__ import annotations
 import logging
 from collections import Counter
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 from uuid import uuid4
 
 import gevent
@@ -14,43 +14,32 @@ from django.db import Error as DatabaseError
 from gevent.lock import Semaphore
 
 from ..clock import now
+from ..cluster.monitor import ClusterMonitor
 from ..errors import Conflict, NotFound
 from ..events.eventer import Eventer, Severity
 from ..events.stream import Stream
+from ..hooks import Listeners
 from ..listing.words import Listing
 from ..persistence import requests as journal
 from ..persistence.listing import Page
 from ..persistence.models import UserRequestRecord
 from ..persistence.store import Store
+from ..remote.gateway import Gateway
 from ..remote.jobs import Jobs
-from . import host_runner, salt_runner
-from .cache_kinds import CacheRemoving
-from .cache_runner import CacheRunner
+from ..requests.caller import Caller
+from . import salt_runner
 from .detail import RequestRow, detail_of
 from .driver import Driver
 from .ending_runner import EndingRunner
-from .host_runner import HostRunner, Hosts
 from .journalled_runner import may_still_begin
-from .kinds import AsyncCommand
+from .kind import AsyncCommand, Kind, MdsMapModifying, OsdMapModifying
 from .output import OutputRow, output_of
 from .plan import Plan
 from .program_runner import ProgramRunner
 from .runner import Runner
 from .user_request import RequestListedRow, State, UserRequest, row_of
 
-if TYPE_CHECKING:
-    from ..cluster.monitor import ClusterMonitor
-    from ..remote.gateway import Gateway
-    from ..resource import Caller
-
 log = logging.getLogger(__name__)
-
-
-_RUNNERS: dict[str, type[EndingRunner]] = {
-    AsyncCommand.name: ProgramRunner,
-    CacheRemoving.name: CacheRunner,
-}
-"""Kinds of requests that the minion must be told to end."""
 
 COMMIT_RETRY = 1.0
 ENDS = (State.COMPLETE, State.FAILED, State.CANCELLED)
@@ -71,7 +60,6 @@ class RequestCollection:
         gateway: Gateway,
         jobs: Jobs,
         cluster_of: Callable[[str], ClusterMonitor],
-        hosts: Hosts,
     ) -> None:
         self._store = store
         self._stream = stream
@@ -79,17 +67,30 @@ class RequestCollection:
         self._gateway = gateway
         self._jobs = jobs
         self._cluster_of = cluster_of
-        self._hosts = hosts
-        self.on_end: Callable[[UserRequest], None] = lambda _: None
+        self.on_end = Listeners[[UserRequest]]()
         """Told of each request that has ended, whatever came of it. Must not block."""
         self._active: dict[str, _Active] = {}
         self._turns: dict[str, Semaphore] = {}
-        """For each cluster: how many of its requests may still be handed to its minion. For each
-        managed host: one at a time, since what is done there may touch the same things."""
+        """For each cluster: how many of its requests may still be handed to its minion."""
         self._shown: dict[str, RequestListedRow] = {}
         """The unfinished requests as the journal has them: what is not on disk is not shown."""
-
         self._ended: Counter[State] = Counter()
+        self.drivers: dict[str, Callable[..., Driver]] = {salt_runner.KIND: salt_runner.SaltRunner}
+        """By `Plan.kind`; each is called with the arguments of `Driver`."""
+        for kind in (Kind(), OsdMapModifying(), MdsMapModifying()):
+            self.register(kind)
+        self.register(AsyncCommand(), ProgramRunner)
+
+    def register(self, kind: Kind, runner: type[Runner] = Runner) -> None:
+        """Add a kind of request that a minion of the cluster carries out."""
+
+        def driver(request: UserRequest, *common: Any) -> Driver:
+            cluster = self._cluster_of(request.record.fsid or "")
+            turns = self._turns.setdefault(cluster.fsid, Semaphore(JOBS_AT_ONCE))
+            return runner(request, kind, cluster, turns, *common)
+
+        if self.drivers.setdefault(kind.name, driver) is not driver:
+            raise ValueError(f"The request kind {kind.name} is registered twice")
 
     def counts(self) -> dict[str, int]:
         """Unfinished requests by state (`running`: executed, waiting for the effect), and
@@ -121,6 +122,7 @@ class RequestCollection:
 
         `identifier`: an id (UUID) that the caller has chosen, and written down, beforehand.
         """
+        self._driver_of(plan)
         record = UserRequestRecord(
             id=identifier or str(uuid4()),
             fsid=fsid,
@@ -212,7 +214,7 @@ class RequestCollection:
         self._commit(request, changes)
         self._forget(request)
         if unsettled:
-            gevent.spawn(self._call_off, request)
+            gevent.spawn(self._call_off, request, isinstance(runner, EndingRunner))
         return request.row()
 
     def forget_cluster(self, fsid: str) -> None:
@@ -254,24 +256,16 @@ class RequestCollection:
         self._store.later(journal.forget_before, days)
 
     def _start(self, request: UserRequest) -> None:
-        runner = self._runner_of(request)
+        driver = self._driver_of(request.plan)
+        runner = driver(request, self._gateway, self._jobs, self._commit, self._say)
         self._shown[request.id] = request.row()
         greenlet = gevent.spawn(self._run, request, runner)
         self._active[request.id] = _Active(request, runner, greenlet)
 
-    def _runner_of(self, request: UserRequest) -> Driver:
-        """Raises NotFound, msgspec.ValidationError."""
-        common = (self._gateway, self._jobs, self._commit, self._say)
-        if request.plan.kind == salt_runner.KIND:
-            return salt_runner.SaltRunner(request, *common)
-        if request.plan.kind == host_runner.KIND:
-            minion_id = host_runner.note_of(request).minion
-            turns = self._turns.setdefault(minion_id, Semaphore(1))
-            return HostRunner(request, self._hosts, turns, *common)
-        cluster = self._cluster_of(request.record.fsid or "")
-        turns = self._turns.setdefault(cluster.fsid, Semaphore(JOBS_AT_ONCE))
-        runner = _RUNNERS.get(request.plan.kind, Runner)
-        return runner(request, cluster, turns, *common)
+    def _driver_of(self, plan: Plan) -> Callable[..., Driver]:
+        if plan.kind not in self.drivers:
+            raise NotFound.of("request kind", plan.kind)
+        return self.drivers[plan.kind]
 
     def _run(self, request: UserRequest, runner: Driver) -> None:
         while not request.finished:
@@ -324,11 +318,10 @@ class RequestCollection:
         self._shown[request.id] = row = request.row()
         self._stream.publish("request", request.record.fsid, msgspec.to_builtins(row))
 
-    def _call_off(self, request: UserRequest) -> None:
+    def _call_off(self, request: UserRequest, is_program: bool) -> None:
         """Forbid the attempt on the minion, and stop the job if it runs. A minion that does not
         answer is asked again for as long as it could still begin the attempt."""
         minion_id = request.record.minion_id or ""
-        is_program = request.plan.kind in _RUNNERS
         again = True
         while again:
             again = may_still_begin(request)

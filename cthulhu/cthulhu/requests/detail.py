@@ -9,9 +9,9 @@ import msgspec
 
 from ..persistence.models import UserRequestRecord
 from ..redaction import HIDDEN, names_a_secret, redacted
-from . import host_runner, salt_runner
-from .asked import RequestCall
-from .kinds import AsyncCommand
+from . import salt_runner
+from .caller import RequestCall
+from .kind import AsyncCommand
 from .plan import Command, Plan
 from .user_request import RequestListedRow, row_of
 
@@ -47,11 +47,6 @@ def command_lines(plan: Plan) -> list[str]:
     """
     if plan.kind == salt_runner.KIND:
         return []
-    if plan.kind == host_runner.KIND:
-        return [
-            shlex.join(["salt-call", function, msgspec.json.encode(redacted(given)).decode()])
-            for function, given in plan.commands
-        ]
     if plan.kind == AsyncCommand.name:
         return [_program(tool, options) for tool, options in plan.commands]
     return [line for command in plan.commands if (line := _typed(command))]
@@ -74,6 +69,8 @@ def _program(tool: str, options: dict[str, Any]) -> str:
 def _typed(command: Command) -> str:
     """Empty for what the agent does by itself, such as editing the CRUSH map."""
     prefix, arguments = command
+    if "." in prefix:  # a function of the agent
+        return shlex.join(["salt-call", prefix, msgspec.json.encode(redacted(arguments)).decode()])
     if prefix == "calamari cache flush":
         return shlex.join(["rados", "-p", arguments["pool"], "cache-flush-evict-all"])
     if prefix.startswith("calamari "):

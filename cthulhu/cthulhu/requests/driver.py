@@ -4,16 +4,14 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import gevent
 
 from ..errors import GatewayError, GatewayUnavailable
+from ..remote.gateway import Gateway
+from ..remote.jobs import Jobs
 from .user_request import State, UserRequest
-
-if TYPE_CHECKING:
-    from ..remote.gateway import Gateway
-    from ..remote.jobs import Jobs
 
 RETURN_TIMEOUT = 6.0
 """Seconds to wait for a return before asking the minion what has become of the request."""

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from ..cluster.view import ClusterView
 from ..errors import MethodNotAllowed
 from .plan import Plan
-
-if TYPE_CHECKING:
-    from ..cluster.view import ClusterView
 
 
 class RequestFactory:

@@ -66,3 +66,16 @@ class OsdMapModifying(Kind):
     def in_map(self, request: UserRequest, view: ClusterView) -> Verdict:
         """What else must hold once the map is there."""
         return Done()
+
+
+class MdsMapModifying(Kind):
+    """Complete when we hold a map of the file systems from after the change."""
+
+    name = "mds_map"
+    looks_at = SyncType.MDS_MAP
+
+
+class AsyncCommand(Kind):
+    """Complete when the program has ended with exit status 0. ProgramRunner drives it."""
+
+    name = "async_command"

@@ -6,11 +6,9 @@ from typing import Any
 
 import msgspec
 
-from .asked_expectations import Asked
+from ..cluster.queries import Command as Command
 from .expectations import Expectation
-
-Command = tuple[str, dict[str, Any]]
-"""A mon command: its prefix and its arguments, as `ceph -h json` names them."""
+from .query_expectations import Asked
 
 
 class Warned(msgspec.Struct, frozen=True):

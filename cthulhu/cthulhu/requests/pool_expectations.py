@@ -8,7 +8,7 @@ from typing import Any
 import msgspec
 
 from ..cluster.osd_map import OsdMap, Pool
-from ..pools.attributes import current
+from ..cluster.pool_attributes import current
 
 
 class PoolExists(msgspec.Struct, frozen=True, tag="pool_exists"):

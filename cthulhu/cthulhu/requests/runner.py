@@ -4,25 +4,22 @@ from __future__ import annotations
 
 import logging
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import gevent
 from gevent.lock import Semaphore
 
+from ..cluster.monitor import ClusterMonitor
 from ..cluster.sync_objects import SyncType
 from ..errors import CalamariError, GatewayError, NotReady
 from ..remote.jobs import JobFailed, NoAnswer
 from . import driver
-from .asked_expectations import all_told
 from .detail import told_failure
 from .expectations import all_hold
 from .journalled_runner import JournalledRunner
 from .kind import Done, Failed, Kind, Verdict, Waiting
-from .kinds import KINDS
+from .query_expectations import all_told
 from .user_request import TRANSITIONS, State, UserRequest
-
-if TYPE_CHECKING:
-    from ..cluster.monitor import ClusterMonitor
 
 log = logging.getLogger(__name__)
 
@@ -33,9 +30,15 @@ class Runner(JournalledRunner):
     nobody = "Waiting for contact with a monitor's host"
 
     def __init__(
-        self, request: UserRequest, cluster: ClusterMonitor, turns: Semaphore, *arguments: Any
+        self,
+        request: UserRequest,
+        kind: Kind,
+        cluster: ClusterMonitor,
+        turns: Semaphore,
+        *arguments: Any,
     ) -> None:
         super().__init__(request, turns, *arguments)
+        self._kind = kind
         self._cluster = cluster
 
     def _move(self, state: State, **changes: Any) -> None:
@@ -115,9 +118,8 @@ class Runner(JournalledRunner):
         self._fail("command_failed", told_failure(self.request.plan, done, why))
 
     def _verify(self) -> None:
-        kind = KINDS[self.request.plan.kind]
         while self.request.state is State.VERIFYING:
-            verdict = self._verdict(kind)
+            verdict = self._verdict(self._kind)
             if isinstance(verdict, Done):
                 self._cluster.store_maps()
                 remark = f" ({verdict.remark})" if verdict.remark else ""

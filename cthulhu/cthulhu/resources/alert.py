@@ -2,23 +2,21 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import msgspec
 
 from cthulhu.alerts.mutes import AlertMuteRow, id_of, row_of
 from cthulhu.alerts.words import measure_of, name_of
-from cthulhu.breathing import breathing
 from cthulhu.clock import iso, now
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
 from cthulhu.events.event import Severity
 from cthulhu.formats import Time, one_of
+from cthulhu.manager import Manager
 from cthulhu.persistence.alerts import Alert, Mute, Rule
 from cthulhu.resource import Query, ServiceResource
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
+from cthulhu.yielding import yielding
 
 
 class AlertRow(msgspec.Struct):
@@ -59,7 +57,7 @@ class AlertResource(ServiceResource):
         rules = {rule.id: rule for rule in manager.alerts.rules()}
         return [
             _row(rules[alert.rule], alert, manager.alerts.mutes.of(alert.key), views[alert.fsid])
-            for alert in breathing(manager.alerts.firing())
+            for alert in yielding(manager.alerts.firing())
             if fsid in (None, alert.fsid) and alert.fsid in views
         ]
 

@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from cthulhu.alerts.mutes import AlertMuteRow, row_of
 from cthulhu.errors import NotFound
+from cthulhu.manager import Manager
 from cthulhu.persistence.alerts import Mute
 from cthulhu.resource import Caller, Query, Result, ServiceResource
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
 
 
 class AlertMuteResource(ServiceResource):

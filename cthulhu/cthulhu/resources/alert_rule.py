@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import msgspec
 
@@ -10,11 +10,9 @@ from cthulhu.alerts.mutes import AlertMuteRow, row_of
 from cthulhu.alerts.words import measure_of
 from cthulhu.events.event import Severity
 from cthulhu.formats import one_of
+from cthulhu.manager import Manager
 from cthulhu.persistence.alerts import Rule
 from cthulhu.resource import Caller, Query, Result, ServiceResource
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
 
 
 class AlertRuleRow(msgspec.Struct):

@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from cthulhu.errors import Invalid, MethodNotAllowed
+from cthulhu.manager import Manager
 from cthulhu.programs import checked, parse
-from cthulhu.requests.kinds import AsyncCommand
+from cthulhu.requests.kind import AsyncCommand
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Caller, Query, Result, ServiceResource
-from cthulhu.rpc.wire import RequestAccepted
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
+from cthulhu.wire import RequestAccepted
 
 TIMEOUT = 3600
 MAX_TIMEOUT = 7 * 24 * 3600 - 3600

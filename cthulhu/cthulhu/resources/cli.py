@@ -3,17 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import msgspec
 
 from cthulhu.cluster.answers import typed
 from cthulhu.errors import Invalid, MethodNotAllowed
+from cthulhu.manager import Manager
 from cthulhu.programs import Program, checked, parse
 from cthulhu.resource import Caller, Query, Result, ServiceResource
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
 
 TIMEOUT = 60
 MAX_TIMEOUT = 300

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import msgspec
 
@@ -10,14 +10,12 @@ from cthulhu.clock import iso
 from cthulhu.cluster.maps import Health
 from cthulhu.cluster.monitor import ClusterMonitor
 from cthulhu.cluster.sync_objects import SyncType
+from cthulhu.ctl_commands import TypedResource
 from cthulhu.formats import Time, one_of
+from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions.clusters import bootstrap
-from cthulhu.orchestrator.command_lines import TypedResource
 from cthulhu.resource import Caller, Query, Result
-from cthulhu.rpc.wire import RequestAccepted
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
+from cthulhu.wire import RequestAccepted
 
 
 class ClusterRow(msgspec.Struct):
@@ -57,7 +55,7 @@ class ClusterListResource(TypedResource):
         """A new cluster: its first monitor and manager on one host."""
         known = manager.requests.known(caller)
         if known is None:
-            known = bootstrap(manager, attributes, caller)
+            known = bootstrap(manager.orchestrator, attributes, caller)
         return Result(202, RequestAccepted(known))
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:

@@ -5,26 +5,24 @@ from __future__ import annotations
 import json
 from collections.abc import Sequence
 from difflib import unified_diff
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import msgspec
 import yaml
 
 from cthulhu.clock import iso
+from cthulhu.ctl_commands import TypedResource
 from cthulhu.declared import adoption, deleting
 from cthulhu.declared.conditions import PARTS, ConditionRow
-from cthulhu.declared.follower import Follower
+from cthulhu.declared.controller import SpecController
 from cthulhu.errors import CommandNotValid, Conflict, Invalid
 from cthulhu.formats import Time
-from cthulhu.orchestrator.command_lines import TypedResource
-from cthulhu.orchestrator.outlook import PlannedRow, progress
+from cthulhu.manager import Manager
+from cthulhu.orchestrator.pending_changes import PlannedRow, progress
 from cthulhu.orchestrator.steps import deletion
 from cthulhu.persistence.orchestrator import Declaration
 from cthulhu.redaction import redacted
 from cthulhu.resource import Caller, Query, Result
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
 
 
 class ClusterSpecRow(msgspec.Struct):
@@ -67,7 +65,7 @@ class ClusterSpecResource(TypedResource):
     name = "cluster_spec"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> Sequence[ClusterSpecRow]:
-        return [_row(manager, follower) for follower in manager.declared.all()]
+        return [_row(manager, controller) for controller in manager.declared.all()]
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> ClusterSpecRow:
         return _row(manager, manager.declared.get(identifier))
@@ -87,15 +85,17 @@ class ClusterSpecResource(TypedResource):
         attributes: dict[str, Any],
         caller: Caller,
     ) -> Result:
-        follower = manager.declared.draft(identifier, attributes["document"], caller)
-        if attributes.get("version") not in (None, follower.row.version - 1):
+        controller = manager.declared.draft(identifier, attributes["document"], caller)
+        if attributes.get("version") not in (None, controller.row.version - 1):
             raise Conflict(f"{identifier} was changed meanwhile: look at it again", field="version")
-        if not manager.declared.declare(follower):
+        if not manager.declared.declare(controller):
             return Result(304)
-        return Result(200 if follower.row.version > 1 else 201, self.get(manager, None, identifier))
+        return Result(
+            200 if controller.row.version > 1 else 201, self.get(manager, None, identifier)
+        )
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
-        deleting.delete(manager, identifier, None, caller.user)
+        deleting.delete(manager.declared, identifier, None, caller.user)
         return Result(204)
 
     def apply(
@@ -113,7 +113,7 @@ class ClusterSpecResource(TypedResource):
                 200, _draft(manager, declared.draft(identifier, arguments["document"], caller).row)
             )
         if command == "adopt":
-            adopted, notes = adoption.adopt(manager, identifier, arguments["fsid"], caller)
+            adopted, notes = adoption.adopt(manager.declared, identifier, arguments["fsid"], caller)
             return Result(201, _draft(manager, adopted, notes))
         cluster = manager.orchestrator.cluster(declared.get(identifier).row.fsid)
         if command == "revert":
@@ -124,17 +124,17 @@ class ClusterSpecResource(TypedResource):
                     )
             raise Invalid(f"{identifier} has no such version", field="version")
         if command == "purge":
-            deleting.delete(manager, identifier, arguments["confirm"], caller.user)
-        elif command == "release" and deletion.DELETING not in cluster.noted:
+            deleting.delete(manager.declared, identifier, arguments["confirm"], caller.user)
+        elif command == "release" and deletion.DELETING not in cluster.annotations:
             declared.release(cluster.fsid)
         else:
             raise CommandNotValid(f"{command} not valid on {identifier}")
         return Result(204)
 
 
-def _row(manager: Manager, follower: Follower) -> ClusterSpecRow:
-    row, world = follower.row, manager.orchestrator.look(follower.row.fsid)
-    left, conditions = follower.standing(world)
+def _row(manager: Manager, controller: SpecController) -> ClusterSpecRow:
+    row, snapshot = controller.row, manager.orchestrator.snapshot(controller.row.fsid)
+    left, conditions = controller.standing(snapshot)
     holds = {each.type: each.holds for each in conditions if each.type not in PARTS.values()}
     state = next(name for name in holds if holds[name] or (name, holds[name]) == ("Ready", False))
     return ClusterSpecRow(
@@ -147,8 +147,8 @@ def _row(manager: Manager, follower: Follower) -> ClusterSpecRow:
         text=_text(row),
         state=state if holds[state] else "NotReady",
         conditions=conditions,
-        plan=progress(world, msgspec.convert(row.plan, list[PlannedRow]), left),
-        drift=follower.drift(world),
+        plan=progress(snapshot, msgspec.convert(row.plan, list[PlannedRow]), left),
+        drift=controller.drift(snapshot),
     )
 
 

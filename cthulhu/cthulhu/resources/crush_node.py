@@ -20,7 +20,6 @@ from cthulhu.cluster.crush_moves import (
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Conflict, Invalid, NotFound
-from cthulhu.requests.asked_expectations import Asked, OptionIs
 from cthulhu.requests.crush_expectations import (
     CrushBucketGone,
     CrushBucketIs,
@@ -29,6 +28,7 @@ from cthulhu.requests.crush_expectations import (
 from cthulhu.requests.expectations import Expectation
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Command, Plan
+from cthulhu.requests.query_expectations import Asked, OptionIs
 from cthulhu.resource import ClusterResource
 
 COMMANDS = ("move", "rename", "reweight")

@@ -2,23 +2,21 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import msgspec
 
 from cthulhu.clock import from_epoch, iso
+from cthulhu.ctl_commands import TypedResource
 from cthulhu.errors import CommandNotValid, MethodNotAllowed
 from cthulhu.formats import Time, one_of
+from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import daemons
-from cthulhu.orchestrator.command_lines import TypedResource
 from cthulhu.orchestrator.reports import DaemonReport
-from cthulhu.orchestrator.steps.errands import WORDS
-from cthulhu.orchestrator.world import HostNow, service_of
+from cthulhu.orchestrator.snapshot import HostState, service_of
+from cthulhu.orchestrator.steps.daemon_actions import WORDS
 from cthulhu.resource import Caller, Query, Result
-from cthulhu.rpc.wire import RequestAccepted
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
+from cthulhu.wire import RequestAccepted
 
 
 class DaemonRow(msgspec.Struct):
@@ -49,12 +47,12 @@ class DaemonResource(TypedResource):
     name = "daemon"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[DaemonRow]:
-        world = manager.orchestrator.look(fsid or "")
-        found = [(h, d) for h in world.hosts.values() for d in h.daemons(world.fsid)]
+        snapshot = manager.orchestrator.snapshot(fsid or "")
+        found = [(h, d) for h in snapshot.hosts.values() for d in h.daemons(snapshot.fsid)]
         return [_row(host, daemon) for host, daemon in sorted(found, key=_order)]
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> DaemonRow:
-        return _row(*daemons.find(manager.orchestrator.look(fsid or ""), identifier))
+        return _row(*daemons.find(manager.orchestrator.snapshot(fsid or ""), identifier))
 
     def apply(
         self,
@@ -72,16 +70,16 @@ class DaemonResource(TypedResource):
         known = manager.requests.known(caller)
         if known is None:
             force = bool(arguments.get("force"))
-            known = daemons.act(manager, fsid, identifier, command, caller, force)
+            known = daemons.act(manager.orchestrator, fsid, identifier, command, caller, force)
         return Result(202, RequestAccepted(known))
 
 
-def _order(found: tuple[HostNow, DaemonReport]) -> tuple[str, int, str]:
+def _order(found: tuple[HostState, DaemonReport]) -> tuple[str, int, str]:
     daemon = found[1]
     return daemon.type, int(daemon.id) if daemon.id.isdigit() else -1, daemon.id
 
 
-def _row(host: HostNow, daemon: DaemonReport) -> DaemonRow:
+def _row(host: HostState, daemon: DaemonReport) -> DaemonRow:
     return DaemonRow(
         id=daemon.name,
         type=daemon.type,

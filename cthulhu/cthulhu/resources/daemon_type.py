@@ -2,18 +2,16 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import msgspec
 
 from cthulhu.errors import NotFound
 from cthulhu.formats import one_of
+from cthulhu.manager import Manager
 from cthulhu.orchestrator.daemon_types import TYPES, DaemonType
 from cthulhu.orchestrator.specs import kind_of_field
 from cthulhu.resource import Query, ServiceResource
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
 
 
 class TypeOptionRow(msgspec.Struct):

@@ -10,10 +10,10 @@ import msgspec
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Conflict
-from cthulhu.requests.asked_expectations import DeviceClassExists
 from cthulhu.requests.crush_expectations import DeviceClassIs
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
+from cthulhu.requests.query_expectations import DeviceClassExists
 from cthulhu.resource import ClusterResource
 
 

@@ -3,27 +3,24 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import msgspec
 
+from cthulhu.ctl_commands import TypedResource
 from cthulhu.errors import CommandNotValid, Conflict, MethodNotAllowed, NotFound
 from cthulhu.formats import one_of
+from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import disks, osds
 from cthulhu.orchestrator.actions.disks import OsdMaps, id_of
-from cthulhu.orchestrator.command_lines import TypedResource
 from cthulhu.orchestrator.drives import Device, NewOsd
 from cthulhu.orchestrator.drives.devices import Content
 from cthulhu.orchestrator.drives.disk import kind_of, size_of
 from cthulhu.orchestrator.reports import identity_of, is_among
+from cthulhu.orchestrator.snapshot import ClusterSnapshot, HostState
 from cthulhu.orchestrator.steps.step import on_host
-from cthulhu.orchestrator.world import HostNow, World
 from cthulhu.resource import Caller, Query, Result
-from cthulhu.rpc.wire import RequestAccepted
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
-
+from cthulhu.wire import RequestAccepted
 
 KINDS = (
     "osd", "osd_group", "mounted", "file_system", "swap", "raid", "luks", "lvm", "volume",
@@ -88,11 +85,11 @@ class DiskResource(TypedResource):
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[DiskRow]:
         if fsid is not None:
-            hosts = manager.orchestrator.look(fsid).hosts.values()
-            reports = [(host.name, host.report, host.wanted.kept_empty) for host in hosts]
+            hosts = manager.orchestrator.snapshot(fsid).hosts.values()
+            reports = [(host.name, host.report, host.desired.kept_empty) for host in hosts]
         else:
             reports = [(told.hostname, told, []) for told in manager.hosts.reports().values()]
-        maps = OsdMaps(manager)
+        maps = OsdMaps(manager.orchestrator)
         return [
             _row(name, disk, kept, maps)
             for name, report, kept in reports
@@ -100,8 +97,8 @@ class DiskResource(TypedResource):
         ]
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> DiskRow:
-        host, disk = _find(manager.orchestrator.look(fsid or ""), identifier)
-        return _row(host.name, disk, host.wanted.kept_empty, OsdMaps(manager))
+        host, disk = _find(manager.orchestrator.snapshot(fsid or ""), identifier)
+        return _row(host.name, disk, host.desired.kept_empty, OsdMaps(manager.orchestrator))
 
     def update(
         self,
@@ -111,13 +108,15 @@ class DiskResource(TypedResource):
         attributes: dict[str, Any],
         caller: Caller,
     ) -> Result:
-        host, disk = _find(manager.orchestrator.look(fsid or ""), identifier)
-        kept = {each for each in host.wanted.kept_empty if not is_among(disk, [each])}
+        host, disk = _find(manager.orchestrator.snapshot(fsid or ""), identifier)
+        kept = {each for each in host.desired.kept_empty if not is_among(disk, [each])}
         if attributes.get("kept_empty"):
             kept.add(identity_of(disk))
-        host.wanted.kept_empty = sorted(kept)
-        manager.orchestrator.save_host(host.wanted)
-        return Result(200, _row(host.name, disk, host.wanted.kept_empty, OsdMaps(manager)))
+        host.desired.kept_empty = sorted(kept)
+        manager.orchestrator.save_host(host.desired)
+        return Result(
+            200, _row(host.name, disk, host.desired.kept_empty, OsdMaps(manager.orchestrator))
+        )
 
     def apply(
         self,
@@ -133,8 +132,8 @@ class DiskResource(TypedResource):
         known = manager.requests.known(caller)
         if known is not None:
             return Result(202, RequestAccepted(known))
-        world = manager.orchestrator.look(fsid)
-        host, disk = _find(world, identifier)
+        snapshot = manager.orchestrator.snapshot(fsid)
+        host, disk = _find(snapshot, identifier)
         if not host.online:
             raise Conflict(f"{host.name} does not report, so nothing can be done there now")
         disks.disk_of(host, disk.path, arguments.get("identity"))
@@ -144,23 +143,26 @@ class DiskResource(TypedResource):
                 device_class=arguments.get("device_class"),
                 encrypted=bool(arguments.get("encrypted")),
             )
-            request = osds.make(manager, fsid, host.name, new, "osd", caller)
+            request = osds.make(manager.orchestrator, fsid, host.name, new, "osd", caller)
             return Result(202, RequestAccepted(request))
         if command == "zap":
             uuid = str(arguments["uuid"]) if arguments.get("uuid") else None
-            return Result(202, RequestAccepted(disks.wipe(manager, fsid, host, disk, uuid, caller)))
+            return Result(
+                202,
+                RequestAccepted(disks.wipe(manager.orchestrator, fsid, host, disk, uuid, caller)),
+            )
         if command != "light":
             raise CommandNotValid(f"{command} not valid on {identifier}")
         given = {"path": disk.path, **arguments}
         headline = f"Switching a light of {disk.path} on {host.name}"
         step = on_host(
-            world, host, command, given, headline, key="", about=identifier, resource="disk"
+            snapshot, host, command, given, headline, key="", about=identifier, resource="disk"
         )
         return Result(202, RequestAccepted(manager.requests.submit(fsid, step.plan, caller)))
 
 
-def _find(world: World, identifier: str) -> tuple[HostNow, Device]:
-    for host in world.hosts.values():
+def _find(snapshot: ClusterSnapshot, identifier: str) -> tuple[HostState, Device]:
+    for host in snapshot.hosts.values():
         for disk in host.report.devices() if host.report else ():
             if id_of(host.name, disk.path) == identifier:
                 return host, disk

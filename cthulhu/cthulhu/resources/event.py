@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from cthulhu.errors import NotFound
 from cthulhu.events.event import EventRow, row_of, severity_of
 from cthulhu.listing.words import between, parse
+from cthulhu.manager import Manager
 from cthulhu.persistence import events as table
 from cthulhu.resource import Query, ServiceResource
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
 
 
 class EventResource(ServiceResource):

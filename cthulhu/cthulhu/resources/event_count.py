@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import UTC, datetime, timedelta
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import msgspec
 
@@ -12,12 +12,10 @@ from cthulhu.errors import Invalid, NotFound
 from cthulhu.events.event import Severity, severity_of
 from cthulhu.formats import Time
 from cthulhu.listing.words import parse
+from cthulhu.manager import Manager
 from cthulhu.persistence import events as table
 from cthulhu.persistence.listing import moment
 from cthulhu.resource import Query, ServiceResource, integer_of
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
 
 MOST_SLOTS = 1000
 SLOTS = 60

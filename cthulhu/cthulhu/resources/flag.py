@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime, timedelta
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import msgspec
 
@@ -14,14 +14,12 @@ from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Invalid, MethodNotAllowed, NotFound
 from cthulhu.flags.places import Place, place_for, places_of
 from cthulhu.formats import Time, one_of
+from cthulhu.manager import Manager
 from cthulhu.persistence.flags import FlagHold
 from cthulhu.persistence.listing import moment
 from cthulhu.requests.detail import command_lines
 from cthulhu.resource import Caller, Query, Result, ServiceResource
-from cthulhu.rpc.wire import RequestAccepted
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
+from cthulhu.wire import RequestAccepted
 
 LONGEST = 10 * 365 * 86400
 

@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from cthulhu.errors import NotFound
+from cthulhu.manager import Manager
 from cthulhu.resource import Query, ServiceResource
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
 
 
 class GrainsResource(ServiceResource):

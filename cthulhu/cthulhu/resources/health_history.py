@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import msgspec
 
@@ -10,12 +10,10 @@ from cthulhu.clock import iso
 from cthulhu.errors import NotFound
 from cthulhu.formats import Time
 from cthulhu.listing.words import between, parse
+from cthulhu.manager import Manager
 from cthulhu.persistence import health as table
 from cthulhu.persistence.models import HealthCheckRecord
 from cthulhu.resource import Query, ServiceResource
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
 
 
 class HealthHistoryRow(msgspec.Struct):

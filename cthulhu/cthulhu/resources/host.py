@@ -2,22 +2,20 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import msgspec
 
 from cthulhu.clock import iso
+from cthulhu.ctl_commands import TypedResource
 from cthulhu.errors import CommandNotValid, NotFound
 from cthulhu.formats import Time, one_of
+from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import hosts
-from cthulhu.orchestrator.command_lines import TypedResource
+from cthulhu.orchestrator.snapshot import NO_SCHEDULE
 from cthulhu.orchestrator.steps.access import why_not_yet
-from cthulhu.orchestrator.world import NO_SCHEDULE
-from cthulhu.persistence.orchestrator import WantedHost
+from cthulhu.persistence.orchestrator import DesiredHost
 from cthulhu.resource import Caller, Query, Result
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
 
 
 class HostRow(msgspec.Struct):
@@ -71,7 +69,7 @@ class HostResource(TypedResource):
     def create(
         self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
     ) -> Result:
-        return Result(201, _row(manager, hosts.add(manager, attributes, caller)))
+        return Result(201, _row(manager, hosts.add(manager.orchestrator, attributes, caller)))
 
     def update(
         self,
@@ -81,12 +79,12 @@ class HostResource(TypedResource):
         attributes: dict[str, Any],
         caller: Caller,
     ) -> Result:
-        host = hosts.update(manager, manager.hosts.get(identifier), attributes)
+        host = hosts.update(manager.orchestrator, manager.hosts.get(identifier), attributes)
         return Result(200, _row(manager, host))
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
         """Take an empty host out of its clusters. Raises Conflict while it has daemons."""
-        hosts.remove(manager, manager.hosts.get(identifier), force=False)
+        hosts.remove(manager.orchestrator, manager.hosts.get(identifier), force=False)
         return Result(204)
 
     def apply(
@@ -101,32 +99,32 @@ class HostResource(TypedResource):
         host = manager.hosts.get(identifier)
         match command:
             case "drain":
-                hosts.drain(manager, host, caller)
+                hosts.drain(manager.orchestrator, host, caller)
             case "stop_draining":
-                hosts.stop_draining(manager, host, caller)
+                hosts.stop_draining(manager.orchestrator, host, caller)
             case "enter_maintenance":
-                hosts.enter_maintenance(manager, host, bool(arguments.get("force")))
+                hosts.enter_maintenance(manager.orchestrator, host, bool(arguments.get("force")))
             case "exit_maintenance":
-                hosts.exit_maintenance(manager, host)
+                hosts.exit_maintenance(manager.orchestrator, host)
             case "give_up":
-                hosts.remove(manager, host, force=True)
+                hosts.remove(manager.orchestrator, host, force=True)
             case _:
                 raise CommandNotValid(f"{command} not valid on {identifier}")
         return Result(200, _row(manager, host))
 
 
-def _maintenance_waits_for(manager: Manager, host: WantedHost) -> str:
+def _maintenance_waits_for(manager: Manager, host: DesiredHost) -> str:
     clusters = sorted({fsid for fsid, _ in host.stopped} & {*host.clusters})
     waits = [wait for fsid in clusters for wait in manager.orchestrator.reconciler(fsid).waits]
     return next((wait.why for wait in waits if wait.about == host.name), "")
 
 
-def _row(manager: Manager, host: WantedHost) -> HostRow:
-    there = manager.orchestrator.host_now(host)
+def _row(manager: Manager, host: DesiredHost) -> HostRow:
+    there = manager.orchestrator.host_state(host)
     report = there.report
     why = why_not_yet(there) or _maintenance_waits_for(manager, host)
     status = "ok"
-    if host.leaving:
+    if host.deleting:
         status = "leaving"
     elif report is None or not report.manage:
         status = "unmanaged"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import msgspec
 
@@ -14,10 +14,8 @@ from cthulhu.doctor import Doctor, examine_key
 from cthulhu.errors import Conflict, GatewayError, Invalid, NotFound
 from cthulhu.events.eventer import Severity
 from cthulhu.formats import one_of
+from cthulhu.manager import Manager
 from cthulhu.resource import Caller, Query, Result, ServiceResource
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
 
 STATUSES = ("accepted", "rejected")
 """What a key that waits (`pre`) can become."""

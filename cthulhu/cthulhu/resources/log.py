@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from cthulhu.cluster.log_range import asked_lines
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound, NotReady
 from cthulhu.host_logs import Lines
+from cthulhu.manager import Manager
 from cthulhu.resource import LastKnown, Query, ServiceResource
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
 
 
 class LogResource(ServiceResource):

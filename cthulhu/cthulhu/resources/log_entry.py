@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from cthulhu.cluster.asking_log import MOST_LINES
 from cthulhu.cluster.cluster_log import LogEntryRow
+from cthulhu.cluster.log_queries import MOST_LINES
 from cthulhu.cluster.log_range import asked_lines
 from cthulhu.errors import NotFound
+from cthulhu.manager import Manager
 from cthulhu.resource import LastKnown, Query, ServiceResource
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
 
 
 class LogEntryResource(ServiceResource):

@@ -11,9 +11,9 @@ from cthulhu.cluster.answers import typed
 from cthulhu.cluster.view import ClusterView
 from cthulhu.configuration.options import is_secret, text_of
 from cthulhu.errors import Conflict, Invalid, NotFound
-from cthulhu.requests.asked_expectations import ModuleIs
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
+from cthulhu.requests.query_expectations import ModuleIs
 from cthulhu.resource import ClusterResource
 
 QUESTIONS: list[tuple[str, dict[str, Any]]] = [("mgr module ls", {}), ("mgr dump", {})]

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import msgspec
 
@@ -10,11 +10,9 @@ from cthulhu.clock import iso
 from cthulhu.errors import MethodNotAllowed
 from cthulhu.events.event import Severity
 from cthulhu.formats import Time, one_of
+from cthulhu.manager import Manager
 from cthulhu.persistence.notifications import Target
 from cthulhu.resource import Caller, Query, Result, ServiceResource
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
 
 
 class NotificationTargetRow(msgspec.Struct):

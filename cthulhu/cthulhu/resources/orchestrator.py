@@ -2,22 +2,20 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import msgspec
 
+from cthulhu.ctl_commands import TypedResource
 from cthulhu.errors import CommandNotValid, NotFound
 from cthulhu.formats import Uuid
+from cthulhu.manager import Manager
 from cthulhu.mgr import installing
 from cthulhu.orchestrator.actions import available, upgrades
 from cthulhu.orchestrator.actions.available import CephVersionsRow as CephVersionsRow
-from cthulhu.orchestrator.command_lines import TypedResource
-from cthulhu.orchestrator.world import World
-from cthulhu.persistence.orchestrator import WantedCluster
+from cthulhu.orchestrator.snapshot import ClusterSnapshot
+from cthulhu.persistence.orchestrator import DesiredCluster
 from cthulhu.resource import Caller, Query, Result
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
 
 
 class WaitRow(msgspec.Struct):
@@ -68,7 +66,7 @@ class OrchestratorResource(TypedResource):
         """`versions`: those of Ceph that the hosts' package sources offer."""
         if name != "versions":
             raise NotFound.of(self.name, f"{identifier}/{name}")
-        return available.row_of(manager, _find(manager, identifier).fsid)
+        return available.row_of(manager.orchestrator, _find(manager, identifier).fsid)
 
     def update(
         self,
@@ -98,38 +96,40 @@ class OrchestratorResource(TypedResource):
             return Result(200, {"page": manager.modules.tickets.redeem(arguments["token"])})
         fsid = _find(manager, identifier).fsid
         if command == "link":
-            return Result(200, installing.link(manager, fsid))
+            return Result(200, installing.link(manager.modules, fsid))
         if command == "install_module":
-            installing.install(manager, fsid, bool(arguments.get("replace_backend")))
+            installing.install(manager.modules, fsid, bool(arguments.get("replace_backend")))
         elif command == "remove_module":
-            installing.remove(manager, fsid)
+            installing.remove(manager.modules, fsid)
         elif command == "start_upgrade":
-            upgrades.start(manager, fsid, arguments)
+            upgrades.start(manager.orchestrator, fsid, arguments)
         elif command in ("pause_upgrade", "resume_upgrade", "stop_upgrade"):
-            upgrades.steer(manager, fsid, command.removesuffix("_upgrade"), caller.user)
+            upgrades.steer(
+                manager.orchestrator, fsid, command.removesuffix("_upgrade"), caller.user
+            )
         elif command == "retry":
-            manager.orchestrator.reconciler(fsid).start_afresh()
+            manager.orchestrator.reconciler(fsid).retry_now()
         else:
             raise CommandNotValid(f"{command} not valid on {identifier}")
         return Result(200, _row(manager, _find(manager, fsid)))
 
 
-def _find(manager: Manager, fsid: str) -> WantedCluster:
+def _find(manager: Manager, fsid: str) -> DesiredCluster:
     if fsid not in {each.fsid for each in manager.orchestrator.clusters()}:
         manager.cluster(fsid)
     return manager.orchestrator.cluster(fsid)
 
 
-def _row(manager: Manager, cluster: WantedCluster) -> OrchestratorRow:
-    world: World = manager.orchestrator.look(cluster.fsid)
+def _row(manager: Manager, cluster: DesiredCluster) -> OrchestratorRow:
+    snapshot: ClusterSnapshot = manager.orchestrator.snapshot(cluster.fsid)
     return OrchestratorRow(
         id=cluster.fsid,
-        name=world.name,
+        name=snapshot.name,
         paused=cluster.paused,
-        hosts=len(world.hosts),
-        hosts_offline=sum(not host.online for host in world.hosts.values()),
-        upgrade=upgrades.row_of(manager, world),
-        mgr_module=installing.row_of(manager, world),
+        hosts=len(snapshot.hosts),
+        hosts_offline=sum(not host.online for host in snapshot.hosts.values()),
+        upgrade=upgrades.row_of(manager.orchestrator, snapshot),
+        mgr_module=installing.row_of(manager.modules, snapshot),
         waiting=[
             WaitRow(wait.about, wait.why)
             for wait in manager.orchestrator.reconciler(cluster.fsid).waits

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Any
 
-from cthulhu.breathing import BIG, breathe, breathing
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
@@ -17,6 +16,7 @@ from cthulhu.osds.safety import OkToStopRow, SafeToDestroyRow
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import ClusterResource, Query, integer_of
+from cthulhu.yielding import BIG, yield_now, yielding
 
 
 class OsdRequestFactory(RequestFactory):
@@ -46,8 +46,8 @@ class OsdResource(ClusterResource):
         rows = []
         osd_map = view.osd_map  # this one to the end, though a newer may come while we breathe
         if osd_map.pools_by_osd and len(osd_map.osds) > BIG:
-            breathe()  # that was the longest part
-        for osd in breathing(sorted(osd_map.osds, key=lambda osd: osd.id)):
+            yield_now()  # that was the longest part
+        for osd in yielding(sorted(osd_map.osds, key=lambda osd: osd.id)):
             rows.append(row_of(view, osd_map, osd))
         return rows
 

@@ -6,10 +6,10 @@ from collections.abc import Sequence
 
 import msgspec
 
-from cthulhu.breathing import Breath, breathing
 from cthulhu.cluster.answers import typed
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import ClusterResource
+from cthulhu.yielding import Yielder, yielding
 
 
 class OsdDfRow(msgspec.Struct, gc=False):
@@ -74,13 +74,13 @@ class OsdDfResource(ClusterResource):
     max_age = 10.0
 
     def rows(self, view: ClusterView) -> Sequence[OsdDfRow]:
-        pause = Breath()
+        pause = Yielder()
         answer = view.ask([("osd df", {})], timeout=60.0)[0]
         pause()  # it was unpacked just now
         found = typed(answer, _Answer)
         pause()
         rows = {}
-        for node in breathing([*found.nodes, *found.stray], pause):
+        for node in yielding([*found.nodes, *found.stray], pause):
             rows[node.id] = _row(node)
         return [rows[osd_id] for osd_id in sorted(rows)]
 

@@ -7,11 +7,11 @@ from collections.abc import Sequence
 
 import msgspec
 
-from cthulhu.breathing import breathing
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
 from cthulhu.resource import ClusterResource
+from cthulhu.yielding import yielding
 
 
 class OsdPgStateRow(msgspec.Struct):
@@ -38,7 +38,7 @@ class OsdPgStateResource(ClusterResource):
             for word in state.split("+"):
                 groups[word] += count
         holders: defaultdict[str, list[int]] = defaultdict(list)
-        for osd, states in breathing(
+        for osd, states in yielding(
             sorted((int(osd), each) for osd, each in summary.by_osd.items())
         ):
             for word in {word for state in states for word in state.split("+")}:

@@ -2,24 +2,22 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import msgspec
 
 from cthulhu.clock import iso
 from cthulhu.cluster.sync_objects import SyncType
+from cthulhu.ctl_commands import TypedResource
 from cthulhu.errors import MethodNotAllowed, NotFound
 from cthulhu.formats import Time, one_of
+from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import osds
-from cthulhu.orchestrator.command_lines import TypedResource
+from cthulhu.orchestrator.snapshot import ClusterSnapshot
 from cthulhu.orchestrator.steps.removals import Phase, phase_of
 from cthulhu.orchestrator.steps.replacements import layout_of, new_disks, old_disk
-from cthulhu.orchestrator.world import World
 from cthulhu.persistence.orchestrator import OsdRemoval
 from cthulhu.resource import Caller, Query, Result
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
 
 PHASES = [str(phase) for phase in Phase]
 
@@ -60,20 +58,22 @@ class OsdRemovalResource(TypedResource):
         return row.osd
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[OsdRemovalRow]:
-        world = manager.orchestrator.look(fsid or "")
-        return [_row(manager, world, removal) for removal in world.removals]
+        snapshot = manager.orchestrator.snapshot(fsid or "")
+        return [_row(manager, snapshot, removal) for removal in snapshot.removals]
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> OsdRemovalRow:
-        world = manager.orchestrator.look(fsid or "")
-        return _row(manager, world, _find(manager, fsid, identifier))
+        snapshot = manager.orchestrator.snapshot(fsid or "")
+        return _row(manager, snapshot, _find(manager, fsid, identifier))
 
     def create(
         self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
     ) -> Result:
         if fsid is None:
             raise MethodNotAllowed("OSDs are those of one cluster")
-        removal = osds.remove(manager, fsid, int(attributes["osd"]), attributes, caller)
-        return Result(201, _row(manager, manager.orchestrator.look(fsid), removal))
+        removal = osds.remove(
+            manager.orchestrator, fsid, int(attributes["osd"]), attributes, caller
+        )
+        return Result(201, _row(manager, manager.orchestrator.snapshot(fsid), removal))
 
     def update(
         self,
@@ -85,16 +85,16 @@ class OsdRemovalResource(TypedResource):
     ) -> Result:
         removal = _find(manager, fsid, identifier)
         if "new_disk" in attributes:
-            osds.choose_disk(manager, removal, str(attributes["new_disk"]))
+            osds.choose_disk(manager.orchestrator, removal, str(attributes["new_disk"]))
         if attributes.keys() & {"force", "zap"}:
             removal.force = bool(attributes.get("force", removal.force))
             removal.zap = removal.zap and bool(attributes.get("zap", True))
             manager.orchestrator.save_removal(removal)
-        return Result(200, _row(manager, manager.orchestrator.look(removal.fsid), removal))
+        return Result(200, _row(manager, manager.orchestrator.snapshot(removal.fsid), removal))
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
         """The OSD stays. Raises Conflict when it is gone."""
-        osds.stay(manager, _find(manager, fsid, identifier), caller)
+        osds.stay(manager.orchestrator, _find(manager, fsid, identifier), caller)
         return Result(204)
 
 
@@ -104,33 +104,33 @@ def _find(manager: Manager, fsid: str | None, identifier: str) -> OsdRemoval:
     return manager.orchestrator.removal(fsid or "", int(identifier))
 
 
-def _row(manager: Manager, world: World, removal: OsdRemoval) -> OsdRemovalRow:
+def _row(manager: Manager, snapshot: ClusterSnapshot, removal: OsdRemoval) -> OsdRemovalRow:
     name = f"osd.{removal.osd_id}"
-    phase = phase_of(world, removal)
-    waits = manager.orchestrator.reconciler(world.fsid).waits
+    phase = phase_of(snapshot, removal)
+    waits = manager.orchestrator.reconciler(snapshot.fsid).waits
     return OsdRemovalRow(
         osd=removal.osd_id,
         host=removal.host,
-        disk=old_disk(world, removal),
+        disk=old_disk(snapshot, removal),
         replace=removal.replace,
         zap=removal.zap,
         force=removal.force,
         phase=str(phase),
         status="; ".join(wait.why for wait in waits if wait.about == name),
-        pgs=_pgs_on(manager, world, removal.osd_id) if phase is Phase.DRAINING else None,
+        pgs=_pgs_on(manager, snapshot, removal.osd_id) if phase is Phase.DRAINING else None,
         new_disk=removal.new_disk,
-        new_disks=[disk.path for disk in new_disks(world, removal)],
+        new_disks=[disk.path for disk in new_disks(snapshot, removal)],
         started_at=iso(removal.started_at),
         user=removal.user,
-        encrypted=removal.replace and layout_of(world, removal).encrypted,
+        encrypted=removal.replace and layout_of(snapshot, removal).encrypted,
     )
 
 
-def _pgs_on(manager: Manager, world: World, osd_id: int) -> int | None:
+def _pgs_on(manager: Manager, snapshot: ClusterSnapshot, osd_id: int) -> int | None:
     """By the last summary of the placement groups; None: there is none."""
     held = (
-        manager.cluster(world.fsid).sync_objects.peek(SyncType.PG_SUMMARY)
-        if world.current
+        manager.cluster(snapshot.fsid).sync_objects.peek(SyncType.PG_SUMMARY)
+        if snapshot.current
         else None
     )
     return sum(held.data.by_osd.get(str(osd_id), {}).values()) if held else None

@@ -7,12 +7,12 @@ from itertools import groupby
 
 import msgspec
 
-from cthulhu.breathing import Breath
 from cthulhu.cluster.osd_map import Pool
 from cthulhu.cluster.placement_groups import GroupList, PgBrief, PlacementGroups, PoolGroups
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import Fetched, FetchedResource, Query
+from cthulhu.yielding import Yielder
 
 UNKNOWN = "unknown"
 """Ceph's own word for a group that no OSD has reported."""
@@ -88,7 +88,7 @@ def _runs(groups: PlacementGroups, pg_num: int, held: PoolGroups) -> tuple[list[
 
 def _each_state(groups: PlacementGroups, pg_num: int, held: PoolGroups) -> Iterator[str]:
     """One for each number below `pg_num`, also of those groups that nobody has reported."""
-    breath = Breath()
+    breath = Yielder()
     expected = 0
     for block in held.blocks:
         for brief in groups.decoded(block):

@@ -2,18 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 import msgspec
 
 from cthulhu.clock import iso
 from cthulhu.errors import NotFound
 from cthulhu.formats import Time
+from cthulhu.manager import Manager
 from cthulhu.plugins.monitor import Plugin
 from cthulhu.resource import Query, ServiceResource
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
 
 
 class PluginRow(msgspec.Struct):

@@ -8,17 +8,17 @@ from typing import Annotated, Any
 import msgspec
 
 from cthulhu.cluster.osd_map import OsdMap, Pool
+from cthulhu.cluster.pool_attributes import OPTIONS, UNSET, current, type_of
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotReady
 from cthulhu.formats import one_of
-from cthulhu.pools.attributes import OPTIONS, UNSET, current, type_of
 from cthulhu.pools.commands import changes_for_new, changes_of, commands_for
 from cthulhu.pools.deletion import check_deletion, deletion_of
-from cthulhu.pools.regrets import regrets
 from cthulhu.pools.settings import number
 from cthulhu.pools.sizes import default_rule, min_size
 from cthulhu.pools.validation import check_change, check_new
+from cthulhu.pools.warnings import regrets
 from cthulhu.requests.expectations import Expectation
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Command, Plan

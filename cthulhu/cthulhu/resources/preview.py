@@ -4,19 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 import msgspec
 
 from cthulhu.cluster.answers import typed
 from cthulhu.errors import MethodNotAllowed, NotFound
+from cthulhu.manager import Manager
 from cthulhu.osds.moving import Preview, Sums, changes_of, judged, moves_pools
 from cthulhu.requests.plan import Command, Warned
-from cthulhu.requests.planning import plan_call
-from cthulhu.resource import Caller, ClusterResource, Query, Result, ServiceResource
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
+from cthulhu.resource import Caller, ClusterResource, Query, Result, ServiceResource, plan_call
 
 TIMEOUT = 45.0
 ENDINGS = frozenset({"destroy", "purge"})

@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from cthulhu.errors import Invalid, NotFound
 from cthulhu.listing.words import between, parse
+from cthulhu.manager import Manager
 from cthulhu.requests.detail import RequestRow
 from cthulhu.requests.output import OutputRow
 from cthulhu.requests.user_request import RequestListedRow, row_of
 from cthulhu.resource import Caller, Query, Result, ServiceResource
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
 
 
 class RequestResource(ServiceResource):

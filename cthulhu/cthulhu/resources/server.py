@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 from weakref import WeakKeyDictionary
 
 from cthulhu import host_logs
-from cthulhu.cluster.asking import ask_minion
 from cthulhu.cluster.osd_map import OsdMap
+from cthulhu.cluster.queries import ask_minion
 from cthulhu.cluster.server_state import HostRow, ServerState
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
@@ -16,15 +16,12 @@ from cthulhu.doctor import Doctor, examine_server
 from cthulhu.errors import AgentFailed, CommandNotValid, Invalid, NoReply, NotFound
 from cthulhu.formats import SOMETIMES
 from cthulhu.host_logs import Lines
+from cthulhu.manager import Manager
 from cthulhu.plugins.monitor import PluginResultRow
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.salt_runner import KIND as SALT_KIND
 from cthulhu.resource import Caller, Query, Result, ServiceResource
-from cthulhu.rpc.wire import RequestAccepted
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
-
+from cthulhu.wire import RequestAccepted
 
 GRAINS_TIMEOUT = 15.0
 Addresses = tuple[str | None, str | None, str | None, str | None]

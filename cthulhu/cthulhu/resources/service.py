@@ -2,24 +2,22 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import msgspec
 import yaml
 
 from cthulhu.clock import iso
+from cthulhu.ctl_commands import TypedResource
 from cthulhu.errors import Invalid, MethodNotAllowed
 from cthulhu.formats import Time, one_of
+from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import services
-from cthulhu.orchestrator.command_lines import TypedResource
 from cthulhu.orchestrator.scheduler import schedule
+from cthulhu.orchestrator.snapshot import AppliedSpec, ClusterSnapshot
 from cthulhu.orchestrator.specs import DriveGroupSpec
-from cthulhu.orchestrator.world import Wish, World
 from cthulhu.redaction import redacted
 from cthulhu.resource import Caller, Query, Result
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
 
 
 class DaemonServiceRow(msgspec.Struct):
@@ -54,12 +52,12 @@ class ServiceSpecResource(TypedResource):
     name = "service"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[DaemonServiceRow]:
-        world = manager.orchestrator.look(fsid or "")
-        return [_row(manager, world, wish) for wish in world.services]
+        snapshot = manager.orchestrator.snapshot(fsid or "")
+        return [_row(manager, snapshot, wish) for wish in snapshot.services]
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> DaemonServiceRow:
         wish = manager.orchestrator.service(fsid or "", identifier)
-        return _row(manager, manager.orchestrator.look(fsid or ""), wish)
+        return _row(manager, manager.orchestrator.snapshot(fsid or ""), wish)
 
     def create(
         self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
@@ -90,33 +88,35 @@ class ServiceSpecResource(TypedResource):
         spec = services.checked(attributes["spec"])
         if identifier is not None and spec.service_name() != identifier:
             raise Invalid(f"This is the specification of {spec.service_name()}", field="spec")
-        services.check_hosts(manager.orchestrator.look(fsid), spec)
+        services.check_hosts(manager.orchestrator.snapshot(fsid), spec)
         there = any(
             wish.name == spec.service_name() for wish in manager.orchestrator.services(fsid)
         )
-        wish, changed = services.apply(manager, fsid, spec, caller)
+        wish, changed = services.apply(manager.orchestrator, fsid, spec, caller)
         if not changed:
             return Result(304)
-        return Result(200 if there else 201, _row(manager, manager.orchestrator.look(fsid), wish))
+        return Result(
+            200 if there else 201, _row(manager, manager.orchestrator.snapshot(fsid), wish)
+        )
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
         """Its daemons go; OSDs stay. Raises Conflict for monitors and managers."""
-        services.remove(manager, fsid or "", identifier, caller)
+        services.remove(manager.orchestrator, fsid or "", identifier, caller)
         return Result(204)
 
 
-def _row(manager: Manager, world: World, wish: Wish) -> DaemonServiceRow:
+def _row(manager: Manager, snapshot: ClusterSnapshot, wish: AppliedSpec) -> DaemonServiceRow:
     service, spec = wish.service, wish.spec
-    there = world.daemons(wish.name)
+    there = snapshot.daemons(wish.name)
     names = {daemon.name for _, daemon in there}
-    waits = manager.orchestrator.reconciler(world.fsid).waits
+    waits = manager.orchestrator.reconciler(snapshot.fsid).waits
     reasons = [wait.why for wait in waits if wait.about == wish.name or wait.about in names]
     reasons += [f"{d.name} is stopped" for host, d in there if host.online and d.state == "stopped"]
     why = "; ".join(dict.fromkeys(reasons))
     status = "ok"
-    if service.leaving:
+    if service.deleting:
         status = "leaving"
-    elif any(key.startswith(f"{wish.name} ") for key in world.doing):
+    elif any(key.startswith(f"{wish.name} ") for key in snapshot.doing):
         status = "changing"
     elif why:
         status = "waiting"
@@ -129,7 +129,7 @@ def _row(manager: Manager, world: World, wish: Wish) -> DaemonServiceRow:
         placement=spec.placement.pretty_str(),
         unmanaged=spec.unmanaged,
         running=sum(daemon.state == "running" for _, daemon in there),
-        size=None if is_osds else len(there if spec.unmanaged else schedule(world, spec).chosen),
+        size=None if is_osds else len(there if spec.unmanaged else schedule(snapshot, spec).chosen),
         daemons=sorted(names),
         status=status,
         why=why,

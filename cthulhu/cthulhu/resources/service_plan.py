@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from cthulhu.errors import MethodNotAllowed
+from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions.services import checked
 from cthulhu.orchestrator.preview import ServicePlanRow, drained, preview
 from cthulhu.resource import Caller, Query, Result, ServiceResource
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
 
 __all__ = ["RESOURCE", "ServicePlanRow"]
 
@@ -28,11 +26,11 @@ class ServicePlanResource(ServiceResource):
         self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
     ) -> Result:
         """200: nothing is changed. Without `specs` it is about all services that there are."""
-        world = manager.orchestrator.look(fsid or "")
+        snapshot = manager.orchestrator.snapshot(fsid or "")
         specs = [checked(spec) for spec in attributes.get("specs") or ()]
-        wanted = specs or [wish.spec for wish in world.services]
+        wanted = specs or [wish.spec for wish in snapshot.services]
         without = set(attributes.get("without") or ())
-        return Result(200, [preview(drained(world, without), spec) for spec in wanted])
+        return Result(200, [preview(drained(snapshot, without), spec) for spec in wanted])
 
 
 RESOURCE = ServicePlanResource()

@@ -21,7 +21,7 @@ from urllib3.connectionpool import HTTPConnectionPool
 from urllib3.exceptions import HTTPError
 from urllib3.response import BaseHTTPResponse
 
-from . import wire
+from .. import wire
 
 CONNECT_TIMEOUT = 2.0
 READ_TIMEOUT = 30.0
@@ -54,7 +54,7 @@ class Sender:
     user: str = ""
     remote: str = ""
     idempotency_key: str | None = None
-    only_asks: bool = False
+    dry_run: bool = False
     """A change is not made: the answer is `wire.CommandsTold`, what it would run."""
 
     def headers(self) -> dict[str, str]:
@@ -62,7 +62,7 @@ class Sender:
         headers = {wire.USER: quote(self.user, safe="@+ "), wire.REMOTE: self.remote}
         if self.idempotency_key is not None:
             headers[wire.IDEMPOTENCY_KEY] = self.idempotency_key
-        if self.only_asks:
+        if self.dry_run:
             headers[wire.ONLY_ASKS] = "1"
         return headers
 

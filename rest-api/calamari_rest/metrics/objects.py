@@ -10,8 +10,8 @@ import msgspec
 from rest_framework.request import Request
 
 from calamari_rest.remote import caller_of, rpc
+from cthulhu import wire
 from cthulhu.metrics.measures import Scope
-from cthulhu.rpc import wire
 from cthulhu.rpc.client import Reply, RpcError
 
 KEPT = 64

@@ -14,8 +14,8 @@ from calamari_rest.faces import HOST, ResourceFace, Route, Scope
 from calamari_rest.inputs import InputSerializer
 from calamari_rest.openapi import EMPTY
 from calamari_rest.viewsets import ResourceViewSet
+from cthulhu import wire
 from cthulhu.resources.key import Doctor, KeyRow
-from cthulhu.rpc import wire
 from cthulhu.rpc.client import Reply, RpcError
 
 TARGETS = ("accepted", "rejected")

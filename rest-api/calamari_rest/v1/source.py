@@ -10,7 +10,7 @@ import msgspec
 from rest_framework.request import Request
 
 from calamari_rest.remote import caller_of, rpc
-from cthulhu.rpc import wire
+from cthulhu import wire
 from cthulhu.rpc.client import RpcError
 
 T = TypeVar("T")

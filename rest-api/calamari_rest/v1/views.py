@@ -11,7 +11,7 @@ from calamari_rest.base import CalamariView
 from calamari_rest.metrics.space import stored_space
 from calamari_rest.problems import ProblemError
 from calamari_rest.remote import caller_of, rpc
-from cthulhu.rpc import wire
+from cthulhu import wire
 
 from . import pg_states
 from .source import Cluster, FsMap, OsdEntry, OsdMap, PgSummary, RawOsds, update_times

@@ -97,9 +97,9 @@ def _commands_of(request: Request, call: dict[str, Any]) -> list[str]:
 
 
 class _Question(Request):
-    """A call as its view would get it; `only_asks` goes along to cthulhu, which then changes nothing."""
+    """A call as its view would get it; `dry_run` goes along to cthulhu, which then changes nothing."""
 
-    only_asks = True
+    dry_run = True
 
     def __init__(self, request: Request, call: dict[str, Any]) -> None:
         made = copy(request._request)

@@ -9,7 +9,7 @@ import pytest
 from cthulhu.orchestrator.specs import HostSpec
 from cthulhu.persistence.store import Store
 
-from .pretend_hosts import PretendHosts
+from .fake_hosts import FakeHosts
 from .rpc_calls import Service
 from .scripted_gateway import CthulhuProcess, cthulhu_process, migrated
 from .three_osds import show
@@ -65,9 +65,9 @@ def cthulhu(_running: CthulhuProcess) -> CthulhuProcess:
 
 
 @pytest.fixture
-def there(tmp_path: Path, transactional_db: None) -> Iterator[PretendHosts]:
+def there(tmp_path: Path, transactional_db: None) -> Iterator[FakeHosts]:
     """Three hosts, of which the first has a monitor and a manager; they have been added."""
-    hosts = PretendHosts(tmp_path)
+    hosts = FakeHosts(tmp_path)
     for name in hosts.model.hosts:
         hosts.result_of(hosts.orchestrator.add_host(HostSpec(name, labels=["all"])), effective=True)
     yield hosts

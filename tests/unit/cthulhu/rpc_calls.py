@@ -9,22 +9,22 @@ from typing import Any
 import msgspec
 
 from cthulhu.manager import Manager
-from cthulhu.resource import Caller, ClusterResource
-from cthulhu.rpc.cluster_calls import Answer, ClusterCalls
-from cthulhu.rpc.service_calls import ServiceCalls
+from cthulhu.resource import Caller, ClusterResource, discover
+from cthulhu.rpc_server.cluster_calls import Answer, ClusterCalls
+from cthulhu.rpc_server.service_calls import ServiceCalls
 
 from .world import FSID, config, heartbeat
 
 
 class Service:
     def __init__(self, directory: Path) -> None:
-        self.manager = Manager(config(directory))
+        self.manager = Manager(config(directory), discover(()))
         self._services = ServiceCalls(self.manager)
         self._clusters = ClusterCalls(self.manager)
 
     def server_says(self, fqdn: str, *services: dict[str, Any], **facts: Any) -> None:
         event = {"id": fqdn, "data": heartbeat(fqdn, *services, **facts)}
-        self.manager._on_event("ceph/server", event)
+        self.manager.hooks.dispatch("ceph/server", event)
 
     def cluster_says(self, minion_id: str, fsid: str = FSID, **maps: dict[str, Any]) -> None:
         """Maps by their type; the version is the epoch of each, or 1."""
@@ -38,7 +38,7 @@ class Service:
         }
         payload = {"fsid": fsid, "name": "ceph", "period": 10, "versions": {}, "objects": objects}
         event = {"id": minion_id, "data": payload}
-        self.manager._on_event(f"ceph/cluster/{fsid}", event)
+        self.manager.hooks.dispatch(f"ceph/cluster/{fsid}", event)
 
     def get(self, path: str, fsid: str | None = None, **query: Any) -> Any:
         """The decoded body."""

@@ -12,6 +12,7 @@ import json
 import time
 import zlib
 from collections.abc import Callable
+from functools import partial
 from typing import Any, cast
 
 import gevent
@@ -23,11 +24,13 @@ from cthulhu.config import Config
 from cthulhu.errors import GatewayError, GatewayUnavailable
 from cthulhu.events.eventer import Eventer
 from cthulhu.events.stream import Stream
-from cthulhu.orchestrator.hosts import HostBook
+from cthulhu.orchestrator.host_runner import HostRunner
+from cthulhu.orchestrator.hosts import HostInventory
 from cthulhu.persistence import clusters, health
 from cthulhu.persistence import requests as journal
 from cthulhu.persistence.models import UserRequestRecord
 from cthulhu.persistence.store import Store
+from cthulhu.pools import kinds as pool_kinds
 from cthulhu.remote.gateway import Gateway
 from cthulhu.remote.jobs import Jobs
 from cthulhu.requests.collection import RequestCollection
@@ -330,12 +333,8 @@ class QuietEventer:
     def __init__(self) -> None:
         self.messages: list[str] = []
 
-    def emit(self, _severity: Any, message: str, **_: Any) -> None:
+    def emit(self, severity: Any, message: str, **_: Any) -> None:
         self.messages.append(message)
-
-    def on_map(self, *_: Any) -> None: ...
-
-    def on_contact(self, *_: Any) -> None: ...
 
 
 class HostsInContact:
@@ -387,8 +386,10 @@ class SimulatedWorld:
             cast(Gateway, self.gateway),
             self.jobs,
             lambda _: self.monitor,
-            cast(HostBook, HostsInContact()),
         )
+        pool_kinds.register(self.requests)
+        hosts = cast(HostInventory, HostsInContact())
+        self.requests.drivers["host"] = partial(HostRunner, hosts=hosts, turns={})
         maps = list(self.store.maps.values())
         self.monitor.restore(clusters.StoredCluster(FSID, "ceph", now(), maps))
         self.heartbeat()

@@ -14,11 +14,11 @@ from cthulhu.orchestrator.reconciler import decide
 from cthulhu.orchestrator.reports import DaemonReport
 from tests.unit.orchestrator.model import FSID, ModelHost
 
-from .pretend_hosts import PretendHosts, wait_for
+from .fake_hosts import FakeHosts, wait_for
 from .world import OTHER_FSID, service
 
 
-class AdoptedHosts(PretendHosts):
+class AdoptedHosts(FakeHosts):
     """n1 has the monitor and a key; n2 has a metadata server and none. Neither has been added."""
 
     def __init__(self, directory: Path) -> None:
@@ -34,10 +34,10 @@ class AdoptedHosts(PretendHosts):
             self.say(host)
 
     def say(self, host: ModelHost) -> None:
-        minion_id, report = host.wanted.minion_id, self.report_of(host)
+        minion_id, report = host.desired.minion_id, self.report_of(host)
         running = [service(each.type, each.id, each.fsid) for each in host.daemons.values()]
         self.service.server_says(minion_id, *running, manage=True, host_digest=report["digest"])
-        self.manager._on_event("ceph/host", {"id": minion_id, "data": report})
+        self.manager.hooks.dispatch("ceph/host", {"id": minion_id, "data": report})
 
     def report_of(self, host: ModelHost) -> dict[str, Any]:
         report = super().report_of(host)
@@ -67,7 +67,7 @@ def old(tmp_path: Path, transactional_db: None) -> Iterator[AdoptedHosts]:
 
 def test_adopting_it_leaves_no_step_to_do(old: AdoptedHosts) -> None:
     adopted = old.adopt()
-    world = old.manager.orchestrator.look(FSID)
+    world = old.manager.orchestrator.snapshot(FSID)
     assert (list(world.hosts), world.current) == (["n1", "n2"], True)
     assert (adopted.plan, decide(world)[0]) == ([], [])
     assert not [note for note in adopted.notes if "not managed" in note]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime, timedelta
 
-from cthulhu.alerts.judge import Judge, Verdict
+from cthulhu.alerts.evaluator import Evaluator, Verdict
 from cthulhu.persistence.alerts import Alert, Rule
 
 from .world import FSID, OTHER_FSID
@@ -24,7 +24,7 @@ RULE = Rule(
 )
 
 
-def look(judge: Judge, minute: float, values: dict[str, float]) -> Verdict:
+def look(judge: Evaluator, minute: float, values: dict[str, float]) -> Verdict:
     return judge.look(RULE, FSID, ["0", "1"], values, START + timedelta(minutes=minute))
 
 
@@ -33,7 +33,7 @@ def names(alerts: list[Alert]) -> list[str]:
 
 
 def test_it_begins_when_it_has_lasted_and_ends_with_the_first_good_value() -> None:
-    judge = Judge([])
+    judge = Evaluator([])
     for minute in (0, 1):
         assert look(judge, minute, {"0": 0.2, "1": 0.05}) == Verdict()
     began = look(judge, 2, {"0": 0.3, "1": 0.05}).began
@@ -47,13 +47,13 @@ def test_it_begins_when_it_has_lasted_and_ends_with_the_first_good_value() -> No
 
 
 def test_a_short_peak_is_no_alert() -> None:
-    judge = Judge([])
+    judge = Evaluator([])
     for minute, value in enumerate((0.2, 0.2, 0.05, 0.2, 0.2)):
         assert look(judge, minute, {"0": value}) == Verdict()
 
 
 def test_missing_values_neither_begin_nor_end_an_alert() -> None:
-    judge = Judge([])
+    judge = Evaluator([])
     look(judge, 0, {"0": 0.2})
     assert look(judge, 5, {}) == Verdict()
     assert look(judge, 6, {"0": 0.2}) == Verdict()  # what was not seen does not count
@@ -63,7 +63,7 @@ def test_missing_values_neither_begin_nor_end_an_alert() -> None:
 
 
 def test_an_alert_goes_with_its_object_and_is_not_that_of_another_cluster() -> None:
-    judge = Judge([])
+    judge = Evaluator([])
     for minute in (0, 2):
         look(judge, minute, {"0": 0.2, "1": 0.2})
     assert judge.miss(RULE, OTHER_FSID, []) == Verdict()
@@ -72,9 +72,9 @@ def test_an_alert_goes_with_its_object_and_is_not_that_of_another_cluster() -> N
 
 
 def test_a_restart_does_not_begin_it_anew() -> None:
-    judge = Judge([])
+    judge = Evaluator([])
     for minute in (0, 2):
         look(judge, minute, {"0": 0.2})
-    again = Judge(list(judge.firing.values()))
+    again = Evaluator(list(judge.firing.values()))
     assert look(again, 3, {"0": 0.2}) == Verdict()
     assert names(look(again, 4, {"0": 0.0}).ended) == ["0"]

@@ -11,8 +11,8 @@ import pytest
 
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.errors import NoReply
-from cthulhu.requests.asked_expectations import Asked, DeviceClassExists, OptionIs, all_told
 from cthulhu.requests.plan import Plan
+from cthulhu.requests.query_expectations import Asked, DeviceClassExists, OptionIs, all_told
 from cthulhu.requests.user_request import State
 
 from .simulated_minion import SimulatedWorld

@@ -15,27 +15,27 @@ from cthulhu.resources import cluster_spec
 from cthulhu.resources.orchestrator import RESOURCE, CephVersionsRow
 from tests.unit.orchestrator.model import FSID
 
-from .pretend_hosts import PretendHosts
+from .fake_hosts import FakeHosts
 
 
 @pytest.fixture
-def offering(there: PretendHosts) -> PretendHosts:
+def offering(there: FakeHosts) -> FakeHosts:
     for offer in there.offers.values():
         offer += ["17.2.9", "19.2.3"]
     there.offers["n1"].insert(2, "18.2.7")
     return there
 
 
-def versions(there: PretendHosts) -> CephVersionsRow:
+def versions(there: FakeHosts) -> CephVersionsRow:
     return RESOURCE.detail(there.manager, None, FSID, "versions", {})
 
 
-def asked(there: PretendHosts) -> int:
+def asked(there: FakeHosts) -> int:
     return sum(name == "versions" for _, name, _ in there.called)
 
 
 def test_a_version_is_available_when_all_hosts_offer_it_and_the_cluster_may_go_there(
-    offering: PretendHosts,
+    offering: FakeHosts,
 ) -> None:
     told = versions(offering)
     assert (told.running, told.available) == (["16.2.15"], ["17.2.9"])
@@ -50,7 +50,7 @@ def test_a_version_is_available_when_all_hosts_offer_it_and_the_cluster_may_go_t
     assert "go to 18 first" in told.versions[0].why
 
 
-def test_a_host_that_cannot_tell_is_unknown(offering: PretendHosts) -> None:
+def test_a_host_that_cannot_tell_is_unknown(offering: FakeHosts) -> None:
     del offering.offers["n2"]
     told = versions(offering)
     assert (told.available, [it.offered for it in told.versions]) == ([], [None, False, None, None])
@@ -58,7 +58,7 @@ def test_a_host_that_cannot_tell_is_unknown(offering: PretendHosts) -> None:
 
 
 def test_so_is_one_that_does_not_answer_until_it_does(
-    offering: PretendHosts, monkeypatch: pytest.MonkeyPatch
+    offering: FakeHosts, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     gateway, held = offering.manager.gateway, []
     monkeypatch.setattr(sources, "PATIENCE", 0.05)
@@ -74,7 +74,7 @@ def test_so_is_one_that_does_not_answer_until_it_does(
 
 
 def test_hosts_are_asked_again_only_when_their_answer_is_old(
-    offering: PretendHosts, monkeypatch: pytest.MonkeyPatch
+    offering: FakeHosts, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     first, second = versions(offering).hosts[0], versions(offering).hosts[0]
     assert (asked(offering), first.checked_at) == (3, second.checked_at)
@@ -94,14 +94,14 @@ def test_hosts_are_asked_again_only_when_their_answer_is_old(
     ],
 )
 def test_the_managers_ask_with_the_arguments_of_their_release(
-    offering: PretendHosts, given: dict, key: str, count: int
+    offering: FakeHosts, given: dict, key: str, count: int
 ) -> None:
     versions(offering)
     told = Calls(offering.orchestrator).answer("upgrade_ls", given)
     assert (len(told[key]), told["hosts"][0]["host"]) == (count, "n1")
 
 
-def test_the_interface_names_the_available_ones_and_knows_no_image(offering: PretendHosts) -> None:
+def test_the_interface_names_the_available_ones_and_knows_no_image(offering: FakeHosts) -> None:
     api = offering.orchestrator
     assert offering.result_of(api.upgrade_available()) == ["17.2.9"]
     assert Calls(api).answer("upgrade_available", {}) == ["17.2.9"]
@@ -109,7 +109,7 @@ def test_the_interface_names_the_available_ones_and_knows_no_image(offering: Pre
         offering.result_of(api.upgrade_ls("ceph/ceph"))
 
 
-def test_every_entry_point_refuses_a_monitor_on_leveldb(offering: PretendHosts) -> None:
+def test_every_entry_point_refuses_a_monitor_on_leveldb(offering: FakeHosts) -> None:
     api, manager, first = offering.orchestrator, offering.manager, offering.model.hosts["n1"]
     first.daemons["mon.a"] = replace(first.daemons["mon.a"], kv_store="leveldb")
     offering.say(first)

@@ -12,13 +12,13 @@ import gevent
 import msgspec
 import pytest
 
-from cthulhu.breathing import breathe
 from cthulhu.cluster.decoding import unpack
 from cthulhu.cluster.monitor import ClusterMonitor
 from cthulhu.cluster.osd_map import OsdMap
 from cthulhu.cluster.sync_objects import BadSyncObject, SyncObject, SyncType
 from cthulhu.config import Config
 from cthulhu.remote.jobs import Jobs
+from cthulhu.yielding import yield_now
 
 from .world import FSID, World, config, osd_map
 
@@ -233,7 +233,7 @@ def test_readers_see_the_former_map_or_the_new_one_with_its_servers(
             assert len(ups) == len(running) == 1
             seen.add((cluster.epoch(), ups.pop(), int(running.pop())))
             turns += 1
-            breathe()
+            yield_now()
 
     looker = gevent.spawn(look)
     cluster.hear(versions={"osd_map": 2})

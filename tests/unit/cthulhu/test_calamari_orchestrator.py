@@ -17,10 +17,10 @@ from cthulhu.orchestrator.specs import (
     ServiceSpec,
 )
 
-from .pretend_hosts import PretendHosts
+from .fake_hosts import FakeHosts
 
 
-def test_hosts(there: PretendHosts) -> None:
+def test_hosts(there: FakeHosts) -> None:
     api, result_of = there.orchestrator, there.result_of
     assert api.available() == (True, "", {"workers": 3, "paused": False})
     assert result_of(api.add_host_label("n1", "mon")) == "Added label mon to host n1"
@@ -41,7 +41,7 @@ def test_hosts(there: PretendHosts) -> None:
     assert [host.hostname for host in result_of(api.get_hosts())] == ["n1", "n2"]
 
 
-def test_a_host_rests(there: PretendHosts) -> None:
+def test_a_host_rests(there: FakeHosts) -> None:
     api, result_of = there.orchestrator, there.result_of
     with pytest.raises(OrchestratorError, match="no majority"):
         result_of(api.host_ok_to_stop("n1"))
@@ -57,7 +57,7 @@ def test_a_host_rests(there: PretendHosts) -> None:
     assert result_of(api.list_daemons(host="n2")) == []
 
 
-def test_services(there: PretendHosts) -> None:
+def test_services(there: FakeHosts) -> None:
     api, result_of = there.orchestrator, there.result_of
     spec = ServiceSpec("mds", "home", PlacementSpec(count=2))
     (plan,) = result_of(api.plan([spec]))
@@ -77,7 +77,7 @@ def test_services(there: PretendHosts) -> None:
     assert shown["mgr"].spec.unmanaged  # it runs, and nobody has spoken of it
 
 
-def test_a_daemon_by_itself(there: PretendHosts) -> None:
+def test_a_daemon_by_itself(there: FakeHosts) -> None:
     api, result_of = there.orchestrator, there.result_of
     here = PlacementSpec(hosts=["n2"])
     assert result_of(api.add_mds(ServiceSpec("mds", "lab", here)), effective=True) == [
@@ -91,7 +91,7 @@ def test_a_daemon_by_itself(there: PretendHosts) -> None:
         result_of(api.add_mds(ServiceSpec("mds", "home", here)))
 
 
-def test_osds(there: PretendHosts) -> None:
+def test_osds(there: FakeHosts) -> None:
     api, result_of = there.orchestrator, there.result_of
     one = DriveGroupSpec(
         placement=PlacementSpec(hosts=["n1"]), data_devices=DeviceSelection(paths=["/dev/sdb"])
@@ -115,7 +115,7 @@ def test_osds(there: PretendHosts) -> None:
     assert result_of(api.remove_osds_status()) == []
 
 
-def test_disks(there: PretendHosts) -> None:
+def test_disks(there: FakeHosts) -> None:
     api, result_of = there.orchestrator, there.result_of
     result_of(api.blink_device_light("ident", True, [DeviceLightLoc("n2", "x", "/dev/sdb")]), True)
     host, function, given = there.called[-1]
@@ -124,7 +124,7 @@ def test_disks(there: PretendHosts) -> None:
     assert there.called[-1][:2] == ("n2", "zap")
 
 
-def test_pause(there: PretendHosts) -> None:
+def test_pause(there: FakeHosts) -> None:
     there.orchestrator.pause()
     write = there.orchestrator.apply([ServiceSpec("mds", "home", count=1)])
     there.result_of(write)
@@ -133,7 +133,7 @@ def test_pause(there: PretendHosts) -> None:
     there.result_of(write, effective=True)
 
 
-def test_what_cannot_be_done_ends_with_the_reason(there: PretendHosts) -> None:
+def test_what_cannot_be_done_ends_with_the_reason(there: FakeHosts) -> None:
     api = there.orchestrator
     for completion, words in (
         (api.add_host("nowhere"), "No host called nowhere reports"),
@@ -150,7 +150,7 @@ def test_what_cannot_be_done_ends_with_the_reason(there: PretendHosts) -> None:
             there.result_of(completion)
 
 
-def test_what_makes_no_sense_is_refused_at_once(there: PretendHosts) -> None:
+def test_what_makes_no_sense_is_refused_at_once(there: FakeHosts) -> None:
     api = there.orchestrator
     for call in (
         lambda: api.daemon_action("dance", "mon.a"),
@@ -167,7 +167,7 @@ def test_what_makes_no_sense_is_refused_at_once(there: PretendHosts) -> None:
     assert missing == {"apply_cephadm_exporter"}
 
 
-def test_an_upgrade_is_checked_begun_and_steered(there: PretendHosts) -> None:
+def test_an_upgrade_is_checked_begun_and_steered(there: FakeHosts) -> None:
     api, result_of = there.orchestrator, there.result_of
     api.pause()  # it stays at its beginning
     assert not result_of(api.upgrade_status()).in_progress

@@ -8,9 +8,9 @@ from typing import Any, cast
 import msgspec
 import pytest
 
-from cthulhu.cluster.asking_log import last_lines
 from cthulhu.cluster.cluster_log import ClusterLog, rows_of_reply
 from cthulhu.cluster.heartbeat import ServiceKey
+from cthulhu.cluster.log_queries import last_lines
 from cthulhu.cluster.log_range import asked_lines
 from cthulhu.cluster.server_state import ServerState
 from cthulhu.cluster.server_state import Service as Daemon

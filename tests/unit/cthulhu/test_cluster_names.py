@@ -9,15 +9,15 @@ from cthulhu.flags.places import Place
 from cthulhu.persistence import clusters
 from tests.unit.orchestrator.model import FSID
 
-from .pretend_hosts import PretendHosts, wait_for
+from .fake_hosts import FakeHosts, wait_for
 from .rpc_calls import Service
 
 
-def declare(there: PretendHosts) -> None:
+def declare(there: FakeHosts) -> None:
     there.service.write("PUT", "cluster_spec/lab", document={"fsid": FSID, "external": True})
 
 
-def test_lists_and_events_use_the_name_of_the_document(there: PretendHosts, tmp_path: Path) -> None:
+def test_lists_and_events_use_the_name_of_the_document(there: FakeHosts, tmp_path: Path) -> None:
     declare(there)
     (row,) = there.service.get("cluster")
     assert (row["display_name"], row["name"]) == ("lab", "ceph")
@@ -34,7 +34,7 @@ def test_lists_and_events_use_the_name_of_the_document(there: PretendHosts, tmp_
     assert there.service.get("cluster")[0]["display_name"] == "ceph"
 
 
-def test_agents_and_the_database_keep_the_name_of_the_conf(there: PretendHosts) -> None:
+def test_agents_and_the_database_keep_the_name_of_the_conf(there: FakeHosts) -> None:
     declare(there)
     gateway: Any = there.manager.gateway
     sent: list[Any] = []

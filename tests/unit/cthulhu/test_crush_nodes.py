@@ -8,9 +8,9 @@ import pytest
 
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.errors import CalamariError, Conflict, Invalid, NotFound
-from cthulhu.requests.asked_expectations import OptionIs
 from cthulhu.requests.crush_expectations import CrushBucketIs
 from cthulhu.requests.expectations import all_hold
+from cthulhu.requests.query_expectations import OptionIs
 from cthulhu.resources.crush_node import RESOURCE, CrushNodeRequestFactory
 
 from .crush_world import ONE, RACK, a_map, bucket, crush

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from cthulhu.config import Config
-from cthulhu.manager import Manager
+from cthulhu.resource import discover
 from cthulhu.rpc import discovery
 from cthulhu.rpc.client import RpcError
 from cthulhu.rpc.discovery import REST, SERVICE, DiscoveryError
@@ -122,7 +122,7 @@ def test_what_does_not_fit_together_is_refused(
     path = outside / "calamari.conf"
     path.write_text(f"[calamari]\nresource_path = {outside}\n")
     with pytest.raises(DiscoveryError, match=message):
-        Manager(Config.load(path))
+        discover(Config.load(path).resource_path)
 
 
 def test_a_half_without_its_twin_stops_the_start_in_words(outside: Path) -> None:

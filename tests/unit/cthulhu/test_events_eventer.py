@@ -7,6 +7,7 @@ import msgspec
 import pytest
 from django.db import DatabaseError, DataError, OperationalError
 
+from cthulhu.cluster.map_events import emit_contact
 from cthulhu.events import eventer as module
 from cthulhu.events.eventer import Severity
 from cthulhu.listing.words import parse
@@ -136,7 +137,7 @@ def test_an_event_that_the_database_refuses_is_lost_alone_and_in_the_log(
 def test_a_cluster_that_falls_silent_or_is_heard_again_is_an_event(
     world: World, late: bool, expected: tuple[str, str]
 ) -> None:
-    world.eventer.on_contact("ceph", FSID, late)
+    emit_contact(world.eventer, "ceph", FSID, late)
     assert world.events() == [expected]
     assert world.messages("event")[0]["fsid"] == FSID
 

@@ -7,6 +7,7 @@ from typing import Any, cast
 import gevent
 import pytest
 
+from cthulhu.cluster.map_events import emit_contact
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.errors import GatewayUnavailable
 from cthulhu.events.event import Severity
@@ -33,14 +34,14 @@ class Bus:
 @pytest.fixture
 def bus(world: World) -> Bus:
     bus = Bus()
-    world.eventer.salt_bus = SaltBus(cast(Gateway, bus), "calamari/")
+    world.eventer._salt_bus = SaltBus(cast(Gateway, bus), "calamari/")
     return bus
 
 
 def test_an_event_has_the_original_s_tag_and_data(bus: Bus, cluster: ClusterState) -> None:
     cluster.receive(SyncType.OSD_MAP, osd_map({"a": [3]}, epoch=1))
     cluster.receive(SyncType.OSD_MAP, osd_map({"a": [3]}, epoch=2, down=(3,)))
-    cluster.world.eventer.on_contact("ceph", FSID, late=True)
+    emit_contact(cluster.world.eventer, "ceph", FSID, late=True)
     gevent.idle()
     assert bus.heard == [
         (
@@ -81,7 +82,7 @@ def test_what_the_original_did_not_know_stays_off_the_bus_and_a_lost_gateway_hol
     world.eventer.on_start()
     gevent.idle()
     bus.up = True
-    world.eventer.on_contact("ceph", FSID, late=False)
+    emit_contact(world.eventer, "ceph", FSID, late=False)
     gevent.idle()
     assert [tag for tag, _ in bus.heard] == ["calamari/ceph/cluster/regainedContact"]
     assert len(world.events()) == 3

@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from cthulhu.cluster import figures as module
-from cthulhu.cluster.figures import REPEAT, Figures
+from cthulhu.cluster import statistics as module
+from cthulhu.cluster.statistics import REPEAT, Figures
 
 
 class Told(list[Any]):

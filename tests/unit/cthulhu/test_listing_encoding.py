@@ -6,7 +6,7 @@ import gevent
 import msgspec
 import pytest
 
-from cthulhu import breathing
+from cthulhu import yielding
 from cthulhu.listing.encoding import encode, etag_of
 
 
@@ -27,7 +27,7 @@ def test_what_is_no_list_is_encoded_as_it_is(value: object) -> None:
 
 
 def test_others_have_their_turn_meanwhile(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(breathing, "BUDGET", 0.0)
+    monkeypatch.setattr(yielding, "BUDGET", 0.0)
     turns = 0
 
     def take_turns() -> None:

@@ -8,7 +8,6 @@ from pathlib import Path
 import pytest
 import whisper
 
-from cthulhu.metrics.housekeeper import Housekeeper
 from cthulhu.metrics.retirement import DAY, Present, Retirement, host_component
 
 from .rpc_calls import Service
@@ -213,7 +212,7 @@ def test_the_daemons_that_exist_are_those_of_hosts_and_of_the_map(calls: Service
     calls.cluster_says("a", osd_map=osds, mon_map=mon_map(["a", "b"]))
     running = [service("mon", "a"), service("mgr", "x"), service("rgw", "data.1")]
     calls.server_says("node1", *running, service("mgr", "y", OTHER_FSID))
-    present = Housekeeper(calls.manager).present()
+    present = calls.manager.housekeeper.present()
     assert present.daemons == {
         FSID_OF_WORLD: {
             "mon": frozenset("ab"),

@@ -11,8 +11,8 @@ from gevent import socket
 from gevent.server import StreamServer
 
 from cthulhu.metrics import sender as module
-from cthulhu.metrics.calls import CallTimes
 from cthulhu.metrics.sender import Sender
+from cthulhu.rpc_server.call_times import CallTimes
 
 
 class Carbon:

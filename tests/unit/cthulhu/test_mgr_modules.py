@@ -8,7 +8,7 @@ import pytest
 
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Conflict
-from cthulhu.requests.asked_expectations import ModuleIs
+from cthulhu.requests.query_expectations import ModuleIs
 from cthulhu.resources.mgr_module import MgrModuleRequestFactory, rows_of
 
 

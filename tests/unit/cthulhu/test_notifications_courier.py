@@ -10,10 +10,10 @@ import msgspec
 import pytest
 
 from cthulhu.events.event import Severity
-from cthulhu.notifications import courier as module
-from cthulhu.notifications.courier import PAUSES, Courier
+from cthulhu.notifications import worker as module
 from cthulhu.notifications.incidents import MOST_PATIENCE, PEERING, QUIET
 from cthulhu.notifications.notifier import Notifier
+from cthulhu.notifications.worker import PAUSES, DeliveryWorker
 from cthulhu.persistence import events as events_table
 from cthulhu.persistence import notifications as table
 from cthulhu.persistence.events import NewEvent
@@ -42,7 +42,7 @@ class Told:
         given = {"name": "chat", "kind": "webhook", "webhook_url": url, "enabled": False}
         self.target: Target = notifier.create(given | attributes)
         self.now = START
-        self.courier = Courier(store, self.target, lambda: self.now)
+        self.courier = DeliveryWorker(store, self.target, lambda: self.now)
 
     def happens(
         self,
@@ -64,7 +64,7 @@ class Told:
     def after_a_crash(self) -> None:
         """As the next process finds it."""
         (self.target,) = self._store.run(table.load)
-        self.courier = Courier(self._store, self.target, lambda: self.now)
+        self.courier = DeliveryWorker(self._store, self.target, lambda: self.now)
 
     @property
     def posts(self) -> list[dict[str, Any]]:

@@ -11,10 +11,10 @@ import pytest
 
 from cthulhu.cluster.placement_groups import FIELDS
 from cthulhu.cluster.sync_objects import SyncType
+from cthulhu.pools.kinds import PATIENCE, PgCreating, PgMerging, PoolCreating
 from cthulhu.requests.kind import Done, Failed, Kind, Waiting
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.pool_expectations import PoolExists, PoolIs
-from cthulhu.requests.pool_kinds import PATIENCE, PgCreating, PgMerging, PoolCreating
 from cthulhu.requests.user_request import UserRequest
 
 from .maps_only import Maps

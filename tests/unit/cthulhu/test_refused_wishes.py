@@ -40,7 +40,7 @@ def test_services(there):
     ):
         with pytest.raises(CalamariError, match=words):
             there.service.write("POST", "service", FSID, spec=spec)
-    assert not there.manager.orchestrator.look(FSID).services
+    assert not there.manager.orchestrator.snapshot(FSID).services
 
 
 def test_hosts(there):

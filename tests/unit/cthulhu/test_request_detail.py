@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from cthulhu.redaction import HIDDEN
-from cthulhu.requests.asked import MAX_KEPT, call_of
+from cthulhu.requests.caller import MAX_KEPT, call_of
 from cthulhu.requests.detail import command_lines, told_failure
 from cthulhu.requests.plan import Command, Plan
 

@@ -13,10 +13,10 @@ from django.db import OperationalError
 
 from cthulhu.clock import now
 from cthulhu.cluster import fetching
+from cthulhu.orchestrator.host_runner import HostNote, Question
 from cthulhu.persistence.models import UserRequestRecord
 from cthulhu.remote import jobs
 from cthulhu.requests import collection, driver, journalled_runner, runner
-from cthulhu.requests.host_runner import HostNote, Question
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.pool_expectations import PoolExists
 from cthulhu.requests.user_request import TRANSITIONS, IllegalTransition, State, UserRequest

@@ -6,7 +6,7 @@ import time
 import gevent
 import pytest
 
-from cthulhu.rpc.hub_watch import HubWatch
+from cthulhu.rpc_server.hub_watch import HubWatch
 
 pytestmark = pytest.mark.thorough
 
@@ -55,7 +55,9 @@ def test_what_held_up_the_others_is_logged_but_not_again_and_again(
             pass
     gevent.sleep(0.05)
     watch.stop()
-    (record,) = [record for record in caplog.records if record.name == "cthulhu.rpc.hub_watch"]
+    (record,) = [
+        record for record in caplog.records if record.name == "cthulhu.rpc_server.hub_watch"
+    ]
     assert "without a pause, in cthulhu/test_rpc_hub_watch.py" in record.message
 
 

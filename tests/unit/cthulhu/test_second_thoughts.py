@@ -11,7 +11,7 @@ from gevent.event import Event
 from cthulhu.errors import CommandNotValid, Conflict, NotFound
 from tests.unit.orchestrator.model import FSID
 
-from .pretend_hosts import wait_for
+from .fake_hosts import wait_for
 
 
 def disks(there, host):

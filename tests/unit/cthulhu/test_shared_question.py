@@ -13,12 +13,12 @@ import msgspec
 import pytest
 from gevent.event import Event
 
-from cthulhu.cluster import shared_question
-from cthulhu.cluster.shared_question import SharedQuestion
+from cthulhu.cluster import single_flight
+from cthulhu.cluster.single_flight import SingleFlight
 from cthulhu.errors import CommandRefused, NoReply
-from cthulhu.rpc.cluster_calls import Answer, ClusterCalls
+from cthulhu.rpc_server.cluster_calls import Answer, ClusterCalls
 
-from .pretend_hosts import wait_for
+from .fake_hosts import wait_for
 from .rpc_calls import Service
 from .world import FSID, mon_map
 
@@ -57,26 +57,26 @@ class Cluster:
 
 @pytest.fixture
 def silent(monkeypatch: pytest.MonkeyPatch) -> Cluster:
-    monkeypatch.setattr(shared_question, "PATIENCE", 3600.0)
+    monkeypatch.setattr(single_flight, "PATIENCE", 3600.0)
     cluster = Cluster()
-    monkeypatch.setattr(shared_question, "time", cluster)
+    monkeypatch.setattr(single_flight, "time", cluster)
     return cluster
 
 
 @contextmanager
 def patience_running_out(cluster: Cluster) -> Iterator[None]:
     """Within, it is short. Who waited anew afterwards would outlast the test."""
-    with mock.patch.object(shared_question, "PATIENCE", 0.05):
+    with mock.patch.object(single_flight, "PATIENCE", 0.05):
         yield
-    cluster.now += shared_question.PATIENCE
+    cluster.now += single_flight.PATIENCE
 
 
-def settle(question: SharedQuestion, cluster: Cluster, **words: Any) -> bool:
+def settle(question: SingleFlight, cluster: Cluster, **words: Any) -> bool:
     return question.settle(lambda: cluster.current, cluster.ask, **{"has_older": True} | words)
 
 
 def test_all_who_want_to_know_wait_for_one_question(silent: Cluster) -> None:
-    question = SharedQuestion()
+    question = SingleFlight()
     readers = [gevent.spawn(settle, question, silent, has_older=False) for _ in range(5)]
     gevent.idle()
     silent.answers.set()
@@ -85,7 +85,7 @@ def test_all_who_want_to_know_wait_for_one_question(silent: Cluster) -> None:
 
 
 def test_who_has_an_older_answer_does_not_wait_for_a_silent_cluster(silent: Cluster) -> None:
-    question = SharedQuestion()
+    question = SingleFlight()
     with patience_running_out(silent):
         assert not settle(question, silent)
     assert not settle(question, silent)
@@ -99,7 +99,7 @@ def test_who_has_an_older_answer_does_not_wait_for_a_silent_cluster(silent: Clus
 def test_a_cluster_that_was_silent_is_left_alone_until_there_is_a_sign_of_it(
     silent: Cluster,
 ) -> None:
-    question = SharedQuestion()
+    question = SingleFlight()
     silent.error = NoReply("silent")
     silent.takes = 5.0
     silent.answers.set()
@@ -111,7 +111,7 @@ def test_a_cluster_that_was_silent_is_left_alone_until_there_is_a_sign_of_it(
 
 
 def test_a_refusal_is_no_silence_and_the_next_reader_is_told_it_too(silent: Cluster) -> None:
-    question = SharedQuestion()
+    question = SingleFlight()
     silent.error, silent.takes = CommandRefused(errno.EACCES, "access denied"), 5.0
     silent.answers.set()
     for _ in range(2):
@@ -120,7 +120,7 @@ def test_a_refusal_is_no_silence_and_the_next_reader_is_told_it_too(silent: Clus
 
 
 def test_an_error_is_told_to_everybody_who_has_nothing_else(silent: Cluster) -> None:
-    question = SharedQuestion()
+    question = SingleFlight()
     silent.error = NoReply("silent")
     readers = [gevent.spawn(settle, question, silent, has_older=False) for _ in range(3)]
     gevent.idle()

@@ -24,7 +24,7 @@ from cthulhu.remote import jobs
 from cthulhu.remote.gateway import Gateway
 from cthulhu.remote.jobs import Jobs, NoAnswer
 
-from .pretend_hosts import wait_for
+from .fake_hosts import wait_for
 from .world import World, config
 
 pytestmark = pytest.mark.thorough

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import pytest
 
+from cthulhu.orchestrator import host_runner
 from cthulhu.orchestrator.specs import PlacementSpec, ServiceSpec
-from cthulhu.requests import driver, host_runner, salt_runner
+from cthulhu.requests import driver, salt_runner
 from cthulhu.requests.user_request import Plan
 from cthulhu.resource import Caller
 from tests.unit.orchestrator.model import FSID
 
-from .pretend_hosts import wait_for
+from .fake_hosts import wait_for
 
 
 @pytest.fixture

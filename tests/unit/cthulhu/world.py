@@ -7,6 +7,7 @@ from typing import Any
 
 import msgspec
 
+from cthulhu.cluster.map_events import emit_changes
 from cthulhu.cluster.maps import MonMap
 from cthulhu.cluster.osd_map import OsdMap
 from cthulhu.cluster.servers import ServerMonitor
@@ -238,4 +239,4 @@ class ClusterState:
             self.world.servers.on_mon_map(FSID, new.data)
         elif sync_type is SyncType.MDS_MAP:
             self.world.servers.on_mds_map(FSID, new.data)
-        self.world.eventer.on_map(self.view, old, new)
+        emit_changes(self.world.eventer, self.view, old, new)

@@ -63,10 +63,10 @@ class CrushModel(Model):
 
     def _create_osd(self, host: ModelHost, given: dict[str, Any]) -> None:
         super()._create_osd(host, given)
-        if host.wanted.name not in self.buckets:
-            self.buckets[host.wanted.name] = ("host", None)
+        if host.desired.name not in self.buckets:
+            self.buckets[host.desired.name] = ("host", None)
             above = {kind: name for kind, name in given["location"].items() if kind != "host"}
-            self.move(host.wanted.name, **{"root": "default", **above})
+            self.move(host.desired.name, **{"root": "default", **above})
 
     def _by_monitors(self, command: str, given: dict[str, Any]) -> None:
         if command == "osd crush move":

@@ -7,10 +7,10 @@ from typing import Any
 import msgspec
 
 from cthulhu.clock import now
-from cthulhu.declared import fitting
+from cthulhu.declared import validation
+from cthulhu.declared.desired_state import wished
 from cthulhu.declared.document import Document
-from cthulhu.declared.wishes import wished
-from cthulhu.orchestrator.outlook import outlook
+from cthulhu.orchestrator.pending_changes import pending_changes
 from cthulhu.orchestrator.specs.files import read_document
 from cthulhu.persistence.orchestrator import Declaration
 
@@ -22,16 +22,16 @@ def declared_model(given: Any, model: Model | None = None) -> Model:
     model = model or Model()
     document = Document(given if isinstance(given, dict) else read_document(given))
     row = Declaration("lab", 1, FSID, "", [], now(), "me")
-    then = wished(model.world(), row, document, {}, {})
-    fitting.check(model.world(), then, document, {})
-    row.plan = msgspec.to_builtins(outlook(then))
-    then = wished(model.world(), row, document, {}, {})
+    then = wished(model.snapshot(), row, document, {}, {})
+    validation.check(model.snapshot(), then, document, {})
+    row.plan = msgspec.to_builtins(pending_changes(then))
+    then = wished(model.snapshot(), row, document, {}, {})
     model.cluster, model.services = (
         then.cluster,
         {wish.name: wish.service for wish in then.services},
     )
     for name, host in then.hosts.items():
-        model.hosts[name].wanted = host.wanted
+        model.hosts[name].desired = host.desired
     return model
 
 

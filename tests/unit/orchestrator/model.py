@@ -26,11 +26,17 @@ from cthulhu.orchestrator.reports import (
     HostReport,
     identity_of,
 )
+from cthulhu.orchestrator.snapshot import (
+    AppliedSpec,
+    ClusterSnapshot,
+    HostState,
+    ModuleState,
+    MonState,
+)
 from cthulhu.orchestrator.specs import ServiceSpec
 from cthulhu.orchestrator.steps.step import Fulfilled, Step, Wait
-from cthulhu.orchestrator.world import HostNow, ModuleNow, MonNow, Wish, World
 from cthulhu.osds.safety import SafeToDestroyRow
-from cthulhu.persistence.orchestrator import OsdRemoval, WantedCluster, WantedHost, WantedService
+from cthulhu.persistence.orchestrator import DesiredCluster, DesiredHost, DesiredService, OsdRemoval
 
 FSID = "5c3aa5c4-d5d4-4d0a-b8a0-b2a6f3a5d001"
 GIB = 1 << 30
@@ -40,7 +46,9 @@ class ModelHost:
     """A host, with what runs there."""
 
     def __init__(self, name: str, number: int, disks: int = 1) -> None:
-        self.wanted = WantedHost(name, f"{name}.demo", f"{name}.demo", now(), "me", clusters=[FSID])
+        self.desired = DesiredHost(
+            name, f"{name}.demo", f"{name}.demo", now(), "me", clusters=[FSID]
+        )
         self.address = f"10.88.0.{number}"
         self.online = True
         self.manage = True
@@ -57,8 +65,8 @@ class ModelHost:
             FSID: ClusterAccess("/etc/ceph/ceph.conf", self.mon_host, True, True, self.module)
         }
         return HostReport(
-            hostname=self.wanted.name,
-            fqdn=self.wanted.fqdn,
+            hostname=self.desired.name,
+            fqdn=self.desired.fqdn,
             manage=self.manage,
             address=self.address,
             addresses=(Address("eth0", self.address, "10.88.0.0/24"),),
@@ -88,8 +96,8 @@ class Model:
 
     def __init__(self, hosts: int = 4, disks: int = 1) -> None:
         self.hosts = {f"n{n}": ModelHost(f"n{n}", n, disks) for n in range(1, hosts + 1)}
-        self.cluster = WantedCluster(FSID, mons_made=1)
-        self.services: dict[str, WantedService] = {}
+        self.cluster = DesiredCluster(FSID, mons_made=1)
+        self.services: dict[str, DesiredService] = {}
         self.removals: dict[int, OsdRemoval] = {}
         self.osds: dict[int, dict[str, Any]] = {}
         self.silent_mons: set[str] = set()
@@ -98,9 +106,9 @@ class Model:
         self.safe = True
         self.flags: dict[str, list[str]] = {}
         self.release = "pacific"
-        self.module = ModuleNow("code", "link")
+        self.module = ModuleState("code", "link")
         self.config: dict[tuple[str, str], str] = {}
-        self.troubles: dict[str, str] = {}
+        self.failures: dict[str, str] = {}
         self.done: set[str] = set()
         self.steps: list[Step] = []
         self.waits: list[Wait] = []
@@ -118,13 +126,13 @@ class Model:
 
     def want(self, spec: dict[str, Any]) -> None:
         name = ServiceSpec.from_json(spec).service_name()
-        self.services[name] = WantedService(FSID, name, spec, now(), now(), "me")
+        self.services[name] = DesiredService(FSID, name, spec, now(), now(), "me")
 
     def remove_osd(self, osd_id: int, **how: Any) -> OsdRemoval:
         home = next(h for h in self.hosts.values() if f"osd.{osd_id}" in h.daemons)
         disk = next(d for d in home.disks if d.osd is not None and d.osd.id == osd_id)
         removal = OsdRemoval(
-            FSID, osd_id, self.osds[osd_id]["uuid"], home.wanted.name, disk.path, now(), "me",
+            FSID, osd_id, self.osds[osd_id]["uuid"], home.desired.name, disk.path, now(), "me",
             known_disks=[identity_of(each) for each in home.disks], **how,
         )  # fmt: skip
         self.removals[osd_id] = removal
@@ -135,13 +143,13 @@ class Model:
     def mon_host(self) -> str:
         return ",".join(mon.addresses for mon in self.mons())
 
-    def mons(self) -> list[MonNow]:
+    def mons(self) -> list[MonState]:
         return [
-            MonNow(
+            MonState(
                 daemon.id,
                 daemon.id not in self.silent_mons and host.online,
                 f"[v2:{host.address}:3300,v1:{host.address}:6789]",
-                host.wanted.name,
+                host.desired.name,
                 0 if host.online else self.away_for,
             )
             for host in self.hosts.values()
@@ -181,14 +189,14 @@ class Model:
         running = [each.id for each in daemons if (each.type, each.state) == ("mds", "running")]
         return MdsMap(1, [MdsInfo(name, "up:standby") for name in running])
 
-    def world(self) -> World:
-        return World(
+    def snapshot(self) -> ClusterSnapshot:
+        return ClusterSnapshot(
             fsid=FSID,
             name="ceph",
             cluster=self.cluster,
-            hosts={n: HostNow(h.wanted, h.report(), h.online) for n, h in self.hosts.items()},
+            hosts={n: HostState(h.desired, h.report(), h.online) for n, h in self.hosts.items()},
             services=[
-                Wish(service, ServiceSpec.from_json(service.spec))
+                AppliedSpec(service, ServiceSpec.from_json(service.spec))
                 for _, service in sorted(self.services.items())
             ],
             removals=list(self.removals.values()),
@@ -198,13 +206,13 @@ class Model:
             current=True,
             version="16.2.15",
             safe={n: SafeToDestroyRow([n], self.safe, None) for n in self.removals},
-            missed={
+            not_ok_to_stop={
                 name: "" if self.safe else "unsafe"
                 for h in self.hosts.values()
                 for name in h.daemons
             },
             module=self.module,
-            troubles=self.troubles,
+            failures=self.failures,
             done=frozenset(self.done),
         )
 
@@ -214,7 +222,7 @@ class Model:
         """Headlines of the steps that were done, in order."""
         before = len(self.steps)
         for _ in range(most):
-            steps, self.waits, fulfilled = decide(self.world())
+            steps, self.waits, fulfilled = decide(self.snapshot())
             if not steps and not fulfilled:
                 return [step.plan.headline for step in self.steps[before:]]
             for done in fulfilled:
@@ -230,7 +238,7 @@ class Model:
         if step.note_first is not None:
             self.cluster.note(*step.note_first)
         if why := self.fails(step):
-            self.troubles[step.key] = why
+            self.failures[step.key] = why
             return
         self.done.add(step.key)
         if "noting" in step.plan.note:
@@ -244,17 +252,17 @@ class Model:
 
     def _forget(self, done: Fulfilled) -> None:
         wish = done.wish
-        if isinstance(wish, WantedService):
+        if isinstance(wish, DesiredService):
             del self.services[wish.name]
         elif isinstance(wish, OsdRemoval):
             del self.removals[wish.osd_id]
         elif isinstance(wish, dict):
-            self.cluster.errands.remove(wish)
+            self.cluster.daemon_actions.remove(wish)
         elif wish == "upgrade":
             self.cluster.upgrade = None
         elif isinstance(wish, str):
             self.cluster.note(wish, None)
-        elif wish.leaving:
+        elif wish.deleting:
             del self.hosts[wish.name]
         else:
             wish.stopped = []
@@ -286,7 +294,7 @@ class Model:
         )
 
     def _bootstrap(self, host: ModelHost, _given: dict[str, Any]) -> None:
-        self.born(host.wanted.name)
+        self.born(host.desired.name)
 
     def _revoke_access(self, host: ModelHost, _given: dict[str, Any]) -> None:
         assert host.access
@@ -315,7 +323,7 @@ class Model:
         else:
             assert "destroyed" in self.osds[number]["state"]
         self.osds[number] = {
-            "uuid": given["uuid"], "up": True, "in": True, "state": (), "host": host.wanted.name,
+            "uuid": given["uuid"], "up": True, "in": True, "state": (), "host": host.desired.name,
         }  # fmt: skip
         host.put_disk(
             Device(

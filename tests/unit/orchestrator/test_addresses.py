@@ -14,9 +14,9 @@ BOTH = (Address("eth0", "192.0.2.2", "192.0.2.0/24"), Address("eth1", "fd00::2",
 
 def address(mon: str, addr: str = "", asked: str = "", has: tuple[Address, ...] = BOTH) -> str:
     report = HostReport("n2", address=has[0].address, addresses=has)
-    world = Stub(mons=[Stub(addresses=f"[v2:{mon}:3300/0,v1:{mon}:6789/0]")])
-    host = Stub(report=report, wanted=Stub(addr=addr))
-    return address_of(world, host, Stub(asked=Stub(network=asked)))
+    snapshot = Stub(mons=[Stub(addresses=f"[v2:{mon}:3300/0,v1:{mon}:6789/0]")])
+    host = Stub(report=report, desired=Stub(addr=addr))
+    return address_of(snapshot, host, Stub(asked=Stub(network=asked)))
 
 
 @pytest.mark.parametrize("mon", ["[fd00::1]", "[fd00:1::1]"])

@@ -7,7 +7,7 @@ import pytest
 from cthulhu.errors import Invalid
 from cthulhu.orchestrator.actions.services import checked
 from cthulhu.orchestrator.reconciler import decide
-from cthulhu.orchestrator.world import ModuleNow
+from cthulhu.orchestrator.snapshot import ModuleState
 
 from .model import Model, empty_disk
 from .test_growing import daemons, wanted
@@ -25,7 +25,7 @@ def model() -> Model:
 
 def test_new_options_reach_one_daemon_at_a_time(model: Model) -> None:
     model.want({**WEB, "rgw_frontend_port": 8080})
-    assert len(decide(model.world())[0]) == 1
+    assert len(decide(model.snapshot())[0]) == 1
     assert model.settle() == ["Configuring rgw.web.n1 on n1", "Configuring rgw.web.n2 on n2"]
 
 
@@ -40,7 +40,7 @@ def test_a_daemon_goes_only_when_its_successor_runs(model: Model) -> None:
     model.fails = lambda _: "the port is taken"
     assert model.settle() == ["Creating rgw.web.n3 on n3"]
     assert any("n3: the port is taken" in wait.why for wait in model.waits)
-    model.fails, model.troubles = lambda _: None, {}
+    model.fails, model.failures = lambda _: None, {}
     model.settle()
     assert daemons(model, "rgw") == ["rgw.web.n3"]
 
@@ -69,14 +69,14 @@ def test_a_network_that_a_host_is_not_in_is_named(model: Model) -> None:
 
 
 def test_a_restart_waits_until_ceph_can_do_without_the_daemon(model: Model) -> None:
-    model.cluster.errands = [
+    model.cluster.daemon_actions = [
         {"verb": "restart", "service": "mon", "host": "n1", "daemon": "mon.a", "pid": 1}
     ]
     model.safe = False
     assert model.settle() == []
     model.safe = True
     assert model.settle() == ["Restarting mon.a on n1"]
-    assert model.cluster.errands == []
+    assert model.cluster.daemon_actions == []
 
 
 def test_a_new_disk_that_comes_early_is_kept_for_the_osd_that_is_replaced(model: Model) -> None:
@@ -93,7 +93,7 @@ def test_the_managers_module_comes_before_a_new_manager_and_follows_an_upgrade(
     model.settle()
     model.want({"service_type": "mgr", "placement": {"count": 3}})
     assert [line.split()[0] for line in model.settle()] == ["Putting", "Creating"]
-    model.module = ModuleNow("newer", "link")
+    model.module = ModuleState("newer", "link")
     assert [line.split()[0] for line in model.settle()] == ["Putting"] * 3 + ["Making"]
 
 

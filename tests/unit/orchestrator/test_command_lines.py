@@ -6,8 +6,8 @@ import shlex
 
 import pytest
 
-from calamari_web.ctl import _parser
-from cthulhu.orchestrator.command_lines import lines_for
+from calamari_ctl.main import _parser
+from cthulhu.ctl_commands import lines_for
 from cthulhu.orchestrator.daemon_types import TYPES
 from cthulhu.orchestrator.specs import kind_of_field, read_specs
 

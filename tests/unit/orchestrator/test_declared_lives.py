@@ -7,7 +7,7 @@ import random
 import pytest
 
 from cthulhu.errors import Invalid
-from cthulhu.orchestrator.outlook import outlook, progress
+from cthulhu.orchestrator.pending_changes import pending_changes, progress
 from cthulhu.orchestrator.reconciler import decide
 from tests.fixtures.grown import tutorial
 
@@ -30,15 +30,15 @@ def test_a_hundred_times_whatever_is_lost_on_the_way_the_same_cluster_comes_of_i
 ) -> None:
     for seed in range(100):
         chance, shaken = random.Random(seed), declared_model(TEXT)
-        while steps := decide(shaken.world())[0]:
-            step, noted, death = chance.choice(steps), shaken.cluster.noted, chance.random()
+        while steps := decide(shaken.snapshot())[0]:
+            step, noted, death = chance.choice(steps), shaken.cluster.annotations, chance.random()
             shaken.fails = lambda _, death=death: "before the host began" if death < 0.2 else None
             shaken.do(step)
             if death < 0.4:  # all that cthulhu had not written down yet
-                shaken.cluster.noted, shaken.done, shaken.troubles = noted, set(), {}
+                shaken.cluster.annotations, shaken.done, shaken.failures = noted, set(), {}
             assert len(shaken.mons()) <= 3, seed
         assert shape(shaken) == shape(model), seed
-        assert outlook(shaken.world()) == [], seed
+        assert pending_changes(shaken.snapshot()) == [], seed
 
 
 def test_a_lost_monitor_leaves_the_map_between_the_trial_and_its_successor(model: Model) -> None:
@@ -65,7 +65,7 @@ def test_it_stays_in_the_map_when_no_host_passes_the_trial(model: Model) -> None
 
 def test_a_host_in_maintenance_keeps_its_monitor(model: Model) -> None:
     model.hosts["n3"].online, model.away_for = False, 601
-    model.hosts["n3"].wanted.maintenance = True
+    model.hosts["n3"].desired.maintenance = True
     assert model.settle() == []
 
 
@@ -82,7 +82,7 @@ def test_two_of_five_monitors_are_replaced_one_after_the_other() -> None:
 
 
 def test_an_upgrade_goes_as_planned_and_only_as_far_as_ceph_lets_it(model: Model) -> None:
-    plan = outlook(declared_model(f"{TEXT}ceph_version: 18.2.7", model).world())
+    plan = pending_changes(declared_model(f"{TEXT}ceph_version: 18.2.7", model).snapshot())
     model.safe = False
     done = model.settle()
     assert done == ["Installing Ceph 18.2.7 on n1"]
@@ -109,10 +109,10 @@ def test_all_monitors_are_there_before_any_other_daemon_starts() -> None:
 
 def test_what_waits_for_a_silent_host_is_not_called_done() -> None:
     model = declared_model(TEXT)
-    plan = outlook(model.world())
+    plan = pending_changes(model.snapshot())
     model.hosts["n4"].online = False
     model.settle()
-    told = progress(model.world(), plan, outlook(model.world()))
+    told = progress(model.snapshot(), plan, pending_changes(model.snapshot()))
     assert [step.done for step in told if step.host == "n4"] == [False, False]
     assert all(step.done for step in told if step.host != "n4")
 

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from cthulhu.orchestrator.outlook import outlook
+from cthulhu.orchestrator.pending_changes import pending_changes
 from cthulhu.orchestrator.steps import failure_domain
 
 from .crush_model import CrushModel
@@ -24,7 +24,7 @@ def declare(model: CrushModel, chooseleaf: int | None = None) -> list[str]:
     }
     if chooseleaf is not None:
         document["config"] = {"global": {"osd crush chooseleaf type": chooseleaf}}
-    return [step.headline for step in outlook(declared_model(document, model).world())]
+    return [step.headline for step in pending_changes(declared_model(document, model).snapshot())]
 
 
 @pytest.fixture
@@ -37,7 +37,7 @@ def model() -> CrushModel:
 
 def test_one_host_keeps_replicas_on_different_osds(model: CrushModel) -> None:
     assert model.choose == {"op": "choose_firstn", "num": 0, "type": "osd"}
-    assert (outlook(model.world()), model.waits) == ([], [])
+    assert (pending_changes(model.snapshot()), model.waits) == ([], [])
 
 
 def test_replicas_go_to_different_hosts_once_a_second_host_has_all_its_osds(
@@ -48,7 +48,7 @@ def test_replicas_go_to_different_hosts_once_a_second_host_has_all_its_osds(
     done = [line for line in model.settle() if line.startswith(("Making an OSD", "Placing"))]
     assert (len(done), done[-1]) == (4, ON_HOSTS)
     assert model.choose == {"op": "chooseleaf_firstn", "num": 0, "type": "host"}
-    assert outlook(model.world()) == []
+    assert pending_changes(model.snapshot()) == []
 
 
 def test_a_second_host_without_osds_changes_nothing(model: CrushModel) -> None:
@@ -126,7 +126,7 @@ def test_a_rule_that_an_operator_has_changed_stays(model: CrushModel) -> None:
     model.add_host("n2")
     declare(model)
     model.settle()
-    assert (model.choose["type"], outlook(model.world())) == ("rack", [])
+    assert (model.choose["type"], pending_changes(model.snapshot())) == ("rack", [])
 
 
 def test_the_rule_of_a_cluster_that_was_there_is_never_changed() -> None:

@@ -99,8 +99,8 @@ def test_fewer_are_wanted_and_the_last_ones_go() -> None:
 def test_a_service_that_is_given_up_goes_with_its_daemons() -> None:
     model = wanted(Model().born())
     model.settle()
-    model.services["mds.fs"].leaving = True
-    model.services["osd.all"].leaving = True
+    model.services["mds.fs"].deleting = True
+    model.services["osd.all"].deleting = True
     model.settle()
     assert daemons(model, "mds") == []
     assert model.services.keys() == {"mon", "mgr"}
@@ -118,7 +118,7 @@ def test_whatever_fails_on_the_way_the_same_cluster_comes_of_it(seed: int) -> No
     model.fails = fails
     for _ in range(chance.randint(1, 12)):
         model.settle()
-        model.troubles = {}  # their rest is over
+        model.failures = {}  # their rest is over
         assert len(daemons(model, "mon")) <= 3
     model.fails = lambda _: None
     model.settle()

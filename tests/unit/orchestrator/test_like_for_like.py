@@ -78,14 +78,14 @@ def world_of(disks, *, group=None, layout=LAYOUT, report=None, daemons=(), **how
             FSID, 3, OLD, "n1", "/dev/sdb", now(), "me", known_disks=["old", "fast"], service="osd.a",
             layout=msgspec.to_builtins(layout), **how,
         )  # fmt: skip
-    world = model.world()
-    there = changed(world.hosts["n1"], report=replace(host.report(), **(report or {})))
-    return changed(world, hosts={"n1": there})
+    snapshot = model.snapshot()
+    there = changed(snapshot.hosts["n1"], report=replace(host.report(), **(report or {})))
+    return changed(snapshot, hosts={"n1": there})
 
 
-def next_of(world):
+def next_of(snapshot):
     """The arguments of the removal's next step, or why it waits; None: it is done."""
-    (finding,) = removals.steps(world)
+    (finding,) = removals.steps(snapshot)
     return (
         finding.plan.commands[0][1] if hasattr(finding, "plan") else getattr(finding, "why", None)
     )
@@ -120,15 +120,15 @@ def test_a_new_fast_disk_takes_the_db_and_not_the_data():
 def test_the_second_half_of_a_new_disk_is_for_the_second_replacement():
     half = disk("sdc", "new", OsdPart(NEIGHBOUR, FSID, 4), free=50 * GIB - 4 * 1024**2)
     group = {"data_devices": {"all": True}, "osds_per_device": 2}
-    world = world_of(
+    snapshot = world_of(
         [half],
         group=group,
         layout=OsdLayout(OLD, "lvm", slots=2),
         daemons=[(4, NEIGHBOUR)],
         replace=True,
     )
-    assert (next_of(world)["data"], next_of(world)["slots"]) == ("/dev/sdc", 2)
-    assert list(osds.steps(world)) == []
+    assert (next_of(snapshot)["data"], next_of(snapshot)["slots"]) == ("/dev/sdc", 2)
+    assert list(osds.steps(snapshot)) == []
 
 
 @pytest.mark.parametrize(
@@ -142,22 +142,22 @@ def test_the_second_half_of_a_new_disk_is_for_the_second_replacement():
     ],
 )
 def test_where_the_layout_is_not_known_a_doubt_means_encrypted(layout, group, seen, encrypted):
-    world = world_of(
+    snapshot = world_of(
         [disk("sdc", "new")], group=group, layout=layout, report={"osd_layouts": seen}, replace=True
     )
-    assert next_of(world).get("encrypted", False) is encrypted
+    assert next_of(snapshot).get("encrypted", False) is encrypted
 
 
 def test_the_chosen_disk_and_the_old_one_are_followed_to_their_new_names():
     disks = [disk("sdb", "spare"), disk("sdc", "old", old()), disk("sdd", "new"), fast(old("db"))]
-    world = world_of(disks, replace=True, new_disk="/dev/sdb", new_identity="new")
-    assert next_of(world)["data"] == "/dev/sdd"
-    assert old_disk(world, world.removals[0]) == "/dev/sdc"
+    snapshot = world_of(disks, replace=True, new_disk="/dev/sdb", new_identity="new")
+    assert next_of(snapshot)["data"] == "/dev/sdd"
+    assert old_disk(snapshot, snapshot.removals[0]) == "/dev/sdc"
 
 
 def test_a_pulled_disk_s_name_is_not_told_when_it_is_another_osd_s_now():
-    world = world_of([disk("sdb", "used", OsdPart(NEIGHBOUR, FSID, 4))], replace=True)
-    assert old_disk(world, world.removals[0]) == ""
+    snapshot = world_of([disk("sdb", "used", OsdPart(NEIGHBOUR, FSID, 4))], replace=True)
+    assert old_disk(snapshot, snapshot.removals[0]) == ""
 
 
 def test_zap_wipes_the_db_and_then_the_data_by_uuid_and_identity():
@@ -179,12 +179,12 @@ def test_zap_does_not_end_while_it_is_not_known_what_the_disks_hold():
 
 def test_the_db_disk_of_another_cluster_s_osd_with_the_same_number_is_not_shared():
     theirs = disk("nvme0n1", "theirs", OsdPart("theirs", OTHER, 4, "db"), ssd=True, free=90 * GIB)
-    world = world_of(
+    snapshot = world_of(
         [disk("sdb", "new"), theirs, disk("nvme1n1", "ours", ssd=True)], daemons=[(4, NEIGHBOUR)]
     )
     spec = {"data_devices": {"paths": ["/dev/sdb"]}, "db_devices": {"paths": ["/dev/nvme1n1"]}}
     group = ServiceSpec.from_json(
         {"service_type": "osd", "service_id": "a", "placement": {"hosts": ["n1"]}, **spec}
     )
-    (new,) = osds.choice_on(world, group, world.hosts["n1"]).osds
+    (new,) = osds.choice_on(snapshot, group, snapshot.hosts["n1"]).osds
     assert new.db == "/dev/nvme1n1"

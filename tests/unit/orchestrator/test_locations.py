@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from cthulhu.orchestrator.outlook import outlook
+from cthulhu.orchestrator.pending_changes import pending_changes
 from cthulhu.orchestrator.steps import locations
 
 from .crush_model import CrushModel
@@ -15,7 +15,7 @@ def declare(model: CrushModel, **given: dict[str, str]) -> list[str]:
     """Returns the plan."""
     hosts = [{"hostname": name, "location": given.get(name, {})} for name in model.hosts]
     declared_model({"hosts": hosts, "osds": [{"data_devices": {"all": True}}]}, model)
-    return [step.headline for step in outlook(model.world())]
+    return [step.headline for step in pending_changes(model.snapshot())]
 
 
 @pytest.fixture
@@ -32,7 +32,7 @@ def test_a_host_with_osds_is_moved_as_the_plan_says(model: CrushModel) -> None:
     assert plan == ["Move n3 to rack=r2 zone=a in the CRUSH map"]
     assert model.settle() == ["Moving n3 to rack=r2 zone=a in the CRUSH map"]
     assert (model.path("n3"), model.path("n4")) == (["r2", "a", "default"], ["default"])
-    assert outlook(model.world()) == []
+    assert pending_changes(model.snapshot()) == []
 
 
 def test_a_rack_moves_when_all_its_hosts_are_given_a_zone(model: CrushModel) -> None:
@@ -87,8 +87,8 @@ def test_a_bucket_that_an_operator_moved_stays_until_the_location_is_given_again
     model: CrushModel,
 ) -> None:
     model.move("n1", rack="r9", root="default")
-    assert (model.settle(), outlook(model.world())) == ([], [])
-    assert [host.name for host in locations.misplaced(model.world())] == ["n1"]
+    assert (model.settle(), pending_changes(model.snapshot())) == ([], [])
+    assert [host.name for host in locations.misplaced(model.snapshot())] == ["n1"]
     declare(model, n1={"rack": "r1"})
     assert model.settle() == ["Moving n1 to rack=r1 in the CRUSH map"]
 
@@ -103,8 +103,10 @@ def test_stretch_mode_begins_once_hosts_with_osds_are_in_their_sites() -> None:
         "mon": {"count": 5, "spread": "zone", "arbiter": "c"},
         "osds": osds,
     }
-    noted = model.cluster.noted
-    declared_model(stretched, model).cluster.noted = noted  # as an earlier release has applied it
+    noted = model.cluster.annotations
+    declared_model(
+        stretched, model
+    ).cluster.annotations = noted  # as an earlier release has applied it
     assert model.settle() == []
     assert "n1 is in zone=a in the CRUSH map: apply the document again" in model.waits[0].why
     declared_model(stretched, model)

@@ -24,8 +24,8 @@ class SlowOsds(Model):
 
 def enter(model: Model, name: str = "n4") -> ModelHost:
     host = model.hosts[name]
-    host.wanted.maintenance = True
-    host.wanted.stopped = [[FSID, daemon] for daemon in host.daemons]
+    host.desired.maintenance = True
+    host.desired.stopped = [[FSID, daemon] for daemon in host.daemons]
     return host
 
 
@@ -46,7 +46,7 @@ def returning(model: Model) -> Model:
     """The maintenance of n4 has ended; its OSD runs, and is not up."""
     host = enter(model)
     model.settle()
-    host.wanted.maintenance = False
+    host.desired.maintenance = False
     model.settle()
     return model
 
@@ -70,7 +70,7 @@ def test_the_flag_stays_until_the_osd_is_up(returning: Model) -> None:
     assert f"noout on host n4 stays until osd.{osd_of(returning)} is up" in wait.why
     returning.osds[osd_of(returning)]["up"] = True
     returning.settle()
-    assert (returning.flags, returning.hosts["n4"].wanted.stopped) == ({"n4": []}, [])
+    assert (returning.flags, returning.hosts["n4"].desired.stopped) == ({"n4": []}, [])
 
 
 def test_a_daemon_that_somebody_stops_meanwhile_is_not_started_again(returning: Model) -> None:
@@ -79,40 +79,40 @@ def test_a_daemon_that_somebody_stops_meanwhile_is_not_started_again(returning: 
     assert returning.settle() == []
     returning.osds[osd_of(returning)]["in"] = False
     returning.settle()
-    assert not [name for name in returning.cluster.noted if name.startswith("maintenance")]
-    assert host.wanted.stopped == []
+    assert not [name for name in returning.cluster.annotations if name.startswith("maintenance")]
+    assert host.desired.stopped == []
 
 
 def test_a_map_from_before_the_osd_stopped_does_not_end_it(model: Model) -> None:
     host = enter(model)
     model.settle()
-    host.wanted.maintenance, model.osds[osd_of(model)]["up"] = False, True
-    assert not [step for step in decide(model.world())[0] if step.flag]
+    host.desired.maintenance, model.osds[osd_of(model)]["up"] = False, True
+    assert not [step for step in decide(model.snapshot())[0] if step.flag]
 
 
 def test_an_osd_that_is_marked_out_is_not_waited_for(returning: Model) -> None:
     returning.osds[osd_of(returning)]["in"] = False
     returning.settle()
-    assert (returning.flags, returning.hosts["n4"].wanted.stopped) == ({"n4": []}, [])
+    assert (returning.flags, returning.hosts["n4"].desired.stopped) == ({"n4": []}, [])
 
 
 def test_nor_is_it_once_somebody_has_unset_the_flag(model: Model) -> None:
     host = enter(model)
     model.settle()
-    host.wanted.maintenance = False
+    host.desired.maintenance = False
     model.fails = lambda step: "no disk" if "osd." in step.key else None
     model.settle()
-    assert host.wanted.stopped
+    assert host.desired.stopped
     model.flags = {}
     model.settle()
-    assert (model.flags, host.wanted.stopped) == ({}, [])
+    assert (model.flags, host.desired.stopped) == ({}, [])
 
 
 def test_an_osd_outside_of_its_hosts_bucket_gets_a_flag_of_its_own(model: Model) -> None:
     number = osd_of(model)
     model.osds[number]["host"] = "n4-ssd"
     enter(model)
-    assert [step.flag.id for step in decide(model.world())[0]] == [f"noout.osd.{number}"]
+    assert [step.flag.id for step in decide(model.snapshot())[0]] == [f"noout.osd.{number}"]
 
 
 def test_that_flag_goes_although_the_osd_has_returned_to_the_bucket(model: Model) -> None:
@@ -120,26 +120,26 @@ def test_that_flag_goes_although_the_osd_has_returned_to_the_bucket(model: Model
     osd |= {"host": "n4-ssd", "state": ("noout",)}
     host = enter(model)
     model.settle()
-    host.wanted.maintenance = False
+    host.desired.maintenance = False
     model.settle()
     osd |= {"host": "n4", "up": True}
-    (step,) = decide(model.world())[0]
+    (step,) = decide(model.snapshot())[0]
     assert step.plan.headline.startswith(f"Unsetting noout on osd {number}")
 
 
 def test_what_another_cluster_waits_for_is_left_to_that_one(model: Model) -> None:
-    model.hosts["n4"].wanted.stopped = [["another fsid", "osd.0"]]
-    assert decide(model.world()) == ([], [], [])
+    model.hosts["n4"].desired.stopped = [["another fsid", "osd.0"]]
+    assert decide(model.snapshot()) == ([], [], [])
 
 
 def test_a_flag_that_was_set_before_stays_afterwards(model: Model) -> None:
     model.flags["n4"] = ["noout"]
-    world = model.world()
-    for key in flags_to_keep(world, world.hosts["n4"], list(model.hosts["n4"].daemons)):
+    snapshot = model.snapshot()
+    for key in flags_to_keep(snapshot, snapshot.hosts["n4"], list(model.hosts["n4"].daemons)):
         model.cluster.note(key, "kept")
     host = enter(model)
     model.settle()
-    host.wanted.maintenance = False
+    host.desired.maintenance = False
     model.settle()
-    assert (model.flags, host.wanted.stopped) == ({"n4": ["noout"]}, [])
-    assert not [key for key in model.cluster.noted if key.startswith("maintenance")]
+    assert (model.flags, host.desired.stopped) == ({"n4": ["noout"]}, [])
+    assert not [key for key in model.cluster.annotations if key.startswith("maintenance")]

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import pytest
 
+from cthulhu.orchestrator.snapshot import MonState
 from cthulhu.orchestrator.steps.conf import leads_to
-from cthulhu.orchestrator.world import MonNow
 
 MONS = [
-    MonNow("a", True, "[v2:10.0.0.1:3300,v1:10.0.0.1:6789]"),
-    MonNow("b", True, "[v2:[fd00::2]:3300,v1:[fd00::2]:6789]"),
+    MonState("a", True, "[v2:10.0.0.1:3300,v1:10.0.0.1:6789]"),
+    MonState("b", True, "[v2:[fd00::2]:3300,v1:[fd00::2]:6789]"),
 ]
 
 

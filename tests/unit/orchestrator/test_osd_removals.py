@@ -19,7 +19,7 @@ def test_an_osd_is_emptied_first() -> None:
     model.safe = False
     removal = model.remove_osd(1)
     assert model.settle() == ["Marking ceph-osd.1 out"]
-    assert phase_of(model.world(), removal) == "draining"
+    assert phase_of(model.snapshot(), removal) == "draining"
     assert model.osds[1]["up"]
 
 
@@ -27,7 +27,7 @@ def test_one_that_goes_for_good_leaves_nothing_and_its_disk_stays_empty() -> Non
     model = grown()
     removal = model.remove_osd(1, zap=True)
     host = model.hosts[removal.host]
-    host.wanted.kept_empty = [removal.disk]
+    host.desired.kept_empty = [removal.disk]
     model.settle()
     assert model.removals == {}
     assert 1 not in model.osds
@@ -40,12 +40,12 @@ def test_a_disk_is_replaced_and_the_osd_keeps_its_id() -> None:
     removal = model.remove_osd(2, replace=True)
     host = model.hosts[removal.host]
     model.settle()
-    assert phase_of(model.world(), removal) == "waiting_for_disk"
+    assert phase_of(model.snapshot(), removal) == "waiting_for_disk"
     assert model.osds[2]["state"] == ("destroyed",)
     host.disks = [empty_disk("/dev/sdx")]
     model.settle()
     assert model.removals == {}
-    assert model.osds[2]["host"] == host.wanted.name
+    assert model.osds[2]["host"] == host.desired.name
     assert (model.osds[2]["up"], model.osds[2]["in"]) == (True, True)
     assert daemons(model, "osd") == ["osd.0", "osd.1", "osd.2", "osd.3"]
 
@@ -58,7 +58,7 @@ def test_the_new_osd_is_left_alone_while_the_map_still_shows_the_old_one_destroy
     model.osd_map = lambda: outdated
     model.hosts[removal.host].disks = [empty_disk("/dev/sdx")]
     assert model.settle() == [f"Making osd.2 of /dev/sdx on {removal.host}"]
-    assert phase_of(model.world(), removal) == "creating"
+    assert phase_of(model.snapshot(), removal) == "creating"
     del model.osd_map
     model.settle()
     assert model.removals == {}
@@ -72,7 +72,7 @@ def test_a_failed_preparation_does_not_lose_the_id() -> None:
     model.fails = lambda step: "the disk is broken" if "osd " in step.key else None
     model.settle()
     assert any("the disk is broken" in wait.why for wait in model.waits)
-    model.fails, model.troubles = lambda _: None, {}
+    model.fails, model.failures = lambda _: None, {}
     model.settle()
     assert model.osds[2]["up"]
 
@@ -96,22 +96,22 @@ def test_a_host_is_put_to_rest_and_comes_back() -> None:
     model = grown()
     host = model.hosts["n1"]
     names = sorted(host.daemons)
-    host.wanted.maintenance = True
-    host.wanted.stopped = [["5c3aa5c4-d5d4-4d0a-b8a0-b2a6f3a5d001", name] for name in names]
+    host.desired.maintenance = True
+    host.desired.stopped = [["5c3aa5c4-d5d4-4d0a-b8a0-b2a6f3a5d001", name] for name in names]
     done = model.settle()
     assert done[-1] == "Stopping mon.a on n1"
     assert {daemon.state for daemon in host.daemons.values()} == {"stopped"}
-    host.wanted.maintenance = False
+    host.desired.maintenance = False
     assert model.settle()[0] == "Starting mon.a on n1"
     assert model.flags == {"n1": []}
     assert {daemon.state for daemon in host.daemons.values()} == {"running"}
-    assert host.wanted.stopped == []
+    assert host.desired.stopped == []
 
 
 def test_a_dead_host_is_forgotten_with_all_it_had() -> None:
     model = grown()
     host = model.hosts["n3"]
-    host.online, host.wanted.leaving = False, True
+    host.online, host.desired.deleting = False, True
     for name in list(host.daemons):
         if name.startswith("osd."):
             model.osds[int(name[4:])]["up"] = False

@@ -32,10 +32,10 @@ def test_one_new_disk_among_ten_thousand_is_found_within_the_time_of_a_glance() 
             )
             host.daemons[f"osd.{osd_id}"] = model._daemon("osd", str(osd_id), "osd.all")
     wanted(model)
-    assert decide(model.world())[0] == []
+    assert decide(model.snapshot())[0] == []
     model.hosts["n321"].disks.append(empty_disk("/dev/sdx"))
-    world = model.world()
+    snapshot = model.snapshot()
     began = time.process_time()
-    (step,), _, _ = decide(world)
+    (step,), _, _ = decide(snapshot)
     assert time.process_time() - began < 2
     assert step.plan.headline == "Making an OSD of /dev/sdx on n321"

@@ -12,7 +12,7 @@ from .upgrading import Upgrading
 def just_restarted(name: str) -> Upgrading:
     model = Upgrading().begin()
     model.settle_until(f"Restarting {name}")
-    (step,) = decide(model.world())[0]
+    (step,) = decide(model.snapshot())[0]
     model.do(step)
     return model
 

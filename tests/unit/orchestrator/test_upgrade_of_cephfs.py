@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from cthulhu.orchestrator.outlook import outlook
+from cthulhu.orchestrator.pending_changes import pending_changes
 from cthulhu.orchestrator.reconciler import decide
 
 from .upgrading import Upgrading
@@ -22,7 +22,7 @@ def of_cephfs(headlines: list[str]) -> list[str]:
 
 
 def test_one_rank_is_left_then_the_standbys_restart_then_the_active_one(model: Upgrading) -> None:
-    plan = [row.headline for row in outlook(model.world())]
+    plan = [row.headline for row in pending_changes(model.snapshot())]
     done = of_cephfs(model.settle())
     assert done == [
         "Setting allow_standby_replay of home to false",
@@ -36,7 +36,7 @@ def test_one_rank_is_left_then_the_standbys_restart_then_the_active_one(model: U
     ]
     assert [line.split()[1][:4] for line in of_cephfs(plan)] == [it.split()[1][:4] for it in done]
     assert (model.max_mds, model.standby_replay, model.cluster.upgrade) == (2, True, None)
-    assert not [key for key in model.cluster.noted if key.startswith("before")]
+    assert not [key for key in model.cluster.annotations if key.startswith("before")]
 
 
 def test_none_restarts_while_a_rank_is_still_stopping(model: Upgrading) -> None:
@@ -51,7 +51,7 @@ def test_the_settings_come_back_though_the_end_of_no_step_was_recorded(model: Up
     """As when cthulhu is killed each time that Ceph has taken a setting."""
     model.settle_until("Setting allow_standby_replay")
     for _ in range(2):
-        (step,) = decide(model.world())[0]
+        (step,) = decide(model.snapshot())[0]
         step.plan.note.pop("noting", None)
         model.do(step)
         model.done.clear()
@@ -83,7 +83,7 @@ def test_a_value_that_an_operator_has_set_since_stays(model: Upgrading) -> None:
     model.settle_until("Restarting mds")
     model.cluster.upgrade, model.max_mds = None, 3
     assert model.settle() == ["Restoring allow_standby_replay of home to true"]
-    assert not [key for key in model.cluster.noted if key.startswith("before")]
+    assert not [key for key in model.cluster.annotations if key.startswith("before")]
 
 
 def test_a_file_system_that_is_down_stays_down(model: Upgrading) -> None:

@@ -61,31 +61,31 @@ def test_filestore_may_go_to_17_when_it_is_known_to_have_rocksdb(model: Upgradin
     model.stores[1] = "filestore"
     for store in (None, "leveldb"):
         model.change("osd.1", kv_store=store)
-        assert "FileStore of osd.1" in unmet(model.world(), "17.2.9")[0]
+        assert "FileStore of osd.1" in unmet(model.snapshot(), "17.2.9")[0]
     model.change("osd.1", kv_store="rocksdb")
-    assert unmet(model.world(), "17.2.9") == []
+    assert unmet(model.snapshot(), "17.2.9") == []
 
 
 def test_an_update_within_a_release_has_none_of_them(model: Upgrading) -> None:
     for fault, _ in FAULTS[:-1]:
         fault(model)
-    assert unmet(model.world(), "16.2.16") == []
+    assert unmet(model.snapshot(), "16.2.16") == []
 
 
 def test_a_destroyed_osd_is_not_in_the_way(model: Upgrading) -> None:
     model.stores[1], model.osds[1]["state"] = "filestore", ("destroyed",)
-    assert unmet(model.world(), "18.2.7") == []
+    assert unmet(model.snapshot(), "18.2.7") == []
 
 
 def test_maps_that_no_monitor_confirms_prove_nothing(model: Upgrading) -> None:
-    (why,) = unmet(dataclasses.replace(model.world(), current=False), "18.2.7")
+    (why,) = unmet(dataclasses.replace(model.snapshot(), current=False), "18.2.7")
     assert "not known" in why
 
 
 def test_the_repaired_cephx_of_19_needs_that_of_20(model: Upgrading) -> None:
     model.release = "squid"
     model.run("19.2.5")
-    assert unmet(model.world(), "20.2.3") == []
+    assert unmet(model.snapshot(), "20.2.3") == []
     model.run("19.2.6")
-    assert "ask for 20.2.4" in unmet(model.world(), "20.2.3")[0]
-    assert unmet(model.world(), "20.2.4") == []
+    assert "ask for 20.2.4" in unmet(model.snapshot(), "20.2.3")[0]
+    assert unmet(model.snapshot(), "20.2.4") == []

@@ -61,8 +61,8 @@ class Upgrading(Model):
         """Up to the step that begins so, which fails before it has had any effect."""
         self.fails = lambda step: "not yet" if step.plan.headline.startswith(headline) else None
         self.settle()
-        assert self.troubles
-        self.fails, self.troubles = lambda _: None, {}
+        assert self.failures
+        self.fails, self.failures = lambda _: None, {}
 
     def why(self) -> str:
         return "; ".join(wait.why for wait in self.waits if wait.about == "upgrade")

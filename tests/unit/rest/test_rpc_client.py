@@ -11,7 +11,7 @@ import msgspec
 import pytest
 
 from cthulhu.rpc.client import LostRemote, RpcClient, RpcError, Sender
-from cthulhu.rpc.wire import StreamMessage
+from cthulhu.wire import StreamMessage
 from tests.api.fake_cthulhu import FakeCthulhu
 
 

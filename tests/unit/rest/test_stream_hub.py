@@ -14,7 +14,7 @@ import pytest
 from calamari_rest import stream
 from calamari_rest.stream import StreamHub, Subscription, TooManyStreams
 from cthulhu.rpc.client import LostRemote
-from cthulhu.rpc.wire import StreamMessage
+from cthulhu.wire import StreamMessage
 
 
 class ToldClient:

@@ -11,7 +11,7 @@ from calamari_rest.roles import GrantedRole, Role
 from calamari_rest.scopes import Right, Scope
 from calamari_rest.stream import StreamHub, frame
 from calamari_rest.stream_rights import shown_to
-from cthulhu.rpc.wire import StreamMessage
+from cthulhu.wire import StreamMessage
 
 KINDS = ("event", "request", "output", "contact", "status", "server", "key", "log", "something_new")
 NEW_MAP = {

@@ -14,7 +14,7 @@ from django.views import View
 
 from calamari_rest.remote import rpc
 from cthulhu.rpc.client import LostRemote, RpcError
-from cthulhu.rpc.wire import MasterStatus
+from cthulhu.wire import MasterStatus
 
 from .needs import MINION_PACKAGES
 

@@ -2,21 +2,16 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 import msgspec
 
 from ...clock import iso, now
 from ...errors import Conflict, Invalid
 from ...formats import Time
+from ..engine import Engine
+from ..snapshot import ClusterSnapshot
 from ..sources import Offer
 from ..versions import numbers, running
-from ..watched import with_watched
-from ..world import World
 from .upgrades import check_version
-
-if TYPE_CHECKING:
-    from ...manager import Manager
 
 
 class CephVersionRow(msgspec.Struct):
@@ -58,13 +53,15 @@ class CephVersionsRow(msgspec.Struct):
     hosts: list[HostSourcesRow]
 
 
-def row_of(manager: Manager, fsid: str) -> CephVersionsRow:
+def row_of(engine: Engine, fsid: str) -> CephVersionsRow:
     """Asks the hosts, which takes seconds. Those that only report are not known."""
-    seen = with_watched(manager.orchestrator.look(fsid), manager.servers)
-    offers = manager.sources.offers(seen.hosts.values())
-    world = manager.orchestrator.look(fsid)
+    seen = engine.full_snapshot(fsid)
+    offers = engine.sources.offers(seen.hosts.values())
+    snapshot = engine.snapshot(fsid)
     found = {version for offer in offers.values() for version in offer.versions or ()}
-    rows = [_version(manager, world, it, offers) for it in sorted(found, key=numbers, reverse=True)]
+    rows = [
+        _version(engine, snapshot, it, offers) for it in sorted(found, key=numbers, reverse=True)
+    ]
     return CephVersionsRow(
         running(seen)[::-1],
         [row.version for row in rows if row.newer and row.offered and row.allowed],
@@ -74,17 +71,17 @@ def row_of(manager: Manager, fsid: str) -> CephVersionsRow:
 
 
 def _version(
-    manager: Manager, world: World, version: str, offers: dict[str, Offer]
+    engine: Engine, snapshot: ClusterSnapshot, version: str, offers: dict[str, Offer]
 ) -> CephVersionRow:
     known = {name: offer.versions for name, offer in offers.items() if offer.versions is not None}
     missing = sorted(name for name, versions in known.items() if version not in versions)
     offered = None if not missing and len(known) < len(offers) else not missing
     try:
-        check_version(manager, world, version)
+        check_version(engine, snapshot, version)
         why = ""
     except (Invalid, Conflict) as error:
         why = error.detail
-    newer = any(numbers(each) < numbers(version) for each in running(world))
+    newer = any(numbers(each) < numbers(version) for each in running(snapshot))
     return CephVersionRow(version, newer, offered, missing, not why, why)
 
 

@@ -2,25 +2,21 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from ...cluster.sync_objects import SyncType
 from ...errors import Conflict, Invalid
-from ...resource import Caller
+from ...requests.caller import Caller
 from ..drives.devices import Device, OsdPart
+from ..engine import Engine
+from ..snapshot import HostState
 from ..steps.step import on_host
-from ..world import HostNow
-
-if TYPE_CHECKING:
-    from ...manager import Manager
 
 
 class OsdMaps:
     """The OSDs of all clusters: a disk may hold one of any."""
 
-    def __init__(self, manager: Manager) -> None:
+    def __init__(self, engine: Engine) -> None:
         self.clusters: dict[str, set[str] | None] = {}
-        for cluster in manager.clusters():
+        for cluster in engine.monitors.all():
             held = cluster.view.sync_objects.peek(SyncType.OSD_MAP)
             uuids = {osd.uuid for osd in held.data.osds if not osd.destroyed} if held else None
             self.clusters[cluster.fsid] = uuids
@@ -32,7 +28,7 @@ class OsdMaps:
         return None if self.clusters.get(part.fsid) is None else False
 
 
-def disk_of(host: HostNow, path: str, identity: str | None = None) -> Device:
+def disk_of(host: HostState, path: str, identity: str | None = None) -> Device:
     """The disk, partition or logical volume. `identity` is the one that the caller has seen there.
 
     Raises Invalid, Conflict.
@@ -50,7 +46,7 @@ def disk_of(host: HostNow, path: str, identity: str | None = None) -> Device:
 
 
 def wipe(
-    manager: Manager, fsid: str, host: HostNow, disk: Device, uuid: str | None, caller: Caller
+    engine: Engine, fsid: str, host: HostState, disk: Device, uuid: str | None, caller: Caller
 ) -> str:
     """Wipe the OSDs on a disk, or the one with `uuid`; returns the request. The host refuses all else
     that is there. Raises Invalid, Conflict."""
@@ -58,14 +54,14 @@ def wipe(
     if uuid is not None and not parts:
         raise Invalid(f"{disk.path} on {host.name} holds nothing of the OSD {uuid}", field="uuid")
     # The host asks the monitors too, but only those of clusters that it has a key for
-    maps = OsdMaps(manager)
+    maps = OsdMaps(engine)
     for part in parts:
         if maps.have(part) or (maps.have(part) is None and part.fsid in maps.clusters):
             name = f"osd.{part.id}" if part.id is not None else f"the OSD {part.uuid}"
             whose = "" if part.fsid in ("", fsid) else f" of cluster {part.fsid}"
             raise Conflict(f"{disk.path} holds {name}{whose}: remove that OSD first", field="disk")
     step = on_host(
-        manager.orchestrator.look(fsid),
+        engine.snapshot(fsid),
         host,
         "zap",
         {"path": disk.path, "identity": disk.identity, **({"uuid": uuid} if uuid else {})},
@@ -74,7 +70,7 @@ def wipe(
         about=id_of(host.name, disk.path),
         resource="disk",
     )
-    return manager.requests.submit(fsid, step.plan, caller)
+    return engine.requests.submit(fsid, step.plan, caller)
 
 
 def id_of(host: str, path: str) -> str:

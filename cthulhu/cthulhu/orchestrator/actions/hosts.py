@@ -3,27 +3,25 @@
 from __future__ import annotations
 
 from contextlib import ExitStack
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from gevent.lock import Semaphore
 
 from ...clock import now
+from ...cluster.server_state import ServerState
 from ...errors import Conflict, GatewayError, GatewayUnavailable, Invalid, NoReply
 from ...osds.safety import ok_to_stop
-from ...persistence.orchestrator import WantedHost
+from ...persistence.orchestrator import DesiredHost
 from ...remote.jobs import FunctionMissing, JobFailed, NoAnswer
-from ...resource import Caller
+from ...requests.caller import Caller
+from ..engine import Engine
 from ..reports import DaemonReport
+from ..snapshot import NO_SCHEDULE
 from ..steps import locations
-from ..steps.leaving import osds_on
+from ..steps.host_removal import osds_on
 from ..steps.maintenance import ACTIVE, flags_to_keep
 from ..steps.monitors import quorum_without
-from ..world import NO_SCHEDULE
 from . import osds
-
-if TYPE_CHECKING:
-    from ...cluster.server_state import ServerState
-    from ...manager import Manager
 
 REPORT_TIMEOUT = 15.0
 _ONE_AT_A_TIME = Semaphore()
@@ -51,41 +49,41 @@ class NotControllable(Conflict):
     code, title = "not_controllable", "Calamari cannot stop a daemon of this host"
 
 
-def add(manager: Manager, attributes: dict[str, Any], caller: Caller) -> WantedHost:
+def add(engine: Engine, attributes: dict[str, Any], caller: Caller) -> DesiredHost:
     """Raises Invalid, Conflict, NotManaged, NotAdmitted, NotFound (the cluster)."""
     name = str(attributes["name"])
-    server = _server(manager, name)
-    known = manager.hosts.peek(server.hostname)
-    fsid = _cluster(manager, attributes)
+    server = _server(engine, name)
+    known = engine.hosts.peek(server.hostname)
+    fsid = _cluster(engine, attributes)
     if known is not None and (fsid is None or fsid in known.clusters):
         raise Conflict(f"{known.name} is there already", field="name")
-    host = newcomer(manager, name, caller)
-    host.leaving = False
+    host = newcomer(engine, name, caller)
+    host.deleting = False
     if fsid is not None:
         host.clusters = [*host.clusters, fsid]
-    return update(manager, host, attributes)
+    return update(engine, host, attributes)
 
 
-def newcomer(manager: Manager, name: str, caller: Caller) -> WantedHost:
+def newcomer(engine: Engine, name: str, caller: Caller) -> DesiredHost:
     """A host that could be added; nothing is written down. Raises as `add`."""
-    server = _server(manager, name)
+    server = _server(engine, name)
     assert server.minion_id is not None
-    if not is_managed(manager, server.minion_id):
+    if not is_managed(engine, server.minion_id):
         raise NotManaged(f"{server.fqdn}: {MANAGE}", field="name")
-    known = manager.hosts.peek(server.hostname)
+    known = engine.hosts.peek(server.hostname)
     if known is not None and known.minion_id != server.minion_id:
         raise Conflict(
             f"{known.fqdn} is called {known.name} already: rename one of them", field="name"
         )
-    return known or WantedHost(server.hostname, server.fqdn, server.minion_id, now(), caller.user)
+    return known or DesiredHost(server.hostname, server.fqdn, server.minion_id, now(), caller.user)
 
 
-def is_managed(manager: Manager, minion_id: str) -> bool:
+def is_managed(engine: Engine, minion_id: str) -> bool:
     """One that has just been admitted, or whose setting has just been made, has not told yet."""
-    report = manager.hosts.report(minion_id)
+    report = engine.hosts.report(minion_id)
     if report is None or not report.manage:
         try:
-            report = manager.hosts.ask(minion_id, REPORT_TIMEOUT)
+            report = engine.hosts.ask(minion_id, REPORT_TIMEOUT)
         except FunctionMissing:
             return False
         except (NoAnswer, JobFailed, GatewayError, GatewayUnavailable) as error:
@@ -93,9 +91,9 @@ def is_managed(manager: Manager, minion_id: str) -> bool:
     return report is not None and report.manage
 
 
-def update(manager: Manager, host: WantedHost, attributes: dict[str, Any]) -> WantedHost:
+def update(engine: Engine, host: DesiredHost, attributes: dict[str, Any]) -> DesiredHost:
     """A new location also moves its CRUSH bucket. Forms send the old one back: that moves nothing."""
-    engine, former = manager.orchestrator, host.location
+    former = host.location
     _take(host, attributes)
     engine.save_host(host)
     for fsid in host.clusters if host.location != former else ():
@@ -105,7 +103,7 @@ def update(manager: Manager, host: WantedHost, attributes: dict[str, Any]) -> Wa
     return host
 
 
-def _take(host: WantedHost, attributes: dict[str, Any]) -> None:
+def _take(host: DesiredHost, attributes: dict[str, Any]) -> None:
     if "addr" in attributes:
         host.addr = str(attributes["addr"])
     if "labels" in attributes:
@@ -114,9 +112,9 @@ def _take(host: WantedHost, attributes: dict[str, Any]) -> None:
         host.location = {str(kind): str(name) for kind, name in attributes["location"].items()}
 
 
-def _server(manager: Manager, name: str) -> ServerState:
+def _server(engine: Engine, name: str) -> ServerState:
     """The server of that host name, FQDN or minion id. Says what is missing when there is none."""
-    servers = [server for server in manager.servers.servers() if server.minion_id is not None]
+    servers = [server for server in engine.hosts.servers.servers() if server.minion_id is not None]
     found = [server for server in servers if name in (server.fqdn, server.minion_id)]
     found = found or [server for server in servers if server.hostname == name]
     if len(found) == 1:
@@ -125,7 +123,7 @@ def _server(manager: Manager, name: str) -> ServerState:
         names = ", ".join(server.fqdn for server in found)
         raise Invalid(f"Several hosts are called {name}: say which ({names})", field="name")
     try:
-        known = manager.gateway.keys()
+        known = engine.hosts.gateway.keys()
     except (GatewayError, GatewayUnavailable):
         known = []
     for key in known:
@@ -145,71 +143,71 @@ def _server(manager: Manager, name: str) -> ServerState:
     )
 
 
-def _cluster(manager: Manager, attributes: dict[str, Any]) -> str | None:
+def _cluster(engine: Engine, attributes: dict[str, Any]) -> str | None:
     """The cluster that gets the host; without a word the only one that there is. None: none yet."""
     if "cluster" in attributes:
         wanted = attributes["cluster"]
-        return None if wanted is None else manager.cluster(str(wanted)).fsid
-    clusters = [cluster.fsid for cluster in manager.orchestrator.clusters()]
-    known = clusters or [cluster.fsid for cluster in manager.clusters()]
+        return None if wanted is None else engine.cluster_of(str(wanted)).fsid
+    clusters = [cluster.fsid for cluster in engine.clusters()]
+    known = clusters or [cluster.fsid for cluster in engine.monitors.all()]
     return known[0] if len(known) == 1 else None
 
 
-def drain(manager: Manager, host: WantedHost, caller: Caller) -> None:
+def drain(engine: Engine, host: DesiredHost, caller: Caller) -> None:
     """No new daemons, those that can run elsewhere go there, and its OSDs are emptied and removed."""
     host.labels = sorted({*host.labels, NO_SCHEDULE})
-    manager.orchestrator.save_host(host)
-    empty_osds(manager, host, caller)
+    engine.save_host(host)
+    empty_osds(engine, host, caller)
 
 
-def empty_osds(manager: Manager, host: WantedHost, caller: Caller) -> None:
+def empty_osds(engine: Engine, host: DesiredHost, caller: Caller) -> None:
     for fsid in host.clusters:
-        world = manager.orchestrator.look(fsid)
-        going = {removal.osd_id for removal in world.removals}
-        for osd_id in osds_on(world, host.name):
+        snapshot = engine.snapshot(fsid)
+        going = {removal.osd_id for removal in snapshot.removals}
+        for osd_id in osds_on(snapshot, host.name):
             if osd_id not in going:
-                osds.remove(manager, fsid, osd_id, {}, caller)
+                osds.remove(engine, fsid, osd_id, {}, caller)
 
 
-def stop_draining(manager: Manager, host: WantedHost, caller: Caller, wait: bool = True) -> None:
+def stop_draining(engine: Engine, host: DesiredHost, caller: Caller, wait: bool = True) -> None:
     """What has gone is gone; the rest stays. Raises Conflict, as `osds.halted`."""
-    engine, removals = manager.orchestrator, []
+    removals = []
     with ExitStack() as halts:
         for fsid in sorted(host.clusters):
             own = [it for it in engine.removals(fsid) if it.host == host.name and not it.replace]
-            halts.enter_context(osds.halted(manager, fsid, own, wait))
-            world = engine.look(fsid)
-            removals += [removal for removal in own if not osds.is_gone(world, removal)]
+            halts.enter_context(osds.halted(engine, fsid, own, wait))
+            snapshot = engine.snapshot(fsid)
+            removals += [removal for removal in own if not osds.is_gone(snapshot, removal)]
         host.labels = [label for label in host.labels if label != NO_SCHEDULE]
         engine.save_host(host)
         for removal in removals:
-            osds.stay(manager, removal, caller)
+            osds.stay(engine, removal, caller)
 
 
-def enter_maintenance(manager: Manager, host: WantedHost, force: bool) -> None:
+def enter_maintenance(engine: Engine, host: DesiredHost, force: bool) -> None:
     """Raises NotManaged, NotControllable; and unless forced, Conflict when data or the quorum would
     not be available meanwhile."""
     with _ONE_AT_A_TIME:  # each of two hosts could rest, both together could not
         if host.maintenance:
             return
-        daemons = _daemons_to_stop(manager, host, force)
+        daemons = _daemons_to_stop(engine, host, force)
         if not force:
-            check_to_stop(manager, host)
+            check_to_stop(engine, host)
         for fsid in set(host.clusters) - {fsid for fsid, _ in host.stopped}:
-            world = manager.orchestrator.look(fsid)
+            snapshot = engine.snapshot(fsid)
             its = [daemon.name for daemon in daemons if daemon.fsid == fsid]
-            for key in flags_to_keep(world, world.hosts[host.name], its):
-                manager.orchestrator.note(fsid, key, "kept")
+            for key in flags_to_keep(snapshot, snapshot.hosts[host.name], its):
+                engine.note(fsid, key, "kept")
         # The last maintenance may not have started all of its daemons yet
         names = [[daemon.fsid, daemon.name] for daemon in daemons]
         host.stopped = [*host.stopped, *(name for name in names if name not in host.stopped)]
         host.maintenance = True
-        manager.orchestrator.save_host(host)
+        engine.save_host(host)
 
 
-def _daemons_to_stop(manager: Manager, host: WantedHost, force: bool) -> list[DaemonReport]:
+def _daemons_to_stop(engine: Engine, host: DesiredHost, force: bool) -> list[DaemonReport]:
     """Whoever begins a maintenance is about to switch the host off: nothing may run on unnoticed."""
-    report = manager.hosts.report(host.minion_id)
+    report = engine.hosts.report(host.minion_id)
     if report is None or not report.manage:
         raise NotManaged(f"{host.fqdn}: {MANAGE}")
     active = [daemon for daemon in report.daemons if daemon.state in ACTIVE]
@@ -229,40 +227,40 @@ def _daemons_to_stop(manager: Manager, host: WantedHost, force: bool) -> list[Da
     return daemons
 
 
-def check_to_stop(manager: Manager, host: WantedHost) -> None:
+def check_to_stop(engine: Engine, host: DesiredHost) -> None:
     """Raises Conflict when data or the quorum would not be available without the host, and without
     those that are in maintenance already."""
     for fsid in host.clusters:
-        world = manager.orchestrator.look(fsid)
-        absent = world.resting | {host.name}
-        gone = [daemon for name in absent for daemon in world.hosts[name].daemons(fsid)]
-        if any(daemon.type == "mon" for daemon in gone) and not quorum_without(world, absent):
-            raise Conflict(f"Without {host.name} the monitors of {world.name} are no majority")
+        snapshot = engine.snapshot(fsid)
+        absent = snapshot.in_maintenance | {host.name}
+        gone = [daemon for name in absent for daemon in snapshot.hosts[name].daemons(fsid)]
+        if any(daemon.type == "mon" for daemon in gone) and not quorum_without(snapshot, absent):
+            raise Conflict(f"Without {host.name} the monitors of {snapshot.name} are no majority")
         numbers = sorted(int(daemon.id) for daemon in gone if daemon.type == "osd")
-        told = ok_to_stop(manager.cluster(fsid).view, numbers) if numbers else None
+        told = ok_to_stop(engine.cluster_of(fsid).view, numbers) if numbers else None
         if told is not None and not told.ok_to_stop:
             raise Conflict(told.reason or f"Data would not be available without {host.name}")
 
 
-def exit_maintenance(manager: Manager, host: WantedHost) -> None:
+def exit_maintenance(engine: Engine, host: DesiredHost) -> None:
     """Its daemons are started again."""
     host.maintenance = False
-    manager.orchestrator.save_host(host)
+    engine.save_host(host)
 
 
-def remove(manager: Manager, host: WantedHost, force: bool) -> None:
+def remove(engine: Engine, host: DesiredHost, force: bool) -> None:
     """Raises Conflict while daemons are there. `force`: of a host that is dead, with all it had."""
-    in_contact = manager.hosts.is_in_contact(host.minion_id)
+    in_contact = engine.hosts.is_in_contact(host.minion_id)
     for fsid in host.clusters:
-        world = manager.orchestrator.look(fsid)
-        names = [daemon.name for daemon in world.hosts[host.name].daemons(fsid)]
-        names += [f"osd.{osd_id}" for osd_id in osds_on(world, host.name)]
+        snapshot = engine.snapshot(fsid)
+        names = [daemon.name for daemon in snapshot.hosts[host.name].daemons(fsid)]
+        names += [f"osd.{osd_id}" for osd_id in osds_on(snapshot, host.name)]
         if names and (in_contact or not force):
             told = ", ".join(sorted(set(names))[:5])
             cure = "drain it first" if in_contact else "if it will never come back, use force"
             raise Conflict(f"{host.name} still has {told}: {cure}")
     if not host.clusters:
-        manager.hosts.drop(host)
+        engine.hosts.drop(host)
         return
-    host.leaving = True
-    manager.orchestrator.save_host(host)
+    host.deleting = True
+    engine.save_host(host)

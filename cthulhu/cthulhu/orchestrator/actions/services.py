@@ -3,19 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Sequence, Set
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from ...clock import now
 from ...errors import Conflict, Invalid
-from ...persistence.orchestrator import WantedService
+from ...persistence.orchestrator import DesiredService
 from ...redaction import HIDDEN
-from ...resource import Caller
+from ...requests.caller import Caller
 from ..daemon_types import CephDaemonType, DaemonType, type_of
+from ..engine import Engine
+from ..snapshot import AppliedSpec, ClusterSnapshot
 from ..specs import ServiceSpec, read_specs
-from ..world import Wish, World
-
-if TYPE_CHECKING:
-    from ...manager import Manager
 
 ALWAYS = ("mon", "mgr")
 """Without these there is no cluster."""
@@ -55,9 +53,11 @@ def _check_honoured(spec: ServiceSpec, kind: DaemonType) -> None:
         raise Invalid(f"`{name}` {why}", field=name)
 
 
-def check_hosts(world: World, spec: ServiceSpec, coming: Set[str] = frozenset()) -> None:
+def check_hosts(
+    snapshot: ClusterSnapshot, spec: ServiceSpec, coming: Set[str] = frozenset()
+) -> None:
     """A misspelt host would take the daemon from the one that was meant. Raises Invalid."""
-    known = {*coming, *world.hosts, *(host.wanted.fqdn for host in world.hosts.values())}
+    known = {*coming, *snapshot.hosts, *(host.desired.fqdn for host in snapshot.hosts.values())}
     for asked in spec.placement.hosts or ():
         if asked.hostname not in known:
             raise Invalid(
@@ -74,19 +74,19 @@ def _read(text: str) -> ServiceSpec:
     return specs[0]
 
 
-def apply(manager: Manager, fsid: str, spec: ServiceSpec, caller: Caller) -> tuple[Wish, bool]:
+def apply(engine: Engine, fsid: str, spec: ServiceSpec, caller: Caller) -> tuple[AppliedSpec, bool]:
     """Want a service so; also says whether anything has changed. The same once more changes nothing."""
     if spec.preview_only:
         raise Invalid("A preview cannot be wanted: leave `preview_only` out", field="preview_only")
     name, told = spec.service_name(), spec.to_json()
-    known = next((w for w in manager.orchestrator.services(fsid) if w.name == name), None)
+    known = next((w for w in engine.services(fsid) if w.name == name), None)
     if known is not None:
         told = with_secrets(told, known.service.spec)
-    if known is not None and known.service.spec == told and not known.service.leaving:
+    if known is not None and known.service.spec == told and not known.service.deleting:
         return known, False
     created = known.service.created_at if known else now()
-    service = WantedService(fsid, name, told, created, now(), caller.user)
-    return manager.orchestrator.save_service(service), True
+    service = DesiredService(fsid, name, told, created, now(), caller.user)
+    return engine.save_service(service), True
 
 
 def with_secrets(given: Any, known: Any) -> Any:
@@ -101,16 +101,16 @@ def with_secrets(given: Any, known: Any) -> Any:
     return known if given == HIDDEN and known is not None else given
 
 
-def remove(manager: Manager, fsid: str, name: str, caller: Caller) -> Wish:
+def remove(engine: Engine, fsid: str, name: str, caller: Caller) -> AppliedSpec:
     """Its daemons go, then itself. OSDs stay. Raises NotFound, Conflict."""
-    wish = manager.orchestrator.service(fsid, name)
+    wish = engine.service(fsid, name)
     if name in ALWAYS:
         raise Conflict(f"A cluster cannot be without {name}: change its placement instead")
     service = wish.service
-    service.leaving, service.changed_at, service.changed_by = True, now(), caller.user
-    return manager.orchestrator.save_service(service)
+    service.deleting, service.changed_at, service.changed_by = True, now(), caller.user
+    return engine.save_service(service)
 
 
-def names_of(manager: Manager, fsid: str, service: str) -> Sequence[str]:
+def names_of(engine: Engine, fsid: str, service: str) -> Sequence[str]:
     """The daemons of a service."""
-    return [d.name for _, d in manager.orchestrator.look(fsid).daemons(service)]
+    return [d.name for _, d in engine.snapshot(fsid).daemons(service)]

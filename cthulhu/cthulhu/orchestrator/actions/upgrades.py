@@ -3,20 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import msgspec
 
 from ...errors import Conflict, Invalid
 from ...persistence.orchestrator import Upgrade
 from .. import prerequisites, versions
+from ..engine import Engine
+from ..snapshot import ClusterSnapshot
 from ..steps import upgrade as steps
 from ..steps.step import UPGRADE
-from ..watched import with_watched
-from ..world import World
-
-if TYPE_CHECKING:
-    from ...manager import Manager
+from ..unmanaged_hosts import with_unmanaged
 
 
 class UpgradeRow(msgspec.Struct):
@@ -32,47 +30,51 @@ class UpgradeRow(msgspec.Struct):
     """Why it is paused, or what it waits for"""
 
 
-def row_of(manager: Manager, world: World) -> UpgradeRow | None:
-    upgrade = world.cluster.upgrade
+def row_of(engine: Engine, snapshot: ClusterSnapshot) -> UpgradeRow | None:
+    upgrade = snapshot.cluster.upgrade
     if upgrade is None:
         return None
-    waits = manager.orchestrator.reconciler(world.fsid).waits
+    waits = engine.reconciler(snapshot.fsid).waits
     why = upgrade["paused"] or "; ".join(wait.why for wait in waits if wait.about in ("", UPGRADE))
-    left = [daemon.name for _, daemon in steps.chosen(world, upgrade)]
+    left = [daemon.name for _, daemon in steps.chosen(snapshot, upgrade)]
     return UpgradeRow(
         upgrade["version"],
-        steps.restarted(world, upgrade["version"]),
+        steps.restarted(snapshot, upgrade["version"]),
         left,
         bool(upgrade["paused"]),
         why,
     )
 
 
-def check_version(manager: Manager, world: World, version: str, field: str = "version") -> None:
+def check_version(
+    engine: Engine, snapshot: ClusterSnapshot, version: str, field: str = "version"
+) -> None:
     """Whether the cluster may go to this version. Raises Invalid, Conflict."""
-    versions.check(world, version, field)
-    if others := sorted(with_watched(world, manager.servers).hosts.keys() - world.hosts.keys()):
+    versions.check(snapshot, version, field)
+    if others := sorted(
+        with_unmanaged(snapshot, engine.hosts.servers).hosts.keys() - snapshot.hosts.keys()
+    ):
         raise Conflict(
             f"{', '.join(others[:5])} would be left behind: let Calamari manage all hosts first"
         )
-    if reasons := prerequisites.unmet(world, version):
+    if reasons := prerequisites.unmet(snapshot, version):
         raise Conflict(". ".join(reasons), field=field)
 
 
 def checked(
-    manager: Manager, world: World, given: Mapping[str, Any], field: str = "version"
+    engine: Engine, snapshot: ClusterSnapshot, given: Mapping[str, Any], field: str = "version"
 ) -> Upgrade:
     """`hosts` may name failure domains, too. `field`: what the caller calls the version.
 
     Raises Invalid, Conflict.
     """
     version = str(given["version"])
-    check_version(manager, world, version, field)
-    places = {h.name: {h.name, *h.wanted.location.values()} for h in world.hosts.values()}
+    check_version(engine, snapshot, version, field)
+    places = {h.name: {h.name, *h.desired.location.values()} for h in snapshot.hosts.values()}
     known = {
         "types": set(steps.ORDER),
         "hosts": {name for names in places.values() for name in names},
-        "services": {wish.name for wish in world.services},
+        "services": {wish.name for wish in snapshot.services},
     }
     lists = {key: list(given.get(key) or ()) for key in known}
     for key, names in lists.items():
@@ -88,10 +90,10 @@ def checked(
         paused="",
     )
     chosen = {
-        daemon.name: steps.ORDER.index(daemon.type) for _, daemon in steps.chosen(world, upgrade)
+        daemon.name: steps.ORDER.index(daemon.type) for _, daemon in steps.chosen(snapshot, upgrade)
     }
     last = max(chosen.values(), default=-1)
-    for _, daemon in steps.outdated(world, version):
+    for _, daemon in steps.outdated(snapshot, version):
         if daemon.version and daemon.name not in chosen and steps.ORDER.index(daemon.type) < last:
             raise Invalid(
                 f"{daemon.name} has to be upgraded before these: the order is {', '.join(steps.ORDER)}",
@@ -100,24 +102,26 @@ def checked(
     return {**upgrade, "limit": given.get("limit")}
 
 
-def start(manager: Manager, fsid: str, given: Mapping[str, Any]) -> None:
+def start(engine: Engine, fsid: str, given: Mapping[str, Any]) -> None:
     """Raises Invalid, Conflict."""
-    world = manager.orchestrator.look(fsid)
-    cluster, upgrade = world.cluster, checked(manager, world, given)
+    snapshot = engine.snapshot(fsid)
+    cluster, upgrade = snapshot.cluster, checked(engine, snapshot, given)
     if cluster.upgrade is not None and cluster.upgrade["version"] != upgrade["version"]:
         raise Conflict(f"An upgrade to {cluster.upgrade['version']} is under way: stop it first")
     cluster.upgrade = upgrade
-    cluster.noted = {
-        key: value for key, value in cluster.noted.items() if not key.startswith(steps.RESTARTED)
+    cluster.annotations = {
+        key: value
+        for key, value in cluster.annotations.items()
+        if not key.startswith(steps.RESTARTED)
     }
-    manager.orchestrator.save_cluster(cluster)
+    engine.save_cluster(cluster)
 
 
-def steer(manager: Manager, fsid: str, verb: str, user: str) -> None:
+def steer(engine: Engine, fsid: str, verb: str, user: str) -> None:
     """`pause`, `resume` or `stop`; the step that is under way goes on. Raises Conflict."""
-    cluster = manager.orchestrator.cluster(fsid)
+    cluster = engine.cluster(fsid)
     if cluster.upgrade is None:
         raise Conflict("No upgrade is under way")
     paused = f"{user} has paused it" if verb == "pause" else ""
     cluster.upgrade = None if verb == "stop" else {**cluster.upgrade, "paused": paused}
-    manager.orchestrator.save_cluster(cluster)
+    engine.save_cluster(cluster)

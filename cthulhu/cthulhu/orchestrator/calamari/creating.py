@@ -3,16 +3,16 @@
 from __future__ import annotations
 
 from ...errors import Conflict
-from ...persistence.orchestrator import Errand
+from ...persistence.orchestrator import DaemonAction
 from ..actions import services
 from ..interface import Completion, OrchestratorError
 from ..scheduler import schedule
 from ..specs import DriveGroupSpec, ServiceSpec
-from .daemons import DaemonAnswers
-from .osds import OsdAnswers
+from .daemons import DaemonAdapter
+from .osds import OsdAdapter
 
 
-class CreatingAnswers(DaemonAnswers, OsdAnswers):
+class CreatingAdapter(DaemonAdapter, OsdAdapter):
     def add_daemon(self, spec: ServiceSpec) -> Completion[list[str]]:
         """On each host of the placement that has none of the service, one after the other.
 
@@ -21,26 +21,27 @@ class CreatingAnswers(DaemonAnswers, OsdAnswers):
         if isinstance(spec, DriveGroupSpec):
             return self.create_osds(spec).then(lambda told: told.splitlines())
 
-        return self._send_on(f"Adding to {spec.service_name()}", lambda: self._missing(spec))
+        return self._enqueue(f"Adding to {spec.service_name()}", lambda: self._missing(spec))
 
-    def _missing(self, given: ServiceSpec) -> list[Errand]:
+    def _missing(self, given: ServiceSpec) -> list[DaemonAction]:
         """A service that nobody has spoken of yet is written down, as unmanaged."""
-        world, spec = self._world(), services.checked(given.to_json())
+        snapshot, spec = self._snapshot(), services.checked(given.to_json())
         name = spec.service_name()
-        known = world.wish(name)
+        known = snapshot.wish(name)
         if known is not None and not known.spec.unmanaged:
             raise Conflict(
                 f"{name} is managed: change its placement instead, or apply it with --unmanaged first"
             )
-        services.check_hosts(world, spec)
-        places = schedule(world, spec)
-        there = {host.name for host, _ in world.daemons(name)}
+        services.check_hosts(snapshot, spec)
+        places = schedule(snapshot, spec)
+        there = {host.name for host, _ in snapshot.daemons(name)}
         hosts = [place.host.name for place in places.chosen if place.host.name not in there]
         if not hosts:
             raise OrchestratorError(places.why or f"Each of these hosts has a daemon of {name}")
         if known is None:
             unmanaged = services.checked({**spec.to_json(), "unmanaged": True})
-            services.apply(self.manager, self.fsid, unmanaged, self.caller)
+            services.apply(self._engine, self.fsid, unmanaged, self.caller)
         return [
-            Errand(verb="create", service=name, host=host, spec=spec.to_json()) for host in hosts
+            DaemonAction(verb="create", service=name, host=host, spec=spec.to_json())
+            for host in hosts
         ]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 
 from ...clock import from_epoch
-from ...persistence.orchestrator import Errand
+from ...persistence.orchestrator import DaemonAction
 from ..actions import daemons
 from ..interface import (
     Completion,
@@ -16,9 +16,9 @@ from ..interface import (
 )
 from ..interface.services import ACTIONS, daemon_named
 from ..reports import DaemonReport
-from ..steps.errands import WORDS
-from ..world import HostNow, service_of
-from .answering import Answering
+from ..snapshot import HostState, service_of
+from ..steps.daemon_actions import WORDS
+from .base import AdapterBase
 
 VERBS = {**{action: action for action in ACTIONS}, "reconfig": "reconfigure"}
 """Actions of the interface to those of ours."""
@@ -26,7 +26,7 @@ TOGETHER = ("mon", "mgr", "osd")
 """Without any daemon of these there is no cluster."""
 
 
-class DaemonAnswers(Answering):
+class DaemonAdapter(AdapterBase):
     def list_daemons(
         self,
         service_name: str | None = None,
@@ -46,10 +46,10 @@ class DaemonAnswers(Answering):
 
         return self._read(lambda: list(found()))
 
-    def _daemons(self) -> Iterator[tuple[HostNow, DaemonReport]]:
-        world = self._seen()
-        for host in world.hosts.values():
-            for daemon in host.daemons(world.fsid):
+    def _daemons(self) -> Iterator[tuple[HostState, DaemonReport]]:
+        snapshot = self._seen()
+        for host in snapshot.hosts.values():
+            for daemon in host.daemons(snapshot.fsid):
                 yield host, daemon
 
     def daemon_action(
@@ -73,9 +73,9 @@ class DaemonAnswers(Answering):
         """A service that is managed gets others instead."""
 
         def submit() -> list[str]:
-            world = self._world()
+            snapshot = self._snapshot()
             for name in names:
-                daemons.find(world, name)  # all of them, before anything is done
+                daemons.find(snapshot, name)  # all of them, before anything is done
             return [self._act(name, "remove") for name in names]
 
         answer = [f"Scheduled to remove {name}" for name in names]
@@ -96,16 +96,18 @@ class DaemonAnswers(Answering):
                 lambda: [self._act(name, verb) for name in self._members(service_name)],
                 answer,
             )
-        return self._send_on(
+        return self._enqueue(
             f"{WORDS[verb]} {service_name}", lambda: self._roll(verb, service_name)
         )
 
-    def _send_on(self, message: str, find: Callable[[], list[Errand]]) -> Completion[list[str]]:
-        errands: list[Errand] = []
+    def _enqueue(
+        self, message: str, find: Callable[[], list[DaemonAction]]
+    ) -> Completion[list[str]]:
+        errands: list[DaemonAction] = []
 
         def change() -> list[str]:
             errands.extend(find())
-            daemons.send_on(self.manager, self.fsid, errands)
+            daemons.enqueue(self._engine, self.fsid, errands)
             return [
                 f"Scheduled to {each['verb']} {each.get('daemon') or each['service']}"
                 f" on host '{each['host']}'"
@@ -113,28 +115,30 @@ class DaemonAnswers(Answering):
             ]
 
         def progress() -> float:
-            left = self.manager.orchestrator.cluster(self.fsid).errands
+            left = self._engine.cluster(self.fsid).daemon_actions
             return sum(errand not in left for errand in errands) / len(errands)
 
         return self._write(message, change, progress)
 
     def _members(self, service_name: str) -> list[str]:
         """Raises OrchestratorError when there are none."""
-        names = [daemon.name for _, daemon in self._world().daemons(service_name)]
+        names = [daemon.name for _, daemon in self._snapshot().daemons(service_name)]
         if not names:
             raise OrchestratorError(f"There are no daemons of {service_name} on managed hosts")
         return names
 
-    def _roll(self, verb: str, service: str) -> list[Errand]:
+    def _roll(self, verb: str, service: str) -> list[DaemonAction]:
         self._members(service)
         return [
-            Errand(verb=verb, service=service, host=host.name, daemon=daemon.name, pid=daemon.pid)
-            for host, daemon in self._world().daemons(service)
+            DaemonAction(
+                verb=verb, service=service, host=host.name, daemon=daemon.name, pid=daemon.pid
+            )
+            for host, daemon in self._snapshot().daemons(service)
         ]
 
     def _act(self, name: str, verb: str) -> str:
         self._host(daemons.find(self._seen(), name)[0].name)
-        return daemons.act(self.manager, self.fsid, name, verb, self.caller)
+        return daemons.act(self._engine, self.fsid, name, verb, self.caller)
 
 
 def _verb(action: str) -> str:
@@ -143,12 +147,12 @@ def _verb(action: str) -> str:
     return VERBS[action]
 
 
-def _address(host: HostNow, daemon: DaemonReport) -> str | None:
+def _address(host: HostState, daemon: DaemonReport) -> str | None:
     own = "" if daemon.type == "mon" else daemon.address
     return own or (host.report.address if host.report else None)
 
 
-def _description(host: HostNow, daemon: DaemonReport) -> DaemonDescription:
+def _description(host: HostState, daemon: DaemonReport) -> DaemonDescription:
     state = daemon.state if host.online else "unknown"
     service = service_of(daemon)
     return DaemonDescription(

@@ -20,23 +20,23 @@ from ..interface import (
     InventoryHost,
     OrchestratorValidationError,
 )
+from ..snapshot import HostState
 from ..specs import HostSpec
 from ..steps import access
-from ..steps.leaving import osds_on
+from ..steps.host_removal import osds_on
 from ..steps.maintenance import ACTIVE
 from ..steps.step import on_host
-from ..world import HostNow
-from .answering import Answering, in_background, lines
+from .base import AdapterBase, in_background, lines
 
 
-class HostAnswers(Answering):
+class HostAdapter(AdapterBase):
     def add_host(self, host_spec: HostSpec | str) -> Completion[str]:
         """A host that is there already takes over the address, labels and location."""
         spec = HostSpec(hostname=host_spec) if isinstance(host_spec, str) else host_spec
         return self._write(
             f"Adding host {spec.hostname}",
             lambda: self._add(spec),
-            lambda: float(not access.is_needed(self._world(), self._host(spec.hostname))),
+            lambda: float(not access.is_needed(self._snapshot(), self._host(spec.hostname))),
         )
 
     def _add(self, spec: HostSpec) -> str:
@@ -45,13 +45,13 @@ class HostAnswers(Answering):
         attributes |= {"labels": spec.labels} if spec.labels else {}
         attributes |= {"location": spec.location} if spec.location else {}
         attributes |= {"addr": spec.addr} if spec.addr != spec.hostname else {}
-        known = self.manager.hosts.peek(spec.hostname)
+        known = self._engine.hosts.peek(spec.hostname)
         if known is not None and self.fsid in known.clusters:
-            hosts.update(self.manager, known, attributes)
+            hosts.update(self._engine, known, attributes)
         else:
-            known = hosts.add(self.manager, attributes, self.caller)
+            known = hosts.add(self._engine, attributes, self.caller)
         if spec.status == "maintenance":
-            hosts.enter_maintenance(self.manager, known, force=False)
+            hosts.enter_maintenance(self._engine, known, force=False)
         return f"Added host '{known.name}' with addr '{_spec(self._host(known.name)).addr}'"
 
     def remove_host(self, host: str, force: bool = False, offline: bool = False) -> Completion[str]:
@@ -61,11 +61,11 @@ class HostAnswers(Answering):
             )
 
         def remove() -> str:
-            hosts.remove(self.manager, self._host(host).wanted, force)
+            hosts.remove(self._engine, self._host(host).desired, force)
             return f"Removed host '{host}'"
 
         return self._write(
-            f"Removing host {host}", remove, lambda: float(host not in self._world().hosts)
+            f"Removing host {host}", remove, lambda: float(host not in self._snapshot().hosts)
         )
 
     def drain_host(self, hostname: str, force: bool = False) -> Completion[str]:
@@ -73,7 +73,7 @@ class HostAnswers(Answering):
 
         def drain() -> str:
             host = self._host(hostname)
-            hosts.drain(self.manager, host.wanted, self.caller)
+            hosts.drain(self._engine, host.desired, self.caller)
             names = [daemon.name for daemon in host.daemons(self.fsid)]
             return lines(
                 [f"Scheduled to remove the following daemons from host '{hostname}'", *names]
@@ -81,7 +81,7 @@ class HostAnswers(Answering):
 
         def progress() -> float:
             left = self._host(hostname).daemons(self.fsid)
-            return float(not left and not osds_on(self._world(), hostname))
+            return float(not left and not osds_on(self._snapshot(), hostname))
 
         return self._write(f"Draining host {hostname}", drain, progress)
 
@@ -94,21 +94,21 @@ class HostAnswers(Answering):
 
     def add_host_label(self, host: str, label: str) -> Completion[str]:
         def add() -> str:
-            labels = [*self._host(host).wanted.labels, label]
+            labels = [*self._host(host).desired.labels, label]
             return self._update(host, {"labels": labels}, f"Added label {label} to host {host}")
 
         return self._read(add)
 
     def remove_host_label(self, host: str, label: str, force: bool = False) -> Completion[str]:
         def remove() -> str:
-            labels = [each for each in self._host(host).wanted.labels if each != label]
+            labels = [each for each in self._host(host).desired.labels if each != label]
             return self._update(host, {"labels": labels}, f"Removed label {label} from host {host}")
 
         return self._read(remove)
 
     def _update(self, host: str, attributes: dict[str, Any], text: str) -> str:
         """Effective at once: what follows from it is the services' business."""
-        hosts.update(self.manager, self._host(host).wanted, attributes)
+        hosts.update(self._engine, self._host(host).desired, attributes)
         return text
 
     def get_facts(self, hostname: str | None = None) -> Completion[list[dict[str, Any]]]:
@@ -121,15 +121,15 @@ class HostAnswers(Answering):
 
     def host_ok_to_stop(self, hostname: str) -> Completion[str]:
         def ask() -> str:
-            hosts.check_to_stop(self.manager, self._host(hostname).wanted)
+            hosts.check_to_stop(self._engine, self._host(hostname).desired)
             return f"It is presumed safe to stop host {hostname}"
 
         return self._read(ask)
 
     def enter_host_maintenance(self, hostname: str, force: bool = False) -> Completion[str]:
         def enter() -> str:
-            wanted = self._host(hostname).wanted
-            hosts.enter_maintenance(self.manager, wanted, force)
+            wanted = self._host(hostname).desired
+            hosts.enter_maintenance(self._engine, wanted, force)
             return f"Host {hostname} enters maintenance mode"
 
         def progress() -> float:
@@ -140,13 +140,13 @@ class HostAnswers(Answering):
 
     def exit_host_maintenance(self, hostname: str) -> Completion[str]:
         def leave() -> str:
-            hosts.exit_maintenance(self.manager, self._host(hostname).wanted)
+            hosts.exit_maintenance(self._engine, self._host(hostname).desired)
             return f"Host {hostname} leaves maintenance mode"
 
         return self._write(
             f"Starting the daemons of host {hostname}",
             leave,
-            lambda: float(not self._host(hostname).wanted.stopped),
+            lambda: float(not self._host(hostname).desired.stopped),
         )
 
     def rescan_host(self, hostname: str) -> Completion[str]:
@@ -156,9 +156,16 @@ class HostAnswers(Answering):
         def submit() -> list[str]:
             host = self._host(hostname)
             step = on_host(
-                self._world(), host, "rescan", {}, headline, key="", about=hostname, resource="host"
+                self._snapshot(),
+                host,
+                "rescan",
+                {},
+                headline,
+                key="",
+                about=hostname,
+                resource="host",
             )
-            return [self.manager.requests.submit(self.fsid, step.plan, self.caller)]
+            return [self._engine.requests.submit(self.fsid, step.plan, self.caller)]
 
         return self._ask(headline, submit, f"{headline}. See the inventory")
 
@@ -169,9 +176,9 @@ class HostAnswers(Answering):
         report."""
         wanted = host_filter or InventoryFilter()
 
-        def hosts_now() -> list[HostNow]:
-            known = self._world().hosts.values()
-            return [host for host in known if wanted.takes(host.name, host.wanted.labels)]
+        def hosts_now() -> list[HostState]:
+            known = self._snapshot().hosts.values()
+            return [host for host in known if wanted.takes(host.name, host.desired.labels)]
 
         def inventory() -> list[InventoryHost]:
             return [_inventory(host) for host in hosts_now()]
@@ -184,24 +191,24 @@ class HostAnswers(Answering):
             return Completion(value=None, on_complete=lambda _: in_background(ask))
         return self._read(inventory)
 
-    def _refresh(self, host: HostNow) -> None:
+    def _refresh(self, host: HostState) -> None:
         with suppress(NoAnswer, JobFailed, CalamariError):  # its last report is shown
-            self.manager.hosts.ask(host.wanted.minion_id, refresh_disks=True)
+            self._engine.hosts.ask(host.desired.minion_id, refresh_disks=True)
 
 
-def _spec(host: HostNow) -> HostSpec:
+def _spec(host: HostState) -> HostSpec:
     reported = host.report.address if host.report else ""
-    status = "" if host.wanted.clusters else "reports only"
+    status = "" if host.desired.clusters else "reports only"
     return HostSpec(
         hostname=host.name,
-        addr=host.wanted.addr or reported,
-        labels=host.wanted.labels,
-        status="maintenance" if host.wanted.maintenance else status if host.online else "offline",
-        location=host.wanted.location,
+        addr=host.desired.addr or reported,
+        labels=host.desired.labels,
+        status="maintenance" if host.desired.maintenance else status if host.online else "offline",
+        location=host.desired.location,
     )
 
 
-def _facts(host: HostNow) -> dict[str, Any]:
+def _facts(host: HostState) -> dict[str, Any]:
     facts: dict[str, Any] = {"hostname": host.name}
     if host.report and host.report.manage:
         facts |= host.report.facts | {
@@ -213,10 +220,10 @@ def _facts(host: HostNow) -> dict[str, Any]:
     return facts
 
 
-def _inventory(host: HostNow) -> InventoryHost:
+def _inventory(host: HostState) -> InventoryHost:
     report = host.report
     seen = from_epoch(report.disks_at) if report and report.disks_at else None
     devices = Devices(
         msgspec.structs.replace(disk, created=seen) for disk in (report.disks if report else ())
     )
-    return InventoryHost(host.name, devices, host.wanted.labels, _spec(host).addr)
+    return InventoryHost(host.name, devices, host.desired.labels, _spec(host).addr)

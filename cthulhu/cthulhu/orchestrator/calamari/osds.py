@@ -12,18 +12,18 @@ from ..drives import NewOsd
 from ..interface import Completion, DeviceLightLoc, OrchestratorError, OrchestratorValidationError
 from ..interface.osds import OsdRemovalStatus
 from ..scheduler import matching
+from ..snapshot import ClusterSnapshot, HostState
 from ..specs import DriveGroupSpec
 from ..steps.access import why_not_yet
 from ..steps.osds import choice_on
 from ..steps.removals import phase_of
 from ..steps.step import on_host
-from ..world import HostNow, World
-from .answering import Answering, lines
+from .base import AdapterBase, lines
 
 LIGHTS = ("ident", "fault")
 
 
-class OsdAnswers(Answering):
+class OsdAdapter(AdapterBase):
     def create_osds(self, drive_group: DriveGroupSpec) -> Completion[str]:
         """Says of each disk what becomes of it. An id that is claimed comes back with its place."""
         told: list[str] = []
@@ -43,23 +43,25 @@ class OsdAnswers(Answering):
 
         return self._ask("Creating OSDs", submit, told).then(lines)
 
-    def _chosen(self, group: DriveGroupSpec, notes: list[str]) -> Iterator[tuple[HostNow, NewOsd]]:
-        world = self._world()
-        for host in matching(group.placement, list(world.hosts.values())):
+    def _chosen(
+        self, group: DriveGroupSpec, notes: list[str]
+    ) -> Iterator[tuple[HostState, NewOsd]]:
+        snapshot = self._snapshot()
+        for host in matching(group.placement, list(snapshot.hosts.values())):
             if why := why_not_yet(host):
                 notes.append(why)
                 continue
-            choice = choice_on(world, group, host)
+            choice = choice_on(snapshot, group, host)
             notes += [f"{host.name}: {note}" for note in choice.notes]
             yield from ((host, new) for new in choice.osds)
 
-    def _make(self, host: HostNow, new: NewOsd, service: str) -> str | None:
+    def _make(self, host: HostState, new: NewOsd, service: str) -> str | None:
         """The request; None when the OSD's own removal goes on with the new disk."""
-        for removal in self._world().removals:
+        for removal in self._snapshot().removals:
             if removal.osd_id == new.id and removal.replace:
-                osds.choose_disk(self.manager, removal, new.data)
+                osds.choose_disk(self._engine, removal, new.data)
                 return None
-        return osds.make(self.manager, self.fsid, host.name, new, service, self.caller)
+        return osds.make(self._engine, self.fsid, host.name, new, service, self.caller)
 
     def remove_osds(
         self,
@@ -78,16 +80,16 @@ class OsdAnswers(Answering):
         attributes = {"replace": replace or destroy, "force": force, "zap": zap}
 
         def remove() -> str:
-            world = self._world()
-            known = world.osd_map.osd_by_id if world.osd_map else {}
-            going = [removal.osd_id for removal in world.removals]
+            snapshot = self._snapshot()
+            known = snapshot.osd_map.osd_by_id if snapshot.osd_map else {}
+            going = [removal.osd_id for removal in snapshot.removals]
             for osd in osd_ids:  # all of them, before anything is done
                 if not str(osd).isdecimal() or int(osd) not in known:
                     raise OrchestratorError(f"There is no osd.{osd}")
                 if int(osd) in going:
                     raise OrchestratorError(f"osd.{osd} is being removed already")
             for osd in osd_ids:
-                osds.remove(self.manager, self.fsid, int(osd), attributes, self.caller)
+                osds.remove(self._engine, self.fsid, int(osd), attributes, self.caller)
             return "Scheduled OSD(s) for removal"
 
         return self._write(
@@ -99,19 +101,19 @@ class OsdAnswers(Answering):
     def stop_remove_osds(self, osd_ids: list[str]) -> Completion[str]:
         def stop() -> str:
             for removal in self._removals(osd_ids):
-                osds.stay(self.manager, removal, self.caller)
+                osds.stay(self._engine, removal, self.caller)
             return "Stopped OSD(s) removal"
 
         return self._read(stop)
 
     def _removals(self, osd_ids: list[str]) -> list[OsdRemoval]:
         wanted = {str(osd) for osd in osd_ids}
-        return [removal for removal in self._world().removals if str(removal.osd_id) in wanted]
+        return [removal for removal in self._snapshot().removals if str(removal.osd_id) in wanted]
 
     def remove_osds_status(self) -> Completion[list[OsdRemovalStatus]]:
         def status() -> list[OsdRemovalStatus]:
-            world = self._world()
-            return [_status(world, removal) for removal in world.removals]
+            snapshot = self._snapshot()
+            return [_status(snapshot, removal) for removal in snapshot.removals]
 
         return self._read(status)
 
@@ -121,7 +123,7 @@ class OsdAnswers(Answering):
         def submit() -> list[str]:
             there = self._host(host)
             disk = disks.disk_of(there, path)
-            return [disks.wipe(self.manager, self.fsid, there, disk, None, self.caller)]
+            return [disks.wipe(self._engine, self.fsid, there, disk, None, self.caller)]
 
         return self._ask(headline, submit, f"{headline}...")
 
@@ -144,7 +146,7 @@ class OsdAnswers(Answering):
     def _on_disk(self, host: str, path: str, function: str, headline: str, **more: Any) -> str:
         given = {"path": path, **more}
         step = on_host(
-            self._world(),
+            self._snapshot(),
             self._host(host),
             function,
             given,
@@ -153,11 +155,11 @@ class OsdAnswers(Answering):
             about=f"{host}:{path}",
             resource="disk",
         )
-        return self.manager.requests.submit(self.fsid, step.plan, self.caller)
+        return self._engine.requests.submit(self.fsid, step.plan, self.caller)
 
 
-def _status(world: World, removal: OsdRemoval) -> OsdRemovalStatus:
-    told = world.safe.get(removal.osd_id)
+def _status(snapshot: ClusterSnapshot, removal: OsdRemoval) -> OsdRemovalStatus:
+    told = snapshot.safe.get(removal.osd_id)
     counted = re.search(r"(\d+) pgs", (told.reason or "") if told else "")
     return OsdRemovalStatus(
         osd_id=removal.osd_id,
@@ -166,6 +168,6 @@ def _status(world: World, removal: OsdRemoval) -> OsdRemovalStatus:
         force=removal.force,
         zap=removal.zap,
         drain_started_at=removal.started_at,
-        phase=str(phase_of(world, removal)).replace("_", " "),
+        phase=str(phase_of(snapshot, removal)).replace("_", " "),
         pgs=int(counted[1]) if counted else None,
     )

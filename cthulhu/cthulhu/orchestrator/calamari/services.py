@@ -11,12 +11,12 @@ from ..actions import services
 from ..interface import Completion, OrchestratorEvent, ServiceDescription
 from ..preview import ServicePlanRow, preview
 from ..scheduler import schedule
+from ..snapshot import AppliedSpec, ClusterSnapshot, service_of
 from ..specs import AnySpec, DriveGroupSpec, HostSpec, ServiceSpec
-from ..world import Wish, World, service_of
-from .hosts import HostAnswers
+from .hosts import HostAdapter
 
 
-class ServiceAnswers(HostAnswers):
+class ServiceAdapter(HostAdapter):
     def describe_service(
         self,
         service_type: str | None = None,
@@ -26,11 +26,11 @@ class ServiceAnswers(HostAnswers):
         """Also of daemons that nobody wants: their services are shown as unmanaged."""
 
         def describe() -> list[ServiceDescription]:
-            world = self._seen()
-            specs = {wish.name: wish.spec for wish in world.services}
+            snapshot = self._seen()
+            specs = {wish.name: wish.spec for wish in snapshot.services}
             found = [
-                _description(self._waits(), world, name, specs.get(name) or _unmanaged(name))
-                for name in sorted(specs.keys() | _found(world))
+                _description(self._waits(), snapshot, name, specs.get(name) or _unmanaged(name))
+                for name in sorted(specs.keys() | _found(snapshot))
             ]
             return [
                 each
@@ -43,7 +43,7 @@ class ServiceAnswers(HostAnswers):
 
     def _waits(self) -> dict[str, str]:
         """Service to what it waits for."""
-        waits = self.manager.orchestrator.reconciler(self.fsid).waits
+        waits = self._engine.reconciler(self.fsid).waits
         return {wait.about: wait.why for wait in waits}
 
     def apply(self, specs: Sequence[AnySpec], no_overwrite: bool = False) -> Completion[list[str]]:
@@ -61,14 +61,14 @@ class ServiceAnswers(HostAnswers):
             coming = {spec.hostname for spec in checked if isinstance(spec, HostSpec)}
             for spec in checked:
                 if isinstance(spec, ServiceSpec):
-                    services.check_hosts(self._world(), spec, coming)
+                    services.check_hosts(self._snapshot(), spec, coming)
             checked.sort(key=lambda spec: isinstance(spec, ServiceSpec))  # hosts can be refused
-            there = {wish.name for wish in self._world().services} if no_overwrite else set()
+            there = {wish.name for wish in self._snapshot().services} if no_overwrite else set()
             return [self._apply(spec, there) for spec in checked]
 
         def progress() -> float:
-            world = self._world()
-            shares = [_share(world, wish) for wish in world.services if wish.name in names]
+            snapshot = self._snapshot()
+            shares = [_share(snapshot, wish) for wish in snapshot.services if wish.name in names]
             return sum(shares) / len(shares) if shares else 1.0
 
         return self._write(f"Updating {', '.join(names) or 'hosts'}", change, progress)
@@ -79,7 +79,7 @@ class ServiceAnswers(HostAnswers):
         name = spec.service_name()
         if name in there:
             return f"Skipped {name}: it is there already, and shall not be overwritten"
-        services.apply(self.manager, self.fsid, spec, self.caller)
+        services.apply(self._engine, self.fsid, spec, self.caller)
         return f"Scheduled {name} update..."
 
     def apply_drivegroups(self, specs: list[DriveGroupSpec]) -> Completion[list[str]]:
@@ -94,7 +94,7 @@ class ServiceAnswers(HostAnswers):
         def change() -> str:
             wishes = [
                 wish
-                for wish in self._world().services
+                for wish in self._snapshot().services
                 if wish.spec.service_type == service_type and service_name in (None, wish.name)
             ]
             if service_name and not wishes:
@@ -102,7 +102,7 @@ class ServiceAnswers(HostAnswers):
             for wish in wishes:
                 data = {**wish.spec.to_json(), "unmanaged": unmanaged_flag}
                 spec = services.checked(data)
-                services.apply(self.manager, self.fsid, spec, self.caller)
+                services.apply(self._engine, self.fsid, spec, self.caller)
             names = ", ".join(wish.name for wish in wishes) or "nothing"
             return f"Set unmanaged to {unmanaged_flag} for {names}"
 
@@ -119,7 +119,7 @@ class ServiceAnswers(HostAnswers):
             wanted = [
                 services.checked(each.to_json()) for each in spec if isinstance(each, ServiceSpec)
             ]
-            return [_plan(each, preview(self._world(), each)) for each in wanted]
+            return [_plan(each, preview(self._snapshot(), each)) for each in wanted]
 
         return self._read(plans)
 
@@ -127,7 +127,7 @@ class ServiceAnswers(HostAnswers):
         self, osdspec_name: str | None = "osd", osdspecs: list[DriveGroupSpec] | None = None
     ) -> Completion[list[dict[str, Any]]]:
         """Of these, or of the one that is wanted under that name; `osd` means all."""
-        known = [wish.spec for wish in self._world().services]
+        known = [wish.spec for wish in self._snapshot().services]
         groups = osdspecs or [
             spec
             for spec in known
@@ -143,22 +143,22 @@ class ServiceAnswers(HostAnswers):
             if service_name.startswith("ingress."):
                 # `ceph nfs cluster rm` removes one without asking whether there is any.
                 return f"There is no service {service_name}"
-            services.remove(self.manager, self.fsid, service_name, self.caller)
+            services.remove(self._engine, self.fsid, service_name, self.caller)
             return f"Removed service {service_name}"
 
         return self._write(
             f"Removing {service_name}",
             remove,
-            lambda: float(self._world().wish(service_name) is None),
+            lambda: float(self._snapshot().wish(service_name) is None),
         )
 
 
-def _found(world: World) -> set[str]:
+def _found(snapshot: ClusterSnapshot) -> set[str]:
     """The services of all daemons."""
     return {
         service_of(daemon) or daemon.type
-        for host in world.hosts.values()
-        for daemon in host.daemons(world.fsid)
+        for host in snapshot.hosts.values()
+        for daemon in host.daemons(snapshot.fsid)
     }
 
 
@@ -168,15 +168,15 @@ def _unmanaged(name: str) -> ServiceSpec:
 
 
 def _description(
-    waits: dict[str, str], world: World, name: str, spec: ServiceSpec
+    waits: dict[str, str], snapshot: ClusterSnapshot, name: str, spec: ServiceSpec
 ) -> ServiceDescription:
     there = [
         (host, daemon)
-        for host in world.hosts.values()
-        for daemon in host.daemons(world.fsid)
+        for host in snapshot.hosts.values()
+        for daemon in host.daemons(snapshot.fsid)
         if (service_of(daemon) or daemon.type) == name
     ]
-    wish = world.wish(name)
+    wish = snapshot.wish(name)
     follows = not spec.unmanaged and not isinstance(spec, DriveGroupSpec)
     refreshed = [host.report.sent_at for host, _ in there if host.report]
     events = []
@@ -189,21 +189,21 @@ def _description(
         )
     return ServiceDescription(
         spec=spec,
-        size=len(schedule(world, spec).chosen) if follows else len(there),
+        size=len(schedule(snapshot, spec).chosen) if follows else len(there),
         running=sum(host.online and daemon.state == "running" for host, daemon in there),
         ports=sorted({port for _, daemon in there for port in daemon.ports}),
         created=wish.service.created_at if wish else None,
-        deleted=wish.service.changed_at if wish and wish.service.leaving else None,
+        deleted=wish.service.changed_at if wish and wish.service.deleting else None,
         last_refresh=from_epoch(min(refreshed)) if refreshed else None,
         events=events,
     )
 
 
-def _share(world: World, wish: Wish) -> float:
+def _share(snapshot: ClusterSnapshot, wish: AppliedSpec) -> float:
     """How much of a service is as it is wanted."""
-    plan = preview(world, wish.spec)
+    plan = preview(snapshot, wish.spec)
     changes = len(plan.adds) + len(plan.removes) + len(plan.osds)
-    daemons = world.daemons(wish.name)
+    daemons = snapshot.daemons(wish.name)
     running = sum(daemon.state == "running" for _, daemon in daemons)
     return running / (len(daemons) + changes) if daemons or changes else 1.0
 

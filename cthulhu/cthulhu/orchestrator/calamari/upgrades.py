@@ -9,18 +9,18 @@ import msgspec
 from ..actions import available, upgrades
 from ..interface import Completion, OrchestratorValidationError
 from ..interface.upgrades import UpgradeStatusSpec
-from ..outlook import of_upgrade
+from ..pending_changes import of_upgrade
 from ..scheduler import matching
 from ..specs import PlacementSpec
 from ..steps.upgrade import all_daemons, outdated
-from .answering import Answering, in_background, lines
+from .base import AdapterBase, in_background, lines
 
 NO_IMAGE = "Daemons run from packages here, not from an image"
 
 
-class UpgradeAnswers(Answering):
+class UpgradeAdapter(AdapterBase):
     def upgrade_available(self) -> Completion[list[str]]:
-        return in_background(lambda: available.row_of(self.manager, self.fsid).available)
+        return in_background(lambda: available.row_of(self._engine, self.fsid).available)
 
     def upgrade_ls(
         self, image: str | None = None, tags: bool = False, show_all_versions: bool = False
@@ -28,7 +28,7 @@ class UpgradeAnswers(Answering):
         def listed() -> dict[str, Any]:
             if image:
                 raise OrchestratorValidationError(f"{NO_IMAGE}: leave out --image")
-            row = available.row_of(self.manager, self.fsid)
+            row = available.row_of(self._engine, self.fsid)
             every = [each.version for each in row.versions]
             return {
                 "tags" if tags else "versions": every
@@ -45,10 +45,12 @@ class UpgradeAnswers(Answering):
         self, image: str | None = None, version: str | None = None
     ) -> Completion[str]:
         def check() -> str:
-            world = self._world()
-            upgrade = upgrades.checked(self.manager, world, {"version": _version(image, version)})
+            snapshot = self._snapshot()
+            upgrade = upgrades.checked(
+                self._engine, snapshot, {"version": _version(image, version)}
+            )
             return lines(
-                [f"{step.headline}. {step.effect}" for step in of_upgrade(world, upgrade)]
+                [f"{step.headline}. {step.effect}" for step in of_upgrade(snapshot, upgrade)]
                 or ["Nothing to do"]
             )
 
@@ -67,15 +69,15 @@ class UpgradeAnswers(Answering):
             names = []
             if hosts:
                 found = matching(
-                    PlacementSpec.from_string(hosts), list(self._world().hosts.values())
+                    PlacementSpec.from_string(hosts), list(self._snapshot().hosts.values())
                 )
                 names = [host.name for host in found] or [hosts]
             given = {"types": daemon_types, "hosts": names, "services": services, "limit": limit}
-            upgrades.start(self.manager, self.fsid, {**given, "version": _version(image, version)})
+            upgrades.start(self._engine, self.fsid, {**given, "version": _version(image, version)})
             return f"Initiating upgrade to {version}"
 
         def progress() -> float:
-            row = upgrades.row_of(self.manager, self._world())
+            row = upgrades.row_of(self._engine, self._snapshot())
             return row.done / (row.done + len(row.left) + 1) if row else 1.0
 
         return self._write(f"Upgrading to {version}", start, progress)
@@ -91,20 +93,22 @@ class UpgradeAnswers(Answering):
 
     def _steer(self, verb: str, words: str) -> Completion[str]:
         return self._read(
-            lambda: upgrades.steer(self.manager, self.fsid, verb, self.caller.user)
+            lambda: upgrades.steer(self._engine, self.fsid, verb, self.caller.user)
         ).then(lambda _: words)
 
     def upgrade_status(self) -> Completion[UpgradeStatusSpec]:
         def status() -> UpgradeStatusSpec:
-            world = self._world()
-            row = upgrades.row_of(self.manager, world)
+            snapshot = self._snapshot()
+            row = upgrades.row_of(self._engine, snapshot)
             if row is None:
                 return UpgradeStatusSpec()
-            old = {daemon.type for _, daemon in outdated(world, row.version)}
+            old = {daemon.type for _, daemon in outdated(snapshot, row.version)}
             return UpgradeStatusSpec(
                 in_progress=True,
                 target_image=row.version,
-                services_complete=sorted({daemon.type for _, daemon in all_daemons(world)} - old),
+                services_complete=sorted(
+                    {daemon.type for _, daemon in all_daemons(snapshot)} - old
+                ),
                 which=f"Next: {', '.join(row.left[:5])}",
                 progress=f"{row.done}/{row.done + len(row.left)} daemons upgraded",
                 message=row.why,

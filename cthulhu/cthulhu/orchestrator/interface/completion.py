@@ -56,7 +56,7 @@ class Completion(Generic[T]):
         self._value = value
         self._steps = deque([on_complete] if on_complete else [])
         self._awaited: Completion[Any] | None = None
-        self._followers: list[Completion[Any]] = []
+        self._controllers: list[Completion[Any]] = []
 
     def then(self, on_complete: Callable[[T], U | Completion[U]]) -> Completion[U]:
         """Add a step. This completion now ends with its result."""
@@ -90,8 +90,8 @@ class Completion(Generic[T]):
         self._state, self.exception = _State.FAILED, e
         if self.progress_reference is not None:
             self.progress_reference.fail(e)
-        for follower in self._followers:
-            follower.fail(e)
+        for controller in self._controllers:
+            controller.fail(e)
 
     @property
     def result(self) -> T | None:
@@ -143,9 +143,9 @@ class Completion(Generic[T]):
                 return
             self._value = value
         self._state = _State.FINISHED
-        for follower in self._followers:
-            follower._go_on(self._value)
-        self._followers.clear()
+        for controller in self._controllers:
+            controller._go_on(self._value)
+        self._controllers.clear()
 
     def _follow(self, other: Completion[Any]) -> None:
         """Go on when the other one has finished, with its result."""
@@ -156,7 +156,7 @@ class Completion(Generic[T]):
             self._go_on(other.result)
         else:
             self._awaited = other
-            other._followers.append(self)
+            other._controllers.append(self)
 
     def __repr__(self) -> str:
         return f"<Completion {self.name or hex(id(self))}: {self._state.value}>"

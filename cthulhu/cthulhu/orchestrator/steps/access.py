@@ -4,16 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ...requests.host_runner import Question
-from ..world import HostNow, World
+from ..host_runner import Question
+from ..snapshot import ClusterSnapshot, HostState
 from .step import Finding, Wait, on_host
 
 
-def steps(world: World) -> Iterator[Finding]:
-    givers = [host for host in world.hosts.values() if host.online and host.has_access(world.fsid)]
-    givers.sort(key=lambda host: not any(d.type == "mon" for d in host.daemons(world.fsid)))
-    for host in world.hosts.values():
-        if host.wanted.leaving or not is_needed(world, host):
+def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
+    givers = [
+        host for host in snapshot.hosts.values() if host.online and host.has_access(snapshot.fsid)
+    ]
+    givers.sort(key=lambda host: not any(d.type == "mon" for d in host.daemons(snapshot.fsid)))
+    for host in snapshot.hosts.values():
+        if host.desired.deleting or not is_needed(snapshot, host):
             continue
         if why := why_not_yet(host):
             yield Wait(host.name, why)
@@ -23,19 +25,19 @@ def steps(world: World) -> Iterator[Finding]:
             assert host.report is not None
             giver = givers[0]
             yield on_host(
-                world,
+                snapshot,
                 host,
                 "take_access",
                 {},
-                f"Letting {host.name} make daemons of {world.name}",
+                f"Letting {host.name} make daemons of {snapshot.name}",
                 key=f"access {host.name}",
                 about=host.name,
                 resource="host",
                 first=Question(
-                    minion=giver.wanted.minion_id,
+                    minion=giver.desired.minion_id,
                     function="ceph_daemon.give_access",
                     arguments={
-                        "fsid": world.fsid,
+                        "fsid": snapshot.fsid,
                         "host": host.name,
                         "public_key": host.report.public_key,
                     },
@@ -44,17 +46,17 @@ def steps(world: World) -> Iterator[Finding]:
             )
 
 
-def is_needed(world: World, host: HostNow) -> bool:
+def is_needed(snapshot: ClusterSnapshot, host: HostState) -> bool:
     """A host that has daemons already is adopted as it is, until there is something to do."""
-    if host.has_access(world.fsid):
+    if host.has_access(snapshot.fsid):
         return False
-    return not host.daemons(world.fsid) or _is_anything_wanted(world)
+    return not host.daemons(snapshot.fsid) or _is_anything_wanted(snapshot)
 
 
-def _is_anything_wanted(world: World) -> bool:
-    cluster = world.cluster
-    return any(not wish.spec.unmanaged for wish in world.services) or bool(
-        world.removals or cluster.errands or cluster.upgrade or cluster.mgr_module
+def _is_anything_wanted(snapshot: ClusterSnapshot) -> bool:
+    cluster = snapshot.cluster
+    return any(not wish.spec.unmanaged for wish in snapshot.services) or bool(
+        snapshot.removals or cluster.daemon_actions or cluster.upgrade or cluster.mgr_module
     )
 
 
@@ -64,7 +66,7 @@ _NO_GIVER = (
 )
 
 
-def why_not_yet(host: HostNow) -> str:
+def why_not_yet(host: HostState) -> str:
     """Why nothing can be done on a host now; empty when something can."""
     if host.report is None:
         return f"{host.name} has not told whether it lets Calamari run daemons"

@@ -8,48 +8,48 @@ import re
 from collections.abc import Iterator, Sequence
 from ipaddress import ip_address
 
-from ..world import MonNow, World
+from ..snapshot import ClusterSnapshot, MonState
 from . import monitors
 from .step import Finding, Step, on_host
 
 
-def steps(world: World) -> Iterator[Finding]:
-    if not world.current or not world.mons or _are_changing(world):
+def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
+    if not snapshot.current or not snapshot.mons or _are_changing(snapshot):
         return
-    mon_host = ",".join(mon.addresses for mon in world.mons)
-    for host in world.hosts.values():
-        held = host.report.clusters.get(world.fsid) if host.report else None
-        if held is None or not host.online or host.wanted.leaving:
+    mon_host = ",".join(mon.addresses for mon in snapshot.mons)
+    for host in snapshot.hosts.values():
+        held = host.report.clusters.get(snapshot.fsid) if host.report else None
+        if held is None or not host.online or host.desired.deleting:
             continue
-        if not held.ours and (not _are_managed(world) or leads_to(held.mon_host, world.mons)):
+        if not held.ours and (not _are_managed(snapshot) or leads_to(held.mon_host, snapshot.mons)):
             continue
         if addresses(held.mon_host) != addresses(mon_host):
             yield on_host(
-                world,
+                snapshot,
                 host,
                 "configure",
                 {"mon_host": mon_host},
-                f"Telling {host.name} where the monitors of {world.name} are",
+                f"Telling {host.name} where the monitors of {snapshot.name} are",
                 key=f"conf {host.name} {mon_host}",
                 about=host.name,
                 resource="host",
             )
 
 
-def _are_changing(world: World) -> bool:
+def _are_changing(snapshot: ClusterSnapshot) -> bool:
     """One monitor that answers is enough for the moment: hosts are told when all have come."""
-    if monitors.joining(world) or any(key.startswith("mon ") for key in world.doing):
+    if monitors.joining(snapshot) or any(key.startswith("mon ") for key in snapshot.doing):
         return True
-    return any(isinstance(found, Step) for found in monitors.steps(world))
+    return any(isinstance(found, Step) for found in monitors.steps(snapshot))
 
 
-def _are_managed(world: World) -> bool:
+def _are_managed(snapshot: ClusterSnapshot) -> bool:
     """An adopted cluster has a service `mon` too, which is unmanaged."""
-    wish = world.wish("mon")
-    return wish is not None and (not wish.spec.unmanaged or world.cluster.mons_made > 0)
+    wish = snapshot.wish("mon")
+    return wish is not None and (not wish.spec.unmanaged or snapshot.cluster.mons_made > 0)
 
 
-def leads_to(mon_host: str, mons: Sequence[MonNow]) -> bool:
+def leads_to(mon_host: str, mons: Sequence[MonState]) -> bool:
     """Whether it names each of these monitors, and nothing else. An address without a port stands for
     both of Ceph's; a host name is taken for another address, as it cannot be resolved here."""
     entries = [

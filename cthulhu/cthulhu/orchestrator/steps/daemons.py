@@ -13,8 +13,8 @@ from ..addresses import address_of, in_networks, why_no_address
 from ..daemon_types import type_of
 from ..reports import DaemonReport
 from ..scheduler import Place, schedule
+from ..snapshot import AppliedSpec, ClusterSnapshot, HostState
 from ..specs import ServiceSpec
-from ..world import HostNow, Wish, World
 from . import mgr_module
 from .access import why_not_yet
 from .interruptions import key_of, when_safe
@@ -24,36 +24,36 @@ from .step import Finding, Fulfilled, Step, Wait, on_host
 OF_THEIR_OWN = ("mon", "osd")
 
 
-def steps(world: World) -> Iterator[Finding]:
-    for wish in world.services:
+def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
+    for wish in snapshot.services:
         if wish.spec.service_type in OF_THEIR_OWN:
             continue
-        if wish.service.leaving:
-            yield from _end(world, wish)
+        if wish.service.deleting:
+            yield from _end(snapshot, wish)
         elif not wish.spec.unmanaged:
-            yield from _follow(world, wish)
+            yield from _follow(snapshot, wish)
 
 
-def _follow(world: World, wish: Wish) -> Iterator[Finding]:
+def _follow(snapshot: ClusterSnapshot, wish: AppliedSpec) -> Iterator[Finding]:
     there = {
         (host.name, daemon.id): (host, daemon)
-        for host, daemon in world.daemons(wish.name)
+        for host, daemon in snapshot.daemons(wish.name)
         if daemon.type == wish.spec.service_type
     }
     unfit = frozenset(
-        key.rpartition(" on ")[2] for key in world.troubles if key.startswith(f"{wish.name} on ")
+        key.rpartition(" on ")[2] for key in snapshot.failures if key.startswith(f"{wish.name} on ")
     )
-    places = schedule(world, wish.spec, unfit)
+    places = schedule(snapshot, wish.spec, unfit)
     wanted: set[tuple[str, str]] = set()
     for place in places.chosen:
         known = [key for key in there if key[0] == place.host.name and key not in wanted]
         if known:
             wanted.add(known[0])
-            yield from _renew(world, wish, place, there[known[0]][1])
+            yield from _renew(snapshot, wish, place, there[known[0]][1])
             continue
         name = free_id(wish, place, there.keys() | wanted)
         wanted.add((place.host.name, name))
-        yield from create(world, wish, place, name)
+        yield from create(snapshot, wish, place, name)
     if places.why:
         yield Wait(wish.name, places.why)
     serving = [there[key] for key in wanted & there.keys()]
@@ -61,7 +61,7 @@ def _follow(world: World, wish: Wish) -> Iterator[Finding]:
     is_relieved = running == len(wanted) and not (unfit and places.why)
     for key in sorted(there.keys() - wanted):
         if is_relieved:
-            yield from _remove(world, wish, *there[key], last=not wanted)
+            yield from _remove(snapshot, wish, *there[key], last=not wanted)
         else:
             yield Wait(wish.name, f"{there[key][1].name} stays until those that are wanted run")
 
@@ -74,24 +74,26 @@ def is_outdated(spec: ServiceSpec, daemon: DaemonReport) -> bool:
     return elsewhere or daemon.options != digest.of(options_of(spec))
 
 
-def _renew(world: World, wish: Wish, place: Place, daemon: DaemonReport) -> Iterator[Finding]:
+def _renew(
+    snapshot: ClusterSnapshot, wish: AppliedSpec, place: Place, daemon: DaemonReport
+) -> Iterator[Finding]:
     if daemon.state == "stopped" or not is_outdated(wish.spec, daemon):
         return
     # What has failed on one daemon is not tried on the next, until that one runs again
-    others = [each for _, each in world.daemons(wish.name) if each != daemon]
+    others = [each for _, each in snapshot.daemons(wish.name) if each != daemon]
     if daemon.state == "running" and any(
-        each.state == "error" or key_of(each) in world.troubles for each in others
+        each.state == "error" or key_of(each) in snapshot.failures for each in others
     ):
         yield Wait(wish.name, f"{daemon.name} stays as it is while another daemon fails")
         return
-    for found in create(world, wish, place, daemon.id, daemon):
+    for found in create(snapshot, wish, place, daemon.id, daemon):
         if isinstance(found, Step):
-            yield from when_safe(world, place.host, daemon, found)
+            yield from when_safe(snapshot, place.host, daemon, found)
         else:
             yield found
 
 
-def free_id(wish: Wish, place: Place, taken: Set[tuple[str, str]]) -> str:
+def free_id(wish: AppliedSpec, place: Place, taken: Set[tuple[str, str]]) -> str:
     number = 0
     while (place.host.name, name := daemon_id(wish, place, number)) in taken:
         number += 1
@@ -99,32 +101,36 @@ def free_id(wish: Wish, place: Place, taken: Set[tuple[str, str]]) -> str:
 
 
 def create(
-    world: World, wish: Wish, place: Place, identifier: str, there: DaemonReport | None = None
+    snapshot: ClusterSnapshot,
+    wish: AppliedSpec,
+    place: Place,
+    identifier: str,
+    there: DaemonReport | None = None,
 ) -> Iterator[Finding]:
     """Make a daemon, or give the one that is `there` what is wanted now."""
     host = place.host
     if why := why_not_yet(host):
         yield Wait(wish.name, why)
         return
-    if not host.has_access(world.fsid):
+    if not host.has_access(snapshot.fsid):
         return  # it is given first
     kind = wish.spec.service_type
-    if type_of(kind).needs_osds and not _has_osds(world):
+    if type_of(kind).needs_osds and not _has_osds(snapshot):
         yield Wait(wish.name, f"{wish.name} keeps its data in the cluster, which has no OSD yet")
         return
-    if missing := install(world, host, kind):
+    if missing := install(snapshot, host, kind):
         yield missing
         return
-    if kind == "mgr" and mgr_module.lacks(world, host):
-        yield mgr_module.put(world, host)
+    if kind == "mgr" and mgr_module.lacks(snapshot, host):
+        yield mgr_module.put(snapshot, host)
         return
     name = f"{kind}.{identifier}"
-    address = address_of(world, host, place, wish.spec.networks)
+    address = address_of(snapshot, host, place, wish.spec.networks)
     if not address:
         yield Wait(wish.name, why_no_address(host, wish.spec.networks))
         return
     yield on_host(
-        world,
+        snapshot,
         host,
         "create",
         {
@@ -140,21 +146,21 @@ def create(
     )
 
 
-def _has_osds(world: World) -> bool:
-    return world.osd_map is not None and any(osd.up and osd.in_ for osd in world.osd_map.osds)
+def _has_osds(snapshot: ClusterSnapshot) -> bool:
+    return snapshot.osd_map is not None and any(osd.up and osd.in_ for osd in snapshot.osd_map.osds)
 
 
-def _end(world: World, wish: Wish) -> Iterator[Finding]:
+def _end(snapshot: ClusterSnapshot, wish: AppliedSpec) -> Iterator[Finding]:
     """Take every daemon of a service away, then forget it."""
-    left = world.daemons(wish.name)
+    left = snapshot.daemons(wish.name)
     for host, daemon in left:
-        yield from _remove(world, wish, host, daemon, last=False)
+        yield from _remove(snapshot, wish, host, daemon, last=False)
     if not left:
         yield Fulfilled(wish.service)
 
 
 def _remove(
-    world: World, wish: Wish, host: HostNow, daemon: DaemonReport, last: bool
+    snapshot: ClusterSnapshot, wish: AppliedSpec, host: HostState, daemon: DaemonReport, last: bool
 ) -> Iterator[Finding]:
     if last and daemon.type == "mgr":
         yield Wait(wish.name, f"mgr.{daemon.id} stays until another manager runs")
@@ -163,7 +169,7 @@ def _remove(
         yield Wait(wish.name, f"{daemon.name} is to go, but {host.name} does not report")
         return
     yield on_host(
-        world,
+        snapshot,
         host,
         "remove",
         {"name": daemon.name},
@@ -173,7 +179,7 @@ def _remove(
     )
 
 
-def daemon_id(wish: Wish, place: Place, number: int = 0) -> str:
+def daemon_id(wish: AppliedSpec, place: Place, number: int = 0) -> str:
     """`cephfs.n2` of the service mds.cephfs; the second on that host is `cephfs.n2.2`."""
     asked = place.asked.name if place.asked is not None else ""
     parts = [asked] if asked else [wish.spec.service_id or "", place.host.name.partition(".")[0]]

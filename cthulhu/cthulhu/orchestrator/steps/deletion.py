@@ -5,34 +5,34 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ..world import World
+from ..snapshot import ClusterSnapshot
 from .step import Finding, Wait, on_host
 
 DELETING = "deleting"
 LAST = ("mds", "osd", "mgr", "mon")
 
 
-def is_due(world: World) -> bool:
-    return DELETING in world.cluster.noted
+def is_due(snapshot: ClusterSnapshot) -> bool:
+    return DELETING in snapshot.cluster.annotations
 
 
-def is_done(world: World) -> bool:
-    return not world.doing and not any(steps(world))
+def is_done(snapshot: ClusterSnapshot) -> bool:
+    return not snapshot.doing and not any(steps(snapshot))
 
 
 def rank(kind: str) -> int:
     return LAST.index(kind) if kind in LAST else -1
 
 
-def steps(world: World) -> Iterator[Finding]:
-    hosts = [host for host in world.hosts.values() if host.online or not host.wanted.leaving]
-    left = [(host, d) for host in hosts for d in host.daemons(world.fsid) if host.online]
+def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
+    hosts = [host for host in snapshot.hosts.values() if host.online or not host.desired.deleting]
+    left = [(host, d) for host in hosts for d in host.daemons(snapshot.fsid) if host.online]
     first = min((rank(daemon.type) for _, daemon in left), default=None)
     for host, daemon in left:
         if rank(daemon.type) == first:
             name, given = daemon.name, {"name": daemon.name, "last": True}
             yield on_host(
-                world,
+                snapshot,
                 host,
                 "remove",
                 given,
@@ -45,11 +45,11 @@ def steps(world: World) -> Iterator[Finding]:
             yield Wait(
                 host.name, f"{host.name} does not report: bring it back, or remove it as dead"
             )
-        elif not left and host.report and world.fsid in host.report.clusters:
-            given = {"disks": world.cluster.policy.get("wipe_disks", False)}
-            headline = f"Erasing {world.name} from {host.name}"
+        elif not left and host.report and snapshot.fsid in host.report.clusters:
+            given = {"disks": snapshot.cluster.policy.get("wipe_disks", False)}
+            headline = f"Erasing {snapshot.name} from {host.name}"
             yield on_host(
-                world,
+                snapshot,
                 host,
                 "erase",
                 given,

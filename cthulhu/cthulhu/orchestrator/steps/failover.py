@@ -12,63 +12,73 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from ..scheduler import schedule
-from ..world import DISMISSED, SUCCESSOR, MonNow, Wish, World
+from ..snapshot import DISMISSED, SUCCESSOR, AppliedSpec, ClusterSnapshot, MonState
 from . import monitors
 from .step import Finding, Fulfilled, Step, Wait, on_host
 
 
-def steps(world: World) -> Iterator[Finding]:
-    wish = world.wish("mon")
-    if not world.current or not world.mons or any(key.startswith("mon ") for key in world.doing):
+def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
+    wish = snapshot.wish("mon")
+    if (
+        not snapshot.current
+        or not snapshot.mons
+        or any(key.startswith("mon ") for key in snapshot.doing)
+    ):
         return
-    yield from _tidy(world)
-    lost = monitors.lost(world)
-    if lost and wish is not None and not wish.spec.unmanaged and not monitors.joining(world):
-        yield from _replace(world, wish, lost[0])
+    yield from _tidy(snapshot)
+    lost = monitors.lost(snapshot)
+    if lost and wish is not None and not wish.spec.unmanaged and not monitors.joining(snapshot):
+        yield from _replace(snapshot, wish, lost[0])
 
 
-def _tidy(world: World) -> Iterator[Finding]:
-    remains = {daemon.id: host for host, daemon in world.daemons(DISMISSED)}
-    out = {mon.name for mon in world.mons if not mon.in_quorum}
-    for key in [key for key in world.cluster.noted if key.startswith(SUCCESSOR)]:
+def _tidy(snapshot: ClusterSnapshot) -> Iterator[Finding]:
+    remains = {daemon.id: host for host, daemon in snapshot.daemons(DISMISSED)}
+    out = {mon.name for mon in snapshot.mons if not mon.in_quorum}
+    for key in [key for key in snapshot.cluster.annotations if key.startswith(SUCCESSOR)]:
         name = key.removeprefix(SUCCESSOR)
         host = remains.get(name)
         if host is not None and host.online:
             headline = f"Removing what mon.{name} left on {host.name}"
             given = {"name": f"mon.{name}", "last": True}
             yield on_host(
-                world, host, "remove", given, headline, key=f"remains of mon.{name}", about="mon"
+                snapshot, host, "remove", given, headline, key=f"remains of mon.{name}", about="mon"
             )
         elif host is None and name not in out:
             yield Fulfilled(key)
 
 
-def _replace(world: World, wish: Wish, mon: MonNow) -> Iterator[Finding]:
-    policy, key = world.cluster.policy, SUCCESSOR + mon.name
-    zone = world.hosts[mon.host or ""].wanted.location.get(policy.get("spread") or "")
+def _replace(snapshot: ClusterSnapshot, wish: AppliedSpec, mon: MonState) -> Iterator[Finding]:
+    policy, key = snapshot.cluster.policy, SUCCESSOR + mon.name
+    zone = snapshot.hosts[mon.host or ""].desired.location.get(policy.get("spread") or "")
     if zone and zone == policy.get("arbiter"):
         yield Wait("mon", f"mon.{mon.name} is the arbiter: see `ceph mon set_new_tiebreaker`")
         return
-    cluster = replace(world.cluster, noted={key: "", **world.cluster.noted})
-    without = replace(world, cluster=cluster, mons=[each for each in world.mons if each is not mon])
-    places = schedule(without, wish.spec, monitors.unfit_hosts(world))
-    new = [place for place in places.chosen if all(place.host.name != m.host for m in world.mons)]
+    cluster = replace(snapshot.cluster, annotations={key: "", **snapshot.cluster.annotations})
+    without = replace(
+        snapshot, cluster=cluster, mons=[each for each in snapshot.mons if each is not mon]
+    )
+    places = schedule(without, wish.spec, monitors.unfit_hosts(snapshot))
+    new = [
+        place for place in places.chosen if all(place.host.name != m.host for m in snapshot.mons)
+    ]
     if not new:
         yield Wait(
             "mon",
             f"mon.{mon.name} on {mon.host} is lost, and no host can take its place. {places.why}",
         )
-    elif len(new) > 1 and any(isinstance(found, Step) for found in monitors.steps(world)):
+    elif len(new) > 1 and any(isinstance(found, Step) for found in monitors.steps(snapshot)):
         return  # the successor of another comes first
-    elif world.cluster.noted.get(key) == new[0].host.name:
-        yield monitors.gone(world, mon.name)
+    elif snapshot.cluster.annotations.get(key) == new[0].host.name:
+        yield monitors.gone(snapshot, mon.name)
     else:
         host = new[0].host
-        for found in monitors.add(world, new[0]):
+        for found in monitors.add(snapshot, new[0]):
             if isinstance(found, Step) and found.mon_number is not None:
                 given = found.plan.note["first"]["arguments"]
                 headline = f"Trying {host.name} for a monitor in the place of mon.{mon.name}"
-                trial = on_host(world, host, "trial", given, headline, key=found.key, about="mon")
+                trial = on_host(
+                    snapshot, host, "trial", given, headline, key=found.key, about="mon"
+                )
                 yield trial.noting(key, host.name)
             else:
                 yield found

@@ -18,7 +18,7 @@ from ...cluster.crush import Crush, CrushRule
 from ...cluster.crush_steps import parse
 from ...requests.crush_expectations import CrushRuleIs
 from ...requests.plan import Plan
-from ..world import World
+from ..snapshot import ClusterSnapshot
 from . import osds
 from .step import Finding, Fulfilled, Step, Wait, by_monitors
 
@@ -34,24 +34,24 @@ def initial_note(settings: Mapping[str, Mapping[str, Any]]) -> str:
     return _option(settings) or NEW
 
 
-def steps(world: World) -> Iterator[Finding]:
-    state = world.cluster.noted.get(KEY)
-    if state is None or not world.current or not world.osd_map or KEY in world.doing:
+def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
+    state = snapshot.cluster.annotations.get(KEY)
+    if state is None or not snapshot.current or not snapshot.osd_map or KEY in snapshot.doing:
         return
-    crush, rule = world.osd_map.crush, world.osd_map.rule_by_name.get(RULE)
+    crush, rule = snapshot.osd_map.crush, snapshot.osd_map.rule_by_name.get(RULE)
     domain = _domain_of(rule) if rule else None
-    wanted = target(world)
+    wanted = target(snapshot)
     if rule is None or domain is None:
         yield Fulfilled(KEY)
     elif wanted is None:
         yield Wait("osd", f"{OPTION} is not the number of a CRUSH bucket type: 0 is osd, 1 is host")
     elif state != ONE_HOST:
-        then = ONE_HOST if wanted == OSD and len(world.hosts) == 1 else None
+        then = ONE_HOST if wanted == OSD and len(snapshot.hosts) == 1 else None
         if then or wanted != domain:
-            yield _edit(world, crush, rule, wanted).noting(KEY, then)
+            yield _edit(snapshot, crush, rule, wanted).noting(KEY, then)
         else:
             yield Fulfilled(KEY)
-    elif len(_hosts_with_osds(world)) < 2:
+    elif len(_hosts_with_osds(snapshot)) < 2:
         return
     elif domain != OSD:
         yield Fulfilled(KEY)
@@ -60,28 +60,28 @@ def steps(world: World) -> Iterator[Finding]:
             "osd",
             f"All replicas of an object may be on one host: take {OPTION} out of the document",
         )
-    elif not _osds_are_coming(world):
-        yield _edit(world, crush, rule, wanted).noting(KEY, None)
+    elif not _osds_are_coming(snapshot):
+        yield _edit(snapshot, crush, rule, wanted).noting(KEY, None)
 
 
-def target(world: World) -> str | None:
+def target(snapshot: ClusterSnapshot) -> str | None:
     """The bucket type that the rule is to have next. None: the option names no type."""
-    state = world.cluster.noted.get(KEY, NEW)
-    number = _option(world.cluster.policy.get("config", {}))
+    state = snapshot.cluster.annotations.get(KEY, NEW)
+    number = _option(snapshot.cluster.policy.get("config", {}))
     number = number or ("" if state in (NEW, ONE_HOST) else state)
     if not number:
-        return OSD if state == NEW and len(world.hosts) == 1 else HOST
+        return OSD if state == NEW and len(snapshot.hosts) == 1 else HOST
     types = {"0": OSD, "1": HOST}
-    if world.osd_map:
-        types |= {str(kind.type_id): kind.name for kind in world.osd_map.crush.types}
+    if snapshot.osd_map:
+        types |= {str(kind.type_id): kind.name for kind in snapshot.osd_map.crush.types}
     return types.get(number)
 
 
-def planned(world: World, getting_osds: set[str]) -> str | None:
+def planned(snapshot: ClusterSnapshot, getting_osds: set[str]) -> str | None:
     """The bucket type that a step is going to give the rule, once these hosts have OSDs too."""
-    state, wanted = world.cluster.noted.get(KEY), target(world)
+    state, wanted = snapshot.cluster.annotations.get(KEY), target(snapshot)
     if state == ONE_HOST:
-        has_grown = len(_hosts_with_osds(world) | getting_osds) > 1
+        has_grown = len(_hosts_with_osds(snapshot) | getting_osds) > 1
         return wanted if has_grown and wanted != OSD else None
     return wanted if state is not None and wanted != HOST else None
 
@@ -108,17 +108,19 @@ def _domain_of(rule: CrushRule) -> str | None:
     return None
 
 
-def _osds_are_coming(world: World) -> bool:
+def _osds_are_coming(snapshot: ClusterSnapshot) -> bool:
     """Without waiting for them, the first OSD of the second host would get a replica of everything."""
-    return any(isinstance(it, Step) and it.key not in world.troubles for it in osds.steps(world))
+    return any(
+        isinstance(it, Step) and it.key not in snapshot.failures for it in osds.steps(snapshot)
+    )
 
 
-def _hosts_with_osds(world: World) -> set[str]:
+def _hosts_with_osds(snapshot: ClusterSnapshot) -> set[str]:
     """Those that the rule can choose from."""
-    rule = world.osd_map.rule_by_name.get(RULE) if world.osd_map else None
-    if rule is None or world.osd_map is None:
+    rule = snapshot.osd_map.rule_by_name.get(RULE) if snapshot.osd_map else None
+    if rule is None or snapshot.osd_map is None:
         return set()
-    crush, usable = world.osd_map.crush, world.osd_map.osds_by_rule[rule.rule_id]
+    crush, usable = snapshot.osd_map.crush, snapshot.osd_map.osds_by_rule[rule.rule_id]
     return {
         bucket.name
         for bucket in crush.nodes
@@ -126,13 +128,13 @@ def _hosts_with_osds(world: World) -> set[str]:
     }
 
 
-def _edit(world: World, crush: Crush, rule: CrushRule, domain: str) -> Step:
+def _edit(snapshot: ClusterSnapshot, crush: Crush, rule: CrushRule, domain: str) -> Step:
     take, _, emit = rule.steps
     op = "choose_firstn" if domain == OSD else "chooseleaf_firstn"
     edited = parse([take, {"op": op, "num": 0, "type": domain}, emit], crush)
     plan = Plan(
         kind="osd_map",
-        headline=f"Placing {words(domain)} in {world.name}",
+        headline=f"Placing {words(domain)} in {snapshot.name}",
         commands=[("calamari crush edit", {"rule": {"id": rule.rule_id, "steps": edited}})],
         expect=[CrushRuleIs(id=rule.rule_id, steps=edited)],
         about=["crush_rule", str(rule.rule_id)],

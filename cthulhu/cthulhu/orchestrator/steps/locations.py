@@ -12,7 +12,7 @@ from itertools import pairwise
 
 from ...cluster.crush import Crush, CrushBucket
 from ...requests.plan import Command, Plan
-from ..world import HostNow, World
+from ..snapshot import ClusterSnapshot, HostState
 from .step import Finding, Fulfilled, Wait, by_monitors
 
 KEY = "location "
@@ -26,58 +26,58 @@ class CannotMove(Exception):
     """The location contradicts the map; its text says how."""
 
 
-def steps(world: World) -> Iterator[Finding]:
-    if not world.current or not world.osd_map:
+def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
+    if not snapshot.current or not snapshot.osd_map:
         return
-    for key in [key for key in world.cluster.noted if key.startswith(KEY)]:
-        host = world.hosts.get(key.removeprefix(KEY))
-        if host is None or not host.wanted.location or is_in_place(world, host):
+    for key in [key for key in snapshot.cluster.annotations if key.startswith(KEY)]:
+        host = snapshot.hosts.get(key.removeprefix(KEY))
+        if host is None or not host.desired.location or is_in_place(snapshot, host):
             yield Fulfilled(key)
-        elif is_misplaced(world, host):
+        elif is_misplaced(snapshot, host):
             try:
-                commands = _moves(world, world.osd_map.crush, host)
+                commands = _moves(snapshot, snapshot.osd_map.crush, host)
             except CannotMove as why:
-                yield Wait(host.name, f"{host.name} is not moved to {words(world, host)}: {why}")
+                yield Wait(host.name, f"{host.name} is not moved to {words(snapshot, host)}: {why}")
                 continue
-            headline = f"Moving {host.name} to {words(world, host)} in the CRUSH map"
+            headline = f"Moving {host.name} to {words(snapshot, host)} in the CRUSH map"
             plan = Plan(
                 kind="osd_map", headline=headline, commands=commands, about=["host", host.name]
             )
             yield by_monitors(plan, key=key, about=host.name)
 
 
-def to_move(world: World) -> list[HostNow]:
-    return [host for host in misplaced(world) if KEY + host.name in world.cluster.noted]
+def to_move(snapshot: ClusterSnapshot) -> list[HostState]:
+    return [host for host in misplaced(snapshot) if KEY + host.name in snapshot.cluster.annotations]
 
 
-def misplaced(world: World) -> list[HostNow]:
-    return [host for host in world.hosts.values() if is_misplaced(world, host)]
+def misplaced(snapshot: ClusterSnapshot) -> list[HostState]:
+    return [host for host in snapshot.hosts.values() if is_misplaced(snapshot, host)]
 
 
-def is_misplaced(world: World, host: HostNow) -> bool:
+def is_misplaced(snapshot: ClusterSnapshot, host: HostState) -> bool:
     """A host that has no bucket yet is neither this nor in place: its first OSD puts it there."""
-    return _lies_in_its_location(world, host) is False
+    return _lies_in_its_location(snapshot, host) is False
 
 
-def is_in_place(world: World, host: HostNow) -> bool:
-    return _lies_in_its_location(world, host) is True
+def is_in_place(snapshot: ClusterSnapshot, host: HostState) -> bool:
+    return _lies_in_its_location(snapshot, host) is True
 
 
-def words(world: World, host: HostNow) -> str:
+def words(snapshot: ClusterSnapshot, host: HostState) -> str:
     """`rack=r1 zone=a`."""
-    assert world.osd_map is not None
-    return " ".join(_arguments(_levels(world.osd_map.crush, host)))
+    assert snapshot.osd_map is not None
+    return " ".join(_arguments(_levels(snapshot.osd_map.crush, host)))
 
 
-def _lies_in_its_location(world: World, host: HostNow) -> bool | None:
-    bucket = _bucket(world.osd_map.crush, host.name) if world.osd_map else None
-    if bucket is None or world.osd_map is None:
+def _lies_in_its_location(snapshot: ClusterSnapshot, host: HostState) -> bool | None:
+    bucket = _bucket(snapshot.osd_map.crush, host.name) if snapshot.osd_map else None
+    if bucket is None or snapshot.osd_map is None:
         return None
-    crush = world.osd_map.crush
-    return not host.wanted.location or {*_levels(crush, host)} <= {*_above(crush, bucket)}
+    crush = snapshot.osd_map.crush
+    return not host.desired.location or {*_levels(crush, host)} <= {*_above(crush, bucket)}
 
 
-def _moves(world: World, crush: Crush, host: HostNow) -> list[Command]:
+def _moves(snapshot: ClusterSnapshot, crush: Crush, host: HostState) -> list[Command]:
     """Ceph moves only the bucket that is named, and creates those that are missing above it. From the
     top down, so that the host is below its root at every moment. Raises CannotMove."""
     own, named = crush.node_by_id[crush.id_by_name[host.name]], _levels(crush, host)
@@ -100,19 +100,19 @@ def _moves(world: World, crush: Crush, host: HostNow) -> list[Command]:
                 raise CannotMove(f"{name} lies in {above[-1][1]}; if that is meant, name it too")
             continue
         for other in _holders_below(crush, bucket):
-            theirs = world.hosts[other].wanted.location if other in world.hosts else {}
+            theirs = snapshot.hosts[other].desired.location if other in snapshot.hosts else {}
             if other != host.name and (parent not in named or theirs.get(parent[0]) != parent[1]):
                 raise CannotMove(f"{other} is in the {kind} {name} too, and would move with it")
         commands.insert(0, ("osd crush move", {"name": name, "args": _arguments(path[at + 1 :])}))
     return commands
 
 
-def _levels(crush: Crush, host: HostNow) -> list[Level]:
+def _levels(crush: Crush, host: HostState) -> list[Level]:
     """Lowest first. Like Ceph, this ignores types that the map does not have above hosts."""
     rank = crush.type_by_name
     levels = [
         (kind, name)
-        for kind, name in host.wanted.location.items()
+        for kind, name in host.desired.location.items()
         if rank.get(kind, 0) > rank.get("host", 1)
     ]
     return sorted(levels, key=lambda level: rank[level[0]])

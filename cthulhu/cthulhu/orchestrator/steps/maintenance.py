@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator
 
 from ...cluster.osd_map import OsdMap
 from ...flags.places import Place
-from ..world import HostNow, World
+from ..snapshot import ClusterSnapshot, HostState
 from .step import Finding, Fulfilled, Step, Wait, on_host
 
 REASON = "Maintenance of the host"
@@ -22,86 +22,94 @@ STARTED, OWN_FLAG = "started", "own-flag"
 """Noted of a daemon until the maintenance has ended."""
 
 
-def steps(world: World) -> Iterator[Finding]:
-    for host in world.hosts.values():
+def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
+    for host in snapshot.hosts.values():
         names = sorted(
-            (name for fsid, name in host.wanted.stopped if fsid == world.fsid), key=_rank
+            (name for fsid, name in host.desired.stopped if fsid == snapshot.fsid), key=_rank
         )
-        if not host.online and (names or host.wanted.maintenance):
+        if not host.online and (names or host.desired.maintenance):
             yield Wait(host.name, f"{host.name} does not report")
         if names:
-            yield from (_enter if host.wanted.maintenance else _exit)(world, host, names)
+            yield from (_enter if host.desired.maintenance else _exit)(snapshot, host, names)
 
 
-def flags_to_keep(world: World, host: HostNow, names: list[str]) -> list[str]:
+def flags_to_keep(snapshot: ClusterSnapshot, host: HostState, names: list[str]) -> list[str]:
     """What to note before a maintenance that stops these daemons: its flags that are set already."""
-    osd_map = world.osd_map
+    osd_map = snapshot.osd_map
     places = _places(osd_map, host, names) if osd_map else []
     return [_note(host, place.id) for place in places if osd_map and place.is_set(osd_map)]
 
 
-def _enter(world: World, host: HostNow, names: list[str]) -> Iterator[Finding]:
-    if world.current and world.osd_map:
-        places = _places(world.osd_map, host, names)
-        if missing := [place for place in places if not place.is_set(world.osd_map)]:
-            yield from _forget_kept(world, host, missing)
-            yield from (_flag(world, host, place, True) for place in missing)
+def _enter(snapshot: ClusterSnapshot, host: HostState, names: list[str]) -> Iterator[Finding]:
+    if snapshot.current and snapshot.osd_map:
+        places = _places(snapshot.osd_map, host, names)
+        if missing := [place for place in places if not place.is_set(snapshot.osd_map)]:
+            yield from _forget_kept(snapshot, host, missing)
+            yield from (_flag(snapshot, host, place, True) for place in missing)
             return
     for name in names if host.online else ():
-        if _state(world, host, name) in ACTIVE:
-            yield _do(world, host, "stop", name)
+        if _state(snapshot, host, name) in ACTIVE:
+            yield _do(snapshot, host, "stop", name)
 
 
-def _exit(world: World, host: HostNow, names: list[str]) -> Iterator[Finding]:
+def _exit(snapshot: ClusterSnapshot, host: HostState, names: list[str]) -> Iterator[Finding]:
     if not host.online:
         return
     # Waiting for one OSD can take days: what somebody stops meanwhile is not started again
-    noted = {name: _noted(world, host, name) for name in names}
+    noted = {name: _noted(snapshot, host, name) for name in names}
     down = [
         name
         for name in reversed(names)
-        if _state(world, host, name) == "stopped" and STARTED not in noted[name]
+        if _state(snapshot, host, name) == "stopped" and STARTED not in noted[name]
     ]
-    starts = [_do(world, host, "start", name) for name in down]
+    starts = [_do(snapshot, host, "start", name) for name in down]
     yield from starts
-    osd_map = world.osd_map
+    osd_map = snapshot.osd_map
     # An OSD may have moved since the flags were set: a starting one returns to its host's bucket
     places = {_of_host(host), *(_places(osd_map, host, names) if osd_map else ())}
     places |= {_of_osd(osd) for osd in _osd_ids(names) if OWN_FLAG in noted[f"osd.{osd}"]}
     has_osds = bool(_osd_ids(names))
-    ours = [place for place in places if not _noted(world, host, place.id)]
+    ours = [place for place in places if not _noted(snapshot, host, place.id)]
     flagged = sorted(place for place in ours if has_osds and osd_map and place.is_set(osd_map))
     if flagged and osd_map:
-        waits = list(_osds_not_back(world, osd_map, host, names, flagged))
+        waits = list(_osds_not_back(snapshot, osd_map, host, names, flagged))
         yield from waits
-        if world.current and not waits:
-            yield from (_flag(world, host, place, False) for place in flagged)
+        if snapshot.current and not waits:
+            yield from (_flag(snapshot, host, place, False) for place in flagged)
         return
     # What was begun before the maintenance ended may still stop a daemon, or set a flag
-    is_under_way = host.name in world.doing.values() or any(
-        _key(place) in world.doing for place in places
+    is_under_way = host.name in snapshot.doing.values() or any(
+        _key(place) in snapshot.doing for place in places
     )
     # An OSD that does not start, and holds no flag, has been given up
     is_starting = any(
-        not (step.about.startswith("osd.") and step.key in world.troubles) for step in starts
+        not (step.about.startswith("osd.") and step.key in snapshot.failures) for step in starts
     )
-    if not (is_under_way or is_starting or (has_osds and not world.current)):
-        yield Fulfilled(host.wanted)
+    if not (is_under_way or is_starting or (has_osds and not snapshot.current)):
+        yield Fulfilled(host.desired)
         yield from (Fulfilled(_note(host, name)) for name in names if noted[name])
-        yield from _forget_kept(world, host, places)
+        yield from _forget_kept(snapshot, host, places)
 
 
-def _forget_kept(world: World, host: HostNow, places: Iterable[Place]) -> Iterator[Fulfilled]:
-    return (Fulfilled(_note(host, place.id)) for place in places if _noted(world, host, place.id))
+def _forget_kept(
+    snapshot: ClusterSnapshot, host: HostState, places: Iterable[Place]
+) -> Iterator[Fulfilled]:
+    return (
+        Fulfilled(_note(host, place.id)) for place in places if _noted(snapshot, host, place.id)
+    )
 
 
 def _osds_not_back(
-    world: World, osd_map: OsdMap, host: HostNow, names: list[str], flagged: list[Place]
+    snapshot: ClusterSnapshot,
+    osd_map: OsdMap,
+    host: HostState,
+    names: list[str],
+    flagged: list[Place],
 ) -> Iterator[Wait]:
     """The map alone does not tell: it may be from before the OSD stopped."""
     for number in _osd_ids(names):
         osd, name = osd_map.osd_by_id.get(number), f"osd.{number}"
-        daemon = world.daemon(host.name, name)
+        daemon = snapshot.daemon(host.name, name)
         if osd is None or not osd.in_ or (osd.up and (not daemon or daemon.state == "running")):
             continue
         why = f" ({daemon.why})" if daemon and daemon.why else ""
@@ -112,7 +120,7 @@ def _osds_not_back(
         )
 
 
-def _places(osd_map: OsdMap, host: HostNow, names: list[str]) -> list[Place]:
+def _places(osd_map: OsdMap, host: HostState, names: list[str]) -> list[Place]:
     """The host's bucket, and each OSD that lies elsewhere in the CRUSH map."""
     inside = {
         child for node in osd_map.tree.nodes if node.name == host.name for child in node.children
@@ -125,7 +133,7 @@ def _places(osd_map: OsdMap, host: HostNow, names: list[str]) -> list[Place]:
     return list(dict.fromkeys(places))
 
 
-def _of_host(host: HostNow) -> Place:
+def _of_host(host: HostState) -> Place:
     return Place("noout", "host", host.name)
 
 
@@ -137,8 +145,8 @@ def _osd_ids(names: list[str]) -> list[int]:
     return [int(name.removeprefix("osd.")) for name in names if name.startswith("osd.")]
 
 
-def _state(world: World, host: HostNow, name: str) -> str | None:
-    daemon = world.daemon(host.name, name)
+def _state(snapshot: ClusterSnapshot, host: HostState, name: str) -> str | None:
+    daemon = snapshot.daemon(host.name, name)
     return daemon.state if daemon else None
 
 
@@ -146,28 +154,30 @@ def _key(place: Place) -> str:
     return f"flag {place.id}"
 
 
-def _flag(world: World, host: HostNow, place: Place, wanted: bool) -> Step:
-    return Step(_key(place), "", place.plan(wanted, world.name, REASON), host.name, flag=place)
+def _flag(snapshot: ClusterSnapshot, host: HostState, place: Place, wanted: bool) -> Step:
+    return Step(
+        _key(place), "", place.plan(wanted, snapshot.name, REASON), host.name, flag=(place, wanted)
+    )
 
 
-def _do(world: World, host: HostNow, verb: str, name: str) -> Step:
+def _do(snapshot: ClusterSnapshot, host: HostState, verb: str, name: str) -> Step:
     headline = f"{'Stopping' if verb == 'stop' else 'Starting'} {name} on {host.name}"
     key = f"{verb} {host.name} {name}"
-    step = on_host(world, host, verb, {"name": name}, headline, key=key, about=name)
-    words = _noted(world, host, name) - {STARTED}
+    step = on_host(snapshot, host, verb, {"name": name}, headline, key=key, about=name)
+    words = _noted(snapshot, host, name) - {STARTED}
     if verb == "start":
         words.add(STARTED)
-    elif world.osd_map and {*_places(world.osd_map, host, [name])} - {_of_host(host)}:
+    elif snapshot.osd_map and {*_places(snapshot.osd_map, host, [name])} - {_of_host(host)}:
         words.add(OWN_FLAG)
     return step.noting(_note(host, name), " ".join(sorted(words)) or None)
 
 
-def _note(host: HostNow, name: str) -> str:
+def _note(host: HostState, name: str) -> str:
     return f"maintenance {host.name} {name}"
 
 
-def _noted(world: World, host: HostNow, name: str) -> set[str]:
-    return set(world.cluster.noted.get(_note(host, name), "").split())
+def _noted(snapshot: ClusterSnapshot, host: HostState, name: str) -> set[str]:
+    return set(snapshot.cluster.annotations.get(_note(host, name), "").split())
 
 
 def _rank(name: str) -> int:

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from ..world import HostNow, World
+from ..snapshot import ClusterSnapshot, HostState
 from .access import why_not_yet
 from .step import Finding, Step, Wait, on_host
 
@@ -16,84 +16,94 @@ ABOUT = "mgr module"
 """Also the name under which is noted what was switched on."""
 
 
-def steps(world: World) -> Iterator[Finding]:
-    wanted = world.cluster.mgr_module
+def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
+    wanted = snapshot.cluster.mgr_module
     if wanted is None or wanted["state"] == "by_hand":
         return
-    if any(key.startswith(ABOUT) for key in world.doing):
+    if any(key.startswith(ABOUT) for key in snapshot.doing):
         return
     if wanted["state"] == "leaving":
-        yield from _leave(world, wanted["former_backend"])
+        yield from _leave(snapshot, wanted["former_backend"])
     else:
-        yield from _install(world)
+        yield from _install(snapshot)
 
 
-def is_on(world: World) -> bool:
-    return world.cluster.noted.get(ABOUT) == world.module.code + world.module.link
+def is_on(snapshot: ClusterSnapshot) -> bool:
+    return snapshot.cluster.annotations.get(ABOUT) == snapshot.module.code + snapshot.module.link
 
 
-def is_gone(world: World) -> bool:
-    there = any(_code(world, host) for host in world.hosts.values())
-    return world.cluster.noted.get(ABOUT) == "" and not there
+def is_gone(snapshot: ClusterSnapshot) -> bool:
+    there = any(_code(snapshot, host) for host in snapshot.hosts.values())
+    return snapshot.cluster.annotations.get(ABOUT) == "" and not there
 
 
-def lacks(world: World, host: HostNow) -> bool:
+def lacks(snapshot: ClusterSnapshot, host: HostState) -> bool:
     """Whether a manager on this host would miss a module that is wanted."""
-    wanted = world.cluster.mgr_module
+    wanted = snapshot.cluster.mgr_module
     return (
-        bool(wanted and wanted["state"] == "installed") and _code(world, host) != world.module.code
+        bool(wanted and wanted["state"] == "installed")
+        and _code(snapshot, host) != snapshot.module.code
     )
 
 
-def put(world: World, host: HostNow) -> Step:
-    return _do(world, host, "put", f"Putting the managers' module on {host.name}", "code")
+def put(snapshot: ClusterSnapshot, host: HostState) -> Step:
+    return _do(snapshot, host, "put", f"Putting the managers' module on {host.name}", "code")
 
 
-def _install(world: World) -> Iterator[Finding]:
-    lacking = [host for host, _ in world.daemons("mgr") if lacks(world, host)]
+def _install(snapshot: ClusterSnapshot) -> Iterator[Finding]:
+    lacking = [host for host, _ in snapshot.daemons("mgr") if lacks(snapshot, host)]
     for host in lacking:
         if why := why_not_yet(host):
             yield Wait(ABOUT, why)
-        elif host.has_access(world.fsid):
-            yield put(world, host)
-    if lacking or is_on(world):
+        elif host.has_access(snapshot.fsid):
+            yield put(snapshot, host)
+    if lacking or is_on(snapshot):
         return
-    if not world.module.link:
-        yield Wait(ABOUT, world.module.why)
-    elif worker := _worker(world):
-        step = _do(world, worker, "enable", "Making Calamari the backend of ceph orch", "link")
-        yield step.noting(ABOUT, world.module.code + world.module.link)
+    if not snapshot.module.link:
+        yield Wait(ABOUT, snapshot.module.why)
+    elif worker := _worker(snapshot):
+        step = _do(snapshot, worker, "enable", "Making Calamari the backend of ceph orch", "link")
+        yield step.noting(ABOUT, snapshot.module.code + snapshot.module.link)
 
 
-def _leave(world: World, backend: str) -> Iterator[Finding]:
-    if world.cluster.noted.get(ABOUT) != "":
-        if worker := _worker(world):
-            step = _do(world, worker, "disable", "Disabling the managers' module", backend=backend)
+def _leave(snapshot: ClusterSnapshot, backend: str) -> Iterator[Finding]:
+    if snapshot.cluster.annotations.get(ABOUT) != "":
+        if worker := _worker(snapshot):
+            step = _do(
+                snapshot, worker, "disable", "Disabling the managers' module", backend=backend
+            )
             yield step.noting(ABOUT, "")
         else:
             yield Wait(ABOUT, "No managed host of this cluster reports")
         return
-    for host in world.hosts.values():
-        if _code(world, host):
-            step = _do(world, host, "remove", f"Taking the managers' module off {host.name}")
+    for host in snapshot.hosts.values():
+        if _code(snapshot, host):
+            step = _do(snapshot, host, "remove", f"Taking the managers' module off {host.name}")
             yield step if host.online else Wait(ABOUT, why_not_yet(host))
 
 
-def _code(world: World, host: HostNow) -> str:
-    access = host.report.clusters.get(world.fsid) if host.report else None
+def _code(snapshot: ClusterSnapshot, host: HostState) -> str:
+    access = host.report.clusters.get(snapshot.fsid) if host.report else None
     return access.mgr_module if access else ""
 
 
-def _worker(world: World) -> HostNow | None:
-    return next((h for h in world.hosts.values() if h.online and h.has_access(world.fsid)), None)
+def _worker(snapshot: ClusterSnapshot) -> HostState | None:
+    return next(
+        (h for h in snapshot.hosts.values() if h.online and h.has_access(snapshot.fsid)), None
+    )
 
 
 def _do(
-    world: World, host: HostNow, verb: str, headline: str, encloses: str = "", **given: Any
+    snapshot: ClusterSnapshot,
+    host: HostState,
+    verb: str,
+    headline: str,
+    encloses: str = "",
+    **given: Any,
 ) -> Step:
     key = f"{ABOUT} {verb} {host.name}"
     return on_host(
-        world,
+        snapshot,
         host,
         f"{verb}_module",
         given,

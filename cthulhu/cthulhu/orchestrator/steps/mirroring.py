@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from ...requests.host_runner import Question
-from ..world import World
+from ..host_runner import Question
+from ..snapshot import ClusterSnapshot
 from .step import Finding, Wait, on_host
 
 
@@ -13,20 +13,22 @@ def key_of(wanted: Mapping[str, str]) -> str:
     return f"mirror {wanted['pool']} {wanted['fsid']}"
 
 
-def missing(world: World) -> list[dict[str, str]]:
-    wanted = world.cluster.policy.get("mirroring", [])
-    return [each for each in wanted if world.cluster.noted.get(key_of(each)) != each["mode"]]
+def missing(snapshot: ClusterSnapshot) -> list[dict[str, str]]:
+    wanted = snapshot.cluster.policy.get("mirroring", [])
+    return [
+        each for each in wanted if snapshot.cluster.annotations.get(key_of(each)) != each["mode"]
+    ]
 
 
-def steps(world: World) -> Iterator[Finding]:
-    for wanted in missing(world):
+def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
+    for wanted in missing(snapshot):
         pool, peer, key = wanted["pool"], wanted["peer"], key_of(wanted)
-        host = next((host for host, _ in world.daemons("rbd-mirror") if host.online), None)
-        if world.osd_map is None or all(each.name != pool for each in world.osd_map.pools):
+        host = next((host for host, _ in snapshot.daemons("rbd-mirror") if host.online), None)
+        if snapshot.osd_map is None or all(each.name != pool for each in snapshot.osd_map.pools):
             yield Wait(
                 "rbd-mirror", f"There is no pool {pool} to mirror: create it here and in {peer}"
             )
-        elif wanted["fsid"] not in world.peers:
+        elif wanted["fsid"] not in snapshot.peers:
             yield Wait("rbd-mirror", f"No managed host of {peer} reports")
         elif host is not None and host.report is not None:
             both = {"pool": pool, "mode": wanted["mode"]}
@@ -37,14 +39,14 @@ def steps(world: World) -> Iterator[Finding]:
                 "public_key": host.report.public_key,
             }
             first = Question(
-                world.peers[wanted["fsid"]], "ceph_daemon.give_peer", theirs, gives=True
+                snapshot.peers[wanted["fsid"]], "ceph_daemon.give_peer", theirs, gives=True
             )
             headline = f"Mirroring the pool {pool} with {peer}"
             step = on_host(
-                world,
+                snapshot,
                 host,
                 "take_peer",
-                {**both, "site": world.name},
+                {**both, "site": snapshot.name},
                 headline,
                 key=key,
                 about="rbd-mirror",

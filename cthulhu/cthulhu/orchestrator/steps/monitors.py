@@ -10,11 +10,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Set
 from string import ascii_lowercase
 
-from ...requests.host_runner import Question
 from ...requests.plan import Plan
 from ..addresses import address_of, why_no_address
+from ..host_runner import Question
 from ..scheduler import Place, schedule
-from ..world import HostNow, MonNow, World
+from ..snapshot import ClusterSnapshot, HostState, MonState
 from .access import why_not_yet
 from .packages import install
 from .step import Finding, Wait, by_monitors, on_host
@@ -24,45 +24,45 @@ STORE = 5 << 30
 PORTS = (3300, 6789)
 
 
-def steps(world: World) -> Iterator[Finding]:
-    wish = world.wish("mon")
-    if wish is None or wish.spec.unmanaged or not world.mons:
+def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
+    wish = snapshot.wish("mon")
+    if wish is None or wish.spec.unmanaged or not snapshot.mons:
         return
-    if not world.current:
+    if not snapshot.current:
         yield Wait("mon", "No monitor is in contact: nothing is known of the quorum")
         return
-    if any(key.startswith("mon ") for key in world.doing):
+    if any(key.startswith("mon ") for key in snapshot.doing):
         return
-    if coming := joining(world):
+    if coming := joining(snapshot):
         yield Wait("mon", f"{', '.join(coming)} is not in the monitors' map yet")
         return
-    at_home = {mon.host for mon in world.mons if mon.host}
-    unfit = unfit_hosts(world)
-    places = schedule(world, wish.spec, unfit)
+    at_home = {mon.host for mon in snapshot.mons if mon.host}
+    unfit = unfit_hosts(snapshot)
+    places = schedule(snapshot, wish.spec, unfit)
     chosen = {place.host.name for place in places.chosen}
     new = [place for place in places.chosen if place.host.name not in at_home]
-    spare = [mon for mon in world.mons if mon.host and mon.host not in chosen]
-    out = [mon.name for mon in world.mons if not mon.in_quorum]
+    spare = [mon for mon in snapshot.mons if mon.host and mon.host not in chosen]
+    out = [mon.name for mon in snapshot.mons if not mon.in_quorum]
     count = wish.spec.placement.count
-    if count and len(world.mons) - len(spare) >= count:
+    if count and len(snapshot.mons) - len(spare) >= count:
         new = []  # monitors on hosts that only report count, too
-    has_room = (len(world.mons) - len(out)) * 2 > len(world.mons) + 1
-    if new and has_room and len(out) == len(lost(world)):
+    has_room = (len(snapshot.mons) - len(out)) * 2 > len(snapshot.mons) + 1
+    if new and has_room and len(out) == len(lost(snapshot)):
         out = []
     if out and (new or spare):
         names = ", ".join(f"mon.{name}" for name in out)
         yield Wait("mon", f"{names} is not in the quorum: until it is, no monitor comes or goes")
     elif new:
-        yield from add(world, new[0])
+        yield from add(snapshot, new[0])
     elif spare and chosen and not (unfit and places.why):
         mon = spare[-1]
         assert mon.host is not None
-        host = world.hosts[mon.host]
+        host = snapshot.hosts[mon.host]
         if not host.online:
             yield Wait("mon", f"mon.{mon.name} is to go, but {host.name} does not report")
         else:
             yield on_host(
-                world,
+                snapshot,
                 host,
                 "remove",
                 {"name": f"mon.{mon.name}"},
@@ -74,42 +74,47 @@ def steps(world: World) -> Iterator[Finding]:
         yield Wait("mon", places.why)
 
 
-def come_first(world: World) -> bool:
+def come_first(snapshot: ClusterSnapshot) -> bool:
     """Whether a cluster without OSDs is still getting its monitors. What a starting daemon tells them
     during an election can stay a "slow op" for ever."""
-    wish = world.wish("mon")
-    if not wish or wish.spec.unmanaged or world.troubles or (world.osd_map and world.osd_map.osds):
+    wish = snapshot.wish("mon")
+    if (
+        not wish
+        or wish.spec.unmanaged
+        or snapshot.failures
+        or (snapshot.osd_map and snapshot.osd_map.osds)
+    ):
         return False
-    homes = sum(place.host.online for place in schedule(world, wish.spec).chosen)
-    return sum(mon.in_quorum for mon in world.mons) < homes
+    homes = sum(place.host.online for place in schedule(snapshot, wish.spec).chosen)
+    return sum(mon.in_quorum for mon in snapshot.mons) < homes
 
 
-def joining(world: World) -> list[str]:
+def joining(snapshot: ClusterSnapshot) -> list[str]:
     """Monitors that run, and that the others do not know yet."""
-    known = {mon.name for mon in world.mons}
-    there = [daemon for _, daemon in world.daemons("mon") if daemon.state != "stopped"]
+    known = {mon.name for mon in snapshot.mons}
+    there = [daemon for _, daemon in snapshot.daemons("mon") if daemon.state != "stopped"]
     return [daemon.name for daemon in there if daemon.id not in known]
 
 
-def add(world: World, place: Place) -> Iterator[Finding]:
+def add(snapshot: ClusterSnapshot, place: Place) -> Iterator[Finding]:
     host = place.host
     if why := why_not_yet(host):
         yield Wait("mon", why)
         return
-    if not host.has_access(world.fsid):
+    if not host.has_access(snapshot.fsid):
         return  # it is given first
-    if missing := install(world, host, "mon"):
+    if missing := install(snapshot, host, "mon"):
         yield missing
         return
-    number = next_number(world)
+    number = next_number(snapshot)
     name = name_of(number)
-    networks = wish.spec.networks if (wish := world.wish("mon")) else []
-    if not (address := address_of(world, host, place, networks)):
+    networks = wish.spec.networks if (wish := snapshot.wish("mon")) else []
+    if not (address := address_of(snapshot, host, place, networks)):
         yield Wait("mon", why_no_address(host, networks))
         return
-    address = mon_address(world, host, address)
+    address = mon_address(snapshot, host, address)
     yield on_host(
-        world,
+        snapshot,
         host,
         "create",
         {
@@ -118,69 +123,69 @@ def add(world: World, place: Place) -> Iterator[Finding]:
             "service": "mon",
             "address": address,
             "options": {},
-            **_location(world, host),
+            **_location(snapshot, host),
         },
         f"Creating mon.{name} on {host.name}",
         key=f"mon on {host.name}",
         about=f"mon.{name}",
         mon_number=number,
         first=Question(
-            minion=host.wanted.minion_id,
+            minion=host.desired.minion_id,
             function="ceph_daemon.trial",
-            arguments=trial_of(world, address),
+            arguments=trial_of(snapshot, address),
         ),
     )
 
 
-def _location(world: World, host: HostNow) -> dict[str, object]:
+def _location(snapshot: ClusterSnapshot, host: HostState) -> dict[str, object]:
     """A stretched cluster admits no monitor without one."""
-    kind = world.cluster.policy.get("spread") or ""
-    is_told = world.cluster.policy.get("arbiter") and kind in host.wanted.location
-    return {"location": {kind: host.wanted.location[kind]}} if is_told else {}
+    kind = snapshot.cluster.policy.get("spread") or ""
+    is_told = snapshot.cluster.policy.get("arbiter") and kind in host.desired.location
+    return {"location": {kind: host.desired.location[kind]}} if is_told else {}
 
 
-def trial_of(world: World, address: str) -> dict[str, object]:
+def trial_of(snapshot: ClusterSnapshot, address: str) -> dict[str, object]:
     """The arguments of `ceph_daemon.trial`."""
-    peers = [list(peer) for mon in world.mons if mon.in_quorum for peer in _peers(mon.addresses)]
+    peers = [list(peer) for mon in snapshot.mons if mon.in_quorum for peer in _peers(mon.addresses)]
     return {"address": address, "bytes": STORE, "peers": peers, "server_time": 0}
 
 
-def unfit_hosts(world: World) -> frozenset[str]:
+def unfit_hosts(snapshot: ClusterSnapshot) -> frozenset[str]:
     return frozenset(
-        key.removeprefix("mon on ") for key in world.troubles if key.startswith("mon on ")
+        key.removeprefix("mon on ") for key in snapshot.failures if key.startswith("mon on ")
     )
 
 
-def lost(world: World) -> list[MonNow]:
+def lost(snapshot: ClusterSnapshot) -> list[MonState]:
     """Those that have been away for longer than the cluster's document allows."""
-    limit = world.cluster.policy.get("replace_after")
+    limit = snapshot.cluster.policy.get("replace_after")
     return [
         mon
-        for mon in world.mons
-        if limit and mon.out_for > limit and mon.host and mon.host not in world.resting
+        for mon in snapshot.mons
+        if limit and mon.out_for > limit and mon.host and mon.host not in snapshot.in_maintenance
     ]
 
 
-def gone(world: World, mon: str) -> Finding:
+def gone(snapshot: ClusterSnapshot, mon: str) -> Finding:
     """Take a monitor out of the map whose host will not come back."""
     plan = Plan(
         kind="rados",
-        headline=f"Removing mon.{mon} from the monitor map of {world.name}",
+        headline=f"Removing mon.{mon} from the monitor map of {snapshot.name}",
         commands=[("mon remove", {"name": mon})],
     )
     return by_monitors(plan, key=f"mon gone {mon}", about=f"mon.{mon}")
 
 
-def quorum_without(world: World, hosts: Set[str]) -> bool:
+def quorum_without(snapshot: ClusterSnapshot, hosts: Set[str]) -> bool:
     """Whether the monitors of the other hosts are a majority."""
-    others = sum(mon.in_quorum for mon in world.mons if mon.host not in hosts)
-    return others * 2 > len(world.mons)
+    others = sum(mon.in_quorum for mon in snapshot.mons if mon.host not in hosts)
+    return others * 2 > len(snapshot.mons)
 
 
-def next_number(world: World) -> int:
+def next_number(snapshot: ClusterSnapshot) -> int:
     """Of the next name; beyond all that are in the map, which somebody else may have made."""
-    taken = {mon.name for mon in world.mons}
-    number = world.cluster.mons_made
+    taken = {mon.name for mon in snapshot.mons}
+    number = snapshot.cluster.mons_made
     while name_of(number) in taken:
         number += 1
     return number
@@ -196,9 +201,9 @@ def name_of(number: int) -> str:
     return letters
 
 
-def mon_address(world: World, host: HostNow, address: str = "") -> str:
+def mon_address(snapshot: ClusterSnapshot, host: HostState, address: str = "") -> str:
     """On the usual ports, or on the next that no monitor of another cluster has there."""
-    address = address or address_of(world, host)
+    address = address or address_of(snapshot, host)
     taken = {port for daemon in host.report.daemons for port in daemon.ports} if host.report else ()
     v2, v1 = PORTS
     while v2 in taken or v1 in taken:

@@ -11,62 +11,66 @@ from msgspec.structs import replace
 from ..drives import Choice, Device, NewOsd, choose
 from ..reports import is_among
 from ..scheduler import matching
+from ..snapshot import AppliedSpec, ClusterSnapshot, HostState
 from ..specs import DriveGroupSpec
-from ..world import HostNow, Wish, World
 from .access import why_not_yet
 from .packages import install
 from .step import Finding, Fulfilled, Step, Wait, on_host
 
 
-def steps(world: World) -> Iterator[Finding]:
-    for wish in world.services:
+def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
+    for wish in snapshot.services:
         if not isinstance(wish.spec, DriveGroupSpec):
             continue
-        if wish.service.leaving:
+        if wish.service.deleting:
             yield Fulfilled(wish.service)  # its OSDs stay: they hold data
         elif not wish.spec.unmanaged:
-            for host in matching(wish.spec.placement, list(world.hosts.values())):
-                yield from _on(world, wish, wish.spec, host)
+            for host in matching(wish.spec.placement, list(snapshot.hosts.values())):
+                yield from _on(snapshot, wish, wish.spec, host)
 
 
-def _on(world: World, wish: Wish, group: DriveGroupSpec, host: HostNow) -> Iterator[Finding]:
+def _on(
+    snapshot: ClusterSnapshot, wish: AppliedSpec, group: DriveGroupSpec, host: HostState
+) -> Iterator[Finding]:
     if why := why_not_yet(host):
         yield Wait(wish.name, why)
         return
-    if not host.takes_daemons or not host.has_access(world.fsid):
+    if not host.takes_daemons or not host.has_access(snapshot.fsid):
         return
-    if missing := install(world, host, "osd"):
+    if missing := install(snapshot, host, "osd"):
         yield missing
         return
     divided = group.osds_per_device or group.db_slots or group.wal_slots
     assert host.report is not None
     if not divided and not any(each.available for each in host.report.devices()):
         return
-    chosen = choice_on(world, group, host).osds
+    chosen = choice_on(snapshot, group, host).osds
     if chosen:
-        yield create(world, host, wish.name, chosen[0])
+        yield create(snapshot, host, wish.name, chosen[0])
 
 
-def choice_on(world: World, group: DriveGroupSpec, host: HostNow) -> Choice:
+def choice_on(snapshot: ClusterSnapshot, group: DriveGroupSpec, host: HostState) -> Choice:
     """What becomes of the disks of a host now."""
     claims = [int(each) for each in group.osd_id_claims.get(host.name, ())]
-    destroyed = [osd_id for osd_id in claims if _is_destroyed(world, osd_id)]
-    there = osds_of(world, host, group.service_name())
-    return choose(group, free_disks(world, host, destroyed), osds=there, claims=destroyed)
+    destroyed = [osd_id for osd_id in claims if _is_destroyed(snapshot, osd_id)]
+    there = osds_of(snapshot, host, group.service_name())
+    return choose(group, free_disks(snapshot, host, destroyed), osds=there, claims=destroyed)
 
 
-def osds_of(world: World, host: HostNow, service: str) -> list[int]:
-    return [int(d.id) for d in host.daemons(world.fsid) if d.type == "osd" and d.service == service]
+def osds_of(snapshot: ClusterSnapshot, host: HostState, service: str) -> list[int]:
+    return [
+        int(d.id) for d in host.daemons(snapshot.fsid) if d.type == "osd" and d.service == service
+    ]
 
 
-def disks_for(world: World, host: HostNow) -> list[Device]:
+def disks_for(snapshot: ClusterSnapshot, host: HostState) -> list[Device]:
     """The host's disks as this cluster may count on them. Numbers of OSDs are used again, and by each
     cluster: what is not an OSD of this one now is nameless, and a disk of another has no room."""
     assert host.report is not None
-    uuids = {d.id: d.uuid for d in host.daemons(world.fsid) if d.type == "osd"}
+    uuids = {d.id: d.uuid for d in host.daemons(snapshot.fsid) if d.type == "osd"}
 
     def is_own(fsid: str | None, number: object, uuid: str | None) -> bool:
-        return fsid in (None, world.fsid) and uuids.get(str(number)) in (None, uuid)
+        return fsid in (None, snapshot.fsid) and uuids.get(str(number)) in (None, uuid)
 
     def seen(disk: Device) -> Device:
         osd = disk.osd
@@ -74,7 +78,7 @@ def disks_for(world: World, host: HostNow) -> list[Device]:
             lv if is_own(lv.get("cluster_fsid"), lv.get("osd_id"), lv.get("osd_fsid")) else {}
             for lv in disk.lvs or ()
         ]
-        is_foreign = any(part.fsid not in ("", world.fsid) for part in disk.osd_parts)
+        is_foreign = any(part.fsid not in ("", snapshot.fsid) for part in disk.osd_parts)
         return replace(
             disk,
             lvs=lvs,
@@ -86,14 +90,16 @@ def disks_for(world: World, host: HostNow) -> list[Device]:
     return [seen(disk) for disk in host.report.disks]
 
 
-def free_disks(world: World, host: HostNow, claimed: Sequence[int] = ()) -> Sequence[Device]:
+def free_disks(
+    snapshot: ClusterSnapshot, host: HostState, claimed: Sequence[int] = ()
+) -> Sequence[Device]:
     """What drive groups may choose from: not what an OSD was taken off for good. While an OSD is being
     replaced, its old disk and all new ones are kept for it, unless the group has `claimed` its id."""
-    removals = [r for r in world.removals if r.host == host.name and r.osd_id not in claimed]
+    removals = [r for r in snapshot.removals if r.host == host.name and r.osd_id not in claimed]
     waiting = [removal for removal in removals if removal.replace and not removal.new_disk]
 
     def is_free(disk: Device) -> bool:
-        return not is_among(disk, host.wanted.kept_empty) and not any(
+        return not is_among(disk, host.desired.kept_empty) and not any(
             disk.path in (r.disk, r.new_disk)
             or (r.new_identity and disk.identity == r.new_identity)
             for r in removals
@@ -101,14 +107,18 @@ def free_disks(world: World, host: HostNow, claimed: Sequence[int] = ()) -> Sequ
 
     return [
         replace(disk, volumes=[each for each in disk.volumes if is_free(each)])
-        for disk in disks_for(world, host)
+        for disk in disks_for(snapshot, host)
         if is_free(disk)
         and all(is_among(disk, r.known_disks) for r in waiting if disk.available or disk.free)
     ]
 
 
 def create(
-    world: World, host: HostNow, service: str, osd: NewOsd, replaces: str | None = None
+    snapshot: ClusterSnapshot,
+    host: HostState,
+    service: str,
+    osd: NewOsd,
+    replaces: str | None = None,
 ) -> Step:
     """Make an OSD. The uuid makes a repetition find the one that the first attempt has begun.
 
@@ -123,10 +133,10 @@ def create(
         "identities": {each.path: each.identity for each in devices if each},
         **({"replaces": replaces} if replaces else {}),
         "service": service,
-        "location": {**host.wanted.location, "host": host.name},
+        "location": {**host.desired.location, "host": host.name},
     }
     return on_host(
-        world,
+        snapshot,
         host,
         "create_osd",
         arguments,
@@ -137,6 +147,6 @@ def create(
     )
 
 
-def _is_destroyed(world: World, osd_id: int) -> bool:
-    osd = world.osd_map.osd_by_id.get(osd_id) if world.osd_map else None
+def _is_destroyed(snapshot: ClusterSnapshot, osd_id: int) -> bool:
+    osd = snapshot.osd_map.osd_by_id.get(osd_id) if snapshot.osd_map else None
     return osd is not None and osd.destroyed

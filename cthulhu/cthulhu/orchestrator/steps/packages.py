@@ -8,12 +8,12 @@ from __future__ import annotations
 from calamari_agent.managing.packages import is_of_ceph
 
 from ..daemon_types import type_of
+from ..snapshot import ClusterSnapshot, HostState
 from ..versions import numbers, plain
-from ..world import HostNow, World
 from .step import Step, on_host
 
 
-def install(world: World, host: HostNow, kind: str) -> Step | None:
+def install(snapshot: ClusterSnapshot, host: HostState, kind: str) -> Step | None:
     """What is missing for daemons of this type; None when all is there."""
     assert host.report is not None
     missing = [name for name in type_of(kind).packages if name not in host.report.packages]
@@ -22,18 +22,18 @@ def install(world: World, host: HostNow, kind: str) -> Step | None:
     there = host.report.packages.get(first)
     if (
         there
-        and world.version
+        and snapshot.version
         and is_of_ceph(first)
-        and numbers(there)[0] < numbers(world.version)[0]
-        and not host.daemons(world.fsid)
+        and numbers(there)[0] < numbers(snapshot.version)[0]
+        and not host.daemons(snapshot.fsid)
     ):
         missing.append(first)
     if not missing:
         return None
     what = ", ".join(missing)
-    version = world.version and plain(world.version)
+    version = snapshot.version and plain(snapshot.version)
     return on_host(
-        world,
+        snapshot,
         host,
         "install",
         {"types": [kind], "version": version, "or_newer": True},

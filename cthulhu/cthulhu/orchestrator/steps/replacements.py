@@ -13,19 +13,19 @@ from ..drives.fast import Fast
 from ..drives.layout import FastPlace, OsdLayout
 from ..drives.selecting import Selecting
 from ..reports import is_among
+from ..snapshot import ClusterSnapshot, HostState
 from ..specs import DriveGroupSpec
-from ..world import HostNow, World
 from .osds import create, disks_for, osds_of
 from .step import Finding, Wait
 
 
-def layout_of(world: World, removal: OsdRemoval) -> OsdLayout:
+def layout_of(snapshot: ClusterSnapshot, removal: OsdRemoval) -> OsdLayout:
     """What the host had seen of the old OSD, else what its drive group asks for.
 
     Where neither tells, the new one is encrypted rather than not. Removals of format 2 have stored
     nothing: theirs is encrypted if any OSD of the host is.
     """
-    host, group = world.hosts.get(removal.host), _group(world, removal)
+    host, group = snapshot.hosts.get(removal.host), _group(snapshot, removal)
     seen = host.report.osd_layouts if host and host.report else ()
     found = next((each for each in seen if each.uuid == removal.uuid), None)
     if removal.layout:
@@ -36,12 +36,12 @@ def layout_of(world: World, removal: OsdRemoval) -> OsdLayout:
     return msgspec.structs.replace(found, slots=found.slots or wanted.slots) if found else wanted
 
 
-def old_disk(world: World, removal: OsdRemoval) -> str:
+def old_disk(snapshot: ClusterSnapshot, removal: OsdRemoval) -> str:
     """Its path now: somebody will pull that disk. Empty when its former name means another OSD's."""
-    host = world.hosts.get(removal.host)
+    host = snapshot.hosts.get(removal.host)
     if host is None or host.report is None:
         return removal.disk
-    report, identity = host.report, layout_of(world, removal).data
+    report, identity = host.report, layout_of(snapshot, removal).data
     found = report.holder(removal.uuid, "block") or (identity and report.device("", identity))
     if found:
         return found.path
@@ -49,26 +49,26 @@ def old_disk(world: World, removal: OsdRemoval) -> str:
     return "" if there and not there.available and identity else removal.disk
 
 
-def has_room(world: World, removal: OsdRemoval, disk: Device) -> bool:
+def has_room(snapshot: ClusterSnapshot, removal: OsdRemoval, disk: Device) -> bool:
     """Whether the new OSD fits: on an empty disk, or beside others of its cluster that share one."""
-    slots = layout_of(world, removal).slots or 1
-    shared = all((part.fsid, part.role) == (world.fsid, "block") for part in disk.osd_parts)
+    slots = layout_of(snapshot, removal).slots or 1
+    shared = all((part.fsid, part.role) == (snapshot.fsid, "block") for part in disk.osd_parts)
     return bool(disk.available or (slots > 1 and disk.free and shared and has_slot(disk, slots)))
 
 
-def new_disks(world: World, removal: OsdRemoval) -> list[Device]:
+def new_disks(snapshot: ClusterSnapshot, removal: OsdRemoval) -> list[Device]:
     """The disks that may replace the old one: the one that was named, or those that have come."""
-    host = world.hosts.get(removal.host)
+    host = snapshot.hosts.get(removal.host)
     if host is None or host.report is None or not host.online:
         return []
     if removal.new_disk:
         named = host.report.device(removal.new_disk, removal.new_identity)
-        return [named] if named and has_room(world, removal, named) else []
-    group = _group(world, removal)
+        return [named] if named and has_room(snapshot, removal, named) else []
+    group = _group(snapshot, removal)
     return [
         disk
         for disk in host.report.disks
-        if has_room(world, removal, disk)
+        if has_room(snapshot, removal, disk)
         and not (group and Selecting(group, [disk], ()).is_only_for_fast_parts(disk))
         and (
             not is_among(disk, removal.known_disks)
@@ -78,14 +78,16 @@ def new_disks(world: World, removal: OsdRemoval) -> list[Device]:
     ]
 
 
-def replace_on(world: World, removal: OsdRemoval, host: HostNow, disk: Device) -> Finding:
+def replace_on(
+    snapshot: ClusterSnapshot, removal: OsdRemoval, host: HostState, disk: Device
+) -> Finding:
     """The step that creates the new OSD. The old DB and WAL go in that same step: until then the old
     disk can still be read, and no other OSD takes their room."""
-    name, layout = f"osd.{removal.osd_id}", layout_of(world, removal)
+    name, layout = f"osd.{removal.osd_id}", layout_of(snapshot, removal)
     places: dict[str, tuple[str | None, int | None]] = {"db": (None, None), "wal": (None, None)}
     for role in ("wal", "db"):
         if old := getattr(layout, role):
-            place = _fast_place(world, removal, host, disk, role, old)
+            place = _fast_place(snapshot, removal, host, disk, role, old)
             if place is None:
                 why = f"{name} had its {role.upper()} on another disk, and {host.name} has none with room for it"
                 return Wait(name, why)
@@ -102,13 +104,13 @@ def replace_on(world: World, removal: OsdRemoval, host: HostNow, disk: Device) -
         device_class=removal.device_class or None,
         method=layout.method,
     )
-    return create(world, host, removal.service, new, removal.uuid if new.db or new.wal else None)
+    return create(snapshot, host, removal.service, new, removal.uuid if new.db or new.wal else None)
 
 
 def _fast_place(
-    world: World,
+    snapshot: ClusterSnapshot,
     removal: OsdRemoval,
-    host: HostNow,
+    host: HostState,
     data: Device,
     role: Literal["db", "wal"],
     old: FastPlace,
@@ -116,20 +118,20 @@ def _fast_place(
     """Path and size: where the old one is or was, else where the drive group would put it."""
     assert host.report is not None
     holder = host.report.holder(removal.uuid, role)
-    if holder is not None and (old.identity or not _group(world, removal)):
+    if holder is not None and (old.identity or not _group(snapshot, removal)):
         return holder.path, old.size
     before = host.report.device("", old.identity) if old.identity else None
     if before is not None and (before.available or room_of(before) >= (old.size or float("inf"))):
         return before.path, old.size
-    group = _group(world, removal)
+    group = _group(snapshot, removal)
     if group is None:
         return None
-    others = [each for each in disks_for(world, host) if each.path != data.path]
-    fast = Fast(Selecting(group, others, osds_of(world, host, removal.service)), role, 1)
+    others = [each for each in disks_for(snapshot, host) if each.path != data.path]
+    fast = Fast(Selecting(group, others, osds_of(snapshot, host, removal.service)), role, 1)
     path = fast.take() if fast.left else None
     return (path, old.size or fast.size) if path else None
 
 
-def _group(world: World, removal: OsdRemoval) -> DriveGroupSpec | None:
-    wanted = world.wish(removal.service)
+def _group(snapshot: ClusterSnapshot, removal: OsdRemoval) -> DriveGroupSpec | None:
+    wanted = snapshot.wish(removal.service)
     return wanted.spec if wanted and isinstance(wanted.spec, DriveGroupSpec) else None

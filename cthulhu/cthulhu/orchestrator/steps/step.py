@@ -9,10 +9,10 @@ from typing import Any
 import msgspec
 
 from ...flags.places import Place
-from ...persistence.orchestrator import Errand, OsdRemoval, WantedHost, WantedService
-from ...requests.host_runner import KIND, HostNote, Question
+from ...persistence.orchestrator import DaemonAction, DesiredHost, DesiredService, OsdRemoval
 from ...requests.plan import Plan
-from ..world import HostNow, World
+from ..host_runner import KIND, HostNote, Question
+from ..snapshot import ClusterSnapshot, HostState
 
 
 @dataclass(frozen=True)
@@ -27,13 +27,13 @@ class Step:
     """The service, daemon or host that it is for."""
     mon_number: int | None = None
     """Of a new monitor: which name it takes, to be remembered before anything is done."""
-    flag: Place | None = None
-    """The flag that `plan` sets or unsets: why it is set is kept, too."""
+    flag: tuple[Place, bool] | None = None
+    """The flag that `plan` sets (true) or unsets. FlagKeeper does it, to record the reason."""
     note_first: tuple[str, str] | None = None
-    """Name and value for `WantedCluster.noted`, which has them before anything is done."""
+    """Name and value for `DesiredCluster.noted`, which has them before anything is done."""
 
     def noting(self, name: str, value: str | None) -> Step:
-        """When it has succeeded, `WantedCluster.noted` says so; None takes the name out."""
+        """When it has succeeded, `DesiredCluster.noted` says so; None takes the name out."""
         self.plan.note = {**self.plan.note, "noting": [name, value]}
         return self
 
@@ -52,7 +52,7 @@ class Wait:
 class Fulfilled:
     """Nothing is left to do for this wish: it can be forgotten."""
 
-    wish: WantedService | WantedHost | OsdRemoval | Errand | str
+    wish: DesiredService | DesiredHost | OsdRemoval | DaemonAction | str
     """A text: what is noted under that name, or `UPGRADE`."""
 
 
@@ -64,8 +64,8 @@ OF_THE_HOST = frozenset({"install", "light", "rescan", "trial", "zap"})
 
 
 def on_host(
-    world: World,
-    host: HostNow,
+    snapshot: ClusterSnapshot,
+    host: HostState,
     function: str,
     arguments: Mapping[str, Any],
     headline: str,
@@ -79,9 +79,9 @@ def on_host(
 ) -> Step:
     """A function of `ceph_daemon` on one host."""
     note = HostNote(
-        host=host.name, minion=host.wanted.minion_id, step=key, first=first, encloses=encloses
+        host=host.name, minion=host.desired.minion_id, step=key, first=first, encloses=encloses
     )
-    whose = {} if function in OF_THE_HOST else {"fsid": world.fsid}
+    whose = {} if function in OF_THE_HOST else {"fsid": snapshot.fsid}
     plan = Plan(
         kind=KIND,
         headline=headline,

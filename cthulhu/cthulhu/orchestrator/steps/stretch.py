@@ -7,36 +7,42 @@ from collections.abc import Iterator
 from ...cluster.crush_steps import parse
 from ...cluster.osd_map import OsdMap
 from ...requests.plan import Command, Plan
-from ..world import World
+from ..snapshot import ClusterSnapshot
 from . import locations, osds
 from .step import Finding, Wait, by_monitors
 
 KEY = RULE = "stretch"
 
 
-def is_due(world: World) -> bool:
-    is_on = world.osd_map and world.osd_map.stretch_mode.get("stretch_mode_enabled")
-    return bool(world.cluster.policy.get("arbiter")) and not is_on
+def is_due(snapshot: ClusterSnapshot) -> bool:
+    is_on = snapshot.osd_map and snapshot.osd_map.stretch_mode.get("stretch_mode_enabled")
+    return bool(snapshot.cluster.policy.get("arbiter")) and not is_on
 
 
-def steps(world: World) -> Iterator[Finding]:
-    wish, kind = world.wish("mon"), world.cluster.policy.get("spread") or ""
-    if not is_due(world) or not world.current or not world.osd_map or not wish or world.doing:
+def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
+    wish, kind = snapshot.wish("mon"), snapshot.cluster.policy.get("spread") or ""
+    if (
+        not is_due(snapshot)
+        or not snapshot.current
+        or not snapshot.osd_map
+        or not wish
+        or snapshot.doing
+    ):
         return
     zones = {
-        mon.name: world.hosts[mon.host].wanted.location.get(kind)
-        for mon in world.mons
+        mon.name: snapshot.hosts[mon.host].desired.location.get(kind)
+        for mon in snapshot.mons
         if mon.host and mon.in_quorum
     }
-    arbiters = [name for name, zone in zones.items() if zone == world.cluster.policy["arbiter"]]
-    if len(zones) != wish.spec.placement.count or not arbiters or any(osds.steps(world)):
+    arbiters = [name for name, zone in zones.items() if zone == snapshot.cluster.policy["arbiter"]]
+    if len(zones) != wish.spec.placement.count or not arbiters or any(osds.steps(snapshot)):
         yield Wait("mon", "Stretch mode begins when all monitors and OSDs are there")
         return
-    if why := _why_no_sites(world, world.osd_map, kind):
+    if why := _why_no_sites(snapshot, snapshot.osd_map, kind):
         yield Wait("mon", f"Stretch mode begins when {why}")
         return
     # The manager creates its pool just now, and one of the same epoch would not be stretched
-    if not world.osd_map.pools:
+    if not snapshot.osd_map.pools:
         yield Wait(
             "mon", "Stretch mode begins when there is a pool: the manager's, or one of yours"
         )
@@ -46,8 +52,8 @@ def steps(world: World) -> Iterator[Finding]:
         ("mon set_location", {"name": name, "args": [f"{kind}={zone}"]})
         for name, zone in zones.items()
     ]
-    if RULE not in world.osd_map.rule_by_name:
-        commands.append(_rule(world.osd_map, kind))
+    if RULE not in snapshot.osd_map.rule_by_name:
+        commands.append(_rule(snapshot.osd_map, kind))
     commands.append(
         (
             "mon enable_stretch_mode",
@@ -55,16 +61,18 @@ def steps(world: World) -> Iterator[Finding]:
         )
     )
     plan = Plan(
-        kind="osd_map", headline=f"Stretching {world.name} over two sites", commands=commands
+        kind="osd_map", headline=f"Stretching {snapshot.name} over two sites", commands=commands
     )
     yield by_monitors(plan, key=KEY, about="mon")
 
 
-def _why_no_sites(world: World, osd_map: OsdMap, kind: str) -> str:
+def _why_no_sites(snapshot: ClusterSnapshot, osd_map: OsdMap, kind: str) -> str:
     """Its rule would leave out the OSDs of a host that is in no site."""
-    for host in locations.misplaced(world):
-        cure = "" if host in locations.to_move(world) else ": apply the document again to move it"
-        return f"{host.name} is in {locations.words(world, host)} in the CRUSH map{cure}"
+    for host in locations.misplaced(snapshot):
+        cure = (
+            "" if host in locations.to_move(snapshot) else ": apply the document again to move it"
+        )
+        return f"{host.name} is in {locations.words(snapshot, host)} in the CRUSH map{cure}"
     sites = sum(node.type == kind for node in osd_map.tree.nodes)
     return "" if sites >= 2 else f"two CRUSH buckets of type {kind} have OSDs"
 

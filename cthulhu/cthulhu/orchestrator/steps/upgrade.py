@@ -15,8 +15,8 @@ from ...requests.plan import Plan
 from ..daemon_types import TYPES
 from ..prerequisites import unmet
 from ..reports import DaemonReport
+from ..snapshot import ClusterSnapshot, HostState, service_of
 from ..versions import RELEASES, numbers
-from ..world import HostNow, World, service_of
 from . import upgrade_cephfs
 from .access import why_not_yet
 from .interruptions import KEY, key_of, when_safe
@@ -27,49 +27,54 @@ RESTARTED = "upgraded "
 """Noted of each daemon, with the version: some never tell theirs."""
 BEGUN = " begun"
 """Follows that version from before the restart until it has succeeded."""
-Placed = tuple[HostNow, DaemonReport]
+Placed = tuple[HostState, DaemonReport]
 
 
-def all_daemons(world: World) -> list[Placed]:
+def all_daemons(snapshot: ClusterSnapshot) -> list[Placed]:
     """In the order in which they are upgraded."""
-    found = [(h, d) for h in world.hosts.values() for d in h.daemons(world.fsid) if d.type in ORDER]
-    active = upgrade_cephfs.active(world)  # after the standbys, so that each rank moves only once
+    found = [
+        (h, d) for h in snapshot.hosts.values() for d in h.daemons(snapshot.fsid) if d.type in ORDER
+    ]
+    active = upgrade_cephfs.active(
+        snapshot
+    )  # after the standbys, so that each rank moves only once
     return sorted(
         found,
         key=lambda it: (
             ORDER.index(it[1].type),
             it[1].name in active,
-            sorted(it[0].wanted.location.items()),
+            sorted(it[0].desired.location.items()),
             it[0].name,
         ),
     )
 
 
-def outdated(world: World, version: str) -> list[Placed]:
-    return [it for it in all_daemons(world) if _is_old(world, *it, version)]
+def outdated(snapshot: ClusterSnapshot, version: str) -> list[Placed]:
+    return [it for it in all_daemons(snapshot) if _is_old(snapshot, *it, version)]
 
 
-def chosen(world: World, upgrade: Upgrade) -> list[Placed]:
+def chosen(snapshot: ClusterSnapshot, upgrade: Upgrade) -> list[Placed]:
     """Those that this upgrade still has to do."""
     found = [
         (host, daemon)
-        for host, daemon in outdated(world, upgrade["version"])
+        for host, daemon in outdated(snapshot, upgrade["version"])
         if daemon.type in (upgrade["types"] or ORDER)
         and host.name in (upgrade["hosts"] or [host.name])
         and (not upgrade["services"] or service_of(daemon) in upgrade["services"])
     ]
     if upgrade["limit"] is None:
         return found
-    return found[: max(0, upgrade["limit"] - restarted(world, upgrade["version"]))]
+    return found[: max(0, upgrade["limit"] - restarted(snapshot, upgrade["version"]))]
 
 
-def restarted(world: World, version: str) -> int:
+def restarted(snapshot: ClusterSnapshot, version: str) -> int:
     return sum(
-        key.startswith(RESTARTED) and to == version for key, to in world.cluster.noted.items()
+        key.startswith(RESTARTED) and to == version
+        for key, to in snapshot.cluster.annotations.items()
     )
 
 
-def old_packages(host: HostNow, version: str) -> list[str]:
+def old_packages(host: HostState, version: str) -> list[str]:
     """The types of daemons whose packages the host has in another version."""
     there = host.report.packages if host.report else {}
     used = {daemon.type for daemon in host.report.daemons} if host.report else set()
@@ -78,28 +83,28 @@ def old_packages(host: HostNow, version: str) -> list[str]:
     return [kind for kind, has in found.items() if has != version and (has or kind in used)]
 
 
-def _is_old(world: World, host: HostNow, daemon: DaemonReport, version: str) -> bool:
+def _is_old(snapshot: ClusterSnapshot, host: HostState, daemon: DaemonReport, version: str) -> bool:
     if daemon.version:
         return numbers(daemon.version) < numbers(version)
     if daemon.state == "running":
-        is_new = world.cluster.noted.get(RESTARTED + daemon.name) == version
+        is_new = snapshot.cluster.annotations.get(RESTARTED + daemon.name) == version
     else:  # one that somebody else has stopped needs only the packages
-        is_new = daemon.state == "stopped" and not _was_restarted(world, daemon, version)
+        is_new = daemon.state == "stopped" and not _was_restarted(snapshot, daemon, version)
     return not is_new or bool(old_packages(host, version))
 
 
-def _was_restarted(world: World, daemon: DaemonReport, version: str) -> bool:
+def _was_restarted(snapshot: ClusterSnapshot, daemon: DaemonReport, version: str) -> bool:
     """By the upgrade, whatever came of it."""
-    return world.cluster.noted.get(RESTARTED + daemon.name) in (version, version + BEGUN)
+    return snapshot.cluster.annotations.get(RESTARTED + daemon.name) in (version, version + BEGUN)
 
 
-def steps(world: World) -> Iterator[Finding]:
-    upgrade = world.cluster.upgrade
-    if any(key.startswith((UPGRADE, KEY)) for key in world.doing):
+def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
+    upgrade = snapshot.cluster.upgrade
+    if any(key.startswith((UPGRADE, KEY)) for key in snapshot.doing):
         return
-    left = chosen(world, upgrade) if upgrade else []
+    left = chosen(snapshot, upgrade) if upgrade else []
     if not any(daemon.type == "mds" for _, daemon in left):
-        for found in upgrade_cephfs.restore(world):
+        for found in upgrade_cephfs.restore(snapshot):
             yield found
             if isinstance(found, Step):
                 return
@@ -108,62 +113,64 @@ def steps(world: World) -> Iterator[Finding]:
     version = upgrade["version"]
     if upgrade["paused"]:
         yield Wait(UPGRADE, f"The upgrade is paused: {upgrade['paused']}")
-    elif why := _why_not_now(world, version):
+    elif why := _why_not_now(snapshot, version):
         yield Wait(UPGRADE, why)
     elif not left:
-        yield _end(world, version)
-    elif reasons := unmet(world, version):
+        yield _end(snapshot, version)
+    elif reasons := unmet(snapshot, version):
         yield Wait(UPGRADE, ". ".join(reasons))
     else:
-        for found in _next(world, *left[0], version):
+        for found in _next(snapshot, *left[0], version):
             yield Wait(UPGRADE, found.why, found.asks) if isinstance(found, Wait) else found
 
 
-def _why_not_now(world: World, version: str) -> str:
-    if not world.current:
+def _why_not_now(snapshot: ClusterSnapshot, version: str) -> str:
+    if not snapshot.current:
         return "No monitor is in contact"
-    for host, daemon in all_daemons(world):
+    for host, daemon in all_daemons(snapshot):
         where = f"{daemon.name} on {host.name}"
         if host.online and daemon.state == "starting":
             return f"{where} is starting"
-        if _was_restarted(world, daemon, version) and (why := _why_not_back(world, host, daemon)):
+        if _was_restarted(snapshot, daemon, version) and (
+            why := _why_not_back(snapshot, host, daemon)
+        ):
             return (
                 f"{where} {why} after its restart for Ceph {version}: see its log, and start it. "
                 "To go on without it, stop it and start the upgrade again"
             )
         if host.online and daemon.state == "error":
             return f"{where} has failed ({daemon.why}): start or stop it"
-    if world.health and world.health.level == "HEALTH_ERR":
-        return (
-            f"The cluster is in HEALTH_ERR ({', '.join(world.health.checks)}): repair or mute that"
-        )
+    if snapshot.health and snapshot.health.level == "HEALTH_ERR":
+        return f"The cluster is in HEALTH_ERR ({', '.join(snapshot.health.checks)}): repair or mute that"
     return ""
 
 
-def _why_not_back(world: World, host: HostNow, daemon: DaemonReport) -> str:
+def _why_not_back(snapshot: ClusterSnapshot, host: HostState, daemon: DaemonReport) -> str:
     """A process that runs is not enough: the monitors may not have admitted it."""
     if not host.online:
         return "is not heard of"
     if daemon.state != "running":
         return f"has failed ({daemon.why})" if daemon.state == "error" else "does not run"
-    if daemon.type == "mon" and any(m.name == daemon.id and not m.in_quorum for m in world.mons):
+    if daemon.type == "mon" and any(m.name == daemon.id and not m.in_quorum for m in snapshot.mons):
         return "is not in the quorum"
-    if daemon.type == "osd" and world.osd_map:
-        osd = world.osd_map.osd_by_id.get(int(daemon.id))
+    if daemon.type == "osd" and snapshot.osd_map:
+        osd = snapshot.osd_map.osd_by_id.get(int(daemon.id))
         return "is not up" if osd and not osd.up else ""
-    if daemon.type == "mds" and world.mds_map and daemon.id not in world.mds_map.daemons:
+    if daemon.type == "mds" and snapshot.mds_map and daemon.id not in snapshot.mds_map.daemons:
         return "is not known to the monitors"
     return ""
 
 
-def _next(world: World, host: HostNow, daemon: DaemonReport, version: str) -> Iterator[Finding]:
+def _next(
+    snapshot: ClusterSnapshot, host: HostState, daemon: DaemonReport, version: str
+) -> Iterator[Finding]:
     name = daemon.name
     if why := why_not_yet(host):
         yield Wait(name, why)
     elif types := old_packages(host, version):
         headline = f"Installing Ceph {version} on {host.name}"
         yield on_host(
-            world,
+            snapshot,
             host,
             "install",
             {"types": types, "version": version},
@@ -172,17 +179,17 @@ def _next(world: World, host: HostNow, daemon: DaemonReport, version: str) -> It
             about=UPGRADE,
             resource="orchestrator",
         )
-    elif world.cluster.noted.get(RESTARTED + name) == version:
+    elif snapshot.cluster.annotations.get(RESTARTED + name) == version:
         yield Wait(
             name,
             f"{name} was restarted, and still runs {daemon.version}: is its program the packages'?",
         )
-    elif first := upgrade_cephfs.prepare(world, daemon):
+    elif first := upgrade_cephfs.prepare(snapshot, daemon):
         yield first
     else:
         headline = f"Restarting {name} on {host.name} with Ceph {version}"
         step = on_host(
-            world,
+            snapshot,
             host,
             "restart",
             {"name": name},
@@ -192,23 +199,23 @@ def _next(world: World, host: HostNow, daemon: DaemonReport, version: str) -> It
             resource="orchestrator",
         )
         step = replace(step, note_first=(RESTARTED + name, version + BEGUN))
-        yield from when_safe(world, host, daemon, step.noting(RESTARTED + name, version))
+        yield from when_safe(snapshot, host, daemon, step.noting(RESTARTED + name, version))
 
 
-def _end(world: World, version: str) -> Finding:
+def _end(snapshot: ClusterSnapshot, version: str) -> Finding:
     release = RELEASES[numbers(version)[0]]
     if (
-        not world.osd_map
-        or world.osd_map.require_osd_release == release
-        or outdated(world, version)
+        not snapshot.osd_map
+        or snapshot.osd_map.require_osd_release == release
+        or outdated(snapshot, version)
     ):
         return Fulfilled(UPGRADE)
-    runs = {int(d.id) for _, d in all_daemons(world) if d.type == "osd" and d.state == "running"}
-    if any(osd.id in runs and not osd.up for osd in world.osd_map.osds):
+    runs = {int(d.id) for _, d in all_daemons(snapshot) if d.type == "osd" and d.state == "running"}
+    if any(osd.id in runs and not osd.up for osd in snapshot.osd_map.osds):
         return Wait(UPGRADE, "Not all OSDs are up again")
     command = (
         "osd require-osd-release",
-        {"release": release, "yes_i_really_mean_it": not world.osd_map.osds},
+        {"release": release, "yes_i_really_mean_it": not snapshot.osd_map.osds},
     )
     plan = Plan(
         kind="osd_map",

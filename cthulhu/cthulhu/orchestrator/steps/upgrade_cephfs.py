@@ -11,8 +11,8 @@ from dataclasses import dataclass, replace
 
 from ...requests.plan import Command, Plan
 from ..reports import DaemonReport
+from ..snapshot import ClusterSnapshot
 from ..versions import numbers
-from ..world import World
 from .step import UPGRADE, Finding, Fulfilled, Step, Wait, by_monitors
 
 SAVED = "before upgrade "
@@ -43,38 +43,38 @@ class Setting:
         return self.value not in (DURING[self.name], "0")
 
 
-def settings(world: World) -> list[Setting]:
+def settings(snapshot: ClusterSnapshot) -> list[Setting]:
     return [
         Setting(system.id, system.mdsmap.fs_name, name, str(getattr(system.mdsmap, name)).lower())
-        for system in (world.mds_map.filesystems if world.mds_map else ())
+        for system in (snapshot.mds_map.filesystems if snapshot.mds_map else ())
         for name in DURING
     ]
 
 
-def active(world: World) -> set[str]:
+def active(snapshot: ClusterSnapshot) -> set[str]:
     """The daemons that hold a rank."""
-    daemons = world.mds_map.daemons if world.mds_map else {}
+    daemons = snapshot.mds_map.daemons if snapshot.mds_map else {}
     return {f"mds.{name}" for name, mds in daemons.items() if "standby" not in mds.state}
 
 
-def planned(world: World) -> tuple[list[str], list[str]]:
+def planned(snapshot: ClusterSnapshot) -> tuple[list[str], list[str]]:
     """Headlines of what is still to be done before the restarts, and after them."""
     before, after = [], []
-    for setting in settings(world):
+    for setting in settings(snapshot):
         what = f"{setting.name} of {setting.fs_name}"
         if setting.is_in_the_way:
             before.append(f"Set {what} to {DURING[setting.name]}")
-        if setting.is_in_the_way or setting.key in world.cluster.noted:
+        if setting.is_in_the_way or setting.key in snapshot.cluster.annotations:
             after.append(f"Restore {what}")
     return before, after[::-1]
 
 
-def prepare(world: World, daemon: DaemonReport) -> Finding | None:
+def prepare(snapshot: ClusterSnapshot, daemon: DaemonReport) -> Finding | None:
     """What has to come before the restart of this daemon."""
     if (
         daemon.type == "mon"
-        and _has_old_map(world)
-        and SAVED + SKIP_SANITY not in world.cluster.noted
+        and _has_old_map(snapshot)
+        and SAVED + SKIP_SANITY not in snapshot.cluster.annotations
     ):
         # The old monitors do not know the option
         given = {"who": "mon", "name": SKIP_SANITY, "value": "true", "force": True}
@@ -82,13 +82,13 @@ def prepare(world: World, daemon: DaemonReport) -> Finding | None:
         return step.noting(SAVED + SKIP_SANITY, "false")
     if daemon.type != "mds":
         return None
-    if world.mds_map is None:
+    if snapshot.mds_map is None:
         return Wait(UPGRADE, "The map of the file systems is not known yet")
-    for setting in settings(world):
+    for setting in settings(snapshot):
         if setting.is_in_the_way:
             step = _set("Setting", setting, DURING[setting.name])
             return replace(step, note_first=(setting.key, setting.value))
-    for ranks in (system.mdsmap for system in world.mds_map.filesystems):
+    for ranks in (system.mdsmap for system in snapshot.mds_map.filesystems):
         states = [mds.state for mds in ranks.info.values()]
         if len(ranks.in_) > 1 or states not in ([], ["up:active"]):
             now = ", ".join(f"mds.{mds.name} is {mds.state}" for mds in ranks.info.values())
@@ -96,17 +96,19 @@ def prepare(world: World, daemon: DaemonReport) -> Finding | None:
     return None
 
 
-def restore(world: World) -> Iterator[Finding]:
+def restore(snapshot: ClusterSnapshot) -> Iterator[Finding]:
     """For when no metadata server is left to restart."""
-    saved = {key: value for key, value in world.cluster.noted.items() if key.startswith(SAVED)}
-    if not saved or not world.current or world.mds_map is None:
+    saved = {
+        key: value for key, value in snapshot.cluster.annotations.items() if key.startswith(SAVED)
+    }
+    if not saved or not snapshot.current or snapshot.mds_map is None:
         return
-    if saved.pop(SAVED + SKIP_SANITY, None) and not _needs_skip_sanity(world):
+    if saved.pop(SAVED + SKIP_SANITY, None) and not _needs_skip_sanity(snapshot):
         command = ("config rm", {"who": "mon", "name": SKIP_SANITY})
         yield _step(f"Unsetting {SKIP_SANITY}", "rados", command).noting(SAVED + SKIP_SANITY, None)
-    servers = _daemons(world, "mds")
+    servers = _daemons(snapshot, "mds")
     versions = sorted({each.version for each in servers if each.version}, key=numbers)
-    for setting in reversed(settings(world)):
+    for setting in reversed(settings(snapshot)):
         before = saved.pop(setting.key, None)
         if before is None or any(each.state == "starting" for each in servers):
             continue
@@ -123,18 +125,23 @@ def restore(world: World) -> Iterator[Finding]:
     yield from map(Fulfilled, saved)  # of file systems that are gone
 
 
-def _daemons(world: World, *types: str) -> list[DaemonReport]:
-    return [d for host in world.hosts.values() for d in host.daemons(world.fsid) if d.type in types]
+def _daemons(snapshot: ClusterSnapshot, *types: str) -> list[DaemonReport]:
+    return [
+        d
+        for host in snapshot.hosts.values()
+        for d in host.daemons(snapshot.fsid)
+        if d.type in types
+    ]
 
 
-def _has_old_map(world: World) -> bool:
-    versions = [numbers(each.version) for each in _daemons(world, "mon", "mds") if each.version]
-    return bool(settings(world)) and any(each <= LAST_OLD_MAP for each in versions)
+def _has_old_map(snapshot: ClusterSnapshot) -> bool:
+    versions = [numbers(each.version) for each in _daemons(snapshot, "mon", "mds") if each.version]
+    return bool(settings(snapshot)) and any(each <= LAST_OLD_MAP for each in versions)
 
 
-def _needs_skip_sanity(world: World) -> bool:
-    has_new = any(numbers(mon.version or "") > LAST_OLD_MAP for mon in _daemons(world, "mon"))
-    return _has_old_map(world) and (has_new or world.cluster.upgrade is not None)
+def _needs_skip_sanity(snapshot: ClusterSnapshot) -> bool:
+    has_new = any(numbers(mon.version or "") > LAST_OLD_MAP for mon in _daemons(snapshot, "mon"))
+    return _has_old_map(snapshot) and (has_new or snapshot.cluster.upgrade is not None)
 
 
 def _set(verb: str, setting: Setting, value: str) -> Step:

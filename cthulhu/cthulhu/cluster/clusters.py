@@ -1,0 +1,75 @@
+"""Clusters: the ClusterMonitor of every cluster that an agent has reported."""
+
+from __future__ import annotations
+
+import logging
+import re
+from collections.abc import Callable
+from typing import Any
+
+from ..clock import now
+from ..errors import NotFound
+from ..hooks import Hooks
+from ..persistence import clusters as table
+from ..persistence import health as health_table
+from ..persistence.store import Store
+from .monitor import ClusterMonitor
+
+log = logging.getLogger(__name__)
+
+_FSID = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
+
+
+class Clusters:
+    """`create` builds a ClusterMonitor from fsid and name."""
+
+    def __init__(
+        self, store: Store, hooks: Hooks, create: Callable[[str, str], ClusterMonitor]
+    ) -> None:
+        self._store = store
+        self._hooks = hooks
+        self._create = create
+        self._monitors: dict[str, ClusterMonitor] = {}
+
+    def restore(self) -> None:
+        for stored in self._store.run(table.load):
+            self.add(stored.fsid, stored.name).restore(stored)
+
+    def get(self, fsid: str) -> ClusterMonitor:
+        """Raises NotFound."""
+        if fsid not in self._monitors:
+            raise NotFound.of("cluster", fsid)
+        return self._monitors[fsid]
+
+    def all(self) -> list[ClusterMonitor]:
+        return [self._monitors[fsid] for fsid in sorted(self._monitors)]
+
+    def add(self, fsid: str, name: str) -> ClusterMonitor:
+        log.info("Managing the cluster %s (%s)", name, fsid)
+        self._monitors[fsid] = self._create(fsid, name)
+        self._hooks.on_cluster_added(fsid)
+        return self._monitors[fsid]
+
+    def forget(self, fsid: str) -> None:
+        """It comes back when an agent reports it again. Raises NotFound."""
+        cluster = self.get(fsid)
+        for listener in reversed(self._hooks.on_forget_cluster):
+            listener(fsid)
+        self._monitors.pop(fsid).forget()
+        cluster.view.servers.forget_cluster(fsid)
+        self._store.run(table.forget, fsid)
+        self._store.run(health_table.forget, fsid)
+
+    def on_heartbeat(self, fsid: str, minion_id: str, payload: dict[str, Any]) -> None:
+        if fsid not in self._monitors:
+            if not _FSID.fullmatch(fsid):
+                log.warning("%s reports a cluster with the fsid %.60r", minion_id, fsid)
+                return
+            added = self.add(fsid, str(payload.get("name") or "ceph")[:255])
+            # Before any request of this cluster is journalled: a restart must know it.
+            self._store.later(table.touch, fsid, added.view.conf_name, now())
+        self._monitors[fsid].on_heartbeat(minion_id, payload)
+
+    def on_log(self, fsid: str, minion_id: str, payload: dict[str, Any]) -> None:
+        if fsid in self._monitors:
+            self._monitors[fsid].log.on_lines(minion_id, payload)

@@ -1,0 +1,90 @@
+"""The attributes of a pool: one table for the rows, for what has changed, and for the commands."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from .osd_map import ERASURE, Pool
+
+TYPES = ("replicated", "erasure")
+UNSET = "unset"
+"""What a compression setting says when the pool has none of its own: the OSDs' configuration counts."""
+AUTOSCALE_MODES = ("on", "warn", "off")
+COMPRESSION_MODES = ("none", "passive", "aggressive", "force", UNSET)
+COMPRESSION_ALGORITHMS = ("none", "lz4", "snappy", "zlib", "zstd", UNSET)
+
+FLAGS = (
+    "hashpspool",
+    "nodelete",
+    "nopgchange",
+    "nosizechange",
+    "noscrub",
+    "nodeep-scrub",
+    "bulk",
+)
+SWITCHES = frozenset({*FLAGS, "allow_ec_overwrites", "fast_read"})
+QUOTAS = {"quota_max_objects": "max_objects", "quota_max_bytes": "max_bytes"}
+OPTIONS: dict[str, Any] = {
+    "target_size_ratio": 0.0,
+    "target_size_bytes": 0,
+    "pg_num_min": 0,
+    "pg_num_max": 0,
+    "compression_mode": UNSET,
+    "compression_algorithm": UNSET,
+    "compression_required_ratio": 0.0,
+}
+"""What the mons keep only when it was set, with the value that stands for "not set"."""
+CHOICES: dict[str, tuple[str, ...]] = {
+    "type": TYPES,
+    "pg_autoscale_mode": AUTOSCALE_MODES,
+    "compression_mode": COMPRESSION_MODES,
+    "compression_algorithm": COMPRESSION_ALGORITHMS,
+}
+RATIOS = {"target_size_ratio": None, "compression_required_ratio": 1.0}
+"""Fractional numbers from 0, and up to what."""
+NUMBERS = frozenset(
+    {
+        "pg_num",
+        "pgp_num",
+        "size",
+        "min_size",
+        "crash_replay_interval",
+        "crush_ruleset",
+        "target_size_bytes",
+        "pg_num_min",
+        "pg_num_max",
+        *QUOTAS,
+    }
+)
+NAMES = frozenset({"name", "erasure_code_profile", "crush_rule"})
+
+CHANGEABLE = frozenset(
+    {"name", "crush_rule", "applications", *NUMBERS, *SWITCHES, *OPTIONS, "pg_autoscale_mode"}
+)
+CREATABLE = CHANGEABLE | {"type", "erasure_code_profile"}
+
+
+def current(pool: Pool) -> dict[str, Any]:
+    """What the pool is set to, by the names of the API. Of pg_num and pgp_num it is where they
+    are going: since Nautilus the mgr moves them there step by step."""
+    return {
+        "name": pool.name,
+        "size": pool.size,
+        "min_size": pool.min_size,
+        "pg_num": pool.pg_num_goal,
+        "pgp_num": pool.pgp_num_goal,
+        "crush_ruleset": pool.rule_id,
+        "crash_replay_interval": pool.crash_replay_interval,
+        "quota_max_objects": pool.quota_max_objects,
+        "quota_max_bytes": pool.quota_max_bytes,
+        "pg_autoscale_mode": pool.pg_autoscale_mode,
+        "applications": sorted(pool.application_metadata),
+        "allow_ec_overwrites": "ec_overwrites" in pool.flags,
+        "fast_read": pool.fast_read,
+        **{flag: flag in pool.flags for flag in FLAGS},
+        **{name: pool.options.get(name, unset) for name, unset in OPTIONS.items()},
+    }
+
+
+def type_of(pool: Pool) -> str:
+    return "erasure" if pool.type == ERASURE else "replicated"

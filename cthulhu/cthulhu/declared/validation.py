@@ -1,0 +1,123 @@
+"""Whether a document fits the hosts and clusters that there are."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from ..orchestrator import versions
+from ..orchestrator.actions.services import check_hosts
+from ..orchestrator.addresses import in_networks
+from ..orchestrator.scheduler import matching
+from ..orchestrator.snapshot import ClusterSnapshot, HostState
+from .document import Document, inside, require
+
+
+def check(
+    snapshot: ClusterSnapshot,
+    then: ClusterSnapshot,
+    document: Document,
+    others: Mapping[str, Document],
+) -> None:
+    """`then`: the world as the document would have it. Raises Invalid."""
+    named = {spec.hostname: spec for spec in document.hosts}
+    if document.cluster.ceph_version:
+        versions.check(snapshot, document.cluster.ceph_version, "ceph_version")
+    for spec in document.services:
+        with inside(spec.service_name()):
+            check_hosts(then, spec, named.keys())
+    for mirror in document.mirroring:
+        require(
+            mirror.peer in others,
+            "mirroring",
+            f"No other cluster is declared as {mirror.peer}",
+            "Declare or adopt it first",
+        )
+    for name, other in others.items():
+        for theirs in other.hosts:
+            ours = named.get(theirs.hostname, theirs)
+            agree = ours.location == theirs.location or not (ours.location and theirs.location)
+            agree &= ours.addr == theirs.addr or ours.hostname in (ours.addr, theirs.addr)
+            require(
+                agree,
+                "hosts",
+                f"{name} gives {ours.hostname} another location or address",
+                "Say it in one of them, or the same in both",
+            )
+    for name in then.cluster.policy["hosts"]:
+        host = then.hosts[name]
+        if name not in named:
+            require(
+                len(host.desired.clusters) == 1,
+                "hosts",
+                f"{name} serves another cluster, too, and would be drained of both",
+                "Keep it, and change the placements",
+            )
+        elif host.report and document.networks.public:
+            addresses = [each.address for each in host.report.addresses]
+            require(
+                in_networks(addresses, document.networks.public),
+                "networks.public",
+                f"{name} has no address in it",
+                f"It has {', '.join(addresses)}",
+            )
+    if (
+        snapshot.osd_map
+        and snapshot.osd_map.stretch_mode.get("stretch_mode_enabled")
+        and snapshot.cluster.policy.get("arbiter")
+    ):
+        require(
+            document.mon.arbiter == snapshot.cluster.policy["arbiter"],
+            "mon.arbiter",
+            "Stretch mode is on",
+            "Keep the arbiter",
+        )
+    if not document.mon.unmanaged:
+        _check_monitors([host for host in then.hosts.values() if host.keeps_daemons], document)
+
+
+def _check_monitors(hosts: list[HostState], document: Document) -> None:
+    placement, kind, arbiter = (
+        document.services[0].placement,
+        document.mon.spread,
+        document.mon.arbiter,
+    )
+    homes, count = matching(placement, hosts), placement.count or 0
+    require(
+        len(homes) >= count,
+        "mon.count",
+        f"{count} monitors need as many hosts, and {len(homes)} match",
+        "Add hosts, or take fewer",
+    )
+    if not kind:
+        return
+    for host in homes:
+        require(
+            kind in host.desired.location,
+            "mon.spread",
+            f"{host.name} is in no {kind}",
+            f"Give it `location: {{{kind}: NAME}}`",
+        )
+    domains = sorted({host.desired.location[kind] for host in homes})
+    told = f"The hosts are in {', '.join(domains)}"
+    require(
+        len(domains) >= min(3, count),
+        "mon.spread",
+        told,
+        "A quorum survives the loss of one only with three",
+    )
+    if arbiter:
+        require(
+            len(domains) == 3 and arbiter in domains,
+            "mon.arbiter",
+            told,
+            "The arbiter is one of just three",
+        )
+        there = [host for host in hosts if host.desired.location.get(kind) == arbiter]
+        for spec in document.services:
+            wrong = spec.service_type == "osd" and matching(spec.placement, there)
+            require(
+                not wrong,
+                "osds",
+                f"{spec.service_name()} would put OSDs into {arbiter}",
+                "An arbiter holds no data: narrow the placement",
+            )

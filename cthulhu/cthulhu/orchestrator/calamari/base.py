@@ -1,0 +1,125 @@
+"""What all answers of CalamariOrchestrator have in common: completions, and errors as callers know them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from errno import EAGAIN, EBUSY, EINVAL, ENOENT, EPERM
+from typing import Any, Protocol, TypeVar
+
+import gevent
+
+from ...errors import CalamariError, Invalid
+from ...requests.caller import Caller
+from ...requests.user_request import State
+from ..engine import Engine
+from ..interface import (
+    Completion,
+    Orchestrator,
+    OrchestratorError,
+    OrchestratorValidationError,
+    ProgressReference,
+)
+from ..interface.progress import Manager as CephManager
+from ..snapshot import ClusterSnapshot, HostState
+
+T = TypeVar("T")
+
+_ERRNO = {403: EPERM, 404: ENOENT, 409: EBUSY, 503: EAGAIN}
+"""Status of an error in our API to the code that Ceph's commands return."""
+
+
+class HasEngine(Protocol):
+    """Such as cthulhu's Manager."""
+
+    orchestrator: Engine
+
+
+class AdapterBase(Orchestrator):
+    """Speaks of one cluster, for one caller. `mgr` is told of the progress of changes."""
+
+    def __init__(
+        self, manager: HasEngine, fsid: str, caller: Caller, mgr: CephManager | None = None
+    ) -> None:
+        self.manager = manager
+        self._engine = manager.orchestrator
+        self.fsid = fsid
+        self.caller = caller
+        self.mgr = mgr
+
+    def _snapshot(self) -> ClusterSnapshot:
+        return self._engine.snapshot(self.fsid)
+
+    def _seen(self) -> ClusterSnapshot:
+        """With the hosts that only report."""
+        return self._engine.full_snapshot(self.fsid)
+
+    def _host(self, name: str) -> HostState:
+        """Raises OrchestratorError."""
+        host = self._snapshot().hosts.get(name)
+        if host is None and name in self._seen().hosts:
+            raise OrchestratorError(
+                f"{name} only reports: `ceph orch host add {name}` comes first", errno=-EPERM
+            )
+        if host is None:
+            raise OrchestratorError(f"There is no host called {name}", errno=-ENOENT)
+        return host
+
+    def _read(self, answer: Callable[[], T]) -> Completion[T]:
+        return Completion(value=None, on_complete=lambda _: translate_errors(answer))
+
+    def _write(
+        self, message: str, change: Callable[[], T], progress: Callable[[], float]
+    ) -> Completion[T]:
+        """`change` writes down what is wanted; `progress` tells how much of it is so, from 0 to 1."""
+        reference = ProgressReference(message, self.mgr, lambda: self._read(progress))
+        return Completion(
+            value=None, on_complete=lambda _: translate_errors(change), progress_reference=reference
+        )
+
+    def _ask(self, message: str, submit: Callable[[], Sequence[str]], answer: T) -> Completion[T]:
+        """`submit` returns the requests that do it; they may take their time."""
+        requests: list[str] = []
+
+        def change() -> T:
+            requests.extend(submit())
+            return answer
+
+        return self._write(message, change, lambda: self._share_done(requests))
+
+    def _share_done(self, requests: Sequence[str]) -> float:
+        """Raises OrchestratorError if one of them has failed."""
+        rows = [self._engine.requests.get(request) for request in requests]
+        for row in rows:
+            if row.phase in (State.FAILED, State.CANCELLED):
+                raise OrchestratorError(f"{row.headline}: {row.error_message}")
+        done = sum(row.phase == State.COMPLETE for row in rows)
+        return done / len(rows) if rows else 1.0
+
+
+def translate_errors(answer: Callable[[], T]) -> T:
+    """The answer. Raises OrchestratorError instead of our own errors."""
+    try:
+        return answer()
+    except CalamariError as error:
+        kind = OrchestratorValidationError if isinstance(error, Invalid) else OrchestratorError
+        raise kind(error.detail, errno=-_ERRNO.get(error.status, EINVAL)) from error
+
+
+def in_background(work: Callable[[], T]) -> Completion[T]:
+    """For what takes seconds: the completion has its result when the work has ended."""
+    completion: Completion[T] = Completion()
+
+    def run() -> None:
+        try:
+            result = translate_errors(work)
+        except Exception as error:  # whoever waits for the completion is told
+            completion.fail(error)
+        else:
+            completion.finalize(result)
+
+    gevent.spawn(run)
+    return completion
+
+
+def lines(texts: Sequence[Any]) -> str:
+    return "\n".join(str(text) for text in texts)

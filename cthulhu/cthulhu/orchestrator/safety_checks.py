@@ -1,0 +1,81 @@
+"""What only Ceph can tell a reconciler: asked beside its passes, which never wait."""
+
+from __future__ import annotations
+
+import logging
+import time
+from collections.abc import Callable, Iterable
+
+import gevent
+
+from ..cluster.view import ClusterView
+from ..errors import CalamariError
+from ..osds.safety import SafeToDestroyRow, ok_to_stop, safe_to_destroy
+
+log = logging.getLogger(__name__)
+
+ASK_EVERY = 3.0
+"""Seconds between two rounds of questions, and for which "it may stop" holds."""
+SETTLED_AFTER = 6.0
+"""Seconds in which the managers hear of what an interrupted OSD has missed."""
+
+
+class SafetyChecks:
+    """Of one cluster. `wake` is called when there are answers, and when it is time to ask again."""
+
+    def __init__(self, view: Callable[[], ClusterView], wake: Callable[[], None]) -> None:
+        self.safe: dict[int, SafeToDestroyRow] = {}
+        self._verdicts: dict[str, tuple[str, float]] = {}
+        self._view = view
+        self._wake = wake
+        self._asking = False
+        self._interrupted = time.monotonic()
+
+    @property
+    def not_ok_to_stop(self) -> dict[str, str]:
+        """See `ClusterSnapshot.not_ok_to_stop`."""
+        recent = time.monotonic() - ASK_EVERY
+        return {name: why for name, (why, at) in self._verdicts.items() if why or at > recent}
+
+    def on_interruption(self) -> None:
+        """A daemon was stopped: what Ceph said before does not hold."""
+        self._verdicts.clear()
+        self._interrupted = time.monotonic()
+
+    def ask(self, leaving: Iterable[int], stopping: Iterable[str]) -> None:
+        """Whether anything is left on these OSDs, and whether these daemons may stop."""
+        osds, names = list(leaving), list(stopping)
+        if (osds or names) and not self._asking:
+            self._asking = True
+            gevent.spawn(self._ask, osds, names)
+
+    def _ask(self, osds: list[int], names: list[str]) -> None:
+        try:
+            for osd_id in osds:
+                try:
+                    self.safe[osd_id] = safe_to_destroy(self._view(), [osd_id])
+                except CalamariError as error:
+                    log.info("osd.%d: %s", osd_id, error)
+            for name in names:
+                since = self._interrupted
+                if name.startswith("osd."):
+                    gevent.sleep(max(0.0, since + SETTLED_AFTER - time.monotonic()))
+                why = self._why_not(name)
+                if since == self._interrupted:
+                    self._verdicts[name] = why, time.monotonic()
+            self._wake()
+            gevent.sleep(ASK_EVERY)
+        finally:
+            self._asking = False
+            self._wake()
+
+    def _why_not(self, name: str) -> str:
+        kind, _, identifier = name.partition(".")
+        try:
+            if kind == "osd":
+                told = ok_to_stop(self._view(), [int(identifier)])
+                return "" if told.ok_to_stop else told.reason or "data would not be available"
+            self._view().ask([(f"{kind} ok-to-stop", {"ids": [identifier]})])
+        except CalamariError as error:
+            return error.detail or "Ceph says no"
+        return ""

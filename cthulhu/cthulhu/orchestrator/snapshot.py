@@ -1,0 +1,155 @@
+"""ClusterSnapshot: all that the next steps for a cluster follow from, at one moment. Plain data."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import cached_property
+
+from ..cluster.maps import Health, MdsMap
+from ..cluster.osd_map import OsdMap
+from ..osds.safety import SafeToDestroyRow
+from ..persistence.orchestrator import DesiredCluster, DesiredHost, DesiredService, OsdRemoval
+from .reports import DaemonReport, HostReport
+from .specs import ServiceSpec
+
+SUCCESSOR = "successor of mon."
+"""Noted of a lost monitor: the host that has passed the trial for the one in its place."""
+DISMISSED = "dismissed monitors"
+"""In the place of a service: lost ones that have left the map, and are still on their hosts."""
+NO_SCHEDULE = "_no_schedule"
+"""The label of a host that gets no new daemons, and loses those that can run elsewhere."""
+
+
+@dataclass(frozen=True)
+class HostState:
+    """A host of the cluster. `report` is the last one; None: it never told."""
+
+    desired: DesiredHost
+    report: HostReport | None
+    online: bool
+    """Its agent answers, and the report holds."""
+
+    @property
+    def name(self) -> str:
+        return self.desired.name
+
+    @property
+    def takes_daemons(self) -> bool:
+        """Whether anything new may be put here now."""
+        wanted = self.desired
+        free = not (wanted.deleting or wanted.maintenance or NO_SCHEDULE in wanted.labels)
+        return free and self.online and self.report is not None and self.report.manage
+
+    @property
+    def keeps_daemons(self) -> bool:
+        """Whether what runs here may stay."""
+        return not self.desired.deleting and NO_SCHEDULE not in self.desired.labels
+
+    def daemons(self, fsid: str) -> list[DaemonReport]:
+        return self.report.daemons_of(fsid) if self.report else []
+
+    def has_access(self, fsid: str) -> bool:
+        access = self.report.clusters.get(fsid) if self.report else None
+        return access is not None and access.access
+
+
+@dataclass(frozen=True)
+class MonState:
+    """A monitor of the map. `host` is None when no host of ours has it."""
+
+    name: str
+    in_quorum: bool
+    addresses: str
+    """As `mon_host` names it: `[v2:10.0.0.1:3300,v1:10.0.0.1:6789]`."""
+    host: str | None = None
+    out_for: float = 0.0
+    """Seconds for which we have seen it outside of a quorum that the others have."""
+
+
+@dataclass(frozen=True)
+class ModuleState:
+    """What the managers' module has to be, each as a digest."""
+
+    code: str = ""
+    link: str = ""
+    """Address, certificate and token; empty while Calamari does not listen."""
+    why: str = ""
+    """Why it does not."""
+
+
+@dataclass(frozen=True)
+class AppliedSpec:
+    """A service that is wanted, with its specification read."""
+
+    service: DesiredService
+    spec: ServiceSpec
+
+    @property
+    def name(self) -> str:
+        return self.service.name
+
+
+@dataclass(frozen=True)
+class ClusterSnapshot:
+    fsid: str
+    name: str
+    cluster: DesiredCluster
+    hosts: Mapping[str, HostState]
+    services: Sequence[AppliedSpec] = ()
+    removals: Sequence[OsdRemoval] = ()
+    mons: Sequence[MonState] = ()
+    osd_map: OsdMap | None = None
+    mds_map: MdsMap | None = None
+    health: Health | None = None
+    peers: Mapping[str, str] = field(default_factory=dict)
+    """fsid of a cluster that this one mirrors, to a minion that can give access to it."""
+    current: bool = False
+    """A monitor's host confirms the maps. Without that nothing may be taken away."""
+    version: str | None = None
+    """Of the running monitors."""
+    safe: Mapping[int, SafeToDestroyRow] = field(default_factory=dict)
+    """OSDs that are to go: whether anything would be missed of them."""
+    not_ok_to_stop: Mapping[str, str] = field(default_factory=dict)
+    """Daemon to why it may not stop, as Ceph has just said; empty: it may."""
+    module: ModuleState = ModuleState()
+    failures: Mapping[str, str] = field(default_factory=dict)
+    """Step to why it failed lately; it is tried again later."""
+    doing: Mapping[str, str] = field(default_factory=dict)
+    """Step that is under way to the host on which it is."""
+    done: frozenset[str] = frozenset()
+    """Steps that have succeeded since our start; only for what cannot be seen."""
+
+    @property
+    def in_maintenance(self) -> frozenset[str]:
+        """Hosts in maintenance: their daemons do not count, though some may still run."""
+        return frozenset(name for name, host in self.hosts.items() if host.desired.maintenance)
+
+    def daemon(self, host: str, name: str) -> DaemonReport | None:
+        there = self.hosts[host].daemons(self.fsid) if host in self.hosts else ()
+        return next((daemon for daemon in there if daemon.name == name), None)
+
+    def wish(self, name: str) -> AppliedSpec | None:
+        return next((wish for wish in self.services if wish.name == name), None)
+
+    def daemons(self, service: str) -> Sequence[tuple[HostState, DaemonReport]]:
+        """The daemons of a service, wherever they are reported. Of monitors and managers there is one
+        service, so those belong to it that somebody else has made."""
+        return self._by_service.get(service, ())
+
+    def _is_dismissed(self, daemon: DaemonReport) -> bool:
+        replaced = daemon.type == "mon" and SUCCESSOR + daemon.id in self.cluster.annotations
+        return replaced and bool(self.mons) and all(mon.name != daemon.id for mon in self.mons)
+
+    @cached_property
+    def _by_service(self) -> dict[str | None, list[tuple[HostState, DaemonReport]]]:
+        found: dict[str | None, list[tuple[HostState, DaemonReport]]] = {}
+        for host in self.hosts.values():
+            for daemon in host.daemons(self.fsid):
+                service = DISMISSED if self._is_dismissed(daemon) else service_of(daemon)
+                found.setdefault(service, []).append((host, daemon))
+        return found
+
+
+def service_of(daemon: DaemonReport) -> str | None:
+    return daemon.type if daemon.type in ("mon", "mgr") else daemon.service

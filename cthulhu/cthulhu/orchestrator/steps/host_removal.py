@@ -1,0 +1,91 @@
+"""Hosts that leave: their keys are revoked, and the cluster forgets what a dead one had."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ...osds.commands import ending
+from ..snapshot import ClusterSnapshot, HostState
+from .monitors import gone
+from .step import Finding, Fulfilled, Wait, by_monitors, on_host
+
+
+def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
+    for host in snapshot.hosts.values():
+        if host.desired.deleting:
+            yield from _leave(snapshot, host)
+
+
+def _leave(snapshot: ClusterSnapshot, host: HostState) -> Iterator[Finding]:
+    if not snapshot.current:
+        yield Wait(host.name, "No monitor is in contact")
+        return
+    if host.online and host.report and snapshot.fsid in host.report.clusters:
+        yield on_host(
+            snapshot,
+            host,
+            "leave",
+            {},
+            f"Taking {host.name} out of {snapshot.name}",
+            key=f"leave {host.name}",
+            about=host.name,
+            resource="host",
+        )
+        return
+    left = list(_left_behind(snapshot, host))
+    if left:
+        yield left[0]
+        return
+    revoke = f"revoke {host.name} {host.desired.added_at.timestamp()}"
+    able = [
+        each
+        for each in snapshot.hosts.values()
+        if each is not host and each.has_access(snapshot.fsid)
+    ]
+    other = next((each for each in able if each.online), None)
+    if revoke in snapshot.done or not able:
+        yield Fulfilled(host.desired)
+    elif other is None:
+        yield Wait(host.name, f"No host reports that could revoke the key of {host.name}")
+    else:
+        headline = f"Revoking the key of {host.name}"
+        yield on_host(
+            snapshot,
+            other,
+            "revoke_access",
+            {"host": host.name},
+            headline,
+            key=revoke,
+            about=host.name,
+            resource="host",
+        )
+
+
+def _left_behind(snapshot: ClusterSnapshot, host: HostState) -> Iterator[Finding]:
+    """What the maps still say of a host that is dead."""
+    for mon in snapshot.mons:
+        if mon.host == host.name:
+            in_quorum = sum(other.in_quorum for other in snapshot.mons if other is not mon)
+            if in_quorum * 2 <= len(snapshot.mons) - 1:
+                yield Wait(
+                    host.name, f"mon.{mon.name} stays in the map: the others are no majority"
+                )
+            else:
+                yield gone(snapshot, mon.name)
+    if snapshot.osd_map is None:
+        return
+    for osd_id in osds_on(snapshot, host.name):
+        osd = snapshot.osd_map.osd_by_id[osd_id]
+        if osd.up:
+            yield Wait(host.name, f"osd.{osd_id} is up")
+        else:
+            plan = ending(osd, f"{snapshot.name}-osd.{osd_id}", "purge", force=True)
+            yield by_monitors(plan, key=f"purge osd.{osd_id}", about=f"osd.{osd_id}")
+
+
+def osds_on(snapshot: ClusterSnapshot, host: str) -> list[int]:
+    """The OSDs below the CRUSH bucket of a host."""
+    nodes = snapshot.osd_map.tree.nodes if snapshot.osd_map else ()
+    return sorted(
+        child for node in nodes if node.name == host for child in node.children if child >= 0
+    )

@@ -1,0 +1,56 @@
+"""Hosts of a cluster on which Calamari runs nothing, in the form of those on which it does."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ..clock import now
+from ..cluster.server_state import ServerState
+from ..cluster.servers import ServerMonitor
+from ..persistence.orchestrator import DesiredHost
+from .daemon_types import TYPES
+from .reports import DaemonReport, HostReport
+from .snapshot import ClusterSnapshot, HostState
+
+
+def with_unmanaged(snapshot: ClusterSnapshot, servers: ServerMonitor) -> ClusterSnapshot:
+    """For lists: nothing can be done on these hosts."""
+    watched = {
+        server.hostname: _host(server, snapshot.fsid)
+        for server in servers.servers(snapshot.fsid)
+        if server.hostname not in snapshot.hosts
+        # One that was removed still remembers the daemons that it had
+        and not (server.manage and snapshot.hosts and not _has_any(server, snapshot))
+    }
+    return replace(snapshot, hosts={**snapshot.hosts, **watched})
+
+
+def _has_any(server: ServerState, snapshot: ClusterSnapshot) -> bool:
+    """Of a silent one the maps tell."""
+    osds = snapshot.osd_map.osd_by_id if snapshot.osd_map else {}
+    mons = {mon.name for mon in snapshot.mons}
+    return any(
+        key.fsid == snapshot.fsid
+        and (
+            not server.late
+            or (key.type == "mon" and key.id in mons)
+            or (key.type == "osd" and int(key.id) in osds)
+        )
+        for key in server.claims
+    )
+
+
+def _host(server: ServerState, fsid: str) -> HostState:
+    daemons = tuple(
+        DaemonReport(
+            *key, state="running" if service.running else "stopped", version=service.version
+        )
+        for key, service in server.services.items()
+        if key.fsid == fsid and key.type in TYPES
+    )
+    heard = server.last_contact or now()
+    report = HostReport(
+        server.hostname, address=server.fqdn, sent_at=heard.timestamp(), daemons=daemons
+    )
+    wanted = DesiredHost(server.hostname, server.fqdn, server.minion_id or "", heard, "")
+    return HostState(wanted, report, server.agent_state not in ("late", "unknown"))

@@ -1,0 +1,79 @@
+"""CacheRunner: drives the removal of a cache tier, of which emptying the cache may take hours."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ..errors import CalamariError
+from ..remote.jobs import JobFailed, NoAnswer
+from ..requests import driver
+from ..requests.ending_runner import EndingRunner
+from ..requests.user_request import State
+
+SLICE = 1.0
+"""Seconds in which a cancel is noticed."""
+
+
+class CacheRunner(EndingRunner):
+    """The status tells how many objects are left in the cache. A cancel ends the flush; what it has
+    not written back then stays in the cache, where clients find it."""
+
+    what = "flush"
+
+    def _wait(self) -> Any:
+        record = self.request.record
+        minion_id, waited = record.minion_id or "", 0.0
+        while True:
+            try:
+                return self._jobs.wait(
+                    record.jid or "", minion_id, SLICE, self._look_back, patient=False
+                )
+            except NoAnswer:
+                waited += SLICE
+                patience = self._jobs.patience(minion_id, driver.RETURN_TIMEOUT)
+                if self._is_being_cancelled or waited >= patience:
+                    raise
+
+    def _ask(self, raised: str | None = None) -> None:
+        if self._is_being_cancelled:
+            self._end()
+            return
+        super()._ask(raised)
+        if self.request.state is State.SUBMITTED:
+            self._tell_progress()
+
+    def _tell_progress(self) -> None:
+        left = self._objects_left()
+        if left is None or self._is_being_cancelled:
+            return
+        record = self.request.record
+        most = max(left, int(record.progress.get("objects", 0)))
+        if most != record.progress.get("objects"):
+            record.progress = {**record.progress, "objects": most}
+            self._commit(self.request, {"progress": record.progress})
+        self.request.reached((most - left, most) if most else None)
+        self._say(self.request, f"Emptying the cache: {left} of {most} objects are left")
+
+    def _left_behind(self) -> str:
+        left = self._objects_left()
+        objects = "what it had not written back is" if left is None else f"{left} objects are"
+        return f"the flush was ended, and {objects} still in the cache, which takes no new ones"
+
+    @property
+    def _cache(self) -> int:
+        return int(self.request.plan.note["cache"])
+
+    def _objects_left(self) -> int | None:
+        """Objects in the cache pool as its OSDs last reported, without its hit sets; None: not known."""
+        try:
+            (told,) = self._cluster.view.ask(
+                [("pg dump", {"dumpcontents": ["pools"]})], driver.ASK_TIMEOUT
+            )
+        except (CalamariError, NoAnswer, JobFailed):
+            return None
+        for row in told.get("pool_stats", ()):
+            if row.get("poolid") == self._cache:
+                counts = row.get("stat_sum", {})
+                hit_sets = int(counts.get("num_objects_hit_set_archive", 0))
+                return max(0, int(counts.get("num_objects", 0)) - hit_sets)
+        return None

@@ -1,0 +1,1 @@
+"""The RPC server: routes the calls of the web process and of calamari-ctl to the resources."""

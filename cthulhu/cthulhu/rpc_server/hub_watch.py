@@ -1,0 +1,113 @@
+"""How long greenlets have to wait for their turn: one that computes without a pause holds up all."""
+
+from __future__ import annotations
+
+import logging
+import sys
+import time
+from collections import deque
+from types import FrameType
+
+import gevent
+from gevent import monkey
+
+from ..clock import from_epoch, iso
+from ..wire import HubStatus
+
+log = logging.getLogger(__name__)
+
+PERIOD = 0.01
+"""Seconds between two turns that the watcher wants; its gaps are at least that long."""
+SLICE = 10.0
+SLICES = 6
+TOO_LONG = 0.05
+"""Seconds of computing without a pause that are worth a line in the log, one in a SLICE."""
+LOOK = 0.02
+DEPTH = 4
+
+_start_thread = monkey.get_original("_thread", "start_new_thread")
+_get_ident = monkey.get_original("_thread", "get_ident")
+_sleep = monkey.get_original("time", "sleep")
+
+
+class HubWatch:
+    """A greenlet that wants a turn each PERIOD and remembers how long it took to get one; and a
+    thread, a real one, that looks where the others are while they compute too long."""
+
+    def __init__(self) -> None:
+        self._longest = 0.0
+        self._longest_at = time.time()
+        self._longest_cpu = 0.0
+        self._where = ""
+        self._slices: deque[float] = deque([0.0], maxlen=SLICES)
+        self._busy: deque[float] = deque([0.0], maxlen=SLICES)
+        self._told = False
+        """In this slice the log has a line already."""
+        self._greenlet: gevent.Greenlet[..., None] | None = None
+        self._turn = 0.0
+        """Processor time of the watched thread at the last turn: who only waits is not to blame."""
+        self._seen = ""
+        """Where the thread saw the others since the last turn."""
+
+    def start(self) -> None:
+        self._turn = time.thread_time()
+        self._greenlet = gevent.spawn(self._watch)
+        _start_thread(self._look, (_get_ident(), time.pthread_getcpuclockid(_get_ident())))
+
+    def stop(self) -> None:
+        if self._greenlet is not None:
+            self._greenlet.kill()
+            self._greenlet = None
+
+    def status(self) -> HubStatus:
+        return HubStatus(
+            longest=round(self._longest, 4),
+            longest_at=iso(from_epoch(self._longest_at)) or "",
+            recent=round(max(self._slices), 4),
+            recent_cpu=round(max(self._busy), 4),
+            longest_cpu=round(self._longest_cpu, 4),
+            where=self._where,
+        )
+
+    def _watch(self) -> None:
+        before, worked_before = time.perf_counter(), time.thread_time()
+        slice_ends = before + SLICE
+        while True:
+            gevent.sleep(PERIOD)
+            now, worked = time.perf_counter(), time.thread_time()
+            gap, before = now - before, now
+            busy, worked_before = worked - worked_before, worked
+            self._turn = worked
+            where, self._seen = self._seen, ""
+            if now >= slice_ends:
+                self._slices.append(0.0)
+                self._busy.append(0.0)
+                self._told = False
+                slice_ends = now + SLICE
+            self._slices[-1] = max(self._slices[-1], gap)
+            self._busy[-1] = max(self._busy[-1], busy)
+            if gap > self._longest:
+                self._longest, self._longest_at = gap, time.time()
+            if busy > self._longest_cpu:
+                self._longest_cpu, self._where = busy, where
+            if busy > TOO_LONG and not self._told:
+                self._told = True
+                log.warning("Computed %.0f ms without a pause, in %s", busy * 1000, where or "?")
+
+    def _look(self, watched: int, clock: int) -> None:
+        """In a thread of its own until `stop`. What holds the interpreter's lock (a long call of C)
+        is seen when it lets go: still in the function that called it."""
+        while self._greenlet is not None:
+            _sleep(LOOK)
+            if time.clock_gettime(clock) - self._turn > TOO_LONG / 2 and not self._seen:
+                self._seen = _where(sys._current_frames().get(watched))
+
+
+def _where(frame: FrameType | None) -> str:
+    """The innermost functions of a stack: `listing/rows.py:236 _sorted < ...`."""
+    found: list[str] = []
+    while frame is not None and len(found) < DEPTH:
+        path = "/".join(frame.f_code.co_filename.split("/")[-2:])
+        found.append(f"{path}:{frame.f_lineno} {frame.f_code.co_name}")
+        frame = frame.f_back
+    return " < ".join(found)

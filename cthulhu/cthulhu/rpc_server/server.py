@@ -1,0 +1,282 @@
+"""The RPC server: HTTP over a unix socket (docs/wire.md, section 1)."""
+
+from __future__ import annotations
+
+import hashlib
+import logging
+import os
+import pwd
+import socket as plain_socket
+import stat
+import struct
+import time
+from collections.abc import Iterable, Iterator
+from typing import Any
+from urllib.parse import parse_qs, unquote
+
+import msgspec
+from django.db import Error as DatabaseError
+from gevent import socket
+from gevent.pywsgi import WSGIServer
+
+from .. import __version__
+from ..clock import iso, now
+from ..config import Config
+from ..errors import (
+    CalamariError,
+    DatabaseUnavailable,
+    GatewayError,
+    GatewayUnavailable,
+    Invalid,
+    NotFound,
+    TooLarge,
+)
+from ..manager import Manager
+from ..remote.gateway import Gateway
+from ..resource import Caller, ClusterResource, Query, ServiceResource
+from ..wire import (
+    IDEMPOTENCY_KEY,
+    ONLY_ASKS,
+    REMOTE,
+    USER,
+    GatewayStatus,
+    MasterStatus,
+    Problem,
+    ServiceStatus,
+)
+from .bulk import carry_out, parse_bulk
+from .call_times import CallTimes
+from .cluster_calls import Answer, ClusterCalls
+from .hub_watch import HubWatch
+from .service_calls import ServiceCalls
+
+log = logging.getLogger(__name__)
+
+MAX_BODY = 16 * 1024 * 1024
+_REASONS = {
+    200: "OK",
+    201: "Created",
+    202: "Accepted",
+    204: "No Content",
+    304: "Not Modified",
+}
+
+
+class RpcServer:
+    """Serves the resources of a Manager to processes of allowed users."""
+
+    def __init__(self, config: Config, manager: Manager) -> None:
+        self._manager = manager
+        self._path = config.rpc_socket
+        self._started = now()
+        self._cluster_calls = ClusterCalls(manager)
+        self._service_calls = ServiceCalls(manager)
+        self.hub_watch = HubWatch()
+        self.times = CallTimes(manager.resources)
+        self._server = _CheckedServer(
+            self._listener(),
+            self._application,
+            log=None,
+            error_log=log,
+            allowed=_allowed_uids(config.rpc_allowed_users),
+        )
+
+    def start(self) -> None:
+        self._server.start()
+        self.hub_watch.start()
+
+    def stop(self) -> None:
+        self.hub_watch.stop()
+        self._server.stop(timeout=1)
+        self._path.unlink(missing_ok=True)
+
+    def _listener(self) -> socket.socket:
+        """A fresh socket in place of one that a crash left behind; OSError if one is alive."""
+        self._path.parent.mkdir(parents=True, exist_ok=True)
+        if self._path.exists() and stat.S_ISSOCK(self._path.stat().st_mode):
+            with plain_socket.socket(plain_socket.AF_UNIX) as probe:
+                if probe.connect_ex(str(self._path)) == 0:
+                    raise OSError(f"another cthulhu listens on {self._path}")
+            self._path.unlink()
+        listener = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM)
+        listener.bind(str(self._path))
+        self._path.chmod(0o660)
+        listener.listen(128)
+        return listener
+
+    def _application(self, environ: dict[str, Any], start_response: Any) -> Iterable[bytes]:
+        began = time.perf_counter()
+        try:
+            reply = self._dispatch(environ)
+        except CalamariError as error:
+            reply = _problem(error.problem())
+        except DatabaseError as error:
+            log.error("%s %s: %s", environ["REQUEST_METHOD"], environ["PATH_INFO"], error)
+            reply = _problem(DatabaseUnavailable(f"The database fails: {error}").problem())
+        except Exception:  # edge of the process: the caller gets a problem, the log the traceback
+            log.exception("%s %s", environ["REQUEST_METHOD"], environ["PATH_INFO"])
+            reply = _problem(CalamariError("cthulhu failed at this; see its log").problem())
+        self.times.record(environ["PATH_INFO"], time.perf_counter() - began)
+        status = f"{reply.status} {_REASONS.get(reply.status, 'Error')}"
+        headers = list(reply.headers.items())
+        if isinstance(reply.body, bytes):
+            if reply.status not in (204, 304):
+                headers.append(("Content-Length", str(len(reply.body))))
+            start_response(status, headers)
+            return [reply.body] if reply.body else []
+        start_response(status, headers)
+        return reply.body
+
+    def _dispatch(self, environ: dict[str, Any]) -> Answer:
+        method = environ["REQUEST_METHOD"]
+        # PATH_INFO is latin-1 text of the raw bytes, by WSGI's rules.
+        path = environ["PATH_INFO"].encode("latin-1").decode("utf-8", "replace")
+        parts = path.split("/")[1:]
+        query: Query = parse_qs(environ.get("QUERY_STRING", ""), keep_blank_values=True)
+        if "\0" in path or "%00" in environ.get("QUERY_STRING", ""):
+            raise Invalid("The URL must not contain the character NUL")
+        if not parts or parts.pop(0) != "v1" or not parts:
+            raise NotFound(f"{path} is not an RPC path")
+        if parts == ["stream"]:
+            after = query.get("after", [None])[-1]
+            return Answer(200, self._stream(after), {"Content-Type": "application/x-ndjson"})
+        if parts == ["status"]:
+            return Answer.of(self._status())
+        fsid = None
+        if len(parts) >= 3 and parts[0] == "cluster":
+            fsid, parts = parts[1], parts[2:]
+        name, rest = parts[0], parts[1:]
+        resource = self._manager.resources.get(name)
+        body = _body(environ, method, path)
+        caller = _caller(environ, f"{method} {path}", body)
+        if method == "POST" and rest == ["bulk"]:
+            return self._bulk(name, fsid, body, caller)
+        if isinstance(resource, ClusterResource) and fsid is not None:
+            calls = self._cluster_calls
+            if method == "GET":
+                return calls.read(resource, fsid, rest, query, environ.get("HTTP_IF_NONE_MATCH"))
+            return calls.write(resource, fsid, method, rest, _attributes(body), caller)
+        if isinstance(resource, ServiceResource):
+            if method == "GET":
+                return self._service_calls.read(resource, fsid, rest, query)
+            attributes = _attributes(body)
+            return self._service_calls.write(resource, fsid, method, rest, attributes, caller)
+        raise NotFound(f"No resource {name} {'of a cluster' if fsid else ''}".strip())
+
+    def _bulk(self, name: str, fsid: str | None, body: bytes, caller: Caller) -> Answer:
+        """PATCH or DELETE of several objects, each as if it had come by itself."""
+        resource = self._manager.resources.get(name)
+        call = parse_bulk(body)
+        path = f"/v1/cluster/{fsid}/{name}" if fsid else f"/v1/{name}"
+
+        def on_cluster(identifier: str, attributes: dict[str, Any], asker: Caller) -> Answer:
+            assert isinstance(resource, ClusterResource)
+            calls, rest = self._cluster_calls, [identifier]
+            return calls.write(resource, fsid or "", call.verb, rest, attributes, asker)
+
+        def on_service(identifier: str, attributes: dict[str, Any], asker: Caller) -> Answer:
+            assert isinstance(resource, ServiceResource)
+            calls, rest = self._service_calls, [identifier]
+            return calls.write(resource, fsid, call.verb, rest, attributes, asker)
+
+        if isinstance(resource, ClusterResource) and fsid is not None:
+            self._manager.cluster(fsid)
+            return carry_out(call, path, caller, on_cluster)
+        if isinstance(resource, ServiceResource):
+            resource.before_bulk(self._manager, fsid, call.verb, call.objects)
+            return carry_out(call, path, caller, on_service)
+        raise NotFound(f"No resource {name} {'of a cluster' if fsid else ''}".strip())
+
+    def _stream(self, after: str | None) -> Iterator[bytes]:
+        # An empty line at once, so that the client sees that it is connected.
+        yield b"\n"
+        yield from self._manager.stream.subscribe(after)
+
+    def _status(self) -> ServiceStatus:
+        gateway = self._manager.gateway
+        return ServiceStatus(
+            version=__version__,
+            started=iso(self._started) or "",
+            instance=self._manager.stream.instance,
+            gateway=GatewayStatus(gateway.error is None, gateway.error),
+            hub=self.hub_watch.status(),
+            resources=sorted(self._manager.resources),
+            master=_master_status(gateway),
+        )
+
+
+def _master_status(gateway: Gateway) -> MasterStatus | None:
+    try:
+        state = gateway.call("master") or {}
+    except (GatewayError, GatewayUnavailable):
+        return None
+    if not state.get("fingerprint"):
+        return None
+    return MasterStatus(state["fingerprint"], state["publish_port"], state["ret_port"])
+
+
+def _problem(problem: Problem) -> Answer:
+    headers = {"Content-Type": "application/problem+json"}
+    return Answer(problem.status, msgspec.json.encode(problem), headers)
+
+
+def _body(environ: dict[str, Any], method: str, path: str) -> bytes:
+    length = int(environ.get("CONTENT_LENGTH") or 0)
+    if length > MAX_BODY:
+        raise TooLarge(f"{method} {path}: {length} bytes; at most {MAX_BODY} are taken")
+    return environ["wsgi.input"].read(length) if length else b""
+
+
+def _attributes(body: bytes) -> dict[str, Any]:
+    if not body:
+        return {}
+    if b"\\u0000" in body:
+        raise Invalid("No text may contain the character NUL")
+    try:
+        value = msgspec.json.decode(body)
+    except (msgspec.DecodeError, RecursionError) as error:
+        raise Invalid(f"The body is not JSON: {error}") from error
+    if not isinstance(value, dict):
+        raise Invalid("The body must be a JSON object")
+    return value
+
+
+def _caller(environ: dict[str, Any], call: str, body: bytes) -> Caller:
+    def header(name: str) -> str | None:
+        value: str | None = environ.get("HTTP_" + name.upper().replace("-", "_"))
+        return value
+
+    digest = hashlib.sha256(call.encode() + b"\n" + body).hexdigest()
+    user = unquote(header(USER) or "")[:150]
+    key = header(IDEMPOTENCY_KEY)
+    if key is not None and not 0 < len(key) <= 255:
+        raise Invalid("Must have 1 to 255 characters", field=IDEMPOTENCY_KEY)
+    dry_run = header(ONLY_ASKS) is not None
+    return Caller(user, (header(REMOTE) or "")[:64], key, digest, dry_run=dry_run)
+
+
+def _allowed_uids(names: tuple[str, ...]) -> frozenset[int]:
+    """Our own uid, root's, and those of the named users; a name that is unknown is an OSError."""
+    uids = {0, os.getuid()}
+    for name in names:
+        try:
+            uids.add(pwd.getpwnam(name).pw_uid)
+        except KeyError:
+            raise OSError(f"rpc_allowed_users: there is no user {name!r}") from None
+    return frozenset(uids)
+
+
+class _CheckedServer(WSGIServer):
+    """Asks the kernel who is at the other end of each connection."""
+
+    def __init__(self, *arguments: Any, allowed: frozenset[int], **keywords: Any) -> None:
+        super().__init__(*arguments, **keywords)
+        self._allowed = allowed
+
+    def handle(self, connection: socket.socket, address: Any) -> None:
+        credentials = connection.getsockopt(plain_socket.SOL_SOCKET, plain_socket.SO_PEERCRED, 12)
+        _, uid, _ = struct.unpack("3i", credentials)
+        if uid in self._allowed:
+            super().handle(connection, address)
+        else:
+            log.warning("Refused an RPC connection of uid %d", uid)

@@ -1,0 +1,88 @@
+"""Calls on the resources that cthulhu itself keeps: servers, events, requests, keys, clusters."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Any
+
+from ..errors import MethodNotAllowed
+from ..listing.rows import query_rows
+from ..listing.words import parse
+from ..manager import Manager
+from ..requests.caller import call_of
+from ..resource import Caller, LastKnown, Query, Result, ServiceResource
+from ..wire import STALE, CommandsTold
+from .cluster_calls import Answer, freshness
+
+
+class ServiceCalls:
+    """Carries out the generic verbs on every ServiceResource."""
+
+    def __init__(self, manager: Manager) -> None:
+        self._manager = manager
+
+    def read(
+        self, resource: ServiceResource, fsid: str | None, rest: list[str], query: Query
+    ) -> Answer:
+        headers = self._freshness(fsid)
+        if not rest:
+            rows = resource.list(self._manager, fsid, query)
+            if isinstance(rows, LastKnown):
+                headers[STALE] = "true"
+                rows = rows.value
+            reply = Answer.of(_listed(resource, rows, query))
+        elif len(rest) == 1:
+            reply = Answer.of(resource.get(self._manager, fsid, rest[0]))
+        else:
+            name = "/".join(rest[1:])
+            reply = Answer.of(resource.detail(self._manager, fsid, rest[0], name, query))
+        reply.headers.update(headers)
+        return reply
+
+    def write(
+        self,
+        resource: ServiceResource,
+        fsid: str | None,
+        method: str,
+        rest: list[str],
+        attributes: dict[str, Any],
+        caller: Caller,
+    ) -> Answer:
+        self._freshness(fsid)
+        manager = self._manager
+        if caller.dry_run:
+            told = resource.commands_for(manager, fsid, method, rest, attributes)
+            return Answer.of(CommandsTold(list(told)))
+        # Commands of these have URLs of their own: `server/<fqdn>/debug_job`.
+        parts = [resource.name, *(part for part in rest if part != "command")]
+        scope = [] if fsid is None else ["cluster", fsid]
+        caller = replace(caller, call=call_of(method, [*scope, *parts], attributes))
+        if method == "POST" and not rest:
+            return _reply(resource.create(manager, fsid, attributes, caller))
+        if method == "PATCH" and len(rest) == 1:
+            return _reply(resource.update(manager, fsid, rest[0], attributes, caller))
+        if method == "PUT" and len(rest) == 1:
+            return _reply(resource.replace(manager, fsid, rest[0], attributes, caller))
+        if method == "DELETE" and len(rest) == 1:
+            return _reply(resource.delete(manager, fsid, rest[0], caller))
+        if method == "POST" and len(rest) == 3 and rest[1] == "command":
+            return _reply(resource.apply(manager, fsid, rest[0], rest[2], attributes, caller))
+        raise MethodNotAllowed(f"{method} is not possible on {'/'.join([resource.name, *rest])}")
+
+    def _freshness(self, fsid: str | None) -> dict[str, str]:
+        """Raises NotFound for a cluster that we have not heard of."""
+        if fsid is None:
+            return {}
+        cluster = self._manager.cluster(fsid)
+        return freshness(cluster.age, cluster.stale)
+
+
+def _listed(resource: ServiceResource, rows: Any, query: Query) -> Any:
+    if resource.queries_itself or not isinstance(rows, list):
+        return rows
+    listing = parse(query)
+    return rows if listing is None else query_rows(listing, rows, resource.id_of, None)
+
+
+def _reply(result: Result) -> Answer:
+    return Answer(result.status) if result.body is None else Answer.of(result.body, result.status)

@@ -1,0 +1,1 @@
+"""`calamari-ctl`: administration from a shell on the server (docs/calamari-ctl.md)."""

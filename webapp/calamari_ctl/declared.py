@@ -1,0 +1,228 @@
+"""The commands of calamari-ctl for declared clusters and upgrades (docs/declared-clusters.md)."""
+
+from __future__ import annotations
+
+import argparse
+import re
+import time
+from typing import Any
+
+from cthulhu.config import Config
+
+from .errors import CommandError
+from .orchestrator import LOOK, AddCommand, Calls, Run, commands_below, read_file, table
+
+SPEC = "cluster_spec"
+
+
+def apply(options: argparse.Namespace, config: Config) -> None:
+    from cthulhu.orchestrator.specs.files import read_document, text_of
+    from cthulhu.orchestrator.specs.making import named
+
+    text, calls = text_of(read_file(options.file)), Calls(options, config)
+    name = _name(options.name or str(named(read_document(text)).get("name", "")))
+    draft = calls.client.apply(SPEC, name, "plan", {"document": text}, caller=calls.caller).decode()
+    if draft["version"] > 1:
+        print(draft["difference"], end="")
+    _tell(draft["plan"])
+    if options.dry_run:
+        return
+    body = {"document": text, "version": draft["version"] - 1}
+    reply = calls.client.replace(SPEC, name, body, caller=calls.caller)
+    print(
+        f"{name} is as it was"
+        if reply.status == 304
+        else f"{name} is at version {reply.decode()['version']}"
+    )
+    if options.wait:
+        _wait(calls, name, time.monotonic() + options.wait)
+
+
+def _name(name: str) -> str:
+    if not re.fullmatch(r"[a-zA-Z0-9][a-zA-Z0-9_-]{0,63}", name):
+        raise CommandError("name: A cluster needs a name of letters, digits, - and _")
+    return name
+
+
+def _tell(plan: list[dict[str, Any]]) -> None:
+    for step in plan:
+        print(f"[{'x' if step['done'] else ' '}] {step['headline']}. {step['effect']}".rstrip(". "))
+    if not plan:
+        print("Nothing to do")
+
+
+def _wait(calls: Calls, name: str, deadline: float) -> None:
+    """Raises CommandError."""
+    said: list[dict[str, Any]] = []
+    while True:
+        row = calls.client.get(SPEC, name).decode()
+        if done := [step for step in row["plan"] if step["done"] and step not in said]:
+            said += done
+            _tell(done)
+        if row["state"] in ("Ready", "Connected"):
+            print(f"{name} is {row['state'].lower()}, with the fsid {row['fsid']}")
+            return
+        if row["state"] == "Failure" or time.monotonic() > deadline:
+            why = next(
+                it["reason"] for it in row["conditions"] if row["state"].endswith(it["type"])
+            )
+            raise CommandError(f"{row['state']}: {why}. Calamari keeps trying")
+        time.sleep(LOOK)
+
+
+def listed(options: argparse.Namespace, config: Config) -> None:
+    rows = Calls(options, config).client.list(SPEC).decode()
+    table(
+        ((r["id"], r["state"], r["version"], r["fsid"]) for r in rows),
+        ("NAME", "STATE", "VERSION", "FSID"),
+    )
+
+
+def status(options: argparse.Namespace, config: Config) -> None:
+    row = Calls(options, config).client.get(SPEC, options.name).decode()
+    words = {True: "yes", False: "no", None: "not known"}
+    table(
+        ((c["type"], words[c["holds"]], c["since"], c["reason"]) for c in row["conditions"]),
+        ("CONDITION", "HOLDS", "SINCE", "REASON"),
+    )
+    _tell(row["plan"])
+    for line in row["drift"]:
+        print(f"Drift: {line}")
+
+
+def export(options: argparse.Namespace, config: Config) -> None:
+    print(Calls(options, config).client.get(SPEC, options.name).decode()["text"], end="")
+
+
+def history(options: argparse.Namespace, config: Config) -> None:
+    for row in Calls(options, config).client.get(SPEC, options.name, detail="history").decode():
+        print(
+            f"Version {row['version']}, by {row['changed_by']} at {row['changed_at']}\n{row['difference']}"
+        )
+
+
+def revert(options: argparse.Namespace, config: Config) -> None:
+    calls = Calls(options, config)
+    reply = calls.client.apply(
+        SPEC, options.name, "revert", {"version": options.version}, caller=calls.caller
+    )
+    _tell([] if reply.status == 304 else reply.decode()["plan"])
+
+
+def adopt(options: argparse.Namespace, config: Config) -> None:
+    calls = Calls(options, config)
+    row = calls.client.apply(
+        SPEC, _name(options.name), "adopt", {"fsid": calls.cluster()}, caller=calls.caller
+    ).decode()
+    print("".join(f"# {note}\n" for note in row["notes"]) + row["text"], end="")
+
+
+def delete(options: argparse.Namespace, config: Config) -> None:
+    calls = Calls(options, config)
+    if options.confirm is None:
+        calls.client.delete(SPEC, options.name, caller=calls.caller)
+    else:
+        calls.client.apply(
+            SPEC, options.name, "purge", {"confirm": options.confirm}, caller=calls.caller
+        )
+    print(f"deleting {options.name}")
+
+
+def release(options: argparse.Namespace, config: Config) -> None:
+    calls = Calls(options, config)
+    calls.client.apply(SPEC, options.name, "release", caller=calls.caller)
+    print(f"{options.name} runs on, without a document")
+
+
+def upgrade(verb: str) -> Run:
+    def run(options: argparse.Namespace, config: Config) -> None:
+        calls = Calls(options, config)
+        if verb != "status":
+            body = {
+                key: getattr(options, key, None)
+                for key in ("version", "types", "hosts", "services", "limit")
+            }
+            calls.client.apply(
+                "orchestrator", calls.cluster(), f"{verb}_upgrade", body, caller=calls.caller
+            )
+        row = calls.client.get("orchestrator", calls.cluster()).decode()["upgrade"]
+        if row is None:
+            print("No upgrade is under way")
+        else:
+            paused = " Paused:" if row["paused"] else ""
+            print(
+                f"To Ceph {row['version']}: {row['done']} done, {len(row['left'])} left.{paused} {row['why']}"
+            )
+
+    return run
+
+
+def versions(options: argparse.Namespace, config: Config) -> None:
+    calls = Calls(options, config)
+    told = calls.client.get("orchestrator", calls.cluster(), detail="versions").decode()
+    rows = []
+    for row in told["versions"]:
+        offered = {True: "all hosts", None: "unknown"}.get(row["offered"])
+        upgrade = "allowed" if row["newer"] else "runs already"
+        offered = offered or f"not on {', '.join(row['missing_on'])}"
+        rows.append((row["version"], offered, row["why"] or upgrade))
+    table(rows, ("VERSION", "OFFERED", "UPGRADE"))
+    print()
+    table(
+        (
+            (
+                row["host"],
+                None if row["age"] is None else f"{row['age']} s ago",
+                f"unknown: {row['why']}" if row["why"] else " ".join(row["versions"]),
+            )
+            for row in told["hosts"]
+        ),
+        ("HOST", "CHECKED", "VERSIONS"),
+    )
+
+
+def add_commands(
+    group: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand
+) -> None:
+    made = command(group, "apply", apply, "Make a cluster as a document says, and keep it so")
+    made.add_argument("-f", "--file", required=True, help="YAML or JSON; - for standard input")
+    made.add_argument("--name", help="where the document has none")
+    made.add_argument("--dry-run", action="store_true", help="only show the plan")
+    made.add_argument(
+        "--wait", type=int, nargs="?", const=3600, metavar="SECONDS", help="until it is ready"
+    )
+
+    add = commands_below(group, command, "declared", "Clusters that a document declares")
+    add("list", listed, "Show them", False)
+    for run, text in (
+        (status, "Show conditions, plan and drift"),
+        (export, "Print the document"),
+        (history, "Show who changed what"),
+        (revert, "Go back to the document of a version"),
+        (adopt, "Write the document of a cluster that is there"),
+        (delete, "Remove a cluster from its hosts"),
+        (release, "Forget the document; the cluster runs on"),
+    ):
+        made = add(run.__name__, run, text, run not in (status, export, history))
+        made.add_argument("name")
+        if run is revert:
+            made.add_argument("version", type=int)
+        if run is delete:
+            made.add_argument(
+                "--confirm", metavar="NAME", help="its name again: destroy its data, too"
+            )
+
+    add = commands_below(group, command, "upgrade", "A newer Ceph, daemon by daemon")
+    add("ls", versions, "Show the versions that the hosts' package sources offer", False)
+    made = add("start", upgrade("start"), "Begin")
+    made.add_argument("version", help="such as 18.2.7")
+    for name, text in (
+        ("types", "types of daemons"),
+        ("hosts", "hosts or failure domains"),
+        ("services", "services"),
+    ):
+        made.add_argument(f"--{name}", nargs="+", help=f"only these {text}")
+    made.add_argument("--limit", type=int, help="only so many daemons")
+    for verb in ("pause", "resume", "stop"):
+        add(verb, upgrade(verb), f"{verb.capitalize()} it")
+    add("status", upgrade("status"), "Show how far it is", False)

@@ -1,0 +1,414 @@
+"""The commands of calamari-ctl for hosts, services, daemons, disks and OSDs (docs/orchestrator.md)."""
+
+from __future__ import annotations
+
+import argparse
+import sys
+import time
+from collections.abc import Callable, Iterable, Sequence
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+from cthulhu.config import Config
+from cthulhu.rpc.client import RpcClient, Sender
+
+from .errors import CommandError
+from .failures import real_user
+
+Run = Callable[[argparse.Namespace, Config], None]
+AddCommand = Callable[..., argparse.ArgumentParser]
+LOOK = 0.5
+
+
+class Calls:
+    """cthulhu, as whoever is at the keyboard."""
+
+    def __init__(self, options: argparse.Namespace, config: Config) -> None:
+        self.client = RpcClient(config.rpc_socket)
+        self.caller = Sender(user=real_user(), remote="calamari-ctl")
+        self._given: str | None = getattr(options, "cluster", None)
+
+    def cluster(self) -> str:
+        """The fsid that was given, or that of the only cluster."""
+        known = self.client.list("cluster").decode()
+        declared = (
+            {row["id"]: row["fsid"] for row in self.client.list("cluster_spec").decode()}
+            if self._given
+            else {}
+        )
+        if self._given in declared:
+            return str(declared[self._given])
+        found = [each["id"] for each in known if self._given in (None, each["id"], each["name"])]
+        if len(found) == 1:
+            return str(found[0])
+        if self._given is None and found:
+            raise CommandError(f"Say which cluster, with --cluster: {', '.join(found)}")
+        raise CommandError("There is no cluster" + (f" {self._given}" if self._given else " yet"))
+
+    def follow(self, request: str) -> None:
+        """Print what becomes of a request, until it has ended. Raises CommandError when it fails."""
+        said = ""
+        while True:
+            row = self.client.get("request", request).decode()
+            if row["status"] != said:
+                said = row["status"]
+                print(f"{row['headline']}: {said}")
+            if row["state"] == "complete":
+                break
+            time.sleep(LOOK)
+        if row["error"]:
+            raise CommandError(row["error_message"])
+
+
+def read_file(name: str) -> bytes:
+    """Raises CommandError."""
+    try:
+        return sys.stdin.buffer.read() if name == "-" else Path(name).read_bytes()
+    except OSError as error:
+        raise CommandError(f"{name}: {error.strerror}") from error
+
+
+def table(rows: Iterable[Sequence[object]], head: Sequence[str]) -> None:
+    """Columns as wide as they need to be."""
+    lines = [
+        tuple(head),
+        *(tuple("" if cell is None else str(cell) for cell in row) for row in rows),
+    ]
+    widths = [max(len(line[column]) for line in lines) for column in range(len(head))]
+    for line in lines:
+        cells = (cell.ljust(width) for cell, width in zip(line, widths, strict=True))
+        print("  ".join(cells).rstrip())
+
+
+# Clusters and hosts
+
+
+def cluster_create(options: argparse.Namespace, config: Config) -> None:
+    calls = Calls(options, config)
+    body: dict[str, Any] = {"host": options.host, "join": options.join}
+    if options.address:
+        body["address"] = options.address
+    reply = calls.client.create("cluster", body, caller=calls.caller).decode()
+    calls.follow(reply["request_id"])
+    print(f"fsid {calls.client.get('request', reply['request_id']).decode()['fsid']}")
+
+
+def host_list(options: argparse.Namespace, config: Config) -> None:
+    rows = Calls(options, config).client.list("host").decode()
+    table(
+        (
+            (r["name"], r["addr"], r["status"], ",".join(r["labels"]), len(r["daemons"]), r["why"])
+            for r in rows
+        ),
+        ("HOST", "ADDRESS", "STATUS", "LABELS", "DAEMONS", "WHY"),
+    )
+
+
+def host_add(options: argparse.Namespace, config: Config) -> None:
+    calls = Calls(options, config)
+    for name in options.host:
+        body: dict[str, Any] = {"name": name}
+        if options.label:
+            body["labels"] = options.label
+        if options.cluster:
+            body["cluster"] = calls.cluster()
+        row = calls.client.create("host", body, caller=calls.caller).decode()
+        print(f"added {row['name']} ({row['addr']})")
+
+
+def host_label(options: argparse.Namespace, config: Config) -> None:
+    calls = Calls(options, config)
+    labels = set(calls.client.get("host", options.host).decode()["labels"])
+    labels = labels - set(options.label) if options.remove else labels | set(options.label)
+    body = {"labels": sorted(labels)}
+    row = calls.client.update("host", options.host, body, caller=calls.caller).decode()
+    print(f"{row['name']}: {', '.join(row['labels']) or 'no labels'}")
+
+
+def host_command(command: str) -> Run:
+    """`drain` and such, applied to each host that is named."""
+
+    def run(options: argparse.Namespace, config: Config) -> None:
+        calls = Calls(options, config)
+        body = {"force": True} if getattr(options, "force", False) else None
+        for name in options.host:
+            row = calls.client.apply("host", name, command, body, caller=calls.caller).decode()
+            print(f"{row['name']}: {row['status']}")
+
+    return run
+
+
+def host_remove(options: argparse.Namespace, config: Config) -> None:
+    calls = Calls(options, config)
+    for name in options.host:
+        if options.dead:
+            calls.client.apply("host", name, "give_up", caller=calls.caller)
+        else:
+            calls.client.delete("host", name, caller=calls.caller)
+        print(f"removing {name}")
+
+
+# Services
+
+
+def service_list(options: argparse.Namespace, config: Config) -> None:
+    calls = Calls(options, config)
+    rows = calls.client.list("service", fsid=calls.cluster()).decode()
+    table(
+        (
+            (
+                row["id"],
+                f"{row['running']}/{'-' if row['size'] is None else row['size']}",
+                row["placement"],
+                row["status"],
+                row["why"],
+            )
+            for row in rows
+        ),
+        ("SERVICE", "RUNNING", "PLACEMENT", "STATUS", "WHY"),
+    )
+
+
+def service_apply(options: argparse.Namespace, config: Config) -> None:
+    from cthulhu.orchestrator.specs import HostSpec, read_specs
+
+    raw = read_file(options.file)
+    calls = Calls(options, config)
+    fsid = calls.cluster()
+    found = read_specs(raw)
+    specs = [spec.to_json() for spec in found if not isinstance(spec, HostSpec)]
+    if options.dry_run:
+        for plan in calls.client.create("service_plan", {"specs": specs}, fsid=fsid).decode():
+            _tell_plan(plan)
+        return
+    there = {row["name"] for row in calls.client.list("host").decode() if fsid in row["clusters"]}
+    for host in found:
+        if isinstance(host, HostSpec):
+            body: dict[str, Any] = {
+                "name": host.hostname,
+                "labels": list(host.labels),
+                "cluster": fsid,
+            }
+            more = {
+                "location": host.location,
+                "addr": "" if host.addr == host.hostname else host.addr,
+            }
+            if host.hostname in there:
+                calls.client.update("host", host.hostname, body | more, caller=calls.caller)
+            else:
+                calls.client.create("host", body | more, caller=calls.caller)
+                print(f"added {host.hostname}")
+    for spec in specs:
+        reply = calls.client.create("service", {"spec": spec}, fsid=fsid, caller=calls.caller)
+        name = ".".join(str(spec[key]) for key in ("service_type", "service_id") if spec.get(key))
+        print(f"{name}: {'as it was' if reply.status == 304 else 'taken'}")
+
+
+def _tell_plan(plan: dict[str, Any]) -> None:
+    print(f"{plan['service']}:")
+    lines = [f"+ {each['daemon']} on {each['host']}" for each in plan["adds"]]
+    lines += [f"- {each['daemon']} on {each['host']}" for each in plan["removes"]]
+    lines += [f"+ an OSD of {each['disk']} on {each['host']}" for each in plan["osds"]]
+    for line in lines + plan["notes"] or ["nothing changes"]:
+        print(f"  {line}")
+
+
+def service_remove(options: argparse.Namespace, config: Config) -> None:
+    calls = Calls(options, config)
+    calls.client.delete("service", options.service, fsid=calls.cluster(), caller=calls.caller)
+    print(f"removing {options.service}")
+
+
+# Daemons, disks, OSDs
+
+
+def daemon_list(options: argparse.Namespace, config: Config) -> None:
+    calls = Calls(options, config)
+    rows = calls.client.list("daemon", fsid=calls.cluster()).decode()
+    table(
+        ((r["id"], r["host"], r["state"], r["version"], r["since"], r["why"]) for r in rows),
+        ("DAEMON", "HOST", "STATE", "VERSION", "SINCE", "WHY"),
+    )
+
+
+def daemon_command(command: str) -> Run:
+    def run(options: argparse.Namespace, config: Config) -> None:
+        calls = Calls(options, config)
+        body = {"force": True} if options.force else None
+        for name in options.daemon:
+            reply = calls.client.apply(
+                "daemon", name, command, body, fsid=calls.cluster(), caller=calls.caller
+            )
+            calls.follow(reply.decode()["request_id"])
+
+    return run
+
+
+def disk_list(options: argparse.Namespace, config: Config) -> None:
+    calls = Calls(options, config)
+    rows = calls.client.list("disk", fsid=calls.cluster()).decode()
+    table(
+        (
+            (
+                row["host"],
+                row["path"],
+                row["type"],
+                f"{row['size'] / 2**30:.0f} GiB",
+                f"osd.{row['osd']}" if row["osd"] is not None else "",
+                "yes" if row["available"] else "no",
+                ", ".join([each["text"] for each in row["holds"]] or row["rejected_reasons"]),
+            )
+            for row in rows
+        ),
+        ("HOST", "DISK", "TYPE", "SIZE", "OSD", "FREE", "WHY NOT"),
+    )
+
+
+def disk_zap(options: argparse.Namespace, config: Config) -> None:
+    calls = Calls(options, config)
+    fsid = calls.cluster()
+    for row in calls.client.list("disk", fsid=fsid).decode():
+        if row["host"] == options.host and options.path in (row["path"], *row["names"]):
+            body = {"identity": row["identity"], "uuid": options.uuid}
+            reply = calls.client.apply(
+                "disk", row["id"], "zap", body, fsid=fsid, caller=calls.caller
+            )
+            return calls.follow(reply.decode()["request_id"])
+    raise CommandError(f"{options.host} has no disk {options.path}: see `calamari-ctl disk list`")
+
+
+def osd_remove(replace: bool) -> Run:
+    def run(options: argparse.Namespace, config: Config) -> None:
+        calls = Calls(options, config)
+        fsid = calls.cluster()
+        for number in options.osd:
+            body = {"osd": number, "replace": replace, "zap": options.zap, "force": options.force}
+            row = calls.client.create("osd_removal", body, fsid=fsid, caller=calls.caller).decode()
+            print(f"osd.{row['osd']} on {row['host']}: {row['phase']}")
+
+    return run
+
+
+def osd_new_disk(options: argparse.Namespace, config: Config) -> None:
+    calls = Calls(options, config)
+    body = {"new_disk": options.path}
+    row = calls.client.update(
+        "osd_removal", str(options.osd), body, fsid=calls.cluster(), caller=calls.caller
+    ).decode()
+    print(f"osd.{row['osd']} is recreated on {row['new_disk']} of {row['host']}")
+
+
+def osd_keep(options: argparse.Namespace, config: Config) -> None:
+    calls = Calls(options, config)
+    for number in options.osd:
+        calls.client.delete("osd_removal", str(number), fsid=calls.cluster(), caller=calls.caller)
+        print(f"osd.{number} stays")
+
+
+def osd_removals(options: argparse.Namespace, config: Config) -> None:
+    calls = Calls(options, config)
+    rows = calls.client.list("osd_removal", fsid=calls.cluster()).decode()
+    table(
+        ((f"osd.{r['osd']}", r["host"], r["disk"], r["phase"], r["status"]) for r in rows),
+        ("OSD", "HOST", "DISK", "PHASE", "STATUS"),
+    )
+
+
+# What is typed
+
+
+def commands_below(
+    group: argparse._SubParsersAction[argparse.ArgumentParser],
+    command: AddCommand,
+    name: str,
+    text: str,
+) -> AddCommand:
+    """What adds the commands that begin with this word."""
+    parser = group.add_parser(name, help=text, description=text)
+    inner = parser.add_subparsers(required=True, metavar="command")
+
+    def add(verb: str, run: Run, text: str, audited: bool = True) -> argparse.ArgumentParser:
+        made = command(inner, verb, run, text, audited)
+        made.set_defaults(command=f"{name} {verb}")
+        made.add_argument("--cluster", help="fsid or name; not needed where there is only one")
+        return made
+
+    return add
+
+
+def add_commands(
+    group: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand
+) -> None:
+    """All of the above, below `cluster`, `host`, `service`, `daemon`, `disk` and `osd`."""
+
+    below = partial(commands_below, group, command)
+    add = below("cluster", "Make a cluster")
+    made = add("create", cluster_create, "Make a cluster: its first monitor and manager on a host")
+    made.add_argument("host")
+    made.add_argument("--join", nargs="+", default=[], help="other hosts that the cluster may use")
+    made.add_argument("--address", help="which of the host's addresses the monitor listens on")
+
+    add = below("host", "The hosts on which Calamari runs daemons")
+    add("list", host_list, "Show them", False)
+    made = add("add", host_add, "Let daemons run on hosts")
+    made.add_argument("host", nargs="+")
+    made.add_argument("--label", action="append", help="a word that placements refer to")
+    made = add("label", host_label, "Give a host labels, or take them away")
+    made.add_argument("host")
+    made.add_argument("label", nargs="+")
+    made.add_argument("--remove", action="store_true")
+    for verb, applied, text in (
+        ("drain", "drain", "Empty hosts: OSDs are removed, other daemons move"),
+        ("stop-draining", "stop_draining", "What has not gone yet stays"),
+        ("enter-maintenance", "enter_maintenance", "Stop all daemons of hosts"),
+        ("exit-maintenance", "exit_maintenance", "Start them again"),
+    ):
+        made = add(verb, host_command(applied), text)
+        made.add_argument("host", nargs="+")
+        if verb == "enter-maintenance":
+            made.add_argument("--force", action="store_true", help="even if data are not available")
+    made = add("remove", host_remove, "Take empty hosts out of their clusters")
+    made.add_argument("host", nargs="+")
+    made.add_argument(
+        "--dead", action="store_true", help="it will never come back: forget all it had"
+    )
+
+    add = below("service", "Which daemons run, and where")
+    add("list", service_list, "Show them", False)
+    made = add("apply", service_apply, "Want services as a file says, in the YAML of `ceph orch`")
+    made.add_argument("-f", "--file", required=True, help="- for standard input")
+    made.add_argument("--dry-run", action="store_true", help="only say what would change")
+    add("remove", service_remove, "Remove a service with its daemons; OSDs stay").add_argument(
+        "service"
+    )
+
+    add = below("daemon", "Single daemons")
+    add("list", daemon_list, "Show them", False)
+    for verb in ("start", "stop", "restart", "reconfigure", "redeploy", "remove"):
+        made = add(verb, daemon_command(verb), f"{verb.capitalize()} daemons such as osd.3")
+        made.add_argument("daemon", nargs="+")
+        made.add_argument("--force", action="store_true", help="even if data are not available")
+
+    add = below("disk", "The disks of the hosts")
+    add("list", disk_list, "Show them", False)
+    made = add("zap", disk_zap, "Wipe a disk that holds nothing but removed OSDs")
+    made.add_argument("host")
+    made.add_argument("path", help="any of its names, such as /dev/disk/by-id/wwn-0x5000c500a1b2")
+    made.add_argument("--uuid", help="wipe only this OSD, also one of an unknown cluster")
+
+    add = below("osd", "Remove or replace OSDs")
+    add("removals", osd_removals, "Show what is being removed or replaced", False)
+    for verb, replace, text in (
+        ("remove", False, "Empty OSDs, then remove them"),
+        ("replace", True, "Empty OSDs, and make them anew on the next new disk of their host"),
+    ):
+        made = add(verb, osd_remove(replace), text)
+        made.add_argument("osd", nargs="+", type=int)
+        made.add_argument("--zap", action="store_true", help="wipe the disk afterwards")
+        made.add_argument("--force", action="store_true", help="do not wait until they are empty")
+    made = add("new-disk", osd_new_disk, "Choose the disk for an OSD that is being replaced")
+    made.add_argument("osd", type=int)
+    made.add_argument("path")
+    made = add("keep", osd_keep, "End a removal: the OSD stays")
+    made.add_argument("osd", nargs="+", type=int)
