@@ -97,7 +97,9 @@ def test_the_managers_ask_with_the_arguments_of_their_release(
     offering: FakeHosts, given: dict, key: str, count: int
 ) -> None:
     versions(offering)
-    told = Calls(offering.orchestrator).answer("upgrade_ls", given)
+    told = Calls(offering.orchestrator, offering.manager.store, offering.manager.eventer).answer(
+        "upgrade_ls", given
+    )
     assert (len(told[key]), told["hosts"][0]["host"]) == (count, "n1")
 
 

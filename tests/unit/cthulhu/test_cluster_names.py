@@ -26,7 +26,7 @@ def test_lists_and_events_use_the_name_of_the_document(there: FakeHosts, tmp_pat
     there.manager.eventer.flush(5)
     assert "OSD lab.0" in str(there.service.get("event"))
     restarted = Service(tmp_path).manager
-    restarted._add_cluster(FSID, "ceph")
+    restarted.cluster_table.add(FSID, "ceph")
     restarted.declared.restore()
     restarted.store.close()
     assert restarted.cluster(FSID).name == "lab"

@@ -71,7 +71,7 @@ def test_changes_build_on_each_other_and_a_gap_costs_one_fetch(
     tell: tuple[Agent, Callable[..., list[int]]],
 ) -> None:
     agents, hear = tell
-    follower = splices.SpecController()
+    follower = splices.Follower()
     assert follower.follow(agents.newest, LIMIT) is None
 
     def change(epoch: int, *down: int) -> dict[str, Any]:
@@ -93,10 +93,10 @@ def test_a_change_of_another_text_of_the_same_version_is_noticed(
     tell: tuple[Agent, Callable[..., list[int]]],
 ) -> None:
     agents, hear = tell
-    follower = splices.SpecController()
+    follower = splices.Follower()
     follower.follow(made(0), LIMIT)
     hear(follower.follow(agents.newest, LIMIT))
-    other = splices.SpecController()
+    other = splices.Follower()
     other.follow(made(1, down=(3,)), LIMIT)
     agents.newest = made(2, down=(3, 900))
     assert hear(other.follow(agents.newest, LIMIT)) == [3, 900]
@@ -115,7 +115,7 @@ def test_any_two_texts_are_told_apart() -> None:
         for _ in range(chance.randrange(4)):
             place = chance.randrange(len(new) + 1)
             new[place : place + chance.randrange(30)] = text(b"abc", 30)
-        follower = splices.SpecController()
+        follower = splices.Follower()
         follower.follow(maps.SyncObject("x", 1, old), 1 << 20)
         change = follower.follow(maps.SyncObject("x", 2, bytes(new)), 1 << 20)
         assert spliced(old, change, lambda: None) == new

@@ -332,7 +332,11 @@ def test_a_refusal_of_the_gateway_is_tried_again(world: SimulatedWorld) -> None:
 
 def test_start_and_end_are_told_as_events(world: SimulatedWorld) -> None:
     nothing_goes_wrong(world)
-    assert world.eventer.messages == ["Started: Creating pool 'p'", "Succeeded: Creating pool 'p'"]
+    assert world.eventer.messages == [
+        "Started: Creating pool 'p'",
+        "pool ceph.1 added to cluster ceph",
+        "Succeeded: Creating pool 'p'",
+    ]
 
 
 def test_a_slow_job_that_salt_does_not_list_is_waited_for_and_not_repeated(

@@ -112,7 +112,9 @@ def test_an_osd_outside_of_its_hosts_bucket_gets_a_flag_of_its_own(model: Model)
     number = osd_of(model)
     model.osds[number]["host"] = "n4-ssd"
     enter(model)
-    assert [step.flag.id for step in decide(model.snapshot())[0]] == [f"noout.osd.{number}"]
+    assert [(step.flag[0].id, step.flag[1]) for step in decide(model.snapshot())[0]] == [
+        (f"noout.osd.{number}", True)
+    ]
 
 
 def test_that_flag_goes_although_the_osd_has_returned_to_the_bucket(model: Model) -> None:
