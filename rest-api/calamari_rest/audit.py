@@ -26,9 +26,9 @@ from django.http.response import HttpResponseBase
 from django.utils import timezone
 from rest_framework.exceptions import AuthenticationFailed
 
+from cthulhu.persistence.audit import API, CTL, MAX_BODY, MAX_SUMMARY, AuditRecord, clean
 from cthulhu.redaction import redacted_body, redacted_query
 
-from .audit_models import API, CTL, AuditRecord
 from .authentication import find_token
 from .problems import problem_response
 from .remote import remote_address
@@ -36,11 +36,9 @@ from .remote import remote_address
 logger = logging.getLogger(__name__)
 
 SAFE = frozenset({"GET", "HEAD", "OPTIONS", "TRACE"})
-MAX_BODY = 4096
 MAX_PATH = 1024
 MAX_USER = 150
 MAX_FORM_FIELDS = 100
-MAX_SUMMARY = 500
 MAX_BULK_SUMMARY = 40_000
 MAX_REPLY = 1024 * 1024
 """Larger replies are not looked into."""
@@ -83,10 +81,10 @@ def audited_command(user: str, command: str, arguments: str) -> Iterator[AuditRe
     record = AuditRecord(
         source=CTL,
         when=timezone.now(),
-        user=_clean(user, MAX_USER),
+        user=clean(user, MAX_USER),
         method="CTL",
         path=command,
-        body=_clean(arguments, MAX_BODY),
+        body=clean(arguments, MAX_BODY),
     )
     record.save(force_insert=True)
     started = time.perf_counter()
@@ -95,7 +93,7 @@ def audited_command(user: str, command: str, arguments: str) -> Iterator[AuditRe
         record.status = 0
     except Exception as error:
         record.status = 1
-        record.summary = _clean(str(error), MAX_SUMMARY)
+        record.summary = clean(str(error), MAX_SUMMARY)
         raise
     finally:
         record.duration = round(time.perf_counter() - started, 4)
@@ -149,16 +147,16 @@ def _described(request: HttpRequest) -> AuditRecord:
     record = AuditRecord(
         source=API,
         when=timezone.now(),
-        remote_address=_clean(remote_address(request), 64),
-        method=_clean(str(request.method), 16),
-        path=_clean(f"{path}?{redacted_query(query)}" if query else path, MAX_PATH),
+        remote_address=clean(remote_address(request), 64),
+        method=clean(str(request.method), 16),
+        path=clean(f"{path}?{redacted_query(query)}" if query else path, MAX_PATH),
     )
     body = _body_of(request)
     if body is None:
         record.body = "(not read)"
     else:
         kind = request.META.get("CONTENT_TYPE", "")
-        record.body = _clean(redacted_body(body, kind, path), MAX_BODY)
+        record.body = clean(redacted_body(body, kind, path), MAX_BODY)
     record.user, record.token = _caller(request, body)
     return record
 
@@ -209,7 +207,7 @@ def _claimed_name(request: HttpRequest, body: bytes | None) -> str:
             name = msgspec.json.decode(body or b"", type=_Credentials).username
     except (msgspec.DecodeError, ValueError, RecursionError):
         return ""
-    return _clean(name, MAX_USER)
+    return clean(name, MAX_USER)
 
 
 class _BulkResult(msgspec.Struct):
@@ -240,14 +238,14 @@ def _read_reply(record: AuditRecord, response: HttpResponseBase) -> None:
     record.request_id = fields.request_id[:36]
     if response.status_code >= 400:
         record.code = fields.code[:64]
-        record.summary = _clean(fields.detail, MAX_SUMMARY)
+        record.summary = clean(fields.detail, MAX_SUMMARY)
     elif fields.results is not None:
         ids = " ".join(result.request_id for result in fields.results if result.request_id)
         counts = (
             f"{fields.count} objects: {fields.accepted} accepted, "
             f"{fields.unchanged} unchanged, {fields.failed} failed"
         )
-        record.summary = _clean(f"{counts}; requests {ids}" if ids else counts, MAX_BULK_SUMMARY)
+        record.summary = clean(f"{counts}; requests {ids}" if ids else counts, MAX_BULK_SUMMARY)
 
 
 def _begin(record: AuditRecord) -> bool:
@@ -294,9 +292,3 @@ def _without_waiting_for_the_disk() -> Iterator[None]:
             yield
         finally:
             cursor.execute("PRAGMA synchronous=FULL")
-
-
-def _clean(text: str, length: int) -> str:
-    """Cut, and without the NULs that PostgreSQL does not take."""
-    text = text.replace("\x00", "\ufffd").encode(errors="replace").decode()
-    return text if len(text) <= length else text[: length - 1] + "\u2026"

@@ -1,4 +1,4 @@
-"""What the REST API itself keeps: API tokens, the audit trail (audit_models.py), roles
+"""What the REST API itself keeps: API tokens, the audit trail, roles
 (role_models.py), and boards of graphs (metrics/board_models.py)."""
 
 from __future__ import annotations
@@ -12,7 +12,8 @@ from django.contrib.auth.models import User
 from django.db import models
 from django.utils import timezone
 
-from .audit_models import AuditRecord
+from cthulhu.persistence.audit import AuditRecord
+
 from .metrics.board_models import MetricsBoard
 from .role_models import CustomRole
 

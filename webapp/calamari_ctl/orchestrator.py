@@ -171,38 +171,18 @@ def service_list(options: argparse.Namespace, config: Config) -> None:
 
 
 def service_apply(options: argparse.Namespace, config: Config) -> None:
-    from cthulhu.orchestrator.specs import HostSpec, read_specs
+    from cthulhu.orchestrator.specs.files import text_of
 
-    raw = read_file(options.file)
-    calls = Calls(options, config)
-    fsid = calls.cluster()
-    found = read_specs(raw)
-    specs = [spec.to_json() for spec in found if not isinstance(spec, HostSpec)]
-    if options.dry_run:
-        for plan in calls.client.create("service_plan", {"specs": specs}, fsid=fsid).decode():
-            _tell_plan(plan)
-        return
-    there = {row["name"] for row in calls.client.list("host").decode() if fsid in row["clusters"]}
-    for host in found:
-        if isinstance(host, HostSpec):
-            body: dict[str, Any] = {
-                "name": host.hostname,
-                "labels": list(host.labels),
-                "cluster": fsid,
-            }
-            more = {
-                "location": host.location,
-                "addr": "" if host.addr == host.hostname else host.addr,
-            }
-            if host.hostname in there:
-                calls.client.update("host", host.hostname, body | more, caller=calls.caller)
-            else:
-                calls.client.create("host", body | more, caller=calls.caller)
-                print(f"added {host.hostname}")
-    for spec in specs:
-        reply = calls.client.create("service", {"spec": spec}, fsid=fsid, caller=calls.caller)
-        name = ".".join(str(spec[key]) for key in ("service_type", "service_id") if spec.get(key))
-        print(f"{name}: {'as it was' if reply.status == 304 else 'taken'}")
+    body = {"text": text_of(read_file(options.file))}
+    calls, command = Calls(options, config), "plan" if options.dry_run else "apply"
+    reply = calls.client.apply(
+        "service", "-", command, body, fsid=calls.cluster(), caller=calls.caller
+    )
+    for row in reply.decode():
+        if options.dry_run:
+            _tell_plan(row)
+        else:
+            print("{} {}: {}".format(*row))
 
 
 def _tell_plan(plan: dict[str, Any]) -> None:
@@ -268,23 +248,21 @@ def disk_list(options: argparse.Namespace, config: Config) -> None:
 def disk_zap(options: argparse.Namespace, config: Config) -> None:
     calls = Calls(options, config)
     fsid = calls.cluster()
-    for row in calls.client.list("disk", fsid=fsid).decode():
-        if row["host"] == options.host and options.path in (row["path"], *row["names"]):
-            body = {"identity": row["identity"], "uuid": options.uuid}
-            reply = calls.client.apply(
-                "disk", row["id"], "zap", body, fsid=fsid, caller=calls.caller
-            )
-            return calls.follow(reply.decode()["request_id"])
-    raise CommandError(f"{options.host} has no disk {options.path}: see `calamari-ctl disk list`")
+    name = options.path.removeprefix("/dev/").replace("/", "!")
+    row = calls.client.get("disk", f"{options.host}:{name}", fsid=fsid).decode()
+    body = {"identity": row["identity"], "uuid": options.uuid}
+    reply = calls.client.apply("disk", row["id"], "zap", body, fsid=fsid, caller=calls.caller)
+    calls.follow(reply.decode()["request_id"])
 
 
 def osd_remove(replace: bool) -> Run:
     def run(options: argparse.Namespace, config: Config) -> None:
         calls = Calls(options, config)
         fsid = calls.cluster()
-        for number in options.osd:
-            body = {"osd": number, "replace": replace, "zap": options.zap, "force": options.force}
-            row = calls.client.create("osd_removal", body, fsid=fsid, caller=calls.caller).decode()
+        body = {"osds": options.osd, "replace": replace, "zap": options.zap, "force": options.force}
+        for row in calls.client.create(
+            "osd_removal", body, fsid=fsid, caller=calls.caller
+        ).decode():
             print(f"osd.{row['osd']} on {row['host']}: {row['phase']}")
 
     return run

@@ -12,9 +12,10 @@ from typing import Annotated, Any, Literal
 import msgspec
 
 from ..errors import Invalid
-from ..orchestrator.actions.services import checked
+from ..orchestrator.actions.services import checked, refuse_previews
 from ..orchestrator.specs import HostSpec, PlacementSpec, ServiceSpec
 from ..orchestrator.specs.errors import SpecInvalid
+from ..orchestrator.specs.hosts import check_location
 from ..orchestrator.specs.making import Record, named
 from ..orchestrator.steps.settings import as_text
 
@@ -198,13 +199,7 @@ def _host(given: Any) -> HostSpec:
     host = HostSpec.from_json({"hostname": given} if isinstance(given, str) else given)
     host.validate()
     require(not host.status, "status", "Maintenance is no part of a document", "Leave it out")
-    for word in (*host.location, *host.location.values()):
-        require(
-            re.fullmatch(r"[\w.-]{1,64}", word, re.ASCII),
-            "location",
-            f"CRUSH takes no name like {word!r}",
-            "Use letters, digits, ., _ and -",
-        )
+    check_location(host.location)
     return host
 
 
@@ -227,7 +222,7 @@ def _service(given: Any) -> ServiceSpec:
         "This type has a field of its own",
         f"Use `{spec.service_type}`",
     )
-    require(not spec.preview_only, "preview_only", "A preview cannot be wanted", "Leave it out")
+    refuse_previews([spec])
     return spec
 
 

@@ -159,12 +159,16 @@ class Registry:
         document = controller.document
         seen = with_unmanaged(snapshot, self.engine.hosts.servers)
         for at, spec in enumerate(document.hosts):
-            if spec.hostname not in seen.hosts:
-                try:
-                    host = hosts.newcomer(self.engine, spec.hostname, caller)
-                except CalamariError as error:
-                    error.field = f"hosts[{at}]"
-                    raise
+            known = seen.hosts.get(spec.hostname)
+            try:
+                host = (
+                    known.desired if known else hosts.newcomer(self.engine, spec.hostname, caller)
+                )
+                hosts.check(host, {"labels": spec.labels})
+            except CalamariError as error:
+                error.field = f"hosts[{at}]"
+                raise
+            if not known:
                 require(
                     host.name == spec.hostname,
                     f"hosts[{at}]",

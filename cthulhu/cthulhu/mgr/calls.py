@@ -4,14 +4,19 @@ from __future__ import annotations
 
 import errno
 import inspect
+import time
 from collections import deque
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from typing import Any
 
 import gevent
 import msgspec
+from django.db import Error as DatabaseError
 from gevent.event import AsyncResult
 
+from ..clock import now
+from ..errors import CalamariError, DatabaseUnavailable
 from ..events.eventer import Eventer, Severity
 from ..orchestrator.calamari import CalamariOrchestrator
 from ..orchestrator.interface import (
@@ -26,7 +31,9 @@ from ..orchestrator.interface.completion import raise_if_exception
 from ..orchestrator.specs import HostSpec, ServiceSpec
 from ..orchestrator.specs.making import plain
 from ..orchestrator.times import to_text
+from ..persistence import audit
 from ..persistence.store import Store
+from ..redaction import redacted
 
 PATIENCE = 1.3
 """Seconds; the module waits a little longer."""
@@ -82,8 +89,8 @@ class Calls:
         key = msgspec.json.encode([name, given])
         outcome = self._late.pop(key, None)
         if outcome is None:
-            arguments, outcome = self._arguments(name, given), AsyncResult()
-            gevent.spawn(self._run, name, arguments, outcome)
+            outcome = AsyncResult()
+            gevent.spawn(self._run, name, given, outcome)
         outcome.wait(PATIENCE)
         if outcome.ready():
             return outcome.get()
@@ -132,14 +139,45 @@ class Calls:
             if key in known and value is not None
         }
 
-    def _run(self, name: str, arguments: dict[str, Any], outcome: AsyncResult[Any]) -> None:
+    def _run(self, name: str, given: dict[str, Any], outcome: AsyncResult[Any]) -> None:
         try:
-            result = getattr(self._api, name)(**arguments)
-            if isinstance(result, Completion):
-                result = self._finish(result)
-            outcome.set(_json(result) if name.startswith(READS) else self._taken(name, result))
+            if name.startswith(READS) or (name.startswith("apply") and _is_dry_run(given)):
+                outcome.set(_json(self._call(name, given)))
+                return
+            with self._audited(name, given):
+                result = self._taken(name, self._call(name, given))
+            outcome.set(result)
         except Exception as error:  # raised again where somebody waits for it
             outcome.set_exception(error)
+
+    def _call(self, name: str, given: dict[str, Any]) -> Any:
+        arguments = self._arguments(name, given)
+        result = getattr(self._api, name)(**arguments)
+        return self._finish(result) if isinstance(result, Completion) else result
+
+    @contextmanager
+    def _audited(self, name: str, given: dict[str, Any]) -> Iterator[None]:
+        """As for the API, the row is written first, and without it nothing is changed."""
+        caller, body = self._api.caller, msgspec.json.encode(redacted(given)).decode()
+        record = audit.AuditRecord(source=audit.ORCH, method="ORCH", when=now(), user=caller.user)
+        record.path = audit.clean(f"{self._api.fsid}/{name}", 1024)
+        record.remote_address, record.body = caller.remote, audit.clean(body, audit.MAX_BODY)
+        try:
+            self._store.run(record.save)
+        except DatabaseError as error:
+            raise DatabaseUnavailable(
+                "The audit trail cannot be written; nothing was changed"
+            ) from error
+        started = time.monotonic()
+        try:
+            yield
+            record.status = 0
+        except Exception as error:
+            record.status, record.summary = 1, audit.clean(str(error), audit.MAX_SUMMARY)
+            raise
+        finally:
+            record.duration = round(time.monotonic() - started, 4)
+            self._store.later(record.save)
 
     def _finish(self, completion: Completion[Any]) -> Any:
         completion.advance()
@@ -160,6 +198,15 @@ class Calls:
         if why := why or ("The orchestrator is paused" if more["paused"] else ""):
             lines = [*lines, f"It has to wait. {why}"]
         return lines if isinstance(result, list) else "\n".join(lines)
+
+
+def _is_dry_run(given: dict[str, Any]) -> bool:
+    """`--dry-run` calls `apply` or `apply_*` with `preview_only`, which then stores nothing."""
+    try:
+        specs = _specs(given.get("specs") or [given.get("spec") or {}])
+    except CalamariError:
+        return False
+    return any(isinstance(spec, ServiceSpec) and spec.preview_only for spec in specs)
 
 
 def _json(result: Any) -> Any:

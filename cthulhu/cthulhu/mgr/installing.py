@@ -14,7 +14,7 @@ from calamari_agent.managing.mgr_module import BACKEND, NAME
 from ..clock import from_epoch, iso
 from ..errors import Conflict
 from ..formats import Time, one_of
-from ..orchestrator.actions.hosts import MANAGE, NotManaged
+from ..orchestrator.actions.lookup import MANAGE, NotManaged
 from ..orchestrator.engine import Engine
 from ..orchestrator.snapshot import ClusterSnapshot
 from ..orchestrator.steps import mgr_module

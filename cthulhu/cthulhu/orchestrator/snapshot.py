@@ -35,6 +35,11 @@ class HostState:
         return self.desired.name
 
     @property
+    def managed(self) -> bool:
+        """False for a host that only `Engine.full_snapshot` lists."""
+        return bool(self.desired.clusters)
+
+    @property
     def takes_daemons(self) -> bool:
         """Whether anything new may be put here now."""
         wanted = self.desired
@@ -48,6 +53,9 @@ class HostState:
 
     def daemons(self, fsid: str) -> list[DaemonReport]:
         return self.report.daemons_of(fsid) if self.report else []
+
+    def state_of(self, daemon: DaemonReport) -> str:
+        return daemon.state if self.online else "unknown"
 
     def has_access(self, fsid: str) -> bool:
         access = self.report.clusters.get(fsid) if self.report else None
@@ -132,7 +140,7 @@ class ClusterSnapshot:
     def wish(self, name: str) -> AppliedSpec | None:
         return next((wish for wish in self.services if wish.name == name), None)
 
-    def daemons(self, service: str) -> Sequence[tuple[HostState, DaemonReport]]:
+    def daemons(self, service: str | None) -> Sequence[tuple[HostState, DaemonReport]]:
         """The daemons of a service, wherever they are reported. Of monitors and managers there is one
         service, so those belong to it that somebody else has made."""
         return self._by_service.get(service, ())

@@ -1,4 +1,4 @@
-"""Daemons on the hosts that Calamari manages."""
+"""The daemons of a cluster, on managed and unmanaged hosts."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from cthulhu.errors import CommandNotValid, MethodNotAllowed
 from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import daemons
+from cthulhu.orchestrator.actions.lookup import find_daemon
 from cthulhu.orchestrator.reports import DaemonReport
 from cthulhu.orchestrator.snapshot import HostState, service_of
 from cthulhu.orchestrator.steps.daemon_actions import WORDS
@@ -47,12 +48,12 @@ class DaemonResource(TypedResource):
     name = "daemon"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[DaemonRow]:
-        snapshot = manager.orchestrator.snapshot(fsid or "")
+        snapshot = manager.orchestrator.full_snapshot(fsid or "")
         found = [(h, d) for h in snapshot.hosts.values() for d in h.daemons(snapshot.fsid)]
         return [_row(host, daemon) for host, daemon in sorted(found, key=_order)]
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> DaemonRow:
-        return _row(*daemons.find(manager.orchestrator.snapshot(fsid or ""), identifier))
+        return _row(*find_daemon(manager.orchestrator.full_snapshot(fsid or ""), identifier))
 
     def apply(
         self,
@@ -86,13 +87,13 @@ def _row(host: HostState, daemon: DaemonReport) -> DaemonRow:
         daemon_id=daemon.id,
         host=host.name,
         service=service_of(daemon),
-        state=daemon.state if host.online else "unknown",
+        state=host.state_of(daemon),
         why=daemon.why,
         since=iso(from_epoch(daemon.since)) if daemon.since else None,
         version=daemon.version,
         memory=daemon.memory,
         ports=list(daemon.ports),
-        commands=list(daemons.commands_for(daemon, host.online)),
+        commands=list(daemons.commands_for(host, daemon)),
     )
 
 

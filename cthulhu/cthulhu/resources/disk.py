@@ -8,7 +8,7 @@ from typing import Annotated, Any
 import msgspec
 
 from cthulhu.ctl_commands import TypedResource
-from cthulhu.errors import CommandNotValid, Conflict, MethodNotAllowed, NotFound
+from cthulhu.errors import CommandNotValid, MethodNotAllowed, NotFound
 from cthulhu.formats import one_of
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import disks, osds
@@ -18,7 +18,6 @@ from cthulhu.orchestrator.drives.devices import Content
 from cthulhu.orchestrator.drives.disk import kind_of, size_of
 from cthulhu.orchestrator.reports import identity_of, is_among
 from cthulhu.orchestrator.snapshot import ClusterSnapshot, HostState
-from cthulhu.orchestrator.steps.step import on_host
 from cthulhu.resource import Caller, Query, Result
 from cthulhu.wire import RequestAccepted
 
@@ -134,8 +133,6 @@ class DiskResource(TypedResource):
             return Result(202, RequestAccepted(known))
         snapshot = manager.orchestrator.snapshot(fsid)
         host, disk = _find(snapshot, identifier)
-        if not host.online:
-            raise Conflict(f"{host.name} does not report, so nothing can be done there now")
         disks.disk_of(host, disk.path, arguments.get("identity"))
         if command == "make_osd":
             new = NewOsd(
@@ -153,19 +150,16 @@ class DiskResource(TypedResource):
             )
         if command != "light":
             raise CommandNotValid(f"{command} not valid on {identifier}")
-        given = {"path": disk.path, **arguments}
-        headline = f"Switching a light of {disk.path} on {host.name}"
-        step = on_host(
-            snapshot, host, command, given, headline, key="", about=identifier, resource="disk"
-        )
-        return Result(202, RequestAccepted(manager.requests.submit(fsid, step.plan, caller)))
+        request = disks.light(manager.orchestrator, fsid, host, disk.path, arguments, caller)
+        return Result(202, RequestAccepted(request))
 
 
 def _find(snapshot: ClusterSnapshot, identifier: str) -> tuple[HostState, Device]:
-    for host in snapshot.hosts.values():
-        for disk in host.report.devices() if host.report else ():
-            if id_of(host.name, disk.path) == identifier:
-                return host, disk
+    """By any of its names."""
+    name, _, device = identifier.partition(":")
+    host = snapshot.hosts.get(name)
+    if host and host.report and (disk := host.report.device(device.replace("!", "/"))):
+        return host, disk
     raise NotFound.of("disk", identifier)
 
 

@@ -11,7 +11,7 @@ from cthulhu.errors import CommandNotValid, NotFound
 from cthulhu.formats import Uuid
 from cthulhu.manager import Manager
 from cthulhu.mgr import installing
-from cthulhu.orchestrator.actions import available, upgrades
+from cthulhu.orchestrator.actions import available, clusters, upgrades
 from cthulhu.orchestrator.actions.available import CephVersionsRow as CephVersionsRow
 from cthulhu.orchestrator.snapshot import ClusterSnapshot
 from cthulhu.persistence.orchestrator import DesiredCluster
@@ -54,8 +54,8 @@ class OrchestratorResource(TypedResource):
     name = "orchestrator"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[OrchestratorRow]:
-        clusters = manager.orchestrator.clusters()
-        return [_row(manager, each) for each in clusters if manager.hosts.all(each.fsid)]
+        known = manager.orchestrator.clusters()
+        return [_row(manager, each) for each in known if manager.hosts.all(each.fsid)]
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> OrchestratorRow:
         return _row(manager, _find(manager, identifier))
@@ -76,10 +76,10 @@ class OrchestratorResource(TypedResource):
         attributes: dict[str, Any],
         caller: Caller,
     ) -> Result:
-        cluster = _find(manager, identifier)
-        cluster.paused = bool(attributes["paused"])
-        manager.orchestrator.save_cluster(cluster)
-        return Result(200, _row(manager, cluster))
+        clusters.set_paused(
+            manager.orchestrator, _find(manager, identifier).fsid, bool(attributes["paused"])
+        )
+        return Result(200, self.get(manager, fsid, identifier))
 
     def apply(
         self,

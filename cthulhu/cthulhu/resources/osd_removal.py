@@ -68,12 +68,14 @@ class OsdRemovalResource(TypedResource):
     def create(
         self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
     ) -> Result:
+        """calamari-ctl sends several, as `osds`."""
         if fsid is None:
             raise MethodNotAllowed("OSDs are those of one cluster")
-        removal = osds.remove(
-            manager.orchestrator, fsid, int(attributes["osd"]), attributes, caller
-        )
-        return Result(201, _row(manager, manager.orchestrator.snapshot(fsid), removal))
+        ids = attributes.get("osds") or [attributes["osd"]]
+        removals = osds.remove(manager.orchestrator, fsid, ids, attributes, caller)
+        snapshot = manager.orchestrator.snapshot(fsid)
+        rows = [_row(manager, snapshot, removal) for removal in removals]
+        return Result(201, rows if "osds" in attributes else rows[0])
 
     def update(
         self,

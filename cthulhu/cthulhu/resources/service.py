@@ -9,13 +9,13 @@ import yaml
 
 from cthulhu.clock import iso
 from cthulhu.ctl_commands import TypedResource
-from cthulhu.errors import Invalid, MethodNotAllowed
+from cthulhu.errors import Invalid, MethodNotAllowed, NotFound
 from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
-from cthulhu.orchestrator.actions import services
-from cthulhu.orchestrator.scheduler import schedule
-from cthulhu.orchestrator.snapshot import AppliedSpec, ClusterSnapshot
-from cthulhu.orchestrator.specs import DriveGroupSpec
+from cthulhu.orchestrator.actions import services, specs
+from cthulhu.orchestrator.snapshot import ClusterSnapshot
+from cthulhu.orchestrator.specs import DriveGroupSpec, HostSpec
+from cthulhu.orchestrator.specs.files import read_with_fields
 from cthulhu.redaction import redacted
 from cthulhu.resource import Caller, Query, Result
 
@@ -32,6 +32,7 @@ class DaemonServiceRow(msgspec.Struct):
     unmanaged: bool
     """Its daemons neither come nor go by themselves"""
     running: int
+    """Daemons on a host that does not report do not count"""
     size: int | None
     """How many there shall be; null: as many as there are disks"""
     daemons: list[str]
@@ -44,6 +45,7 @@ class DaemonServiceRow(msgspec.Struct):
     text: str
     """The same in YAML"""
     created_at: Time | None
+    """null: no spec is stored; the row stands for daemons that Calamari has not deployed"""
     changed_at: Time | None
     changed_by: str
 
@@ -52,12 +54,37 @@ class ServiceSpecResource(TypedResource):
     name = "service"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[DaemonServiceRow]:
-        snapshot = manager.orchestrator.snapshot(fsid or "")
-        return [_row(manager, snapshot, wish) for wish in snapshot.services]
+        snapshot = manager.orchestrator.full_snapshot(fsid or "")
+        return [
+            _row(manager, snapshot, name, status)
+            for name, status in services.statuses(snapshot).items()
+            # DELETE must make a service disappear, though the OSDs that it has created stay
+            if status.stored
+            or not all(daemon.ours and host.managed for host, daemon in status.daemons)
+        ]
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> DaemonServiceRow:
-        wish = manager.orchestrator.service(fsid or "", identifier)
-        return _row(manager, manager.orchestrator.snapshot(fsid or ""), wish)
+        for row in self.list(manager, fsid, {}):
+            if row.id == identifier:
+                return row
+        raise NotFound.of(self.name, identifier)
+
+    def apply(
+        self,
+        manager: Manager,
+        fsid: str | None,
+        identifier: str,
+        command: str,
+        arguments: dict[str, Any],
+        caller: Caller,
+    ) -> Result:
+        """`apply` and `plan` of the `text` of a whole file, for calamari-ctl. They have no URL."""
+        read = read_with_fields(arguments["text"])
+        given = manager.orchestrator, fsid or "", [spec for spec, _ in read], caller
+        if command != "apply":
+            return Result(200, specs.plan(*given))
+        explicit = {spec.hostname: fields for spec, fields in read if isinstance(spec, HostSpec)}
+        return Result(200, specs.apply(*given, explicit=explicit))
 
     def create(
         self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
@@ -88,16 +115,10 @@ class ServiceSpecResource(TypedResource):
         spec = services.checked(attributes["spec"])
         if identifier is not None and spec.service_name() != identifier:
             raise Invalid(f"This is the specification of {spec.service_name()}", field="spec")
-        services.check_hosts(manager.orchestrator.snapshot(fsid), spec)
-        there = any(
-            wish.name == spec.service_name() for wish in manager.orchestrator.services(fsid)
-        )
-        wish, changed = services.apply(manager.orchestrator, fsid, spec, caller)
-        if not changed:
+        ((_, name, outcome),) = specs.apply(manager.orchestrator, fsid, [spec], caller)
+        if outcome == "unchanged":
             return Result(304)
-        return Result(
-            200 if there else 201, _row(manager, manager.orchestrator.snapshot(fsid), wish)
-        )
+        return Result(201 if outcome == "added" else 200, self.get(manager, fsid, name))
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
         """Its daemons go; OSDs stay. Raises Conflict for monitors and managers."""
@@ -105,39 +126,39 @@ class ServiceSpecResource(TypedResource):
         return Result(204)
 
 
-def _row(manager: Manager, snapshot: ClusterSnapshot, wish: AppliedSpec) -> DaemonServiceRow:
-    service, spec = wish.service, wish.spec
-    there = snapshot.daemons(wish.name)
+def _row(
+    manager: Manager, snapshot: ClusterSnapshot, name: str, found: services.ServiceStatus
+) -> DaemonServiceRow:
+    service, spec, there = found.stored, found.spec, found.daemons
     names = {daemon.name for _, daemon in there}
     waits = manager.orchestrator.reconciler(snapshot.fsid).waits
-    reasons = [wait.why for wait in waits if wait.about == wish.name or wait.about in names]
+    reasons = [wait.why for wait in waits if wait.about == name or wait.about in names]
     reasons += [f"{d.name} is stopped" for host, d in there if host.online and d.state == "stopped"]
     why = "; ".join(dict.fromkeys(reasons))
     status = "ok"
-    if service.deleting:
+    if service and service.deleting:
         status = "leaving"
-    elif any(key.startswith(f"{wish.name} ") for key in snapshot.doing):
+    elif any(key.startswith(f"{name} ") for key in snapshot.doing):
         status = "changing"
     elif why:
         status = "waiting"
-    shown = redacted(service.spec)
-    is_osds = isinstance(spec, DriveGroupSpec)
+    shown = redacted(service.spec if service else spec.to_json())
     return DaemonServiceRow(
-        id=wish.name,
+        id=name,
         type=spec.service_type,
         service_id=spec.service_id or None,
         placement=spec.placement.pretty_str(),
         unmanaged=spec.unmanaged,
-        running=sum(daemon.state == "running" for _, daemon in there),
-        size=None if is_osds else len(there if spec.unmanaged else schedule(snapshot, spec).chosen),
+        running=found.running,
+        size=None if service and isinstance(spec, DriveGroupSpec) else found.size,
         daemons=sorted(names),
         status=status,
         why=why,
         spec=shown,
         text=yaml.safe_dump(shown, sort_keys=False, allow_unicode=True),
-        created_at=iso(service.created_at),
-        changed_at=iso(service.changed_at),
-        changed_by=service.changed_by,
+        created_at=iso(service.created_at) if service else None,
+        changed_at=iso(service.changed_at) if service else None,
+        changed_by=service.changed_by if service else "",
     )
 
 

@@ -6,6 +6,7 @@ from typing import Any
 
 from cthulhu.errors import MethodNotAllowed
 from cthulhu.manager import Manager
+from cthulhu.orchestrator.actions import specs
 from cthulhu.orchestrator.actions.services import checked
 from cthulhu.orchestrator.preview import ServicePlanRow, drained, preview
 from cthulhu.resource import Caller, Query, Result, ServiceResource
@@ -26,11 +27,11 @@ class ServicePlanResource(ServiceResource):
         self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
     ) -> Result:
         """200: nothing is changed. Without `specs` it is about all services that there are."""
-        snapshot = manager.orchestrator.snapshot(fsid or "")
-        specs = [checked(spec) for spec in attributes.get("specs") or ()]
-        wanted = specs or [wish.spec for wish in snapshot.services]
-        without = set(attributes.get("without") or ())
-        return Result(200, [preview(drained(snapshot, without), spec) for spec in wanted])
+        engine, without = manager.orchestrator, attributes.get("without") or ()
+        if given := [checked(spec) for spec in attributes.get("specs") or ()]:
+            return Result(200, specs.plan(engine, fsid or "", given, caller, without))
+        snapshot = drained(engine.snapshot(fsid or ""), set(without))
+        return Result(200, [preview(snapshot, applied.spec) for applied in snapshot.services])
 
 
 RESOURCE = ServicePlanResource()

@@ -8,16 +8,11 @@ from calamari_rest.faces import FSID, HOST, ResourceFace, Scope
 from calamari_rest.inputs import InputSerializer
 from cthulhu.resources.host import HostRow
 
-LABEL = r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}\Z"
-BUCKET = r"^[A-Za-z0-9_.-]{1,64}\Z"
-
 
 class HostUpdate(InputSerializer):
     addr = serializers.CharField(max_length=64, required=False, allow_blank=True)
-    labels = serializers.ListField(
-        child=serializers.RegexField(LABEL), required=False, max_length=100
-    )
-    location = serializers.DictField(child=serializers.RegexField(BUCKET), required=False)
+    labels = serializers.ListField(child=serializers.CharField(), required=False, max_length=100)
+    location = serializers.DictField(child=serializers.CharField(), required=False)
 
 
 class HostCreate(HostUpdate):

@@ -25,7 +25,9 @@ _time = serializers.DateTimeField()
 
 PARAMETERS = (
     Parameter("user", _text, "Calls of this user; `-` for those who were not logged in"),
-    Parameter("method", _text, "POST, PUT, PATCH, DELETE, or CTL for calamari-ctl"),
+    Parameter(
+        "method", _text, "POST, PUT, PATCH, DELETE, CTL for calamari-ctl, or ORCH for `ceph orch`"
+    ),
     Parameter("path__contains", _text, "Text in the path"),
     Parameter("remote_address", _text, "Calls from this address"),
     Parameter("request_id", _text, "The call that made this request"),
@@ -56,7 +58,7 @@ class AuditSerializer(serializers.Serializer[Any]):
     id = serializers.IntegerField()
     when = serializers.DateTimeField()
     source = serializers.CharField(  # type: ignore[assignment]
-        help_text="`api` or `calamari-ctl`"
+        help_text="`api`, `calamari-ctl` or `ceph orch`"
     )
     user = serializers.CharField(
         help_text="Empty for whoever is not logged in; a login has the name that was claimed"
@@ -64,11 +66,11 @@ class AuditSerializer(serializers.Serializer[Any]):
     token = serializers.CharField(help_text="Id of the API token it came with, if any")
     remote_address = serializers.CharField()
     method = serializers.CharField()
-    path = serializers.CharField(help_text="With the query; the command for calamari-ctl")
+    path = serializers.CharField(help_text="With the query; or the command")
     body = serializers.CharField(help_text="Without secrets; long ones are cut")
     status = serializers.IntegerField(
         allow_null=True,
-        help_text="HTTP status, or the exit status of calamari-ctl. null: it still runs, or the "
+        help_text="HTTP status, or the exit status of a command. null: it still runs, or the "
         "process ended in the middle of it, and the outcome is not known here",
     )
     code = serializers.CharField(help_text="Why it was refused, for programs")

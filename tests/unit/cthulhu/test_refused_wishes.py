@@ -31,7 +31,7 @@ def test_services(there):
         ({**PUBLIC, "engine_id": "abc"}, "is no engine id"),
         (PUBLIC, "where notifications go"),
         ({"service_type": "alertmanager", "port": 9094}, "talk to each other"),
-        ({"service_type": "mgr", "preview_only": True}, "preview cannot be wanted"),
+        ({"service_type": "mgr", "preview_only": True}, "`preview_only` cannot be applied"),
         ({"service_type": "mgr", "placement": {"hosts": [{"host": "n1"}]}}, "has the texts"),
         ({"service_type": "mgr", "hostname": "n1"}, "is no field"),
         (osds(":"), "neither end"),

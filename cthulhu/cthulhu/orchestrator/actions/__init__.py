@@ -1,1 +1,2 @@
-"""What people ask of the orchestrator: checked, written down, and told to the engine."""
+"""The orchestrator's operations, each with its validation. REST, `ceph orch` and calamari-ctl only
+parse, authorize and format (tests/unit/cthulhu/test_entry_points_agree.py)."""

@@ -19,7 +19,7 @@ from ..steps import failure_domain
 from ..steps.access import why_not_yet
 from ..steps.monitors import mon_address, name_of
 from .hosts import add, is_managed
-from .services import apply, checked
+from .services import checked, refuse_previews, store
 
 DEFAULT_COUNTS = {"mon": 3, "mgr": 2}
 
@@ -28,6 +28,7 @@ def bootstrap(engine: Engine, attributes: dict[str, Any], caller: Caller) -> str
     """Make a cluster; returns the request, whose fsid is the cluster's. Hosts that nobody has added
     yet are added with it. Raises Invalid, NotFound, Conflict."""
     specs = [checked(spec) for spec in attributes.get("services") or ()]
+    refuse_previews(specs)
     names = dict.fromkeys([str(attributes["host"]), *map(str, attributes.get("join") or ())])
     members = [_member(engine, name, caller) for name in names]
     host = members[0]
@@ -63,7 +64,7 @@ def bootstrap(engine: Engine, attributes: dict[str, Any], caller: Caller) -> str
         if kind not in given:
             specs.append(ServiceSpec(service_type=kind, placement=PlacementSpec(count=count)))
     for spec in specs:
-        apply(engine, fsid, spec, caller)
+        store(engine, fsid, spec, caller)
     return engine.requests.submit(fsid, plan, caller)
 
 
@@ -73,3 +74,19 @@ def _member(engine: Engine, name: str, caller: Caller) -> DesiredHost:
         return add(engine, {"name": name, "cluster": None}, caller)
     is_managed(engine, known.minion_id)
     return known
+
+
+def set_paused(engine: Engine, fsid: str, paused: bool) -> None:
+    cluster = engine.cluster(fsid)
+    cluster.paused = paused
+    engine.save_cluster(cluster)
+
+
+def cancel_all(engine: Engine, fsid: str) -> None:
+    """Drop queued daemon actions and cancel the orchestrator's requests. Nothing is undone."""
+    cluster = engine.cluster(fsid)
+    cluster.daemon_actions = []
+    engine.save_cluster(cluster)
+    for request in engine.requests.under_way(fsid):
+        if request.plan.kind == KIND or request.plan.note.get("step"):
+            engine.requests.cancel(request.id, fsid)

@@ -4,27 +4,23 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ...errors import Conflict, NotFound
+from ...errors import Conflict, Invalid
 from ...osds.safety import ok_to_stop
 from ...persistence.orchestrator import DaemonAction
 from ...requests.caller import Caller
 from ..engine import Engine
 from ..reports import DaemonReport
+from ..scheduler import schedule
 from ..snapshot import ClusterSnapshot, HostState
+from ..specs import ServiceSpec
 from ..steps.daemon_actions import WORDS
 from ..steps.monitors import quorum_without
 from ..steps.step import on_host
+from . import services
+from .lookup import find_daemon, managed_host, require_online
 
 INTERRUPTING = ("stop", "restart", "redeploy", "remove")
-
-
-def find(snapshot: ClusterSnapshot, name: str) -> tuple[HostState, DaemonReport]:
-    """Raises NotFound."""
-    for host in snapshot.hosts.values():
-        for daemon in host.daemons(snapshot.fsid):
-            if daemon.name == name:
-                return host, daemon
-    raise NotFound.of("daemon", name)
+ESSENTIAL = ("mon", "mgr", "osd")
 
 
 def act(
@@ -32,9 +28,7 @@ def act(
 ) -> str:
     """Do it on the daemon's host; returns the request. Raises NotFound, Conflict."""
     snapshot = engine.snapshot(fsid)
-    host, daemon = find(snapshot, name)
-    if not host.online:
-        raise Conflict(f"{host.name} does not report, so nothing can be done there now")
+    host, daemon = _controllable(engine, fsid, name)
     if not daemon.ours and action not in ("start", "stop", "restart"):
         raise Conflict(f"Calamari has not made {name}: it can be started, stopped and restarted")
     if action in INTERRUPTING and not force and (why := missed(engine, snapshot, host, daemon)):
@@ -44,11 +38,76 @@ def act(
     return engine.requests.submit(fsid, step.plan, caller)
 
 
-def enqueue(engine: Engine, fsid: str, errands: Sequence[DaemonAction]) -> None:
+def act_on_all(
+    engine: Engine, fsid: str, names: Sequence[str], action: str, caller: Caller
+) -> list[str]:
+    """As `act`; all names are looked up before the first request."""
+    for name in names:
+        _controllable(engine, fsid, name)
+    return [act(engine, fsid, name, action, caller) for name in names]
+
+
+def _controllable(engine: Engine, fsid: str, name: str) -> tuple[HostState, DaemonReport]:
+    host, daemon = find_daemon(engine.full_snapshot(fsid), name)
+    require_online(host if host.managed else managed_host(engine, fsid, host.name))
+    return host, daemon
+
+
+def check_service_action(service: str, action: str) -> None:
+    """Raises Invalid."""
+    if action == "stop" and service.partition(".")[0] in ESSENTIAL:
+        raise Invalid(f"Without {service} there is no cluster. Stop single daemons")
+
+
+def members(engine: Engine, fsid: str, service: str) -> Sequence[tuple[HostState, DaemonReport]]:
+    """Raises Invalid when there are none."""
+    if found := engine.snapshot(fsid).daemons(service):
+        return found
+    raise Invalid(f"There are no daemons of {service} on managed hosts")
+
+
+def roll(engine: Engine, fsid: str, service: str, verb: str) -> list[DaemonAction]:
+    """One daemon after the other, each as soon as it is ok to stop. Raises Invalid."""
+    actions = [
+        DaemonAction(verb=verb, service=service, host=host.name, daemon=daemon.name, pid=daemon.pid)
+        for host, daemon in members(engine, fsid, service)
+    ]
+    return _enqueue(engine, fsid, actions)
+
+
+def deploy(engine: Engine, fsid: str, given: ServiceSpec, caller: Caller) -> list[DaemonAction]:
+    """One daemon on each host of the placement that has none. An unknown service is stored as
+    unmanaged. Raises Invalid, Conflict."""
+    snapshot, spec = engine.snapshot(fsid), services.checked(given.to_json())
+    name = spec.service_name()
+    known = snapshot.wish(name)
+    if known is not None and not known.spec.unmanaged:
+        raise Conflict(
+            f"{name} is managed: change its placement instead, or apply it with --unmanaged first"
+        )
+    services.check_hosts(snapshot, spec)
+    services.refuse_previews([spec])
+    places = schedule(snapshot, spec)
+    there = {host.name for host, _ in snapshot.daemons(name)}
+    hosts = [place.host.name for place in places.chosen if place.host.name not in there]
+    if not hosts:
+        raise Invalid(places.why or f"Each of these hosts has a daemon of {name}")
+    if known is None:
+        services.store(
+            engine, fsid, services.checked({**spec.to_json(), "unmanaged": True}), caller
+        )
+    actions = [
+        DaemonAction(verb="create", service=name, host=host, spec=spec.to_json()) for host in hosts
+    ]
+    return _enqueue(engine, fsid, actions)
+
+
+def _enqueue(engine: Engine, fsid: str, actions: list[DaemonAction]) -> list[DaemonAction]:
     """Have these done in their order, whoever crashes meanwhile."""
     cluster = engine.cluster(fsid)
-    cluster.daemon_actions += [errand for errand in errands if errand not in cluster.daemon_actions]
+    cluster.daemon_actions += [it for it in actions if it not in cluster.daemon_actions]
     engine.save_cluster(cluster)
+    return actions
 
 
 def missed(
@@ -65,9 +124,9 @@ def missed(
     return None
 
 
-def commands_for(daemon: DaemonReport, online: bool) -> Sequence[str]:
+def commands_for(host: HostState, daemon: DaemonReport) -> Sequence[str]:
     """What can be done with it now."""
-    if not online:
+    if not (host.online and host.managed):
         return ()
     running = daemon.state in ("running", "starting")
     names = ["restart", "stop"] if running else ["start"]

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from ...cluster.sync_objects import SyncType
 from ...errors import Conflict, Invalid
 from ...requests.caller import Caller
@@ -9,6 +11,7 @@ from ..drives.devices import Device, OsdPart
 from ..engine import Engine
 from ..snapshot import HostState
 from ..steps.step import on_host
+from .lookup import require_online
 
 
 class OsdMaps:
@@ -50,6 +53,7 @@ def wipe(
 ) -> str:
     """Wipe the OSDs on a disk, or the one with `uuid`; returns the request. The host refuses all else
     that is there. Raises Invalid, Conflict."""
+    require_online(host)
     parts = [part for part in disk.osd_parts if uuid in (None, part.uuid)]
     if uuid is not None and not parts:
         raise Invalid(f"{disk.path} on {host.name} holds nothing of the OSD {uuid}", field="uuid")
@@ -60,16 +64,31 @@ def wipe(
             name = f"osd.{part.id}" if part.id is not None else f"the OSD {part.uuid}"
             whose = "" if part.fsid in ("", fsid) else f" of cluster {part.fsid}"
             raise Conflict(f"{disk.path} holds {name}{whose}: remove that OSD first", field="disk")
-    step = on_host(
-        engine.snapshot(fsid),
-        host,
-        "zap",
-        {"path": disk.path, "identity": disk.identity, **({"uuid": uuid} if uuid else {})},
-        f"Wiping {disk.path} on {host.name}",
-        key="",
-        about=id_of(host.name, disk.path),
-        resource="disk",
-    )
+    given = {"identity": disk.identity, **({"uuid": uuid} if uuid else {})}
+    return _submit(engine, fsid, host, disk.path, "zap", given, "Wiping", caller)
+
+
+def light(
+    engine: Engine, fsid: str, host: HostState, path: str, given: dict[str, Any], caller: Caller
+) -> str:
+    """`given` has `light` and `on`. Returns the request. Raises Conflict."""
+    require_online(host)
+    return _submit(engine, fsid, host, path, "light", given, "Switching a light of", caller)
+
+
+def _submit(
+    engine: Engine,
+    fsid: str,
+    host: HostState,
+    path: str,
+    function: str,
+    given: dict[str, Any],
+    verb: str,
+    caller: Caller,
+) -> str:
+    headline, about = f"{verb} {path} on {host.name}", id_of(host.name, path)
+    snapshot, given = engine.snapshot(fsid), {"path": path, **given}
+    step = on_host(snapshot, host, function, given, headline, key="", about=about, resource="disk")
     return engine.requests.submit(fsid, step.plan, caller)
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Container
 from contextlib import ExitStack
 from typing import Any
 
@@ -17,24 +18,18 @@ from ...requests.caller import Caller
 from ..engine import Engine
 from ..reports import DaemonReport
 from ..snapshot import NO_SCHEDULE
+from ..specs import HostSpec
+from ..specs.hosts import check_labels, check_location
 from ..steps import locations
 from ..steps.host_removal import osds_on
 from ..steps.maintenance import ACTIVE, flags_to_keep
 from ..steps.monitors import quorum_without
+from ..steps.step import on_host
 from . import osds
+from .lookup import MANAGE, NotManaged, managed_host
 
 REPORT_TIMEOUT = 15.0
 _ONE_AT_A_TIME = Semaphore()
-MANAGE = (
-    "It only reports. To let Calamari run daemons there, set `calamari: manage: true` in its minion's"
-    " configuration (the bootstrap script does it with --manage), and restart salt-minion"
-)
-
-
-class NotManaged(Conflict):
-    """The host's own configuration does not let Calamari run daemons there."""
-
-    code, title = "not_managed", "The host only reports"
 
 
 class NotAdmitted(Conflict):
@@ -58,6 +53,7 @@ def add(engine: Engine, attributes: dict[str, Any], caller: Caller) -> DesiredHo
     if known is not None and (fsid is None or fsid in known.clusters):
         raise Conflict(f"{known.name} is there already", field="name")
     host = newcomer(engine, name, caller)
+    check(host, attributes)
     host.deleting = False
     if fsid is not None:
         host.clusters = [*host.clusters, fsid]
@@ -93,6 +89,7 @@ def is_managed(engine: Engine, minion_id: str) -> bool:
 
 def update(engine: Engine, host: DesiredHost, attributes: dict[str, Any]) -> DesiredHost:
     """A new location also moves its CRUSH bucket. Forms send the old one back: that moves nothing."""
+    check(host, attributes)
     former = host.location
     _take(host, attributes)
     engine.save_host(host)
@@ -101,6 +98,30 @@ def update(engine: Engine, host: DesiredHost, attributes: dict[str, Any]) -> Des
         cluster.note(locations.KEY + host.name, locations.ASKED)
         engine.save_cluster(cluster)
     return host
+
+
+def check(host: DesiredHost, attributes: dict[str, Any]) -> None:
+    """What the host has already stays valid, whichever release stored it. Raises SpecInvalid."""
+    check_labels({*attributes.get("labels", ())} - {*host.labels})
+    if attributes.get("location", host.location) != host.location:
+        check_location(attributes["location"])
+
+
+def attributes_of(spec: HostSpec, explicit: Container[str] = ()) -> dict[str, Any]:
+    """What a host spec changes. An empty field changes nothing unless it is among `explicit`:
+    Ceph's own parser fills in the missing ones before Calamari sees a spec."""
+    addr = "" if spec.addr == spec.hostname else spec.addr
+    fields = {"labels": spec.labels, "location": spec.location, "addr": addr}
+    return {name: value for name, value in fields.items() if value or name in explicit}
+
+
+def rescan(engine: Engine, fsid: str, name: str, caller: Caller) -> str:
+    """Returns the request. Raises NotFound, NotAdded."""
+    host, headline = managed_host(engine, fsid, name), f"Rescanning the disks of {name}"
+    step = on_host(
+        engine.snapshot(fsid), host, "rescan", {}, headline, key="", about=name, resource="host"
+    )
+    return engine.requests.submit(fsid, step.plan, caller)
 
 
 def _take(host: DesiredHost, attributes: dict[str, Any]) -> None:
@@ -164,9 +185,8 @@ def empty_osds(engine: Engine, host: DesiredHost, caller: Caller) -> None:
     for fsid in host.clusters:
         snapshot = engine.snapshot(fsid)
         going = {removal.osd_id for removal in snapshot.removals}
-        for osd_id in osds_on(snapshot, host.name):
-            if osd_id not in going:
-                osds.remove(engine, fsid, osd_id, {}, caller)
+        left = [osd_id for osd_id in osds_on(snapshot, host.name) if osd_id not in going]
+        osds.remove(engine, fsid, left, {}, caller)
 
 
 def stop_draining(engine: Engine, host: DesiredHost, caller: Caller, wait: bool = True) -> None:

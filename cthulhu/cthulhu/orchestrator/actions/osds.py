@@ -11,7 +11,7 @@ import gevent
 import msgspec
 
 from ...clock import now
-from ...errors import Conflict, NotFound
+from ...errors import Conflict, Invalid, NotFound
 from ...osds.changes import plan_marking
 from ...persistence.orchestrator import OsdRemoval
 from ...requests.caller import Caller
@@ -19,28 +19,45 @@ from ..drives import Device, NewOsd
 from ..drives.layout import OsdLayout
 from ..engine import Engine
 from ..reports import identity_of
+from ..scheduler import matching
 from ..snapshot import ClusterSnapshot, HostState
-from ..steps.osds import create
+from ..specs import DriveGroupSpec
+from ..steps.access import why_not_yet
+from ..steps.osds import choice_on, create
 from ..steps.packages import install
 from ..steps.removals import Phase, changing_steps, phase_of
 from ..steps.replacements import has_room
 from .disks import disk_of
+from .lookup import require_online
 
 STEP_PATIENCE = 10.0
 """Seconds for which the end of a removal waits for its step that is under way."""
 
 
 def remove(
-    engine: Engine, fsid: str, osd_id: int, attributes: dict[str, Any], caller: Caller
-) -> OsdRemoval:
-    """Empty an OSD, then remove it; with `replace` its id and place wait for a new disk.
-
-    Raises NotFound, Conflict.
-    """
+    engine: Engine, fsid: str, ids: Sequence[int | str], attributes: dict[str, Any], caller: Caller
+) -> list[OsdRemoval]:
+    """Drain OSDs, then remove them; with `replace`, id and CRUSH place wait for a new disk. All or
+    none. Raises NotFound, Conflict."""
     snapshot = engine.snapshot(fsid)
+    planned = [_removal(snapshot, it, attributes, caller) for it in dict.fromkeys(map(str, ids))]
+    for removal, disk in planned:
+        if disk is not None and removal.zap:
+            # Otherwise its drive group would at once create the next OSD on it
+            host = snapshot.hosts[removal.host].desired
+            host.kept_empty = sorted({*host.kept_empty, identity_of(disk)})
+            engine.hosts.save(host)
+        engine.save_removal(removal)
+    return [removal for removal, _ in planned]
+
+
+def _removal(
+    snapshot: ClusterSnapshot, given: str, attributes: dict[str, Any], caller: Caller
+) -> tuple[OsdRemoval, Device | None]:
+    fsid, osd_id = snapshot.fsid, int(given) if given.isdecimal() else -1
     osd = snapshot.osd_map.osd_by_id.get(osd_id) if snapshot.osd_map else None
     if snapshot.osd_map is None or osd is None:
-        raise NotFound.of("osd", osd_id)
+        raise NotFound(f"There is no osd.{given}")
     if any(removal.osd_id == osd_id for removal in snapshot.removals):
         raise Conflict(f"osd.{osd_id} is being removed already", field="osd")
     host = home_of(snapshot, osd_id)
@@ -74,12 +91,7 @@ def remove(
         service=(daemon.service if daemon else None) or "osd",
         layout=msgspec.to_builtins(layout) if layout else {},
     )
-    if disk is not None and removal.zap:
-        # Otherwise the drive group that made it would make the next one of it at once
-        host.desired.kept_empty = sorted({*host.desired.kept_empty, identity_of(disk)})
-        engine.hosts.save(host.desired)
-    engine.save_removal(removal)
-    return removal
+    return removal, disk
 
 
 @contextmanager
@@ -147,6 +159,7 @@ def make(
     """Make an OSD of a disk now; returns the request. Raises NotFound, Invalid, Conflict."""
     snapshot = engine.snapshot(fsid)
     host = _reporting(snapshot, host_name)
+    require_online(host)
     disk = disk_of(host, new.data)
     if not disk.available and not (new.slots > 1 and disk.free):
         raise _cannot_be_used(disk)
@@ -156,6 +169,32 @@ def make(
         )
     step = create(snapshot, host, service, new)
     return engine.requests.submit(fsid, step.plan, caller)
+
+
+def create_from(
+    engine: Engine, fsid: str, group: DriveGroupSpec, report: list[str], caller: Caller
+) -> list[str]:
+    """Create the OSDs of a drive group once; returns the requests, and appends to `report` what
+    becomes of each disk. Raises Invalid, Conflict."""
+    group.validate()
+    snapshot, requests, found = engine.snapshot(fsid), [], False
+    replaced = {removal.osd_id: removal for removal in snapshot.removals if removal.replace}
+    for host in matching(group.placement, list(snapshot.hosts.values())):
+        if why := why_not_yet(host):
+            report.append(why)
+            continue
+        choice = choice_on(snapshot, group, host)
+        report += [f"{host.name}: {note}" for note in choice.notes]
+        for new in choice.osds:
+            found = True
+            report.append(f"Creating an OSD on {host.name}:{new.data}")
+            if new.id is not None and new.id in replaced:  # its replacement goes on with this disk
+                choose_disk(engine, replaced[new.id], new.data)
+            else:
+                requests.append(make(engine, fsid, host.name, new, group.service_name(), caller))
+    if not found:
+        raise Invalid("\n".join(["No OSD can be created", *(report or ["No host matches"])]))
+    return requests
 
 
 def _reporting(snapshot: ClusterSnapshot, host_name: str) -> HostState:

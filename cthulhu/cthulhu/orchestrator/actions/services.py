@@ -3,17 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Sequence, Set
+from dataclasses import dataclass
 from typing import Any
 
 from ...clock import now
-from ...errors import Conflict, Invalid
+from ...errors import Conflict, Invalid, NotFound
 from ...persistence.orchestrator import DesiredService
 from ...redaction import HIDDEN
 from ...requests.caller import Caller
 from ..daemon_types import CephDaemonType, DaemonType, type_of
 from ..engine import Engine
-from ..snapshot import AppliedSpec, ClusterSnapshot
-from ..specs import ServiceSpec, read_specs
+from ..reports import DaemonReport
+from ..scheduler import schedule
+from ..snapshot import AppliedSpec, ClusterSnapshot, HostState, service_of
+from ..specs import DriveGroupSpec, ServiceSpec, read_specs
 
 ALWAYS = ("mon", "mgr")
 """Without these there is no cluster."""
@@ -74,19 +77,26 @@ def _read(text: str) -> ServiceSpec:
     return specs[0]
 
 
-def apply(engine: Engine, fsid: str, spec: ServiceSpec, caller: Caller) -> tuple[AppliedSpec, bool]:
-    """Want a service so; also says whether anything has changed. The same once more changes nothing."""
-    if spec.preview_only:
-        raise Invalid("A preview cannot be wanted: leave `preview_only` out", field="preview_only")
+def refuse_previews(specs: Sequence[ServiceSpec]) -> None:
+    """Raises Invalid."""
+    if any(spec.preview_only for spec in specs):
+        raise Invalid(
+            "A spec with `preview_only` cannot be applied: leave it out", field="preview_only"
+        )
+
+
+def store(engine: Engine, fsid: str, spec: ServiceSpec, caller: Caller) -> bool:
+    """Make a validated spec the desired state; returns whether that changed anything."""
     name, told = spec.service_name(), spec.to_json()
     known = next((w for w in engine.services(fsid) if w.name == name), None)
     if known is not None:
         told = with_secrets(told, known.service.spec)
     if known is not None and known.service.spec == told and not known.service.deleting:
-        return known, False
+        return False
     created = known.service.created_at if known else now()
     service = DesiredService(fsid, name, told, created, now(), caller.user)
-    return engine.save_service(service), True
+    engine.save_service(service)
+    return True
 
 
 def with_secrets(given: Any, known: Any) -> Any:
@@ -111,6 +121,52 @@ def remove(engine: Engine, fsid: str, name: str, caller: Caller) -> AppliedSpec:
     return engine.save_service(service)
 
 
-def names_of(engine: Engine, fsid: str, service: str) -> Sequence[str]:
-    """The daemons of a service."""
-    return [d.name for _, d in engine.snapshot(fsid).daemons(service)]
+def set_unmanaged(
+    engine: Engine, fsid: str, kind: str, name: str | None, value: bool, caller: Caller
+) -> list[str]:
+    """Of one service, or of all of a type; returns their names. Raises NotFound."""
+    found = [
+        it
+        for it in engine.services(fsid)
+        if it.spec.service_type == kind and name in (None, it.name)
+    ]
+    if name and not found:
+        raise NotFound.of("service", name)
+    for it in found:
+        store(engine, fsid, checked({**it.spec.to_json(), "unmanaged": value}), caller)
+    return [it.name for it in found]
+
+
+@dataclass(frozen=True)
+class ServiceStatus:
+    spec: ServiceSpec
+    stored: DesiredService | None
+    """None: only its daemons exist, and `spec` says unmanaged."""
+    daemons: list[tuple[HostState, DaemonReport]]
+    size: int
+    running: int
+    """Not counting daemons whose host does not report."""
+
+
+def statuses(snapshot: ClusterSnapshot) -> dict[str, ServiceStatus]:
+    """By name. A daemon of no service counts for the service that is named as its type."""
+    specs = {applied.name: applied for applied in snapshot.services}
+    daemons = [daemon for host in snapshot.hosts.values() for daemon in host.daemons(snapshot.fsid)]
+    found = {}
+    for name in sorted(specs.keys() | {service_of(it) or it.type for it in daemons}):
+        kind, _, identifier = name.partition(".")
+        applied = specs.get(name)
+        spec = (
+            applied.spec
+            if applied
+            else ServiceSpec(service_type=kind, service_id=identifier or None, unmanaged=True)
+        )
+        own = [
+            *snapshot.daemons(name),
+            *(it for it in snapshot.daemons(None) if it[1].type == name),
+        ]
+        placed = not spec.unmanaged and not isinstance(spec, DriveGroupSpec)
+        size = len(schedule(snapshot, spec).chosen if placed else own)
+        running = sum(host.state_of(daemon) == "running" for host, daemon in own)
+        found[name] = ServiceStatus(spec, applied.service if applied else None, own, size, running)
+    return found

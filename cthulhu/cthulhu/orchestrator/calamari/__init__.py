@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from typing import Any
 
-from .. import host_runner
-from .creating import CreatingAdapter
+from ..actions import clusters
+from .daemons import DaemonAdapter
 from .services import ServiceAdapter
 from .upgrades import UpgradeAdapter
 
 __all__ = ["CalamariOrchestrator"]
 
 
-class CalamariOrchestrator(ServiceAdapter, CreatingAdapter, UpgradeAdapter):
+class CalamariOrchestrator(ServiceAdapter, DaemonAdapter, UpgradeAdapter):
     """One cluster's."""
 
     def available(self) -> tuple[bool, str, dict[str, Any]]:
@@ -31,21 +31,10 @@ class CalamariOrchestrator(ServiceAdapter, CreatingAdapter, UpgradeAdapter):
         return True, "", {"workers": online, "paused": snapshot.cluster.paused}
 
     def pause(self) -> None:
-        self._set_paused(True)
+        clusters.set_paused(self._engine, self.fsid, True)
 
     def resume(self) -> None:
-        self._set_paused(False)
-
-    def _set_paused(self, paused: bool) -> None:
-        cluster = self._snapshot().cluster
-        cluster.paused = paused
-        self._engine.save_cluster(cluster)
+        clusters.set_paused(self._engine, self.fsid, False)
 
     def cancel_completions(self) -> None:
-        """What has been done by then stays."""
-        cluster = self._snapshot().cluster
-        cluster.daemon_actions = []
-        self._engine.save_cluster(cluster)
-        for request in self._engine.requests.under_way(self.fsid):
-            if request.plan.kind == host_runner.KIND or request.plan.note.get("step"):
-                self._engine.requests.cancel(request.id, self.fsid)
+        clusters.cancel_all(self._engine, self.fsid)

@@ -11,6 +11,7 @@ import gevent
 from ...errors import CalamariError, Invalid
 from ...requests.caller import Caller
 from ...requests.user_request import State
+from ..actions.lookup import NotAdded, managed_host
 from ..engine import Engine
 from ..interface import (
     Completion,
@@ -54,15 +55,7 @@ class AdapterBase(Orchestrator):
         return self._engine.full_snapshot(self.fsid)
 
     def _host(self, name: str) -> HostState:
-        """Raises OrchestratorError."""
-        host = self._snapshot().hosts.get(name)
-        if host is None and name in self._seen().hosts:
-            raise OrchestratorError(
-                f"{name} only reports: `ceph orch host add {name}` comes first", errno=-EPERM
-            )
-        if host is None:
-            raise OrchestratorError(f"There is no host called {name}", errno=-ENOENT)
-        return host
+        return managed_host(self._engine, self.fsid, name)
 
     def _read(self, answer: Callable[[], T]) -> Completion[T]:
         return Completion(value=None, on_complete=lambda _: translate_errors(answer))
@@ -102,7 +95,8 @@ def translate_errors(answer: Callable[[], T]) -> T:
         return answer()
     except CalamariError as error:
         kind = OrchestratorValidationError if isinstance(error, Invalid) else OrchestratorError
-        raise kind(error.detail, errno=-_ERRNO.get(error.status, EINVAL)) from error
+        code = EPERM if isinstance(error, NotAdded) else _ERRNO.get(error.status, EINVAL)
+        raise kind(error.detail, errno=-code) from error
 
 
 def in_background(work: Callable[[], T]) -> Completion[T]:

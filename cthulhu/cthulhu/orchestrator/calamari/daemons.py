@@ -11,22 +11,21 @@ from ..interface import (
     Completion,
     DaemonDescription,
     DaemonDescriptionStatus,
-    OrchestratorError,
     OrchestratorValidationError,
 )
 from ..interface.services import ACTIONS, daemon_named
 from ..reports import DaemonReport
 from ..snapshot import HostState, service_of
+from ..specs import DriveGroupSpec, ServiceSpec
 from ..steps.daemon_actions import WORDS
-from .base import AdapterBase
+from .base import translate_errors
+from .osds import OsdAdapter
 
 VERBS = {**{action: action for action in ACTIONS}, "reconfig": "reconfigure"}
 """Actions of the interface to those of ours."""
-TOGETHER = ("mon", "mgr", "osd")
-"""Without any daemon of these there is no cluster."""
 
 
-class DaemonAdapter(AdapterBase):
+class DaemonAdapter(OsdAdapter):
     def list_daemons(
         self,
         service_name: str | None = None,
@@ -65,40 +64,42 @@ class DaemonAdapter(AdapterBase):
         name, verb = daemon_named(daemon_name, image, daemon_type, daemon_id), _verb(action)
         return self._ask(
             f"{WORDS[verb]} {name}",
-            lambda: [self._act(name, verb)],
+            lambda: [daemons.act(self._engine, self.fsid, name, verb, self.caller)],
             f"Scheduled to {action} {name}",
         )
 
     def remove_daemons(self, names: list[str]) -> Completion[list[str]]:
         """A service that is managed gets others instead."""
+        return self._ask(
+            f"Removing {', '.join(names)}",
+            lambda: daemons.act_on_all(self._engine, self.fsid, names, "remove", self.caller),
+            [f"Scheduled to remove {name}" for name in names],
+        )
 
-        def submit() -> list[str]:
-            snapshot = self._snapshot()
-            for name in names:
-                daemons.find(snapshot, name)  # all of them, before anything is done
-            return [self._act(name, "remove") for name in names]
-
-        answer = [f"Scheduled to remove {name}" for name in names]
-        return self._ask(f"Removing {', '.join(names)}", submit, answer)
+    def add_daemon(self, spec: ServiceSpec) -> Completion[list[str]]:
+        """On each host of the placement that has none. Refused for a managed service."""
+        if isinstance(spec, DriveGroupSpec):
+            return self.create_osds(spec).then(lambda text: text.splitlines())
+        return self._enqueue(
+            f"Adding to {spec.service_name()}",
+            lambda: daemons.deploy(self._engine, self.fsid, spec, self.caller),
+        )
 
     def service_action(self, action: str, service_name: str) -> Completion[list[str]]:
-        """One daemon after the other, each as soon as the cluster can do without it."""
-        verb = _verb(action)
-        kind = service_name.partition(".")[0]
-        if verb == "stop" and kind in TOGETHER:
-            raise OrchestratorValidationError(
-                f"Without {service_name} there is no cluster. Stop single daemons"
+        """Start and stop act on all daemons at once; the others are rolling."""
+        engine, verb = self._engine, _verb(action)
+        message = f"{WORDS[verb]} {service_name}"
+        if verb not in ("start", "stop"):
+            return self._enqueue(
+                message, lambda: daemons.roll(engine, self.fsid, service_name, verb)
             )
-        if verb in ("start", "stop"):
-            answer = [f"Scheduled to {action} {service_name}"]
-            return self._ask(
-                f"{WORDS[verb]} {service_name}",
-                lambda: [self._act(name, verb) for name in self._members(service_name)],
-                answer,
-            )
-        return self._enqueue(
-            f"{WORDS[verb]} {service_name}", lambda: self._roll(verb, service_name)
-        )
+        translate_errors(lambda: daemons.check_service_action(service_name, verb))
+
+        def submit() -> list[str]:
+            names = [daemon.name for _, daemon in daemons.members(engine, self.fsid, service_name)]
+            return daemons.act_on_all(engine, self.fsid, names, verb, self.caller)
+
+        return self._ask(message, submit, [f"Scheduled to {action} {service_name}"])
 
     def _enqueue(
         self, message: str, find: Callable[[], list[DaemonAction]]
@@ -107,7 +108,6 @@ class DaemonAdapter(AdapterBase):
 
         def change() -> list[str]:
             errands.extend(find())
-            daemons.enqueue(self._engine, self.fsid, errands)
             return [
                 f"Scheduled to {each['verb']} {each.get('daemon') or each['service']}"
                 f" on host '{each['host']}'"
@@ -119,26 +119,6 @@ class DaemonAdapter(AdapterBase):
             return sum(errand not in left for errand in errands) / len(errands)
 
         return self._write(message, change, progress)
-
-    def _members(self, service_name: str) -> list[str]:
-        """Raises OrchestratorError when there are none."""
-        names = [daemon.name for _, daemon in self._snapshot().daemons(service_name)]
-        if not names:
-            raise OrchestratorError(f"There are no daemons of {service_name} on managed hosts")
-        return names
-
-    def _roll(self, verb: str, service: str) -> list[DaemonAction]:
-        self._members(service)
-        return [
-            DaemonAction(
-                verb=verb, service=service, host=host.name, daemon=daemon.name, pid=daemon.pid
-            )
-            for host, daemon in self._snapshot().daemons(service)
-        ]
-
-    def _act(self, name: str, verb: str) -> str:
-        self._host(daemons.find(self._seen(), name)[0].name)
-        return daemons.act(self._engine, self.fsid, name, verb, self.caller)
 
 
 def _verb(action: str) -> str:
@@ -153,7 +133,7 @@ def _address(host: HostState, daemon: DaemonReport) -> str | None:
 
 
 def _description(host: HostState, daemon: DaemonReport) -> DaemonDescription:
-    state = daemon.state if host.online else "unknown"
+    state = host.state_of(daemon)
     service = service_of(daemon)
     return DaemonDescription(
         daemon_type=daemon.type,

@@ -11,7 +11,7 @@ import msgspec
 from ...clock import from_epoch
 from ...errors import CalamariError
 from ...remote.jobs import JobFailed, NoAnswer
-from ..actions import hosts
+from ..actions import hosts, specs
 from ..drives.disk import kind_of, size_of
 from ..interface import (
     Completion,
@@ -25,7 +25,6 @@ from ..specs import HostSpec
 from ..steps import access
 from ..steps.host_removal import osds_on
 from ..steps.maintenance import ACTIVE
-from ..steps.step import on_host
 from .base import AdapterBase, in_background, lines
 
 
@@ -35,24 +34,12 @@ class HostAdapter(AdapterBase):
         spec = HostSpec(hostname=host_spec) if isinstance(host_spec, str) else host_spec
         return self._write(
             f"Adding host {spec.hostname}",
-            lambda: self._add(spec),
+            lambda: self._added(specs.apply(self._engine, self.fsid, [spec], self.caller)[0][1]),
             lambda: float(not access.is_needed(self._snapshot(), self._host(spec.hostname))),
         )
 
-    def _add(self, spec: HostSpec) -> str:
-        spec.validate()
-        attributes: dict[str, Any] = {"name": spec.hostname, "cluster": self.fsid}
-        attributes |= {"labels": spec.labels} if spec.labels else {}
-        attributes |= {"location": spec.location} if spec.location else {}
-        attributes |= {"addr": spec.addr} if spec.addr != spec.hostname else {}
-        known = self._engine.hosts.peek(spec.hostname)
-        if known is not None and self.fsid in known.clusters:
-            hosts.update(self._engine, known, attributes)
-        else:
-            known = hosts.add(self._engine, attributes, self.caller)
-        if spec.status == "maintenance":
-            hosts.enter_maintenance(self._engine, known, force=False)
-        return f"Added host '{known.name}' with addr '{_spec(self._host(known.name)).addr}'"
+    def _added(self, name: str) -> str:
+        return f"Added host '{name}' with addr '{_spec(self._host(name)).addr}'"
 
     def remove_host(self, host: str, force: bool = False, offline: bool = False) -> Completion[str]:
         if offline and not force:
@@ -151,23 +138,12 @@ class HostAdapter(AdapterBase):
 
     def rescan_host(self, hostname: str) -> Completion[str]:
         """New disks appear in the inventory."""
-        headline = f"Looking for new disks on {hostname}"
-
-        def submit() -> list[str]:
-            host = self._host(hostname)
-            step = on_host(
-                self._snapshot(),
-                host,
-                "rescan",
-                {},
-                headline,
-                key="",
-                about=hostname,
-                resource="host",
-            )
-            return [self._engine.requests.submit(self.fsid, step.plan, self.caller)]
-
-        return self._ask(headline, submit, f"{headline}. See the inventory")
+        headline = f"Rescanning the disks of {hostname}"
+        return self._ask(
+            headline,
+            lambda: [hosts.rescan(self._engine, self.fsid, hostname, self.caller)],
+            f"{headline}. See the inventory",
+        )
 
     def get_inventory(
         self, host_filter: InventoryFilter | None = None, refresh: bool = False
@@ -198,7 +174,7 @@ class HostAdapter(AdapterBase):
 
 def _spec(host: HostState) -> HostSpec:
     reported = host.report.address if host.report else ""
-    status = "" if host.desired.clusters else "reports only"
+    status = "" if host.managed else "reports only"
     return HostSpec(
         hostname=host.name,
         addr=host.desired.addr or reported,

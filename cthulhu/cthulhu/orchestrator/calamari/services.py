@@ -6,13 +6,12 @@ from collections.abc import Sequence
 from typing import Any
 
 from ...clock import from_epoch
-from ...errors import NotFound
 from ..actions import services
+from ..actions.specs import apply, plan
 from ..interface import Completion, OrchestratorEvent, ServiceDescription
 from ..preview import ServicePlanRow, preview
-from ..scheduler import schedule
-from ..snapshot import AppliedSpec, ClusterSnapshot, service_of
-from ..specs import AnySpec, DriveGroupSpec, HostSpec, ServiceSpec
+from ..snapshot import AppliedSpec, ClusterSnapshot
+from ..specs import AnySpec, DriveGroupSpec, ServiceSpec
 from .hosts import HostAdapter
 
 
@@ -26,25 +25,14 @@ class ServiceAdapter(HostAdapter):
         """Also of daemons that nobody wants: their services are shown as unmanaged."""
 
         def describe() -> list[ServiceDescription]:
-            snapshot = self._seen()
-            specs = {wish.name: wish.spec for wish in snapshot.services}
-            found = [
-                _description(self._waits(), snapshot, name, specs.get(name) or _unmanaged(name))
-                for name in sorted(specs.keys() | _found(snapshot))
-            ]
+            waits = {it.about: it.why for it in self._engine.reconciler(self.fsid).waits}
             return [
-                each
-                for each in found
-                if service_type in (None, each.spec.service_type)
-                and service_name in (None, each.spec.service_name())
+                _description(status, waits.get(name))
+                for name, status in services.statuses(self._seen()).items()
+                if service_type in (None, status.spec.service_type) and service_name in (None, name)
             ]
 
         return self._read(describe)
-
-    def _waits(self) -> dict[str, str]:
-        """Service to what it waits for."""
-        waits = self._engine.reconciler(self.fsid).waits
-        return {wait.about: wait.why for wait in waits}
 
     def apply(self, specs: Sequence[AnySpec], no_overwrite: bool = False) -> Completion[list[str]]:
         """All of them are checked before the first is written down. With `preview_only` in one,
@@ -54,17 +42,8 @@ class ServiceAdapter(HostAdapter):
         names = [spec.service_name() for spec in specs if isinstance(spec, ServiceSpec)]
 
         def change() -> list[str]:
-            checked = [
-                spec if isinstance(spec, HostSpec) else services.checked(spec.to_json())
-                for spec in specs
-            ]
-            coming = {spec.hostname for spec in checked if isinstance(spec, HostSpec)}
-            for spec in checked:
-                if isinstance(spec, ServiceSpec):
-                    services.check_hosts(self._snapshot(), spec, coming)
-            checked.sort(key=lambda spec: isinstance(spec, ServiceSpec))  # hosts can be refused
-            there = {wish.name for wish in self._snapshot().services} if no_overwrite else set()
-            return [self._apply(spec, there) for spec in checked]
+            done = apply(self._engine, self.fsid, specs, self.caller, overwrite=not no_overwrite)
+            return [self._outcome(*each) for each in done]
 
         def progress() -> float:
             snapshot = self._snapshot()
@@ -73,13 +52,11 @@ class ServiceAdapter(HostAdapter):
 
         return self._write(f"Updating {', '.join(names) or 'hosts'}", change, progress)
 
-    def _apply(self, spec: AnySpec, there: set[str]) -> str:
-        if isinstance(spec, HostSpec):
-            return self._add(spec)
-        name = spec.service_name()
-        if name in there:
-            return f"Skipped {name}: it is there already, and shall not be overwritten"
-        services.apply(self._engine, self.fsid, spec, self.caller)
+    def _outcome(self, kind: str, name: str, outcome: str) -> str:
+        if kind == "host":
+            return self._added(name)
+        if outcome == "skipped":
+            return f"Skipped {name}: it exists, and --no-overwrite was given"
         return f"Scheduled {name} update..."
 
     def apply_drivegroups(self, specs: list[DriveGroupSpec]) -> Completion[list[str]]:
@@ -92,19 +69,9 @@ class ServiceAdapter(HostAdapter):
         service_name: str | None = None,
     ) -> Completion[str]:
         def change() -> str:
-            wishes = [
-                wish
-                for wish in self._snapshot().services
-                if wish.spec.service_type == service_type and service_name in (None, wish.name)
-            ]
-            if service_name and not wishes:
-                raise NotFound.of("service", service_name)
-            for wish in wishes:
-                data = {**wish.spec.to_json(), "unmanaged": unmanaged_flag}
-                spec = services.checked(data)
-                services.apply(self._engine, self.fsid, spec, self.caller)
-            names = ", ".join(wish.name for wish in wishes) or "nothing"
-            return f"Set unmanaged to {unmanaged_flag} for {names}"
+            given = service_type, service_name, unmanaged_flag
+            names = services.set_unmanaged(self._engine, self.fsid, *given, self.caller)
+            return f"Set unmanaged to {unmanaged_flag} for {', '.join(names) or 'nothing'}"
 
         return self._read(change)
 
@@ -114,14 +81,9 @@ class ServiceAdapter(HostAdapter):
 
     def plan(self, spec: Sequence[AnySpec]) -> Completion[list[dict[str, Any]]]:
         """Of services; hosts change nothing by themselves."""
-
-        def plans() -> list[dict[str, Any]]:
-            wanted = [
-                services.checked(each.to_json()) for each in spec if isinstance(each, ServiceSpec)
-            ]
-            return [_plan(each, preview(self._snapshot(), each)) for each in wanted]
-
-        return self._read(plans)
+        return self._read(
+            lambda: [_plan(row) for row in plan(self._engine, self.fsid, spec, self.caller)]
+        )
 
     def preview_osdspecs(
         self, osdspec_name: str | None = "osd", osdspecs: list[DriveGroupSpec] | None = None
@@ -153,47 +115,26 @@ class ServiceAdapter(HostAdapter):
         )
 
 
-def _found(snapshot: ClusterSnapshot) -> set[str]:
-    """The services of all daemons."""
-    return {
-        service_of(daemon) or daemon.type
-        for host in snapshot.hosts.values()
-        for daemon in host.daemons(snapshot.fsid)
-    }
-
-
-def _unmanaged(name: str) -> ServiceSpec:
-    kind, _, identifier = name.partition(".")
-    return ServiceSpec(service_type=kind, service_id=identifier or None, unmanaged=True)
-
-
-def _description(
-    waits: dict[str, str], snapshot: ClusterSnapshot, name: str, spec: ServiceSpec
-) -> ServiceDescription:
-    there = [
-        (host, daemon)
-        for host in snapshot.hosts.values()
-        for daemon in host.daemons(snapshot.fsid)
-        if (service_of(daemon) or daemon.type) == name
-    ]
-    wish = snapshot.wish(name)
-    follows = not spec.unmanaged and not isinstance(spec, DriveGroupSpec)
-    refreshed = [host.report.sent_at for host, _ in there if host.report]
-    events = []
-    if wish is not None and name in waits:
-        since = wish.service.changed_at
-        events.append(
+def _description(status: services.ServiceStatus, wait: str | None) -> ServiceDescription:
+    stored, events = status.stored, []
+    if stored and wait is not None:
+        events = [
             OrchestratorEvent(
-                created=since, kind="service", subject=name, level="INFO", message=waits[name]
+                created=stored.changed_at,
+                kind="service",
+                subject=stored.name,
+                level="INFO",
+                message=wait,
             )
-        )
+        ]
+    refreshed = [host.report.sent_at for host, _ in status.daemons if host.report]
     return ServiceDescription(
-        spec=spec,
-        size=len(schedule(snapshot, spec).chosen) if follows else len(there),
-        running=sum(host.online and daemon.state == "running" for host, daemon in there),
-        ports=sorted({port for _, daemon in there for port in daemon.ports}),
-        created=wish.service.created_at if wish else None,
-        deleted=wish.service.changed_at if wish and wish.service.deleting else None,
+        spec=status.spec,
+        size=status.size,
+        running=status.running,
+        ports=sorted({port for _, daemon in status.daemons for port in daemon.ports}),
+        created=stored.created_at if stored else None,
+        deleted=stored.changed_at if stored and stored.deleting else None,
         last_refresh=from_epoch(min(refreshed)) if refreshed else None,
         events=events,
     )
@@ -208,11 +149,12 @@ def _share(snapshot: ClusterSnapshot, wish: AppliedSpec) -> float:
     return running / (len(daemons) + changes) if daemons or changes else 1.0
 
 
-def _plan(spec: ServiceSpec, row: ServicePlanRow) -> dict[str, Any]:
+def _plan(row: ServicePlanRow) -> dict[str, Any]:
     """In the form that `ceph orch apply --dry-run` prints."""
-    if not isinstance(spec, DriveGroupSpec):
+    kind, _, identifier = row.service.partition(".")
+    if kind != "osd":
         return {
-            "service_type": spec.service_type,
+            "service_type": kind,
             "service_name": row.service,
             "add": [placed.host for placed in row.adds],
             "remove": [placed.daemon for placed in row.removes],
@@ -222,7 +164,7 @@ def _plan(spec: ServiceSpec, row: ServicePlanRow) -> dict[str, Any]:
         parts = {"data": osd.disk, "block_db": osd.db, "block_wal": osd.wal}
         hosts.setdefault(osd.host, []).append({k: v for k, v in parts.items() if v})
     data = {
-        host: [{"osdspec": spec.service_id or "osd", "data": disks, "notes": []}]
+        host: [{"osdspec": identifier or "osd", "data": disks, "notes": []}]
         for host, disks in hosts.items()
     }
     return {

@@ -29,7 +29,12 @@ def read_specs(text: str | bytes) -> list[AnySpec]:
     Also of what `ceph orch ls --export` and `ceph orch host ls` print. Nothing else is in it than
     what was validated. Raises SpecInvalid, with the line.
     """
-    return [spec for node, document in _documents(text_of(text)) for spec in _specs(node, document)]
+    return [spec for spec, _ in read_with_fields(text)]
+
+
+def read_with_fields(text: str | bytes) -> list[tuple[AnySpec, set[str]]]:
+    """As `read_specs`, each with the names of the fields that the file gives."""
+    return [each for node, document in _documents(text_of(text)) for each in _specs(node, document)]
 
 
 def read_document(text: str | bytes) -> Any:
@@ -138,14 +143,14 @@ def _check_tree(root: yaml.Node) -> None:
                 keys.add(key.value)
 
 
-def _specs(node: yaml.Node, document: Any) -> Iterator[AnySpec]:
+def _specs(node: yaml.Node, document: Any) -> Iterator[tuple[AnySpec, set[str]]]:
     if document is None:
         return
     listed = isinstance(document, list)
     nodes = node.value if listed else [node]
     for inner, data in zip(nodes, document if listed else [document], strict=True):
         try:
-            yield spec_from_json(data)
+            yield spec_from_json(data), set(named(data))
         except SpecInvalid as error:
             line = _line_of(inner, (error.field or "").rpartition(".")[2])
             raise SpecInvalid(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable, Mapping
 from typing import Any, ClassVar
 
 from .errors import SpecInvalid
@@ -10,6 +11,7 @@ from .making import Record
 
 _HOSTNAME = re.compile(r"[A-Za-z0-9-]{1,63}(\.[A-Za-z0-9-]{1,63})*")
 MAX_HOSTNAME = 250
+MAX_LABEL = 255
 
 
 def check_hostname(name: str) -> None:
@@ -20,6 +22,28 @@ def check_hostname(name: str) -> None:
             "It has letters, digits and hyphens, and dots between parts of at most 63 characters",
             field="hostname",
         )
+
+
+def check_labels(labels: Iterable[str]) -> None:
+    """Raises SpecInvalid."""
+    for label in labels:
+        if not (0 < len(label) <= MAX_LABEL and label.isprintable() and label == label.strip()):
+            raise SpecInvalid(
+                f"{label[:MAX_LABEL]!r} is not a valid label",
+                f"Use 1 to {MAX_LABEL} printable characters, without spaces at the ends",
+                field="labels",
+            )
+
+
+def check_location(location: Mapping[str, str]) -> None:
+    """Raises SpecInvalid."""
+    for word in (*location, *location.values()):
+        if not re.fullmatch(r"[\w.-]{1,64}", word, re.ASCII):
+            raise SpecInvalid(
+                f"{word[:80]!r} is not a valid CRUSH name",
+                "Use letters, digits, ., _ and -",
+                field="location",
+            )
 
 
 class HostSpec(Record, kw_only=True):

@@ -1,4 +1,4 @@
-"""The table behind the audit trail (`calamari_rest.audit` writes it)."""
+"""The audit trail's table. Its migrations are calamari_rest's; cthulhu adds `ceph orch` calls."""
 
 from __future__ import annotations
 
@@ -6,6 +6,9 @@ from django.db import models
 
 API = "api"
 CTL = "calamari-ctl"
+ORCH = "ceph orch"
+MAX_BODY = 4096
+MAX_SUMMARY = 500
 
 
 class AuditRecord(models.Model):
@@ -17,7 +20,7 @@ class AuditRecord(models.Model):
 
     when = models.DateTimeField(db_index=True)
     source = models.CharField(max_length=16, default=API)
-    """`api`, or `calamari-ctl` for a command of that program: then `method` is CTL, `path` the
+    """`api`, `calamari-ctl` or `ceph orch`. For the last two `method` is CTL or ORCH, `path` the
     command's name, and `status` its exit status."""
     user = models.CharField(max_length=150, default="")
     """Empty for whoever is not logged in. A login has the name that was claimed."""
@@ -43,3 +46,9 @@ class AuditRecord(models.Model):
         indexes = [
             models.Index(fields=["user", "when"], name="audit_by_user"),
         ]
+
+
+def clean(text: str, length: int) -> str:
+    """Cut, and without the NULs that PostgreSQL does not take."""
+    text = text.replace("\x00", "\ufffd").encode(errors="replace").decode()
+    return text if len(text) <= length else text[: length - 1] + "\u2026"
