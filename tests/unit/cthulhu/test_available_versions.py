@@ -106,7 +106,7 @@ def test_the_managers_ask_with_the_arguments_of_their_release(
 def test_the_interface_names_the_available_ones_and_knows_no_image(offering: FakeHosts) -> None:
     api = offering.orchestrator
     assert offering.result_of(api.upgrade_available()) == ["17.2.9"]
-    assert Calls(api, there.manager.store, there.manager.eventer).answer(
+    assert Calls(api, offering.manager.store, offering.manager.eventer).answer(
         "upgrade_available", {}
     ) == ["17.2.9"]
     with pytest.raises(OrchestratorError, match="leave out --image"):
