@@ -1,6 +1,6 @@
-# Calamari: what one types. `make` alone lists it.
-# Knobs: VAR (directory), PORT (web), CEPH_PORT, SALT_PORT, CARBON_PORT, ARGS (passed on),
-# WORKERS (of `make test`: each has a cluster and a Calamari of its own).
+# `make` lists the targets.
+# Variables: VAR (directory), PORT (web), CEPH_PORT, SALT_PORT, CARBON_PORT, ARGS (passed on),
+# WORKERS (of `make test`: each has its own cluster and server).
 SHELL := /bin/bash
 PYTHON := .venv/bin/python
 VAR ?= var
@@ -13,37 +13,37 @@ PYTEST = $(PYTHON) -m pytest -n $(WORKERS) --dist loadfile --no-loadscope-reorde
 DEMO = $(PYTHON) -m calamari_demo
 OPTIONS = --dir $(VAR) --port $(PORT) --ceph-port $(CEPH_PORT) --salt-port $(SALT_PORT) --carbon-port $(CARBON_PORT) $(ARGS)
 
-# Containers often set it, and each process would then compile all of Calamari anew
+# Containers often set it, and each process would then recompile all of Calamari
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
 .PHONY: help install run start stop status test test-fast test-long bench lint format lock clean
 
 help:
-	@echo "make run        install what is missing, run the demonstration until Ctrl-C"
+	@echo "make run        install what is missing, run the demo until Ctrl-C"
 	@echo "make start      the same in the background; make stop, make status"
-	@echo "make hosts      pretend hosts for Calamari to run Ceph's daemons on, until Ctrl-C"
-	@echo "make test       install what is missing, lint, run every test on real parts"
+	@echo "make hosts      simulated hosts on which Calamari deploys a real cluster, until Ctrl-C"
+	@echo "make test       install what is missing, lint, run the tests, also those on real daemons"
 	@echo "make test-fast  only the tests that need no daemons"
-	@echo "make sim        300 simulated hosts and a Calamari in front of them, until Ctrl-C"
-	@echo "make test-long  what takes long: stories, crashes, hundreds of hosts, thousands of generated calls (hours)"
-	@echo "make release-set NAME=2.1.0  what a release promises, for the tests of later ones"
+	@echo "make sim        300 simulated hosts with mock clusters, and a Calamari server, until Ctrl-C"
+	@echo "make test-long  the long tests: scenarios, crashes, hundreds of hosts, thousands of generated calls (hours)"
+	@echo "make release-set NAME=2.1.0  record a release's interfaces and data for the compatibility tests"
 	@echo "make test-newer-ceph  the tests on real daemons against Ceph 18 and 20"
 	@echo "make test-guests  the packages on Debian 12 and 13, in guests with LVM and encryption (DEBIANS=trixie: one)"
-	@echo "make wheel      build/calamari-*.whl, with the pages and Graphite in it"
+	@echo "make wheel      build/calamari-*.whl, including the web UI and Graphite"
 	@echo "make packages   build/*.deb: server and agent for Debian 12 and 13"
-	@echo "make bench      measure against the peers, write bench/results/"
-	@echo "make docs       write docs/reference out of the schema and a live run"
+	@echo "make bench      run the benchmarks, write bench/results/"
+	@echo "make docs       generate docs/reference from the schema and a live run"
 	@echo "make lint       ruff, mypy, import-linter"
 	@echo "make format     ruff format"
-	@echo "make lock       choose new versions for requirements/*.txt, and audit them"
-	@echo "make clean      stop the demonstration and remove all that was made"
-	@echo "Knobs: VAR=$(VAR) PORT=$(PORT) CEPH_PORT=$(CEPH_PORT) SALT_PORT=$(SALT_PORT) CARBON_PORT=$(CARBON_PORT) ARGS='--osds 6'"
+	@echo "make lock       upgrade and audit requirements/*.txt"
+	@echo "make clean      stop the demo, remove its data, .venv and the UI's build"
+	@echo "Variables: VAR=$(VAR) PORT=$(PORT) CEPH_PORT=$(CEPH_PORT) SALT_PORT=$(SALT_PORT) CARBON_PORT=$(CARBON_PORT) ARGS='--osds 6'"
 
 install:
 	@tools/install.sh run
 
-# Ctrl-C is the demonstration's to handle: it stops everything and ends with success
+# The demo handles Ctrl-C itself: it stops everything and exits with 0
 run: install
 	@exec $(DEMO) run $(OPTIONS)
 
@@ -57,21 +57,21 @@ status:
 	@[ -x $(PYTHON) ] || { echo "nothing is installed: make run"; exit 3; }
 	@$(DEMO) status $(OPTIONS)
 
-# Hosts with disks and nothing on them: docs/hosts-demo.md
+# Hosts with empty disks: docs/hosts-demo.md
 .PHONY: hosts
 hosts:
 	@tools/install.sh hosts
 	@exec $(PYTHON) -m calamari_demo.rack --dir $(VAR)/hosts run --port $(PORT) $(ARGS)
 
-# For a look at scale: docs/simulator.md. PORT is the web's.
+# docs/simulator.md
 .PHONY: sim
 sim: install
-	@exec $(PYTHON) -m calamari_sim.stage --port $(PORT) $(ARGS)
+	@exec $(PYTHON) -m calamari_sim.stack --port $(PORT) $(ARGS)
 
-# The linters work while the daemons start
+# The linters run while the daemons start
 test: install-test
 	@tools/lint.sh & $(PYTEST) $(ARGS); tests=$$?; \
-	  wait $$! || { echo "The linters have failed: make lint"; exit 1; }; exit $$tests
+	  wait $$! || { echo "Linting failed: make lint"; exit 1; }; exit $$tests
 
 test-fast: install-test
 	@$(PYTHON) -m pytest -n auto -m "not slow and not thorough and not long" $(ARGS)
@@ -106,12 +106,12 @@ test-guests: install-test
 wheel: install
 	@$(PYTHON) -m pip wheel --disable-pip-version-check --no-deps --wheel-dir build .
 
-# Starts the tests' own stack; replaces the pages that say something else than the API does
+# Starts the tests' stack, and rewrites the pages that differ from the API
 .PHONY: docs
 docs: install-test
 	@CALAMARI_WRITE_REFERENCE=1 $(PYTHON) -m pytest -q tests/docs $(ARGS)
 
-# What the release NAME promises to programs and keeps on disk, for the tests of all later ones
+# Records the interfaces and stored data of the release NAME: later ones are tested against them
 .PHONY: release-set
 release-set: install-test
 	@$(PYTHON) -m tests.releases $(NAME) $(ARGS)

@@ -1,7 +1,7 @@
-"""salt-minion for a host that is Ceph's, and on which it is to cost little.
+"""A salt-minion that uses less CPU and memory, for Ceph hosts.
 
-Salt has no settings for what is changed here. This runs only in environments that Calamari has made, with
-the server's version of Salt; `make bench ARGS=idle_host` compares it with Salt's own program.
+Salt has no settings for what is patched here. This runs only in environments that Calamari created,
+with the server's version of Salt; `make bench ARGS=idle_host` compares it with the stock minion.
 
 Keep "salt" in its name: Salt forgets a running job whose command line lacks that word.
 """
@@ -35,8 +35,8 @@ def main() -> None:
         return add(minion, name, method, max(interval, SECONDS.get(name, 0)))
 
     salt.minion.Minion.add_periodic_callback = add_slower
-    # The scheduler's question for the time zone needs `cmd`, which is disabled: in search of it Salt
-    # would load all of its modules, 45 MB
+    # The scheduler's time zone lookup needs `cmd`, which is disabled: searching for it, Salt would
+    # load all of its modules (45 MB)
     loader = salt.loader.lazy.LazyLoader
     load = loader._load
     loader._load = lambda self, key: key != "timezone.get_offset" and load(self, key)

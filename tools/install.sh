@@ -1,13 +1,12 @@
 #!/bin/bash
-# Install whatever this machine lacks to run Calamari's demonstration (`run`), the one on pretend
-# hosts (`hosts`), its tests (`test`), its benchmarks against the Ceph Dashboard (`bench`), or Calamari
-# itself (`server`).
+# Install what this machine lacks to run Calamari's demo (`run`), the demo on simulated hosts
+# (`hosts`), the tests (`test`), the benchmarks (`bench`), or a server (`server`).
 #
 #   tools/install.sh run|hosts|test|bench|server
 #
 # Debian packages (as root), the virtual environment .venv with the locked versions of requirements/,
 # and the build of the user interface. Each part leaves a stamp: a second run takes a moment.
-# `server` (docs/install.md) also puts systemd's units and the configuration into their places.
+# `server` (docs/install.md) also installs the systemd units and the configuration.
 # `package` is for tools/debian/: a server's environment alone.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -45,13 +44,13 @@ install_packages() {
   done
   [ ${#missing[@]} -gt 0 ] || return 0
   [ "$(id -u)" = 0 ] || die "these Debian packages are missing: ${missing[*]}
-Run this as root, or have them installed: apt-get install --no-install-recommends ${missing[*]}"
+Run this as root, or install them: apt-get install --no-install-recommends ${missing[*]}"
   say "Installing Debian packages: ${missing[*]}"
   export DEBIAN_FRONTEND=noninteractive
   [ -n "$updated" ] || apt-get update -qq
   updated=yes
-  # Packages bring services; the demonstration and the tests start their own, in their own places.
-  # Both files go again when this script ends.
+  # Keep the packages' services from starting: the demo and the tests run their own. Both files are
+  # removed when this script exits.
   if [ ! -e $policy ]; then
     printf '#!/bin/sh\nexit 101\n' >$policy
     chmod 755 $policy
@@ -86,7 +85,7 @@ make_venv() {
   want=$(stamp_of requirements/build.txt)
   if [ -x "$venv/bin/uv" ] && [ "$(cat "$stamp" 2>/dev/null)" = "$want" ]; then return; fi
   if ! "$venv/bin/python" -c 'import pip' 2>/dev/null || ! grep -qF "$venv" "$venv/pyvenv.cfg"; then
-    say "Making the virtual environment .venv"
+    say "Creating the virtual environment .venv"
     rm -rf "$venv"
     /usr/bin/python3 -m venv "$venv"
   fi
@@ -94,7 +93,7 @@ make_venv() {
   printf '%s' "$want" >"$stamp"
 }
 
-# uv reads none of pip's settings. Where it fails for that (a mirror, a certificate), pip does the work.
+# uv ignores pip's settings. If it fails because of that (a mirror, a certificate), pip takes over.
 install_locked() {
   local index how=(--quiet --no-deps --require-hashes)
   index=${PIP_INDEX_URL:-$("$venv/bin/python" -m pip config get global.index-url 2>/dev/null || true)}
@@ -170,10 +169,10 @@ if [ "$kind" = server ]; then
   [ "$(id -u)" = 0 ] || die "a server is installed by root"
   [ "$PWD" = /opt/calamari ] || die "systemd's units expect this repository in /opt/calamari, not in $PWD"
 fi
-# Who cannot install packages is told of all that are missing, at once
+# Without root, list all missing packages at once
 [ "$(id -u)" = 0 ] || install_packages "${for_python[@]}" "${packages[@]}"
 install_packages "${for_python[@]}"
-# Python's packages, the pages and Ceph are fetched and built side by side
+# Python's packages, the web UI and Ceph are fetched and built in parallel
 (
   make_venv
   [ "$kind" = package ] || install_node

@@ -1,9 +1,9 @@
 """Tell the virtual environment where the project's packages and Debian's Ceph bindings are.
 
 Run with the virtual environment's own python. Three things end up in it:
-- `lib/ceph-bindings/`: links to Debian's rados bindings and ceph_argparse.py. There is no such package
+- `lib/ceph-bindings/`: links to Debian's rados bindings and ceph_argparse.py. They are not
   on PyPI, and putting all of Debian's dist-packages on the path would shadow our locked versions.
-  With the argument `server` or `package` there are none: a server speaks with Ceph's hosts, not with Ceph.
+  With the argument `server` or `package` there are none: a server needs no librados.
 - `calamari.pth` in site-packages, naming that directory and the roots of our packages.
 - `bin/calamari-ctl`.
 """
@@ -45,7 +45,7 @@ def link_bindings(directory: Path) -> None:
 
 
 def write(path: Path, text: str, mode: int) -> None:
-    """Only what differs: a process that starts just now must not find an empty file."""
+    """Only when it differs: a starting process must not find an empty file."""
     if not path.exists() or path.read_text() != text:
         path.write_text(text)
         path.chmod(mode)

@@ -1,5 +1,5 @@
 #!/bin/bash
-# A newer Ceph beside the installed one, for the demonstration and the tests on Debian 12.
+# A newer Ceph beside the installed one, for the demo and the tests on Debian 12.
 #
 #   newer-ceph.sh SUITE DIR           SUITE trixie: Ceph 18; forky or sid: Ceph 20
 #   PATH=DIR/bin:$PATH make start     or `make test`, or one test
@@ -17,7 +17,7 @@ suite=$1
 mkdir -p "$2"
 dir=$(cd "$2" && pwd)
 root=$dir/root apt=$dir/apt
-# base-files: the daemons say on which Debian they run
+# base-files: the daemons report their Debian release
 packages=(base-files ceph-mon ceph-mgr ceph-osd ceph-mds ceph-common ceph-mgr-modules-core ceph-volume radosgw)
 programs=(ceph ceph-mon ceph-mgr ceph-osd ceph-mds ceph-authtool ceph-conf monmaptool osdmaptool crushtool
   rados rbd radosgw radosgw-admin ceph-volume ceph-bluestore-tool)
@@ -59,7 +59,7 @@ mend_mgr() {
   # sub-interpreters, in which the mgr runs its modules, cannot load bcrypt, and every module imports it
   rm -rf "$python/bcrypt"
   touch "$python/bcrypt.py"
-  # what modules share, and a demonstration made for Ceph 16 does not link into its own directory
+  # what modules share, and a demo created for Ceph 16 does not link into its own directory
   for module in "$root"/usr/share/ceph/mgr/*.py; do
     case ${module##*/} in mgr_module.py | mgr_util.py) continue ;; esac
     ln -sf "/usr/share/ceph/mgr/${module##*/}" "$python"
@@ -71,7 +71,7 @@ write_program() {
   case $1 in
     # they look for their plugins below the working directory
     ceph-mon | ceph-osd | ceph-mds) first='cd /' ;;
-    # the demonstration makes keys of the old kind, and waits for a health without complaints
+    # the demo creates cephx keys of the old type, and waits for HEALTH_OK
     ceph-mgr) first='cd /
 [ "$1 $2 $4" != "-f -i -c" ] || for what in CLIENT_KEY_TYPE SERVICE_KEY_TYPE ROTATING_SERVICE_KEY_TYPE \
   SERVICE_TICKETS KEYS_ALLOWED KEYS_CREATABLE; do

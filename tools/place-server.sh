@@ -1,16 +1,16 @@
 #!/bin/bash
-# The last step of `install.sh server`: put settings, user, units and commands into their places.
+# The last step of `install.sh server`: install the configuration, user, units and commands.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 venv=$PWD/.venv
 
-# An operator's file is his: what we ship lies beside it when the two differ.
+# Never overwrite the operator's file: when it differs, ours is installed beside it.
 place_settings() {
   if [ ! -e "$2" ]; then
     install -D -m 644 "$1" "$2"
   elif ! cmp -s "$1" "$2"; then
     install -m 644 "$1" "$2.new"
-    echo "==> Kept your $2; the one of this version is $2.new"
+    echo "==> Kept your $2; this version's default is $2.new"
   fi
 }
 

@@ -1,8 +1,8 @@
-"""How hatchling makes Calamari's wheel.
+"""Hatchling's hooks for Calamari's wheel.
 
-It holds the tree as a clone has it, so that all parts find each other in the same places, and a .pth
-file that names the roots. The built pages are in it, and so are the packages of requirements/as-is.txt
-with their licences: graphite-web could not be asked for, since it wants a Django below 3.1.
+The wheel has a clone's layout, so that relative paths hold, and a .pth file for the package roots.
+It includes the built web UI, and the packages of requirements/as-is.txt with their licences:
+graphite-web cannot be a dependency, since it requires Django below 3.1.
 """
 
 from __future__ import annotations
@@ -47,7 +47,7 @@ class Contents(BuildHookInterface):
         as_is = ("--no-deps", "--no-build-isolation", "--no-compile", "-r", wanted / "as-is.txt")
         self._run("pip", "install", "--prefix", scratch / "as-is", *as_is)
         (packages,) = (scratch / "as-is").glob("lib/*/site-packages")
-        # Metadata would make pip complain of what they ask for
+        # With their metadata pip would complain about their requirements
         for info in packages.glob("*.dist-info"):
             info.rename(info.with_suffix(".licence"))
         packages.rename(home / "as-is")

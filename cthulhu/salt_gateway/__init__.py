@@ -1,5 +1,5 @@
 """salt-gateway: the only process of Calamari that imports Salt (docs/wire.md, section 2).
 
 Plain asyncio, never monkey-patched. It publishes jobs, forwards events, reads the job cache and
-handles minions' keys for the processes that connect to its unix socket.
+handles minion keys for the processes that connect to its unix socket.
 """

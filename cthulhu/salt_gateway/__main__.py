@@ -21,9 +21,9 @@ log = logging.getLogger("salt_gateway")
 
 
 def main() -> int:
-    """Exit status: 0 after a signal, 1 when it could not start or had to give up."""
+    """Exit status: 0 after a signal, 1 after a fatal error."""
     # Salt has put handlers of its own on the root logger while it was imported
-    logging.getLogger("salt.transport").setLevel(logging.CRITICAL)  # what it says, we say better
+    logging.getLogger("salt.transport").setLevel(logging.CRITICAL)  # MasterLink reports these
     logging.basicConfig(
         stream=sys.stderr,
         format="%(asctime)s %(levelname)s %(name)s: %(message)s",

@@ -1,4 +1,4 @@
-"""What the gateway answers when it cannot or will not do what was asked."""
+"""Errors of salt-gateway."""
 
 from __future__ import annotations
 
@@ -16,4 +16,4 @@ class Refusal(Exception):
 
 
 class GatewayStartError(Exception):
-    """The gateway cannot start; the text tells the operator why."""
+    """The message is shown to the operator."""

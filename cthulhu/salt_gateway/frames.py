@@ -13,15 +13,15 @@ _HEADER = struct.Struct(">I")
 
 
 class FrameTooLarge(Exception):
-    """A frame beyond the limit. Where it was read, what follows cannot be understood either."""
+    """After reading one, the rest of the stream cannot be parsed."""
 
 
 class BadFrame(Exception):
-    """A frame whose content is no msgpack. The stream itself is still in step."""
+    """The content is not msgpack. The stream is still in sync."""
 
 
 def encode(value: Any) -> bytes:
-    """A whole frame. Values that msgpack does not know (dates) become text."""
+    """Values that msgpack cannot encode (dates) become text."""
     body: bytes = msgpack.packb(
         value, use_bin_type=True, default=str, unicode_errors="surrogateescape"
     )

@@ -1,4 +1,4 @@
-"""The gateway itself: the unix socket, its clients, and the operations they may call."""
+"""salt-gateway's server: the unix socket, its clients, and their operations."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ class GatewayServer:
         self._keys = KeyStore(opts)
         self._jobs = JobCache(opts)
         self._host = HostGrains()
-        # Salt's key store and job cache block, and are not made for several threads
+        # Salt's key store and job cache block, and are not thread-safe
         self._key_thread = ThreadPoolExecutor(1, thread_name_prefix="keys")
         self._job_thread = ThreadPoolExecutor(1, thread_name_prefix="jobs")
         self._operations: dict[str, Operation] = {
@@ -62,7 +62,7 @@ class GatewayServer:
         }
 
     async def run(self, stop: asyncio.Event) -> None:
-        """Serve until `stop`. Raises GatewayStartError when the socket cannot be had."""
+        """Serve until `stop`. Raises GatewayStartError when the socket cannot be bound."""
         listener = take_socket(self._path)
         if self._client_uid is not None:
             os.chown(self._path, self._client_uid, -1)
@@ -73,7 +73,7 @@ class GatewayServer:
         try:
             await asyncio.wait({link, stopped}, return_when=asyncio.FIRST_COMPLETED)
             if link.done():
-                link.result()  # raises what ended it: nobody may believe that we still listen
+                link.result()  # re-raises: clients must not assume that events still arrive
         finally:
             server.close()
             for session in list(self._sessions):
@@ -181,11 +181,11 @@ def _argument(given: dict[str, Any], name: str, kind: type, default: Any = None)
 
 
 def take_socket(path: Path) -> socket.socket:
-    """Listen on `path`, mode 0600; a socket that nobody serves any more is replaced."""
+    """Listen on `path`, mode 0600; a stale socket is replaced."""
     path.parent.mkdir(parents=True, exist_ok=True)
     if path.exists():
         if not path.is_socket():
-            raise GatewayStartError(f"{path} is in the way and is no socket")
+            raise GatewayStartError(f"{path} exists and is not a socket")
         with contextlib.closing(socket.socket(socket.AF_UNIX)) as probe:
             probe.settimeout(2.0)
             try:
@@ -209,6 +209,5 @@ def take_socket(path: Path) -> socket.socket:
 
 
 def peer_uid(connection: socket.socket) -> int:
-    """Who connected, as the kernel knows it."""
     credentials = connection.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, 12)
     return int(struct.unpack("3i", credentials)[1])

@@ -1,4 +1,4 @@
-"""Grains of this host, gathered by Salt in a process of their own: it takes a second, and forks."""
+"""This host's grains, gathered in a subprocess: Salt takes a second for it, and forks."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ from typing import Any
 from .errors import Refusal
 
 LIMIT = 30.0
-"""Seconds. Ten of them pass where this host's own name is not known to DNS."""
+"""Seconds. Salt needs ten when the host's own name does not resolve."""
 KEEP = 600.0
 
 
 class HostGrains:
-    """The core grains, kept for KEEP seconds."""
+    """The core grains, cached for KEEP seconds."""
 
     def __init__(self) -> None:
         self._grains: dict[str, Any] = {}

@@ -10,7 +10,7 @@ from .errors import Refusal
 
 
 class JobCache:
-    """Reads what minions returned, from whatever returner the master keeps jobs in."""
+    """Reads job returns through the returner that the master uses as its cache."""
 
     def __init__(self, opts: dict[str, Any]) -> None:
         self._opts = opts

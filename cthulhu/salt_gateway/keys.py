@@ -1,4 +1,4 @@
-"""Minions' keys, through Salt's own key store. Blocking: called in a thread."""
+"""Minion keys, through Salt's own key store. Blocking: called in a thread."""
 
 from __future__ import annotations
 
@@ -23,19 +23,17 @@ Rows = list[dict[str, Any]]
 
 
 class KeyStore:
-    """The keys that the master of `opts` knows."""
-
     def __init__(self, opts: dict[str, Any]) -> None:
         self._opts = opts
 
     def list(self) -> Rows:
         """`[{"id", "status", "fingerprint", "denied"}]`, fingerprints in SHA-256.
 
-        A minion that is known and shows another key as well is listed once; `denied` holds the
-        fingerprints of those other keys.
+        A minion that has presented several keys is listed once; `denied` holds the fingerprints
+        of the other keys.
         """
         with salt.key.get_key(self._opts) as store:
-            # One pass over all of them: salt checks paths for each single look, which costs 0.3 ms
+            # In bulk: Salt's path checks cost 0.3 ms for each single lookup
             known = store.cache.list_all("keys", include_data=True)
             denied = store.cache.list("denied_keys")
             rows = [_row(store, minion, found, minion in denied) for minion, found in known.items()]
@@ -43,18 +41,18 @@ class KeyStore:
         return sorted((row for row in rows if row), key=lambda row: str(row["id"]))
 
     def get(self, minion: str) -> Rows:
-        """The row of one minion, as in `list`; an empty list when nothing is known of it."""
+        """One minion's row, as in `list`; empty when the minion is unknown."""
         with salt.key.get_key(self._opts) as store:
             row = _row(store, minion, _fetched(store, "keys", minion), True)
         return [row] if row else []
 
     def set(self, minion: str, status: str, fingerprint: str | None) -> dict[str, str]:
-        """Accept or reject a pending key, of that fingerprint only when one is given.
+        """Accept or reject a pending key; if `fingerprint` is given, it must match.
 
         Raises Refusal (`invalid`, `not_found`, `fingerprint_mismatch`, `invalid_transition`).
         """
         if status not in ("accepted", "rejected"):
-            raise Refusal("invalid", f"A key can be accepted or rejected, not {status!r}")
+            raise Refusal("invalid", f"A minion key can be accepted or rejected, not {status!r}")
         with salt.key.get_key(self._opts) as store:
             current, public = self._find(store, minion)
             if fingerprint is not None and _fingerprint(public) != _normal(fingerprint):
@@ -71,7 +69,7 @@ class KeyStore:
             # By dictionary: as a pattern, an id could match others
             change = store.accept if status == "accepted" else store.reject
             change(match_dict={"minions_pre": [minion]})
-            # Salt removes the key before it writes it anew: a login in between makes it wait again
+            # Salt removes the key, then rewrites it: a login in between makes it pending again
             if self._find(store, minion) == (current, public):
                 change(match_dict={"minions_pre": [minion]})
             after, _ = self._find(store, minion)
@@ -80,7 +78,7 @@ class KeyStore:
         return {"id": minion, "status": status}
 
     def delete(self, minion: str) -> dict[str, str]:
-        """Forget every key of a minion. Raises Refusal (`not_found`)."""
+        """Delete every key of a minion. Raises Refusal (`not_found`)."""
         with salt.key.get_key(self._opts) as store:
             states = _states(store, minion)
             if not states:
@@ -140,6 +138,6 @@ def _fingerprint(public: str) -> str:
 
 
 def _normal(fingerprint: str) -> str:
-    """`AB:CD…` however it was typed."""
+    """Normalize to `ab:cd…`."""
     digits = fingerprint.lower().replace(":", "").strip()
     return ":".join(digits[start : start + 2] for start in range(0, len(digits), 2))

@@ -1,4 +1,4 @@
-"""The link to salt-master: whether it is there, its events, and publishing jobs."""
+"""The connection to salt-master: its liveness, its events, and publishing jobs."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from .errors import Refusal
 
 log = logging.getLogger(__name__)
 
-CHECK_PERIOD = 0.5  # seconds between looks at the master's socket
+CHECK_PERIOD = 0.5  # seconds between checks of the master's socket
 PUBLISH_LIMIT = 10.0
 FIRE_LIMIT = 5.0
 PING_LIMIT = 2
@@ -55,15 +55,15 @@ class MasterLink:
         self._identity: tuple[int, int] | None = None
         self._bus: Any = None
         self._client: Any = None
-        self._heard = False
-        self._error: str | None = "not looked at yet"
+        self._received = False
+        self._error: str | None = "not checked yet"
 
     @property
     def state(self) -> dict[str, Any]:
         """`{"up", "version", "error", "fingerprint", "interface", "publish_port", "ret_port"}`.
 
-        The version is that of the Salt we both run on. The fingerprint is that of the master's
-        public key (a minion's `master_finger`), null while there is no key.
+        The version is that of our own Salt, which the master shares. The fingerprint is that of
+        the master's public key (a minion's `master_finger`), null while there is no key.
         """
         public_key = str(Path(self._opts["pki_dir"]) / "master.pub")
         return {
@@ -77,20 +77,20 @@ class MasterLink:
         }
 
     async def run(self) -> None:
-        """Watch the master for ever: connect to its bus when it comes, tell when it goes."""
+        """Monitor the master: connect to its bus when it starts, report when it stops."""
         while True:
-            identity, error = await self._look()
+            identity, error = await self._probe()
             if error != self._error or identity != self._identity:
                 was_up = self._error is None and self._identity is not None
                 if was_up and error is None:
-                    # A new master behind the same name: between the two, events were lost
-                    self._tell("salt-master was restarted")
+                    # A new master on the same socket path: events were lost in between
+                    self._set_error("salt-master was restarted")
                 self._disconnect()
                 self._identity = identity
                 if error is None:
-                    error = self._connect() or await self._deafness()
+                    error = self._connect() or await self._check_echo()
                 if error != self._error:
-                    self._tell(error)
+                    self._set_error(error)
             await asyncio.sleep(CHECK_PERIOD)
 
     def close(self) -> None:
@@ -101,13 +101,13 @@ class MasterLink:
     ) -> dict[str, Any]:
         """Publish a job under the caller's jid: `{"jid", "minions", "unknown"}`.
 
-        `minions` are those whose key is accepted: the job was addressed to them. Whether they are
-        connected and got it nobody knows before they return. `unknown` are the others asked for.
+        `minions` are those with an accepted key, to which the job was addressed; only their returns
+        show that they received it. `unknown` are the other requested ones.
         Raises Refusal: `function_not_allowed`, `invalid`, `no_minion`, `master_down` (nothing was
         published), `timeout` (it may have been).
         """
         if fun not in self._functions:
-            raise Refusal("function_not_allowed", f"{fun!r} is not on the gateway's list")
+            raise Refusal("function_not_allowed", f"{fun!r} is not on salt-gateway's allow list")
         if not isinstance(jid, str) or not _JID.match(jid):
             raise Refusal("invalid", f"{jid!r} is not a job id: 20 digits (%Y%m%d%H%M%S%f)")
         if not minions or not all(isinstance(item, str) and item for item in minions):
@@ -139,7 +139,7 @@ class MasterLink:
         return {"jid": str(answer["jid"]), "minions": reached, "unknown": unknown}
 
     async def fire(self, tag: str, data: dict[str, Any]) -> None:
-        """Send an event to the master's bus, where its reactors hear it.
+        """Send an event to the master's bus, for its reactors.
 
         Raises Refusal: `invalid` for a tag that Salt or our agents use, `master_down`, `timeout`.
         """
@@ -150,7 +150,7 @@ class MasterLink:
         try:
             await asyncio.wait_for(self._bus.fire_event_async(dict(data), tag), FIRE_LIMIT)
         except TimeoutError as error:
-            raise Refusal("timeout", "salt-master's event bus does not take the event") from error
+            raise Refusal("timeout", "salt-master's event bus did not accept the event") from error
         except OSError as error:
             raise Refusal("master_down", f"salt-master's event bus is gone: {error}") from error
 
@@ -183,8 +183,8 @@ class MasterLink:
 
     # -- the link ------------------------------------------------------------------------------
 
-    async def _look(self) -> tuple[tuple[int, int] | None, str | None]:
-        """Whether somebody serves the master's event socket, and which socket that is."""
+    async def _probe(self) -> tuple[tuple[int, int] | None, str | None]:
+        """The identity of the master's event socket, or why it is not served."""
         try:
             facts = self._socket.stat()
             _reader, writer = await asyncio.wait_for(
@@ -198,14 +198,11 @@ class MasterLink:
         except (OSError, TimeoutError) as error:
             return None, f"salt-master does not answer at {self._socket}: {error}"
         except salt.exceptions.SaltException as error:
-            return None, f"salt-master is there, but does not answer requests: {error}"
+            return None, f"salt-master is running, but does not answer requests: {error}"
         return (facts.st_ino, facts.st_ctime_ns), None
 
     async def _ping(self) -> None:
-        """Ask the master's workers for a sign of life: they come later than its event socket.
-
-        Raises SaltException.
-        """
+        """Ping the master's workers, which start after its event socket. Raises SaltException."""
         host = salt.utils.network.ip_bracket(self._opts["interface"])
         channel = salt.channel.client.AsyncReqChannel.factory(
             self._opts,
@@ -217,7 +214,7 @@ class MasterLink:
             await channel.send({"cmd": "ping"}, timeout=PING_LIMIT, tries=1)
 
     def _connect(self) -> str | None:
-        """Make the client and listen to the bus. Returns why that failed."""
+        """Create the client and subscribe to the bus. Returns an error message or None."""
         try:
             self._client = self._make_client()
             self._bus = salt.utils.event.get_event(
@@ -231,22 +228,25 @@ class MasterLink:
             self._bus.set_event_handler(self._receive)
         except (salt.exceptions.SaltException, OSError) as error:
             self._disconnect()
-            return f"salt-master is there, but cannot be used: {error}"
+            return f"salt-master is running, but cannot be used: {error}"
         return None
 
-    async def _deafness(self) -> str | None:
-        """Why not even an event of our own comes back. A master of Salt 3006 answers all requests,
-        but frames the messages of its bus in another way."""
-        self._heard = False
+    async def _check_echo(self) -> str | None:
+        """An error message when our own test event does not come back. A Salt 3006 master answers
+        all requests, but frames its bus messages differently."""
+        self._received = False
         with contextlib.suppress(TimeoutError, Refusal):
             async with asyncio.timeout(ECHO_LIMIT):
-                while not self._heard:
+                while not self._received:
                     await self.fire(ECHO, {})
                     await asyncio.sleep(0.1)
-        if self._heard:
+        if self._received:
             return None
         self._disconnect()
-        return "salt-master answers, but none of its events arrive. If it is older than 3007, upgrade it, or remove it and use the one that comes with Calamari"
+        return (
+            "salt-master answers, but none of its events arrive. If it is older than 3007, upgrade"
+            " it, or remove it and use the one that comes with Calamari"
+        )
 
     def _make_client(self) -> Any:
         return salt.client.LocalClient(
@@ -261,7 +261,7 @@ class MasterLink:
             if item is not None:
                 item.destroy()
 
-    def _tell(self, error: str | None) -> None:
+    def _set_error(self, error: str | None) -> None:
         self._error = error
         if error is None:
             log.info("Connected to salt-master at %s", self._socket)
@@ -270,8 +270,8 @@ class MasterLink:
         self._on_master({"up": error is None, "error": error})
 
     async def _receive(self, raw: bytes) -> None:
-        """One event of the bus. Only what is forwarded is decoded at all."""
-        self._heard = True
+        """Only forwarded events are decoded."""
+        self._received = True
         tag = raw.partition(b"\n\n")[0].decode("utf-8", "replace")
         if not allowed.forwarded(tag):
             return

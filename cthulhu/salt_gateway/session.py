@@ -21,11 +21,11 @@ Call = Callable[[str, dict[str, Any]], Awaitable[Any]]
 
 
 class Session:
-    """Serves a client until it leaves.
+    """Serves a client until it disconnects.
 
-    Events wait in a bounded queue. When the client reads too slowly they are dropped, and as soon
-    as it reads again it is told how many (`overflow`), before anything newer. Replies are never
-    dropped: their number is bounded by the number of calls at once.
+    Events wait in a bounded queue. When the client reads too slowly they are dropped, and it
+    receives their count (`overflow`) before any newer event. Replies are never dropped: MAX_CALLS
+    bounds their number.
     """
 
     def __init__(
@@ -51,7 +51,7 @@ class Session:
         self._closing = False
 
     async def serve(self) -> None:
-        """Until the client hangs up, sends something that cannot be understood, or `close`."""
+        """Until the client disconnects, the stream is corrupt, or `close` is called."""
         sender = asyncio.create_task(self._write())
         try:
             while not self._closing:
@@ -80,7 +80,7 @@ class Session:
             await self._hang_up()
 
     async def _hang_up(self) -> None:
-        """Close the connection; how it ended is looked at, or asyncio would complain of it."""
+        """Close the connection, and retrieve its exception so that asyncio does not log it."""
         self._writer.close()
         try:
             await asyncio.wait_for(self._writer.wait_closed(), 2.0)
@@ -107,13 +107,13 @@ class Session:
         self._work.set()
 
     def drop(self) -> None:
-        """Count an event that could not be made into a frame."""
+        """Count an event that could not be encoded."""
         self._dropped += 1
         self._work.set()
 
     async def _answer(self, value: Any) -> None:
         try:
-            number, operation, arguments = self._understood(value)
+            number, operation, arguments = self._parse_call(value)
         except Refusal as refusal:
             self._reply(0, "error", refusal.as_reply())
             return
@@ -128,7 +128,7 @@ class Session:
             self._reply(number, "error", {"code": "internal", "message": type(error).__name__})
 
     @staticmethod
-    def _understood(value: Any) -> tuple[int, str, dict[str, Any]]:
+    def _parse_call(value: Any) -> tuple[int, str, dict[str, Any]]:
         if isinstance(value, list) and len(value) == 3:
             number, operation, arguments = value
             if (
@@ -149,11 +149,7 @@ class Session:
         self._work.set()
 
     async def _write(self) -> None:
-        """Write what is queued until `close`, or until the client has left.
-
-        A client that left in the middle of a write is no fault: the reading side ends for the
-        same reason, so nobody may be there any more to be told of it.
-        """
+        """Write queued frames until `close`. A disconnect is no error: it also ends the reader."""
         try:
             while True:
                 await self._work.wait()
@@ -164,7 +160,7 @@ class Session:
                 if self._closing:
                     return
         except OSError as error:
-            log.debug("A client left while it was written to: %s", error)
+            log.debug("A client disconnected during a write: %s", error)
 
     def _next(self) -> bytes:
         """Replies first, then events, then how many events were dropped after those."""

@@ -1,1 +1,1 @@
-"""Real parts in one directory: Ceph clusters, Salt, and the whole demonstration (also pytest's)."""
+"""The demo and the tests' real daemons: Ceph clusters, Salt and Calamari in one directory."""

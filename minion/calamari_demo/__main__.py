@@ -1,43 +1,33 @@
-"""`python -m calamari_demo run|start|stop|status|destroy|daemon|ceph`: the demonstration's command line."""
+"""`python -m calamari_demo run|start|stop|status|destroy|daemon|ceph`."""
 
 from __future__ import annotations
 
 import argparse
 import os
 import shutil
-import signal
 import subprocess
 import sys
 import time
 from pathlib import Path
 
 from calamari_demo.ceph_cluster import CephCluster
+from calamari_demo.console import ignore_signals, interrupt_on_signals, say
 from calamari_demo.demonstration import Demonstration, Options, command_line
-from calamari_demo.errors import CommandFailed, DemoError
-
-REPOSITORY = Path(__file__).resolve().parents[2]
-
-
-def say(text: str) -> None:
-    print(f"{time.strftime('%H:%M:%S')} {text}", flush=True)
+from calamari_demo.errors import DemoError
+from calamari_demo.salt_conf import REPOSITORY
 
 
 def run(options: Options) -> None:
     """Run in the foreground until Ctrl-C or SIGTERM, then stop everything."""
     demonstration = Demonstration(options, say)
     demonstration.acquire()
-    # A shell starts what it puts into the background with SIGINT ignored.
-    signal.signal(signal.SIGINT, signal.default_int_handler)
-    for number in (signal.SIGTERM, signal.SIGHUP):
-        signal.signal(number, lambda *_: signal.raise_signal(signal.SIGINT))
+    interrupt_on_signals()
     try:
         demonstration.start()
         announce(demonstration)
         demonstration.supervise()
     except KeyboardInterrupt:
-        # a second Ctrl-C must not leave half of it running
-        for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
-            signal.signal(number, signal.SIG_IGN)
+        ignore_signals()
         demonstration.stop()
     except (DemoError, OSError):
         demonstration.stop()
@@ -47,7 +37,7 @@ def run(options: Options) -> None:
 def announce(demonstration: Demonstration) -> None:
     known = demonstration.described()
     if known is None:
-        raise DemoError(f"It is not ready; see {demonstration.log}")
+        raise DemoError(f"The demo is not ready; see {demonstration.log}")
     print(
         f"\nCalamari is ready: {known['url']}/  {known['username']} / {known['password']}\n",
         flush=True,
@@ -58,7 +48,7 @@ def start(options: Options) -> None:
     """Run in the background; return when it is ready."""
     demonstration = Demonstration(options)
     if demonstration.runner():
-        say("The demonstration is already running, or about to")
+        say("The demo is already running or starting")
         while demonstration.runner() and not demonstration.described():
             time.sleep(0.2)
         announce(demonstration)
@@ -72,23 +62,23 @@ def start(options: Options) -> None:
             stderr=subprocess.STDOUT,
             start_new_session=True,
         )
-    # It gives up by itself when nothing moves any more, and says what stands still.
+    # No timeout here: the child exits with a message when it makes no progress
     with demonstration.log.open() as progress:
         while runner.poll() is None and "Calamari is ready" not in demonstration.log.read_text():
             print(progress.read(), end="", flush=True)
             time.sleep(0.2)
         print(progress.read(), end="", flush=True)
     if runner.returncode is not None:
-        raise DemoError(f"The demonstration did not start; see {demonstration.log}")
+        raise DemoError(f"The demo did not start; see {demonstration.log}")
 
 
 def stop(options: Options) -> None:
     Demonstration(options, say).stop_from_outside()
-    say("Stopped: nothing is running any more")
+    say("All processes have stopped")
 
 
 def status(options: Options) -> int:
-    """Print what runs; 0 when the demonstration is ready, 3 when it is not."""
+    """Print the processes; 0 when the demo is ready, 3 when it is not."""
     demonstration = Demonstration(options)
     runner = demonstration.runner()
     print(f"{'supervisor':<20} {f'pid {runner}' if runner else 'not running'}")
@@ -101,15 +91,13 @@ def status(options: Options) -> int:
 
 
 def destroy(options: Options) -> None:
-    """Stop it, and remove everything it made."""
     demonstration = Demonstration(options, say)
     demonstration.stop_from_outside()
-    if (demonstration.directory / "calamari.conf").exists() or demonstration.ceph.is_born:
+    if (demonstration.directory / "calamari.conf").exists() or demonstration.ceph.is_created:
         shutil.rmtree(demonstration.directory)
 
 
 def daemon(options: Options, action: str, name: str) -> None:
-    """Start, stop or kill one Ceph daemon of the running demonstration."""
     cluster = CephCluster.open(options.directory / "ceph")
     actions = {
         "start": cluster.start_daemon,
@@ -122,40 +110,41 @@ def daemon(options: Options, action: str, name: str) -> None:
 
 
 def ceph(options: Options, words: list[str]) -> None:
-    """Become the `ceph` program, on the demonstration's cluster."""
     conf = CephCluster.open(options.directory / "ceph").conf
     os.execvp("ceph", ["ceph", "-c", str(conf), *words])
 
 
 def parser() -> argparse.ArgumentParser:
     defaults = Options(REPOSITORY / "var")
-    top = argparse.ArgumentParser(prog="calamari_demo", description="Calamari's demonstration")
+    top = argparse.ArgumentParser(prog="calamari_demo", description="Calamari's demo")
     common = argparse.ArgumentParser(add_help=False)
-    common.add_argument("--dir", type=Path, default=defaults.directory, help="where it lives")
-    common.add_argument("--port", type=int, default=defaults.port, help="of the web server")
+    common.add_argument("--dir", type=Path, default=defaults.directory, help="data directory")
+    common.add_argument("--port", type=int, default=defaults.port, help="web server port")
     common.add_argument(
-        "--ceph-port", type=int, default=defaults.ceph_port, help="first of 481, at creation"
+        "--ceph-port", type=int, default=defaults.ceph_port, help="first of 481 ports (new cluster)"
     )
-    common.add_argument("--salt-port", type=int, default=defaults.salt_port, help="first of three")
     common.add_argument(
-        "--carbon-port", type=int, default=defaults.carbon_port, help="first of three"
+        "--salt-port", type=int, default=defaults.salt_port, help="first of 3 ports"
     )
-    for knob in ("mons", "osds", "hosts"):
-        common.add_argument(f"--{knob}", type=int, default=getattr(defaults, knob))
+    common.add_argument(
+        "--carbon-port", type=int, default=defaults.carbon_port, help="first of 3 ports"
+    )
+    for count in ("mons", "osds", "hosts"):
+        common.add_argument(f"--{count}", type=int, default=getattr(defaults, count))
     common.add_argument("--store", choices=["bluestore", "memstore"], default=defaults.store)
     commands = top.add_subparsers(dest="command", required=True)
     for name, text in {
         "run": "run in the foreground, until Ctrl-C",
         "start": "run in the background",
-        "stop": "end it, also after a crash",
-        "status": "show what runs",
-        "destroy": "end it and remove all it made",
+        "stop": "stop all processes, also after a crash",
+        "status": "list the processes",
+        "destroy": "stop all processes and remove the data directory",
     }.items():
         commands.add_parser(name, help=text, parents=[common])
-    one = commands.add_parser("daemon", help="a Ceph daemon of it", parents=[common])
+    one = commands.add_parser("daemon", help="start, stop or kill a Ceph daemon", parents=[common])
     one.add_argument("action", choices=["start", "stop", "kill"])
     one.add_argument("name", help="mon.a, mgr.x, osd.0, ...")
-    tool = commands.add_parser("ceph", help="run `ceph` on its cluster", parents=[common])
+    tool = commands.add_parser("ceph", help="run `ceph` on the demo's cluster", parents=[common])
     tool.add_argument("words", nargs=argparse.REMAINDER)
     return top
 
@@ -189,7 +178,7 @@ def main() -> int:
                 daemon(options, given.action, given.name)
             case "ceph":
                 ceph(options, given.words)
-    except (DemoError, CommandFailed, OSError) as error:
+    except (DemoError, OSError) as error:
         print(f"calamari_demo: {error}", file=sys.stderr)
         return 1
     return 0

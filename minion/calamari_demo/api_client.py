@@ -16,7 +16,7 @@ JSON_TYPE = "application/json"
 
 
 class ApiResponse:
-    """A reply, whole in memory. `headers` are case-insensitive."""
+    """A buffered response. `headers` are case-insensitive."""
 
     def __init__(self, reply: urllib3.BaseHTTPResponse) -> None:
         self.status_code = reply.status
@@ -35,9 +35,9 @@ class ApiResponse:
 
 
 class ApiClient:
-    """Speaks to the server at `url`. A path like `cluster` is below /api/v2; `/x` is taken as it is.
+    """A path like `cluster` is relative to /api/v2; `/x` is absolute.
 
-    No status is an error here. urllib3.exceptions.HTTPError when nobody answers.
+    No status code raises. urllib3.exceptions.HTTPError when the server is unreachable.
     """
 
     def __init__(self, url: str, timeout: float = 30) -> None:
@@ -51,7 +51,7 @@ class ApiClient:
         self.get("auth/login")
         reply = self.post("auth/login", {"username": username, "password": password})
         if reply.status_code != 200:
-            raise DemoError(f"{self.url} refuses the login of {username}: {reply!r}")
+            raise DemoError(f"{self.url} refused the login of {username}: {reply!r}")
 
     def get(self, path: str, headers: Mapping[str, str] | None = None) -> ApiResponse:
         return self.request("GET", path, headers=headers)

@@ -1,7 +1,7 @@
-"""A real monitor and mgr holding the map of a huge cluster, for benchmarks and long tests.
+"""A real monitor and mgr with the map of a huge cluster, for benchmarks and long tests.
 
-10,000 OSDs exist in the map only (up and in, in 417 hosts and 21 racks); six real ones, under a CRUSH
-root of their own, truly serve 32,768 placement groups. Needs about 5 GB of memory.
+10,000 OSDs exist in the map only (up and in, in 417 hosts and 21 racks); six real ones, under their
+own CRUSH root, serve 32,768 placement groups. Needs about 5 GB of memory.
 
     python -m calamari_demo.big_cluster /tmp/big --port 18789
 """
@@ -18,12 +18,11 @@ from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.cluster_spec import GIB, ClusterSpec, PoolSpec
 
 POOLS = ("volumes", "images", "backups", "archive")
-# Nobody speaks for the OSDs of the map: they must not be reported or timed out.
+# The map's OSDs have no daemons: they must not be reported down or time out.
 FOREVER = "100000000"
 
 
 def big_spec(base_port: int, osds: int, placement_groups: int, real_osds: int) -> ClusterSpec:
-    """The knobs of such a cluster, its map not yet named."""
     most = str(max(65536, placement_groups * 2))
     share = placement_groups // len(POOLS)
     return ClusterSpec(
@@ -44,9 +43,9 @@ def big_spec(base_port: int, osds: int, placement_groups: int, real_osds: int) -
             },
             "mon": {
                 "mon_osd_report_timeout": FOREVER,
-                # What a rule does with this map is tried when a pool is made, for this long at most.
+                # Also the time limit for testing a new pool's CRUSH rule against this map
                 "mon_lease": "60",
-                # else a pool is born with 1024 placement groups and never grows
+                # Otherwise a pool starts with 1024 placement groups and never grows
                 "mon_osd_max_initial_pgs": most,
                 "mon_osd_max_creating_pgs": most,
             },
@@ -65,7 +64,7 @@ def create_big_cluster(
     timeout: float = 180,
     say: Callable[[str], None] = lambda _: None,
 ) -> CephCluster:
-    """Create the cluster, start it, and wait until it is HEALTH_OK, all placement groups active+clean."""
+    """Create and start the cluster; wait for HEALTH_OK with all PGs active+clean."""
     spec = big_spec(base_port, osds, placement_groups, real_osds)
     cluster = CephCluster.create(
         directory, spec, say, lambda path: osd_map.build(path, osd_map.Shape(osds))
@@ -75,7 +74,7 @@ def create_big_cluster(
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description="Make and start a huge cluster")
+    parser = argparse.ArgumentParser(description="Create and start a huge cluster")
     parser.add_argument("directory", type=Path)
     parser.add_argument("--port", type=int, default=18789)
     parser.add_argument("--osds", type=int, default=10_000)

@@ -5,8 +5,8 @@
     cluster.ceph("osd", "out", "0")
     cluster.destroy()
 
-Daemons live on pretend hosts: each reports its host's name, sits below it in the CRUSH map, and has
-its admin socket in that host's own directory, as if there were several machines.
+Each daemon is on a simulated host: it reports that host's name, is below it in the CRUSH map, and
+has its admin socket in that host's directory.
 """
 
 from __future__ import annotations
@@ -22,24 +22,25 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from calamari_demo import ceph_birth, mon_commands, ports, processes
+from calamari_demo import ceph_bootstrap, mon_commands, ports, processes
 from calamari_demo.ceph_conf import cluster_conf
 from calamari_demo.cluster_health import wait_for_health
 from calamari_demo.cluster_spec import SPEC_FILE, ClusterSpec, Host
 from calamari_demo.errors import CommandFailed, DemoError
-from calamari_demo.patience import computing, wait_while_it_moves
+from calamari_demo.waiting import cpu_meter, wait_while_progressing
 
 # "ceph-osd.9999.asok" in hosts/node1/run of it must fit into a unix socket's 107 characters
 LONGEST_DIRECTORY = 70
 POOL_TRIES = 10
-"""Before a monitor makes a pool it tries the CRUSH rule, for 5 s at most: too few on a busy machine."""
-BORN = "born"
+"""A monitor tests a new pool's CRUSH rule for at most 5 s, which a busy machine may exceed."""
+CREATED = "born"
+"""Marker file: the cluster's creation has completed."""
 MGR_NAMES = "xyz"
 MDS_NAMES = "abcdefg"
 
 
 class CephCluster:
-    """A cluster in `directory`. Make one with `create`, come back to one with `open`."""
+    """A cluster in `directory`: a new one from `create`, an existing one from `open`."""
 
     def __init__(
         self, directory: Path, spec: ClusterSpec, say: Callable[[str], None] = lambda _: None
@@ -56,7 +57,7 @@ class CephCluster:
         home = self.directory / "hosts" / name
         return Host(name, f"{name}.{self.spec.domain}", home / "run", home / "etc/ceph")
 
-    # -- life of the directory -------------------------------------------------------------------
+    # -- lifecycle ------------ -------------------------------------------------------------------
 
     @classmethod
     def create(
@@ -64,13 +65,12 @@ class CephCluster:
         directory: Path,
         spec: ClusterSpec,
         say: Callable[[str], None] = lambda _: None,
-        make_osd_map: Callable[[Path], None] | None = None,
+        build_osd_map: Callable[[Path], None] | None = None,
     ) -> CephCluster:
-        """Make a new cluster and start it: on return it has its OSDs and pools, not yet health.
+        """Create and start a cluster; on return it has its OSDs and pools, but may be unhealthy.
 
-        `make_osd_map` writes an OSD map, which the monitors are given at birth instead of an empty one.
-        DemoError when there is a finished one already or the path is too long; PortTaken.
-        What an interrupted creation left is removed first: nothing of value can be in it.
+        `build_osd_map` writes the monitors' initial OSD map. Leftovers of an interrupted creation
+        are removed first. DemoError when a cluster exists or the path is too long; PortTaken.
         """
         cluster = cls(directory, spec, say)
         if len(str(cluster.directory)) > LONGEST_DIRECTORY:
@@ -78,45 +78,45 @@ class CephCluster:
                 f"{cluster.directory} is too long for Ceph's unix sockets:"
                 f" choose a directory of at most {LONGEST_DIRECTORY} characters"
             )
-        if cluster.is_born:
+        if cluster.is_created:
             raise DemoError(f"{cluster.directory} already holds a cluster")
         if (cluster.directory / SPEC_FILE).exists():
             cluster.destroy()
         ports.require_free(dict.fromkeys(spec.mon_ports(), "--ceph-port"))
-        cluster._give_birth(make_osd_map)
+        cluster._bootstrap(build_osd_map)
         return cluster
 
     @classmethod
     def open(cls, directory: Path, say: Callable[[str], None] = lambda _: None) -> CephCluster:
-        """The cluster that `create` once made in `directory`; DemoError when there is none."""
+        """DemoError when `directory` holds no cluster."""
         return cls(directory, ClusterSpec.load(directory), say)
 
     @property
-    def is_born(self) -> bool:
-        return (self.directory / BORN).exists()
+    def is_created(self) -> bool:
+        return (self.directory / CREATED).exists()
 
     @property
     def fsid(self) -> str:
         return (self.directory / "fsid").read_text().strip()
 
-    def _give_birth(self, make_osd_map: Callable[[Path], None] | None) -> None:
+    def _bootstrap(self, build_osd_map: Callable[[Path], None] | None) -> None:
         for part in ("run", "log", "crash", "mgr.x"):
             (self.directory / part).mkdir(parents=True, exist_ok=True)
         self.spec.save(self.directory)
         fsid = str(uuid.uuid4())
         (self.directory / "fsid").write_text(f"{fsid}\n")
-        ceph_birth.make_keys(self.spec, self.directory, fsid, self.hosts)
+        ceph_bootstrap.create_keyrings(self.spec, self.directory, fsid, self.hosts)
         self._write_conf()
-        ceph_birth.link_mgr_modules(self.spec, self.directory)
-        osd_map = self.directory / "osdmap" if make_osd_map else None
-        if make_osd_map and osd_map:
-            make_osd_map(osd_map)
+        ceph_bootstrap.link_mgr_modules(self.spec, self.directory)
+        osd_map = self.directory / "osdmap" if build_osd_map else None
+        if build_osd_map and osd_map:
+            build_osd_map(osd_map)
         self._say("Ceph: writing the stores of monitors and OSDs")
         with ThreadPoolExecutor(4) as pool:
-            mons = pool.submit(ceph_birth.make_mons, self.spec, self.directory, fsid, osd_map)
+            mons = pool.submit(ceph_bootstrap.create_mons, self.spec, self.directory, fsid, osd_map)
             uuids = {number: str(uuid.uuid4()) for number in self.spec.osd_ids}
             stores = [
-                pool.submit(ceph_birth.make_osd_store, self.directory, number, osd_uuid)
+                pool.submit(ceph_bootstrap.create_osd_store, self.directory, number, osd_uuid)
                 for number, osd_uuid in uuids.items()
             ]
             mons.result()
@@ -125,7 +125,7 @@ class CephCluster:
             for store in stores:
                 store.result()
         with self.commands() as command:
-            # no disks here whose health could be asked: the module would make a pool for nothing
+            # No real disks here: the module would only create a useless pool
             command(
                 "config set",
                 who="mgr",
@@ -139,7 +139,7 @@ class CephCluster:
                 self.start_daemon(f"osd.{number}")
             for pool_spec in self.spec.pools:
                 self._create_pool(command, pool_spec.name, pool_spec.pg_num, pool_spec.application)
-        (self.directory / BORN).touch()
+        (self.directory / CREATED).touch()
 
     @staticmethod
     def _create_pool(
@@ -159,26 +159,23 @@ class CephCluster:
         self.conf.write_text(cluster_conf(self.spec, self.fsid, self.directory, placement))
 
     def start(self, timeout: float = 120) -> None:
-        """Start whatever does not run and wait for health; also after a crash.
-
-        PortTaken, and DemoError when the cluster is not healthy in time.
-        """
+        """Start the daemons that are down and wait for health. PortTaken, DemoError."""
         self.start_daemons()
         self.wait_for_health(timeout)
 
     def start_daemons(self) -> None:
-        """`start` without waiting for more than the monitors' quorum."""
-        if not self.is_born:
+        """Like `start`, but waits only for the monitors' quorum."""
+        if not self.is_created:
             raise DemoError(f"{self.directory} holds a cluster whose creation was interrupted")
         if not any(self.pids().values()):
             ports.require_free(dict.fromkeys(self.spec.mon_ports(), "--ceph-port"))
-        ceph_birth.link_mgr_modules(self.spec, self.directory)
+        ceph_bootstrap.link_mgr_modules(self.spec, self.directory)
         self._start_mons()
         for daemon in self.daemons():
             self.start_daemon(daemon)
 
     def stop(self, number: int = signal.SIGTERM) -> None:
-        """End every daemon: OSDs first, so that they can still tell the monitors."""
+        """Stop all daemons, OSDs before monitors so that they can still notify them."""
         for kind in ("mds.", "osd.", "mgr.", "mon."):
             names = [daemon for daemon in self.daemons() if daemon.startswith(kind)]
             processes.end(self.directory, names, number=number)
@@ -188,7 +185,7 @@ class CephCluster:
     def destroy(self) -> None:
         """Kill every daemon and remove the directory."""
         if self.directory.exists() and not (self.directory / SPEC_FILE).exists():
-            raise DemoError(f"{self.directory} holds no cluster of ours: not removed")
+            raise DemoError(f"{self.directory} holds no demo cluster: not removed")
         processes.sweep(self.directory)
         self._reap()
         shutil.rmtree(self.directory, ignore_errors=True)
@@ -201,7 +198,7 @@ class CephCluster:
         return sorted(int(number) for number in found if number.isdigit())
 
     def daemons(self) -> list[str]:
-        """Names of all daemons (`mon.a`, `mgr.x`, `osd.0`), in the order of a start."""
+        """Names of all daemons (`mon.a`, `mgr.x`, `osd.0`), in start order."""
         mons = [f"mon.{mon}" for mon in self.spec.mon_ids]
         mgrs = [f"mgr.{name}" for name in MGR_NAMES if (self.directory / f"mgr.{name}").is_dir()]
         servers = sorted(path.name for path in self.directory.glob("mds.*") if path.is_dir())
@@ -215,7 +212,7 @@ class CephCluster:
         return self.hosts[self.spec.host_index(daemon)]
 
     def start_daemon(self, daemon: str) -> None:
-        """Start one daemon, unless it runs; does not wait until it is useful. DemoError: unknown."""
+        """Start a daemon unless it runs; does not wait for it. DemoError: unknown daemon."""
         if daemon not in self.daemons():
             raise DemoError(f"There is no daemon {daemon}; there are {', '.join(self.daemons())}")
         if processes.pid_of(self.directory, daemon):
@@ -226,20 +223,19 @@ class CephCluster:
         argv = ["env", "-C", "/", f"ceph-{kind}", "-f", "-i", identity, "-c", str(self.conf)]
         host = self.host_of(daemon)
         log = self.directory / "log" / f"{daemon}.out"
-        # What Ceph reports as a daemon's hostname instead of the machine's; it listens to NODE_NAME
-        # only where it believes that it is in a container.
-        pretended = {"NODE_NAME": host.name, "CONTAINER_NAME": daemon}
+        # Ceph reports NODE_NAME as the daemon's hostname, but only when it believes that it is in a
+        # container.
+        identity_env = {"NODE_NAME": host.name, "CONTAINER_NAME": daemon}
         self._children.append(
-            processes.spawn(self.directory, daemon, argv, log=log, environment=pretended)
+            processes.spawn(self.directory, daemon, argv, log=log, environment=identity_env)
         )
 
     def stop_daemon(self, daemon: str, number: int = signal.SIGTERM) -> None:
-        """End one daemon and wait until it is gone."""
+        """Stop a daemon and wait for its exit."""
         processes.end(self.directory, [daemon], number=number)
         self._reap()
 
     def kill_daemon(self, daemon: str) -> None:
-        """End one daemon as a crash would."""
         self.stop_daemon(daemon, signal.SIGKILL)
 
     def _start_mons(self) -> None:
@@ -256,24 +252,24 @@ class CephCluster:
                 return str(error)
             return None if len(found) == self.spec.mons else f"the quorum is only {found}"
 
-        if reason := wait_while_it_moves(missing, 45, 0.1, computing(self.directory, names)):
-            raise DemoError(f"The monitors do not work together: {reason}")
+        if reason := wait_while_progressing(missing, 45, 0.1, cpu_meter(self.directory, names)):
+            raise DemoError(f"The monitors have no quorum: {reason}")
 
     def _require_running(self, daemons: Sequence[str]) -> None:
-        """Raise DemoError with its last words when one of `daemons` has ended."""
+        """Raise DemoError with the last log lines when one of `daemons` has exited."""
         for daemon in daemons:
             if processes.pid_of(self.directory, daemon) is None:
                 log = self.directory / "log" / f"{daemon}.out"
-                words = log.read_text(errors="replace")[-600:] if log.exists() else ""
-                raise DemoError(f"{daemon} ended during the start: {words.strip()}")
+                tail = log.read_text(errors="replace")[-600:] if log.exists() else ""
+                raise DemoError(f"{daemon} exited during start-up: {tail.strip()}")
 
     def _reap(self) -> None:
         self._children = [child for child in self._children if child.poll() is None]
 
-    # -- daemons that come and go ----------------------------------------------------------------
+    # -- adding and removing ---- ----------------------------------------------------------------
 
     def add_osd(self, replaced: int | None = None) -> int:
-        """Add one more OSD and start it; returns its id: that of the destroyed one that it replaces."""
+        """Create and start an OSD; returns its id, which is `replaced` when that is given."""
         given: dict[str, Any] = {}
         if replaced is not None:
             self._remove_directory(f"osd.{replaced}")
@@ -281,15 +277,17 @@ class CephCluster:
         with self.commands() as command:
             osd_uuid = str(uuid.uuid4())
             number = int(command("osd new", uuid=osd_uuid, **given)["osdid"])
-            entity = ceph_birth.write_osd_key(self.directory, number)
+            entity = ceph_bootstrap.write_key(
+                self.directory, f"osd.{number}", ceph_bootstrap.OSD_CAPS
+            )
             command("auth import", inbuf=entity.section().encode())
         self._write_conf()
-        ceph_birth.make_osd_store(self.directory, number, osd_uuid)
+        ceph_bootstrap.create_osd_store(self.directory, number, osd_uuid)
         self.start_daemon(f"osd.{number}")
         return number
 
     def remove_osd(self, number: int) -> None:
-        """End an OSD that `add_osd` made and take out of the cluster what is left of it."""
+        """Stop and purge an OSD that `add_osd` created."""
         self.stop_daemon(f"osd.{number}")
         with self.commands() as command:
             if number in {osd["osd"] for osd in command("osd dump")["osds"]}:
@@ -299,14 +297,14 @@ class CephCluster:
 
     def add_mgr(self) -> str:
         """Add a mgr on the next host and start it; returns its name, such as `mgr.y`."""
-        return self._add_keyed_daemon("mgr", MGR_NAMES, ceph_birth.MGR_CAPS)
+        return self._add_keyed_daemon("mgr", MGR_NAMES, ceph_bootstrap.MGR_CAPS)
 
     def add_mds(self) -> str:
-        """Add a metadata server on the next host and start it; returns its name, such as `mds.a`."""
-        return self._add_keyed_daemon("mds", MDS_NAMES, ceph_birth.MDS_CAPS)
+        """Add an MDS on the next host and start it; returns its name, such as `mds.a`."""
+        return self._add_keyed_daemon("mds", MDS_NAMES, ceph_bootstrap.MDS_CAPS)
 
     def remove_daemon(self, daemon: str) -> None:
-        """End a mgr or metadata server for good, with its key. The last mgr stays."""
+        """Remove a mgr or an MDS, and its cephx user. mgr.x cannot be removed."""
         if not daemon.startswith(("mgr.", "mds.")) or daemon == "mgr.x":
             raise DemoError(f"{daemon} cannot be removed")
         self.stop_daemon(daemon)
@@ -318,14 +316,14 @@ class CephCluster:
         if not free:
             raise DemoError(f"There cannot be more than {len(names)} {kind}s")
         daemon = f"{kind}.{free[0]}"
-        entity = ceph_birth.write_key(self.directory, daemon, caps)
+        entity = ceph_bootstrap.write_key(self.directory, daemon, caps)
         self.command("auth import", inbuf=entity.section().encode())
         self._write_conf()
         self.start_daemon(daemon)
         return daemon
 
     def _remove_directory(self, daemon: str) -> None:
-        # Of a mgr or a killed daemon it stays behind, and an agent would call that a problem.
+        # A mgr or a killed daemon leaves its socket behind, which an agent reports as a problem.
         (self.host_of(daemon).run_dir / f"ceph-{daemon}.asok").unlink(missing_ok=True)
         shutil.rmtree(self.directory / daemon, ignore_errors=True)
         self._write_conf()
@@ -339,16 +337,16 @@ class CephCluster:
             yield command
 
     def command(self, prefix: str, **arguments: Any) -> Any:
-        """One command over a connection of its own; returns its JSON. CommandFailed."""
+        """Run one command over a new connection; returns its JSON. CommandFailed."""
         with self.commands() as command:
             return command(prefix, **arguments)
 
     def ceph(self, *words: str, check: bool = True, timeout: float = 60) -> str:
-        """Run the `ceph` program as an operator would; returns what it prints. CommandFailed."""
+        """Run the `ceph` CLI; returns its output. CommandFailed."""
         argv = ["ceph", "-c", str(self.conf), "--connect-timeout", "20", *words]
         return processes.run(argv, check=check, timeout=timeout).stdout
 
     def wait_for_health(self, timeout: float = 200) -> None:
-        """Wait for HEALTH_OK with every OSD of ours up and every PG active+clean; DemoError when
-        nothing has changed for `timeout` seconds."""
+        """Wait for HEALTH_OK with all OSDs up and all PGs active+clean; DemoError after `timeout`
+        seconds without progress."""
         wait_for_health(self.conf, set(self.osd_ids()), timeout)

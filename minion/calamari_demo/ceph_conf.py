@@ -1,4 +1,4 @@
-"""The ceph.conf files of a cluster: the daemons' one, and what each pretend host has in its /etc/ceph."""
+"""A cluster's ceph.conf files: the daemons', and the one in each simulated host's /etc/ceph."""
 
 from __future__ import annotations
 
@@ -11,7 +11,6 @@ Sections = dict[str, dict[str, str]]
 
 
 def render(sections: Mapping[str, Mapping[str, str]]) -> str:
-    """INI text as Ceph reads it."""
     blocks = []
     for name, settings in sections.items():
         lines = [f"[{name}]", *(f"{key} = {value}" for key, value in settings.items())]
@@ -24,7 +23,7 @@ def mon_hosts(spec: ClusterSpec) -> str:
 
 
 def host_conf(spec: ClusterSpec, fsid: str, host: Host) -> str:
-    """What an operator's /etc/ceph/ceph.conf on `host` would say: how to reach the monitors."""
+    """A client's minimal /etc/ceph/ceph.conf on `host`."""
     keyring = f"{host.etc_dir}/$cluster.$name.keyring"
     return render({"global": {"fsid": fsid, "mon_host": mon_hosts(spec), "keyring": keyring}})
 
@@ -32,10 +31,7 @@ def host_conf(spec: ClusterSpec, fsid: str, host: Host) -> str:
 def cluster_conf(
     spec: ClusterSpec, fsid: str, directory: Path, placement: Mapping[str, Host]
 ) -> str:
-    """The daemons' configuration; `placement` says on which pretend host each of them lives.
-
-    Intervals are short so that whoever watches sees changes soon.
-    """
+    """The daemons' configuration, with short intervals so that changes show soon."""
     first_port, last_port = spec.daemon_ports
     sections: Sections = {
         "global": {
@@ -72,7 +68,7 @@ def cluster_conf(
             "mon_warn_on_pool_no_redundancy": "false",
             # Ceph 16 may keep a message from an election as a slow op until the monitor restarts
             "mon_op_complaint_time": "86400",
-            # a full disk of the machine is not what this cluster is to warn about
+            # The machine's own disk may be nearly full
             "mon_data_avail_warn": "2",
             "mon_data_avail_crit": "1",
             "mon_pg_warn_min_per_osd": "0",
@@ -85,7 +81,7 @@ def cluster_conf(
             "log_file": f"{directory}/log/$name.log",
             "mgr_data": f"{directory}/$name",
             "keyring": f"{directory}/$name/keyring",
-            # from Ceph 18 on, each pool that is made for a try would raise it
+            # From Ceph 18 on, every test pool would raise this warning
             "mon_warn_on_pool_no_app": "false",
             "mgr_stats_period": "1",
             "mgr_tick_period": "1",
@@ -127,7 +123,7 @@ def cluster_conf(
 
 
 def daemon_settings(daemon: str, host: Host, spec: ClusterSpec) -> dict[str, str]:
-    """The settings that place one daemon on its pretend host."""
+    """The settings that place one daemon on its simulated host."""
     settings = {
         "admin_socket": f"{host.run_dir}/$cluster-$name.asok",
         "log_file": f"{host.log_dir}/ceph/$cluster-$name.log",

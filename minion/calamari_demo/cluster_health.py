@@ -1,4 +1,4 @@
-"""When is a cluster really healthy? The monitors' word alone may be an old one right after a start."""
+"""Waiting for a cluster's health. Right after a start the monitors may report an outdated one."""
 
 from __future__ import annotations
 
@@ -8,31 +8,31 @@ from typing import Any
 
 from calamari_demo import mon_commands
 from calamari_demo.errors import CommandFailed, DemoError
-from calamari_demo.patience import Stillness
+from calamari_demo.waiting import StallDetector
 
 
 def wait_for_health(conf: Path, osds: set[int], timeout: float) -> None:
-    """Wait for HEALTH_OK, `osds` up, and all placement groups active+clean in the mgr's own eyes.
+    """Wait for HEALTH_OK, `osds` up, and all PGs active+clean according to the mgr.
 
-    DemoError, saying what is still wrong, when nothing of that has changed for `timeout` seconds.
+    DemoError, naming the problem, after `timeout` seconds without progress.
     """
-    stillness = Stillness()
+    detector = StallDetector()
     while True:
-        wrong = _what_is_wrong(conf, osds, timeout, stillness)
-        if wrong is None:
+        problem = _poll(conf, osds, timeout, detector)
+        if problem is None:
             return
-        if stillness.reaches(timeout, wrong):
-            raise DemoError(f"The cluster gets no healthier, for {timeout:g} s now: {wrong}")
+        if detector.stalled(timeout, problem):
+            raise DemoError(f"The cluster's health has not improved for {timeout:g} s: {problem}")
 
 
-def _what_is_wrong(conf: Path, osds: set[int], timeout: float, stillness: Stillness) -> str | None:
-    """Look, over one connection, until all is well (None), the connection fails, or nothing moves."""
+def _poll(conf: Path, osds: set[int], timeout: float, detector: StallDetector) -> str | None:
+    """Poll over one connection until healthy (None), the connection fails, or progress stalls."""
     try:
         with mon_commands.connect(conf) as command:
             while True:
-                wrong = first_problem(command, osds)
-                if wrong is None or stillness.reaches(timeout, wrong):
-                    return wrong
+                problem = first_problem(command, osds)
+                if problem is None or detector.stalled(timeout, problem):
+                    return problem
                 time.sleep(0.2)
     except CommandFailed as error:
         time.sleep(0.2)
@@ -40,21 +40,20 @@ def _what_is_wrong(conf: Path, osds: set[int], timeout: float, stillness: Stilln
 
 
 def first_problem(command: mon_commands.MonCommands, osds: set[int]) -> str | None:
-    """What first stands between this cluster and health, or None."""
     osd_dump = command("osd dump")
     up = {osd["osd"] for osd in osd_dump["osds"] if osd["up"]}
     if missing := sorted(osds - up):
         return f"OSDs not up: {missing}"
     if not command("mgr stat")["available"]:
         return "no active mgr"
-    wanted = sum(pool["pg_num"] for pool in osd_dump["pools"])
-    # asked of the mgr itself: the monitors would repeat the last report of its predecessor
+    expected = sum(pool["pg_num"] for pool in osd_dump["pools"])
+    # From the mgr itself: the monitors would repeat its predecessor's last report
     summary: dict[str, Any] = command.mgr("pg stat")["pg_summary"]
     states = {row["name"]: row["num"] for row in summary["num_pg_by_state"]}
-    if states != ({"active+clean": wanted} if wanted else {}):
-        return f"placement groups: {states}, wanted {wanted} active+clean"
+    if states != ({"active+clean": expected} if expected else {}):
+        return f"placement groups: {states}, expected {expected} active+clean"
     health: dict[str, Any] = command("health")
-    # That somebody has paused Calamari, say, is no fault of the cluster
+    # Calamari's own checks (paused, for instance) do not count
     if any(
         not (code.startswith("CALAMARI_") or check.get("muted"))
         for code, check in health["checks"].items()

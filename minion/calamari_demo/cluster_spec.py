@@ -1,4 +1,4 @@
-"""What a cluster of ours is to be made of: the knobs, written down beside it so that it can be reopened."""
+"""The parameters of a demo cluster, saved in its directory so that it can be reopened."""
 
 from __future__ import annotations
 
@@ -24,12 +24,12 @@ class PoolSpec:
 
 @dataclass(frozen=True)
 class ClusterSpec:
-    """The knobs of a cluster.
+    """Monitors listen from `base_port` on (two ports each), other daemons on `base_port`+100 to
+    +480.
 
-    Monitors listen on `base_port` and the ports after it (two each), daemons on `base_port`+100 to
-    +480. Daemons are spread over `hosts` pretend hosts in turn. `extra_conf` adds settings to
-    sections of ceph.conf, winning over ours. `mgr_modules` are enabled besides those that are
-    always on. The ids of our OSDs begin at `first_osd`: behind those of a map made offline.
+    Daemons are spread round-robin over `hosts` simulated hosts. `extra_conf` overrides settings of
+    ceph.conf by section. `mgr_modules` are enabled besides the always-on ones. OSD ids begin at
+    `first_osd`, after those of a map built offline.
     """
 
     base_port: int
@@ -50,7 +50,7 @@ class ClusterSpec:
             raise DemoError(f"The store is memstore or bluestore, not {self.store!r}")
         if not 1 <= self.mons <= 7 or self.hosts < 1 or self.osds < 0:
             raise DemoError(
-                "A cluster has 1 to 7 monitors, at least one host, and no negative OSDs"
+                "A cluster needs 1 to 7 monitors, at least one host, and 0 or more OSDs"
             )
 
     @property
@@ -59,7 +59,6 @@ class ClusterSpec:
 
     @property
     def replicas(self) -> int:
-        """Copies of each object: three where there are OSDs enough."""
         return max(1, min(3, self.osds))
 
     @property
@@ -79,7 +78,7 @@ class ClusterSpec:
         return self.base_port + 100, self.base_port + 480
 
     def host_index(self, daemon: str) -> int:
-        """Which pretend host (0…) a daemon lives on: those of each kind in turn."""
+        """The index of a daemon's host: round-robin for each daemon type."""
         kind, _, identity = daemon.partition(".")
         if kind == "osd":
             return int(identity) % self.hosts
@@ -94,15 +93,12 @@ class ClusterSpec:
         try:
             return msgspec.json.decode((directory / SPEC_FILE).read_bytes(), type=cls)
         except (OSError, msgspec.MsgspecError) as error:
-            raise DemoError(f"{directory} holds no cluster of ours: {error}") from error
+            raise DemoError(f"{directory} holds no demo cluster: {error}") from error
 
 
 @dataclass(frozen=True)
 class Host:
-    """A pretend host of a cluster.
-
-    `run_dir` holds the admin sockets of its daemons, `etc_dir` what a real host has in /etc/ceph.
-    """
+    """A simulated host: `run_dir` holds its admin sockets, `etc_dir` is its /etc/ceph."""
 
     name: str
     fqdn: str
@@ -115,5 +111,5 @@ class Host:
 
     @property
     def log_dir(self) -> Path:
-        """What a real host has in /var/log."""
+        """Its /var/log."""
         return self.run_dir.parent / "log"

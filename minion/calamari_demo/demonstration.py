@@ -1,4 +1,4 @@
-"""The demonstration: a real Ceph cluster, Salt and Diamond on its pretend hosts, and Calamari, in one directory."""
+"""The demo: a real Ceph cluster, Salt, Diamond and Calamari, in one directory."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ LONGEST_DIRECTORY = 50
 
 
 def require_short(directory: Path) -> None:
-    """DemoError when a demonstration's unix sockets do not fit into `directory`."""
+    """DemoError when `directory` is too long for the demo's unix sockets."""
     if len(str(directory)) > LONGEST_DIRECTORY:
         raise DemoError(
             f"{directory} is too long for the unix sockets in it: choose a directory of at"
@@ -41,7 +41,7 @@ def require_short(directory: Path) -> None:
 
 @dataclass(frozen=True)
 class Options:
-    """What can be chosen. The cluster's own knobs count only when it is made, at the first start."""
+    """The cluster's own options apply only at the first start, which creates it."""
 
     directory: Path
     port: int = 8000
@@ -51,13 +51,12 @@ class Options:
     mons: int = 3
     osds: int = 3
     hosts: int = 3
-    # It survives a crash of everything; memstore is lighter but keeps its data only through an
-    # orderly stop.
+    # BlueStore survives a crash; memstore is lighter but keeps data only through a clean shutdown.
     store: str = "bluestore"
 
 
 class Demonstration:
-    """All of it. One process at a time runs it (`acquire`); others can look at it and end it."""
+    """One process at a time runs the demo (`acquire`); others can inspect and stop it."""
 
     def __init__(self, options: Options, say: Callable[[str], None] = lambda _: None) -> None:
         self.directory = options.directory.resolve()
@@ -89,14 +88,14 @@ class Demonstration:
         self.description = self.directory / "demo.json"
         self.log = self.directory / "log" / "demo.log"
 
-    # -- who runs it -----------------------------------------------------------------------------
+    # -- the lock -- -----------------------------------------------------------------------------
 
     @property
     def _lock_path(self) -> Path:
         return self.directory / "run" / "demo.lock"
 
     def acquire(self) -> None:
-        """Become the one who runs it, until our end; DemoError when somebody else does."""
+        """Take the lock until this process exits; DemoError when another process holds it."""
         require_short(self.directory)
         self._lock_path.parent.mkdir(parents=True, exist_ok=True)
         self._lock = os.open(self._lock_path, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
@@ -105,13 +104,13 @@ class Demonstration:
         except BlockingIOError as error:
             os.close(self._lock)
             raise DemoError(
-                f"The demonstration in {self.directory} is already running (pid {self.runner()})"
+                f"The demo in {self.directory} is already running (pid {self.runner()})"
             ) from error
         os.ftruncate(self._lock, 0)
         os.pwrite(self._lock, f"{os.getpid()}\n".encode(), 0)
 
     def runner(self) -> int | None:
-        """The pid of whoever runs it, None when nobody does. The lock dies with its holder."""
+        """The pid of the lock's holder, or None."""
         try:
             lock = os.open(self._lock_path, os.O_RDWR | os.O_CLOEXEC)
         except FileNotFoundError:
@@ -124,17 +123,17 @@ class Demonstration:
             os.close(lock)
         return None
 
-    # -- the life of it --------------------------------------------------------------------------
+    # -- lifecycle ---- --------------------------------------------------------------------------
 
     def start(self) -> None:
-        """Start everything, from whatever state; ready on return. DemoError, CommandFailed.
+        """Start everything, from any state; ready on return. DemoError, CommandFailed.
 
-        What a crash left running is ended first. No port is touched before all are known to be free.
+        Processes left by a crash are stopped first. All ports are checked before any is bound.
         """
         began = time.monotonic()
         self.description.unlink(missing_ok=True)
         if any(processes.find(self.directory)):
-            self._say("Ending what an earlier run has left behind")
+            self._say("Stopping processes left behind by an earlier run")
             self._end_all()
         self._require_ports()
         self._say(f"Salt: starting the master on port {self.salt.publish_port}")
@@ -151,7 +150,7 @@ class Demonstration:
             self.server.launch(name)
         self.diamond.start()
         self.salt.accept_keys()
-        self._say(f"Salt: {len(self.ceph.hosts)} minions admitted by their fingerprints")
+        self._say(f"Salt: accepted {len(self.ceph.hosts)} minion keys by fingerprint")
         for name in self.server.services:
             self.server.wait_ready(name)
         self._say("Calamari: waiting for the agents' first report")
@@ -166,13 +165,13 @@ class Demonstration:
         wanted = {self.server.port: "--port"}
         wanted |= dict.fromkeys([*self.salt.ports(), self.salt.publish_port + 2], "--salt-port")
         wanted |= dict.fromkeys(self.server.carbon_ports(), "--carbon-port")
-        # a cluster keeps the addresses of its monitors for life
-        knob = "--dir (this cluster keeps its ports)" if self.ceph.is_born else "--ceph-port"
-        wanted |= dict.fromkeys(self.ceph.spec.mon_ports(), knob)
+        # The monitors' addresses are fixed when the cluster is created
+        option = "--dir (this cluster keeps its ports)" if self.ceph.is_created else "--ceph-port"
+        wanted |= dict.fromkeys(self.ceph.spec.mon_ports(), option)
         ports.require_free(wanted)
 
     def _start_ceph(self) -> None:
-        if self.ceph.is_born:
+        if self.ceph.is_created:
             self._say("Ceph: starting the cluster")
             self.ceph.start_daemons()
         else:
@@ -180,9 +179,8 @@ class Demonstration:
             self.ceph = CephCluster.create(directory, self.ceph.spec, self._say)
 
     def supervise(self) -> None:
-        """Keep everything running until a signal ends us. Ceph's daemons are only reported on:
-        whoever stops an OSD wants to see what Calamari makes of it.
-        """
+        """Restart what exits, until a signal arrives. Ceph daemons are only reported: a user who
+        stops an OSD wants to see how Calamari reacts."""
         supervisor = Supervisor(self._watched(), self._say)
         while True:
             time.sleep(0.5)
@@ -222,10 +220,7 @@ class Demonstration:
         write_private(self.description, json.dumps(content, indent=2) + "\n")
 
     def described(self) -> dict[str, Any] | None:
-        """What demo.json says, None while the demonstration is not ready.
-
-        A file that a killed run has left says nothing.
-        """
+        """The content of demo.json; None until the demo is ready, or if a killed run left it."""
         try:
             content: dict[str, Any] = json.loads(self.description.read_text())
         except (OSError, ValueError):
@@ -233,7 +228,6 @@ class Demonstration:
         return content if content["pids"]["demo"] == self.runner() else None
 
     def pids(self) -> dict[str, int | None]:
-        """The pid of every process, None for one that does not run."""
         return {
             **self.server.pids(),
             **self.diamond.pids(),
@@ -249,19 +243,19 @@ class Demonstration:
         processes.sweep(self.directory)
 
     def stop(self) -> None:
-        """End every process of ours, in an orderly way first, also what a killed run has left."""
+        """Stop all processes, cleanly if possible, including those left by a killed run."""
         self.description.unlink(missing_ok=True)
         self._say("Stopping Calamari, Salt and Ceph")
         self._end_all()
         self._say("Stopped")
 
     def stop_from_outside(self, timeout: float = 60) -> None:
-        """Have whoever runs it end it, and see to it that nothing is left, even of a killed run."""
+        """Signal the lock's holder to stop, then stop whatever is left."""
         runner = self.runner()
         if runner:
             processes.send(runner, signal.SIGTERM)
             if not processes.wait_until(lambda: self.runner() is None, timeout, 0.1):
-                self._say(f"{runner} does not end; killing it")
+                self._say(f"Process {runner} does not exit; killing it")
                 processes.send(runner, signal.SIGKILL)
                 processes.wait_until(lambda: self.runner() is None, 5)
         if any(processes.find(self.directory)):

@@ -1,4 +1,4 @@
-"""Diamond on each pretend host: one process each, as its systemd unit would run it on a real one."""
+"""One Diamond process for each simulated host."""
 
 from __future__ import annotations
 
@@ -8,18 +8,17 @@ import sys
 from pathlib import Path
 
 from calamari_demo import ports, processes
-from calamari_demo.ceph_birth import AGENT
+from calamari_demo.ceph_bootstrap import AGENT
 from calamari_demo.cluster_spec import Host
 from calamari_diamond import config
 
 
 def diamond_name(host: Host) -> str:
-    """The process name of a host's Diamond."""
     return f"diamond.{host.name}"
 
 
 class DiamondHosts:
-    """The processes and their configuration in `directory`; they send to carbon on `carbon_port`."""
+    """Configured in `directory`; they send to carbon on `carbon_port`."""
 
     def __init__(self, directory: Path, hosts: list[Host], carbon_port: int, interval: int) -> None:
         self.directory = directory.resolve()
@@ -35,7 +34,7 @@ class DiamondHosts:
         return self.host_dir(host) / "spool"
 
     def configure(self) -> None:
-        """Write the configuration of every host, again at each start: ports may have changed."""
+        """Called at each start: ports may have changed."""
         for host in self.hosts:
             settings = config.HostConfig(
                 fqdn=host.fqdn,
@@ -55,7 +54,6 @@ class DiamondHosts:
         return {name: processes.pid_of(self.directory, name) for name in names}
 
     def start(self) -> None:
-        """Configure and start all; does not wait for points."""
         self.configure()
         for host in self.hosts:
             self.start_host(host)
@@ -72,7 +70,6 @@ class DiamondHosts:
         self._children.append(processes.spawn(self.directory, name, argv, log=log))
 
     def stop_host(self, host: Host, number: int = signal.SIGTERM) -> None:
-        """End one host's Diamond and wait until it is gone."""
         processes.end(self.directory, [diamond_name(host)], number=number)
 
     def stop(self) -> None:

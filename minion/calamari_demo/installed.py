@@ -1,4 +1,4 @@
-"""`calamari demo`: the demonstration of a Calamari that pip has installed."""
+"""`calamari demo`: the demo of a Calamari installed with pip."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def main() -> None:
 
 
 def _bindings() -> Path:
-    """A directory with Debian's bindings of librados alone: its other packages would hide ours."""
+    """A directory with only Debian's librados bindings: its other packages would shadow ours."""
     wanted = [
         DEBIANS / f"rados{sysconfig.get_config_var('EXT_SUFFIX')}",
         DEBIANS / "ceph_argparse.py",
@@ -41,7 +41,8 @@ def _bindings() -> Path:
     programs = (shutil.which(f"ceph-{kind}") for kind in ("mon", "mgr", "osd"))
     if not all(path.exists() for path in wanted) or not all(programs):
         sys.exit(
-            f"calamari: the demonstration needs an environment of Debian's own Python, and Ceph:\n  apt-get install --no-install-recommends {PACKAGES}"
+            "calamari: the demo needs Ceph, and an environment created from Debian's Python:\n"
+            f"  apt-get install --no-install-recommends {PACKAGES}"
         )
     place = Path.home() / ".cache/calamari/ceph-bindings"
     place.mkdir(parents=True, exist_ok=True)

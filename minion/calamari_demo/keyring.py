@@ -1,4 +1,4 @@
-"""cephx keys and keyring files, made without a round trip through ceph-authtool."""
+"""Cephx keys and keyring files, written without running ceph-authtool."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ def new_secret() -> str:
 
 @dataclass(frozen=True)
 class Entity:
-    """One cephx user: its name (`osd.0`), its secret and its capabilities by service."""
+    """A cephx user, with its caps by service."""
 
     name: str
     caps: dict[str, str]
@@ -33,7 +33,7 @@ class Entity:
 
 
 def write_private(path: Path, text: str) -> None:
-    """Write a file that only its owner may read, from its first byte on. Nobody sees half of it."""
+    """Write a file atomically, with mode 0600 from the start."""
     path.parent.mkdir(parents=True, exist_ok=True)
     fresh = path.with_name(f"{path.name}.new")
     fresh.unlink(missing_ok=True)
@@ -44,5 +44,4 @@ def write_private(path: Path, text: str) -> None:
 
 
 def write_keyring(path: Path, entities: Iterable[Entity]) -> None:
-    """Write a keyring file, mode 0600."""
     write_private(path, "".join(entity.section() for entity in entities))

@@ -1,16 +1,16 @@
-"""Calamari's module in the demonstration's manager. Its hosts only report, so it is put there by hand."""
+"""Sets up the mgr module in the demo. Its hosts are unmanaged, so Calamari cannot install it."""
 
 from __future__ import annotations
 
 from calamari_agent.managing.mgr_module import BACKEND, NAME
 from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.errors import CommandFailed, DemoError
-from calamari_demo.patience import computing, wait_while_it_moves
 from calamari_demo.server import CalamariServer
+from calamari_demo.waiting import cpu_meter, wait_while_progressing
 
 
 def enable(ceph: CephCluster) -> None:
-    """Also in a cluster that was made without it. CommandFailed."""
+    """Also in a cluster that was created without it. CommandFailed."""
     if NAME not in ceph.command("mgr dump")["modules"]:
         ceph.ceph("mgr", "module", "enable", NAME, "--force")
     ceph.command("config set", who="mgr", name=BACKEND, value=NAME, force=True)
@@ -28,5 +28,5 @@ def connect(ceph: CephCluster, server: CalamariServer) -> None:
             return str(error)
         return None
 
-    if why := wait_while_it_moves(missing, 60, 0.5, computing(ceph.directory, ["mgr.x"])):
-        raise DemoError(f"The manager's module does not reach Calamari: {why}")
+    if why := wait_while_progressing(missing, 60, 0.5, cpu_meter(ceph.directory, ["mgr.x"])):
+        raise DemoError(f"The mgr module cannot reach Calamari: {why}")

@@ -1,4 +1,4 @@
-"""Ceph commands over librados: a hundred times cheaper than a run of the `ceph` program."""
+"""Ceph commands over librados: a hundred times cheaper than running the `ceph` CLI."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ COMMAND_TIMEOUT = 30
 
 
 class MonCommands:
-    """A connection to a cluster's monitors, as long as the `with` of `connect` lasts."""
+    """A connection to a cluster's monitors, from `connect`."""
 
     def __init__(self, cluster: Any) -> None:
         self._cluster = cluster
@@ -28,11 +28,11 @@ class MonCommands:
         return self._run(self._cluster.mon_command, prefix, inbuf, arguments)
 
     def mgr(self, prefix: str, *, inbuf: bytes = b"", **arguments: Any) -> Any:
-        """The same, asked of the active mgr."""
+        """The same, sent to the active mgr."""
         return self._run(self._cluster.mgr_command, prefix, inbuf, arguments)
 
     def text(self, prefix: str, **arguments: Any) -> str:
-        """The same in the form that the `ceph` program prints, unless `format` is another."""
+        """A monitor command as text, in the CLI's default format unless `format` is set."""
         return self._send(self._cluster.mon_command, prefix, b"", arguments).decode()
 
     def _run(self, send: Any, prefix: str, inbuf: bytes, arguments: dict[str, Any]) -> Any:
@@ -55,7 +55,7 @@ class MonCommands:
 
 @contextmanager
 def connect(conf: Path, name: str = "client.admin") -> Iterator[MonCommands]:
-    """Connect as `name`; CommandFailed when no monitor answers in time or the key is refused."""
+    """CommandFailed when no monitor responds in time or authentication fails."""
     settings = {
         "client_mount_timeout": str(CONNECT_TIMEOUT),
         "rados_mon_op_timeout": str(COMMAND_TIMEOUT),

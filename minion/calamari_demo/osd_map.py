@@ -1,7 +1,7 @@
-"""An OSD map of thousands of OSDs, all existing, up and in, made offline for a monitor to be born with.
+"""An initial OSD map of thousands of OSDs, all up and in, built offline.
 
-Ceph's own tools make the map, but for one thing: a monitor asserts that each OSD that is up has told
-its features, which only a running OSD does. We write them into the encoded map, with its checksum.
+Ceph's tools build it, except for one thing: a monitor asserts that each up OSD has reported its
+features, which only a running OSD does. We patch them into the encoded map, and its checksum.
 """
 
 from __future__ import annotations
@@ -16,8 +16,8 @@ from calamari_demo.processes import run
 
 # What a Pacific OSD reports (`ceph features`, quorum_con of a 16.2 cluster)
 FEATURES = 4540138314316775423
-# An encoded osd_xinfo_t: version 4, compatible with 1, 40 bytes; down_stamp (8), laggy_probability (4),
-# laggy_interval (4), features (8), old_weight (4), last_purged_snaps_scrub (8), dead_epoch (4)
+# An encoded osd_xinfo_t: version 4, compatible with 1, 40 bytes; down_stamp (8), laggy_probability
+# (4), laggy_interval (4), features (8), old_weight (4), last_purged_snaps_scrub (8), dead_epoch (4)
 XINFO_HEADER = bytes([4, 1, 40, 0, 0, 0])
 XINFO_SIZE = len(XINFO_HEADER) + 40
 FEATURES_OFFSET = len(XINFO_HEADER) + 16
@@ -42,7 +42,7 @@ TUNABLES = {
 
 @dataclass(frozen=True)
 class Shape:
-    """How many OSDs, and how they are spread. Each sixth is an SSD, the others are hard disks."""
+    """The number and layout of the OSDs. Every sixth is an SSD, the others are HDDs."""
 
     osds: int
     osds_per_host: int = 24
@@ -62,7 +62,7 @@ def build(path: Path, shape: Shape) -> None:
 
 
 def crush_text(shape: Shape) -> Iterator[str]:
-    """The CRUSH map in crushtool's language: racks of hosts below `default`, and an empty root `real`."""
+    """The CRUSH map's source: racks of hosts below `default`, and an empty root `real`."""
     yield from (f"tunable {name} {value}" for name, value in TUNABLES.items())
     for osd in range(shape.osds):
         yield f"device {osd} osd.{osd} class {'ssd' if osd % 6 == 0 else 'hdd'}"
@@ -101,16 +101,14 @@ def _rule(name: str, number: int, take: str, choose: str) -> str:
 
 
 def with_features(encoded: bytes, osds: int) -> bytes:
-    """The map with each OSD's features set. DemoError when it is not laid out as we know it."""
+    """The map with each OSD's features set. DemoError for an unknown encoding."""
     blank = XINFO_HEADER + bytes(XINFO_SIZE - len(XINFO_HEADER))
     content, checksum = bytearray(encoded[:-4]), encoded[-4:]
     if struct.pack("<I", crc32c(content)) != checksum:
-        raise DemoError("The OSD map does not end with its checksum: unknown to this version")
+        raise DemoError("The OSD map does not end with its checksum: unknown encoding")
     records = content.find(struct.pack("<I", osds) + blank * osds) + 4
     if records < 4:
-        raise DemoError(
-            "The OSD map has no list of blank osd_xinfo records: unknown to this version"
-        )
+        raise DemoError("The OSD map has no list of blank osd_xinfo records: unknown encoding")
     for index in range(osds):
         struct.pack_into("<Q", content, records + index * XINFO_SIZE + FEATURES_OFFSET, FEATURES)
     return bytes(content) + struct.pack("<I", crc32c(content))

@@ -1,4 +1,4 @@
-"""TCP ports on the loopback interface: is one free, and which stretch of them is."""
+"""Finding and reserving free TCP ports on the loopback interface."""
 
 from __future__ import annotations
 
@@ -16,7 +16,6 @@ LOOPBACK = "127.0.0.1"
 
 
 def is_free(port: int) -> bool:
-    """Whether a server could listen on `port` of the loopback interface now."""
     with socket.socket(socket.AF_INET, socket.SOCK_STREAM) as probe:
         probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         try:
@@ -27,19 +26,19 @@ def is_free(port: int) -> bool:
 
 
 def require_free(wanted: Mapping[int, str]) -> None:
-    """Raise PortTaken for the first port that is in use; `wanted` maps port → the option that moves it."""
+    """Raise PortTaken for the first port in use; `wanted` maps each port to its CLI option."""
     for port, option in wanted.items():
         if not is_free(port):
             raise PortTaken(
-                f"Port {port} on {LOOPBACK} is in use by another program; choose another with {option}"
+                f"Port {port} on {LOOPBACK} is in use by another program;"
+                f" choose another with {option}"
             )
 
 
 class Band:
-    """A stretch of ports that is ours, among all who ask this way, until `release` or our end.
+    """A range of ports, reserved among the callers of `claim_band` until `release` or exit.
 
-    The claim is a lock on as many bytes of one file, which the kernel drops even for a process that was
-    killed.
+    The reservation is a byte-range lock on one file, which the kernel drops even after a SIGKILL.
     """
 
     def __init__(self, start: int, size: int, lock: int) -> None:
@@ -52,9 +51,9 @@ class Band:
 
 
 def claim_band(size: int, low: int = 21_000, high: int = 32_000) -> Band:
-    """Claim `size` ports in a row with nothing listening on any of them; DemoError when none is left.
+    """Reserve `size` consecutive free ports; DemoError when there are none.
 
-    `high` stays below Linux' ephemeral ports (32768).
+    `high` stays below Linux's ephemeral ports (32768).
     """
     path = Path(tempfile.gettempdir()) / f"calamari-ports-{os.getuid()}.lock"
     lock = os.open(path, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC | os.O_NOFOLLOW, 0o600)
@@ -64,11 +63,11 @@ def claim_band(size: int, low: int = 21_000, high: int = 32_000) -> Band:
                 return Band(start, size, lock)
             _lock_bytes(lock, start, size, fcntl.F_UNLCK)
     os.close(lock)
-    raise DemoError(f"No {size} free ports in a row between {low} and {high}")
+    raise DemoError(f"No {size} consecutive free ports between {low} and {high}")
 
 
 def _lock_bytes(file: int, start: int, size: int, kind: int = fcntl.F_WRLCK) -> bool:
-    """Lock (or unlock) bytes of a file for this open file alone; False when another one has them."""
+    """Lock or unlock a byte range for this open file; False when another holds it."""
     # struct flock on 64-bit Linux: l_type, l_whence, l_start, l_len, l_pid
     request = struct.pack("hh4xqqi4x", kind, os.SEEK_SET, start, size, 0)
     try:

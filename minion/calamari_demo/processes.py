@@ -1,9 +1,8 @@
-"""Starting processes so that they can always be found again, and ended, whatever happened meanwhile.
+"""Starting processes so that they can always be found and stopped again.
 
-Each process we start carries, in its environment, the directory it belongs to and its name.
-Everything it forks inherits that, so /proc alone tells what is ours: a pid file may be stale, a
-supervisor may have been killed, a daemon may have left its session; the mark stays. A pid file is
-only a hint which process of that name is the first one, and is believed only when the mark agrees.
+Each process is marked, in its environment, with its directory and name. Children inherit the mark,
+so /proc identifies them even when a pid file is stale, the supervisor was killed, or a daemon left
+its session. A pid file names the main process, and is trusted only when the mark agrees.
 """
 
 from __future__ import annotations
@@ -24,21 +23,18 @@ from calamari_demo.errors import CommandFailed
 MARK_DIRECTORY = "CALAMARI_DEMO_DIR"
 MARK_NAME = "CALAMARI_DEMO_NAME"
 ALIVE = 0.05
-"""The part of its time that a process computes, or would if it were let, while it gets somewhere; one
-that only waits for others takes less."""
+"""The fraction of time that a process runs or is runnable while it makes progress."""
 
 
 @dataclass(frozen=True)
 class Process:
-    """A live process of ours."""
-
     pid: int
     directory: Path
     name: str
 
 
 def is_alive(pid: int) -> bool:
-    """Whether `pid` runs. A zombie is dead: it only waits to be reaped, perhaps by a slow init."""
+    """A zombie counts as dead: a slow init may take long to reap it."""
     try:
         stat = Path(f"/proc/{pid}/stat").read_text()
     except OSError:
@@ -47,13 +43,12 @@ def is_alive(pid: int) -> bool:
 
 
 def cpu_seconds(pid: int) -> float:
-    """What a process has computed, and its children that have ended; 0 when it is gone."""
+    """The CPU time of a process and its exited children; 0 when it is gone."""
     return sum(_cpu_times(pid))
 
 
 def busy_seconds(pid: int) -> float:
-    """The same, and for how long its threads were ready to compute and had to wait for a processor:
-    on a busy machine that is most of the time."""
+    """`cpu_seconds` plus the time on the run queue, which dominates on a busy machine."""
     nanoseconds = 0
     for thread in Path(f"/proc/{pid}/task").glob("*/schedstat"):
         with contextlib.suppress(OSError):
@@ -62,7 +57,7 @@ def busy_seconds(pid: int) -> float:
 
 
 def _cpu_times(pid: int) -> tuple[float, float]:
-    """Seconds of its own, and of its children that have ended."""
+    """CPU seconds of the process, and of its exited children."""
     try:
         times = psutil.Process(pid).cpu_times()
     except psutil.Error:
@@ -71,12 +66,12 @@ def _cpu_times(pid: int) -> tuple[float, float]:
 
 
 def marks(directory: Path, name: str) -> dict[str, str]:
-    """The environment that makes a process, and what it starts, `name` of `directory`."""
+    """The environment that marks a process and its children as `name` of `directory`."""
     return {MARK_DIRECTORY: str(directory), MARK_NAME: name}
 
 
 def mark_of(pid: int) -> Process | None:
-    """The mark `pid` carries, or None when it is dead, foreign, or not ours to read."""
+    """None when the process is dead, unmarked, or unreadable."""
     try:
         environment = Path(f"/proc/{pid}/environ").read_bytes()
     except OSError:
@@ -121,12 +116,12 @@ def spawn(
     cwd: Path | None = None,
     stdin: int = subprocess.DEVNULL,
 ) -> subprocess.Popen[bytes]:
-    """Start `argv` in a session of its own, marked as `name` of `directory`, output added to `log`."""
+    """Start `argv` in a new session, marked as `name` of `directory`, appending output to `log`."""
     marked = {
         **os.environ,
         **(environment or {}),
         **marks(directory, name),
-        # setproctitle (Salt, gunicorn) would write its titles over the environment, our mark with it
+        # setproctitle (Salt, gunicorn) would overwrite the environment, and the mark with it
         "SPT_NOENV": "1",
     }
     log.parent.mkdir(parents=True, exist_ok=True)
@@ -155,7 +150,7 @@ def send(pid: int, number: int) -> None:
 
 
 def wait_until(condition: Callable[[], object], timeout: float, interval: float = 0.05) -> bool:
-    """Ask until `condition` holds; False when it does not within `timeout` seconds."""
+    """Poll until `condition` holds; False after `timeout` seconds."""
     deadline = time.monotonic() + timeout
     while not condition():
         if time.monotonic() >= deadline:
@@ -171,9 +166,9 @@ def end(
     number: int = signal.SIGTERM,
     timeout: float = 15,
 ) -> None:
-    """Signal the first processes of `names` together and wait; what resists is killed.
+    """Signal the main processes of `names` and wait; then kill what is left, children included.
 
-    What they forked and left behind is killed too. Unknown and dead names are skipped.
+    Unknown and dead names are skipped.
     """
     pids = [pid for name in names if (pid := pid_of(directory, name))]
     for pid in pids:
@@ -186,7 +181,7 @@ def end(
 
 
 def sweep(directory: Path, only: Callable[[Process], bool] = lambda _: True) -> list[Process]:
-    """Kill (SIGKILL) what belongs to `directory`, until nothing is left; returns what was killed."""
+    """SIGKILL the processes of `directory` until none is left; returns them."""
     killed: dict[int, Process] = {}
     deadline = time.monotonic() + 20
     while found := [process for process in find(directory) if only(process)]:
@@ -195,7 +190,7 @@ def sweep(directory: Path, only: Callable[[Process], bool] = lambda _: True) -> 
             send(process.pid, signal.SIGKILL)
         if time.monotonic() > deadline:
             names = ", ".join(f"{process.name} ({process.pid})" for process in found)
-            raise CommandFailed("Ending processes", 1, f"these survive SIGKILL: {names}")
+            raise CommandFailed("Killing processes", 1, f"these survive SIGKILL: {names}")
         time.sleep(0.05)
     return list(killed.values())
 
@@ -208,8 +203,7 @@ def run(
     stdin: str = "",
     environment: Mapping[str, str] | None = None,
 ) -> subprocess.CompletedProcess[str]:
-    """Run a program to its end; CommandFailed when it fails (with `check`), or has nothing to do for
-    `timeout` seconds and does not end."""
+    """Run a program; CommandFailed when it fails (with `check`) or idles for `timeout` seconds."""
     words = [os.fspath(word) for word in argv]
     try:
         process = subprocess.Popen(
@@ -228,7 +222,7 @@ def run(
         except BaseException as error:
             process.kill()
             if isinstance(error, subprocess.TimeoutExpired):
-                what = f"no end after {timeout:g} s"
+                what = f"timed out after {timeout:g} s"
                 raise CommandFailed(" ".join(words), 124, what) from error
             raise
     if check and process.returncode:
@@ -237,7 +231,7 @@ def run(
 
 
 def _communicate(process: subprocess.Popen[str], stdin: str, timeout: float) -> tuple[str, str]:
-    """Output and errors. Raises TimeoutExpired after `timeout` seconds in which it only waited."""
+    """Stdout and stderr. Raises TimeoutExpired after `timeout` idle seconds."""
     used = 0.0
     while True:
         try:

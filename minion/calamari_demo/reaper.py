@@ -1,8 +1,7 @@
-"""A guard that outlives its owner: when the owner ends, however, all processes of a directory end too.
+"""A process that cleans up a directory when its owner exits, even by SIGKILL.
 
-The owner holds the writing end of a pipe. The kernel closes it when the owner dies, kill -9 included;
-the guard, in a session of its own where no Ctrl-C reaches it, then kills what is left and removes the
-directory.
+The owner holds the write end of a pipe, which the kernel closes when it dies. The reaper, in its
+own session so that Ctrl-C misses it, then kills the directory's processes and removes it.
 """
 
 from __future__ import annotations
@@ -16,7 +15,7 @@ from calamari_demo import processes
 
 
 def guard(directory: Path) -> subprocess.Popen[bytes]:
-    """Start a guard for `directory`. Closing its `stdin` ends everything at once; then `wait` for it."""
+    """Start a reaper for `directory`. To clean up now, close its `stdin` and `wait` for it."""
     return subprocess.Popen(
         [sys.executable, "-m", "calamari_demo.reaper", str(directory)],
         stdin=subprocess.PIPE,

@@ -1,4 +1,4 @@
-"""A salt-master and one salt-minion per pretend host, in one directory, on the loopback interface."""
+"""A salt-master and one salt-minion per simulated host, on the loopback interface."""
 
 from __future__ import annotations
 
@@ -7,27 +7,26 @@ from pathlib import Path
 from typing import Any
 
 from calamari_demo import ports, processes
-from calamari_demo.ceph_birth import AGENT
+from calamari_demo.ceph_bootstrap import AGENT
 from calamari_demo.cluster_spec import Host
-from calamari_demo.patience import computing
 from calamari_demo.salt_conf import minion_settings, write_config
 from calamari_demo.salt_master import MASTER, SaltMaster
+from calamari_demo.waiting import cpu_meter
 
 
 def minion_name(host: Host) -> str:
-    """The process name of a host's minion."""
     return f"salt-minion.{host.name}"
 
 
 class SaltCluster(SaltMaster):
-    """Salt in `directory` for `hosts`; the master publishes on `publish_port`, answers on the next."""
+    """The master publishes on `publish_port` and takes returns on the next port."""
 
     def __init__(self, directory: Path, hosts: list[Host], publish_port: int) -> None:
         super().__init__(directory, hosts, publish_port)
         self.hosts: list[Host] = hosts
 
-    def computed(self) -> float:
-        return computing(self.directory, [minion_name(host) for host in self.hosts])()
+    def cpu_seconds(self) -> float:
+        return cpu_meter(self.directory, [minion_name(host) for host in self.hosts])()
 
     def connections(self) -> list[Path]:
         return [Path("/proc/net/tcp")]
@@ -43,7 +42,7 @@ class SaltCluster(SaltMaster):
         return [self.publish_port, self.publish_port + 1]
 
     def configure(self) -> None:
-        """Write all configuration files, again at each start: paths and ports may have changed."""
+        """Called at each start: paths and ports may have changed."""
         self.configure_master()
         for host in self.hosts:
             directory = self.minion_dir(host)
@@ -62,9 +61,9 @@ class SaltCluster(SaltMaster):
         }
 
     def start(self, timeout: float = 60) -> None:
-        """Start master and minions and admit the minions by fingerprint. PortTaken, DemoError.
+        """Start master and minions, and accept their keys by fingerprint. PortTaken, DemoError.
 
-        On return every minion's key is accepted; they answer a second or two later.
+        The minions respond a second or two later.
         """
         if not self.pids()[MASTER]:
             ports.require_free(dict.fromkeys(self.ports(), "--salt-port"))
@@ -81,9 +80,7 @@ class SaltCluster(SaltMaster):
         processes.end(self.directory, [minion_name(host)], number=number)
 
     def stop(self) -> None:
-        """End minions and master, with everything they forked."""
-        # A minion spends up to ten seconds on an orderly end that serves nobody: agents must survive
-        # a kill anyway.
+        # A minion's clean shutdown takes up to ten seconds, and agents must survive a kill anyway.
         processes.end(self.directory, self.names(), timeout=2)
         processes.sweep(self.directory)
         for child in self._children:

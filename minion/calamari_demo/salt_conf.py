@@ -1,7 +1,7 @@
-"""Salt's configuration files for the demonstration: what we ship in conf/salt, and what is different here.
+"""Salt's configuration for the demo: the shipped files of conf/salt, plus overrides.
 
-Each generated main file only includes two others, in this order: the shipped one and `demo.conf`. Salt
-lets included files win over the including one, and later over earlier ones.
+Each generated main file only includes the shipped one, then `demo.conf`. In Salt, included files
+override the including one, and later ones override earlier ones.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ SALT_FILES = REPOSITORY / "salt"
 
 
 class Named(Protocol):
-    """A pretend host, as Salt knows it: the minion's id is the fqdn."""
+    """A simulated host. Its minion id is the FQDN."""
 
     @property
     def name(self) -> str: ...
@@ -51,17 +51,14 @@ def _places(directory: Path, kind: str) -> dict[str, Any]:
 
 
 def master_settings(directory: Path, address: str, publish_port: int) -> dict[str, Any]:
-    """The demonstration's master: own places, address and ports.
-
-    `files` is what it gives out: states. The agent its minions read straight from the source.
-    """
+    """The master serves only the states: minions load the agent from the source tree."""
     return {
         **_places(directory, "master"),
         "interface": address,
         "publish_port": publish_port,
         "ret_port": publish_port + 1,
         "file_roots": {"base": [str(directory / "files")]},
-        # Each of its processes would look at this machine six times when it starts
+        # Otherwise each of its processes gathers the grains six times at start
         "grains_cache": True,
     }
 
@@ -69,8 +66,7 @@ def master_settings(directory: Path, address: str, publish_port: int) -> dict[st
 def minion_settings(
     directory: Path, host: Named, master: str, publish_port: int, agent: Mapping[str, Any]
 ) -> dict[str, Any]:
-    """One pretend host's minion, whose files it sees in `directory`, and the master's address.
-    `agent` is its `calamari:` section (docs/wire.md, section 3)."""
+    """`agent` is the minion's `calamari:` section (docs/wire.md, section 3)."""
     return {
         **_places(directory, "minion"),
         "id": host.fqdn,
@@ -80,7 +76,7 @@ def minion_settings(
         "acceptance_wait_time": 0.5,
         "acceptance_wait_time_max": 1,
         "random_reauth_delay": 1,
-        # A host that looks like one of its own
+        # The host's identity instead of the machine's
         "grains": {"host": host.name, "fqdn": host.fqdn, "nodename": host.name, "id": host.fqdn},
         # Straight from the source, so that the agent is complete from its first start
         "module_dirs": [str(SALT_FILES / "_modules")],

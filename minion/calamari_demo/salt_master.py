@@ -1,4 +1,4 @@
-"""A salt-master with its keys, and the commands that speak with it."""
+"""A salt-master, its minion keys, and Salt's CLI."""
 
 from __future__ import annotations
 
@@ -13,15 +13,15 @@ from typing import Any
 
 from calamari_demo import processes
 from calamari_demo.errors import CommandFailed, DemoError
-from calamari_demo.patience import wait_while_it_moves
 from calamari_demo.ports import LOOPBACK
 from calamari_demo.salt_conf import REPOSITORY, SALT_FILES, Named, master_settings, write_config
+from calamari_demo.waiting import wait_while_progressing
 
 MASTER = "salt-master"
 
 
 def fingerprint(public_key: Path) -> str | None:
-    """Salt's fingerprint of a public key file: SHA-256 of the PEM body. None while there is no key."""
+    """Salt's fingerprint of a public key file: SHA-256 of the PEM body. None without a key."""
     try:
         lines = [line for line in public_key.read_bytes().splitlines(keepends=True) if line.strip()]
     except OSError:
@@ -33,11 +33,10 @@ def fingerprint(public_key: Path) -> str | None:
 
 
 class SaltMaster(ABC):
-    """A master in `directory`/master for the minions of `hosts`, whose files are in `directory`/<name>.
+    """A master in `directory`/master for `hosts`, whose minions' files are in `directory`/<name>.
 
-    It publishes on `publish_port` of `address` and answers on the next. `inside` are words before each
-    of its commands: those that put it into the network of that address. `settings` are added to its
-    configuration.
+    It publishes on `publish_port` of `address` and takes returns on the next port. `inside` is a
+    command prefix that enters that address's network. `settings` are added to its configuration.
     """
 
     def __init__(
@@ -60,18 +59,18 @@ class SaltMaster(ABC):
         self._children: list[subprocess.Popen[bytes]] = []
 
     @abstractmethod
-    def computed(self) -> float:
-        """The CPU seconds that the minions have used so far: they are awaited while they compute."""
+    def cpu_seconds(self) -> float:
+        """The minions' CPU time so far: timeouts are extended while it grows."""
 
     @abstractmethod
     def connections(self) -> Iterable[Path]:
-        """The kernel's tables of TCP connections (proc(5), /proc/net/tcp) where the minions live."""
+        """The TCP connection tables (/proc/net/tcp) of the minions' network namespaces."""
 
     def minion_dir(self, host: Named) -> Path:
         return self.directory / host.name
 
     def configure_master(self) -> None:
-        """Write its configuration, and link the states that it gives out."""
+        """Write the configuration, and link the states that the master serves."""
         settings = master_settings(self.master_dir, self.address, self.publish_port)
         write_config(self.master_dir, "master", {**settings, **self._settings})
         states = self.master_dir / "files" / "calamari"
@@ -89,35 +88,33 @@ class SaltMaster(ABC):
         if processes.pid_of(self.directory, name):
             return
         self._children = [child for child in self._children if child.poll() is None]
-        # Salt will not start while the pid of a killed one is still a zombie that waits for init.
+        # Salt does not start while its pid file names a zombie.
         for pid_file in config_dir.glob("*.pid"):
             pid_file.unlink(missing_ok=True)
-        argv = [*inside, *program_words(program, config_dir)]
+        argv = [*inside, *program_argv(program, config_dir)]
         child = processes.spawn(self.directory, name, argv, log=config_dir / "output.log")
         self._children.append(child)
 
     # -- keys ------------------------------------------------------------------------------------
 
     def accept_keys(self, timeout: float = 60) -> None:
-        """Accept each minion's key once the master holds the very key the minion has. DemoError when
-        nothing has moved for `timeout` seconds.
+        """Accept each pending minion key that matches the one in its host's pki directory.
 
-        The fingerprint is read on the host itself (its own pki directory): what an operator would do
-        with `salt-call --local key.finger`. A key that differs is never accepted.
+        A key that differs is never accepted. DemoError after `timeout` seconds without progress.
         """
 
         def missing() -> str | None:
             for host in filter(self._is_pending, self.hosts):
-                # In one step. salt-key takes two, and a login between them makes the key wait again.
+                # Atomically: salt-key takes two steps, and a login between them leaves it pending
                 pki = self.master_dir / "pki"
                 (pki / "minions_pre" / host.fqdn).replace(pki / "minions" / host.fqdn)
             return (
                 ", ".join(host.fqdn for host in self.hosts if not self._is_accepted(host)) or None
             )
 
-        if unseen := wait_while_it_moves(missing, timeout, computed=self.computed):
+        if unseen := wait_while_progressing(missing, timeout, cpu_seconds=self.cpu_seconds):
             raise DemoError(
-                f"No matching key was seen of {unseen} (see {self.directory}/*/output.log)"
+                f"No matching minion key from {unseen} (see {self.directory}/*/output.log)"
             )
 
     def _own_fingerprint(self, host: Named) -> str | None:
@@ -136,7 +133,7 @@ class SaltMaster(ABC):
     # -- commands --------------------------------------------------------------------------------
 
     def _program(self, program: str, *words: str, timeout: float = 60) -> str:
-        argv = [*self._inside, *program_words(program, self.master_dir), *words]
+        argv = [*self._inside, *program_argv(program, self.master_dir), *words]
         return processes.run(argv, timeout=timeout).stdout
 
     def salt_key(self, *words: str) -> str:
@@ -148,27 +145,27 @@ class SaltMaster(ABC):
         return self._program("salt", *words, timeout=timeout)
 
     def wait_for_minions(self, timeout: float = 240) -> None:
-        """Wait until every minion answers a ping; DemoError when nothing has moved for `timeout` s."""
+        """Wait until every minion answers a ping; DemoError after `timeout` s without progress."""
 
-        silent_ones = [host.fqdn for host in self.hosts]
+        pending = [host.fqdn for host in self.hosts]
 
         def missing() -> str | None:
-            # Who does not listen yet misses the question; who does answers it, however late
+            # A minion that is not connected yet would miss the ping
             if (listening := self._listening()) < len(self.hosts):
                 return f"all but {listening} minions"
-            words = ("-L", ",".join(silent_ones), "test.ping", "--out=txt", "--timeout=40")
+            words = ("-L", ",".join(pending), "test.ping", "--out=txt", "--timeout=40")
             try:
                 answer = self.salt(*words)
             except CommandFailed as error:
                 answer = error.output
-            silent_ones[:] = [fqdn for fqdn in silent_ones if f"{fqdn}: True" not in answer]
-            return ", ".join(silent_ones) or None
+            pending[:] = [fqdn for fqdn in pending if f"{fqdn}: True" not in answer]
+            return ", ".join(pending) or None
 
-        if silent := wait_while_it_moves(missing, timeout, 0.2, self.computed):
-            raise DemoError(f"For {timeout:g} s there has been no answer from {silent}")
+        if silent := wait_while_progressing(missing, timeout, 0.2, self.cpu_seconds):
+            raise DemoError(f"No response for {timeout:g} s from {silent}")
 
     def _listening(self) -> int:
-        """How many minions are connected to where the master publishes."""
+        """How many minions are connected to the publish port."""
         port, established = f":{self.publish_port:04X}", "01"
         rows = [
             line.split() for table in self.connections() for line in table.read_text().splitlines()
@@ -179,7 +176,7 @@ class SaltMaster(ABC):
 PROGRAMS = {"salt-minion": REPOSITORY / "minion/lean_salt_minion.py"}
 
 
-def program_words(program: str, config_dir: Path) -> list[str]:
-    """One of Salt's programs, of our environment, with its configuration."""
+def program_argv(program: str, config_dir: Path) -> list[str]:
+    """The command line of a Salt program in this virtual environment."""
     path = PROGRAMS.get(program, Path(sys.prefix) / "bin" / program)
     return [sys.executable, str(path), "-c", str(config_dir)]

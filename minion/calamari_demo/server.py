@@ -1,4 +1,4 @@
-"""Calamari's own processes (salt-gateway, carbon-cache, cthulhu, web) in one directory, as systemd would run them."""
+"""Calamari's processes (salt-gateway, carbon-cache, cthulhu, web) in one directory."""
 
 from __future__ import annotations
 
@@ -20,30 +20,27 @@ from calamari_demo import ports, processes
 from calamari_demo.api_client import ApiClient
 from calamari_demo.errors import DemoError
 from calamari_demo.keyring import write_private
-from calamari_demo.patience import computing, wait_while_it_moves
+from calamari_demo.waiting import cpu_meter, wait_while_progressing
 
 ADMIN = "admin"
 START_TIMEOUT = 60
 METRICS_INTERVAL = 10
-"""Seconds between two points here: nobody watches a demonstration for long."""
+"""Seconds between two data points: short, so that the demo's graphs fill soon."""
 
 
 @dataclass(frozen=True)
 class Service:
-    """One process: what is run, and how to see that it does its work."""
-
     name: str
     argv: tuple[str, ...]
     ready: Callable[[], bool]
 
 
 class CalamariServer:
-    """The processes of one Calamari server, with its configuration, state and sockets in `directory`.
+    """One Calamari server, with its configuration, state and sockets in `directory`.
 
-    `settings` adds to or replaces values of the configuration file, by section. `carbon_port` is the
-    first of carbon-cache's three (line, pickle, query); without it there is no metrics' store.
-    `inside` has, by the name of a service, words to put before its command: those that start it in
-    another network.
+    `settings` overrides values of calamari.conf by section. `carbon_port` is the first of
+    carbon-cache's three (line, pickle, query); without it no metrics are stored. `inside` maps a
+    service to a command prefix that starts it in another network.
     """
 
     def __init__(
@@ -93,7 +90,7 @@ class CalamariServer:
     # -- configuration and state -----------------------------------------------------------------
 
     def configure(self) -> None:
-        """Write calamari.conf and make the directories it names."""
+        """Write calamari.conf and create the directories it names."""
         places = {"state_dir": "state", "run_dir": "run", "log_dir": "log"}
         for name in places.values():
             (self.directory / name).mkdir(parents=True, exist_ok=True)
@@ -123,7 +120,7 @@ class CalamariServer:
         }
 
     def carbon_ports(self) -> tuple[int, ...]:
-        """Of the line receiver, the pickle receiver and the queries; nothing without carbon."""
+        """Line receiver, pickle receiver and query port; empty without carbon."""
         first = self.carbon_port
         return () if first is None else (first, first + 1, first + 2)
 
@@ -135,9 +132,9 @@ class CalamariServer:
         return path.read_text().strip()
 
     def initialize(self) -> None:
-        """Create or update the database, the administrator (`calamari-ctl initialize`) and carbon's files."""
+        """Create or update the database, the administrator and carbon's files."""
         self._say("Calamari: preparing the database")
-        # they are made anew each time, since the ports may be others
+        # Regenerated each time: the ports may have changed
         (self.directory / "carbon" / "carbon.conf").unlink(missing_ok=True)
         argv = [sys.executable, "-m", "calamari_web.ctl", "initialize", "--admin-username", ADMIN]
         secret = {"CALAMARI_PASSWORD": self.password()}
@@ -153,7 +150,6 @@ class CalamariServer:
         )
 
     def environment(self) -> dict[str, str]:
-        """What a program needs in its environment to work on this server."""
         return {"CALAMARI_CONFIG": str(self.config)}
 
     # -- processes -------------------------------------------------------------------------------
@@ -162,7 +158,7 @@ class CalamariServer:
         return {name: processes.pid_of(self.directory, name) for name in self.services}
 
     def launch(self, name: str) -> None:
-        """Start one process, unless it runs; does not wait until it works."""
+        """Start a process unless it runs; does not wait until it is ready."""
         if processes.pid_of(self.directory, name):
             return
         self._children = [child for child in self._children if child.poll() is None]
@@ -176,25 +172,26 @@ class CalamariServer:
         self._children.append(child)
 
     def wait_ready(self, name: str, timeout: float = START_TIMEOUT) -> None:
-        """Wait until a process does its work; DemoError when it ends instead, or has neither worked nor
-        computed for `timeout` seconds."""
+        """DemoError when the process exits, or idles for `timeout` s without becoming ready."""
         service = self.services[name]
 
         def missing() -> str | None:
             if processes.pid_of(self.directory, name) is None or service.ready():
                 return None
-            return f"does not work, and has done nothing for {timeout:g} s"
+            return f"is not ready, and has been idle for {timeout:g} s"
 
-        what = wait_while_it_moves(missing, timeout, computed=computing(self.directory, [name]))
+        what = wait_while_progressing(
+            missing, timeout, cpu_seconds=cpu_meter(self.directory, [name])
+        )
         if what is None and processes.pid_of(self.directory, name) is None:
-            what = "ended at its start"
+            what = "exited during start-up"
         if what:
             log = self.log_dir / f"{name}.log"
-            last_words = "\n".join(log.read_text(errors="replace").splitlines()[-8:])
-            raise DemoError(f"{name} {what}; the end of {log}:\n{last_words}")
+            tail = "\n".join(log.read_text(errors="replace").splitlines()[-8:])
+            raise DemoError(f"{name} {what}; last lines of {log}:\n{tail}")
 
     def start(self) -> None:
-        """Start all processes and wait until each works. PortTaken, DemoError."""
+        """Start all processes and wait until each is ready. PortTaken, DemoError."""
         if not self.pids()["web"]:
             ports.require_free({self.port: "--port"})
         if self.carbon_port is not None and not self.pids()["carbon-cache"]:
@@ -205,23 +202,22 @@ class CalamariServer:
             self.wait_ready(name)
 
     def kill(self, name: str, number: int = signal.SIGKILL) -> None:
-        """Send a signal to one process and wait for its end. Nothing starts it again."""
+        """Signal a process and wait for its exit. It is not restarted."""
         processes.end(self.directory, [name], number=number)
 
     def restart(self, name: str, number: int = signal.SIGTERM) -> None:
-        """End one process and start it again; returns when it works."""
         self.kill(name, number)
         self.launch(name)
         self.wait_ready(name)
 
     def stop(self) -> None:
-        """End all processes, the web first, so that nobody meets a half of Calamari."""
+        """Stop all processes, the web first so that no client sees a partial server."""
         for name in reversed(self.services):
             processes.end(self.directory, [name], timeout=10)
         for child in self._children:
             child.poll()
 
-    # -- asking it -------------------------------------------------------------------------------
+    # -- readiness -------------------------------------------------------------------------------
 
     def _web_answers(self) -> bool:
         try:
@@ -233,7 +229,7 @@ class CalamariServer:
         return not any(ports.is_free(port) for port in self.carbon_ports())
 
     def _answers(self, name: str, path: Path) -> bool:
-        """Whether this process, and not a former one that is still dying, listens there."""
+        """Whether this process, and not a predecessor that is still exiting, listens on `path`."""
         listener = listener_of(path)
         return listener is not None and listener == processes.pid_of(self.directory, name)
 
@@ -244,41 +240,41 @@ class CalamariServer:
         return client
 
     def wait_for_cluster(self, fsid: str, timeout: float = 120) -> None:
-        """Wait until the API shows the cluster as it is now, and takes changes; DemoError when nothing
-        has moved for `timeout` seconds."""
+        """Wait until the API shows the cluster's current state and accepts changes; DemoError after
+        `timeout` seconds without progress."""
         client = self.admin()
 
         def missing() -> str | None:
             try:
-                return look()
+                return check()
             except urllib3.exceptions.HTTPError as error:
                 return f"the web server does not answer ({type(error).__name__})"
 
-        def look() -> str | None:
+        def check() -> str | None:
             reply = client.get(f"cluster/{fsid}")
             if reply.status_code != 200:
-                return f"the agents have not told of it ({self._agents(client)})"
+                return f"the agents have not reported it ({self._agents(client)})"
             cluster = reply.json()
             if cluster["stale"]:
-                return f"no monitor's host has confirmed what is known ({self._agents(client)})"
+                return f"its state is stale ({self._agents(client)})"
             osds = client.get(f"cluster/{fsid}/osd")
             shown = osds.status_code == 200 and osds.json() != []
-            return None if shown else "its OSD map has not come"
+            return None if shown else "its OSD map has not arrived"
 
-        what = wait_while_it_moves(missing, timeout, 0.2, computing(self.directory, ["cthulhu"]))
+        what = wait_while_progressing(missing, timeout, 0.2, cpu_meter(self.directory, ["cthulhu"]))
         if what:
-            raise DemoError(f"Calamari does not see the cluster, for {timeout:g} s now: {what}")
+            raise DemoError(f"Calamari has not seen the cluster for {timeout:g} s: {what}")
 
     @staticmethod
     def _agents(client: ApiClient) -> str:
         reply = client.get("server")
         rows = reply.json() if reply.status_code == 200 else []
-        told = [f"{row['fqdn']}: {row['agent']['state']}" for row in rows if row["managed"]]
-        return ", ".join(told) or "no host has reported"
+        states = [f"{row['fqdn']}: {row['agent']['state']}" for row in rows if row["managed"]]
+        return ", ".join(states) or "no host has reported"
 
 
 def listener_of(path: Path) -> int | None:
-    """The process id of who accepts connections on a unix socket; None: nobody does."""
+    """The pid of the process that listens on a unix socket, or None."""
     with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as client:
         client.settimeout(2)
         try:

@@ -1,4 +1,4 @@
-"""Starting again what dies, with growing pauses, and saying so."""
+"""Restarting processes that exit, with backoff."""
 
 from __future__ import annotations
 
@@ -8,13 +8,13 @@ from dataclasses import dataclass
 
 FIRST_PAUSE = 1.0
 LONGEST_PAUSE = 30.0
-# A process that lived this long is forgiven its earlier deaths.
-GOOD_LIFE = 60.0
+# Seconds of uptime that reset the backoff
+STABLE_UPTIME = 60.0
 
 
 @dataclass
 class Watched:
-    """A process to be kept running, or (without `start`) whose end is only reported."""
+    """A process to keep running; without `start` its exit is only reported."""
 
     name: str
     pid: Callable[[], int | None]
@@ -26,7 +26,7 @@ class Watched:
 
 
 class Supervisor:
-    """Looks after processes; `check` is to be called about every half second. Times are monotonic."""
+    """Call `check` about every half second. Times are monotonic."""
 
     def __init__(
         self,
@@ -41,7 +41,7 @@ class Supervisor:
             process.started = clock()
 
     def check(self) -> bool:
-        """See who died, and start whose pause is over. True: another process runs than before."""
+        """Note exits, and restart what is due. Returns whether any process has changed."""
         now = self._clock()
         before = [(process.running, process.started) for process in self._watched]
         for process in self._watched:
@@ -49,19 +49,19 @@ class Supervisor:
             if alive and not process.running:
                 process.running, process.started = True, now
             elif process.running and not alive:
-                self._note_death(process, now)
+                self._note_exit(process, now)
             elif not process.running and process.start and now >= process.due:
                 process.start()
                 process.running, process.started = True, now
         return before != [(process.running, process.started) for process in self._watched]
 
-    def _note_death(self, process: Watched, now: float) -> None:
+    def _note_exit(self, process: Watched, now: float) -> None:
         process.running = False
         if process.start is None:
-            self._say(f"{process.name} has ended")
+            self._say(f"{process.name} has exited")
             return
-        if now - process.started >= GOOD_LIFE:
+        if now - process.started >= STABLE_UPTIME:
             process.pause = FIRST_PAUSE
         process.due = now + process.pause
-        self._say(f"{process.name} has ended; it is started again in {process.pause:g} s")
+        self._say(f"{process.name} has exited; restarting in {process.pause:g} s")
         process.pause = min(process.pause * 2, LONGEST_PAUSE)

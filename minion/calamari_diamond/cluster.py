@@ -1,7 +1,4 @@
-"""A cluster's figures: out of the replies to `status`, `df detail` and `pg dump`, what is published.
-
-Names and units: docs/metrics.md, section 2.
-"""
+"""A cluster's metrics, from `status`, `df detail` and `pg dump` (docs/metrics.md, section 2)."""
 
 from __future__ import annotations
 
@@ -26,7 +23,7 @@ RATES = (
 OBJECT_STATES = ("degraded", "misplaced", "unfound")
 HEALTH = {"HEALTH_OK": 0, "HEALTH_WARN": 1, "HEALTH_ERR": 2}
 KB = 1024
-# States that are shown as 0 from the beginning; others once they were seen.
+# Published as 0 from the start; other states only once they have been seen.
 USUAL_STATES = (
     "active",
     "clean",
@@ -49,7 +46,7 @@ USUAL_STATES = (
 
 
 def status_points(status: Reply) -> Iterator[Point]:
-    """Health, monitors and OSDs, which the monitors know for sure."""
+    """Health, monitors and OSDs: these need no mgr."""
     health = status["health"]
     yield "health.status", HEALTH.get(health["status"], 2)
     yield "health.checks", len(health.get("checks") or {})
@@ -67,13 +64,13 @@ def status_points(status: Reply) -> Iterator[Point]:
 
 
 def _rgws(status: Reply) -> int:
-    """Gateways by the service map; an old release lists them by name, a newer by instance."""
+    """RGW daemons in the service map; an old release lists them by name, a newer by instance."""
     daemons = status.get("servicemap", {}).get("services", {}).get("rgw", {}).get("daemons", {})
     return sum(name != "summary" for name in daemons)
 
 
-def manager_is_there(status: Reply) -> bool:
-    """Whether a manager is active: without one, statistics are those of the past."""
+def mgr_is_available(status: Reply) -> bool:
+    """Without an active mgr the statistics are stale."""
     return bool(status.get("mgrmap", {}).get("available"))
 
 
@@ -98,30 +95,30 @@ def df_points(df: Reply) -> Iterator[Point]:
 
 
 class PlacementGroups:
-    """Points of the pools' part of `pg dump`, with rates since the last one."""
+    """Points from the pools' part of `pg dump`, with rates since the previous dump."""
 
     def __init__(self, totals: Totals) -> None:
         self._totals = totals
         self._states: set[str] = set(USUAL_STATES)
 
     def pool_points(self, pools: Sequence[Reply], at: float) -> Iterator[Point]:
-        """Each pool's and all pools' statistics; client IO and recovery of the cluster.
+        """Statistics of each pool and of all pools; the cluster's client I/O and recovery.
 
-        `pools` are the `pool_stats` of a dump that came at the monotonic time `at`. The totals of all
-        are added up here, so that a pool that is removed takes nothing from their rates.
+        `pools` are the `pool_stats` of a dump taken at the monotonic time `at`. Rates are summed
+        per pool, so that deleting a pool does not distort the total.
         """
         everything: dict[str, float] = {}
         seen: set[str] = set()
         for pool in pools:
             for key, value in pool["stat_sum"].items():
-                figure: float | None = value
+                point: float | None = value
                 if key in RATES:
                     name = f"{pool['poolid']}.{key}"
                     seen.add(name)
-                    figure = self._totals.rate(name, value, at)
-                if figure is not None:
-                    yield f"pool.{pool['poolid']}.{key}", figure
-                    everything[key] = everything.get(key, 0) + figure
+                    point = self._totals.rate(name, value, at)
+                if point is not None:
+                    yield f"pool.{pool['poolid']}.{key}", point
+                    everything[key] = everything.get(key, 0) + point
         self._totals.forget_all_but(seen)
         for key, value in everything.items():
             yield f"pool.all.{key}", value

@@ -1,7 +1,6 @@
-"""Diamond's configuration files for one host: `python -m calamari_diamond.config --help`.
+"""Writes Diamond's configuration for one host: `python -m calamari_diamond.config --help`.
 
-Used by the Salt state (salt/calamari/diamond) and by the demonstration. The same files work for
-Diamond's own program.
+Used by the Salt state (salt/calamari/diamond) and the demo. The files also work with `diamond`.
 """
 
 from __future__ import annotations
@@ -18,12 +17,12 @@ from pathlib import Path
 from calamari_diamond import names
 
 PACKAGE = Path(__file__).resolve().parent
-# Whole disks and what is made of them; a partition's IO is in its disk's
+# Whole disks and devices built on them; a partition's I/O is counted in its disk's
 DEVICES = r"sd[a-z]+$|x?vd[a-z]+$|nvme\d+n\d+$|mmcblk\d+$|dm-\d+$|md\d+$"
-# No VLANs (their traffic is in the parent's, their names have dots), no containers' pairs
+# No VLANs (counted in the parent, and their names have dots), no veth pairs
 INTERFACES = r"(?:eth|bond|em|p\d+p|eno|enp|ens|enx|enP|ib|team|br|vmbr)[A-Za-z0-9]*"
 FILESYSTEMS = "ext2,ext3,ext4,xfs,btrfs,zfs,f2fs"
-# What containers mount comes and goes
+# Containers' mounts are short-lived
 NO_MOUNTS = (
     "^/var/lib/docker/",
     "^/var/lib/containers/",
@@ -57,14 +56,14 @@ class NoDiamond(Exception):
 
 
 def stock_collectors() -> Path:
-    """Where diamond-next's own collectors are installed. NoDiamond."""
+    """The directory of diamond-next's own collectors. Raises NoDiamond."""
     if importlib.util.find_spec("diamond") is None:
         raise NoDiamond(f"diamond-next is not installed for {sys.executable}")
     for base in (sysconfig.get_path("data"), sys.prefix, "/usr/local", "/usr"):
         path = Path(base) / "share/diamond/collectors"
         if path.is_dir():
             return path
-    raise NoDiamond("diamond-next's collectors are not where it installs them (share/diamond)")
+    raise NoDiamond("diamond-next's collectors were not found in share/diamond")
 
 
 def files(host: HostConfig, directory: Path) -> dict[str, str]:
@@ -150,9 +149,9 @@ def _render(settings: Mapping[str, object], depth: int = 0) -> str:
 
 
 def write(host: HostConfig, directory: Path) -> bool:
-    """Write the files that differ; remove those of collectors that are gone. Whether any differed.
+    """Write the files that differ, remove obsolete ones; returns whether anything changed.
 
-    Files that an operator adds must not begin with our first line.
+    An operator's own files must not begin with HEAD.
     """
     changed = False
     wanted = {directory / name: text for name, text in files(host, directory).items()}
@@ -180,13 +179,13 @@ def parser() -> argparse.ArgumentParser:
     top.add_argument("--interval", type=int, default=60, help="seconds; whisper's first retention")
     top.add_argument("--spool-dir", type=Path, default=HostConfig.spool_dir)
     top.add_argument("--spool-max-bytes", type=int, default=HostConfig.spool_max_bytes)
-    top.add_argument("--run-dir", action="append", help="of admin sockets; may be repeated")
+    top.add_argument("--run-dir", action="append", help="admin socket directory; may be repeated")
     top.add_argument("--ceph-conf", action="append", help="a pattern; may be repeated")
-    top.add_argument("--client", default=HostConfig.client, help="whose key is used")
-    top.add_argument("--keyring", default="", help="where it is, when not where Ceph looks")
+    top.add_argument("--client", default=HostConfig.client, help="the cephx user")
+    top.add_argument("--keyring", default="", help="its keyring, if not Ceph's default")
     top.add_argument("--detail", choices=["essential", "useful", "all"], default="useful")
     top.add_argument("--max-series", type=int, default=HostConfig.max_series)
-    top.add_argument("--state", action="store_true", help="print what a Salt state wants to hear")
+    top.add_argument("--state", action="store_true", help="print in Salt's stateful format")
     return top
 
 

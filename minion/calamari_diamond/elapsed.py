@@ -1,8 +1,7 @@
-"""Diamond's own collectors, with rates by the time that has truly passed.
+"""Diamond's own collectors, with rates over the time that has actually elapsed.
 
-Diamond divides a counter's growth by the configured interval, takes a missing first value as 0, and a
-counter that went backwards as one that wrapped around: wrong after a pause, at the start, and when a
-device comes back.
+Diamond divides a counter's growth by the configured interval, takes a missing first value as 0, and
+treats a decrease as a wraparound: wrong after a pause, at start, and when a device returns.
 """
 
 from __future__ import annotations
@@ -14,14 +13,14 @@ from diamond.collector import Collector
 
 
 class ElapsedRates(Collector):
-    """Put before a collector's class: `type(name, (ElapsedRates, cls), {})`."""
+    """A mixin: `type(name, (ElapsedRates, cls), {})`."""
 
     _counters: dict[str, tuple[float, float]]
     _unknown: set[str]
 
     def collect(self) -> None:
         self.__dict__.setdefault("_counters", {})
-        # First components of names (a device, a CPU) of which something has no former value
+        # Name prefixes (a device, a CPU) with a counter that has no previous value
         self._unknown = set()
         super().collect()
 
@@ -35,7 +34,7 @@ class ElapsedRates(Collector):
         allow_negative: bool = False,
         instance: str | None = None,
     ) -> float:
-        """The growth per second (in all, without `time_delta`) since the last call for `name`."""
+        """Growth per second (absolute without `time_delta`) since the last call for `name`."""
         now = time.monotonic()
         before = self._counters.get(name)
         self._counters[name] = (new, now)

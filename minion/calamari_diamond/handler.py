@@ -1,9 +1,8 @@
-"""CalamariHandler: to carbon by its line protocol, losing nothing while carbon is away.
+"""CalamariHandler: sends to carbon's line receiver, and spools to disk while carbon is down.
 
-Carbon says nothing of what it took, and what the kernel took is not yet carbon's. So each batch has a
-connection of its own, which we half-close: carbon closes its half when it has read everything. Only
-that counts as sent. Whatever else happens the batch is kept, in files, and sent again; a point sent
-twice is the same point.
+Carbon sends no acknowledgements. So each batch has its own connection, which we half-close: carbon
+closes its half when it has read everything, and only that counts as sent. Otherwise the batch is
+spooled and sent again; sending a point twice is harmless.
 """
 
 from __future__ import annotations
@@ -25,33 +24,33 @@ from calamari_diamond.spool import Spool
 log = logging.getLogger("diamond")
 
 FIRST_PAUSE = 1.0
-# Points of one connection
+# Points per connection
 BATCH = 10_000
-# Seconds without a point after which a name no longer counts: several of the longest intervals
-FORGOTTEN = 3600
-# Between two complaints about the same
-COMPLAIN_EVERY = 3600.0
+# Seconds without a point after which a series no longer counts: several of the longest intervals
+SERIES_TTL = 3600
+# Seconds between repeats of a warning
+WARN_EVERY = 3600.0
 
 
 class CalamariHandler(Handler):
-    """Diamond's handler. Collectors only add to a list in memory; a thread does everything slow."""
+    """Collectors only append to a list in memory; a thread does all I/O."""
 
     def __init__(self, config: Any = None) -> None:
         Handler.__init__(self, config)
         self._address = (str(self.config["host"]), int(self.config["port"]))
         self._timeout = float(self.config["timeout"])
-        self._most_series = int(self.config["max_series"])
-        self._most_memory = int(self.config["max_points_in_memory"])
+        self._max_series = int(self.config["max_series"])
+        self._max_points = int(self.config["max_points_in_memory"])
         self._longest_pause = float(self.config["longest_pause"])
         self._own_prefix = str(self.config["own_prefix"])
         self._spool = Spool(Path(self.config["spool_dir"]), int(self.config["spool_max_bytes"]))
         self._lines: list[str] = []
-        # Names to the time of their newest point: what is silent for a while makes room for others
+        # The time of each series' newest point: idle series make room for new ones
         self._series: dict[str, int] = {}
-        self._looked = 0
+        self._pruned = 0
         self._newest = 0
-        self._told = 0
-        self._complained: dict[str, float] = {}
+        self._reported = 0
+        self._warned: dict[str, float] = {}
         self.counters = dict.fromkeys(
             ("points_sent", "points_dropped", "reconnects", "series_dropped"), 0
         )
@@ -63,15 +62,15 @@ class CalamariHandler(Handler):
     def get_default_config_help(self) -> Any:
         return {
             **super().get_default_config_help(),
-            "host": "Of carbon's line receiver",
-            "port": "Of carbon's line receiver",
+            "host": "Host of carbon's line receiver",
+            "port": "Port of carbon's line receiver",
             "timeout": "Seconds for each step of sending a batch",
-            "spool_dir": "Where points wait while carbon is away",
-            "spool_max_bytes": "What may wait at most; the oldest go first",
-            "max_points_in_memory": "What the collectors may add while a batch is on its way",
-            "max_series": "Distinct names of this host; new ones beyond are dropped",
+            "spool_dir": "Where points are spooled while carbon is down",
+            "spool_max_bytes": "Size limit of the spool; the oldest points are dropped first",
+            "max_points_in_memory": "Limit of points buffered while a batch is being sent",
+            "max_series": "Limit of this host's series; further ones are dropped",
             "longest_pause": "Seconds between two attempts to reach carbon, at most",
-            "own_prefix": "Where the handler's own series are; empty: nowhere",
+            "own_prefix": "Prefix of the handler's own series; empty: none",
         }
 
     def get_default_config(self) -> Any:
@@ -91,46 +90,45 @@ class CalamariHandler(Handler):
     # -- what collectors call; the base class holds our lock -------------------------------------
 
     def process(self, metric: Any) -> None:
-        """Take one metric."""
         path = names.path(metric.path)
         if path not in self._series and not self._has_room(metric.timestamp):
             self.counters["series_dropped"] += 1
-            self._complain(f"More than {self._most_series} series: {path} is dropped")
+            self._warn(f"More than {self._max_series} series: {path} is dropped")
             return
         self._series[path] = metric.timestamp
-        if len(self._lines) >= self._most_memory:
+        if len(self._lines) >= self._max_points:
             del self._lines[: BATCH // 10]
             self.counters["points_dropped"] += BATCH // 10
         self._newest = max(self._newest, metric.timestamp)
         self._lines.append(f"{path}{str(metric)[len(metric.path) :]}")
 
     def _has_room(self, now: int) -> bool:
-        """For one more name. Those of daemons, disks and interfaces that are gone do not count."""
-        if len(self._series) >= self._most_series and now - self._looked >= FORGOTTEN / 10:
-            self._looked = now
-            recent = now - FORGOTTEN
+        """For one more series. Those of removed daemons, disks and interfaces do not count."""
+        if len(self._series) >= self._max_series and now - self._pruned >= SERIES_TTL / 10:
+            self._pruned = now
+            recent = now - SERIES_TTL
             self._series = {name: at for name, at in self._series.items() if at >= recent}
-        return len(self._series) < self._most_series
+        return len(self._series) < self._max_series
 
     def flush(self) -> None:
-        """A collector has finished its interval: send what there is."""
+        """Called when a collector has finished its interval."""
         self._start_thread()
         self._wake.set()
 
     def _start_thread(self) -> None:
-        # Diamond's server forks its handler's process after the handler was made
+        # Diamond's server forks its handler's process after the handler was created
         if self._thread is None or self._thread_pid != os.getpid():
             self._thread_pid = os.getpid()
             self._thread = threading.Thread(target=self._work, name="sender", daemon=True)
             self._thread.start()
 
     def close(self) -> None:
-        """End the thread; what was not sent is in the spool then."""
+        """Stop the thread, and spool what was not sent."""
         self._ending = True
         self._wake.set()
         if self._thread is not None and self._thread_pid == os.getpid():
             self._thread.join(self._timeout * 2)
-        self._keep(self._take())
+        self._to_spool(self._take())
 
     # -- the thread ------------------------------------------------------------------------------
 
@@ -142,19 +140,17 @@ class CalamariHandler(Handler):
             try:
                 pause = self._send_everything(pause)
             except Exception:
-                # a full disk, say: what is in memory stays bounded, and the thread must live
-                self._complain(
-                    "Points are lost, they could neither be sent nor kept", exc_info=True
-                )
+                # A full disk, for instance: memory stays bounded, and the thread must survive
+                self._warn("Points are lost: they could be neither sent nor spooled", exc_info=True)
                 pause = self._longest_pause
 
     def _send_everything(self, pause: float) -> float:
-        """The newest first, then what waits. Returns the seconds until the next attempt, 0: no need."""
+        """New points first, then the spool. Returns the seconds until a retry; 0: none needed."""
         lines = self._take()
         while lines:
             batch, lines = lines[:BATCH], lines[BATCH:]
             if not self._send("".join(batch).encode(), len(batch)):
-                self._keep(batch + lines)
+                self._to_spool(batch + lines)
                 return self._next_pause(pause)
         while not self._ending and (segment := self._spool.oldest()) is not None:
             if self._lines:
@@ -162,7 +158,7 @@ class CalamariHandler(Handler):
             try:
                 data = segment.path.read_bytes()
             except OSError as error:
-                self._complain(f"{segment.path} cannot be read: {error}")
+                self._warn(f"{segment.path} cannot be read: {error}")
                 self.counters["points_dropped"] += segment.points
             else:
                 if not self._send(data, segment.points):
@@ -177,16 +173,16 @@ class CalamariHandler(Handler):
         with self.lock:
             lines, self._lines = self._lines, []
             newest = self._newest
-        if self._own_prefix and newest > self._told:
-            self._told = newest
+        if self._own_prefix and newest > self._reported:
+            self._reported = newest
             lines += [
                 f"{self._own_prefix}.{name} {value} {newest}\n"
-                for name, value in self.own_figures().items()
+                for name, value in self.own_metrics().items()
             ]
         return lines
 
-    def own_figures(self) -> dict[str, int]:
-        """Totals since the start; `spool_*` and `series` as they are now."""
+    def own_metrics(self) -> dict[str, int]:
+        """Totals since the start; `spool_*` and `series` are gauges."""
         return {
             **self.counters,
             "spool_points": self._spool.points,
@@ -194,13 +190,13 @@ class CalamariHandler(Handler):
             "series": len(self._series),
         }
 
-    def _keep(self, lines: list[str]) -> None:
+    def _to_spool(self, lines: list[str]) -> None:
         for start in range(0, len(lines), BATCH):
             part = lines[start : start + BATCH]
             dropped = self._spool.put("".join(part).encode(), len(part))
             if dropped:
                 self.counters["points_dropped"] += dropped
-                self._complain(f"The spool is full: {dropped} of its oldest points are dropped")
+                self._warn(f"The spool is full: {dropped} of its oldest points are dropped")
 
     def _send(self, data: bytes, points: int) -> bool:
         """Whether carbon has read all of it."""
@@ -213,17 +209,17 @@ class CalamariHandler(Handler):
                     pass
         except OSError as error:
             self.counters["reconnects"] += 1
-            self._complain(f"carbon at {self._address[0]}:{self._address[1]}: {error}")
+            self._warn(f"carbon at {self._address[0]}:{self._address[1]}: {error}")
             return False
         self.counters["points_sent"] += points
         with contextlib.suppress(KeyError):
-            del self._complained["carbon"]
+            del self._warned["carbon"]
         return True
 
-    def _complain(self, text: str, exc_info: bool = False) -> None:
-        """Say it, but the like of it once an hour only."""
+    def _warn(self, text: str, exc_info: bool = False) -> None:
+        """Log a warning, at most hourly for each first word."""
         kind = text.split(" ", 1)[0]
         now = time.monotonic()
-        if now - self._complained.get(kind, -COMPLAIN_EVERY) >= COMPLAIN_EVERY:
-            self._complained[kind] = now
+        if now - self._warned.get(kind, -WARN_EVERY) >= WARN_EVERY:
+            self._warned[kind] = now
             log.warning("%s", text, exc_info=exc_info)

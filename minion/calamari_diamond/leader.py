@@ -1,7 +1,7 @@
-"""Publishing a cluster's figures from one host only: the one where the leader of the quorum runs.
+"""Publishing a cluster's metrics from one host only: that of the quorum's leader.
 
-Each monitor host asks its own monitor; no host needs to know of another. When the leader dies the
-monitors elect another one within seconds, and its host takes over at its next interval.
+Each monitor host queries its own monitor, so hosts need no coordination. After an election the new
+leader's host takes over at its next interval.
 """
 
 from __future__ import annotations
@@ -23,12 +23,12 @@ from calamari_diamond.totals import Totals
 Publish = Callable[[str, float], None]
 
 log = logging.getLogger("diamond")
-COMPLAIN_EVERY = 3600.0
+WARN_EVERY = 3600.0
 
 
 @dataclass(frozen=True)
 class Access:
-    """How a cluster is reached from this host: as the agent does it, by `settings`."""
+    """How this host reaches a cluster: like the agent, through `settings`."""
 
     run_dirs: Sequence[Path]
     settings: Settings
@@ -36,15 +36,15 @@ class Access:
     state_dir: Path | None = None
 
 
-# A monitor in an election is asked again so soon
+# Seconds between polls of a monitor during an election
 ELECTION_PAUSE = 0.25
-# Intervals after which totals that an earlier process has kept are of no use
+# Intervals after which saved totals are too old to use
 LONGEST_GAP = 3
 
 
 @dataclass
-class Followed:
-    """A cluster with a monitor on this host: what rates are compared with, and the connection to it."""
+class ClusterState:
+    """A cluster with a monitor on this host: its previous totals, and the connection to it."""
 
     totals: Totals
     groups: cluster.PlacementGroups
@@ -57,24 +57,24 @@ class Followed:
 
 
 class LeaderWatch:
-    """Publishes the figures of every cluster whose quorum is led from this host.
+    """Publishes the metrics of every cluster whose leader runs on this host.
 
-    The hosts of the other monitors keep up with the totals without publishing them, so that whoever
-    takes over has rates at once.
+    The other monitors' hosts track the totals without publishing, so a new leader has rates at
+    once.
     """
 
     def __init__(self, access: Access, host: str, interval: float) -> None:
         self._access = access
         self._host = host
-        # Managers hear of placement groups every 5 s: rates over less than half an interval jump.
+        # The mgr gets PG stats every 5 s: rates over less than half an interval are noisy.
         self._least_time = interval / 2
         self._election_timeout = interval / 3
         self._interval = interval
-        self._followed: dict[str, Followed] = {}
-        self._complained: dict[str, float] = {}
+        self._followed: dict[str, ClusterState] = {}
+        self._warned: dict[str, float] = {}
 
-    def look(self, publish: Publish) -> None:
-        """Publish the points of this interval, if it is ours to do."""
+    def collect(self, publish: Publish) -> None:
+        """Publish the points of this interval, for the clusters led from here."""
         monitors = self._monitors()
         for fsid in self._followed.keys() - monitors.keys():
             self._followed.pop(fsid).close()
@@ -84,17 +84,17 @@ class LeaderWatch:
                 for point in self._points(fsid):
                     points.append(point)
             except AgentError as error:
-                self._complain(fsid, f"{error}. {error.problem['fix']}")
+                self._warn(fsid, f"{error}. {error.problem['fix']}")
             except CommandError as error:
-                # without a manager, say, there are still the monitors' own figures
-                self._complain(fsid, str(error))
-            # Asked now: commands wait for the end of an election, and another may lead since
+                # Without a mgr, for instance, the monitors' own metrics remain
+                self._warn(fsid, str(error))
+            # Checked last: commands block during an election, which may change the leader
             if points and self._leads(path):
                 for name, value in points:
                     publish(f"ceph.cluster.{fsid}.{name}", value)
 
-    def remembers(self) -> bool:
-        """Whether an earlier process has left totals with which the first rates can be made."""
+    def has_saved_totals(self) -> bool:
+        """Whether an earlier process saved totals that are recent enough for rates."""
         kept = self._access.state_dir.glob("totals-*.json") if self._access.state_dir else ()
         newest = max((path.stat().st_mtime for path in kept), default=0.0)
         return time.time() - newest < LONGEST_GAP * self._interval
@@ -107,7 +107,7 @@ class LeaderWatch:
                 try:
                     fsid = str(self._settled(socket.path)["monmap"]["fsid"])
                 except (admin_socket.AdminSocketError, KeyError, TypeError):
-                    continue  # the daemons' collector tells of it
+                    continue  # CephDaemonCollector reports it
                 found[fsid] = socket.path
         return found
 
@@ -121,7 +121,7 @@ class LeaderWatch:
         return admin_socket.ask(path, "mon_status", self._access.socket_timeout)
 
     def _settled(self, path: Path) -> Any:
-        """What the monitor says after the election, if there is one just now and it ends in time."""
+        """`mon_status`, after waiting a limited time for a running election."""
         deadline = time.monotonic() + self._election_timeout
         while True:
             status = self._status(path)
@@ -129,15 +129,15 @@ class LeaderWatch:
                 return status
             time.sleep(ELECTION_PAUSE)
 
-    def _follow(self, fsid: str) -> Followed:
+    def _follow(self, fsid: str) -> ClusterState:
         if fsid not in self._followed:
             state_dir = self._access.state_dir
             keep = state_dir / f"totals-{fsid}.json" if state_dir else None
             totals = Totals(self._least_time, keep, LONGEST_GAP * self._interval, time.monotonic())
-            self._followed[fsid] = Followed(totals, cluster.PlacementGroups(totals))
+            self._followed[fsid] = ClusterState(totals, cluster.PlacementGroups(totals))
         return self._followed[fsid]
 
-    def _connected(self, fsid: str, followed: Followed) -> mon_client.MonClient:
+    def _connected(self, fsid: str, followed: ClusterState) -> mon_client.MonClient:
         """Raises AgentError."""
         if followed.client is None:
             settings = self._access.settings
@@ -152,7 +152,7 @@ class LeaderWatch:
         try:
             status = client.json("status")
         except CommandError:
-            followed.close()  # one that was borrowed from a container has ended with it
+            followed.close()  # a client borrowed from a container dies with it
             raise
         if status["fsid"] != fsid:
             followed.close()
@@ -160,24 +160,24 @@ class LeaderWatch:
             raise CommandError(errno.EINVAL, words)
         yield from cluster.status_points(status)
         yield f"publisher.{self._host}", 1
-        if not cluster.manager_is_there(status):
+        if not cluster.mgr_is_available(status):
             return
         yield from cluster.df_points(client.json("df", detail="detail"))
         yield from followed.groups.state_points(status)
         dump = client.json("pg dump", dumpcontents=["pools"])
-        # before Nautilus the list stood alone
+        # Before Nautilus the reply was the bare list
         pools = dump["pool_stats"] if isinstance(dump, dict) else dump
         yield from followed.groups.pool_points(pools, time.monotonic())
         try:
             followed.totals.save()
         except OSError as error:
-            self._complain(fsid, f"totals are not kept for a restart: {error}")
+            self._warn(fsid, f"cannot save the totals: {error}")
 
-    def _complain(self, fsid: str, text: str) -> None:
-        """Say it, once an hour only."""
+    def _warn(self, fsid: str, text: str) -> None:
+        """Log a warning, at most hourly."""
         now = time.monotonic()
-        if now - self._complained.get(fsid, -COMPLAIN_EVERY) >= COMPLAIN_EVERY:
-            self._complained[fsid] = now
+        if now - self._warned.get(fsid, -WARN_EVERY) >= WARN_EVERY:
+            self._warned[fsid] = now
             log.warning("Cluster %s: %s", fsid, text)
 
     def close(self) -> None:

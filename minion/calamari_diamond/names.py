@@ -1,10 +1,10 @@
-"""Names of series: what one component may hold, and what of Ceph's own names must not get in."""
+"""Sanitizing the names of series."""
 
 from __future__ import annotations
 
 import re
 
-# A pointer names an object of one run of a daemon: each restart would leave a dead series behind.
+# Pointers differ in each run of a daemon: every restart would leave a dead series behind.
 _POINTER = re.compile(r"[-_.:]*0x[0-9a-fA-F]+")
 _FOREIGN = re.compile(r"[^A-Za-z0-9_-]+")
 _PATH_FOREIGN = re.compile(r"[^A-Za-z0-9_.-]+")
@@ -16,10 +16,9 @@ def component(text: str) -> str:
 
 
 def host(fqdn: str) -> str:
-    """The component of a host: its fully qualified name with `_` for each dot."""
     return fqdn.replace(".", "_")
 
 
 def path(text: str) -> str:
-    """A whole name whose components some collector made: no character that carbon would stumble on."""
+    """A full name, with the characters that carbon cannot handle replaced."""
     return _PATH_FOREIGN.sub("_", text)

@@ -1,4 +1,4 @@
-"""A daemon's performance counters: out of `perf dump` and `perf schema`, what is to be published.
+"""A daemon's perf counters: from `perf dump` and `perf schema` to points.
 
 Kinds are those of Ceph's `perfcounter_type_d` (src/common/perf_counters.h), sent as `type`.
 """
@@ -15,11 +15,11 @@ LONG_RUNNING_AVERAGE = 4
 COUNTER = 8
 HISTOGRAM = 16
 
-# Ceph's own scale (PerfCountersBuilder): 10 critical, 8 interesting, 5 useful, below: for developers.
+# Ceph's priorities (PerfCountersBuilder): 10 critical, 8 interesting, 5 useful, below: debugging.
 USEFUL = 5
 
-# What the graphs, the lists of the slowest and the table of successors in docs/metrics.md need,
-# whatever Ceph thinks of it.
+# Needed by the graphs, the lists of the slowest and the table of successors in docs/metrics.md,
+# whatever their priority.
 ALWAYS = frozenset(
     {
         ("osd", "op"),
@@ -73,9 +73,9 @@ DETAIL = {"essential": 11, "useful": USEFUL, "all": 0}
 
 @dataclass(frozen=True)
 class Plan:
-    """What to read out of a daemon's dump: section, counter and name of each, by kind.
+    """The counters to read from a dump, by kind: section, counter and series name.
 
-    `sections` are all that the schema had: a dump with others wants a new plan.
+    `sections` are all those of the schema: a dump with others needs a new plan.
     """
 
     sections: frozenset[str]
@@ -92,7 +92,7 @@ RENAMED = {
         for new, old in (("ops", ""), ("bytes", "_b"), ("lat", "_initial_lat"))
     },
 }
-"""Counters that have another name in newer releases: their series go on under the old one, too."""
+"""Counters renamed in newer releases: they are also published under the old name."""
 
 
 def plan(schema: Mapping[str, Mapping[str, Mapping[str, Any]]], detail: str = "useful") -> Plan:
@@ -120,7 +120,7 @@ def plan(schema: Mapping[str, Mapping[str, Mapping[str, Any]]], detail: str = "u
 
 @dataclass
 class Sample:
-    """What a dump said at one moment. Names that became the same are added up."""
+    """The values of one dump. Counters with the same series name are summed."""
 
     at: float
     gauges: dict[str, float] = field(default_factory=dict)
@@ -129,7 +129,7 @@ class Sample:
 
 
 def sample(dump: Mapping[str, Mapping[str, Any]], chosen: Plan, at: float) -> Sample:
-    """Read `chosen` out of a `perf dump`; what the dump lacks is left out. `at`: monotonic seconds."""
+    """Counters missing from the dump are skipped. `at` is in monotonic seconds."""
     result = Sample(at)
     for entries, into in ((chosen.gauges, result.gauges), (chosen.counters, result.counters)):
         for section, counter, name in entries:
@@ -149,7 +149,7 @@ def points(before: Sample | None, now: Sample, least_time: float) -> Iterator[tu
     time, averages as `.last_interval_avg` (when something happened) and `.ops` per second.
 
     Without an earlier sample, or with one less than `least_time` seconds old, only the gauges. A
-    counter that went backwards gives no point: the daemon began anew.
+    counter that went backwards gives no point: the daemon has restarted.
     """
     yield from now.gauges.items()
     if before is None or now.at - before.at < least_time:

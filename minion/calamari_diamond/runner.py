@@ -1,9 +1,8 @@
-"""Running Diamond's collectors and handlers in one process instead of one process for each.
+"""Runs Diamond's collectors and handlers in one process instead of one process each.
 
-Collectors, handlers and configuration files are Diamond's own: with the same files the `diamond`
-program runs, too. What differs: one thread for all collectors that only read /proc, and one for each of
-ours, which wait for others; every point has the time stamp of its interval; nothing is published in the
-first moment, when counters have no former value.
+The same configuration files work with the `diamond` program. The differences: collectors that only
+read /proc share one thread, and each of ours, which may block, has its own; every point has its
+interval's timestamp; the first collection only primes the counters and is not published.
 """
 
 from __future__ import annotations
@@ -16,7 +15,7 @@ import signal
 import sys
 import threading
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 from types import ModuleType
 from typing import Any
@@ -32,18 +31,18 @@ from calamari_diamond.windows import Windows
 log = logging.getLogger("diamond")
 
 OURS = Path(__file__).resolve().parent / "collectors"
-# A failing collector tells of it once in so many intervals
-COMPLAIN_EVERY = 60
-# After its start a lane collects no sooner for the first time: a rate over a moment says nothing
+# A failing collector is logged once in this many intervals
+WARN_EVERY = 60
+# Minimum seconds between the warm-up and the first collection: a shorter rate is noise
 LEAST_START = 1.0
 
 
 class ConfigurationError(Exception):
-    """The configuration names what does not exist; the message says what."""
+    """The configuration names something that does not exist."""
 
 
 class Outlet:
-    """Stands where collectors expect their handlers: sets the time stamp, and passes on."""
+    """Acts as the collectors' handler: sets the timestamp, and forwards to the real ones."""
 
     def __init__(self, handlers: Sequence[Any]) -> None:
         self._handlers = handlers
@@ -62,7 +61,7 @@ class Outlet:
 
 
 class Lane(threading.Thread):
-    """Collectors that run one after the other in each interval."""
+    """A thread whose collectors run in sequence in each interval."""
 
     def __init__(
         self,
@@ -97,15 +96,19 @@ class Lane(threading.Thread):
         for collector in self._collectors:
             if self._ending.is_set():
                 break
-            if stamp is None and hasattr(collector, "remembers") and collector.remembers():
+            if (
+                stamp is None
+                and hasattr(collector, "has_saved_totals")
+                and collector.has_saved_totals()
+            ):
                 continue
             try:
                 collector.collect()
             except Exception:
-                # any collector's, Diamond's own and an operator's too: the others go on
+                # One failing collector must not stop the others
                 failures = self._failures.get(collector.name, 0)
                 self._failures[collector.name] = failures + 1
-                if failures % COMPLAIN_EVERY == 0:
+                if failures % WARN_EVERY == 0:
                     log.exception("%s failed (%d times so far)", collector.name, failures + 1)
         self.busy_since = None
         if stamp is not None:
@@ -113,7 +116,7 @@ class Lane(threading.Thread):
 
 
 class Runner:
-    """Everything that one configuration file asks for."""
+    """The handlers and collectors of one configuration file."""
 
     def __init__(self, config_file: Path) -> None:
         self._config_file = config_file
@@ -124,19 +127,18 @@ class Runner:
         self.handlers = self._load_handlers()
         self.lanes = self._load_lanes()
 
-    def run(self, tick: Callable[[], None] = lambda: None) -> None:
-        """Until `end`; returns when everything is kept that was collected."""
+    def run(self) -> None:
+        """Until `end`; on return all collected points are sent or spooled."""
         for lane in self.lanes:
             lane.start()
-        told: set[str] = set()
+        reported: set[str] = set()
         while not self._ending.wait(1.0):
-            tick()
             for lane in self.lanes:
                 since = lane.busy_since
                 late = since is not None and time.monotonic() - since > 3 * self._interval
-                if late and lane.name not in told:
-                    log.error("The collectors of lane %s hang; the others go on", lane.name)
-                (told.add if late else told.discard)(lane.name)
+                if late and lane.name not in reported:
+                    log.error("The collectors of lane %s hang; the others continue", lane.name)
+                (reported.add if late else reported.discard)(lane.name)
         for lane in self.lanes:
             lane.join(0.5)
         for handler in self.handlers:
@@ -150,7 +152,7 @@ class Runner:
     def _interval(self) -> float:
         return float(self._config["collectors"]["collectorsDefault"]["interval"])
 
-    # -- what is in the configuration ------------------------------------------------------------
+    # -- loading -------------------- ------------------------------------------------------------
 
     def _load_handlers(self) -> list[Any]:
         handlers = []
@@ -175,13 +177,13 @@ class Runner:
         for section, settings in self._config["collectors"].items():
             if not isinstance(settings, dict) or not settings.get("enabled", False):
                 continue
-            found = load_collector(section.split()[0], [OURS, *paths])
+            cls, ours = load_collector(section.split()[0], [OURS, *paths])
             outlet = Outlet(self.handlers)
-            if found.ours:
-                one = self._make(found.cls, section, outlet)
+            if ours:
+                one = self._make(cls, section, outlet)
                 lanes.append(Lane(section, [one], outlet, windows, self._ending))
             else:
-                stock.append(type(section.split()[0], (ElapsedRates, found.cls), {}))
+                stock.append(type(section.split()[0], (ElapsedRates, cls), {}))
         if stock:
             outlet = Outlet(self.handlers)
             made = [self._make(cls, cls.__name__, outlet) for cls in stock]
@@ -192,17 +194,10 @@ class Runner:
         return cls(name=name, configfile=str(self._config_file), handlers=[outlet])
 
 
-class Found:
-    """A collector's class, and whether it is one of ours."""
+def load_collector(name: str, places: Sequence[Path]) -> tuple[Any, bool]:
+    """The class `name` from the files below `places`, and whether it is ours. ConfigurationError.
 
-    def __init__(self, cls: Any, ours: bool) -> None:
-        self.cls = cls
-        self.ours = ours
-
-
-def load_collector(name: str, places: Sequence[Path]) -> Found:
-    """The class `name` out of the files below `places`. Only the file that has it is imported:
-    Diamond brings 143 collectors, each with imports of its own. ConfigurationError.
+    Only its own file is imported: Diamond has 143 collectors, each with imports of its own.
     """
     pattern = re.compile(rf"^class {re.escape(name)}\b", re.MULTILINE)
     for place in places:
@@ -210,23 +205,23 @@ def load_collector(name: str, places: Sequence[Path]) -> Found:
             if path.parent.name != "test" and pattern.search(path.read_text(errors="replace")):
                 cls = getattr(_import_file(path), name, None)
                 if isinstance(cls, type) and issubclass(cls, Collector):
-                    return Found(cls, ours=OURS in path.parents)
+                    return cls, OURS in path.parents
     raise ConfigurationError(f"There is no collector {name} in {', '.join(map(str, places))}")
 
 
 def _import_file(path: Path) -> ModuleType:
-    # As Diamond names them, and stays out of the way of packages of the same name
+    # Prefixed, to avoid a clash with a package of the same name
     name = f"diamond_collectors.{path.stem}"
     spec = importlib.util.spec_from_file_location(name, path)
     if spec is None or spec.loader is None:
-        raise ConfigurationError(f"{path} is no Python file")
+        raise ConfigurationError(f"{path} is not a Python file")
     module = importlib.util.module_from_spec(spec)
     spec.loader.exec_module(module)
     return module
 
 
 def run(config_file: Path) -> int:
-    """The program: run until SIGTERM or SIGINT."""
+    """Run until SIGTERM or SIGINT; returns the exit status."""
     logging.basicConfig(
         level=logging.INFO, stream=sys.stderr, format="%(asctime)s %(levelname)s %(message)s"
     )

@@ -1,7 +1,7 @@
-"""Points that could not be sent yet, in files, oldest first, within a bound.
+"""A bounded on-disk queue of unsent points.
 
-A file is lines of carbon's line protocol; its name says its place in the order and how many points it
-holds, so that nothing needs to be read to count them.
+Each file holds lines of carbon's line protocol. Its name has its sequence number and its count of
+points, so that counting needs no reads.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ class Segment:
 
 
 class Spool:
-    """The files of one directory. Used by one thread at a time; OSError when the disk fails us."""
+    """Not thread-safe. Disk errors raise OSError."""
 
     def __init__(self, directory: Path, most_bytes: int) -> None:
         self.directory = directory
@@ -36,7 +36,7 @@ class Spool:
                 size = entry.stat().st_size
                 self._segments.append(Segment(Path(entry.path), int(match[1]), int(match[2]), size))
             elif entry.name.endswith(".part"):
-                os.unlink(entry.path)  # a former life ended while it wrote
+                os.unlink(entry.path)  # from an interrupted write
         self._segments.sort(key=lambda segment: segment.number)
 
     @property
@@ -48,7 +48,7 @@ class Spool:
         return sum(segment.size for segment in self._segments)
 
     def put(self, data: bytes, points: int) -> int:
-        """Add one file; returns how many points were dropped, the oldest first, to keep the bound."""
+        """Add a file; returns how many of the oldest points were dropped to stay in the limit."""
         number = self._segments[-1].number + 1 if self._segments else 0
         path = self.directory / f"{number:012d}-{points}.points"
         part = path.with_suffix(".part")

@@ -1,7 +1,7 @@
-"""Rates out of totals that the manager adds up from reports: they may shrink, and come back.
+"""Rates from totals that the mgr sums from reports, and which may shrink temporarily.
 
-When a manager starts, or while placement groups peer, some reports are missing and the totals are too
-small for a while. A rate from there back to the full total would be a spike that never was.
+While a mgr starts or PGs peer, reports are missing and the totals are too small. A rate from there
+back to the full total would be a false spike.
 """
 
 from __future__ import annotations
@@ -11,8 +11,8 @@ import json
 from dataclasses import dataclass
 from pathlib import Path
 
-# After so many looks below its former value a total has truly begun anew (a pool's statistics reset)
-PATIENCE = 5
+# After this many samples below its previous value, a total counts as reset
+RESET_AFTER = 5
 
 BOOT = Path("/proc/sys/kernel/random/boot_id")
 
@@ -25,10 +25,10 @@ class _Base:
 
 
 class Totals:
-    """Remembers the last full value of each total. Times are monotonic seconds.
+    """The last full value of each total. Times are monotonic seconds.
 
-    `keep` is a file for them, so that a restart of ours leaves no gap: that clock is the machine's
-    own, and goes on. What was kept is of use for `longest_gap` seconds.
+    They are saved in `keep`, so that a restart leaves no gap (the monotonic clock continues), and
+    stay usable for `longest_gap` seconds.
     """
 
     def __init__(
@@ -38,7 +38,7 @@ class Totals:
         self._keep = keep
         self._bases: dict[str, _Base] = {}
         if keep is not None:
-            # a file of another life of the machine, or a broken one: as if there was none
+            # A corrupt file, or one from before a reboot, is ignored
             with contextlib.suppress(OSError, ValueError, KeyError, TypeError):
                 kept = json.loads(keep.read_text())
                 if kept["boot"] == BOOT.read_text():
@@ -47,7 +47,7 @@ class Totals:
                             self._bases[name] = _Base(value, at)
 
     def save(self) -> None:
-        """Write the file anew. OSError."""
+        """Raises OSError."""
         if self._keep is None:
             return
         totals = {name: [base.value, base.at] for name, base in self._bases.items()}
@@ -56,14 +56,14 @@ class Totals:
         part.replace(self._keep)
 
     def rate(self, name: str, value: float, at: float) -> float | None:
-        """The mean growth per second since the last full value; None: not known this time."""
+        """The mean growth per second since the last full value; None: unknown this time."""
         base = self._bases.get(name)
         if base is None:
             self._bases[name] = _Base(value, at)
             return None
         if value < base.value:
             base.below += 1
-            if base.below >= PATIENCE:
+            if base.below >= RESET_AFTER:
                 self._bases[name] = _Base(value, at)
             return None
         elapsed = at - base.at
@@ -73,6 +73,5 @@ class Totals:
         return (value - base.value) / elapsed
 
     def forget_all_but(self, names: set[str]) -> None:
-        """Drop what no longer exists."""
         for name in self._bases.keys() - names:
             del self._bases[name]

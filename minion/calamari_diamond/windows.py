@@ -1,4 +1,4 @@
-"""When to collect: once in each interval, at a moment of its own for each host."""
+"""When to collect: once per interval, at an offset that differs by host."""
 
 from __future__ import annotations
 
@@ -16,6 +16,6 @@ class Windows:
         self.offset = zlib.crc32(host.encode()) % 1000 / 1000 * SPREAD * length
 
     def next(self, now: float) -> tuple[int, float]:
-        """The next interval to collect for: its time stamp, and when to begin (both since the epoch)."""
+        """The next interval's timestamp, and when to collect for it (epoch seconds)."""
         number = int((now - self.offset) // self.length) + 1
         return int(number * self.length), number * self.length + self.offset

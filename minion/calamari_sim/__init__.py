@@ -1,14 +1,10 @@
-"""A simulator of Ceph hosts: many minions that speak Salt's own protocol, with scripted clusters behind.
+"""A simulator of Ceph hosts: many minions that speak Salt's protocol, with scripted clusters.
 
-This is a mock. Three hundred hosts with real daemons do not fit onto a developer's machine, so their
-agents and their clusters are imitated here, in one process; what they talk to is real: a salt-master,
-salt-gateway, cthulhu, the REST API. Everything that can be proven on a real cluster is proven there
-(tests/integration), not here.
+This is a mock: 300 hosts with real daemons do not fit on one machine. The salt-master,
+salt-gateway, cthulhu and the REST API are real. What can be tested on a real cluster is tested in
+tests/integration instead.
 
-Imitated: the minions (with salt's own channel and authentication classes, but one RSA key for all of
-them), the functions of the `ceph` module (docs/wire.md, section 3), the watch (section 4), and clusters
-that know the commands which Calamari sends. Time does not pass inside of such a cluster: placement
-groups recover at once, and nothing happens that is not commanded or scripted.
+Simulated are the minions (Salt's own channel and authentication classes, with one shared RSA key),
+the `ceph` module (docs/wire.md, section 3), the watch (section 4), and the commands that Calamari
+sends. Placement groups recover at once, and nothing happens unless commanded or scripted.
 """
-
-from __future__ import annotations

@@ -1,7 +1,4 @@
-"""A simulated cluster: what its monitors would know, and how it changes.
-
-Every change that a monitor would count makes a new epoch. Nothing here knows of Salt or of JSON.
-"""
+"""A simulated cluster's state, as its monitors would hold it. Independent of Salt and JSON."""
 
 from __future__ import annotations
 
@@ -10,7 +7,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 
 FIRST_ELECTION = 4
-"""An election epoch is even when the election has been won."""
+"""An election epoch is even once the election is over."""
 
 
 class NoSuch(Exception):
@@ -19,8 +16,8 @@ class NoSuch(Exception):
 
 @dataclass
 class Osd:
-    """One OSD. `weight` is the override weight, 0 to 1; an OSD that is out has 0. `running`: its
-    daemon lives, and says so within a second when the map calls it down."""
+    """`weight` is the override weight, 0 (out) to 1. A `running` OSD that is marked down comes back
+    up within a second."""
 
     id: int
     host: str
@@ -38,7 +35,7 @@ class Osd:
 
 @dataclass
 class Pool:
-    """A replicated pool. `options` are further values of `osd dump`, as `osd pool set` gave them."""
+    """A replicated pool. `options` are further fields of `osd dump`, from `osd pool set`."""
 
     id: int
     name: str
@@ -52,17 +49,15 @@ class Pool:
 
 @dataclass
 class Mon:
-    """One monitor; `running` ones are in quorum when they are a majority."""
-
     name: str
     rank: int
     running: bool = True
 
 
 class SimulatedCluster:
-    """A cluster of `hosts` (short name to FQDN), in CRUSH one below the other under `default`.
+    """A cluster of `hosts` (short name to FQDN), all directly under the CRUSH root `default`.
 
-    `changed` counts every change of any kind: who shows the cluster looks again when it has grown.
+    `changed` counts changes of any kind, so that caches can be invalidated.
     """
 
     def __init__(
@@ -91,16 +86,19 @@ class SimulatedCluster:
             self.create_pool(f"pool-{number}", 128)
         self._quorum = self._running_majority()
 
-    # Looking
+    # Reading
 
     @property
     def quorum(self) -> list[Mon]:
-        """The monitors in quorum, by rank; none without a majority."""
         return self._quorum
 
     @property
     def leader(self) -> Mon | None:
         return self._quorum[0] if self._quorum else None
+
+    def running_mon(self, host: str) -> Mon | None:
+        mon = self.mons.get(host)
+        return mon if mon is not None and mon.running else None
 
     def osd(self, number: int) -> Osd:
         """Raises NoSuch."""
@@ -116,10 +114,7 @@ class SimulatedCluster:
         return found
 
     def acting(self, pool: Pool, number: int) -> list[int]:
-        """The OSDs of one placement group that are up: of `size` that are in, each of another host.
-
-        Not CRUSH, but as even.
-        """
+        """The up OSDs among a PG's `size` in OSDs, one per host. Not CRUSH, but as even."""
         hosts = list(self.hosts)
         start = (number * 7919 + pool.id * 104729) % len(hosts)
         chosen: list[Osd] = []
@@ -145,11 +140,11 @@ class SimulatedCluster:
         return osd.id
 
     def mark_down(self, numbers: Iterable[int]) -> None:
-        """`osd down`: one new map for all of them. Those that run come back. Raises NoSuch."""
+        """`osd down`, in one epoch. Running OSDs come back up. Raises NoSuch."""
         self._set_up([osd for osd in map(self.osd, numbers) if osd.up], up=False)
 
     def set_osds_running(self, numbers: Iterable[int], running: bool) -> None:
-        """Their daemons die, and are marked down at once, or start. Raises NoSuch."""
+        """Start their daemons, or kill them and mark them down at once. Raises NoSuch."""
         osds = [self.osd(number) for number in numbers]
         for osd in osds:
             osd.running = running
@@ -159,7 +154,7 @@ class SimulatedCluster:
             self._set_up([osd for osd in osds if osd.up], up=False)
 
     def tick(self) -> None:
-        """Each second: OSDs that run and are called down say that they are up."""
+        """Called each second: running OSDs that are marked down come back up."""
         if "noup" not in self.flags:
             returning = [osd for osd in self.osds.values() if osd.running and not osd.up]
             self._set_up(returning, up=True)
@@ -175,7 +170,7 @@ class SimulatedCluster:
                 osd.down_at = self.epoch
 
     def reweight(self, numbers: Iterable[int], weight: float) -> None:
-        """In (1), out (0) and what lies between. Raises NoSuch."""
+        """1 is in, 0 is out. Raises NoSuch."""
         changing = [osd for osd in map(self.osd, numbers) if osd.weight != weight]
         if changing:
             self._new_epoch()
@@ -190,7 +185,7 @@ class SimulatedCluster:
             self.flags = after
 
     def create_pool(self, name: str, pg_num: int, size: int = 3) -> Pool:
-        """A pool that exists already is left as it is, as the monitors do."""
+        """Idempotent, as in Ceph."""
         try:
             return self.pool(name)
         except NoSuch:
@@ -201,7 +196,7 @@ class SimulatedCluster:
         return pool
 
     def delete_pool(self, name: str) -> None:
-        """One that is gone already is no error, as with the monitors."""
+        """Idempotent, as in Ceph."""
         try:
             pool = self.pool(name)
         except NoSuch:

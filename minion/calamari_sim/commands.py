@@ -1,4 +1,4 @@
-"""The commands that a simulated cluster's monitors know, by prefix, with Ceph's own argument names."""
+"""The monitor commands of a simulated cluster, by prefix, with Ceph's argument names."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ Arguments = Mapping[str, Any]
 
 
 class Refused(Exception):
-    """A command failed: `code` is a positive errno, the text what the monitor says."""
+    """`code` is a positive errno; the message is the monitor's."""
 
     def __init__(self, code: int, message: str) -> None:
         super().__init__(message)
@@ -21,7 +21,7 @@ class Refused(Exception):
 
 
 def run(cluster: SimulatedCluster, prefix: str, arguments: Arguments) -> Any:
-    """Execute one command; what it prints, decoded. Raises Refused."""
+    """Returns the decoded output. Raises Refused."""
     command = _COMMANDS.get(prefix)
     if command is None:
         raise Refused(errno.EINVAL, f"command not known: the simulator has no {prefix!r}")
@@ -36,7 +36,7 @@ def run(cluster: SimulatedCluster, prefix: str, arguments: Arguments) -> Any:
 
 
 def _ids(arguments: Arguments) -> list[int]:
-    """OSD ids as the monitors take them: `3`, `"3"`, `"osd.3"`, alone or in a list."""
+    """OSD ids as the monitors accept them: `3`, `"3"`, `"osd.3"`, alone or in a list."""
     given = arguments["ids"] if "ids" in arguments else arguments["id"]
     many = given if isinstance(given, list) else [given]
     return [int(str(one).removeprefix("osd.")) for one in many]
@@ -71,7 +71,7 @@ def _create_pool(cluster: SimulatedCluster, arguments: Arguments) -> None:
 def _delete_pool(cluster: SimulatedCluster, arguments: Arguments) -> None:
     sure = arguments.get("yes_i_really_really_mean_it") or arguments.get("sure")
     if arguments.get("pool2") != arguments["pool"] or not sure:
-        raise Refused(errno.EPERM, "name the pool twice and say that you are sure")
+        raise Refused(errno.EPERM, "pass the pool name twice, and --yes-i-really-really-mean-it")
     cluster.delete_pool(str(arguments["pool"]))
 
 

@@ -1,4 +1,4 @@
-"""What a program that starts or steers a simulation needs to know of it. Imports no salt."""
+"""The client side of a simulation: its size and its control socket. Does not import Salt."""
 
 from __future__ import annotations
 
@@ -10,24 +10,23 @@ from pathlib import Path
 from typing import Any
 
 CONTROL = "control.sock"
-"""In the simulation's directory: one JSON object a line, `{"do": "status"}` or a happening."""
+"""In the simulation's directory: one JSON object per line, `{"do": "status"}` or a happening."""
 
 
 @dataclass(frozen=True)
 class Shape:
-    """How much is simulated: `hosts` in all, divided among `clusters`. `answer_after`: seconds that
-    each host needs for an answer, as on a machine that is too busy."""
+    """`hosts` in total, divided among `clusters`. `answer_after`: response delay in seconds."""
 
     hosts: int = 300
     clusters: int = 3
     osds_per_host: int = 4
     answer_after: float = 0.0
     manage: bool = False
-    """The hosts let Calamari make OSDs."""
+    """Calamari may create OSDs."""
 
 
 async def tell(directory: Path, asked: Mapping[str, Any]) -> dict[str, Any]:
-    """Ask a running simulation over its control socket. Raises OSError when there is none."""
+    """Send a request to the control socket. Raises OSError when no simulation is running."""
     reader, writer = await asyncio.open_unix_connection(directory / CONTROL, limit=2**24)
     try:
         writer.write(json.dumps(dict(asked)).encode() + b"\n")

@@ -1,4 +1,4 @@
-"""One simulated host: who it is, what runs on it, and what its agent answers and reports."""
+"""One simulated host: its daemons, and its agent's functions and reports."""
 
 from __future__ import annotations
 
@@ -17,27 +17,27 @@ from calamari_agent import commands as agent_commands
 from calamari_agent import maps as agent_maps
 from calamari_agent import settings as agent_settings
 from calamari_sim import commands, maps
+from calamari_sim.ceph_daemon import DaemonModule
 from calamari_sim.cluster import Mon, SimulatedCluster
 from calamari_sim.jobs import Return
-from calamari_sim.managing import Managed
 from calamari_sim.objects import Objects
 
 Payload = dict[str, Any]
 LARGEST_OBJECT = 256 * 1024
-"""What the real watch sends at most in an event."""
+"""The largest object that the real watch includes in an event."""
 CACHED_JOBS = 50
 UPTIME = 86400
 
 
 class AgentRaised(Exception):
-    """A function raised: its text is what the master gets."""
+    """An agent function failed; the master receives the message."""
 
 
 class SimulatedHost:
-    """A host of one cluster, called `name`, with the agent's `ceph` module on it.
+    """A host of one cluster, with the agent's `ceph` module.
 
-    `silent`: it neither reports nor answers, while its daemons go on (the management network is
-    cut). `booted` is when it last booted, in epoch seconds.
+    `silent`: it neither reports nor responds, while its daemons keep running (the management
+    network is cut). `booted` is in epoch seconds.
     """
 
     def __init__(
@@ -48,11 +48,11 @@ class SimulatedHost:
         self.fqdn = cluster.hosts[name]
         self.silent = False
         self.answer_after = 0.0
-        """Seconds that it needs for each answer, as on a machine that is too busy."""
+        """Response delay in seconds."""
         self.most_at_once = 0
-        """Jobs that it had to work on at the same time."""
+        """The peak number of concurrent jobs."""
         self.booted = int(time.time()) - UPTIME
-        self.managed: Managed | None = None
+        self.managed: DaemonModule | None = None
         self._objects = objects
         self._sent: dict[str, Any] = {}
         self._returns: OrderedDict[str, Any] = OrderedDict()
@@ -88,21 +88,19 @@ class SimulatedHost:
             "test.ping": lambda: True,
         }
 
-    def let_manage(self) -> None:
-        self.managed = Managed(self)
+    def enable_management(self) -> None:
+        self.managed = DaemonModule(self.cluster, self.name)
         self._functions |= self.managed.functions()
 
-    # What it reports
+    # Reports
 
     @property
     def mon(self) -> Mon | None:
-        """Its monitor, if one runs here."""
-        mon = self.cluster.mons.get(self.name)
-        return mon if mon is not None and mon.running else None
+        return self.cluster.running_mon(self.name)
 
     @property
     def watches(self) -> bool:
-        """Does it report the cluster: is its monitor in quorum?"""
+        """Whether it reports the cluster: its monitor must be in quorum."""
         return self.mon in self.cluster.quorum and not self.silent
 
     def server(self) -> Payload:
@@ -111,7 +109,7 @@ class SimulatedHost:
         payload.update(
             boot_time=self.booted, ceph_version=maps.SHORT_VERSION, services=self._services()
         )
-        return payload | self.managed.said if self.managed else payload
+        return payload | self.managed.server_fields if self.managed else payload
 
     def _services(self) -> dict[str, Payload]:
         found: dict[str, Payload] = {}
@@ -136,13 +134,13 @@ class SimulatedHost:
             "pid": None,
         }
 
-    def report(self, pulse: bool) -> Payload | None:
-        """The `ceph/cluster/<fsid>` event of the watch; None when nothing is new and no pulse due.
+    def report(self, keepalive: bool) -> Payload | None:
+        """The watch's `ceph/cluster/<fsid>` event; None without a change or a due keepalive.
 
         Only the leader's host sends the objects themselves, each version once.
         """
         versions = self._objects.versions()
-        if not pulse and versions == self._sent.get("versions"):
+        if not keepalive and versions == self._sent.get("versions"):
             return None
         self._sent["versions"] = versions
         objects: dict[str, Payload] = {}
@@ -159,23 +157,23 @@ class SimulatedHost:
         return payload
 
     def forget_sent(self) -> None:
-        """A watch that starts sends everything anew."""
+        """A restarted watch sends everything again."""
         self._sent.clear()
 
     def _as_monitor(self) -> Any:
         socket = admin_socket.AdminSocket(Path("/dev/null"), "ceph", "mon", self.name)
         return daemons.Monitor(socket, maps.mon_status(self.cluster, self.cluster.mons[self.name]))
 
-    # What it answers
+    # Salt functions
 
     def function(self, name: str) -> Callable[..., Any] | None:
-        """What answers a published function; None for one that is not simulated."""
+        """None for a function that is not simulated."""
         return self._functions.get(name)
 
     async def execute(
         self, function: str, arguments: list[Any], keywords: dict[str, Any], jid: str
     ) -> Return | None:
-        """A published job. None when the host is silent: then nothing was done either."""
+        """Run a published job. A silent host does nothing and returns None."""
         if self.silent:
             return None
         action = self.function(function)
@@ -206,7 +204,7 @@ class SimulatedHost:
         )  # fmt: skip
         return self.server(), {self.cluster.fsid: event}
 
-    def _known(self, name: str) -> None:
+    def _require_cluster(self, name: str) -> None:
         if name not in (self.cluster.name, self.cluster.fsid):
             raise AgentRaised(f"No ceph.conf of cluster {name} on {self.fqdn}")
 
@@ -214,7 +212,7 @@ class SimulatedHost:
         self, cluster_name: str, sync_type: str, since: Any = None, compress: bool = False
     ) -> Payload:
         del since
-        self._known(cluster_name)
+        self._require_cluster(cluster_name)
         if not self.cluster.quorum:
             raise AgentRaised("The monitors did not answer in time")
         if sync_type not in agent_maps.SYNC_TYPES:
@@ -231,13 +229,13 @@ class SimulatedHost:
         return {"fsid": self.cluster.fsid, "objects": found, "failed": {}}
 
     def _pg_brief(self, fsid: str, cluster_name: str, pools: Sequence[int]) -> Payload:
-        self._known(fsid)
+        self._require_cluster(fsid)
         del cluster_name
         packed = placement_groups.pack(maps.pg_rows(self.cluster), pools)
         return {"fields": list(placement_groups.FIELDS), "pools": packed}
 
     def _pg_stats(self, fsid: str, cluster_name: str, pools: Sequence[int]) -> Payload:
-        self._known(fsid)
+        self._require_cluster(fsid)
         del cluster_name
         fields = placement_groups.FIELDS + placement_groups.STATS
         packed = placement_groups.pack(maps.pg_stats(self.cluster), pools, fields)
@@ -251,20 +249,20 @@ class SimulatedHost:
         request_key: str | None = None,
         not_after: float | None = None,
     ) -> Payload:
-        self._known(fsid)
+        self._require_cluster(fsid)
         del cluster_name
         if request_key is None:
             return self._run(commands)
         answer: Payload = journal.Journal(self._settings).execute(
             request_key,
             lambda: self._run(commands),
-            lambda code, said: agent_commands.failure(self.cluster.fsid, code, said),
+            lambda code, message: agent_commands.failure(self.cluster.fsid, code, message),
             not_after,
         )
         return answer
 
     def _run(self, given: Sequence[Sequence[Any]]) -> Payload:
-        """Up to the first command that fails, as the agent does."""
+        """Stops at the first failure, as the agent does."""
         results: list[Any] = []
         for command in given:
             prefix, arguments = command[0], dict(command[1]) if len(command) > 1 else {}
@@ -295,20 +293,22 @@ class SimulatedHost:
         checks = [("ceph.conf", f"/etc/ceph/ceph.conf names cluster {self.cluster.fsid}")]
         checks.append(("keyring", "/etc/ceph/ceph.client.calamari.keyring holds the key"))
         answered = bool(self.cluster.quorum)
-        found = [{"check": check, "ok": True, "message": said, "fix": ""} for check, said in checks]
-        said = "answer" if answered else "do not answer"
+        found = [
+            {"check": check, "ok": True, "message": message, "fix": ""} for check, message in checks
+        ]
+        message = "answer" if answered else "do not answer"
         found.append(
             {
                 "check": "monitors",
                 "ok": answered,
-                "message": f"The monitors of {self.cluster.name} {said}",
-                "fix": "" if answered else "Start enough monitors for a majority",
+                "message": f"The monitors of {self.cluster.name} {message}",
+                "fix": "" if answered else "Start enough monitors for a quorum",
             }
         )
         return found
 
     def _doctor(self, _limit: float = 4.0) -> Payload:
-        watch = {"check": "watch engine", "ok": True, "message": "The engine runs", "fix": ""}
+        watch = {"check": "watch engine", "ok": True, "message": "The engine is running", "fix": ""}
         return {"agent_version": AGENT_VERSION, "checks": [*self._diagnose(), watch]}
 
     async def _wait(self, seconds: float) -> bool:

@@ -1,4 +1,4 @@
-"""Jobs: what a minion executes, and how it judges what came of it."""
+"""Salt jobs and their returns."""
 
 from __future__ import annotations
 
@@ -9,22 +9,19 @@ from typing import Any
 
 @dataclass(frozen=True)
 class Return:
-    """What a job gave, as a minion judges it."""
-
     value: Any
     success: bool = True
 
     @classmethod
     def of(cls, value: Any) -> Return:
-        """Salt calls a dictionary whose `result` or `success` is false a failure."""
-        told = (
+        """Salt treats a dictionary whose `result` or `success` is false as a failure."""
+        flags = (
             [value.get(key, True) for key in ("result", "success")]
             if isinstance(value, dict)
             else []
         )
-        return cls(value, all(told))
+        return cls(value, all(flags))
 
 
 Handler = Callable[[str, list[Any], dict[str, Any], str], Awaitable[Return | None]]
-"""Executes a function (name, arguments, keyword arguments, job id); None: no return, as of a host
-that died meanwhile."""
+"""Runs a function (name, arguments, keyword arguments, job id). None: the job never returns."""

@@ -1,7 +1,4 @@
-"""What the monitors of a simulated cluster print, in the words of Ceph 16.
-
-Only what Calamari and its users read is there; a field that is missing has no counterpart here.
-"""
+"""Simulated monitor output, in Ceph 16's format: the fields that Calamari reads."""
 
 from __future__ import annotations
 
@@ -20,7 +17,7 @@ _DEVICE_WEIGHT = 4.0
 
 
 def address(cluster: SimulatedCluster, host: str, port: int) -> str:
-    """Where a daemon of a host would listen. Nobody does: the addresses are for show."""
+    """A made-up address for a daemon; nothing listens there."""
     number = int(host.rpartition("-")[2] or 0)
     return f"{_NETWORK + 256 + number}:{port}"
 
@@ -33,7 +30,6 @@ def _vector(place: str) -> dict[str, Any]:
 
 
 def osd_dump(cluster: SimulatedCluster) -> dict[str, Any]:
-    """`osd dump`."""
     return {
         "epoch": cluster.epoch,
         "fsid": cluster.fsid,
@@ -154,7 +150,6 @@ def osd_tree(cluster: SimulatedCluster) -> dict[str, Any]:
 
 
 def crush_dump(cluster: SimulatedCluster) -> dict[str, Any]:
-    """`osd crush dump`."""
     weight = int(_DEVICE_WEIGHT * 65536)
     by_host = cluster.osds_by_host
     buckets = [
@@ -205,7 +200,6 @@ def _bucket(number: int, name: str, kind: int, items: list[tuple[int, int]]) -> 
 
 
 def osd_metadata(cluster: SimulatedCluster) -> list[dict[str, Any]]:
-    """`osd metadata`."""
     return [
         {
             "id": osd.id,
@@ -225,7 +219,7 @@ def osd_metadata(cluster: SimulatedCluster) -> list[dict[str, Any]]:
 
 
 def osd_map(cluster: SimulatedCluster) -> dict[str, Any]:
-    """The object that the agent makes of four commands."""
+    """The sync object that the agent builds from four commands."""
     return {
         **osd_dump(cluster),
         "tree": osd_tree(cluster),
@@ -239,7 +233,7 @@ def osd_map(cluster: SimulatedCluster) -> dict[str, Any]:
 
 
 def mon_map(cluster: SimulatedCluster) -> dict[str, Any]:
-    """`mon dump`, without the quorum, which an election changes and a map does not."""
+    """`mon dump`, without the quorum, which changes without a new map."""
     return {
         "epoch": cluster.mon_epoch,
         "fsid": cluster.fsid,
@@ -259,7 +253,6 @@ def mon_map(cluster: SimulatedCluster) -> dict[str, Any]:
 
 
 def mon_status(cluster: SimulatedCluster, mon: Mon) -> dict[str, Any]:
-    """`mon_status` of one monitor that runs."""
     in_quorum = mon in cluster.quorum
     leads = mon is cluster.leader
     state = ("leader" if leads else "peon") if in_quorum else "probing"
@@ -276,7 +269,6 @@ def mon_status(cluster: SimulatedCluster, mon: Mon) -> dict[str, Any]:
 
 
 def quorum_status(cluster: SimulatedCluster) -> dict[str, Any]:
-    """`quorum_status`."""
     return {
         "election_epoch": cluster.election,
         "quorum": [mon.rank for mon in cluster.quorum],
@@ -316,7 +308,7 @@ def pg_rows(cluster: SimulatedCluster) -> list[dict[str, Any]]:
 
 
 def pg_stats(cluster: SimulatedCluster) -> list[dict[str, Any]]:
-    """The same with what `pg ls` knows besides: nothing is stored here, and nothing was scrubbed."""
+    """With the extra fields of `pg ls`: nothing is stored or scrubbed here."""
     never = {"last_scrub": "0.000000", "last_deep_scrub": "0.000000", "objects": 0, "bytes": 0}
     return [row | never for row in pg_rows(cluster)]
 
@@ -337,10 +329,10 @@ def health(cluster: SimulatedCluster) -> dict[str, Any]:
             checks, "MON_DOWN", f"{len(out)}/{len(cluster.mons)} mons down, quorum {names}",
             [f"mon.{name} is down (out of quorum)" for name in out],
         )  # fmt: skip
-    told = {"noout", "noin", "noup", "nodown", "noscrub", "nodeep-scrub", "norecover", "nobackfill",
-            "norebalance", "pauserd", "pausewr"} & cluster.flags  # fmt: skip
-    if told:
-        _check(checks, "OSDMAP_FLAGS", f"{','.join(sorted(told))} flag(s) set", [])
+    flags = {"noout", "noin", "noup", "nodown", "noscrub", "nodeep-scrub", "norecover",
+             "nobackfill", "norebalance", "pauserd", "pausewr"} & cluster.flags  # fmt: skip
+    if flags:
+        _check(checks, "OSDMAP_FLAGS", f"{','.join(sorted(flags))} flag(s) set", [])
     status = "HEALTH_WARN" if checks else "HEALTH_OK"
     return {"status": status, "checks": checks, "mutes": [], "overall_status": status}
 
@@ -370,7 +362,6 @@ def config(cluster: SimulatedCluster) -> dict[str, Any]:
 
 
 def status(cluster: SimulatedCluster) -> dict[str, Any]:
-    """`status`."""
     osds = cluster.osds.values()
     return {
         "fsid": cluster.fsid,

@@ -1,4 +1,4 @@
-"""What simulated monitors and managers say of themselves."""
+"""The metadata of simulated monitors and managers."""
 
 from __future__ import annotations
 
@@ -9,7 +9,6 @@ from calamari_sim.cluster import Mon, SimulatedCluster
 
 
 def mon_metadata(cluster: SimulatedCluster) -> list[dict[str, Any]]:
-    """`mon metadata`."""
     return [_metadata(cluster, mon) for mon in cluster.mons.values()]
 
 
@@ -24,13 +23,13 @@ def _metadata(cluster: SimulatedCluster, mon: Mon) -> dict[str, Any]:
 
 
 def time_sync(cluster: SimulatedCluster) -> dict[str, Any]:
-    """`time-sync-status`: all of them are one process, with one clock."""
+    """`time-sync-status`: no skew, since all share one clock."""
     clock = {"skew": 0, "latency": 0.0005, "health": "HEALTH_OK"}
     return {"time_skew_status": {mon.name: clock for mon in cluster.quorum}}
 
 
 def mgr_dump(cluster: SimulatedCluster) -> dict[str, Any]:
-    """`mgr dump`: beside each monitor runs a manager; the first that runs is active."""
+    """A manager runs beside each monitor; the first running one is active."""
     running = [mon.name for mon in cluster.mons.values() if mon.running]
     active, standbys = (running[0], running[1:]) if running else ("", [])
     return {
@@ -42,5 +41,4 @@ def mgr_dump(cluster: SimulatedCluster) -> dict[str, Any]:
 
 
 def mgr_metadata(cluster: SimulatedCluster) -> list[dict[str, Any]]:
-    """`mgr metadata`."""
     return [_metadata(cluster, mon) for mon in cluster.mons.values() if mon.running]

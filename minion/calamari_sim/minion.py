@@ -1,7 +1,4 @@
-"""A minion on salt's own wire: its channels to the master, without the rest of salt-minion.
-
-This is the only module of the simulator that imports salt.
-"""
+"""A minion's channels to the master, without the rest of salt-minion. Only this imports Salt."""
 
 from __future__ import annotations
 
@@ -23,9 +20,9 @@ from calamari_sim.jobs import Handler
 log = logging.getLogger(__name__)
 
 SEND_TIMEOUT = 60
-"""What a salt-minion waits for its master to take something (`request_channel_timeout`)."""
-HERD = 20
-"""How often a second all the hosts together ask the master to be let in."""
+"""A salt-minion's `request_channel_timeout`."""
+LOGINS_PER_SECOND = 20
+"""Authentication attempts per second, of all hosts together."""
 MAX_EVENT_SIZE = 67108864  # as in conf/salt/minion.d/calamari.conf
 
 
@@ -35,8 +32,6 @@ class CannotConnect(Exception):
 
 @dataclass(frozen=True)
 class Master:
-    """Where the master is."""
-
     address: str
     publish_port: int
 
@@ -46,12 +41,11 @@ class Master:
 
 
 def common_options(master: Master, directory: Path, hosts: int) -> dict[str, Any]:
-    """What the options of all minions have in common; salt's defaults for the rest.
+    """The options shared by all minions.
 
-    One pki directory for all: they share a key pair, so that 300 need not be made, and the master
-    shows 300 pending minions of one fingerprint.
+    They share one key pair, which saves generating 300: the master shows one fingerprint for all.
     """
-    patience = max(1.0, hosts / HERD)
+    retry_after = max(1.0, hosts / LOGINS_PER_SECOND)
     options: dict[str, Any] = salt.config.apply_minion_config(
         overrides={
             "id": "calamari-sim",
@@ -64,10 +58,10 @@ def common_options(master: Master, directory: Path, hosts: int) -> dict[str, Any
             "publish_port": master.publish_port,
             "master_port": master.publish_port + 1,
             "max_event_size": MAX_EVENT_SIZE,
-            "acceptance_wait_time": patience,
-            "acceptance_wait_time_max": patience,
+            "acceptance_wait_time": retry_after,
+            "acceptance_wait_time_max": retry_after,
             "auth_tries": 1000,
-            # A question that is given up is answered all the same: asking twice doubles the load
+            # The master still handles a request that timed out: retrying doubles the load
             "auth_timeout": 120,
             "rejected_retry": True,
             "recon_default": 500,
@@ -84,8 +78,8 @@ def common_options(master: Master, directory: Path, hosts: int) -> dict[str, Any
     return options
 
 
-def make_key(options: Mapping[str, Any]) -> str:
-    """Make the key pair of all minions unless there is one; returns its fingerprint (SHA-256)."""
+def create_key(options: Mapping[str, Any]) -> str:
+    """Create the shared key pair unless it exists; returns its SHA-256 fingerprint."""
     pki = Path(options["pki_dir"])
     if not (pki / "minion.pem").exists():
         private, public = salt.crypt.gen_keys(options["keysize"])
@@ -96,14 +90,14 @@ def make_key(options: Mapping[str, Any]) -> str:
 
 
 class Minion:
-    """One id at the master. `connect` returns once its key has been accepted."""
+    """One minion id. `connect` returns once its key has been accepted."""
 
     def __init__(self, options: Mapping[str, Any], minion_id: str, handler: Handler) -> None:
         self.id = minion_id
         self.connected = False
         self.sent = 0
         self.lost = 0
-        """Events that the master did not take in time."""
+        """Events that the master did not accept in time."""
         self._options = {**options, "id": minion_id}
         self._handler = handler
         self._jobs: set[asyncio.Task[None]] = set()
@@ -111,13 +105,13 @@ class Minion:
         self._requests: Any = None
 
     async def connect(self) -> None:
-        """Authenticate (until a person accepts the key) and listen for jobs. CannotConnect."""
+        """Authenticate (until the key is accepted) and listen for jobs. Raises CannotConnect."""
         loop = asyncio.get_running_loop()
         self._requests = salt.channel.client.AsyncReqChannel.factory(self._options, io_loop=loop)
         self._publications = salt.channel.client.AsyncPubChannel.factory(
             self._options, io_loop=loop
         )
-        # A real minion tells its other processes over this bus; we have none.
+        # A real minion notifies its other processes over this bus; we have none.
         self._publications.event = None
         try:
             await self._publications.connect()
@@ -129,7 +123,7 @@ class Minion:
         await self.fire(f"salt/minion/{self.id}/start", {"id": self.id, "cmd": "_minion_event"})
 
     async def fire(self, tag: str, data: Mapping[str, Any]) -> bool:
-        """Send an event to the master's bus; False when the master did not take it."""
+        """Send an event to the master's bus; False when the master did not accept it."""
         return await self._send({"cmd": "_minion_event", "pretag": None, "data": data, "tag": tag})
 
     def close(self) -> None:
@@ -144,7 +138,7 @@ class Minion:
             await self._requests.send({**load, "id": self.id}, timeout=SEND_TIMEOUT, tries=1)
         except (salt.exceptions.SaltException, OSError) as error:
             self.lost += 1
-            log.warning("%s: the master did not take %s: %s", self.id, load["cmd"], error)
+            log.warning("%s: the master did not accept %s: %s", self.id, load["cmd"], error)
             return False
         self.sent += 1
         return True
@@ -179,7 +173,7 @@ class Minion:
 
 
 def _split(given: list[Any]) -> tuple[list[Any], dict[str, Any]]:
-    """Salt sends keyword arguments as dictionaries with a mark, among the others."""
+    """Salt sends keyword arguments as marked dictionaries among the positional ones."""
     arguments: list[Any] = []
     keywords: dict[str, Any] = {}
     for item in given:

@@ -1,4 +1,4 @@
-"""The objects that the agent makes of what the monitors print, and their versions."""
+"""The agent's sync objects for a simulated cluster, and their versions."""
 
 from __future__ import annotations
 
@@ -26,31 +26,31 @@ _COUNTED: dict[str, Callable[[SimulatedCluster], Any]] = {
 
 
 class Objects:
-    """The objects of one cluster, made once per change of it, and their versions."""
+    """Built once per change of the cluster."""
 
     def __init__(self, cluster: SimulatedCluster) -> None:
         self._cluster = cluster
-        self._made: dict[str, Any] = {}
+        self._cache: dict[str, Any] = {}
         self._versions: dict[str, Any] = {}
         self._seen = -1
 
     def versions(self) -> dict[str, Any]:
-        """Of every type, as a pulse tells them."""
-        self._look()
+        """By sync type."""
+        self._refresh()
         return dict(self._versions)
 
     def get(self, sync_type: str) -> Any:
         """The agent's SyncObject. Raises KeyError for a type that does not exist."""
-        self._look()
+        self._refresh()
         version = self._versions[sync_type]
-        made = self._made.get(sync_type)
-        if made is None or made.version != version:
+        cached = self._cache.get(sync_type)
+        if cached is None or cached.version != version:
             data = _COUNTED[sync_type](self._cluster)
-            made = agent_maps.SyncObject(sync_type, version, agent_maps.compact(data))
-            self._made[sync_type] = made
-        return made
+            cached = agent_maps.SyncObject(sync_type, version, agent_maps.compact(data))
+            self._cache[sync_type] = cached
+        return cached
 
-    def _look(self) -> None:
+    def _refresh(self) -> None:
         if self._seen == self._cluster.changed:
             return
         self._seen = self._cluster.changed
@@ -58,5 +58,5 @@ class Objects:
         for name, make in _DIGESTED.items():
             data = make(self._cluster)
             version = agent_maps.digest(data)
-            self._made[name] = agent_maps.SyncObject(name, version, agent_maps.compact(data))
+            self._cache[name] = agent_maps.SyncObject(name, version, agent_maps.compact(data))
             self._versions[name] = version

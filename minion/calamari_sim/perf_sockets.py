@@ -1,9 +1,9 @@
-"""Admin sockets that answer as daemons do whose answers were recorded: many OSDs on one host, no Ceph.
+"""Admin sockets that replay recorded replies: many OSDs on one host, without Ceph.
 
     python -m calamari_sim.perf_sockets DIRECTORY tests/fixtures/recorded/osd_16.2.15.json --osds 24
 
-A recording holds the replies of a real daemon to `perf schema` and `perf dump`. Counters grow with time:
-`OPS` a second, each average by as many at `LATENCY` seconds.
+A recording holds a real daemon's replies to `perf schema` and `perf dump`. Counters grow by `OPS`
+per second, and averages by as many operations of `LATENCY` seconds.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ Answer = Callable[[dict[str, Any]], bytes]
 
 
 class Daemon:
-    """One daemon: what it answers. `began` (monotonic seconds) is when its counters began to grow."""
+    """`began` (monotonic seconds) is when its counters began to grow."""
 
     def __init__(self, recording: Path, fsid: str) -> None:
         recorded = json.loads(recording.read_text())
@@ -50,7 +50,7 @@ class Daemon:
         return json.dumps(reply).encode()
 
     def grown(self, seconds: float) -> dict[str, dict[str, Any]]:
-        """The dump after so much time."""
+        """The dump after `seconds`."""
         done = int(OPS * seconds)
         grown: dict[str, dict[str, Any]] = {}
         for section, counters in self.dump.items():
@@ -111,9 +111,11 @@ class PerfSocket:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(prog="calamari_sim.perf_sockets", description="OSDs' sockets")
-    parser.add_argument("directory", type=Path, help="where the sockets are made")
-    parser.add_argument("recording", type=Path, help="a real OSD's answers")
+    parser = argparse.ArgumentParser(
+        prog="calamari_sim.perf_sockets", description="Simulated OSD admin sockets"
+    )
+    parser.add_argument("directory", type=Path, help="where the sockets are created")
+    parser.add_argument("recording", type=Path, help="a real OSD's replies")
     parser.add_argument("--osds", type=int, default=24)
     parser.add_argument("--fsid", default="00000000-0000-4000-8000-000000000000")
     given = parser.parse_args()

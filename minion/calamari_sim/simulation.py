@@ -1,4 +1,4 @@
-"""The simulation: all hosts in one asyncio loop, their beats, the script, and the control socket."""
+"""All hosts in one asyncio loop, with their heartbeats, the script and the control socket."""
 
 from __future__ import annotations
 
@@ -14,40 +14,47 @@ from typing import Any
 from calamari_agent import settings as agent_settings
 from calamari_sim.cluster import NoSuch, SimulatedCluster
 from calamari_sim.control import CONTROL, Shape
-from calamari_sim.happenings import BadHappening, Happening
 from calamari_sim.host import SimulatedHost
-from calamari_sim.minion import HERD, CannotConnect, Master, Minion, common_options, make_key
+from calamari_sim.minion import (
+    LOGINS_PER_SECOND,
+    CannotConnect,
+    Master,
+    Minion,
+    common_options,
+    create_key,
+)
 from calamari_sim.objects import Objects
+from calamari_sim.script import BadHappening, Happening
 
 log = logging.getLogger(__name__)
 
 TICK = 1.0
-LOOK = 0.05
-"""How often the leader's watch looks for a change; a real one is woken by the cluster's log."""
-OTHERS_LOOK = 0.3
+POLL = 0.05
+"""Poll period of the leader's watch; a real one is woken by the cluster log."""
+PEON_POLL = 0.3
 RECONNECT = 5.0
 
 
-class Station:
-    """A host, its minion, and what wakes the two."""
+class Node:
+    """A host and its minion."""
 
     def __init__(self, host: SimulatedHost, minion: Minion) -> None:
         self.host = host
         self.minion = minion
-        self.news = asyncio.Event()
-        """Set when its daemons changed: a real watch tells of that at once."""
+        self.changed = asyncio.Event()
+        """Set when its daemons change, which a real watch reports at once."""
 
 
 class Simulation:
-    """Everything that is simulated. `run` lasts until it is cancelled."""
+    """`run` lasts until it is cancelled."""
 
     def __init__(self, shape: Shape, master: Master, directory: Path) -> None:
         self.directory = directory
-        self.stations: dict[str, Station] = {}
+        self.nodes: dict[str, Node] = {}
         self.clusters: dict[str, SimulatedCluster] = {}
-        self.admitted = asyncio.Event()
+        self.connected = asyncio.Event()
         options = common_options(master, directory, shape.hosts)
-        self.fingerprint = make_key(options)
+        self.fingerprint = create_key(options)
         for name, cluster in _clusters(shape).items():
             self.clusters[name] = cluster
             objects = Objects(cluster)
@@ -55,12 +62,12 @@ class Simulation:
                 host = SimulatedHost(cluster, objects, short, directory)
                 host.answer_after = shape.answer_after
                 if shape.manage:
-                    host.let_manage()
-                self.stations[short] = Station(host, Minion(options, host.fqdn, host.execute))
+                    host.enable_management()
+                self.nodes[short] = Node(host, Minion(options, host.fqdn, host.execute))
         self._tasks: set[asyncio.Task[None]] = set()
 
     async def run(self, script: list[Happening]) -> None:
-        """Connect every host, live, and let the script happen once all are admitted."""
+        """Connect and run every host; play the script once all are connected."""
         path = self.directory / CONTROL
         path.unlink(missing_ok=True)
         previous = os.umask(0o177)
@@ -69,25 +76,24 @@ class Simulation:
         finally:
             os.umask(previous)
         async with server, asyncio.TaskGroup() as group:
-            for number, station in enumerate(self.stations.values()):
-                group.create_task(self._live(station, number))
+            for number, node in enumerate(self.nodes.values()):
+                group.create_task(self._run_host(node, number))
             group.create_task(self._tick_forever())
             group.create_task(self._play(script))
-            group.create_task(self._tell_when_admitted())
+            group.create_task(self._wait_all_connected())
 
     def close(self) -> None:
-        for station in self.stations.values():
-            station.minion.close()
+        for node in self.nodes.values():
+            node.minion.close()
 
     def status(self) -> dict[str, Any]:
-        """What the control socket answers to `status`."""
-        minions = [station.minion for station in self.stations.values()]
+        minions = [node.minion for node in self.nodes.values()]
         return {
             "hosts": len(minions),
             "connected": sum(minion.connected for minion in minions),
             "sent": sum(minion.sent for minion in minions),
             "not_taken": sum(minion.lost for minion in minions),
-            "most_jobs_at_once": max(s.host.most_at_once for s in self.stations.values()),
+            "most_jobs_at_once": max(s.host.most_at_once for s in self.nodes.values()),
             "fingerprint": self.fingerprint,
             "clusters": {
                 cluster.name: {
@@ -102,57 +108,57 @@ class Simulation:
             },
         }
 
-    # Living
+    # Running the hosts
 
-    async def _live(self, station: Station, number: int) -> None:
-        """`number`: its place among all, so that they neither come nor beat at once."""
-        await asyncio.sleep(number / HERD)
+    async def _run_host(self, node: Node, number: int) -> None:
+        """`number` staggers the hosts' logins and heartbeats."""
+        await asyncio.sleep(number / LOGINS_PER_SECOND)
         while True:
             try:
-                await station.minion.connect()
+                await node.minion.connect()
                 break
             except CannotConnect as error:
-                log.warning("%s cannot connect: %s", station.minion.id, error)
+                log.warning("%s cannot connect: %s", node.minion.id, error)
                 await asyncio.sleep(RECONNECT)
         async with asyncio.TaskGroup() as group:
-            group.create_task(self._report_server(station, number / len(self.stations)))
-            if station.host.name in station.host.cluster.mons:
-                group.create_task(self._watch(station))
+            group.create_task(self._report_server(node, number / len(self.nodes)))
+            if node.host.name in node.host.cluster.mons:
+                group.create_task(self._watch(node))
 
-    async def _report_server(self, station: Station, phase: float) -> None:
+    async def _report_server(self, node: Node, phase: float) -> None:
         """`phase`, from 0 to 1: where in the period it reports."""
         period = agent_settings.Settings().heartbeat_period
         # The first report comes at once, as the real one does
         pause = period * (0.1 + phase * 0.9)
         while True:
-            if not station.host.silent:
-                if station.host.managed and (report := station.host.managed.news()):
-                    await station.minion.fire("ceph/host", report)
-                await station.minion.fire("ceph/server", station.host.server())
+            if not node.host.silent:
+                if node.host.managed and (report := node.host.managed.changed_report()):
+                    await node.minion.fire("ceph/host", report)
+                await node.minion.fire("ceph/server", node.host.server())
             try:
-                await asyncio.wait_for(station.news.wait(), pause)
-                station.news.clear()
+                await asyncio.wait_for(node.changed.wait(), pause)
+                node.changed.clear()
             except TimeoutError:
                 pause = period
 
-    async def _watch(self, station: Station) -> None:
-        """Pulses, and changes within a moment. A watch that cannot see a quorum says nothing."""
-        host = station.host
+    async def _watch(self, node: Node) -> None:
+        """Send keepalives and changes. Without a quorum the watch sends nothing."""
+        host = node.host
         period = agent_settings.Settings().pulse_period
-        next_pulse, was_watching = 0.0, False
+        next_keepalive, was_watching = 0.0, False
         while True:
             if host.watches:
                 if not was_watching:
                     host.forget_sent()
-                    next_pulse = 0.0
-                pulse = time.monotonic() >= next_pulse
-                payload = host.report(pulse)
+                    next_keepalive = 0.0
+                keepalive = time.monotonic() >= next_keepalive
+                payload = host.report(keepalive)
                 if payload is not None:
-                    await station.minion.fire(f"ceph/cluster/{host.cluster.fsid}", payload)
-                if pulse:
-                    next_pulse = time.monotonic() + period
+                    await node.minion.fire(f"ceph/cluster/{host.cluster.fsid}", payload)
+                if keepalive:
+                    next_keepalive = time.monotonic() + period
             was_watching = host.watches
-            await asyncio.sleep(LOOK if host.mon is host.cluster.leader else OTHERS_LOOK)
+            await asyncio.sleep(POLL if host.mon is host.cluster.leader else PEON_POLL)
 
     async def _tick_forever(self) -> None:
         while True:
@@ -160,16 +166,16 @@ class Simulation:
             for cluster in self.clusters.values():
                 cluster.tick()
 
-    async def _tell_when_admitted(self) -> None:
-        while not all(station.minion.connected for station in self.stations.values()):
+    async def _wait_all_connected(self) -> None:
+        while not all(node.minion.connected for node in self.nodes.values()):
             await asyncio.sleep(0.2)
-        log.info("All %d hosts are admitted", len(self.stations))
-        self.admitted.set()
+        log.info("All %d hosts are connected", len(self.nodes))
+        self.connected.set()
 
     # Happenings
 
     async def _play(self, script: list[Happening]) -> None:
-        await self.admitted.wait()
+        await self.connected.wait()
         began = time.monotonic()
         for happening in script:
             await asyncio.sleep(max(0.0, began + happening.at - time.monotonic()))
@@ -179,18 +185,18 @@ class Simulation:
                 log.error("%s", error)
 
     def happen(self, happening: Happening) -> None:
-        """Let it happen now. Raises BadHappening when there is no such OSD, monitor or host."""
+        """Raises BadHappening when there is no such OSD, monitor or host."""
         log.info("%s", happening)
         try:
             getattr(self, f"_{happening.kind}")(happening)
         except NoSuch as error:
             raise BadHappening(f"{happening.kind}: {error}") from error
 
-    def _station(self, happening: Happening) -> Station:
-        station = self.stations.get(happening.host)
-        if station is None:
+    def _node(self, happening: Happening) -> Node:
+        node = self.nodes.get(happening.host)
+        if node is None:
             raise NoSuch(f"there is no host {happening.host!r}")
-        return station
+        return node
 
     def _cluster(self, happening: Happening) -> SimulatedCluster:
         cluster = self.clusters.get(happening.cluster)
@@ -201,46 +207,46 @@ class Simulation:
     def _osd_fails(self, happening: Happening, running: bool = False) -> None:
         cluster = self._cluster(happening)
         cluster.set_osds_running([happening.osd], running)
-        self.stations[cluster.osd(happening.osd).host].news.set()
+        self.nodes[cluster.osd(happening.osd).host].changed.set()
 
     def _osd_returns(self, happening: Happening) -> None:
         self._osd_fails(happening, running=True)
 
     def _mon_leaves(self, happening: Happening, running: bool = False) -> None:
-        station = self._station(happening)
-        station.host.cluster.set_mons_running([happening.host], running)
-        station.news.set()
+        node = self._node(happening)
+        node.host.cluster.set_mons_running([happening.host], running)
+        node.changed.set()
 
     def _mon_returns(self, happening: Happening) -> None:
         self._mon_leaves(happening, running=True)
 
     def _disk_is_added(self, happening: Happening) -> None:
-        station = self._station(happening)
-        if station.host.managed is None:
+        node = self._node(happening)
+        if node.host.managed is None:
             raise NoSuch("hosts have disks only with --manage")
-        station.host.managed.empty += 1
-        station.news.set()
+        node.host.managed.empty += 1
+        node.changed.set()
 
     def _host_falls_silent(self, happening: Happening) -> None:
-        self._station(happening).host.silent = True
+        self._node(happening).host.silent = True
 
     def _host_speaks_again(self, happening: Happening) -> None:
-        station = self._station(happening)
-        station.host.silent = False
-        station.news.set()
+        node = self._node(happening)
+        node.host.silent = False
+        node.changed.set()
 
     def _host_reboots(self, happening: Happening) -> None:
-        station = self._station(happening)
-        station.host.silent = True
-        self._set_daemons(station.host, running=False)
-        self._spawn(self._boot(station, happening.seconds))
+        node = self._node(happening)
+        node.host.silent = True
+        self._set_daemons(node.host, running=False)
+        self._spawn(self._boot(node, happening.seconds))
 
-    async def _boot(self, station: Station, seconds: float) -> None:
+    async def _boot(self, node: Node, seconds: float) -> None:
         await asyncio.sleep(seconds)
-        station.host.booted = int(time.time())
-        station.host.silent = False
-        self._set_daemons(station.host, running=True)
-        station.news.set()
+        node.host.booted = int(time.time())
+        node.host.silent = False
+        self._set_daemons(node.host, running=True)
+        node.changed.set()
 
     def _set_daemons(self, host: SimulatedHost, running: bool) -> None:
         numbers = [osd.id for osd in host.cluster.osds_by_host[host.name]]
@@ -256,7 +262,6 @@ class Simulation:
     # Control
 
     async def _serve(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        """One JSON object a line: `{"do": "status"}` or a happening; one answers each."""
         try:
             while line := await reader.readline():
                 writer.write(json.dumps(self._answer(line)).encode() + b"\n")
@@ -278,9 +283,9 @@ class Simulation:
 
 
 def _clusters(shape: Shape) -> dict[str, SimulatedCluster]:
-    """`cluster0` with `host-000.cluster0.sim` and so on; host names are unique over all clusters.
+    """`cluster0` with `host-000.cluster0.sim` and so on; host names are unique across clusters.
 
-    Odd ones have five monitors, the others three.
+    Odd-numbered clusters have five monitors, the others three.
     """
     made: dict[str, SimulatedCluster] = {}
     first = 0

@@ -1,4 +1,4 @@
-"""A stage with few hosts, so that it is up within a minute; tests/long has one with 300."""
+"""A stack with few hosts, so that it is up within a minute; tests/long has one with 300."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import pytest
 
 from calamari_demo import ports
 from calamari_sim.control import Shape
-from calamari_sim.stage import Stage
+from calamari_sim.stack import SimulatedStack
 from tests.fixtures.ceph import NewPath
 from tests.fixtures.house import BAND
 from tests.sim.crowd import SETTINGS, Crowd
@@ -20,7 +20,7 @@ HOSTS = 36
 def crowd(new_path: NewPath) -> Iterator[Crowd]:
     """Three clusters, all of whose hosts are admitted and shown."""
     band = ports.claim_band(BAND)
-    stage = Stage(new_path("crowd"), band.start, Shape(hosts=HOSTS), SETTINGS)
+    stage = SimulatedStack(new_path("crowd"), band.start, Shape(hosts=HOSTS), SETTINGS)
     try:
         stage.start()
         yield Crowd(stage)

@@ -1,4 +1,4 @@
-"""What tests see of a stage full of simulated hosts."""
+"""Test helpers for a stack of simulated hosts."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from typing import Any, TypeVar
 import pytest
 
 from calamari_demo.api_client import ApiResponse
-from calamari_sim.stage import Stage
+from calamari_sim.stack import SimulatedStack
 
 T = TypeVar("T")
 
@@ -27,7 +27,7 @@ TOLD = re.compile(
 class Crowd:
     """A running stage, its clusters by name, and a client with the administrator's session."""
 
-    def __init__(self, stage: Stage) -> None:
+    def __init__(self, stage: SimulatedStack) -> None:
         self.stage = stage
         self.admin = stage.server.admin()
         self.clusters: dict[str, dict[str, Any]] = stage.tell("status")["clusters"]

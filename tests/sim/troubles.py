@@ -1,4 +1,4 @@
-"""A script of troubles in all three clusters, and the events that it must make."""
+"""A script of failures in all three clusters, and the events that it must cause."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ Events = Counter[tuple[str, str]]
 
 
 def endured(crowd: Crowd) -> tuple[Events, Events]:
-    """Let it all happen, wait until it is over; what had to be told, and what was."""
+    """Run the script to its end; returns the expected and the actual events."""
     before = crowd.events()
     expected: Events = Counter()
     tell = crowd.stage.tell
@@ -55,7 +55,7 @@ def endured(crowd: Crowd) -> tuple[Events, Events]:
         expected[("WARNING", degraded)] += 1
         expected[("RECOVERY", recovered)] += 1
 
-    # Each trouble is told before it ends
+    # Each failure is reported before it ends
     wait_for(lambda: ("WARNING", late) in crowd.since(before), LATE, late)
     assert ("WARNING", f"Server {fqdn} rebooted") in crowd.since(before)
     tell("osd_returns", cluster="cluster0", osd=5)

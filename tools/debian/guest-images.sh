@@ -109,7 +109,7 @@ install_ceph() {
   [ ! -e "$root/usr/lib/systemd/system/nvmf-autoconnect.service" ] || in_root systemctl --quiet mask nvmf-autoconnect.service
 }
 
-[ "$(id -u)" = 0 ] || { echo "guest-images: only root can make them" >&2; exit 1; }
+[ "$(id -u)" = 0 ] || { echo "guest-images: run this as root" >&2; exit 1; }
 mkdir -p "${cache%/*}"
 exec {lock}>"$cache.lock"
 flock $lock

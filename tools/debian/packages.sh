@@ -5,7 +5,7 @@
 #
 # A root with the Python environments is kept in /var/cache/calamari/environments until the requirements change.
 set -euo pipefail
-[ "$(id -u)" = 0 ] || { echo "packages: only root can make the systems in which they are built" >&2; exit 1; }
+[ "$(id -u)" = 0 ] || { echo "packages: run this as root, to create the build chroots" >&2; exit 1; }
 umask 022
 mkdir -p "$1"
 out=$(realpath "$1")

@@ -1,4 +1,4 @@
-"""On PYTHONPATH while requirements/as-is.txt is built: their setup.py calls what Python 3.12 dropped."""
+"""On PYTHONPATH for requirements/as-is.txt, whose setup.py calls what Python 3.12 removed."""
 
 from configparser import RawConfigParser
 

@@ -1,4 +1,4 @@
-"""`python -m calamari_demo.rack run|enter|...`: pretend hosts for people, and a Calamari in front of them."""
+"""`python -m calamari_demo.rack run|enter|...`: simulated hosts and a Calamari server."""
 
 from __future__ import annotations
 
@@ -6,19 +6,19 @@ import argparse
 import os
 import signal
 import sys
-import time
 from pathlib import Path
 
 from calamari_demo import ports, reaper
+from calamari_demo.console import ignore_signals, interrupt_on_signals, say
 from calamari_demo.demonstration import require_short
 from calamari_demo.errors import DemoError
 from calamari_demo.rack import Rack, RackHost
-from calamari_demo.rack.first_steps import make_cluster, wait_for_hosts
+from calamari_demo.rack.initial_cluster import create_cluster, wait_for_hosts
 from calamari_demo.salt_conf import REPOSITORY
 from calamari_demo.server import ADMIN, CalamariServer
 
 DIRECTORY = REPOSITORY / "var/hosts"
-MISHAPS = {
+HOST_ACTIONS = {
     "power-off": RackHost.power_off,
     "boot": RackHost.boot,
     "freeze": RackHost.freeze,
@@ -29,19 +29,13 @@ MISHAPS = {
 }
 
 
-def say(text: str) -> None:
-    print(f"{time.strftime('%H:%M:%S')} {text}", flush=True)
-
-
 def run(directory: Path, port: int, hosts: int, disks: int, empty: bool) -> None:
     """Run until Ctrl-C or SIGTERM, then remove everything."""
     require_short(directory)
     ports.require_free({port: "--port"})
     if directory.exists() and any(directory.iterdir()):
         raise DemoError(f"{directory} is in use: choose an empty directory with --dir")
-    for number in (signal.SIGTERM, signal.SIGHUP):
-        signal.signal(number, lambda *_: signal.raise_signal(signal.SIGINT))
-    signal.signal(signal.SIGINT, signal.default_int_handler)
+    interrupt_on_signals()
     guard = reaper.guard(directory)
     rack = Rack(directory, hosts, disks, say=say)
     try:
@@ -49,15 +43,14 @@ def run(directory: Path, port: int, hosts: int, disks: int, empty: bool) -> None
         server = rack.server(directory / "server", port)
         wait_for_hosts(server.admin(), rack)
         if not empty:
-            say("Calamari makes a cluster on them")
-            make_cluster(server.admin(), rack)
+            say("Calamari: deploying a cluster on the hosts")
+            create_cluster(server.admin(), rack)
         announce(server, rack)
         signal.pause()
     except KeyboardInterrupt:
-        say("Ending the hosts and Calamari")
+        say("Stopping the hosts and Calamari")
     finally:
-        for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
-            signal.signal(number, signal.SIG_IGN)
+        ignore_signals()
         guard.communicate()
 
 
@@ -67,9 +60,9 @@ def announce(server: CalamariServer, rack: Rack) -> None:
         command += f" --dir {rack.directory}"
     print(
         f"\nCalamari is ready: {server.url}/  {ADMIN} / {server.password()}\n"
-        f"Its hosts are {', '.join(rack.hosts)}. In another shell:\n\n"
+        f"The hosts are {', '.join(rack.hosts)}. In another shell:\n\n"
         f"  {command} enter n1             a shell on a host\n"
-        f"  {command} power-off n2         or: {', '.join(list(MISHAPS)[1:])}\n",
+        f"  {command} power-off n2         or: {', '.join(list(HOST_ACTIONS)[1:])}\n",
         flush=True,
     )
 
@@ -85,24 +78,23 @@ def host_of(directory: Path, name: str) -> RackHost:
 
 
 def enter(host: RackHost, command: list[str]) -> None:
-    """Become a shell, or another program, on a host."""
     words = host.entrance(terminal=os.environ.get("TERM", "dumb"))
     os.execvp(words[0], [*words, *(command or ["bash"])])
 
 
 def parser() -> argparse.ArgumentParser:
-    top = argparse.ArgumentParser(prog="calamari_demo.rack", description="Pretend hosts")
-    top.add_argument("--dir", type=Path, default=DIRECTORY, help="where they live (%(default)s)")
+    top = argparse.ArgumentParser(prog="calamari_demo.rack", description="Simulated hosts")
+    top.add_argument("--dir", type=Path, default=DIRECTORY, help="data directory (%(default)s)")
     commands = top.add_subparsers(dest="command", required=True)
-    one = commands.add_parser("run", help="run them, and a Calamari, until Ctrl-C")
-    one.add_argument("--port", type=int, default=8000, help="of the web (%(default)s)")
-    one.add_argument("--hosts", type=int, default=4, help="how many (%(default)s)")
-    one.add_argument("--disks", type=int, default=1, help="of each host (%(default)s)")
-    one.add_argument("--empty", action="store_true", help="leave it to you to make a cluster")
-    inside = commands.add_parser("enter", help="a shell, or another program, on a host")
+    one = commands.add_parser("run", help="run the hosts and a Calamari server until Ctrl-C")
+    one.add_argument("--port", type=int, default=8000, help="web server port (%(default)s)")
+    one.add_argument("--hosts", type=int, default=4, help="number of hosts (%(default)s)")
+    one.add_argument("--disks", type=int, default=1, help="disks per host (%(default)s)")
+    one.add_argument("--empty", action="store_true", help="do not deploy a cluster")
+    inside = commands.add_parser("enter", help="run a shell or a command on a host")
     inside.add_argument("host")
     inside.add_argument("program", nargs=argparse.REMAINDER)
-    for name in MISHAPS:
+    for name in HOST_ACTIONS:
         commands.add_parser(name).add_argument("host")
     return top
 
@@ -116,7 +108,7 @@ def main() -> int:
         elif given.command == "enter":
             enter(host_of(directory, given.host), given.program)
         else:
-            MISHAPS[given.command](host_of(directory, given.host))
+            HOST_ACTIONS[given.command](host_of(directory, given.host))
     except (DemoError, OSError) as error:
         print(f"calamari_demo.rack: {error}", file=sys.stderr)
         return 1

@@ -1,7 +1,7 @@
-"""Disks of pretend hosts: loop devices over sparse files.
+"""Disks of simulated hosts: loop devices over sparse files.
 
-A device belongs to a process that does nothing but have it open. When that one ends, and whoever else
-uses the device, the kernel takes the device away: nothing is left behind, whoever is killed.
+A holder process keeps each device open. The kernel detaches it when its last user exits, so a kill
+leaves nothing behind.
 """
 
 from __future__ import annotations
@@ -26,8 +26,7 @@ AUTOCLEAR = 4
 
 
 def plug_in(directory: Path, place: Path) -> Path:
-    """Make a disk for the rack in `directory`. Returns its file in `place`, which is called like the
-    device: `loop7`. DemoError."""
+    """Create a disk; returns its backing file in `place`, named like the device. DemoError."""
     place.mkdir(parents=True, exist_ok=True)
     file = place / f"new-{uuid.uuid4().hex}"
     with file.open("wb") as content:
@@ -56,7 +55,7 @@ def _attach(file: Path) -> tuple[int, int]:
                 fcntl.ioctl(device, CONFIGURE, configuration)
             except OSError as error:
                 os.close(device)
-                if error.errno != errno.EBUSY:  # somebody else was faster
+                if error.errno != errno.EBUSY:  # another process took it first
                     raise
             else:
                 return device, number
@@ -68,7 +67,7 @@ def _attach(file: Path) -> tuple[int, int]:
 
 
 def pull_out(directory: Path, file: Path) -> None:
-    """Take a disk away for good. Who still uses it gets errors from now on."""
+    """Remove a disk permanently; its remaining users get I/O errors."""
     os.truncate(file, 0)
     device = os.open(f"/dev/{file.name}", os.O_RDONLY | os.O_CLOEXEC)
     try:

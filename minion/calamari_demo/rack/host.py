@@ -1,4 +1,4 @@
-"""One pretend host, and what can befall it."""
+"""One simulated host, and the faults that can be injected into it."""
 
 from __future__ import annotations
 
@@ -15,21 +15,20 @@ from calamari_demo.errors import CommandFailed, DemoError
 from calamari_demo.rack import disks, init
 from calamari_demo.rack.switch import BRIDGE, NETWORK, Switch
 from calamari_demo.salt_conf import REPOSITORY
-from calamari_demo.salt_master import program_words
+from calamari_demo.salt_master import program_argv
 
 DOMAIN = "rack.demo"
 ETC_SALT = Path("/etc/salt")
 RESTART_MINION = ("kill", "-USR1", "1")
 KILL_MINION = ("kill", "-USR2", "1")
-# What would reach beyond the host: device nodes of the machine's disks, its kernel and its clock
+# Drops the capabilities that reach beyond the host: to the machine's disks, kernel and clock
 LIMITS = ("setpriv", "--bounding-set", "-mknod,-sys_module,-sys_time")
 
 
 class RackHost:
-    """The host `number` (1...) of the rack in `directory`. It is off until `boot`.
+    """Host `number` (from 1) of the rack in `directory`. It is off until `boot`.
 
-    `salt_dir` is its /etc/salt. What it is can be told from `directory` alone: any process may have
-    an object for it.
+    `salt_dir` is its /etc/salt. All state is in `directory`, so any process may create this object.
     """
 
     def __init__(self, directory: Path, number: int, switch: Switch) -> None:
@@ -45,7 +44,7 @@ class RackHost:
     # -- power -----------------------------------------------------------------------------------
 
     def boot(self) -> None:
-        """Switch it on. On return programs can be run on it, and its salt-minion starts. DemoError."""
+        """On return commands can be run on it, and its salt-minion is starting. DemoError."""
         self._switch.unplug(self.name)
         argv = ["unshare", "--net", "--uts", "--mount", "--pid", "--fork", "--kill-child"]
         argv += [*self._environment(), sys.executable, "-I", "-S", init.__file__]
@@ -53,12 +52,12 @@ class RackHost:
         argv += ["--switch", self._switch.namespace, "--bridge", BRIDGE]
         argv += ["--home", str(self.home), "--salt", str(self.salt_dir)]
         argv += ["--visible", str(REPOSITORY), sys.prefix, sys.base_prefix]
-        argv += ["--", *LIMITS, *program_words("salt-minion", ETC_SALT)]
+        argv += ["--", *LIMITS, *program_argv("salt-minion", ETC_SALT)]
         starter = processes.spawn(self._directory, self.name, argv, log=self.console)
         up = Path(f"/proc/{starter.pid}/root", init.BOOTED)
         processes.wait_until(lambda: starter.poll() is not None or up.exists(), 20, 0.01)
         if not up.exists():
-            raise DemoError(f"{self.name} does not boot: {self.console.read_text()[-600:].strip()}")
+            raise DemoError(f"{self.name} did not boot: {self.console.read_text()[-600:].strip()}")
         for path in self.disks:
             self._show(path)
         self.start_minion()
@@ -68,12 +67,12 @@ class RackHost:
         return processes.pid_of(self._directory, self.name) is not None
 
     def power_off(self) -> None:
-        """Pull the plug: everything on it dies at once, and nobody outside is told. DemoError: it is off."""
+        """Cut the power: all processes die, and no peer is notified. DemoError: it is off."""
         space = self._processes()
         self._switch.unplug(self.name)
         self._signal(signal.SIGKILL)
         if not processes.wait_until(lambda: not any(map(processes.is_alive, _within(space))), 20):
-            raise DemoError(f"{self.name} does not end")
+            raise DemoError(f"{self.name} did not power off")
         processes.end(self._directory, [self.name])
 
     def freeze(self) -> None:
@@ -86,12 +85,12 @@ class RackHost:
     def _signal(self, number: int) -> None:
         """Send a signal to every process on the host, also to those that appear meanwhile."""
         space = self._processes()
-        told: set[int] = set()
-        while new := _within(space) - told:
+        signalled: set[int] = set()
+        while new := _within(space) - signalled:
             for pid in new:
                 processes.send(pid, number)
-            told |= new
-        # Outside, each program of `run` has a process that waits for it, and stops when it stops
+            signalled |= new
+        # Each command of `run` has a parent outside the namespace, which stops when it stops
         for process in processes.find(self._directory):
             if process.name == self.name:
                 processes.send(process.pid, number)
@@ -101,7 +100,7 @@ class RackHost:
         return os.readlink(f"/proc/{self._starter()}/ns/pid_for_children")
 
     def _starter(self) -> int:
-        """The process that has the host's namespaces and waits for its first process."""
+        """The process that holds the host's namespaces and waits for its init."""
         pid = processes.pid_of(self._directory, self.name)
         if pid is None:
             raise DemoError(f"{self.name} is off")
@@ -110,7 +109,7 @@ class RackHost:
     # -- network ---------------------------------------------------------------------------------
 
     def cut(self) -> None:
-        """Cut the host off: nothing comes or goes, and nobody is told."""
+        """Take the host's network link down; packets are dropped silently."""
         self._switch.turn(self.name, "down")
 
     def mend(self) -> None:
@@ -124,7 +123,7 @@ class RackHost:
     # -- programs --------------------------------------------------------------------------------
 
     def entrance(self, *, terminal: str | None = None) -> list[str]:
-        """Words to put before a command, which is then run on the host as root. DemoError: it is off."""
+        """The prefix that runs a command on the host as root. DemoError: it is off."""
         pid = self._starter()
         spaces = ["--net", "--uts", "--mount", f"--pid=/proc/{pid}/ns/pid_for_children"]
         limits = [*LIMITS, "--pdeathsig", "KILL"]
@@ -134,8 +133,7 @@ class RackHost:
     def run(
         self, *words: str, check: bool = True, timeout: float = 60, stdin: str = ""
     ) -> subprocess.CompletedProcess[str]:
-        """Run a program on the host as root; CommandFailed when it fails (with `check`), or takes longer
-        than `timeout` seconds."""
+        """Run a command as root; CommandFailed when it fails (with `check`) or times out."""
         done = processes.run(
             [*self.entrance(), *words],
             check=False,
@@ -144,20 +142,20 @@ class RackHost:
             environment=processes.marks(self._directory, self.name),
         )
         if check and done.returncode:
-            said = done.stderr or done.stdout
-            raise CommandFailed(f"{self.name}: {' '.join(words)}", done.returncode, said)
+            output = done.stderr or done.stdout
+            raise CommandFailed(f"{self.name}: {' '.join(words)}", done.returncode, output)
         return done
 
     def start_minion(self) -> None:
-        """Start salt-minion, again if it runs."""
+        """Start or restart salt-minion."""
         self.run(*RESTART_MINION)
 
     def kill_minion(self) -> None:
-        """Kill salt-minion; it stays so until `start_minion` or the next boot."""
+        """Kill salt-minion; it stays down until `start_minion` or the next boot."""
         self.run(*KILL_MINION)
 
     def _environment(self) -> list[str]:
-        """`env` and what programs on the host find in their environment: nothing of ours but the marks."""
+        """An `env` prefix for a clean environment that keeps only the process marks."""
         path = f"/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:{sys.prefix}/bin"
         variables = {
             "PATH": path,
@@ -186,7 +184,7 @@ class RackHost:
         return path
 
     def pull_disk(self, path: str) -> None:
-        """Pull a disk out for good: its daemon gets errors, and the host no longer lists it. DemoError."""
+        """Remove a disk: its daemon gets I/O errors, and the host no longer lists it. DemoError."""
         if path not in self.disks:
             raise DemoError(f"{self.name} has no disk {path}; it has {', '.join(self.disks)}")
         disks.pull_out(self._directory, self.home / "disks" / Path(path).name)
@@ -195,14 +193,14 @@ class RackHost:
                 place.unlink()
 
     def _show(self, path: str) -> None:
-        """Make a disk known on the running host."""
+        """Create a disk's device node and sysfs entry on the running host."""
         node, listed = self._places(path)
         number = int(node.name.removeprefix("loop"))
         os.mknod(node, stat.S_IFBLK | 0o660, os.makedev(disks.LOOP_MAJOR, number))
         listed.symlink_to(f"/sys/devices/virtual/block/{node.name}")
 
     def _places(self, path: str) -> tuple[Path, Path]:
-        """Where the machine sees a disk's node and its entry in the list of disks."""
+        """The machine's paths of a disk's device node and of its entry in /sys/block."""
         root, name = Path(f"/proc/{self._starter()}/root"), Path(path).name
         return root / "dev" / name, root / "sys/block" / name
 

@@ -1,7 +1,7 @@
-"""The first process of a pretend host: makes its network and its root, and keeps its salt-minion running.
+"""The init of a simulated host: sets up its network and root, and keeps its salt-minion running.
 
-`host.py` runs this file in new namespaces, by its path and with Python's library alone, so that it is
-there at once. SIGUSR1 starts the minion, again if it runs; SIGUSR2 kills it, and it stays so.
+`host.py` runs this file by path in new namespaces, with only the standard library, for a fast
+start. SIGUSR1 starts or restarts the minion; SIGUSR2 kills it and leaves it down.
 """
 
 from __future__ import annotations
@@ -18,13 +18,13 @@ import time
 from pathlib import Path
 
 BOOTED = "run/booted"
-"""A file that is there when programs can be run on the host."""
+"""Marker file: commands can be run on the host."""
 NODES = {"null": 3, "zero": 5, "full": 7, "random": 8, "urandom": 9}
 SIGNALS = (signal.SIGCHLD, signal.SIGUSR1, signal.SIGUSR2)
 PAUSE = 2
-"""Seconds from one start of the minion to the next, at least."""
+"""Minimum seconds between two starts of the minion."""
 GRACE = 5
-"""Seconds that it has for an orderly end: one that cannot reach its master takes none."""
+"""Seconds for a clean shutdown: a minion that cannot reach its master never completes one."""
 
 
 def run(*words: str | Path) -> None:
@@ -42,8 +42,8 @@ def bind(source: Path, target: Path) -> None:
 
 
 def connect(name: str, address: str, switch: str, bridge: str) -> None:
-    """Lay a cable to the switch, whose namespace is the path `switch`."""
-    # The same after each boot: others remember it
+    """Create a veth pair to the switch, whose namespace is the path `switch`."""
+    # Stable across boots: peers cache it
     mac = ":".join(["02", "00", *(f"{part:02x}" for part in socket.inet_aton(address))])
     cable = ["type", "veth", "peer", "name", name, "netns", switch]
     run("ip", "link", "add", "eth0", "address", mac, *cable)
@@ -53,8 +53,8 @@ def connect(name: str, address: str, switch: str, bridge: str) -> None:
     run("ip", "link", "set", "eth0", "up")
 
 
-def make_root(home: Path, salt: Path, visible: list[Path]) -> None:
-    """Make a root out of the machine's own, which stays as it is, and change into it."""
+def mount_root(home: Path, salt: Path, visible: list[Path]) -> None:
+    """Mount an overlay over the machine's root, which stays unchanged, and pivot into it."""
     root = home / "root"
     (home / "work").mkdir(exist_ok=True)
     layers = f"lowerdir=/,upperdir={home / 'upper'},workdir={home / 'work'}"
@@ -62,7 +62,7 @@ def make_root(home: Path, salt: Path, visible: list[Path]) -> None:
     mount("proc", root / "proc")
     mount("tmpfs", root / "run", "mode=755")
     mount("tmpfs", root / "tmp", "mode=1777")
-    make_devices(root / "dev")
+    create_devices(root / "dev")
     mount("sysfs", root / "sys")
     # Only the disks that are plugged in here are listed
     mount("tmpfs", root / "sys/block", "mode=755")
@@ -81,7 +81,7 @@ def make_root(home: Path, salt: Path, visible: list[Path]) -> None:
     run("umount", "--lazy", "/run/former")
 
 
-def make_devices(devices: Path) -> None:
+def create_devices(devices: Path) -> None:
     mount("tmpfs", devices, "mode=755")
     for name, minor in NODES.items():
         os.mknod(devices / name, stat.S_IFCHR | 0o666, os.makedev(1, minor))
@@ -94,15 +94,15 @@ def make_devices(devices: Path) -> None:
         (devices / name).symlink_to(target)
 
 
-def look_after(minion: list[str]) -> None:
-    """Start the minion whenever it should run and does not; reap whatever ends."""
-    wanted, pid = False, 0
+def supervise(minion: list[str]) -> None:
+    """Keep the minion in its desired state, and reap all children."""
+    desired, pid = False, 0
     start_at, kill_at = 0.0, math.inf
     while True:
         now = time.monotonic()
         if pid and now >= kill_at:
             os.killpg(pid, signal.SIGKILL)
-        elif wanted and not pid and now >= start_at:
+        elif desired and not pid and now >= start_at:
             pid = os.posix_spawnp(minion[0], minion, os.environ, setsid=True, setsigmask=())
             start_at, kill_at = now + PAUSE, math.inf
         got = signal.sigtimedwait(SIGNALS, PAUSE)
@@ -113,14 +113,14 @@ def look_after(minion: list[str]) -> None:
         elif number == signal.SIGUSR2 and pid:
             os.killpg(pid, signal.SIGKILL)
         if number in (signal.SIGUSR1, signal.SIGUSR2):
-            wanted = number == signal.SIGUSR1
+            desired = number == signal.SIGUSR1
         while ended := reap():
             if ended == pid:
                 pid = 0
 
 
 def reap() -> int:
-    """The id of a process that has ended; 0: none has."""
+    """The pid of an exited child, or 0."""
     try:
         return os.waitpid(-1, os.WNOHANG)[0]
     except ChildProcessError:
@@ -141,10 +141,10 @@ def main() -> None:
     os.umask(0o022)
     socket.sethostname(given.name)
     connect(given.name, given.address, given.switch, given.bridge)
-    make_root(given.home, given.salt, given.visible)
+    mount_root(given.home, given.salt, given.visible)
     signal.pthread_sigmask(signal.SIG_BLOCK, SIGNALS)
     Path("/", BOOTED).touch()
-    look_after(given.minion)
+    supervise(given.minion)
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Pretend hosts with a salt-master that knows them, in one directory."""
+"""Simulated hosts and their salt-master, in one directory."""
 
 from __future__ import annotations
 
@@ -11,16 +11,16 @@ from pathlib import Path
 from calamari_demo import processes
 from calamari_demo.errors import DemoError
 from calamari_demo.rack.host import RackHost
-from calamari_demo.rack.obstacle import obstacle
+from calamari_demo.rack.overlay import populate_upper
+from calamari_demo.rack.prerequisites import unmet_prerequisite
 from calamari_demo.rack.salt import RackSalt
 from calamari_demo.rack.switch import Switch
-from calamari_demo.rack.upper import furnish
 from calamari_demo.server import CalamariServer
 
 
 class Rack:
-    """`hosts` pretend hosts, n1 and so on, with as many `disks` each, and a salt-master that has admitted
-    them. `manage` is whether Calamari may run daemons on them."""
+    """`hosts` simulated hosts (n1, n2, ...) with `disks` disks each, and a salt-master that has
+    accepted their minion keys. `manage`: whether Calamari may deploy daemons on them."""
 
     def __init__(
         self,
@@ -41,33 +41,31 @@ class Rack:
 
     @cached_property
     def salt(self) -> RackSalt:
-        """The master; there is one once the switch runs."""
+        """The master; available once the switch runs."""
         return RackSalt(self.directory, list(self.hosts.values()), self.switch)
 
     def start(self) -> None:
         """Start everything; on return each minion answers. DemoError."""
         self.switch_on()
         self.salt.accept_keys()
-        self._say("Rack: the hosts are admitted by their fingerprints")
+        self._say("Rack: accepted the minion keys by fingerprint")
         self.salt.wait_for_minions()
 
     def switch_on(self) -> None:
-        """Start the network, the master and the hosts, which is a matter of a second; their minions need
-        longer. DemoError."""
-        if reason := obstacle():
+        """Start the network, the master and the hosts; does not wait for the minions. DemoError."""
+        if reason := unmet_prerequisite():
             raise DemoError(reason)
         self._say(f"Rack: starting {len(self.hosts)} hosts")
         self.directory.mkdir(parents=True, exist_ok=True)
         self.switch.start()
         self.salt.configure_master()
         self.salt.start_master()
-        with ThreadPoolExecutor(len(self.hosts)) as side_by_side:
-            list(side_by_side.map(self._install, self.hosts.values()))
+        with ThreadPoolExecutor(len(self.hosts)) as pool:
+            list(pool.map(self._install, self.hosts.values()))
 
     def _install(self, host: RackHost) -> None:
-        """Give a new host what it needs, and boot it."""
         addresses = {other.fqdn: other.address for other in self.hosts.values()}
-        furnish(host.home / "upper", host.fqdn, {**addresses, "salt": self.switch.address})
+        populate_upper(host.home / "upper", host.fqdn, {**addresses, "salt": self.switch.address})
         self.salt.configure_minion(host, self._manage)
         for _ in range(self._disks):
             host.add_disk()
@@ -80,8 +78,7 @@ class Rack:
         settings: Mapping[str, Mapping[str, str]] | None = None,
         carbon_port: int | None = None,
     ) -> CalamariServer:
-        """Start a Calamari for the hosts in `directory`; its web listens on the machine's own loopback
-        interface."""
+        """Start a Calamari server in `directory`; its web listens on the machine's loopback."""
         server = CalamariServer(
             directory,
             port,

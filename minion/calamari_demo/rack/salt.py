@@ -4,29 +4,29 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from calamari_demo.patience import computing
 from calamari_demo.rack.host import ETC_SALT, RESTART_MINION, RackHost
 from calamari_demo.rack.switch import Switch
 from calamari_demo.salt_conf import minion_settings, write_config
 from calamari_demo.salt_master import SaltMaster
+from calamari_demo.waiting import cpu_meter
 
 PUBLISH_PORT = 4505
-"""Salt's own: nobody else is in this network."""
+"""Salt's default: the rack has its own network."""
 
 
 class RackSalt(SaltMaster):
-    """The master of the rack in `directory`. Its minions are the hosts' own business."""
+    """The master of the rack in `directory`. Each host's init runs its minion."""
 
     def __init__(self, directory: Path, hosts: list[RackHost], switch: Switch) -> None:
-        # Each worker takes five seconds of a core when it starts, and one can serve so few hosts
+        # Each worker costs five CPU seconds at start, and one is enough for a few hosts
         settings = {"worker_threads": 1}
         where = (switch.address, switch.entrance)
         super().__init__(directory / "salt", hosts, PUBLISH_PORT, *where, settings)
         self.hosts: list[RackHost] = hosts
         self._rack = directory
 
-    def computed(self) -> float:
-        return computing(self._rack, [host.name for host in self.hosts])()
+    def cpu_seconds(self) -> float:
+        return cpu_meter(self._rack, [host.name for host in self.hosts])()
 
     def connections(self) -> list[Path]:
         return [host.connections for host in self.hosts]
@@ -38,6 +38,6 @@ class RackSalt(SaltMaster):
             "restart_command": list(RESTART_MINION),
         }
         settings = minion_settings(ETC_SALT, host, self.address, self.publish_port, agent)
-        # One in /etc would outlive a power cut, and name a process that is another one now
+        # In /etc it would survive a power cut, and then name an unrelated process
         settings["pidfile"] = "/run/salt-minion.pid"
         write_config(self.minion_dir(host), "minion", settings)

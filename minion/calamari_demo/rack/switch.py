@@ -1,4 +1,4 @@
-"""The network of a rack: a bridge that no way leads out of, in a network namespace of its own."""
+"""The network of a rack: an isolated bridge in its own network namespace."""
 
 from __future__ import annotations
 
@@ -13,10 +13,9 @@ SWITCH = "switch"
 
 
 class Switch:
-    """The namespace lives as long as a process in it: one that does nothing else, to begin with.
+    """A sleeping process holds the namespace.
 
-    Whoever is to be reached by the hosts is started there, by putting `entrance` before its command, and
-    listens on `address`.
+    A server for the hosts is started with the command prefix `entrance`, and listens on `address`.
     """
 
     address = f"{NETWORK}.254"
@@ -60,7 +59,7 @@ class Switch:
         self._ip(f"link set {port} {state}")
 
     def unplug(self, port: str) -> None:
-        """Take a host's cable away, if there is one."""
+        """Delete a host's veth pair, if it exists."""
         processes.run([*self.entrance, "ip", "link", "delete", port], check=False)
 
     def _ip(self, *commands: str) -> None:

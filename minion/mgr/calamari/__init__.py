@@ -1,10 +1,10 @@
-"""Calamari's module of ceph-mgr (docs/ceph-orch.md).
+"""Calamari's ceph-mgr module (docs/ceph-orch.md).
 
-It imports the standard library and Ceph's own modules alone: other packages clash in the
-sub-interpreters of ceph-mgr. Its Python is that of the host, 3.9 or later.
+It imports only the standard library and Ceph's own modules: other packages clash in ceph-mgr's
+sub-interpreters. It runs on the host's Python, 3.9 or later.
 """
 
-from . import apart  # noqa: F401
+from . import type_tags  # noqa: F401
 from .module import Module, StandbyModule
 
 __all__ = ["Module", "StandbyModule"]

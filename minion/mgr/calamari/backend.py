@@ -1,7 +1,7 @@
-"""Ceph's orchestrator interface: each method is handed to the one of its name in cthulhu.
+"""Ceph's orchestrator interface: each method is forwarded to its namesake in cthulhu.
 
-Arguments travel by the names that this release of Ceph gives them. Callers live in other
-interpreters, so that their objects are instances of no class of ours.
+Arguments are sent under the names that this Ceph release gives them. Callers run in other
+interpreters, so `isinstance` does not recognize their objects.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from .link import LinkError
 
 
 class OsdRemoval(SimpleNamespace):
-    """As `ceph orch osd rm status` and the Dashboard read one of cephadm's."""
+    """Mimics cephadm's object, for `ceph orch osd rm status` and the Dashboard."""
 
     def drain_status_human(self) -> str:
         return str(self.phase)
@@ -38,7 +38,7 @@ def _service(row: dict[str, Any]) -> Any:
     known = inspect.signature(ServiceSpec._cls(row["service_type"]).__init__).parameters
     if "spec" in row:
         row["spec"] = {name: value for name, value in row["spec"].items() if name in known}
-    with service_spec_allow_invalid_from_json():  # of daemons that nobody has specified
+    with service_spec_allow_invalid_from_json():  # daemons without a service spec
         service = orchestrator.ServiceDescription.from_json(row)
     service.deleted = deleted and str_to_datetime(deleted)
     return service
@@ -51,7 +51,7 @@ ROWS: dict[str, Callable[[Any], Any]] = {
     "list_daemons": orchestrator.DaemonDescription.from_json,
     "remove_osds_status": lambda row: OsdRemoval(**row),
 }
-"""Methods that answer with a list of objects."""
+"""Methods that return a list of objects."""
 PLAIN = """
     add_host remove_host drain_host update_host_addr add_host_label remove_host_label get_facts
     host_ok_to_stop enter_host_maintenance exit_host_maintenance rescan_host
@@ -64,7 +64,7 @@ PLAIN = """
     upgrade_check upgrade_start upgrade_pause upgrade_resume upgrade_stop upgrade_status
     upgrade_available upgrade_ls
 """
-"""Those whose answer is texts, or JSON as it is."""
+"""Methods that return text or plain JSON."""
 
 
 class Backend(Orchestrator):
@@ -89,7 +89,7 @@ class Backend(Orchestrator):
         self.ask("orch/cancel_completions", {})
 
 
-def _handed_on(name: str) -> Callable[..., Any]:
+def _forwarded(name: str) -> Callable[..., Any]:
     signature = inspect.signature(getattr(Orchestrator, name))
 
     def method(self: Backend, *args: Any, **kwargs: Any) -> Any:
@@ -117,4 +117,4 @@ def _plain(value: Any) -> Any:
 
 for _name in (*ROWS, *PLAIN.split()):
     if hasattr(Orchestrator, _name):
-        setattr(Backend, _name, _handed_on(_name))
+        setattr(Backend, _name, _forwarded(_name))

@@ -1,4 +1,4 @@
-"""The way to Calamari: HTTPS to cthulhu, whose certificate is known by its fingerprint."""
+"""The HTTPS client for cthulhu, whose certificate is pinned by fingerprint."""
 
 from __future__ import annotations
 
@@ -11,14 +11,14 @@ import time
 from http.client import HTTPException, HTTPSConnection
 from typing import Any
 
-LIMIT = 1.6
-"""Seconds for a call: all of `ceph orch` stands still meanwhile."""
-MOST_IDLE = 4
+TIMEOUT = 1.6
+"""Seconds for a call: all of `ceph orch` is blocked meanwhile."""
+MAX_IDLE = 4
 FIELDS = {"host": str, "port": int, "fingerprint": str, "token": str}
 
 
 class LinkError(Exception):
-    """Calamari refuses, or cannot be asked. `code` is a negative errno."""
+    """Calamari refused a call or is unreachable. `code` is a negative errno."""
 
     def __init__(self, message: str, code: int = -errno.EHOSTUNREACH) -> None:
         super().__init__(message)
@@ -26,33 +26,33 @@ class LinkError(Exception):
 
 
 class Link:
-    """Any thread may call. Connections are kept."""
+    """Thread-safe; connections are reused."""
 
     def __init__(self, text: str, fsid: str) -> None:
-        """Of what `calamari-ctl mgr-module link` prints. Raises LinkError."""
+        """`text` is the output of `calamari-ctl mgr-module link`. Raises LinkError."""
         try:
-            told = json.loads(text.lstrip("\ufeff"))
-            right = all(isinstance(told[name], kind) for name, kind in FIELDS.items())
+            target = json.loads(text.lstrip("\ufeff"))
+            valid = all(isinstance(target[name], kind) for name, kind in FIELDS.items())
         except (ValueError, KeyError, TypeError):
-            right = False
-        if not right or not told["token"].isalnum() or not 0 < told["port"] < 65536:
+            valid = False
+        if not valid or not target["token"].isalnum() or not 0 < target["port"] < 65536:
             raise LinkError(
-                "Give it what `calamari-ctl mgr-module link` prints, with -i", -errno.EINVAL
+                "Pass the output of `calamari-ctl mgr-module link` with -i", -errno.EINVAL
             )
-        self.address = f"{told['host']}:{told['port']}"
-        self._told = told
+        self.address = f"{target['host']}:{target['port']}"
+        self._target = target
         self._fsid = fsid
         self._idle: list[HTTPSConnection] = []
         self._context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        # No authority has signed it: `_connect` compares the certificate itself
+        # Self-signed: `_connect` checks the fingerprint instead
         self._context.check_hostname = False
         self._context.verify_mode = ssl.CERT_NONE
 
     def call(self, name: str, body: dict[str, Any]) -> Any:
-        """Raises LinkError. Nothing is ever sent twice."""
-        deadline = time.monotonic() + LIMIT
-        connection = self._kept() or self._connect()
-        headers = {"Authorization": f"Token {self._told['token']}"}
+        """Raises LinkError. A call is never retried."""
+        deadline = time.monotonic() + TIMEOUT
+        connection = self._take_idle() or self._connect()
+        headers = {"Authorization": f"Token {self._target['token']}"}
         try:
             connection.sock.settimeout(max(0.1, deadline - time.monotonic()))
             connection.request(
@@ -62,11 +62,11 @@ class Link:
         except (OSError, HTTPException, ValueError) as error:
             connection.close()
             raise LinkError(
-                f"Calamari at {self.address} does not answer ({error}): whether it has taken the call"
-                " is not known. See `calamari-ctl status` there",
+                f"Calamari at {self.address} does not answer ({error}): the outcome of the call is"
+                " unknown. Run `calamari-ctl status` on the server",
                 -errno.ETIMEDOUT,
             ) from None
-        if connection.sock is not None and len(self._idle) < MOST_IDLE:
+        if connection.sock is not None and len(self._idle) < MAX_IDLE:
             self._idle.append(connection)
         else:
             connection.close()
@@ -75,11 +75,11 @@ class Link:
         return answer["result"]
 
     def close(self) -> None:
-        while connection := self._kept():
+        while connection := self._take_idle():
             connection.close()
 
-    def _kept(self) -> HTTPSConnection | None:
-        """One that has something to read while nothing is asked was closed at the other end."""
+    def _take_idle(self) -> HTTPSConnection | None:
+        """An idle connection. One that is readable was closed by the server."""
         while True:
             try:
                 connection = self._idle.pop()
@@ -92,22 +92,22 @@ class Link:
             connection.close()
 
     def _connect(self) -> HTTPSConnection:
-        host, port = self._told["host"], self._told["port"]
+        host, port = self._target["host"], self._target["port"]
         try:
-            connection = HTTPSConnection(host, port, timeout=LIMIT, context=self._context)
-            connection.auto_open = 0  # never a connection whose certificate was not compared
+            connection = HTTPSConnection(host, port, timeout=TIMEOUT, context=self._context)
+            connection.auto_open = 0  # a reconnect would skip the fingerprint check
             connection.connect()
         except (OSError, HTTPException, ValueError) as error:
             raise LinkError(
-                f"Calamari at {self.address} cannot be reached ({error}). See `calamari-ctl status`"
-                " there, and firewalls on the way"
+                f"Calamari at {self.address} cannot be reached ({error}). Check firewalls, and run"
+                " `calamari-ctl status` on the server"
             ) from None
         shown = connection.sock.getpeercert(binary_form=True) or b""
-        if hashlib.sha256(shown).hexdigest() != self._told["fingerprint"]:
+        if hashlib.sha256(shown).hexdigest() != self._target["fingerprint"]:
             connection.close()
             raise LinkError(
-                f"{self.address} does not have Calamari's certificate. If the server is a new one, run"
-                " `calamari-ctl mgr-module install` there",
+                f"{self.address} does not have Calamari's certificate. If the server was replaced,"
+                " run `calamari-ctl mgr-module install` on it",
                 -errno.EACCES,
             )
         return connection

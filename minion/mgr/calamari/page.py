@@ -1,4 +1,4 @@
-"""A page of one link: on a standby to the active manager, on that one to Calamari."""
+"""The link page: a standby links to the active mgr, the active mgr to Calamari."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ TEXT = '<!doctype html><html lang="en"><meta charset="utf-8"><title>Calamari</ti
 
 
 class Page:
-    """`content` gives its words, and where it leads to if that is known."""
+    """`content` returns the page's text and its link target, if known."""
 
     def __init__(self, mgr: Any, content: Callable[[], tuple[str, str]]) -> None:
         self.url = ""
@@ -22,10 +22,10 @@ class Page:
         self._content = content
         self._server: ThreadingTCPServer | None = None
         self._place = ("", 0)
-        self._trouble = ""
+        self._error = ""
 
     def follow_options(self) -> None:
-        """Listen where this manager's options say now. A port that is taken is tried at the next call."""
+        """Apply this mgr's current options. A port that is in use is retried at the next call."""
         address = str(self._mgr.get_localized_module_option("server_addr"))
         port = int(self._mgr.get_localized_module_option("server_port") or 0)
         if (address, port) == self._place:
@@ -35,9 +35,11 @@ class Page:
             if port:
                 self._listen(address, port)
         except OSError as error:
-            if self._trouble != str(error):
-                self._mgr.log.warning("No page at %s:%d: %s", address, port, error)
-            self._trouble = str(error)
+            if self._error != str(error):
+                self._mgr.log.warning(
+                    "Cannot serve the link page on %s:%d: %s", address, port, error
+                )
+            self._error = str(error)
         else:
             self._place = address, port
 

@@ -1,4 +1,4 @@
-"""`ceph mgr self-test module calamari`: all that ceph-mgr offers a module, and the way to Calamari."""
+"""`ceph mgr self-test module calamari`: checks ceph-mgr's API and the connection to Calamari."""
 
 from __future__ import annotations
 
@@ -6,9 +6,12 @@ from typing import Any
 
 from orchestrator import raise_if_exception
 
-from .news import ask_monitors
+from .map_updates import query_monitors
 
-DATA = "osd_map osd_map_tree osd_map_crush config mon_map fs_map osd_metadata pg_summary df osd_stats health mon_status"
+DATA = """
+    osd_map osd_map_tree osd_map_crush config mon_map fs_map osd_metadata pg_summary df osd_stats
+    health mon_status
+"""
 KEY = "self_test"
 
 
@@ -19,7 +22,7 @@ def run(mgr: Any) -> None:
     _require(mgr.get_mgr_id() == mgr.get("mgr_map")["active_name"], "get_mgr_id")
     _require(mgr.have_mon_connection(), "have_mon_connection")
     _require(mgr.can_run()[0], "can_run")
-    _require(ask_monitors(mgr, {"prefix": "fsid"}), "send_command")
+    _require(query_monitors(mgr, {"prefix": "fsid"}), "send_command")
     _require(mgr.rados.get_fsid() == mgr.get("mon_map")["fsid"], "rados")
     _require(mgr.remote("orchestrator", "get_mgr_id") == mgr.get_mgr_id(), "remote")
     _daemons(mgr)
@@ -64,4 +67,4 @@ def _store(mgr: Any) -> None:
 
 def _require(holds: object, what: str) -> None:
     if not holds:
-        raise RuntimeError(f"{what} does not answer as it should")
+        raise RuntimeError(f"Unexpected result from {what}")

@@ -123,5 +123,5 @@ def test_a_failing_program_is_an_error_with_its_words(directory: Path) -> None:
 def test_a_missing_program_and_one_that_hangs_are_errors(directory: Path) -> None:
     with pytest.raises(CommandFailed, match="127"):
         processes.run([str(directory / "no-such-program")])
-    with pytest.raises(CommandFailed, match="no end after"):
+    with pytest.raises(CommandFailed, match="timed out after"):
         processes.run(["sleep", "20"], timeout=0.2)

@@ -1,4 +1,4 @@
-"""The demonstration's supervisor: what dies is started again, with growing pauses."""
+"""The demonstration's supervisor: what dies is restarted, with backoff."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def test_a_dead_process_is_started_again_after_a_second_and_that_is_said() -> No
     assert machine.starts == 0
     machine.pass_time(1)
     assert machine.starts == 1
-    assert machine.said == ["cthulhu has ended; it is started again in 1 s"]
+    assert machine.said == ["cthulhu has exited; restarting in 1 s"]
 
 
 def test_a_check_tells_whether_another_process_runs_than_before() -> None:
@@ -76,14 +76,14 @@ def test_a_minute_of_life_earns_a_short_pause_again() -> None:
         machine.pass_time(8)
     machine.pass_time(60)
     machine.die()
-    assert machine.said[-1] == "cthulhu has ended; it is started again in 1 s"
+    assert machine.said[-1] == "cthulhu has exited; restarting in 1 s"
 
 
 def test_one_that_is_not_ours_to_start_is_reported_once() -> None:
     machine = Machine(restart=False)
     machine.die()
     machine.pass_time(60)
-    assert machine.said == ["cthulhu has ended"]
+    assert machine.said == ["cthulhu has exited"]
 
 
 def test_one_that_somebody_else_started_again_is_watched_again() -> None:
@@ -92,4 +92,4 @@ def test_one_that_somebody_else_started_again_is_watched_again() -> None:
     machine.pid = 7
     machine.pass_time(1)
     machine.die()
-    assert machine.said == ["cthulhu has ended", "cthulhu has ended"]
+    assert machine.said == ["cthulhu has exited", "cthulhu has exited"]

@@ -1,4 +1,4 @@
-"""A simulated cluster counts its changes as real monitors do, and its maps can be read by cthulhu."""
+"""A simulated cluster counts its changes as real monitors do, and cthulhu can read its maps."""
 
 from __future__ import annotations
 

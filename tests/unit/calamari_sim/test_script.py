@@ -1,4 +1,4 @@
-"""A script of happenings is read in order of time, and a wrong one is refused in words."""
+"""A script is sorted by time, and an invalid one is refused with a message."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from calamari_sim.happenings import BadHappening, Happening, read
+from calamari_sim.script import BadHappening, Happening, read_script
 
 
 def test_happenings_come_in_the_order_of_their_time(tmp_path: Path) -> None:
@@ -15,7 +15,7 @@ def test_happenings_come_in_the_order_of_their_time(tmp_path: Path) -> None:
         '[[happening]]\nat = 9\ndo = "osd_returns"\ncluster = "cluster0"\nosd = 3\n'
         '[[happening]]\nat = 2.5\ndo = "host_reboots"\nhost = "host-001"\n'
     )
-    assert read(script) == [
+    assert read_script(script) == [
         Happening("host_reboots", 2.5, host="host-001"),
         Happening("osd_returns", 9.0, "cluster0", 3),
     ]
@@ -26,7 +26,7 @@ def test_happenings_come_in_the_order_of_their_time(tmp_path: Path) -> None:
     [
         ('[[happening]]\ndo = "earthquake"\n', "earthquake"),
         ('[[happening]]\ndo = "osd_fails"\ncluster = "cluster0"\n', "lacks osd"),
-        ('[[happening]]\ndo = "mon_leaves"\nhost = "a"\nosd = 1\n', "knows no osd"),
+        ('[[happening]]\ndo = "mon_leaves"\nhost = "a"\nosd = 1\n', "does not take osd"),
         ('[[happening]]\ndo = "osd_fails"\ncluster = "c"\nosd = "x"\n', "osd_fails"),
         ("[[happening]\n", "script.toml"),
         ("title = 1\n", "happening"),
@@ -36,4 +36,4 @@ def test_a_wrong_script_is_refused_in_words(tmp_path: Path, text: str, words: st
     script = tmp_path / "script.toml"
     script.write_text(text)
     with pytest.raises(BadHappening, match=words.replace("[", r"\[")):
-        read(script)
+        read_script(script)

@@ -13,7 +13,7 @@ from types import TracebackType
 class Receiver:
     """Listens on `port` (0: a free one) while the context is open; `lines` are what came.
 
-    With `deaf` it takes connections and reads nothing, like a carbon that hangs; with `rude` it reads
+    With `deaf` it accepts connections and reads nothing, like a hung carbon; with `rude` it reads
     and then resets, like one that was killed before it had stored anything.
     """
 

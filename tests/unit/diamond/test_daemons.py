@@ -32,7 +32,7 @@ class Watched:
     def look(self, later: float = 10.0) -> dict[str, float]:
         self.now += later
         points: dict[str, float] = {}
-        self.watch.look(points.__setitem__)
+        self.watch.collect(points.__setitem__)
         return {name.removeprefix(f"ceph.cluster.{FSID}."): value for name, value in points.items()}
 
 
@@ -149,4 +149,4 @@ def test_nonsense_is_reported_and_the_others_are_heard(
     ):
         points = Watched(tmp_path).look()
     assert points["osd.2.daemon.up"] == 1
-    assert "not understood" in caplog.text
+    assert "Cannot parse" in caplog.text

@@ -131,7 +131,7 @@ def test_names_that_have_been_silent_make_room_for_others(tmp_path: Path) -> Non
         assert one.counters["series_dropped"] == 1
         give(one, "kept", "new1", "new2", "new3", stamp=3700)
         assert one.counters["series_dropped"] == 2
-        assert one.own_figures()["series"] == 3
+        assert one.own_metrics()["series"] == 3
         names = {line.split()[0] for line in carbon.wait_for(7)}
         assert names == {"old1", "old2", "kept", "new1", "new2"}
 

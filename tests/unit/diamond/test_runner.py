@@ -1,4 +1,4 @@
-"""The program: it collects in each interval, ends when asked, and survives a collector that fails."""
+"""The program collects in each interval, exits on a signal, and survives a failing collector."""
 
 from __future__ import annotations
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from calamari_diamond.totals import PATIENCE, Totals
+from calamari_diamond.totals import RESET_AFTER, Totals
 
 
 def test_growth_is_divided_by_the_time_since_the_last_look() -> None:
@@ -24,12 +24,12 @@ def test_a_total_that_shrank_and_came_back_gives_the_mean_of_the_whole_time() ->
     assert totals.rate("a", 1300, 30) == 10
 
 
-def test_a_total_that_stays_small_has_begun_anew() -> None:
+def test_a_total_that_stays_small_was_reset() -> None:
     totals = Totals(1)
     totals.rate("a", 1000, 0)
-    for look in range(1, PATIENCE + 1):
+    for look in range(1, RESET_AFTER + 1):
         assert totals.rate("a", 10 * look, 10 * look) is None
-    assert totals.rate("a", 10 * PATIENCE + 10, 10 * PATIENCE + 10) == 1
+    assert totals.rate("a", 10 * RESET_AFTER + 10, 10 * RESET_AFTER + 10) == 1
 
 
 def test_a_moment_is_too_short_for_a_rate_and_spoils_nothing() -> None:

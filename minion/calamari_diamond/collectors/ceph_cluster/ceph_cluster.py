@@ -1,7 +1,4 @@
-"""CephClusterCollector: figures of the whole cluster, published by the host of the quorum's leader.
-
-Series: docs/metrics.md, section 2.
-"""
+"""Cluster-wide metrics, published by the quorum leader's host (docs/metrics.md, section 2)."""
 
 from __future__ import annotations
 
@@ -14,8 +11,8 @@ from calamari_agent.settings import Settings
 from calamari_diamond.leader import Access, LeaderWatch
 from calamari_diamond.settings import listed
 
-# A connection takes its time on a busy host, however short the interval is
-LEAST_TIMEOUT = 5
+# Connecting can be slow on a busy host, however short the interval
+MIN_TIMEOUT = 5
 
 
 class CephClusterCollector(Collector):
@@ -24,12 +21,12 @@ class CephClusterCollector(Collector):
     def get_default_config_help(self) -> Any:
         return {
             **super().get_default_config_help(),
-            "run_dirs": "Directories of admin sockets; one level below is looked at, too",
+            "run_dirs": "Directories of admin sockets; their subdirectories are searched, too",
             "ceph_conf": "Patterns of ceph.conf files",
-            "client": "Whose key is used; client.admin's where it is missing",
-            "keyring": "Where it is; empty: where Ceph looks",
-            "timeout": "Seconds for a command",
-            "state_dir": "Where totals are kept for a restart; empty: nowhere",
+            "client": "The cephx user; falls back to client.admin",
+            "keyring": "Its keyring; empty: Ceph's default",
+            "timeout": "Command timeout in seconds",
+            "state_dir": "Where totals are saved across restarts; empty: not saved",
         }
 
     def get_default_config(self) -> Any:
@@ -53,20 +50,18 @@ class CephClusterCollector(Collector):
                 ceph_conf=tuple(listed(self.config["ceph_conf"])),
                 client_name=self.config["client"],
                 keyring=_path(self.config["keyring"]),
-                command_timeout=max(
-                    LEAST_TIMEOUT, int(min(float(self.config["timeout"]), interval))
-                ),
+                command_timeout=max(MIN_TIMEOUT, int(min(float(self.config["timeout"]), interval))),
             ),
             state_dir=_path(self.config["state_dir"]),
         )
         self._watch = LeaderWatch(access, self.get_hostname(), interval)
 
-    def remembers(self) -> bool:
-        """Asked by our runner: a first look would take the place of what an earlier process kept."""
-        return self._watch.remembers()
+    def has_saved_totals(self) -> bool:
+        """The runner then skips the warm-up collection, which would overwrite the saved totals."""
+        return self._watch.has_saved_totals()
 
     def get_metric_path(self, name: str, instance: str | None = None) -> str:
-        """Names are whole: they belong to the cluster, not to this host."""
+        """No host prefix: the series belong to the cluster."""
         return name
 
     def collect(self) -> None:

@@ -1,7 +1,4 @@
-"""CephDaemonCollector: the performance counters of this host's Ceph daemons.
-
-Series: docs/metrics.md, section 2. Reads the admin sockets themselves and starts no program.
-"""
+"""The perf counters of this host's Ceph daemons (docs/metrics.md, section 2)."""
 
 from __future__ import annotations
 
@@ -15,13 +12,13 @@ from calamari_diamond.settings import listed
 
 
 class CephDaemonCollector(Collector):
-    """Each interval asks mon, mgr, osd, mds and rgw daemons (`perf dump`) and publishes rates."""
+    """Reads `perf dump` from the admin sockets of mon, mgr, OSD, MDS and RGW daemons."""
 
     def get_default_config_help(self) -> Any:
         return {
             **super().get_default_config_help(),
-            "run_dirs": "Directories of admin sockets; one level below is looked at, too",
-            "socket_timeout": "Seconds that one daemon has for each answer",
+            "run_dirs": "Directories of admin sockets; their subdirectories are searched, too",
+            "socket_timeout": "Timeout of each admin socket command, in seconds",
             "detail": "essential (those of the graphs), useful (Ceph's priority 5 and more), all",
         }
 
@@ -43,7 +40,7 @@ class CephDaemonCollector(Collector):
         )
 
     def get_metric_path(self, name: str, instance: str | None = None) -> str:
-        """Names are whole: they belong to the cluster, not to this host."""
+        """No host prefix: the series belong to the cluster."""
         return name
 
     def collect(self) -> None:

@@ -1,4 +1,4 @@
-"""What a pretend host's root has that the machine's has not: the upper layer of its overlay."""
+"""The upper layer of a simulated host's overlay root."""
 
 from __future__ import annotations
 
@@ -8,14 +8,14 @@ import uuid
 from collections.abc import Mapping
 from pathlib import Path
 
-from calamari_demo.ceph_birth import MGR_MODULES, hide_bcrypt
+from calamari_demo.ceph_bootstrap import MGR_MODULES, hide_bcrypt
 
 EMPTY = ("etc/ceph", "var/lib/ceph", "var/log/ceph", "root", "home")
 """Directories that hide what the machine has there."""
 
 
-def furnish(upper: Path, fqdn: str, addresses: Mapping[str, str]) -> None:
-    """Fill an upper layer. `addresses` has every name that the host is to know, by fqdn."""
+def populate_upper(upper: Path, fqdn: str, addresses: Mapping[str, str]) -> None:
+    """`addresses`, by FQDN, go into the host's /etc/hosts."""
     upper.mkdir(parents=True, exist_ok=True)
     for place in EMPTY:
         path = upper
@@ -33,7 +33,7 @@ def furnish(upper: Path, fqdn: str, addresses: Mapping[str, str]) -> None:
         "hostname": f"{fqdn.split('.')[0]}\n",
         "hosts": "".join(lines),
         "machine-id": f"{uuid.uuid4().hex}\n",
-        # Nobody could be asked: a question is to fail at once
+        # No name server is reachable: lookups must fail at once
         "resolv.conf": "",
     }
     for name, text in files.items():

@@ -1,4 +1,4 @@
-"""What happens to simulated clusters by itself: a script of it, and one thing at a time on request."""
+"""The simulator's scripts. A happening is one scripted event, such as an OSD failure."""
 
 from __future__ import annotations
 
@@ -18,22 +18,22 @@ ARGUMENTS: Mapping[str, tuple[str, ...]] = {
     "mon_returns": ("host",),
     "host_reboots": ("host", "seconds"),
 }
-"""What can happen, and what must be said of it (`seconds` of a reboot may be left out).
+"""The arguments of each kind (`seconds` is optional).
 
-`osd_fails`: its daemon dies and the monitors mark it down. `mon_leaves`: the daemon of the monitor on
-that host dies. `host_falls_silent`: the agent is cut off from the master, the daemons go on.
-`host_reboots`: all of its daemons stop; after `seconds` they and the agent are back.
+`osd_fails`: the daemon dies and is marked down. `mon_leaves`: the host's monitor dies.
+`host_falls_silent`: the agent is cut off from the master, the daemons keep running. `host_reboots`:
+all daemons stop; after `seconds` they and the agent are back.
 """
 REBOOT_SECONDS = 8.0
 
 
 class BadHappening(Exception):
-    """A happening that cannot be understood; the text says why."""
+    """An invalid happening."""
 
 
 @dataclass(frozen=True)
 class Happening:
-    """`kind` is a key of ARGUMENTS; `at`: seconds after the last host was admitted."""
+    """`kind` is a key of ARGUMENTS; `at`: seconds after the last host has connected."""
 
     kind: str
     at: float = 0.0
@@ -44,16 +44,16 @@ class Happening:
 
     @classmethod
     def of(cls, given: Mapping[str, Any]) -> Happening:
-        """Out of `{"do", "at", ...}`. Raises BadHappening."""
+        """From `{"do", "at", ...}`. Raises BadHappening."""
         kind = str(given.get("do"))
         if kind not in ARGUMENTS:
-            raise BadHappening(f"do = {kind!r} is none of {', '.join(ARGUMENTS)}")
+            raise BadHappening(f"do = {kind!r} is not one of {', '.join(ARGUMENTS)}")
         needed = set(ARGUMENTS[kind]) - {"seconds"}
         missing = needed - given.keys()
         unknown = given.keys() - {"do", "at", *ARGUMENTS[kind]}
         if missing or unknown:
             wrong = [f"lacks {name}" for name in sorted(missing)]
-            wrong += [f"knows no {name}" for name in sorted(unknown)]
+            wrong += [f"does not take {name}" for name in sorted(unknown)]
             raise BadHappening(f"{kind} {', '.join(wrong)}")
         try:
             return cls(
@@ -68,8 +68,8 @@ class Happening:
             raise BadHappening(f"{kind}: {error}") from error
 
 
-def read(path: Path) -> list[Happening]:
-    """A script: a TOML file with one `[[happening]]` each, in order of time. Raises BadHappening."""
+def read_script(path: Path) -> list[Happening]:
+    """The `[[happening]]` tables of a TOML file, sorted by time. Raises BadHappening."""
     try:
         content = tomllib.loads(path.read_text())
     except (OSError, tomllib.TOMLDecodeError) as error:

@@ -1,4 +1,4 @@
-"""A machine that cannot have pretend hosts says why, and what helps."""
+"""A machine that cannot run simulated hosts reports why, and the fix."""
 
 from __future__ import annotations
 
@@ -8,12 +8,12 @@ from pathlib import Path
 import pytest
 
 from calamari_demo.errors import DemoError
-from calamari_demo.rack import Rack, obstacle
+from calamari_demo.rack import Rack, unmet_prerequisite
 
 
 def test_they_need_root(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     monkeypatch.setattr(os, "geteuid", lambda: 1000)
-    assert "run this as root" in (obstacle() or "")
+    assert "run this as root" in (unmet_prerequisite() or "")
     with pytest.raises(DemoError, match="run this as root"):
         Rack(tmp_path / "rack").start()
     assert not (tmp_path / "rack").exists()
@@ -22,4 +22,6 @@ def test_they_need_root(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None
 def test_a_missing_package_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     monkeypatch.setenv("PATH", "/nowhere")
-    assert "iproute2, udev, ceph-osd, radosgw: run tools/install.sh hosts" in (obstacle() or "")
+    assert "iproute2, udev, ceph-osd, radosgw: run tools/install.sh hosts" in (
+        unmet_prerequisite() or ""
+    )

@@ -1,4 +1,4 @@
-"""A cluster's figures out of the monitors' and the manager's replies."""
+"""A cluster's metrics out of the monitors' and the manager's replies."""
 
 from __future__ import annotations
 

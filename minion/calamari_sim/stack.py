@@ -1,6 +1,6 @@
-"""A whole Calamari in front of simulated hosts: real salt-master, salt-gateway, cthulhu and web.
+"""Simulated hosts with a real salt-master, salt-gateway, cthulhu and web.
 
-`python -m calamari_sim.stage --port 8100` runs it in a temporary directory until Ctrl-C (`make sim`).
+`make sim` runs it in a temporary directory until Ctrl-C.
 """
 
 from __future__ import annotations
@@ -26,8 +26,8 @@ SIMULATOR = "simulator"
 SALT_OFFSET = 500
 
 
-class Stage:
-    """Everything in `directory`; the web on `port`, salt on `port` + 500 and the next."""
+class SimulatedStack:
+    """Everything in `directory`; the web on `port`, Salt on `port` + 500 and the next."""
 
     def __init__(
         self,
@@ -47,13 +47,13 @@ class Stage:
         self._say = say
 
     def start(self, timeout: float = 300) -> None:
-        """Start everything, admit every host by fingerprint, wait until all are shown. DemoError."""
+        """Start everything, accept the minion keys, wait until all hosts are listed. DemoError."""
         self.salt.start()
         self.server.configure()
         self.server.initialize()
         self.server.start()
         self.start_hosts()
-        self.admit(timeout)
+        self.accept_keys(timeout)
         self.wait_for_clusters(timeout)
 
     def start_hosts(self) -> None:
@@ -70,10 +70,10 @@ class Stage:
         self._say(f"Simulator: {self.shape.hosts} hosts")
         processes.spawn(self.directory, SIMULATOR, argv, log=self.directory / "simulator.log")
         if not processes.wait_until((self.simulated / CONTROL).exists, 30):
-            raise DemoError(f"The simulator does not start: see {self.directory}/simulator.log")
+            raise DemoError(f"The simulator did not start: see {self.directory}/simulator.log")
 
     def stop(self) -> None:
-        """End all of it. An orderly goodbye of hundreds of minions would serve nobody."""
+        """The simulator is killed: a clean shutdown of hundreds of minions is not needed."""
         processes.end(self.directory, [SIMULATOR], number=signal.SIGKILL)
         self.server.stop()
         self.salt.stop()
@@ -83,15 +83,15 @@ class Stage:
         return {**self.server.pids(), SIMULATOR: processes.pid_of(self.directory, SIMULATOR)}
 
     def tell(self, do: str, **arguments: Any) -> dict[str, Any]:
-        """Let something happen now, or ask for the `status`. DemoError when it cannot be."""
+        """Trigger a happening now, or query the `status`. DemoError."""
         answer = asyncio.run(tell(self.simulated, {"do": do, **arguments}))
         if not answer["ok"]:
             raise DemoError(str(answer["error"]))
         return answer
 
-    def admit(self, timeout: float) -> None:
-        """Accept the key of each host through the REST API, if it is the one the host has."""
-        self._say("Calamari: admitting the hosts by the fingerprint of their key")
+    def accept_keys(self, timeout: float) -> None:
+        """Accept each minion key with the simulator's fingerprint, through the REST API."""
+        self._say("Calamari: accepting the minion keys by fingerprint")
         client = self.server.admin()
         status = self.tell("status")
 
@@ -102,14 +102,14 @@ class Stage:
             return bool(self.tell("status")["connected"] == self.shape.hosts)
 
         if not processes.wait_until(all_accepted, timeout, 0.5):
-            raise DemoError(f"Not every host was admitted: {self.tell('status')}")
+            raise DemoError(f"Not every host has connected: {self.tell('status')}")
 
     def _accept(self, client: ApiClient, key: Mapping[str, Any]) -> None:
         body = {"status": "accepted", "fingerprint": key["fingerprint"]}
         reply = client.patch(f"key/{key['id']}", body)
-        # 404: the master writes the key anew whenever its host asks again; the next look finds it
+        # 404: the master rewrites the key at each login attempt; the next poll finds it
         if 400 <= reply.status_code < 500 and reply.status_code != 404:
-            raise DemoError(f"The key of {key['id']} is not accepted: {reply.text}")
+            raise DemoError(f"The minion key of {key['id']} was not accepted: {reply.text}")
 
     def wait_for_clusters(self, timeout: float) -> None:
         """Wait until every host is a managed server and every cluster is current. DemoError."""
@@ -127,37 +127,37 @@ class Stage:
 
 
 def _rows(client: ApiClient, path: str) -> list[Any]:
-    """A list of the API; empty while it cannot be had (503): whoever waits asks again."""
+    """Empty while the API is unavailable (503): callers poll."""
     reply = client.get(path)
     rows: list[Any] = reply.json() if reply.status_code == 200 else []
     return rows
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(prog="calamari_sim.stage", description=__doc__)
+    parser = argparse.ArgumentParser(prog="calamari_sim.stack", description=__doc__)
     shape = Shape()
-    parser.add_argument("--port", type=int, default=8100, help="of the web (%(default)s)")
+    parser.add_argument("--port", type=int, default=8100, help="web server port (%(default)s)")
     parser.add_argument("--hosts", type=int, default=shape.hosts)
     parser.add_argument("--clusters", type=int, default=shape.clusters)
     given = parser.parse_args()
     shape = Shape(given.hosts, given.clusters)
     # A short name: it holds unix sockets
     directory = Path(tempfile.mkdtemp(prefix="cal-sim-", dir="/tmp"))
-    stage = Stage(directory, given.port, shape, say=lambda text: print(text, flush=True))
-    guard = reaper.guard(stage.directory)
+    stack = SimulatedStack(directory, given.port, shape, say=lambda text: print(text, flush=True))
+    guard = reaper.guard(stack.directory)
     ended = threading.Event()
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, lambda *_: ended.set())
     try:
-        stage.start()
-        print(f"{stage.server.url}  user admin, password {stage.server.password()}")
-        print(f"Simulator: {stage.simulated}", flush=True)
+        stack.start()
+        print(f"{stack.server.url}  user admin, password {stack.server.password()}")
+        print(f"Simulator: {stack.simulated}", flush=True)
         ended.wait()
     except DemoError as error:
         print(error, file=sys.stderr)
         return 1
     finally:
-        stage.stop()
+        stack.stop()
         guard.communicate(timeout=60)
     return 0
 

@@ -1,64 +1,66 @@
-"""`ceph_daemon` on a simulated host: its report, and OSDs that are made, stopped and started."""
+"""The `ceph_daemon` module of a simulated host: its report; creating, stopping, starting OSDs."""
 
 from __future__ import annotations
 
 import time
 from collections.abc import Callable
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from calamari_agent.managing import digest
 from calamari_agent.managing.types import TYPES
 from calamari_sim import maps
-
-if TYPE_CHECKING:
-    from calamari_sim.host import SimulatedHost
+from calamari_sim.cluster import SimulatedCluster
 
 Payload = dict[str, Any]
 PACKAGES = {name: maps.SHORT_VERSION for kind in TYPES.values() for name in kind.packages}
 KERNEL = {
-    "size": 8e12, "human_readable_size": "7.28 TB", "rotational": "1", "vendor": "SIM", "model": "DISK 8000",
-    "rev": "1", "removable": "0", "ro": "0", "sas_address": "", "sas_device_handle": "", "support_discard": "0",
-    "nr_requests": "256", "scheduler_mode": "mq-deadline", "partitions": {}, "sectors": 0, "sectorsize": "512",
+    "size": 8e12, "human_readable_size": "7.28 TB", "rotational": "1", "vendor": "SIM",
+    "model": "DISK 8000", "rev": "1", "removable": "0", "ro": "0", "sas_address": "",
+    "sas_device_handle": "", "support_discard": "0", "nr_requests": "256",
+    "scheduler_mode": "mq-deadline", "partitions": {}, "sectors": 0, "sectorsize": "512",
 }  # fmt: skip
 
 
-class Managed:
-    """Each OSD has a disk, in their order; `empty` more are plugged in."""
+class DaemonModule:
+    """The host has one disk per OSD, and `empty` unused ones."""
 
-    def __init__(self, host: SimulatedHost) -> None:
+    def __init__(self, cluster: SimulatedCluster, host: str) -> None:
         self.empty = 0
+        self._cluster = cluster
         self._host = host
-        self._made: dict[str, int] = {}
-        self._told = ""
+        self._created: dict[str, int] = {}
+        self._sent_digest = ""
 
     def functions(self) -> dict[str, Callable[..., Any]]:
         return {
             "ceph_daemon.report": lambda *_: self.report(),
             "ceph_daemon.create_osd": self._create_osd,
-            "ceph_daemon.start": partial(self._turn, True),
-            "ceph_daemon.stop": partial(self._turn, False),
+            "ceph_daemon.start": partial(self._set_running, True),
+            "ceph_daemon.stop": partial(self._set_running, False),
         }
 
-    def news(self) -> Payload | None:
+    def changed_report(self) -> Payload | None:
         """The `ceph/host` event, when something has changed."""
         report = self.report()
-        before, self._told = self._told, report["digest"]
-        return None if before == self._told else report
+        before, self._sent_digest = self._sent_digest, report["digest"]
+        return None if before == self._sent_digest else report
 
     @property
-    def said(self) -> Payload:
+    def server_fields(self) -> Payload:
         """Its part of `ceph/server`."""
-        return {"manage": True, "host_digest": self._told}
+        return {"manage": True, "host_digest": self._sent_digest}
 
     def report(self) -> Payload:
-        host, fsid = self._host, self._host.cluster.fsid
-        osds = host.cluster.osds_by_host[host.name]
+        host, fsid = self._host, self._cluster.fsid
+        osds = self._cluster.osds_by_host[host]
         running = {("osd", str(osd.id)): osd.running for osd in osds}
-        running |= {(kind, host.name): True for kind in ("mon", "mgr") if host.mon}
+        running |= {
+            (kind, host): True for kind in ("mon", "mgr") if self._cluster.running_mon(host)
+        }
         report = {
-            "hostname": host.name,
-            "fqdn": host.fqdn,
+            "hostname": host,
+            "fqdn": self._cluster.hosts[host],
             "manage": True,
             "packages": PACKAGES,
             "clusters": {fsid: {"access": True, "ours": False}},
@@ -75,7 +77,7 @@ class Managed:
             "disks": [
                 {
                     "path": f"/dev/sim{slot}",
-                    "device_id": f"SIM_{host.name}_{slot}",
+                    "device_id": f"SIM_{host}_{slot}",
                     "sys_api": KERNEL,
                     "available": osd is None,
                     "rejected_reasons": ["Has BlueStore device label"] if osd else [],
@@ -87,17 +89,17 @@ class Managed:
         return {**report, "digest": digest.of(report), "sent_at": time.time()}
 
     def _create_osd(self, given: Payload, **_: Any) -> Payload:
-        if given["uuid"] not in self._made:
+        if given["uuid"] not in self._created:
             if not self.empty:
                 raise ValueError(f"{given['data']} is not empty")
             self.empty -= 1
-            self._made[given["uuid"]] = self._host.cluster.add_osd(self._host.name)
-        return self._done({"id": self._made[given["uuid"]]})
+            self._created[given["uuid"]] = self._cluster.add_osd(self._host)
+        return self._done({"id": self._created[given["uuid"]]})
 
-    def _turn(self, running: bool, given: Payload, **_: Any) -> Payload:
+    def _set_running(self, running: bool, given: Payload, **_: Any) -> Payload:
         if not given["name"].startswith("osd."):
             raise ValueError("the simulator starts and stops only OSDs")
-        self._host.cluster.set_osds_running([int(given["name"][4:])], running)
+        self._cluster.set_osds_running([int(given["name"][4:])], running)
         return self._done({})
 
     def _done(self, value: Payload) -> Payload:

@@ -1,7 +1,6 @@
-"""The files a new cluster is born from: keys, monitor map, monitor and OSD stores.
+"""The files that bootstrap a new cluster: keyrings, monitor map, monitor and OSD stores.
 
-Every service key goes into the monitors' store with its first record, so that no command line has
-to be run for it afterwards.
+All cephx keys go into the monitors' initial store, so no `ceph auth` command is needed later.
 """
 
 from __future__ import annotations
@@ -17,7 +16,7 @@ from calamari_demo.processes import run
 
 MGR_MODULES = Path("/usr/share/ceph/mgr")
 OUR_MODULE = Path(__file__).resolve().parents[1] / "mgr/calamari"
-# A mgr that sees few modules starts sooner and needs half the memory. These it will not do without.
+# With few modules a mgr starts sooner and needs half the memory. It requires these.
 ALWAYS_ON = [
     "balancer",
     "crash",
@@ -31,11 +30,11 @@ ALWAYS_ON = [
     "volumes",
     "iostat",
 ]
-# What an agent needs for everything Calamari does, `rbd` and the flushing of cache pools included;
-# all else works without the last. It cannot hand out keys.
+# The caps that an agent needs; only `rbd` and flushing cache pools need the OSD cap. It cannot hand
+# out cephx keys.
 AGENT = "client.calamari"
 AGENT_CAPS = {"mon": "allow rw", "mgr": "allow rw", "osd": "allow rwx"}
-EVERYTHING = {"mon": "allow *", "osd": "allow *", "mds": "allow *", "mgr": "allow *"}
+ADMIN_CAPS = {"mon": "allow *", "osd": "allow *", "mds": "allow *", "mgr": "allow *"}
 MGR_CAPS = {"mon": "allow profile mgr", "osd": "allow *", "mds": "allow *"}
 MDS_CAPS = {
     "mon": "allow profile mds",
@@ -46,9 +45,9 @@ MDS_CAPS = {
 OSD_CAPS = {"mon": "allow profile osd", "mgr": "allow profile osd", "osd": "allow *"}
 
 
-def make_keys(spec: ClusterSpec, directory: Path, fsid: str, hosts: list[Host]) -> None:
-    """Write all keyrings, and the /etc/ceph of each pretend host."""
-    admin = Entity("client.admin", EVERYTHING)
+def create_keyrings(spec: ClusterSpec, directory: Path, fsid: str, hosts: list[Host]) -> None:
+    """Write all keyrings, and the /etc/ceph of each simulated host."""
+    admin = Entity("client.admin", ADMIN_CAPS)
     agent = Entity(AGENT, AGENT_CAPS)
     mgr = Entity("mgr.x", MGR_CAPS)
     osds = [Entity(f"osd.{number}", OSD_CAPS) for number in spec.osd_ids]
@@ -64,7 +63,7 @@ def make_keys(spec: ClusterSpec, directory: Path, fsid: str, hosts: list[Host]) 
         host.conf.write_text(host_conf(spec, fsid, host))
 
 
-def make_mons(spec: ClusterSpec, directory: Path, fsid: str, osd_map: Path | None) -> None:
+def create_mons(spec: ClusterSpec, directory: Path, fsid: str, osd_map: Path | None) -> None:
     """Write the monitor map and each monitor's store, with `osd_map` in it where one is given."""
     addresses: list[str] = []
     for index, mon in enumerate(spec.mon_ids):
@@ -79,13 +78,13 @@ def make_mons(spec: ClusterSpec, directory: Path, fsid: str, osd_map: Path | Non
 
 
 def hide_bcrypt(modules: Path) -> None:
-    """From Ceph 18 on every module imports it, and Debian 13's can be loaded only once in a process."""
+    """Mgr modules import it from Ceph 18 on, and Debian 13's loads only once per process."""
     if sys.version_info >= (3, 13):
         run(["install", "-D", "-m", "644", "/dev/null", modules / "bcrypt.py"])
 
 
 def link_mgr_modules(spec: ClusterSpec, directory: Path) -> None:
-    """Make the directory from which the mgr loads its modules; DemoError for one that is unknown."""
+    """Create the mgr's module directory; DemoError for an unknown module."""
     target = directory / "mgr_modules"
     target.mkdir(exist_ok=True)
     hide_bcrypt(target)
@@ -99,7 +98,7 @@ def link_mgr_modules(spec: ClusterSpec, directory: Path) -> None:
             (target / name).symlink_to(source)
 
 
-def make_osd_store(directory: Path, number: int, osd_uuid: str) -> None:
+def create_osd_store(directory: Path, number: int, osd_uuid: str) -> None:
     """Format the OSD's store (`ceph-osd --mkfs`); CommandFailed."""
     (directory / f"osd.{number}").mkdir(exist_ok=True)
     argv = ["ceph-osd", "-i", str(number), "-c", str(directory / "ceph.conf"), "--mkfs"]
@@ -108,13 +107,8 @@ def make_osd_store(directory: Path, number: int, osd_uuid: str) -> None:
         raise CommandFailed(f"Formatting osd.{number}", done.returncode, done.stderr[-800:])
 
 
-def write_osd_key(directory: Path, number: int) -> Entity:
-    """Make the key of one more OSD and put it where the OSD looks for it."""
-    return write_key(directory, f"osd.{number}", OSD_CAPS)
-
-
 def write_key(directory: Path, daemon: str, caps: dict[str, str]) -> Entity:
-    """Make a daemon's key and put it into the directory of its own, where it looks for it."""
+    """Generate a daemon's cephx key and write its keyring."""
     entity = Entity(daemon, caps)
     write_keyring(directory / daemon / "keyring", [entity])
     return entity
