@@ -72,6 +72,6 @@ def test_a_band_with_a_listener_in_it_is_passed_over() -> None:
     with socket.create_server(("127.0.0.1", 32205)):
         band = ports.claim_band(10, 32200, 32220)
         assert band.start == 32210
-        with pytest.raises(DemoError, match="No 10 free ports"):
+        with pytest.raises(DemoError, match="No 10 consecutive free ports"):
             ports.claim_band(10, 32200, 32220)
         band.release()
