@@ -65,7 +65,7 @@ class CephClusterCollector(Collector):
         return name
 
     def collect(self) -> None:
-        self._watch.look(lambda name, value: self.publish(name, float(value), precision=6))
+        self._watch.collect(lambda name, value: self.publish(name, float(value), precision=6))
 
 
 def _path(text: str) -> Path | None:

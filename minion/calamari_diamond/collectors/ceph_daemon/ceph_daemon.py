@@ -44,4 +44,4 @@ class CephDaemonCollector(Collector):
         return name
 
     def collect(self) -> None:
-        self._watch.look(lambda name, value: self.publish(name, float(value), precision=6))
+        self._watch.collect(lambda name, value: self.publish(name, float(value), precision=6))
