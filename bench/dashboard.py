@@ -6,7 +6,7 @@ import time
 
 import urllib3
 
-from calamari_demo.ceph_birth import MGR_MODULES
+from calamari_demo.ceph_bootstrap import MGR_MODULES
 from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.errors import CommandFailed
 

@@ -10,7 +10,7 @@ import psutil
 from calamari_demo import processes
 from calamari_demo.server import ADMIN
 from calamari_sim.control import Shape
-from calamari_sim.stage import Stage
+from calamari_sim.stack import SimulatedStack
 
 from .client import Api
 from .report import Report, Timing
@@ -26,7 +26,7 @@ def run() -> Report:
     """Admission, idle cost, and a change's way through the simulated hosts."""
     report = Report("many_hosts", "300 simulated hosts, 3 clusters, 1,200 OSDs: what it costs")
     with scratch() as (directory, port):
-        stage = Stage(directory, port, SHAPE, say=print)
+        stage = SimulatedStack(directory, port, SHAPE, say=print)
         began = time.monotonic()
         stage.start(START_TIMEOUT)
         try:
@@ -37,7 +37,7 @@ def run() -> Report:
     return report
 
 
-def measure(stage: Stage, report: Report) -> None:
+def measure(stage: SimulatedStack, report: Report) -> None:
     """Fill in a report on a stage that is up."""
     cost = idle_cost(stage, IDLE_SECONDS)
     for name, (share, resident) in cost.items():
@@ -57,7 +57,7 @@ def measure(stage: Stage, report: Report) -> None:
     report.aim("the master took every event", status["not_taken"] == 0)
 
 
-def idle_cost(stage: Stage, seconds: float) -> dict[str, tuple[float, int]]:
+def idle_cost(stage: SimulatedStack, seconds: float) -> dict[str, tuple[float, int]]:
     """Process to percent of one core and resident MiB, while nobody asks for anything."""
     pids = {name: pid for name, pid in stage.pids().items() if pid is not None}
     before = {name: _cpu_seconds(pid) for name, pid in pids.items()}
@@ -80,7 +80,7 @@ def _resident(pid: int) -> int:
     return psutil.Process(pid).memory_info().rss // 2**20
 
 
-def _changes(stage: Stage, api: Api) -> list[float]:
+def _changes(stage: SimulatedStack, api: Api) -> list[float]:
     fsid = stage.tell("status")["clusters"]["cluster1"]["fsid"]
     took = []
     for number in range(CHANGES):

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from calamari_demo.rack import Rack, obstacle
-from calamari_demo.rack.first_steps import wait_for_hosts
+from calamari_demo.rack import Rack, unmet_prerequisite
+from calamari_demo.rack.initial_cluster import wait_for_hosts
 from tests.fixtures.ceph import WEB_OFFSET
 from tests.fixtures.grown import Grown, grow
 from tests.fixtures.house import House
@@ -21,7 +21,7 @@ RACK_WEB_OFFSET = WEB_OFFSET + 25
 @pytest.fixture(scope="package")
 def rack(house: House) -> Iterator[Rack]:
     """Four hosts with a disk each, whose minions answer. Skips where a machine cannot have them."""
-    if reason := obstacle():
+    if reason := unmet_prerequisite():
         pytest.skip(reason)
 
     def start(directory: Path) -> Rack:

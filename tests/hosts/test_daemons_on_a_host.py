@@ -14,7 +14,7 @@ from typing import Any
 
 import pytest
 
-from calamari_demo.rack import Rack, RackHost, obstacle
+from calamari_demo.rack import Rack, RackHost, unmet_prerequisite
 from calamari_demo.salt_conf import REPOSITORY
 from tests.fixtures.ceph import NewPath
 
@@ -115,7 +115,7 @@ def ceph(host: RackHost, *words: str) -> Any:
 @pytest.fixture(scope="module")
 def rack(new_path: NewPath) -> Iterator[Rack]:
     """Hosts of this file's own: those of the session have a cluster."""
-    if reason := obstacle():
+    if reason := unmet_prerequisite():
         pytest.skip(reason)
     made = Rack(new_path("three"), hosts=3)
     try:

@@ -14,7 +14,7 @@ import pytest
 
 from calamari_demo import processes
 from calamari_demo.errors import CommandFailed, DemoError
-from calamari_demo.rack import Rack, RackHost, obstacle
+from calamari_demo.rack import Rack, RackHost, unmet_prerequisite
 from calamari_demo.rack.host import RESTART_MINION
 from tests.fixtures.ceph import NewPath
 from tests.fixtures.house import opened
@@ -44,7 +44,7 @@ def comes_back(host: RackHost, name: str) -> bool:
 @pytest.fixture(scope="module")
 def hosts(new_path: NewPath) -> Iterator[dict[str, RackHost]]:
     """Four hosts of this file's own, where nothing runs."""
-    if reason := obstacle():
+    if reason := unmet_prerequisite():
         pytest.skip(reason)
     rack = Rack(new_path("bare"))
     rack.switch_on()
@@ -159,7 +159,7 @@ def test_a_killed_minion_stays_away_and_its_agent_can_have_it_restarted(n1: Rack
 
 
 def test_nothing_is_left_behind_when_whoever_started_it_is_gone() -> None:
-    if reason := obstacle():
+    if reason := unmet_prerequisite():
         pytest.skip(reason)
     with opened() as house:
         directory = house.directory

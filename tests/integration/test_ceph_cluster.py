@@ -168,7 +168,7 @@ def test_a_taken_port_is_named_before_anything_is_started(new_path: NewPath) -> 
 
 def test_a_foreign_directory_is_never_removed(tmp_path: Path) -> None:
     (tmp_path / "thesis.tex").write_text("42")
-    with pytest.raises(DemoError, match="no cluster of ours"):
+    with pytest.raises(DemoError, match="no demo cluster"):
         CephCluster(tmp_path, ClusterSpec(base_port=1)).destroy()
     assert (tmp_path / "thesis.tex").exists()
 

@@ -11,7 +11,7 @@ import pytest
 from calamari_agent import api, ceph_conf, containers, mon_client, programs
 from calamari_agent.managing.host import Host
 from calamari_demo import ports, processes
-from calamari_demo.rack.obstacle import obstacle
+from calamari_demo.rack.prerequisites import unmet_prerequisite
 from tests.fixtures.containers import Contained
 
 pytestmark = pytest.mark.slow
@@ -19,7 +19,7 @@ pytestmark = pytest.mark.slow
 
 @pytest.fixture(scope="module")
 def cluster(new_path):
-    if why := obstacle():
+    if why := unmet_prerequisite():
         pytest.skip(why)
     place, band = new_path("c"), ports.claim_band(1)
     try:

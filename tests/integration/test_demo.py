@@ -140,7 +140,7 @@ def test_a_killed_cthulhu_is_started_again_and_that_is_said(running: Demo) -> No
     assert processes.wait_until(
         lambda: running.described()["pids"]["cthulhu"] not in (killed, None), 20
     )
-    assert "cthulhu has ended; it is started again" in running.log()
+    assert "cthulhu has exited; restarting" in running.log()
     fsid = running.described()["fsids"][0]
     client = running.client()
     assert processes.wait_until(
@@ -151,7 +151,7 @@ def test_a_killed_cthulhu_is_started_again_and_that_is_said(running: Demo) -> No
 @pytest.mark.long
 def test_a_stopped_osd_stays_down_until_it_is_started(running: Demo) -> None:
     assert running("daemon", "kill", "osd.1").returncode == 0
-    assert processes.wait_until(lambda: "osd.1 has ended" in running.log(), 10)
+    assert processes.wait_until(lambda: "osd.1 has exited" in running.log(), 10)
     assert re.search(r"osd\.1 +not running", running("status").stdout)
     assert running("daemon", "start", "osd.1").returncode == 0
     assert re.search(r"osd\.1 +pid \d+", running("status").stdout)

@@ -13,7 +13,7 @@ import pytest
 from calamari_demo import ports
 from calamari_demo.api_client import ApiClient
 from calamari_sim.control import Shape
-from calamari_sim.stage import Stage
+from calamari_sim.stack import SimulatedStack
 from tests.fixtures.ceph import NewPath
 from tests.fixtures.house import BAND
 from tests.fixtures.stack import Calamari
@@ -59,7 +59,7 @@ def _real(request: pytest.FixtureRequest) -> Bed:
 @contextmanager
 def _simulated(directory: Path) -> Iterator[Bed]:
     band = ports.claim_band(BAND)
-    stage = Stage(directory, band.start, Shape(hosts=6, clusters=1), SETTINGS)
+    stage = SimulatedStack(directory, band.start, Shape(hosts=6, clusters=1), SETTINGS)
     try:
         stage.start()
         fsid = stage.tell("status")["clusters"]["cluster0"]["fsid"]

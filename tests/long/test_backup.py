@@ -9,8 +9,8 @@ from collections.abc import Iterator
 
 import pytest
 
-from calamari_demo.rack import Rack, obstacle
-from calamari_demo.rack.first_steps import wait_for_hosts
+from calamari_demo.rack import Rack, unmet_prerequisite
+from calamari_demo.rack.initial_cluster import wait_for_hosts
 from tests.fixtures.ceph import NewPath
 from tests.fixtures.stack import Stack
 from tests.integration.private_postgres import PrivatePostgres
@@ -34,7 +34,7 @@ def postgres(request: pytest.FixtureRequest, port_band: int) -> Iterator[Private
 
 @pytest.fixture
 def rack(new_path: NewPath) -> Iterator[Rack]:
-    if reason := obstacle():
+    if reason := unmet_prerequisite():
         pytest.skip(reason)
     made = Rack(new_path("one"), hosts=1, disks=0)
     try:

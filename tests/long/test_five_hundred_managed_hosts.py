@@ -10,9 +10,9 @@ import psutil
 import pytest
 
 from calamari_demo import ports
-from calamari_demo.rack.first_steps import SERVICES
+from calamari_demo.rack.initial_cluster import SERVICES
 from calamari_sim.control import Shape
-from calamari_sim.stage import Stage
+from calamari_sim.stack import SimulatedStack
 from tests.fixtures.ceph import NewPath
 from tests.fixtures.house import BAND
 from tests.fixtures.stack import Stack
@@ -22,7 +22,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(1800)]
 
 def test_from_a_report_to_its_step_takes_two_seconds_and_300_megabytes(new_path: NewPath) -> None:
     band = ports.claim_band(BAND)
-    stage = Stage(new_path("many"), band.start, Shape(500, 1, 20, manage=True))
+    stage = SimulatedStack(new_path("many"), band.start, Shape(500, 1, 20, manage=True))
     try:
         stage.start(900)
         stack, cluster = Stack(stage.server), stage.tell("status")["clusters"]["cluster0"]

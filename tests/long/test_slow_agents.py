@@ -8,7 +8,7 @@ import pytest
 
 from calamari_demo import ports
 from calamari_sim.control import Shape
-from calamari_sim.stage import Stage
+from calamari_sim.stack import SimulatedStack
 from tests.fixtures.ceph import NewPath
 from tests.fixtures.house import BAND
 from tests.sim.crowd import SETTINGS, Crowd, wait_for
@@ -25,7 +25,7 @@ MAPS = ("osd_map", "mon_map", "mds_map", "mon_status", "quorum_status", "pg_summ
 def crowd(new_path: NewPath) -> Iterator[Crowd]:
     band = ports.claim_band(BAND)
     shape = Shape(hosts=3, clusters=1, answer_after=30.0)
-    stage = Stage(new_path("slow"), band.start, shape, SETTINGS)
+    stage = SimulatedStack(new_path("slow"), band.start, shape, SETTINGS)
     try:
         stage.start(IN_TIME)
         yield Crowd(stage)

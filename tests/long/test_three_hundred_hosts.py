@@ -11,7 +11,7 @@ import pytest
 from bench.many_hosts import SHAPE, START_TIMEOUT, idle_cost
 from bench.report import Report
 from calamari_demo import ports
-from calamari_sim.stage import Stage
+from calamari_sim.stack import SimulatedStack
 from tests.fixtures.ceph import NewPath
 from tests.fixtures.house import BAND
 from tests.sim.crowd import SETTINGS, Crowd, wait_for
@@ -40,7 +40,7 @@ def report() -> Iterator[Report]:
 @pytest.fixture(scope="module")
 def crowd(new_path: NewPath, report: Report) -> Iterator[Crowd]:
     band = ports.claim_band(BAND)
-    stage = Stage(new_path("crowd300"), band.start, SHAPE, SETTINGS)
+    stage = SimulatedStack(new_path("crowd300"), band.start, SHAPE, SETTINGS)
     try:
         began = time.monotonic()
         stage.start(START_TIMEOUT)

@@ -14,7 +14,7 @@ import pytest
 
 from calamari_demo import ports, processes
 from calamari_demo.api_client import ApiClient
-from calamari_demo.rack import obstacle
+from calamari_demo.rack import unmet_prerequisite
 from tests.fixtures.house import BAND
 
 pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(900)]
@@ -51,7 +51,7 @@ def logged_in(url, password):
 
 
 def test_pretend_hosts_get_a_cluster_and_a_new_disk_becomes_an_osd(new_path):
-    if reason := obstacle():
+    if reason := unmet_prerequisite():
         pytest.skip(reason)
     directory = new_path("tried")
     rack = ("calamari_demo.rack", "--dir", directory)
@@ -69,7 +69,7 @@ def test_pretend_hosts_get_a_cluster_and_a_new_disk_becomes_an_osd(new_path):
 
 
 def test_simulated_hosts_are_told_what_happens():
-    stage = ("calamari_sim.stage", "--hosts", 3, "--clusters", 1)
+    stage = ("calamari_sim.stack", "--hosts", 3, "--clusters", 1)
     ready = r"(\S+)  user admin, password (\S+)\nSimulator: (\S+)"
     with running(*stage, until=ready) as (url, password, directory):
         admin, tell = logged_in(url, password), ("calamari_sim", "--dir", directory, "--tell")

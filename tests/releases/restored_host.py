@@ -15,8 +15,8 @@ from typing import Any
 import pytest
 
 from calamari_demo import processes
-from calamari_demo.rack import Rack, RackHost, obstacle
-from calamari_demo.rack.upper import furnish
+from calamari_demo.rack import Rack, RackHost, unmet_prerequisite
+from calamari_demo.rack.overlay import populate_upper
 from tests.systemd.guest import Guest, guest
 
 from . import host_files
@@ -65,14 +65,14 @@ def under_systemd(kept: dict[str, Any], directory: Path) -> Iterator[HostAgent]:
 @contextmanager
 def supervised(kept: dict[str, Any], directory: Path) -> Iterator[HostAgent]:
     """The daemons that ran then have been started by the supervisor of then. There is no minion."""
-    if reason := obstacle():
+    if reason := unmet_prerequisite():
         pytest.skip(reason)
     rack = Rack(directory, hosts=1)
     host = rack.hosts["n1"]
     try:
         host.salt_dir.mkdir(parents=True)
         rack.switch.start()
-        furnish(host.home / "upper", host.fqdn, {host.fqdn: host.address})
+        populate_upper(host.home / "upper", host.fqdn, {host.fqdn: host.address})
         host_files.lay_out(kept["files"], host.home / "upper")
         (host.home / "upper/etc/salt/cache").rename(host.salt_dir / "cache")
         agent = _boot(host, kept, REPOSITORY)

@@ -29,7 +29,7 @@ def _new() -> Path:
     return top / ours / f"calamari-{uuid.uuid4().hex[:12]}"
 
 
-def obstacle() -> str | None:
+def unmet_prerequisite() -> str | None:
     try:
         with subtree() as path:
             if (path / "cgroup.kill").exists():

@@ -14,12 +14,12 @@ from pathlib import Path
 import pytest
 
 from calamari_demo import processes
-from calamari_demo.ceph_birth import MGR_MODULES, hide_bcrypt
+from calamari_demo.ceph_bootstrap import MGR_MODULES, hide_bcrypt
 from calamari_demo.errors import CommandFailed, DemoError
-from calamari_demo.patience import wait_while_it_moves
 from calamari_demo.rack import disks as loops
 from calamari_demo.rack.switch import Switch
 from calamari_demo.salt_conf import REPOSITORY
+from calamari_demo.waiting import wait_while_progressing
 
 from . import cgroups
 
@@ -32,7 +32,7 @@ FSTAB = """\
 """The guest lists its own disks only."""
 
 
-def obstacle() -> str | None:
+def unmet_prerequisite() -> str | None:
     """Why this machine cannot boot a guest, with the cure; None if it can."""
     if os.geteuid() != 0:
         return "A guest with systemd needs root: run this as root"
@@ -60,7 +60,7 @@ def obstacle() -> str | None:
         return f"A guest with systemd needs namespaces, which are forbidden: {done.stderr.strip()}"
     if not (REPOSITORY / "setup.cfg").stat().st_mode & 0o004:
         return f"The guest's user calamari cannot read the checkout: chmod -R a+rX {REPOSITORY}"
-    return cgroups.obstacle()
+    return cgroups.unmet_prerequisite()
 
 
 def image(*packages: str) -> Path:
@@ -160,7 +160,7 @@ class Guest:
         """Ask until nothing is missing. Fails when the answer has not changed for `patience` seconds,
         which are stretched by the machine's load."""
         stretched = patience * max(1, os.getloadavg()[0] / (os.cpu_count() or 1) / 2)
-        if what := wait_while_it_moves(missing, stretched, 0.5):
+        if what := wait_while_progressing(missing, stretched, 0.5):
             raise DemoError(f"{self.name}: {what}\n{self.journal()}")
 
     def journal(self) -> str:
@@ -182,7 +182,7 @@ def guest(
     `network` is the path of a network namespace without a way out, and an address there. Without it the
     guest gets a namespace of its own.
     """
-    if reason := obstacle():
+    if reason := unmet_prerequisite():
         pytest.skip(reason)
     root = image(*packages)
     home.mkdir(parents=True)
