@@ -1,8 +1,7 @@
-"""Salt engine: report changes of this host's Ceph clusters within a second (docs/wire.md, section 4).
+"""Salt engine: report changes of this host's clusters within a second (docs/wire.md, section 4).
 
-Configured as `engines: [{ceph_watch: {}}]`. It lives in a process of its own beside the minion;
-everything it sends goes over the minion's bus to the master. The work is done by
-`calamari_agent.watch`.
+Configured as `engines: [{ceph_watch: {}}]`. It runs in its own process beside the minion and sends
+events to the master over the minion's bus. `calamari_agent.watch` does the work.
 """
 
 from __future__ import annotations
@@ -27,13 +26,13 @@ def __virtual__() -> str:
 
 
 def start() -> None:
-    """Run until the minion ends. An error costs a pause of ten seconds, never the engine."""
+    """Run until the minion exits. After an error, start again in ten seconds."""
     parent = os.getppid()
     while os.getppid() == parent:
         try:
             _run(parent)
-        except Exception:  # the engine must outlive everything: the next attempt starts afresh
-            log.exception("ceph_watch failed; it starts again in 10 s")
+        except Exception:  # the engine must survive any error
+            log.exception("ceph_watch failed; restarting in 10 s")
         _pause(parent, 10.0)
 
 
@@ -44,21 +43,21 @@ def _run(parent: int) -> None:
 
         def send(tag: str, payload: dict[str, Any]) -> None:
             if not bus.fire_master(payload, tag, timeout=1000):
-                log.warning("The minion's bus did not take an event %s", tag)
+                log.warning("The minion's bus did not accept the event %s", tag)
 
         link = _import_agent("master_link").MasterLink(int(__opts__["publish_port"]))  # noqa: F821
 
-        def go_on() -> bool:
-            # Salt looks itself where it is told to. Who hears this connects anew.
+        def should_run() -> bool:
+            # With `master_alive_interval` Salt checks this itself. The event makes it reconnect.
             if not __opts__.get("master_alive_interval") and link.is_lost():  # noqa: F821
                 bus.fire_event({"master": __opts__["master"]}, "__master_disconnected")  # noqa: F821
             return os.getppid() == parent
 
-        watch.Supervisor(settings, send).run(go_on)
+        watch.Supervisor(settings, send).run(should_run)
 
 
 def _import_agent(name: str) -> Any:
-    """A module of the package that lies beside us, as `utils` or `_utils`."""
+    """Import a module of the package in the sibling directory `utils` or `_utils`."""
     here = Path(__file__).resolve().parent.parent
     places = [str(here / name) for name in ("utils", "_utils") if (here / name).is_dir()]
     sys.path[:0] = places

@@ -1,7 +1,7 @@
-"""Calamari's eyes and hands on a Ceph host (docs/wire.md, section 3).
+"""Report on a host's Ceph clusters and run commands for Calamari (docs/wire.md, section 3).
 
-Salt hands this module to the minions (`saltutil.sync_all`). The work is done by the package
-`calamari_agent` in `_utils`; here are the functions that the server may call, and nothing else.
+Distributed to minions by `saltutil.sync_all`. The package `calamari_agent` in `_utils` does the
+work; this module lists the functions that the server may call.
 """
 
 from __future__ import annotations
@@ -9,7 +9,7 @@ from __future__ import annotations
 import importlib
 import sys
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -17,7 +17,7 @@ __virtualname__ = "ceph"
 
 
 def _import_agent() -> Any:
-    """Import the package next to us, anew when it has changed, so that a sync is effective at once.
+    """Import the agent, again if its code has changed, so that a sync takes effect at once.
 
     Salt puts `_modules` and `_utils` side by side, as `modules` and `utils`. Raises ImportError.
     """
@@ -39,14 +39,14 @@ def _import_agent() -> Any:
 
 try:
     _agent = _import_agent()
-    _why_not = ""
+    _import_error = ""
 except ImportError as _error:
     _agent = None
-    _why_not = f"cannot import calamari_agent ({_error}): run saltutil.sync_all on this minion"
+    _import_error = f"cannot import calamari_agent ({_error}): run saltutil.sync_all on this minion"
 
 
 def __virtual__() -> Any:
-    return __virtualname__ if _agent is not None else (False, _why_not)
+    return __virtualname__ if _agent is not None else (False, _import_error)
 
 
 def _settings() -> Any:
@@ -56,8 +56,8 @@ def _settings() -> Any:
 def heartbeat() -> bool:
     """Fire `ceph/server`, and `ceph/cluster/<fsid>` for each cluster with a monitor in quorum here.
 
-    Scheduled. A cluster that the watch engine watches is sent once a minute only. Never raises:
-    what went wrong travels in `problems`. Returns whether the master took the events.
+    Scheduled. A cluster that the watch engine covers is sent only once a minute. Never raises:
+    errors are reported in `problems`. Returns whether the master accepted the events.
     """
     send = __salt__["event.send"]  # noqa: F821
     return bool(_agent.heartbeat(_settings(), lambda tag, data: bool(send(tag, data))))
@@ -74,81 +74,65 @@ def get_cluster_object(
 ) -> dict[str, Any]:
     """One object of a cluster: `{"type", "fsid", "version", "data"}`.
 
-    With `compress`, `data` is zlib-compressed JSON and `encoding` says `zlib+json`. `since` is
-    part of the original's signature and without effect. `cluster_name` may be the fsid. Raises
-    CommandExecutionError with the reason in words.
+    With `compress`, `data` is zlib-compressed JSON and `encoding` is `zlib+json`. `since` is
+    accepted for compatibility and ignored. `cluster_name` may be the fsid. Raises
+    CommandExecutionError.
     """
     del since
-    answer: dict[str, Any] = _told(
-        lambda: _agent.get_cluster_object(_settings(), cluster_name, sync_type, compress)
-    )
-    return answer
+    return _salt_call(_agent.get_cluster_object, cluster_name, sync_type, compress)
 
 
 def get_cluster_objects(cluster_name: str, sync_types: Sequence[str]) -> dict[str, Any]:
-    """Several objects in one call: `{"fsid", "objects": {type: {"version", "encoding", "data"}},
-    "failed": {type: words}}`, compressed as above. Raises CommandExecutionError when the cluster
-    cannot be asked at all.
+    """Several compressed objects in one call.
+
+    Returns `{"fsid", "objects": {type: {"version", "encoding", "data"}}, "failed": {type:
+    message}}`. Raises CommandExecutionError if the cluster cannot be reached.
     """
-    answer: dict[str, Any] = _told(
-        lambda: _agent.get_cluster_objects(_settings(), cluster_name, sync_types)
-    )
-    return answer
+    return _salt_call(_agent.get_cluster_objects, cluster_name, sync_types)
 
 
 def pg_brief(fsid: str, cluster_name: str, pools: Sequence[int]) -> dict[str, Any]:
     """The placement groups of these pools: `{"fields", "pools": {id: [block, ...]}}`.
 
     A block is zlib-compressed JSON: at most 4096 rows, each the values of `fields`. Raises
-    CommandExecutionError with the reason in words.
+    CommandExecutionError.
     """
-    answer: dict[str, Any] = _told(lambda: _agent.pg_brief(_settings(), fsid, cluster_name, pools))
-    return answer
+    return _salt_call(_agent.pg_brief, fsid, cluster_name, pools)
 
 
 def pg_stats(fsid: str, cluster_name: str, pools: Sequence[int]) -> dict[str, Any]:
-    """As `pg_brief`, with when each was scrubbed and what it holds (`pg ls`, pool by pool).
-
-    Raises CommandExecutionError with the reason in words.
-    """
-    answer: dict[str, Any] = _told(lambda: _agent.pg_stats(_settings(), fsid, cluster_name, pools))
-    return answer
+    """As `pg_brief`, with scrub times, object counts and sizes (`pg ls`, pool by pool)."""
+    return _salt_call(_agent.pg_stats, fsid, cluster_name, pools)
 
 
 def pg_query(fsid: str, pgid: str, osd_id: int) -> dict[str, Any]:
-    """`pg query` of the OSD that leads a placement group, if it runs on this host.
-
-    Raises CommandExecutionError with the reason in words.
-    """
-    answer: dict[str, Any] = _told(lambda: _agent.pg_query(_settings(), fsid, pgid, osd_id))
-    return answer
+    """`pg query` on a PG's primary OSD, which must run here. Raises CommandExecutionError."""
+    return _salt_call(_agent.pg_query, fsid, pgid, osd_id)
 
 
 def perf_counters(fsid: str, daemon: str) -> dict[str, Any]:
-    """The performance counters of `osd.3`, if it runs on this host: `{"at", "data"}`.
+    """Performance counters of a daemon on this host, such as `osd.3`: `{"at", "data"}`.
 
     `data` is zlib-compressed JSON `{"schema", "dump"}`. Raises CommandExecutionError.
     """
-    answer: dict[str, Any] = _told(lambda: _agent.perf_counters(_settings(), fsid, daemon))
-    return answer
+    return _salt_call(_agent.perf_counters, fsid, daemon)
 
 
 def crush_check(fsid: str, cluster_name: str, text: str) -> dict[str, Any]:
-    """Whether this text compiles to a CRUSH map: `{"ok", "message", "line"}` with crushtool's words,
-    or `{"ok", "version", "digest", "rules"}`. Nothing is changed. Raises CommandExecutionError.
+    """Check that a text compiles to a CRUSH map. Changes nothing.
+
+    Returns `{"ok", "version", "digest", "rules"}`, or `{"ok", "message", "line"}` with crushtool's
+    error. Raises CommandExecutionError.
     """
-    answer: dict[str, Any] = _told(
-        lambda: _agent.crush_check(_settings(), fsid, cluster_name, text)
-    )
-    return answer
+    return _salt_call(_agent.crush_check, fsid, cluster_name, text)
 
 
 def preview(fsid: str, cluster_name: str, changes: Mapping[str, Any]) -> dict[str, Any]:
-    """What changes of weights and of the CRUSH map would do to the data: `{"pgs", "pools", "osds"}`
-    (docs/wire.md). Nothing is changed. Raises CommandExecutionError with the reason in words.
+    """Preview the data movement that weight and CRUSH changes would cause. Changes nothing.
+
+    Returns `{"pgs", "pools", "osds"}` (docs/wire.md). Raises CommandExecutionError.
     """
-    answer: dict[str, Any] = _told(lambda: _agent.preview(_settings(), fsid, cluster_name, changes))
-    return answer
+    return _salt_call(_agent.preview, fsid, cluster_name, changes)
 
 
 def rados_commands(
@@ -161,10 +145,10 @@ def rados_commands(
     """Send commands (`[[prefix, {arguments}], ...]`) to a cluster, up to the first that fails.
 
     Returns `{"error", "error_status", "error_code", "results", "versions", "fsid"}`. With
-    `request_key` they are executed at most once on this minion: a repeated call returns the
-    first one's result; `error_code` is ECANCELED when `request_outcome` forbade the key before,
-    EOWNERDEAD when the first call died half-way, EINPROGRESS when it still runs after 60 s. After
-    `not_after` (epoch seconds of this host's clock) they are not begun any more: ECANCELED.
+    `request_key` (the attempt id) they run at most once on this minion, and a repeated call returns
+    the first result. `error_code` is ECANCELED if `request_outcome` has forbidden the attempt or
+    `not_after` (epoch seconds on this host's clock) has passed, EOWNERDEAD if the first call died
+    half-way, and EINPROGRESS if it is still running after 60 s.
     """
     answer: dict[str, Any] = _agent.rados_commands(
         _settings(), fsid, cluster_name, commands, request_key, not_after
@@ -173,10 +157,10 @@ def rados_commands(
 
 
 def request_outcome(request_key: str, forbid: bool = False) -> dict[str, Any]:
-    """What became of a request: `{"state": absent|started|finished|forbidden, "result"}`.
+    """The state of an attempt: `{"state": absent|started|finished|forbidden, "result"}`.
 
-    With `forbid`, an absent one is forbidden for ever, which proves that it was not executed.
-    `"lost": True` accompanies `started` when the process that executed it is gone.
+    With `forbid`, an absent attempt is forbidden permanently, which proves that it never ran.
+    `started` comes with `"lost": True` if the process that ran it is gone.
     """
     answer: dict[str, Any] = _agent.request_outcome(_settings(), request_key, forbid)
     return answer
@@ -190,31 +174,27 @@ def start_program(
     request_key: str,
     not_after: float | None = None,
 ) -> dict[str, Any]:
-    """Start `ceph`, `rbd` or `radosgw-admin`, journalled as `rados_commands` is, and answer at
-    once as `request_outcome` does. The program goes on without the minion, for at most `limit`
-    seconds. Raises CommandExecutionError with the reason in words.
+    """Start `ceph`, `rbd` or `radosgw-admin` in the background; returns as `request_outcome`.
+
+    Journalled like `rados_commands`. The program survives a restart of the minion and runs for at
+    most `limit` seconds. Raises CommandExecutionError.
     """
     if program not in ("ceph", "rbd", "radosgw-admin"):
-        raise ValueError(f"not a program of Ceph's: {program!r}")
-    answer: dict[str, Any] = _told(
-        lambda: _agent.start_program(
-            _settings(), fsid, program, args, limit, request_key, not_after
-        )
-    )
-    return answer
+        raise ValueError(f"not a Ceph program: {program!r}")
+    return _salt_call(_agent.start_program, fsid, program, args, limit, request_key, not_after)
 
 
 def end_program(request_key: str) -> dict[str, Any]:
-    """End what `start_program` started, within about 12 s, or forbid it: as `request_outcome`."""
+    """Terminate a started program (within about 12 s) or forbid its start; as `request_outcome`."""
     answer: dict[str, Any] = _agent.end_program(_settings(), request_key)
     return answer
 
 
 def program_output(request_key: str, offset: int = 0, most: int = 262144) -> dict[str, Any]:
-    """What it said from byte `offset` on: `{"offset", "text", "next", "total", "state"}`.
+    """A program's output from byte `offset` on: `{"offset", "text", "next", "total", "state"}`.
 
-    At least the last MiB is kept, for a week; `offset` tells where `text` begins, in bytes, and
-    `next` where what follows does.
+    At least the last MiB is kept, for a week. The returned `offset` is where `text` begins, and
+    `next` is the offset for the next call.
     """
     answer: dict[str, Any] = _agent.program_output(_settings(), request_key, offset, most)
     return answer
@@ -237,8 +217,8 @@ def rbd_command(
 ) -> dict[str, Any]:
     """Run `rbd` with a list of arguments: `{"out", "err", "status"}`; time limit in seconds."""
     pooled = ["--pool", pool] if pool else []
-    words = [*pooled, *args]
-    answer: dict[str, Any] = _agent.program(_settings(), "rbd", words, cluster_name, timeout)
+    argv = [*pooled, *args]
+    answer: dict[str, Any] = _agent.program(_settings(), "rbd", argv, cluster_name, timeout)
     return answer
 
 
@@ -258,51 +238,53 @@ def get_boot_time() -> int:
 
 
 def diagnose() -> list[dict[str, Any]]:
-    """Why this host reports no cluster: `[{"check", "ok", "message", "fix"}]`, in causal order."""
+    """Check why this host reports no cluster: `[{"check", "ok", "message", "fix"}]`, cause
+    first."""
     checks: list[dict[str, Any]] = _agent.diagnose(_settings())
     return checks
 
 
 def doctor(limit: float = 4.0) -> dict[str, Any]:
-    """`{"agent_version", "checks"}`: as `diagnose`, and the watch engine, hastily.
+    """`diagnose` plus a check of the watch engine: `{"agent_version", "checks"}`.
 
-    No monitor is waited for longer than `limit` seconds.
+    `limit` is the timeout for monitors, in seconds.
     """
     report: dict[str, Any] = _agent.doctor(_settings(), float(limit))
     return report
 
 
 def renew_minion() -> bool:
-    """Restart salt-minion if the agent's code is newer than it: its watch takes new code only then.
+    """Restart salt-minion if the agent was updated after it started, to reload the watch engine.
 
-    The command is the host's own: `calamari: restart_command:` of the minion's configuration, or
-    systemctl. Answers whether it restarts. Raises CommandExecutionError with the reason in words.
+    Runs `calamari: restart_command:` of the minion's configuration, by default systemctl. Returns
+    whether it restarts. Raises CommandExecutionError.
     """
-    return bool(_told(lambda: _agent.renew_minion(_settings())))
+    return bool(_salt_call(_agent.renew_minion))
 
 
 def selftest_wait(seconds: float) -> bool:
-    """Take that long, then answer: for tests of time-outs and of cancelling."""
+    """Sleep, then return: for testing timeouts and cancellation."""
     time.sleep(float(seconds))
     return True
 
 
 def selftest_block() -> None:
-    """Never answer: for tests of what a hanging minion does."""
+    """Never return: for testing a hanging minion."""
     while True:
         time.sleep(3600)
 
 
 def selftest_exception() -> None:
-    """Raise: for tests of what an error in a minion's function looks like."""
+    """Raise an exception: for testing error handling."""
     raise RuntimeError("This is a self-inflicted test exception")
 
 
-def _told(action: Any) -> Any:
-    """Run it; errors become Salt's CommandExecutionError, whose text reaches the caller whole."""
+def _salt_call(function: Callable[..., Any], *args: Any) -> dict[str, Any]:
+    """Convert errors to CommandExecutionError, whose message Salt passes on unchanged."""
     from salt.exceptions import CommandExecutionError
 
     try:
-        return action()
+        result: dict[str, Any] = function(_settings(), *args)
     except _agent.ERRORS as error:
         raise CommandExecutionError(str(error)) from error
+    return result

@@ -1,11 +1,11 @@
-"""What Calamari does on a host that it manages: Ceph's daemons and disks (docs/wire.md, section 3).
+"""Manage Ceph daemons and disks on this host for Calamari (docs/wire.md, section 3).
 
-A host is managed when its own minion's configuration says `calamari: {manage: true}`. On others every
-function but `report` refuses. The work is done by `calamari_agent.managing` in `_utils`.
+A host is managed if its minion's configuration has `calamari: {manage: true}`. On unmanaged hosts
+every function but `report` fails. `calamari_agent.managing` in `_utils` does the work.
 
-All but `report` take an object of arguments, and are journalled under `request_key` as
-`ceph.rados_commands` is. They answer `{"error", "error_status", "error_code", "problem"?, "results",
-"host"}`, where `host` is the report afterwards, and can be repeated: what is done already is no error.
+All functions but `report` take an object of arguments (`?` marks optional ones), are idempotent,
+and are journalled under `request_key` like `ceph.rados_commands`. They return `{"error",
+"error_status", "error_code", "problem"?, "results", "host"}`; `host` is the new report.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ __virtualname__ = "ceph_daemon"
 
 
 def _import_agent() -> Any:
-    """The package next to us, as `ceph.py` imports it. Raises ImportError."""
+    """Import the agent as `ceph.py` does. Raises ImportError."""
     here = Path(__file__).resolve().parent.parent
     places = [str(here / name) for name in ("utils", "_utils") if (here / name).is_dir()]
     known = sys.modules.get("calamari_agent.api")
@@ -39,22 +39,25 @@ def _import_agent() -> Any:
 
 try:
     _agent = _import_agent()
-    _why_not = ""
+    _import_error = ""
 except ImportError as _error:
     _agent = None
-    _why_not = f"cannot import calamari_agent ({_error}): run saltutil.sync_all on this minion"
+    _import_error = f"cannot import calamari_agent ({_error}): run saltutil.sync_all on this minion"
 
 
 def __virtual__() -> Any:
-    return __virtualname__ if _agent is not None else (False, _why_not)
+    return __virtualname__ if _agent is not None else (False, _import_error)
 
 
 def _settings() -> Any:
     return _agent.Settings.from_salt(__opts__, __grains__)  # noqa: F821 (Salt provides them)
 
 
-def _call(name: str, arguments: Any, request_key: str | None, not_after: float | None) -> Any:
-    return _agent.call(_settings(), name, arguments, request_key, not_after)
+def _call(
+    name: str, arguments: Any, request_key: str | None, not_after: float | None
+) -> dict[str, Any]:
+    result: dict[str, Any] = _agent.call(_settings(), name, arguments, request_key, not_after)
+    return result
 
 
 def report(refresh_disks: bool = False) -> dict[str, Any]:
@@ -66,247 +69,223 @@ def report(refresh_disks: bool = False) -> dict[str, Any]:
 def bootstrap(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """Make a new cluster: its first monitor and manager, and its keys on this host.
+    """Bootstrap a cluster: its first monitor and manager, and its keyrings on this host.
 
-    `fsid`, `mon`, `address` (`[v2:IP:3300,v1:IP:6789]`), `mgr`, `settings`? `{section: {option: value}}`.
+    `fsid`, `mon`, `address` (`[v2:IP:3300,v1:IP:6789]`), `mgr`, `settings`? (`{section: {option:
+    value}}`), `version`?.
     """
-    answer: dict[str, Any] = _call("bootstrap", arguments, request_key, not_after)
-    return answer
+    return _call("bootstrap", arguments, request_key, not_after)
 
 
 def give_access(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """What another host needs to join: `{"conf", "sealed"}`; only that host can open it.
+    """The ceph.conf and cephx keys for another host, encrypted for it: `{"conf", "sealed"}`.
 
     `fsid`, `host` (its hostname), `public_key` (of its report).
     """
-    answer: dict[str, Any] = _call("give_access", arguments, request_key, not_after)
-    return answer
+    return _call("give_access", arguments, request_key, not_after)
 
 
 def take_access(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """Keep what `give_access` gave. `fsid`, `conf`, `sealed`."""
-    answer: dict[str, Any] = _call("take_access", arguments, request_key, not_after)
-    return answer
+    """Install the result of `give_access` on this host. `fsid`, `conf`, `sealed`."""
+    return _call("take_access", arguments, request_key, not_after)
 
 
 def configure(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """Write down where the monitors are now. `fsid`, `mon_host`."""
-    answer: dict[str, Any] = _call("configure", arguments, request_key, not_after)
-    return answer
+    """Update `mon_host` in the cluster's ceph.conf. `fsid`, `mon_host`."""
+    return _call("configure", arguments, request_key, not_after)
 
 
 def leave(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """Forget a cluster of which no daemon is left here. `fsid`."""
-    answer: dict[str, Any] = _call("leave", arguments, request_key, not_after)
-    return answer
+    """Remove the ceph.conf and keyrings of a cluster that has no daemons left here. `fsid`."""
+    return _call("leave", arguments, request_key, not_after)
 
 
 def trial(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """Whether a monitor could live here: ports, space, clock, reach.
+    """Preflight check for a monitor: ports, free space, clock, and connections to its peers.
 
     `address`, `bytes`, `peers` `[[ip, port]]`, `server_time` (epoch seconds).
     """
-    answer: dict[str, Any] = _call("trial", arguments, request_key, not_after)
-    return answer
+    return _call("trial", arguments, request_key, not_after)
 
 
 def install(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """Install or upgrade packages: `{"packages": {name: version}}`. `types`, `version`?, `or_newer`?."""
-    answer: dict[str, Any] = _call("install", arguments, request_key, not_after)
-    return answer
+    """Install or upgrade packages: `{"packages": {name: version}}`.
+
+    `types`, `version`?, `or_newer`?.
+    """
+    return _call("install", arguments, request_key, not_after)
 
 
 def versions(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """Which versions of Ceph the package sources offer: `{"versions": [version]}`. No arguments."""
-    answer: dict[str, Any] = _call("versions", arguments, request_key, not_after)
-    return answer
+    """Ceph versions in the package repositories: `{"versions": [version]}`. No arguments."""
+    return _call("versions", arguments, request_key, not_after)
 
 
 def create(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """Any daemon but an OSD. `fsid`, `type`, `id`, `service`, `address`?, `options`?."""
-    answer: dict[str, Any] = _call("create", arguments, request_key, not_after)
-    return answer
+    """Deploy any daemon but an OSD. `fsid`, `type`, `id`, `service`, `address`?, `options`?."""
+    return _call("create", arguments, request_key, not_after)
 
 
 def create_osd(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """An OSD out of a disk: `{"id"}`. The caller's `uuid` makes it the same OSD each time.
+    """Create and start an OSD: `{"id"}`. Repeating the call with the same `uuid` is safe.
 
     `fsid`, `uuid`, `data`, `service`, `id`? (of a destroyed OSD), `db`?, `wal`?, `db_size`?,
     `wal_size`?, `device_class`?, `encrypted`?, `method`? (raw or lvm), `slots`?, `location`?,
     `identities`? `{path: identity}`, `replaces`? (uuid of the destroyed OSD).
     """
-    answer: dict[str, Any] = _call("create_osd", arguments, request_key, not_after)
-    return answer
+    return _call("create_osd", arguments, request_key, not_after)
 
 
 def prepare(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
     """`create_osd` without starting it."""
-    answer: dict[str, Any] = _call("prepare", arguments, request_key, not_after)
-    return answer
+    return _call("prepare", arguments, request_key, not_after)
 
 
 def activate(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """Start the OSD that a disk of this host holds: `{"id"}`. `fsid`, `uuid`, `service`, `location`?."""
-    answer: dict[str, Any] = _call("activate", arguments, request_key, not_after)
-    return answer
+    """Start an OSD that is on a local disk: `{"id"}`. `fsid`, `uuid`, `service`, `location`?."""
+    return _call("activate", arguments, request_key, not_after)
 
 
 def start(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """Start a daemon, and wait until it answers. `fsid`, `name`."""
-    answer: dict[str, Any] = _call("start", arguments, request_key, not_after)
-    return answer
+    """Start a daemon, and wait until it is ready. `fsid`, `name`."""
+    return _call("start", arguments, request_key, not_after)
 
 
 def stop(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """Stop a daemon. It stays so when the host boots. `fsid`, `name`."""
-    answer: dict[str, Any] = _call("stop", arguments, request_key, not_after)
-    return answer
+    """Stop a daemon. It stays stopped after a reboot. `fsid`, `name`."""
+    return _call("stop", arguments, request_key, not_after)
 
 
 def restart(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """End a daemon and start it again. `fsid`, `name`."""
-    answer: dict[str, Any] = _call("restart", arguments, request_key, not_after)
-    return answer
+    """Restart a daemon. `fsid`, `name`."""
+    return _call("restart", arguments, request_key, not_after)
 
 
 def reconfigure(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
     """The same as `redeploy`. `fsid`, `name`."""
-    answer: dict[str, Any] = _call("reconfigure", arguments, request_key, not_after)
-    return answer
+    return _call("reconfigure", arguments, request_key, not_after)
 
 
 def redeploy(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """A daemon's settings, key and unit anew, then a restart. `fsid`, `name`."""
-    answer: dict[str, Any] = _call("redeploy", arguments, request_key, not_after)
-    return answer
+    """Rewrite a daemon's configuration, keyring and unit, then restart it. `fsid`, `name`."""
+    return _call("redeploy", arguments, request_key, not_after)
 
 
 def remove(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """Take a daemon out of the cluster and off this host. `fsid`, `name`, `last`?, `uuid`?."""
-    answer: dict[str, Any] = _call("remove", arguments, request_key, not_after)
-    return answer
+    """Remove a daemon from the cluster and this host. `fsid`, `name`, `last`?, `uuid`?."""
+    return _call("remove", arguments, request_key, not_after)
 
 
 def zap(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """Wipe the OSDs on a device that their cluster no longer has.
+    """Wipe the OSDs on a device; they must have been destroyed or purged.
 
     `path`, `uuid`? (only this OSD), `identity`? (of the device, as the report had it).
     """
-    answer: dict[str, Any] = _call("zap", arguments, request_key, not_after)
-    return answer
+    return _call("zap", arguments, request_key, not_after)
 
 
 def light(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """Switch a light of a disk's slot. `path`, `light` (ident or fault), `on`."""
-    answer: dict[str, Any] = _call("light", arguments, request_key, not_after)
-    return answer
+    """Switch a disk's enclosure LED. `path`, `light` (ident or fault), `on`."""
+    return _call("light", arguments, request_key, not_after)
 
 
 def rescan(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """Look for new disks: `{"found": [path]}`. No arguments."""
-    answer: dict[str, Any] = _call("rescan", arguments, request_key, not_after)
-    return answer
+    """Scan for new disks: `{"found": [path]}`. No arguments."""
+    return _call("rescan", arguments, request_key, not_after)
 
 
 def put_module(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """Put Calamari's module of ceph-mgr on this host. `fsid`, `code` `{file: text}`."""
-    answer: dict[str, Any] = _call("put_module", arguments, request_key, not_after)
-    return answer
+    """Install Calamari's mgr module on this host. `fsid`, `code` `{file: text}`."""
+    return _call("put_module", arguments, request_key, not_after)
 
 
 def remove_module(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """Take it off this host. `fsid`."""
-    answer: dict[str, Any] = _call("remove_module", arguments, request_key, not_after)
-    return answer
+    """Remove the mgr module from this host. `fsid`."""
+    return _call("remove_module", arguments, request_key, not_after)
 
 
 def enable_module(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """Make it the backend of `ceph orch`. `fsid`, `link` (sealed for this host)."""
-    answer: dict[str, Any] = _call("enable_module", arguments, request_key, not_after)
-    return answer
+    """Enable the mgr module as the backend of `ceph orch`. `fsid`, `link` (sealed for this
+    host)."""
+    return _call("enable_module", arguments, request_key, not_after)
 
 
 def disable_module(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """Take it out of the cluster. `fsid`, `backend` (the one of before, or empty)."""
-    answer: dict[str, Any] = _call("disable_module", arguments, request_key, not_after)
-    return answer
+    """Disable the mgr module. `fsid`, `backend` (the previous one, or empty)."""
+    return _call("disable_module", arguments, request_key, not_after)
 
 
 def erase(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """Remove all that a cluster without daemons has left here. `fsid`, `disks`? (wipe them)."""
-    answer: dict[str, Any] = _call("erase", arguments, request_key, not_after)
-    return answer
+    """Remove the data, logs and keyrings of a cluster without daemons. `fsid`, `disks`? (wipe)."""
+    return _call("erase", arguments, request_key, not_after)
 
 
 def give_peer(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """Let another cluster mirror a pool. `fsid`, `pool`, `mode`, `site`, `public_key`."""
-    answer: dict[str, Any] = _call("give_peer", arguments, request_key, not_after)
-    return answer
+    """Create a peer token for RBD mirroring. `fsid`, `pool`, `mode`, `site`, `public_key`."""
+    return _call("give_peer", arguments, request_key, not_after)
 
 
 def take_peer(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """Mirror it here. `fsid`, `pool`, `mode`, `site`, `sealed` (of `give_peer`)."""
-    answer: dict[str, Any] = _call("take_peer", arguments, request_key, not_after)
-    return answer
+    """Import the token from `give_peer`. `fsid`, `pool`, `mode`, `site`, `sealed`."""
+    return _call("take_peer", arguments, request_key, not_after)
 
 
 def revoke_access(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:
-    """Delete the key with which another host made daemons. `fsid`, `host`."""
-    answer: dict[str, Any] = _call("revoke_access", arguments, request_key, not_after)
-    return answer
+    """Delete the cephx user with which another host deployed daemons. `fsid`, `host`."""
+    return _call("revoke_access", arguments, request_key, not_after)

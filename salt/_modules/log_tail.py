@@ -1,7 +1,7 @@
-"""Calamari's view of a host's log files (docs/wire.md, section 3): a list of them, and their ends.
+"""List and tail a host's log files for Calamari (docs/wire.md, section 3).
 
-Nothing outside of the log root can be read, whatever the path says or a symbolic link points at.
-The root is `/var/log`, or `calamari: log_root:` in the minion's configuration.
+Nothing outside the log root can be read, not even through a symbolic link. The root is `/var/log`,
+or `calamari: log_root:` in the minion's configuration.
 """
 
 from __future__ import annotations
@@ -16,9 +16,9 @@ __virtualname__ = "log_tail"
 
 DEFAULT_ROOT = "/var/log"
 COMPRESSED = (".gz", ".bz2", ".xz", ".zip")
-MOST_FILES = 10_000
-MOST_LINES = 10_000
-MOST_BYTES = 4 * 1024 * 1024
+MAX_FILES = 10_000
+MAX_LINES = 10_000
+MAX_BYTES = 4 * 1024 * 1024
 BLOCK = 64 * 1024
 
 
@@ -38,12 +38,12 @@ def list_logs(subpath: str = ".") -> list[str] | None:
         return None
     found: list[str] = []
     for path in _files(top):
-        if len(found) >= MOST_FILES:
+        if len(found) >= MAX_FILES:
             break
         name = path.name
         if name.endswith(COMPRESSED) or name[-1].isdigit():
             continue
-        # A link may point anywhere; what it points at must be a file of the root, too.
+        # A link's target must be inside the root too.
         if _inside(root, str(path.relative_to(root))) is not None:
             found.append(str(path.relative_to(root)))
     return sorted(found)
@@ -58,7 +58,7 @@ def tail(subpath: str, n: int = 40) -> dict[str, Any] | None:
     if path is None or path.name.endswith(COMPRESSED):
         return None
     try:
-        # A pipe would keep us waiting for ever.
+        # O_NONBLOCK: opening a pipe would block forever.
         descriptor = os.open(path, os.O_RDONLY | os.O_NONBLOCK | os.O_NOFOLLOW)
     except OSError:
         return None
@@ -67,7 +67,7 @@ def tail(subpath: str, n: int = 40) -> dict[str, Any] | None:
         os.close(descriptor)
         return None
     with os.fdopen(descriptor, "rb") as log:
-        lines = _last_lines(log, facts.st_size, max(0, min(int(n), MOST_LINES)))
+        lines = _last_lines(log, facts.st_size, max(0, min(int(n), MAX_LINES)))
     return {"lines": "\n".join(lines), "size": facts.st_size, "modified": facts.st_mtime}
 
 
@@ -76,7 +76,7 @@ def _last_lines(log: Any, size: int, count: int) -> list[str]:
         return []
     position, data = size, b""
     # One line break more than lines, because the first line read may be a part of one.
-    while position > 0 and len(data) < MOST_BYTES and data.count(b"\n") <= count:
+    while position > 0 and len(data) < MAX_BYTES and data.count(b"\n") <= count:
         step = min(BLOCK, position)
         position -= step
         log.seek(position)
@@ -95,7 +95,7 @@ def _inside(root: Path, subpath: str) -> Path | None:
     if "\0" in subpath:
         return None
     path = Path(os.path.realpath(root / subpath.lstrip("/")))
-    # By its parts: `/var/log2` begins with `/var/log` as a text, but lies beside it.
+    # Compare components, not strings: `/var/log2` is not inside `/var/log`.
     return path if path == root or root in path.parents else None
 
 

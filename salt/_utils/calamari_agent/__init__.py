@@ -1,4 +1,4 @@
-"""What Calamari's Salt module (`_modules/ceph.py`) and engine (`_engines/ceph_watch.py`) share.
+"""Calamari's agent: the code behind the Salt modules (`_modules/`) and engine (`_engines/`).
 
 Runs in the minion's own Python, which may be older than the server's and may lack librados'
 bindings: only the standard library is imported here, and `rados` where it exists.
@@ -20,7 +20,7 @@ def code_files() -> list[Path]:
         ("modules", "log_tail.py"),
         ("engines", "ceph_watch.py"),
     ):
-        # Salt takes them from `_modules` and keeps them in `modules`
+        # Salt serves them from `_modules` and caches them in `modules`
         places = [package.parent.parent / (mark + kind) / name for mark in ("_", "")]
         files += [place for place in places if place.is_file()]
     return files
@@ -31,7 +31,7 @@ def code_stamps() -> list[tuple[int, int]]:
 
 
 def _digest() -> str:
-    """Of the agent's code, so that the server sees whether a host runs what it ships."""
+    """A hash of the agent's code, so that the server can detect outdated agents."""
     digest = hashlib.sha256()
     for path in code_files():
         digest.update(path.read_bytes())

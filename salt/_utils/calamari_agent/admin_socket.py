@@ -1,4 +1,4 @@
-"""Ceph daemons' admin sockets: the protocol itself, so that no `ceph` process is started."""
+"""A client for Ceph's admin socket protocol, so that no `ceph` process is needed."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ from typing import Any
 
 from .settings import DEFAULT_RUN_DIR, ROOKS_RUN_DIR
 
-# `<cluster>-<type>.<id>.asok`; packages older and newer, and cephadm, add `<fsid>/` before it.
-# A daemon that runs with a socket named after it alone (`mon.a.asok`) is understood too.
+# `<cluster>-<type>.<id>.asok`, with cephadm and some packages in a directory `<fsid>/`. Names
+# without the cluster (`mon.a.asok`) match too.
 _NAME = re.compile(
     r"^(?:(?P<cluster>[^.]+?)-)?(?P<type>mon|osd|mgr|mds|client\.rgw|client\.radosgw|rgw)"
     r"\.(?P<id>.+?)(?:\.\d+\.\d+)?\.asok$"
@@ -27,19 +27,19 @@ _MAX_REPLY = 64 * 1024 * 1024
 
 
 class AdminSocketError(Exception):
-    """The daemon behind a socket did not answer; the message says why."""
+    """The daemon did not respond on its admin socket."""
 
 
 @dataclass(frozen=True)
 class AdminSocket:
-    """A daemon's socket and what its file name tells."""
+    """A daemon's socket, with the parts of its file name."""
 
     path: Path
     cluster: str
     type: str
     id: str
     born: tuple[int, int] = (0, 0)
-    """Its inode and when it was made, in ns since the epoch: others when the daemon starts again."""
+    """Inode and creation time (epoch ns); changes when the daemon restarts."""
 
     @property
     def service(self) -> str:
@@ -48,7 +48,7 @@ class AdminSocket:
 
     @property
     def started(self) -> float:
-        """When the daemon was, in seconds since the epoch."""
+        """When the daemon started, in epoch seconds."""
         return self.born[1] / 1e9
 
 
@@ -58,7 +58,7 @@ def find(*run_dirs: Path) -> list[AdminSocket]:
 
 
 def places(*run_dirs: Path) -> Iterator[Path]:
-    """The directories in which `find` looks, whether they exist or not."""
+    """The directories that `find` searches, whether they exist or not."""
     of_rook = [Path(ROOKS_RUN_DIR)] if Path(DEFAULT_RUN_DIR) in run_dirs else []
     for run_dir in dict.fromkeys([*run_dirs, *of_rook]):
         yield run_dir
@@ -73,7 +73,7 @@ def _in(place: Path) -> Iterator[AdminSocket]:
         return
     for name in names:
         match = _NAME.match(name)
-        born = _born(place / name) if match else None
+        born = _incarnation(place / name) if match else None
         if match and born:
             yield AdminSocket(
                 path=place / name,
@@ -85,8 +85,8 @@ def _in(place: Path) -> Iterator[AdminSocket]:
 
 
 def of_daemon(run_dir: Path, fsid: str, kind: str, name: str) -> Path:
-    """The socket of `osd`, `3` of this cluster. Raises AdminSocketError when none answers here."""
-    said = "there is no such daemon on this host"
+    """The socket of a local daemon of this cluster. Raises AdminSocketError if none responds."""
+    reason = "there is no such daemon on this host"
     for found in find(run_dir):
         if (found.type, found.id) != (kind, name):
             continue
@@ -94,26 +94,26 @@ def of_daemon(run_dir: Path, fsid: str, kind: str, name: str) -> Path:
             if ask(found.path, "config get", var="fsid").get("fsid") == fsid:
                 return found.path
         except AdminSocketError as error:
-            said = str(error)
-    raise AdminSocketError(said)
+            reason = str(error)
+    raise AdminSocketError(reason)
 
 
 def ask(path: Path, prefix: str, timeout: float = 5.0, **arguments: Any) -> Any:
     """Send one command to the socket and return its decoded JSON reply, within `timeout` seconds.
 
-    Raises AdminSocketError when nobody listens, when the time is up, and when the reply is no JSON.
+    Raises AdminSocketError if the connection fails, on a timeout, or if the reply is not JSON.
     """
     return _decode(path, prefix, _exchange(path, prefix, arguments, timeout)[0])
 
 
 def ask_with_pid(path: Path, prefix: str, timeout: float = 5.0) -> tuple[Any, int | None]:
-    """Like `ask`, and the process id of the daemon, as the kernel knows it."""
+    """Like `ask`, but also return the daemon's pid (SO_PEERCRED)."""
     raw, pid = _exchange(path, prefix, {}, timeout)
     return _decode(path, prefix, raw), pid
 
 
 def pid_of(path: Path) -> int | None:
-    """Who listens there. Nothing is asked: a monitor logs each question."""
+    """The pid of the listener. Sends no command, since a monitor logs each one."""
     with contextlib.suppress(OSError), socket.socket(socket.AF_UNIX) as wire:
         wire.settimeout(1)
         _connect(wire, path)
@@ -140,13 +140,13 @@ def _exchange(path: Path, prefix: str, arguments: Any, timeout: float) -> tuple[
                 raise AdminSocketError(f"{path}: reply of {length} bytes refused")
             return _read(wire, length, deadline), _peer(wire)
     except TimeoutError as error:
-        raise AdminSocketError(f"{path}: no answer to '{prefix}' within {timeout:g} s") from error
+        raise AdminSocketError(f"{path}: no response to '{prefix}' within {timeout:g} s") from error
     except OSError as error:
         raise AdminSocketError(f"{path}: {error.strerror or error}") from error
 
 
 def _connect(wire: socket.socket, path: Path) -> None:
-    """Connect also where the path is longer than the 107 bytes the kernel takes."""
+    """Also works for paths beyond the kernel's limit of 107 bytes."""
     if len(os.fsencode(path)) <= 107:
         wire.connect(str(path))
         return
@@ -158,7 +158,7 @@ def _connect(wire: socket.socket, path: Path) -> None:
 
 
 def _read(wire: socket.socket, length: int, deadline: float) -> bytes:
-    """Exactly `length` bytes. A daemon that sends them one by one does not outlast the deadline."""
+    """Read exactly `length` bytes before the deadline, however slowly they arrive."""
     chunks: list[bytes] = []
     while length:
         left = deadline - time.monotonic()
@@ -167,7 +167,7 @@ def _read(wire: socket.socket, length: int, deadline: float) -> bytes:
         wire.settimeout(left)
         chunk = wire.recv(min(length, 1 << 20))
         if not chunk:
-            raise AdminSocketError("the daemon closed its admin socket before it had answered")
+            raise AdminSocketError("the daemon closed its admin socket without responding")
         chunks.append(chunk)
         length -= len(chunk)
     return b"".join(chunks)
@@ -178,11 +178,11 @@ def _decode(path: Path, prefix: str, raw: bytes) -> Any:
         return json.loads(raw)
     except ValueError as error:
         text = raw[:200].decode("utf-8", "replace").strip()
-        raise AdminSocketError(f"{path}: '{prefix}' answered {text!r}") from error
+        raise AdminSocketError(f"{path}: '{prefix}' returned {text!r}") from error
 
 
-def _born(path: Path) -> tuple[int, int] | None:
-    """See AdminSocket; None for what is no socket."""
+def _incarnation(path: Path) -> tuple[int, int] | None:
+    """See `AdminSocket.born`; None if it is not a socket."""
     try:
         facts = path.stat()
     except OSError:

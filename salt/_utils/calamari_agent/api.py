@@ -1,4 +1,4 @@
-"""What the Salt module offers, with the settings given by the caller."""
+"""The implementation of the Salt module `ceph`."""
 
 from __future__ import annotations
 
@@ -66,7 +66,7 @@ log = logging.getLogger(__name__)
 
 
 def is_current(place: Path) -> bool:
-    """Whether an import from there would give this code again. librados may be installed later."""
+    """Whether importing from `place` would give this code again. librados may appear later."""
     try:
         return (
             mon_client.HAS_RADOS
@@ -78,20 +78,20 @@ def is_current(place: Path) -> bool:
 
 
 def heartbeat(settings: Settings, send: Callable[[str, Payload], bool]) -> bool:
-    """Send what is due. `ceph/server` goes out whatever else fails, with the failure in it."""
+    """Send the due events. `ceph/server` is always sent, and includes any failure."""
     try:
         server, clusters = beats.gather(settings, skip=beats.not_due(settings))
         watch = beats.read_watch_state(settings)
         if not watch.fresh:
             server["period"] = settings.fallback_period
-        # The watch's next pulse comes first: the cluster is stale when that is missed
+        # The watch's next keepalive is due first: the cluster is stale if that is missed
         for fsid in clusters.keys() & watch.watched:
             clusters[fsid]["period"] = settings.pulse_period
         server["problems"] += [
             found for found in watch.problems
-            if found["code"] not in {told["code"] for told in server["problems"]}
+            if found["code"] not in {known["code"] for known in server["problems"]}
         ]  # fmt: skip
-    except Exception as error:  # a host must never fall silent: it tells what broke instead
+    except Exception as error:  # never fall silent: report the error instead
         log.exception("The heartbeat could not be gathered")
         server, clusters = _broken(settings, error), {}
     taken = send("ceph/server", server)
@@ -126,7 +126,7 @@ def get_cluster_object(
 def get_cluster_objects(
     settings: Settings, cluster_name: str, sync_types: Sequence[str]
 ) -> Payload:
-    """Several over one connection; what cannot be had is told in words. Raises AgentError."""
+    """Fetch over one connection; failures are listed in `failed`. Raises AgentError."""
     objects: dict[str, Payload] = {}
     failed: dict[str, str] = {}
     with _objects_of(settings, cluster_name) as (fsid, get):
@@ -142,8 +142,8 @@ def get_cluster_objects(
 def _objects_of(
     settings: Settings, cluster_name: str
 ) -> Iterator[tuple[str, Callable[[str], maps.SyncObject]]]:
-    """The cluster's fsid, and what fetches its objects by their type."""
-    monitors = daemons.look(settings).by_fsid()
+    """Yield the cluster's fsid and a function that fetches an object by type."""
+    monitors = daemons.discover(settings).by_fsid()
     conf = ceph_conf.resolve(settings, cluster_name)
     fsid = conf.fsid or next(iter(monitors), "")
     monitor = monitors.get(fsid)
@@ -155,13 +155,11 @@ def _objects_of(
 
 
 def pg_brief(settings: Settings, fsid: str, cluster_name: str, pools: Sequence[int]) -> Payload:
-    """Placement groups of these pools. Raises AgentError, CommandError."""
     with mon_client.connect(settings, ceph_conf.resolve(settings, cluster_name, fsid)) as client:
         return placement_groups.brief(client, pools)
 
 
 def pg_stats(settings: Settings, fsid: str, cluster_name: str, pools: Sequence[int]) -> Payload:
-    """The same with scrubs and contents. Raises AgentError, CommandError."""
     with mon_client.connect(settings, ceph_conf.resolve(settings, cluster_name, fsid)) as client:
         return placement_groups.stats(client, pools)
 
@@ -171,7 +169,6 @@ perf_counters = counters.read
 
 
 def crush_check(settings: Settings, fsid: str, cluster_name: str, text: str) -> Payload:
-    """Whether a CRUSH map's text compiles. Raises AgentError, CommandError."""
     with mon_client.connect(settings, ceph_conf.resolve(settings, cluster_name, fsid)) as client:
         return crush_maps.check_text(client, text)
 
@@ -179,7 +176,6 @@ def crush_check(settings: Settings, fsid: str, cluster_name: str, text: str) -> 
 def preview(
     settings: Settings, fsid: str, cluster_name: str, changes: Mapping[str, Any]
 ) -> Payload:
-    """What changes would do to the data. Raises AgentError, CommandError."""
     with mon_client.connect(settings, ceph_conf.resolve(settings, cluster_name, fsid)) as client:
         return previews.preview(client, changes)
 
@@ -188,19 +184,19 @@ def rados_commands(
     settings: Settings,
     fsid: str,
     cluster_name: str,
-    wanted: Sequence[Sequence[Any]],
+    batch: Sequence[Sequence[Any]],
     request_key: str | None,
     not_after: float | None = None,
 ) -> commands.Result:
-    """Execute; with a key, at most once. Never raises for what Ceph answers."""
+    """With a `request_key`, execute at most once. Ceph's errors are returned, not raised."""
 
     def execute() -> commands.Result:
-        return commands.execute(settings, fsid, cluster_name, wanted, not_after)
+        return commands.execute(settings, fsid, cluster_name, batch, not_after)
 
     if request_key is None:
         return execute()
     return Journal(settings).execute(
-        request_key, execute, lambda code, words: commands.failure(fsid, code, words), not_after
+        request_key, execute, lambda code, text: commands.failure(fsid, code, text), not_after
     )
 
 
@@ -213,23 +209,19 @@ def start_program(
     request_key: str,
     not_after: float | None,
 ) -> Payload:
-    """Start one of Ceph's programs and do not wait for its end. Raises AgentError."""
-    words = command_line(settings, name, args, fsid)
-    return async_programs.start(settings, fsid, words, limit, request_key, not_after)
+    argv = command_line(settings, name, args, fsid)
+    return async_programs.start(settings, fsid, argv, limit, request_key, not_after)
 
 
 def end_program(settings: Settings, request_key: str) -> Payload:
-    """End it, or forbid that it ever starts."""
     return async_programs.end(settings, request_key)
 
 
 def program_output(settings: Settings, request_key: str, offset: int, most: int) -> Payload:
-    """What it said from `offset` on."""
     return async_programs.output(settings, request_key, offset, most)
 
 
 def request_outcome(settings: Settings, request_key: str, forbid: bool) -> Payload:
-    """State and result of a journalled request."""
     return Journal(settings).outcome(request_key, forbid)
 
 
@@ -240,47 +232,45 @@ def program(
     cluster_name: str | None = None,
     limit: float = programs.LIMIT,
 ) -> Payload:
-    """Run one of Ceph's programs as our client against a cluster of this host."""
+    """Run a Ceph program as the agent's cephx user."""
     try:
-        words = command_line(settings, name, args, cluster_name)
+        argv = command_line(settings, name, args, cluster_name)
     except AgentError as error:
         return {"out": "", "err": str(error), "status": error.error_code}
-    return programs.run(words, limit=limit)
+    return programs.run(argv, limit=limit)
 
 
 def command_line(
     settings: Settings, name: str, args: Sequence[str], cluster_name: str | None
 ) -> list[str]:
-    """The program with what makes it ours. `cluster_name` may be the fsid. Raises AgentError."""
+    """The command with our credentials. `cluster_name` may be the fsid. Raises AgentError."""
     confs = ceph_conf.find(settings)[0]
     if cluster_name is None and not confs:
         raise AgentError(ceph_conf.no_conf_problem(settings))
     conf = ceph_conf.resolve(settings, cluster_name or confs[0].name)
     who = ceph_conf.credentials(settings, conf)
     tools = containers.of_cluster(settings.run_dir, conf.fsid)
-    return tools.command([name, *who.words(conf), *map(str, args)])
+    return tools.command([name, *who.args(conf), *map(str, args)])
 
 
 def diagnose(settings: Settings) -> list[Payload]:
-    """The chain of checks."""
     return chain.run(settings)
 
 
 def doctor(settings: Settings, limit: float) -> Payload:
-    """The chain of checks within a time limit, and the version of this agent."""
     return chain.examine(settings, limit)
 
 
 def renew_minion(settings: Settings) -> bool:
-    """Have the minion restarted if the agent's code is newer than it. Raises AgentError."""
+    """Restart the minion if the agent was updated after it started. Raises AgentError."""
     if max(path.stat().st_mtime for path in code_files()) < programs.started_at(os.getppid()):
         return False
     command = " ".join(settings.restart_command)
     done = programs.run(settings.restart_command, limit=10)
     if done["status"] != 0:
-        said = done["err"].strip() or f"exit status {done['status']}"
-        fix = "Restart salt-minion on this host: its watch runs an older agent"
-        raise AgentError(problem("not_restarted", f"'{command}' failed: {said}", fix))
+        message = done["err"].strip() or f"exit status {done['status']}"
+        fix = "Restart salt-minion on this host: its watch engine runs an older agent"
+        raise AgentError(problem("not_restarted", f"'{command}' failed: {message}", fix))
     return True
 
 
@@ -288,6 +278,6 @@ def _broken(settings: Settings, error: Exception) -> Payload:
     found = problem(
         "agent_failed",
         f"Calamari's agent failed on this host: {type(error).__name__}: {error}",
-        "See the minion's log for the whole story, then run: salt-call ceph.diagnose",
+        "See the minion's log for details, then run: salt-call ceph.diagnose",
     )
     return beats.bare_server(settings, [found])

@@ -1,20 +1,21 @@
-"""Programs that may take hours: started once, followed by their output, ended on demand.
+"""Long-running programs: started at most once, with streamed output, and cancellable.
 
-A program belongs to a request key and is journalled as every command is (`journal.py`). A process
-of its own, the keeper, holds the journal's entry and survives the minion; the program dies with it.
-In `<cachedir>/calamari/programs/<key>/`:
+A program is journalled under its attempt id like any command (`journal.py`). A separate runner
+process owns the journal entry and survives the minion; the program dies with the runner.
+In `<cachedir>/calamari/programs/<attempt id>/`:
 
-    active            the keeper's process, until its end has been reported to the server
-    output.<offset>   what the program said from that byte on; at least the last MiB is kept
+    active            the runner's pid, until its exit has been reported to the server
+    output.<offset>   the program's output from that byte on; at least the last MiB is kept
     done              written last, after the journal has the result
 
-The journal's result is as that of `rados_commands`; `results` holds one `{"status", "ended",
-"total"}`: exit status (negative: a signal), why it was ended (`cancelled`, `time limit`, null: by
-itself), and how many bytes it said.
+The journal's result has the format of `rados_commands`; `results` holds one `{"status", "ended",
+"total"}`: exit status (negative: a signal), why it was terminated (`cancelled`, `time limit`, or
+null), and bytes of output.
 """
 
 from __future__ import annotations
 
+import contextlib
 import errno
 import json
 import os
@@ -24,7 +25,7 @@ import signal
 import subprocess
 import sys
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -36,11 +37,11 @@ from .settings import Settings
 
 STARTED_WITHIN = 10.0
 ENDED_WITHIN = 12.0
-TERM_PATIENCE = 5.0
+KILL_AFTER = 5.0
 """Seconds between SIGTERM and SIGKILL."""
 LINGER = 2.0
-"""Seconds for which output is read after the program's end, when something it left still has it."""
-_KEEPER = (
+"""Seconds to keep reading after the program exits, if a child still holds the pipe."""
+_RUNNER = (
     "import sys; sys.path.insert(0, sys.argv[1]); "
     "from calamari_agent.async_programs import keep; keep(sys.stdin.read())"
 )
@@ -53,14 +54,14 @@ def directory_of(settings: Settings, key: str) -> Path:
 def start(
     settings: Settings,
     fsid: str,
-    words: Sequence[str],
+    argv: Sequence[str],
     limit: float,
     key: str,
     not_after: float | None,
 ) -> dict[str, Any]:
-    """Start a program unless this key was used before; the answer is `Journal.outcome`'s.
+    """Start a program unless this attempt id was used before; returns `Journal.outcome`.
 
-    Raises ValueError for what is no key, OSError when no process can be started.
+    Raises ValueError for an invalid id, OSError if no process can be started.
     """
     journal = Journal(settings)
     if journal.outcome(key, forbid=False)["state"] == "absent":
@@ -68,24 +69,24 @@ def start(
         job = {
             "state_dir": str(settings.state_dir),
             "fsid": fsid,
-            "words": [str(word) for word in words],
+            "words": [str(word) for word in argv],
             "limit": limit,
             "key": key,
             "not_after": not_after,
         }
-        keeper = subprocess.Popen(
-            [sys.executable, "-c", _KEEPER, str(Path(__file__).resolve().parent.parent)],
+        runner = subprocess.Popen(
+            [sys.executable, "-c", _RUNNER, str(Path(__file__).resolve().parent.parent)],
             stdin=subprocess.PIPE,
             stdout=subprocess.DEVNULL,
             stderr=subprocess.DEVNULL,
             cwd="/",
             start_new_session=True,
         )
-        assert keeper.stdin is not None
-        keeper.stdin.write(json.dumps(job).encode())
-        keeper.stdin.close()
+        assert runner.stdin is not None
+        runner.stdin.write(json.dumps(job).encode())
+        runner.stdin.close()
         deadline = time.monotonic() + STARTED_WITHIN
-        while time.monotonic() < deadline and keeper.poll() is None:
+        while time.monotonic() < deadline and runner.poll() is None:
             if journal.outcome(key, forbid=False)["state"] != "absent":
                 break
             time.sleep(0.02)
@@ -93,23 +94,22 @@ def start(
 
 
 def end(settings: Settings, key: str) -> dict[str, Any]:
-    """End a program: SIGTERM to its process group, SIGKILL 5 s later. One that was not started
-    never will be. The answer is `Journal.outcome`'s, after its end.
+    """Terminate a program (SIGTERM to its group, SIGKILL 5 s later), or forbid its start.
 
-    A list of commands is ended likewise, with the program that one of them runs: what becomes of
-    it is `lost`, then. A minion that runs its jobs as threads cannot end one.
+    Returns `Journal.outcome`. Also terminates a running list of commands, whose outcome is then
+    `lost`; that does not work if the minion runs its jobs as threads.
     """
     journal = Journal(settings)
     outcome = journal.outcome(key, forbid=True)
-    keeper = journal.executor(key)
-    if keeper is None or keeper == os.getpid():
+    runner = journal.executor(key)
+    if runner is None or runner == os.getpid():
         return outcome
-    _send(keeper, signal.SIGTERM)
+    _kill(os.kill, runner, signal.SIGTERM)
     deadline = time.monotonic() + ENDED_WITHIN
-    while journal.executor(key) == keeper and time.monotonic() < deadline:
+    while journal.executor(key) == runner and time.monotonic() < deadline:
         time.sleep(0.05)
-    if journal.executor(key) == keeper:
-        _send(keeper, signal.SIGKILL)  # the program dies with it
+    if journal.executor(key) == runner:
+        _kill(os.kill, runner, signal.SIGKILL)  # the program dies with it
         time.sleep(0.2)
     return journal.outcome(key, forbid=False)
 
@@ -117,7 +117,7 @@ def end(settings: Settings, key: str) -> dict[str, Any]:
 def output(settings: Settings, key: str, offset: int, most: int) -> dict[str, Any]:
     """`{"offset", "text", "next", "total", "state", "lost"?}`: at most `most` bytes from `offset`
     on, or from the oldest byte that is kept; `next` is the offset that follows. Raises ValueError
-    for what is no key."""
+    for an invalid attempt id."""
     answer = Journal(settings).outcome(key, forbid=False)
     answer.pop("result")
     begin, data, total = Output(directory_of(settings, key)).read(offset, most)
@@ -126,22 +126,22 @@ def output(settings: Settings, key: str, offset: int, most: int) -> dict[str, An
 
 
 def keep(text: str) -> None:
-    """The keeper's life: `text` is the job as JSON."""
+    """The runner's main function; `text` is the job as JSON."""
     job = json.loads(text)
     settings = Settings(state_dir=Path(job["state_dir"]))
-    keeper = _Keeper(settings, job)
-    signal.signal(signal.SIGTERM, keeper.cancel)
+    runner = _Runner(settings, job)
+    signal.signal(signal.SIGTERM, runner.cancel)
     Journal(settings).execute(
         job["key"],
-        keeper.run,
-        lambda code, words: failure(job["fsid"], code, words),
+        runner.run,
+        lambda code, message: failure(job["fsid"], code, message),
         job["not_after"],
     )
-    keeper.finish()
+    runner.finish()
 
 
-class _Keeper:
-    """Runs one program, keeps its output, and ends it when it is told to or its time is over."""
+class _Runner:
+    """Runs one program, stores its output, and terminates it on cancellation or timeout."""
 
     def __init__(self, settings: Settings, job: dict[str, Any]) -> None:
         self._job = job
@@ -155,7 +155,7 @@ class _Keeper:
         self._cancelled = True
 
     def run(self) -> Result:
-        """The journal's result."""
+        """Run the program and return the result for the journal."""
         self._ran = True
         os.makedirs(self._directory, mode=0o700)
         (self._directory / "active").write_text(str(os.getpid()))
@@ -171,14 +171,14 @@ class _Keeper:
                 preexec_fn=die_with_parent,
             )
         except FileNotFoundError:
-            words = f"{self._job['words'][0]} is not installed on this host"
-            return failure(self._job["fsid"], errno.ENOENT, words)
+            message = f"{self._job['words'][0]} is not installed on this host"
+            return failure(self._job["fsid"], errno.ENOENT, message)
         with program:
             status = self._follow(program)
         return self._result(status)
 
     def finish(self) -> None:
-        """Tell whoever reports that the journal has the result."""
+        """Signal to `ProgramReports` that the journal has the result."""
         if self._ran:
             (self._directory / "done").touch()
 
@@ -194,9 +194,9 @@ class _Keeper:
                 if self._ended is None and (self._cancelled or now > deadline):
                     self._ended = "cancelled" if self._cancelled else "time limit"
                     killed_at = now
-                    _send_group(program.pid, signal.SIGTERM)
-                elif killed_at is not None and now - killed_at > TERM_PATIENCE:
-                    _send_group(program.pid, signal.SIGKILL)
+                    _kill(os.killpg, program.pid, signal.SIGTERM)
+                elif killed_at is not None and now - killed_at > KILL_AFTER:
+                    _kill(os.killpg, program.pid, signal.SIGKILL)
                 if program.poll() is not None:
                     last = last or now
                     if not reading or now - last > LINGER:
@@ -211,41 +211,32 @@ class _Keeper:
                     time.sleep(0.05)
 
     def _result(self, status: int) -> Result:
-        told = {"status": status, "ended": self._ended, "total": self._output.total}
-        said = ""
+        outcome = {"status": status, "ended": self._ended, "total": self._output.total}
+        message = ""
         if self._ended is not None:
-            said = {"cancelled": "Cancelled"}.get(
-                self._ended, f"It did not end within {self._job['limit']:g} s"
+            message = {"cancelled": "Cancelled"}.get(
+                self._ended, f"Timed out after {self._job['limit']:g} s"
             )
         elif status:
             last = self._output.last_line()
-            said = f"Exit status {status}" + (f": {last}" if last else "")
+            message = f"Exit status {status}" + (f": {last}" if last else "")
         return {
-            "error": bool(said),
-            "error_status": said,
+            "error": bool(message),
+            "error_status": message,
             "error_code": 0,
-            "results": [told],
+            "results": [outcome],
             "versions": {},
             "fsid": self._job["fsid"],
         }
 
 
-def _send(pid: int, number: int) -> None:
-    try:
-        os.kill(pid, number)
-    except ProcessLookupError:
-        return
-
-
-def _send_group(pid: int, number: int) -> None:
-    try:
-        os.killpg(pid, number)
-    except ProcessLookupError:
-        return
+def _kill(kill: Callable[[int, int], None], pid: int, number: int) -> None:
+    with contextlib.suppress(ProcessLookupError):
+        kill(pid, number)
 
 
 def _prune(settings: Settings) -> None:
-    """Forget the output of what ended as long ago as the journal remembers."""
+    """Delete output that is older than the journal's retention."""
     root = settings.make_state_dir() / "programs"
     os.makedirs(root, mode=0o700, exist_ok=True)
     limit = time.time() - KEEP

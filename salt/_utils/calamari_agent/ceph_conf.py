@@ -23,8 +23,8 @@ DEFAULT_KEYRINGS = (
 
 @dataclass(frozen=True)
 class ClusterConf:
-    """One ceph.conf. `name` is the file's stem, or the fsid when two files share a stem. `fsid` is
-    as Ceph writes it, None where the file has none (its monitors' addresses are enough for Ceph)."""
+    """One ceph.conf. `name` is the file's stem, or the fsid if two files share a stem. `fsid` is
+    normalized, and None if the file has none (Ceph only needs the monitors' addresses)."""
 
     name: str
     path: Path
@@ -37,7 +37,7 @@ class ClusterConf:
         return _stem(self.path)
 
     def option(self, key: str, entity: str) -> str | None:
-        """What `entity` (`client.admin`) is given for `key`: its own, its type's, the global."""
+        """The value of `key` for `entity`: from its own section, its type's, or the global one."""
         for section in (entity, entity.split(".")[0], "global"):
             value = self.options.get(section, {}).get(key)
             if value is not None:
@@ -63,7 +63,7 @@ class ClusterConf:
 def parse(text: str) -> dict[str, dict[str, str]]:
     """Sections of a ceph.conf. Spaces, dashes and underscores are the same in keys.
 
-    As Ceph reads it: `#` and `;` begin a comment wherever they stand, unless a backslash is before.
+    As in Ceph, an unescaped `#` or `;` starts a comment anywhere in a line.
     """
     sections: dict[str, dict[str, str]] = {}
     current = sections.setdefault("global", {})
@@ -79,8 +79,8 @@ def parse(text: str) -> dict[str, dict[str, str]]:
 
 
 def _read(path: Path) -> str:
-    """The text of a ceph.conf. Raises OSError, and ValueError for what no program of Ceph's reads:
-    some of them, and whoever uses their library, even end on a byte-order mark."""
+    """Raises OSError, and ValueError for a file that Ceph cannot read: a byte-order mark even
+    aborts some of its programs, and processes that use its libraries."""
     raw = path.read_bytes()
     for mark in (codecs.BOM_UTF8, codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE):
         if raw.startswith(mark):
@@ -93,7 +93,7 @@ def _read(path: Path) -> str:
 
 
 def _fsid_of(options: dict[str, dict[str, str]]) -> str | None:
-    """None also for what Ceph takes for none."""
+    """None if it is missing, invalid or all zeros."""
     try:
         fsid = uuid.UUID(options["global"].get("fsid", ""))
     except ValueError:
@@ -106,14 +106,14 @@ def _stem(path: Path) -> str:
 
 
 def _rank(path: str) -> tuple[bool, int, str]:
-    """The file that every Ceph program reads comes before the copies that people keep beside it."""
+    """Sort `ceph.conf` before the backup copies beside it."""
     stem = Path(path).stem
     return stem != "ceph", len(stem), path
 
 
 def find(settings: Settings) -> tuple[list[ClusterConf], list[Problem]]:
-    """The clusters of the configured ceph.conf files, and the files that failed us. Of several files
-    of one cluster the first is the one to use."""
+    """The clusters in the configured ceph.conf files, and problems with unreadable files. If a
+    cluster has several files, use the first."""
     found: list[ClusterConf] = []
     problems: list[Problem] = []
     paths = {match for pattern in settings.ceph_conf for match in glob.glob(pattern)}
@@ -151,7 +151,6 @@ def find(settings: Settings) -> tuple[list[ClusterConf], list[Problem]]:
 
 
 def no_conf_problem(settings: Settings) -> Problem:
-    """The problem of a host where no ceph.conf was found at all."""
     places = ", ".join(settings.ceph_conf)
     return problem(
         "no_ceph_conf",
@@ -203,22 +202,22 @@ def of_monitor(settings: Settings, fsid: str) -> ClusterConf:
 
 
 AES = 1
-"""The kind of key that every release can read."""
+"""The cephx key type that every release can read."""
 
 
 @dataclass(frozen=True)
 class Credentials:
-    """Who we are towards the cluster. `keyring` holds the key of `client`."""
+    """The cephx user that the agent connects as, and its keyring."""
 
     client: str
     keyring: Path
 
-    def words(self, conf: ClusterConf) -> list[str | Path]:
-        """What makes one of Ceph's programs log in as we do."""
+    def args(self, conf: ClusterConf) -> list[str | Path]:
+        """Command line arguments for a Ceph program to connect as this user."""
         return ["--conf", conf.path, "--name", self.client, "--keyring", self.keyring]
 
     def key_type(self) -> int:
-        """The kind of the key; 0: not known."""
+        """The cephx key type; 0 if unknown."""
         try:
             key = parse(self.keyring.read_text(errors="replace"))[self.client]["key"]
             return int.from_bytes(base64.b64decode(key)[:2], "little")
@@ -227,7 +226,7 @@ class Credentials:
 
 
 def credentials(settings: Settings, conf: ClusterConf) -> Credentials:
-    """The first client of ours whose keyring exists and can be read.
+    """The first of the agent's cephx users whose keyring exists and is readable.
 
     Raises AgentError (`no_keyring`, `keyring_unreadable`, `no_key`).
     """
@@ -269,7 +268,7 @@ def credentials(settings: Settings, conf: ClusterConf) -> Credentials:
 
 
 def _keyrings(settings: Settings, conf: ClusterConf, client: str) -> list[Path]:
-    """Where Ceph itself would look for the key of `client`, or the one place configured for us."""
+    """The configured keyring, else the paths where Ceph would look for that of `client`."""
     if settings.keyring is not None:
         return [settings.keyring]
     listed = conf.option("keyring", client) or conf.expand(DEFAULT_KEYRINGS, client)

@@ -9,21 +9,21 @@ from typing import Any
 
 from . import cache_pools, ceph_conf, crush_maps, maps
 from .mon_client import MonClient, connect, decoded
-from .problems import CAPS_WITH_DATA, AgentError, CommandError, in_words
+from .problems import CAPS_WITH_DATA, AgentError, CommandError, error_text
 from .settings import Settings
 
 Result = dict[str, Any]
 LONGEST_PAUSE = 10.0
-"""Seconds between two commands of a list after which the rest is not sent: this process was stopped
-in between, and the request may have ended meanwhile."""
+"""Seconds between two commands after which the rest is not sent: this process was suspended, and
+the request may have finished meanwhile."""
 COMMANDS = {**crush_maps.COMMANDS, **cache_pools.COMMANDS}
 
 
-def failure(fsid: str, code: int, said: str, results: list[Any] | None = None) -> Result:
-    """The answer of `rados_commands` when something went wrong."""
+def failure(fsid: str, code: int, message: str, results: list[Any] | None = None) -> Result:
+    """The result of `rados_commands` for an error."""
     return {
         "error": True,
-        "error_status": said,
+        "error_status": message,
         "error_code": code,
         "results": results or [],
         "versions": {},
@@ -38,20 +38,19 @@ def execute(
     commands: Sequence[Sequence[Any]],
     not_after: float | None = None,
 ) -> Result:
-    """Run `[[prefix, {arguments}], ...]`. Never raises: errors come back in Ceph's own words.
+    """Run `[[prefix, {arguments}], ...]`. Never raises: Ceph's errors are in the result.
 
-    Arguments may hold `__inbuf__` (text or bytes that the command reads) and `__target__` (`["mgr"]`,
-    `["osd", 3]`, `["pg", "1.2f"]`, `["mon", "a"]`; without it a monitor is asked). Prefixes that begin
-    with `calamari ` are carried out here (`COMMANDS`).
-    Nothing is sent after `not_after` (epoch seconds), however long the connection took.
-    `versions` are the counted map versions after the last command: they contain its effect.
+    Arguments may include `__inbuf__` (the command's input) and `__target__` (`["mgr"]`, `["osd",
+    3]`, `["pg", "1.2f"]`, `["mon", "a"]`; by default any monitor). Prefixes that begin with
+    `calamari ` run locally (`COMMANDS`). Nothing is sent after `not_after` (epoch seconds), however
+    long connecting took. `versions` are the map epochs that include the last command's effect.
     """
     results: list[Any] = []
     try:
         client = connect(settings, ceph_conf.resolve(settings, cluster_name, fsid))
         with client:
             if not_after is not None and time.time() > not_after:
-                return failure(fsid, errno.ECANCELED, "It was too late to execute this request")
+                return failure(fsid, errno.ECANCELED, "The request expired before it could run")
             last = time.monotonic()
             for command in commands:
                 if time.monotonic() - last > LONGEST_PAUSE:
@@ -63,13 +62,13 @@ def execute(
                 inbuf = given if isinstance(given, bytes) else str(given).encode()
                 own = COMMANDS.get(prefix)
                 if own is not None:
-                    code, out, said = own(client, arguments)
+                    code, out, message = own(client, arguments)
                 else:
-                    code, out, said = client.raw(request, inbuf, target)
+                    code, out, message = client.raw(request, inbuf, target)
                 if code:
-                    code = _certain(abs(code), said)
-                    words = in_words(code, said) + _fix_of(settings, code)
-                    return failure(fsid, code, words, results) | {"output": decoded(out)}
+                    code = _definite_code(abs(code), message)
+                    text = error_text(code, message) + _fix_of(settings, code)
+                    return failure(fsid, code, text, results) | {"output": decoded(out)}
                 results.append(decoded(out))
                 last = time.monotonic()
             versions = _versions(client, fsid)
@@ -85,23 +84,23 @@ def execute(
     }
 
 
-def _certain(code: int, said: str) -> int:
-    """A monitor tries a CRUSH map, or a pool's rule, for 5 s before it takes it. That trial's time-out
-    is a refusal, unlike all others, which leave open what the monitors have done."""
-    if code == errno.ETIMEDOUT and "test failed with" in said:
+def _definite_code(code: int, message: str) -> int:
+    """A monitor tests a CRUSH map or a pool's rule for 5 s before accepting it. A timeout of that
+    test is a definite rejection; after any other timeout the outcome is unknown."""
+    if code == errno.ETIMEDOUT and "test failed with" in message:
         return errno.EINVAL
     return code
 
 
 def _fix_of(settings: Settings, code: int) -> str:
-    """What to do when the key's capabilities do not allow a command."""
+    """A hint for a command that the agent's caps do not allow."""
     if code != errno.EACCES:
         return ""
     return f" (fix: ceph auth caps {settings.client_name} {CAPS_WITH_DATA})"
 
 
 def _versions(client: MonClient, fsid: str) -> dict[str, Any]:
-    """The versions now; empty when the cluster fell silent after it had carried out everything."""
+    """The current map epochs; empty if the cluster stopped responding after the commands."""
     try:
         status = client.json("status")
     except CommandError as error:

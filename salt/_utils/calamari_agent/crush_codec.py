@@ -1,10 +1,9 @@
-"""A compiled CRUSH map, taken apart and put together again without losing a bit.
+"""Lossless decoding and encoding of a compiled CRUSH map.
 
-Ceph's text form of the map rounds weights to a few decimals, so a rule that is added by way of the
-text changes the weight of every OSD. Here only what is asked for changes: buckets, rules, names and
-tunables are decoded, everything behind them (device classes, weight sets, what newer releases have
-added) is kept as bytes. The layout is that of Ceph's `CrushWrapper::encode`, unchanged since 2010
-but for what was appended.
+Ceph's text form rounds weights, so adding a rule through it changes the weight of every OSD. Here
+buckets, rules, names and tunables are decoded, and the rest (device classes, weight sets, additions
+of newer releases) is kept as bytes. The layout is that of `CrushWrapper::encode`, which has only
+been appended to since 2010.
 """
 
 from __future__ import annotations
@@ -30,12 +29,12 @@ TUNABLES = {
 
 
 class NotACrushMap(ValueError):
-    """The bytes are no CRUSH map that this code can read."""
+    """The bytes are not a CRUSH map that this code can read."""
 
 
 @dataclass
 class Bucket:
-    """A bucket; `rest` is what its algorithm keeps: the weights of the items, and what follows from them."""
+    """`rest` is algorithm-specific: the item weights and values derived from them."""
 
     id: int
     type: int
@@ -47,7 +46,7 @@ class Bucket:
 
     @property
     def item_weights(self) -> list[int]:
-        """16.16 fixed point, in the order of the items. Only those of a straw2 bucket can be set."""
+        """16.16 fixed point, in the order of the items. Can be set only for straw2."""
         count = len(self.items)
         if self.alg == UNIFORM:
             return count * list(struct.unpack("<I", self.rest))
@@ -127,7 +126,7 @@ def decode(data: bytes) -> CrushMap:
     reader = _Reader(data)
     magic, max_buckets, max_rules, max_devices = reader.take("IiIi")
     if magic != MAGIC or not (0 <= max_buckets <= len(data) and max_rules <= MAX_RULES):
-        raise NotACrushMap("this is no compiled CRUSH map")
+        raise NotACrushMap("this is not a compiled CRUSH map")
     buckets = [_bucket(reader) for _ in range(max_buckets)]
     rules = [_rule(reader) for _ in range(max_rules)]
     types, names, rule_names = reader.names(), reader.names(), reader.names()
@@ -142,12 +141,12 @@ def decode(data: bytes) -> CrushMap:
 
 
 def weight_sets(crush: CrushMap) -> dict[tuple[int, int, int], int]:
-    """Where the weight sets are in `crush.rest`: the number of a set, a bucket's id and a position in
-    its rules, to the first of as many 16.16 weights as the bucket has items."""
+    """Where the weight sets are in `crush.rest`: the number of a set, a bucket's id and a position
+    in its rules, to the first of as many 16.16 weights as the bucket has items."""
     reader = _Reader(crush.rest)
     found: dict[tuple[int, int, int], int] = {}
     if not reader.remaining():
-        return found  # of a release before Luminous
+        return found  # before Luminous
     reader.take(f"{2 * reader.one('I')}i")  # the device classes of OSDs
     reader.names()
     for _ in range(reader.one("I")):  # the shadows of each bucket

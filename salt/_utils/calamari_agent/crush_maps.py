@@ -1,9 +1,8 @@
 """Changes of the CRUSH map that Ceph has no command for: rules by their steps, bucket types,
 tunables, and a whole map from its text.
 
-Each is a read, an edit and an `osd setcrushmap` that names the version it was made from, so that
-no other change of the map is ever overwritten. The edits say how things shall be: doing one twice
-does it once.
+Each is a read, an edit and an `osd setcrushmap` with the prior version, so that no concurrent
+change is overwritten. Edits are idempotent.
 """
 
 from __future__ import annotations
@@ -27,7 +26,7 @@ from .problems import CommandError
 from .programs import crush_text, run
 
 TRIES = 8
-"""How often an edit is made anew because the map changed under it."""
+"""How often an edit is retried after a concurrent change."""
 TAKE = 1
 
 _LINE = re.compile(r":(\d+) error: (.*)")
@@ -35,17 +34,8 @@ _DEVICE = re.compile(r"^(device (\d+) \S+)(?: class \S+)?$", re.MULTILINE)
 _WEIGHT = re.compile(r"^\s*item \S+ weight \d+\.(\d+)", re.MULTILINE)
 
 
-class Refused(Exception):
-    """An edit that cannot be made; `code` is an errno."""
-
-    def __init__(self, code: int, message: str) -> None:
-        super().__init__(message)
-        self.code = code
-        self.message = message
-
-
 class BadText(Exception):
-    """crushtool cannot compile the text; `line` is None when it does not say where."""
+    """crushtool cannot compile the text; `line` is None when it names no line."""
 
     def __init__(self, message: str, line: int | None = None) -> None:
         super().__init__(message)
@@ -57,16 +47,14 @@ class BadText(Exception):
 
 
 def check_text(client: MonClient, text: str) -> dict[str, Any]:
-    """What the text would make of the map of now, without changing it.
+    """Compile the text against the current map, without changing it.
 
-    `{"ok": true, "version": of the map of now, "digest": MD5 of the text that Ceph will show,
-    "rules": [ids]}`, or `{"ok": false, "message", "line"}` in crushtool's words.
+    `{"ok": true, "version": of the current map, "digest": MD5 of the text that Ceph will show,
+    "rules": [ids]}`, or `{"ok": false, "message", "line"}` with crushtool's error.
     """
+    version, present = _present(client)
     try:
-        version, present = _present(client)
         compiled = compile_text(text, present, client.tools)
-    except Refused as error:
-        raise CommandError(error.code, error.message) from error
     except BadText as error:
         return {"ok": False, "message": error.message, "line": error.line}
     rules = crush_codec.decode(compiled).rules
@@ -85,34 +73,34 @@ def text_digest(text: str | None) -> str:
 def compile_text(text: str, present: bytes, tools: Tools = OF_HOST) -> bytes:
     """Compile a map. Raises BadText.
 
-    The text shows weights rounded. Those that read as they do in the text of the `present` map
-    are taken to be the present ones, to the bit: what was not edited does not change.
+    The text has rounded weights. A weight that equals the rounded one of the current map keeps its
+    exact value, so that what was not edited does not change.
     """
     with tempfile.TemporaryDirectory(prefix="calamari-crush-") as directory:
         source, target = Path(directory, "map.txt"), Path(directory, "map")
         source.write_text(text)
         done = run(tools.command(["crushtool", "-c", source, "-o", target], writes=target))
-        said = (done["err"] + done["out"]).replace(f"{source}:", "line:").strip()
-        if done["status"] == errno.ENOENT and not target.exists() and "not installed" in said:
-            raise Refused(errno.ENOENT, said)
+        message = (done["err"] + done["out"]).replace(f"{source}:", "line:").strip()
+        if done["status"] == errno.ENOENT and not target.exists() and "not installed" in message:
+            raise CommandError(errno.ENOENT, message)
         if done["status"] or not target.exists():
-            where = _LINE.search(said)
+            where = _LINE.search(message)
             if where is not None:
                 raise BadText(f"line {where[1]}: {where[2]}", int(where[1]))
-            raise BadText(said or "crushtool cannot compile this")
+            raise BadText(message or "crushtool cannot compile this")
         compiled = target.read_bytes()
-    made = crush_codec.decode(compiled)
-    if not made.names:
+    edited = crush_codec.decode(compiled)
+    if not edited.names:
         raise BadText("The text describes no bucket and no device")
     shown = _WEIGHT.search(crush_text(present, tools) or "")
     if shown is not None:
-        _keep_exact_weights(made, crush_codec.decode(present), len(shown[1]))
-    return crush_codec.encode(made)
+        _keep_exact_weights(edited, crush_codec.decode(present), len(shown[1]))
+    return crush_codec.encode(edited)
 
 
 def with_classes(compiled: bytes, classes: Mapping[int, str], tools: Tools) -> bytes:
-    """The map with other device classes of these OSDs (an empty one: none), as Ceph would make it: a
-    class has a shadow of every bucket, which crushtool makes anew. Raises BadText, Refused."""
+    """The map with new device classes for these OSDs (empty: none). crushtool rebuilds the shadow
+    buckets as Ceph would. Raises BadText, CommandError."""
 
     def changed(line: re.Match[str]) -> str:
         name = classes.get(int(line[2]))
@@ -124,7 +112,7 @@ def with_classes(compiled: bytes, classes: Mapping[int, str], tools: Tools) -> b
     return compile_text(_DEVICE.sub(changed, text), compiled, tools)
 
 
-def _keep_exact_weights(made: CrushMap, present: CrushMap, decimals: int) -> None:
+def _keep_exact_weights(edited: CrushMap, present: CrushMap, decimals: int) -> None:
     def exact(
         items: Sequence[int], weights: Sequence[int], had: Sequence[int], known: Sequence[int]
     ) -> list[int]:
@@ -137,7 +125,7 @@ def _keep_exact_weights(made: CrushMap, present: CrushMap, decimals: int) -> Non
     def reads(weight: int) -> str:
         return f"{weight / 0x10000:.{decimals}f}"
 
-    pairs = [(bucket, present.bucket(bucket.id)) for bucket in made.buckets if bucket is not None]
+    pairs = [(bucket, present.bucket(bucket.id)) for bucket in edited.buckets if bucket is not None]
     for bucket, before in pairs:
         if before is None or before.alg != bucket.alg:
             continue
@@ -146,28 +134,28 @@ def _keep_exact_weights(made: CrushMap, present: CrushMap, decimals: int) -> Non
             bucket.item_weights = weights
             bucket.weight = sum(weights)
         elif bucket.items == before.items and weights == before.item_weights:
-            # The older algorithms keep more than weights: all of it, or nothing, can stay.
+            # Older algorithms store more than weights: keep all of it or nothing.
             bucket.rest, bucket.weight = before.rest, before.weight
-    _keep_exact_weight_sets(made, present, exact)
+    _keep_exact_weight_sets(edited, present, exact)
 
 
 def _keep_exact_weight_sets(
-    made: CrushMap, present: CrushMap, exact: Callable[..., list[int]]
+    edited: CrushMap, present: CrushMap, exact: Callable[..., list[int]]
 ) -> None:
-    before, rest = crush_codec.weight_sets(present), bytearray(made.rest)
-    for key, at in crush_codec.weight_sets(made).items():
-        bucket, old = made.bucket(key[1]), present.bucket(key[1])
+    before, rest = crush_codec.weight_sets(present), bytearray(edited.rest)
+    for key, at in crush_codec.weight_sets(edited).items():
+        bucket, old = edited.bucket(key[1]), present.bucket(key[1])
         if key not in before or bucket is None or old is None:
             continue
         layout, had = f"<{len(bucket.items)}I", f"<{len(old.items)}I"
         weights = struct.unpack_from(layout, rest, at)
         known = struct.unpack_from(had, present.rest, before[key])
         struct.pack_into(layout, rest, at, *exact(bucket.items, weights, old.items, known))
-    made.rest = bytes(rest)
+    edited.rest = bytes(rest)
 
 
 def set_text(client: MonClient, arguments: Mapping[str, Any]) -> Reply:
-    """`{"text", "prior_version"}`: make this the map, if that version is still the present one."""
+    """`{"text", "prior_version"}`: set the map, if that version is still current."""
     version, present = _present(client)
     try:
         compiled = compile_text(str(arguments["text"]), present, client.tools)
@@ -175,12 +163,12 @@ def set_text(client: MonClient, arguments: Mapping[str, Any]) -> Reply:
         return -errno.EINVAL, b"", error.message
     if compiled == present:
         return 0, json.dumps({"crush_version": version}).encode(), "unchanged"
-    wanted = int(arguments["prior_version"])
-    if wanted != version:
+    desired = int(arguments["prior_version"])
+    if desired != version:
         return (
             -errno.ESTALE,
             b"",
-            f"The CRUSH map was changed meanwhile (it has version {version}, not {wanted})",
+            f"The CRUSH map has changed meanwhile (it has version {version}, not {desired})",
         )
     return _set(client, compiled, version)
 
@@ -189,79 +177,79 @@ def set_text(client: MonClient, arguments: Mapping[str, Any]) -> Reply:
 
 
 def edit(client: MonClient, arguments: Mapping[str, Any]) -> Reply:
-    """Change parts of the map, each as it is when the others have been changed:
+    """Apply these edits in order:
 
-    - `rule`: `{"id" (null: a new rule, at a free place or at `place`), "name", "type", "min_size", "max_size",
-      "steps": [[opcode, argument, argument]]}`; what is left out of a rule that exists stays.
+    - `rule`: `{"id", "name", "type", "min_size", "max_size", "steps": [[opcode, arg, arg]]}`. A
+      null `id` adds a rule, at `place` or in a free slot. Omitted fields keep their values.
     - `bucket_type`: `{"id": bucket, "type": type id}`; its shadows follow.
     - `tunables`: `{name: value}`.
     """
-    reply: Reply = (-errno.EAGAIN, b"", "the CRUSH map is changed by others all the time")
+    reply: Reply = (-errno.EAGAIN, b"", "the CRUSH map keeps being changed concurrently")
     for _ in range(TRIES):
         version, present = _present(client)
         try:
             crush = crush_codec.decode(present)
-            told = apply(crush, arguments)
+            result = apply(crush, arguments)
         except NotACrushMap as error:
             return -errno.EOPNOTSUPP, b"", f"The CRUSH map cannot be edited: {error}"
-        except Refused as error:
+        except CommandError as error:
             return -error.code, b"", error.message
         edited = crush_codec.encode(crush)
         if edited == present:
-            return 0, json.dumps({**told, "crush_version": version}).encode(), "unchanged"
+            return 0, json.dumps({**result, "crush_version": version}).encode(), "unchanged"
         reply = _set(client, edited, version)
         if reply[0] == 0:
-            return 0, json.dumps({**told, "crush_version": version + 1}).encode(), reply[2]
+            return 0, json.dumps({**result, "crush_version": version + 1}).encode(), reply[2]
         if reply[0] != -errno.EPERM or "prior_version" not in reply[2]:
             return reply
     return reply
 
 
 def apply(crush: CrushMap, arguments: Mapping[str, Any]) -> dict[str, Any]:
-    """Make the edit in a decoded map. Raises Refused."""
-    told: dict[str, Any] = {}
+    """Apply the edits to a decoded map. Raises CommandError."""
+    result: dict[str, Any] = {}
     for name, value in dict(arguments).items():
         if name == "rule":
-            told["rule_id"] = _put_rule(crush, value)
+            result["rule_id"] = _put_rule(crush, value)
         elif name == "bucket_type":
             _set_bucket_type(crush, int(value["id"]), int(value["type"]))
         elif name == "tunables":
             _set_tunables(crush, value)
         else:
-            raise Refused(errno.EINVAL, f"Unknown edit of the CRUSH map: {name}")
-    return told
+            raise CommandError(errno.EINVAL, f"Unknown edit of the CRUSH map: {name}")
+    return result
 
 
-def _put_rule(crush: CrushMap, wanted: Mapping[str, Any]) -> int:
+def _put_rule(crush: CrushMap, desired: Mapping[str, Any]) -> int:
     ids = {name: number for number, name in crush.rule_names.items()}
-    name, number = wanted.get("name"), wanted.get("id")
+    name, number = desired.get("name"), desired.get("id")
     if number is None:
         if not name:
-            raise Refused(errno.EINVAL, "A new rule needs a name")
-        rule = _rule_of(crush, Rule(0, 1, 1, 10, []), wanted)
+            raise CommandError(errno.EINVAL, "A new rule needs a name")
+        rule = _rule_of(crush, Rule(0, 1, 1, 10, []), desired)
         if name in ids:
             number = ids[name]
             there = crush.rules[number]
             if there is None or there.steps != rule.steps or there.type != rule.type:
-                raise Refused(errno.EEXIST, f"There is a rule {name} already")
+                raise CommandError(errno.EEXIST, f"Rule {name} already exists")
             return number
         free = (place for place, there in enumerate(crush.rules) if there is None)
-        number = int(wanted.get("place", next(free, len(crush.rules))))
+        number = int(desired.get("place", next(free, len(crush.rules))))
         if number < len(crush.rules) and crush.rules[number] is not None:
-            raise Refused(errno.EEXIST, f"There is a rule {number} already")
+            raise CommandError(errno.EEXIST, f"Rule {number} already exists")
     else:
         number = int(number)
         there = crush.rules[number] if 0 <= number < len(crush.rules) else None
         if there is None:
-            raise Refused(errno.ENOENT, f"There is no rule {number} any more")
-        rule = _rule_of(crush, there, wanted)
+            raise CommandError(errno.ENOENT, f"Rule {number} no longer exists")
+        rule = _rule_of(crush, there, desired)
         if name and ids.get(name, number) != number:
-            raise Refused(errno.EEXIST, f"There is a rule {name} already")
+            raise CommandError(errno.EEXIST, f"Rule {name} already exists")
     if number >= crush_codec.MAX_RULES:
-        raise Refused(errno.ENOSPC, f"A CRUSH map has {crush_codec.MAX_RULES} rules at most")
+        raise CommandError(errno.ENOSPC, f"A CRUSH map has {crush_codec.MAX_RULES} rules at most")
     while len(crush.rules) <= number:
         crush.rules.append(None)
-    if wanted.get("id") is None:
+    if desired.get("id") is None:
         # Since Luminous a rule set is nothing but its rule.
         rule.ruleset = number
     crush.rules[number] = rule
@@ -270,18 +258,18 @@ def _put_rule(crush: CrushMap, wanted: Mapping[str, Any]) -> int:
     return number
 
 
-def _rule_of(crush: CrushMap, old: Rule, wanted: Mapping[str, Any]) -> Rule:
+def _rule_of(crush: CrushMap, old: Rule, desired: Mapping[str, Any]) -> Rule:
     steps = old.steps
-    if wanted.get("steps") is not None:
-        steps = [(int(op), int(first), int(second)) for op, first, second in wanted["steps"]]
+    if desired.get("steps") is not None:
+        steps = [(int(op), int(first), int(second)) for op, first, second in desired["steps"]]
     for op, first, _ in steps:
         if op == TAKE and first < 0 and crush.bucket(first) is None:
-            raise Refused(errno.ENOENT, f"There is no bucket {first} any more")
+            raise CommandError(errno.ENOENT, f"Bucket {first} no longer exists")
     return Rule(
         old.ruleset,
-        int(wanted.get("type", old.type)),
-        int(wanted.get("min_size", old.min_size)),
-        int(wanted.get("max_size", old.max_size)),
+        int(desired.get("type", old.type)),
+        int(desired.get("min_size", old.min_size)),
+        int(desired.get("max_size", old.max_size)),
         steps,
     )
 
@@ -289,9 +277,9 @@ def _rule_of(crush: CrushMap, old: Rule, wanted: Mapping[str, Any]) -> Rule:
 def _set_bucket_type(crush: CrushMap, identifier: int, kind: int) -> None:
     bucket = crush.bucket(identifier)
     if bucket is None:
-        raise Refused(errno.ENOENT, f"There is no bucket {identifier} any more")
+        raise CommandError(errno.ENOENT, f"Bucket {identifier} no longer exists")
     if kind not in crush.types:
-        raise Refused(errno.ENOENT, f"There is no bucket type {kind} any more")
+        raise CommandError(errno.ENOENT, f"Bucket type {kind} no longer exists")
     shadow = f"{crush.names[identifier]}~"
     for number, name in crush.names.items():
         found = crush.bucket(number) if number < 0 else None
@@ -299,10 +287,10 @@ def _set_bucket_type(crush: CrushMap, identifier: int, kind: int) -> None:
             found.type = kind
 
 
-def _set_tunables(crush: CrushMap, wanted: Mapping[str, Any]) -> None:
-    for name, value in wanted.items():
+def _set_tunables(crush: CrushMap, desired: Mapping[str, Any]) -> None:
+    for name, value in desired.items():
         if name not in crush.tunables:
-            raise Refused(errno.EOPNOTSUPP, f"The CRUSH map of this release has no {name}")
+            raise CommandError(errno.EOPNOTSUPP, f"The CRUSH map of this release has no {name}")
         crush.tunables[name] = int(value)
 
 
@@ -310,13 +298,13 @@ def _set_tunables(crush: CrushMap, wanted: Mapping[str, Any]) -> None:
 
 
 def _present(client: MonClient) -> tuple[int, bytes]:
-    """Version of the CRUSH map, and the map. Should they not belong together, it is because the
-    map is newer: then `osd setcrushmap` refuses, as it must."""
-    code, out, said = client.raw({"prefix": "osd getcrushmap"})
+    """The CRUSH version and map. If they do not match, the map is the newer one, and `osd
+    setcrushmap` then correctly refuses."""
+    code, out, message = client.raw({"prefix": "osd getcrushmap"})
     if code:
-        raise Refused(abs(code), said or os.strerror(abs(code)))
-    if said.strip().isdigit():
-        return int(said.strip()), out
+        raise CommandError(abs(code), message or os.strerror(abs(code)))
+    if message.strip().isdigit():
+        return int(message.strip()), out
     version = client.json("osd dump")["crush_version"]
     return int(version), client.bytes("osd getcrushmap")
 
@@ -326,18 +314,18 @@ def _set(client: MonClient, compiled: bytes, version: int) -> Reply:
     return client.raw(request, compiled)
 
 
-def _answered(function: Callable[[MonClient, Mapping[str, Any]], Reply]) -> Any:
+def _errors_as_reply(function: Callable[[MonClient, Mapping[str, Any]], Reply]) -> Any:
     def run_it(client: MonClient, arguments: Mapping[str, Any]) -> Reply:
         try:
             return function(client, arguments)
-        except (Refused, CommandError) as error:
+        except CommandError as error:
             return -error.code, b"", error.message
 
     return run_it
 
 
 COMMANDS: dict[str, Callable[[MonClient, Mapping[str, Any]], Reply]] = {
-    "calamari crush edit": _answered(edit),
-    "calamari crush text": _answered(set_text),
+    "calamari crush edit": _errors_as_reply(edit),
+    "calamari crush text": _errors_as_reply(set_text),
 }
-"""Prefixes that `rados_commands` carries out here, beside those that it sends to the monitors."""
+"""Prefixes that `rados_commands` runs locally instead of sending them to the monitors."""

@@ -16,7 +16,7 @@ from .settings import Settings
 
 @dataclass(frozen=True)
 class Monitor:
-    """A monitor of this host that answered, and what it said (`mon_status`)."""
+    """A local monitor and its `mon_status`."""
 
     socket: admin_socket.AdminSocket
     status: Mapping[str, Any]
@@ -37,7 +37,7 @@ class Monitor:
 
 @dataclass(frozen=True)
 class Found:
-    """What one look at the admin sockets gave. `services` is as in the `ceph/server` event."""
+    """The result of querying the admin sockets. `services` is as in the `ceph/server` event."""
 
     services: dict[str, dict[str, Any]]
     monitors: list[Monitor]
@@ -49,8 +49,8 @@ class Found:
         return {mon.fsid: mon for mon in ordered}
 
 
-def look(settings: Settings) -> Found:
-    """Ask every daemon of this host who it is."""
+def discover(settings: Settings) -> Found:
+    """Query every daemon on this host through its admin socket."""
     found = Found({}, [], [])
     for socket in admin_socket.find(settings.run_dir):
         try:
@@ -90,17 +90,17 @@ def _describe(socket: admin_socket.AdminSocket) -> tuple[dict[str, Any], Monitor
 
 
 def silent(socket: admin_socket.AdminSocket, error: Exception) -> Problem:
-    """The problem of a daemon whose socket exists while nobody answers there."""
+    """The problem of a stale or unresponsive admin socket."""
     return problem(
         "daemon_not_responding",
-        f"{socket.type}.{socket.id} left an admin socket but does not answer: {error}",
+        f"{socket.type}.{socket.id} left an admin socket but does not respond: {error}",
         f"Start it (systemctl start ceph-{socket.type}@{socket.id}), or remove {socket.path} "
-        "when that daemon is gone for good",
+        "if that daemon has been removed",
     )
 
 
 class Sockets:
-    """Sees that a daemon's socket appears, is made anew or goes, mostly by the directories alone."""
+    """Detects added, recreated and removed admin sockets, mostly from directory timestamps."""
 
     def __init__(self, run_dir: Path) -> None:
         self._run_dir = run_dir
@@ -112,7 +112,7 @@ class Sockets:
             return False
         self._written = {place: _written(place) for place in admin_socket.places(self._run_dir)}
         if max(self._written.values()) > time.time() - 2:
-            self._written = {}  # the times of files are coarse: the next change may get the same one
+            self._written = {}  # timestamps are coarse: the next change may get the same one
         before, self._known = self._known, admin_socket.find(self._run_dir)
         return before != self._known
 
@@ -125,7 +125,7 @@ def _written(place: Path) -> float:
 
 
 def alive(pid: int | None) -> bool:
-    """Whether a process still runs; a zombie has no program any more."""
+    """Whether a process is still running; a zombie has no `exe`."""
     try:
         return pid is None or bool(os.readlink(f"/proc/{pid}/exe"))
     except OSError as error:

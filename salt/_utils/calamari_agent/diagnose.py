@@ -1,4 +1,4 @@
-"""`ceph.diagnose`: the chain from ceph.conf to the cluster, link by link, with words and a fix."""
+"""`ceph.diagnose`: check each step from ceph.conf to the cluster, with a message and a fix."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import dataclasses
 from typing import Any
 
 from . import __version__, ceph_conf, containers, daemons, heartbeat, mon_client
-from .problems import CAPS, MANAGE, AgentError, CommandError, Problem, in_words
+from .problems import CAPS, MANAGE, AgentError, CommandError, Problem, error_text
 from .settings import Settings
 
 Check = dict[str, Any]
@@ -27,7 +27,7 @@ def run(settings: Settings) -> list[Check]:
     checks += [_failed("ceph.conf", found) for found in problems]
     if not confs and not problems:
         checks.append(_without_conf(settings))
-    here = daemons.look(settings)
+    here = daemons.discover(settings)
     if mon_client.lacks_bindings(here):
         checks.append(_failed("rados binding", mon_client.no_binding_problem()))
     elif not mon_client.HAS_RADOS:
@@ -39,27 +39,23 @@ def run(settings: Settings) -> list[Check]:
     examined: set[str] = set()
     for conf in confs:
         if conf.fsid in examined:
-            continue  # a copy that nobody uses
+            continue  # an unused copy
         examined |= {conf.fsid} if conf.fsid else set()
         checks.append(_passed("ceph.conf", f"{conf.path} names cluster {conf.fsid or conf.name}"))
-        if not _only_reports(here, conf.fsid):
+        if not _needs_no_client(here, conf.fsid):
             checks += _cluster(settings, conf)
     return [*checks, *_sockets(settings, here), _management(settings)]
 
 
 def examine(settings: Settings, limit: float) -> dict[str, Any]:
-    """What the server's doctor asks for: `{"agent_version", "checks"}`.
-
-    The checks are those of `run` and that of the watch engine. Nothing is waited for longer than
-    `limit` seconds.
-    """
-    hasty = dataclasses.replace(
+    """The checks of `run` and of the watch engine, each with a timeout of `limit` seconds."""
+    bounded = dataclasses.replace(
         settings, command_timeout=max(1, min(settings.command_timeout, int(limit)))
     )
-    return {"agent_version": __version__, "checks": [*run(hasty), _watch(settings)]}
+    return {"agent_version": __version__, "checks": [*run(bounded), _watch(settings)]}
 
 
-def _only_reports(here: daemons.Found, fsid: str | None) -> bool:
+def _needs_no_client(here: daemons.Found, fsid: str | None) -> bool:
     """A host with containers of this cluster but no monitor needs neither a key nor a client."""
     pids = (one["pid"] for one in here.services.values() if one["fsid"] == fsid)
     return fsid not in here.by_fsid() and any(containers.of_process(pid).pid for pid in pids)
@@ -72,29 +68,29 @@ def _without_conf(settings: Settings) -> Check:
 
 
 def _management(settings: Settings) -> Check:
-    """Never a fault: many hosts are only to report."""
+    """Never fails: hosts may be unmanaged on purpose."""
     if settings.manage:
         return _passed("management", "Calamari may run daemons on this host and use its disks")
-    told = _passed("management", "This host only reports: Calamari may not run daemons on it")
-    return {**told, "fix": MANAGE}
+    result = _passed("management", "This host is unmanaged: Calamari may not run daemons on it")
+    return {**result, "fix": MANAGE}
 
 
 def _watch(settings: Settings) -> Check:
-    if not mon_client.HAS_RADOS and mon_client.lacks_bindings(daemons.look(settings)):
+    if not mon_client.HAS_RADOS and mon_client.lacks_bindings(daemons.discover(settings)):
         return _failed("watch engine", mon_client.no_binding_problem())
     state = heartbeat.read_watch_state(settings)
     if not state.fresh:
         return {
             "check": "watch engine",
             "ok": False,
-            "message": "The engine ceph_watch has not been heard in the minion for"
-            f" {3 * settings.pulse_period:g} s: changes are noticed by the scheduled heartbeat only",
-            "fix": "Let the minion's configuration say `engines: [{ceph_watch: {}}]`"
+            "message": "The ceph_watch engine has not run in the minion for"
+            f" {3 * settings.pulse_period:g} s: only the scheduled heartbeat detects changes",
+            "fix": "Add `engines: [{ceph_watch: {}}]` to the minion's configuration"
             " (conf/salt/minion.d/calamari.conf), then restart salt-minion",
         }
-    told = [found for found in state.problems if found["code"] != "watch_starting"]
-    if told:
-        return _failed("watch engine", told[0])
+    result = [found for found in state.problems if found["code"] != "watch_starting"]
+    if result:
+        return _failed("watch engine", result[0])
     watched = ", ".join(state.watched) or "no cluster: no monitor runs on this host"
     return _passed("watch engine", f"The engine runs and watches {watched}")
 
@@ -108,27 +104,28 @@ def _cluster(settings: Settings, conf: ceph_conf.ClusterConf) -> list[Check]:
     checks = [_passed("keyring", f"{who.keyring} holds the key of {who.client}")]
     try:
         with client:
-            checks.append(_passed("monitors", f"The monitors of {conf.name} answer"))
-            checks.append(_passed("authentication", f"They accept {who.client}"))
+            checks.append(_passed("monitors", f"The monitors of {conf.name} respond"))
+            checks.append(_passed("authentication", f"The monitors accept {who.client}"))
             checks.append(_capabilities(settings, client))
             checks.append(_identity(conf, client))
     except AgentError as error:
         refused = error.problem["code"] == "authentication_failed"
         if refused:
-            checks.append(_passed("monitors", f"The monitors of {conf.name} answer"))
+            checks.append(_passed("monitors", f"The monitors of {conf.name} respond"))
         checks.append(_failed("authentication" if refused else "monitors", error.problem))
     return checks
 
 
 def _capabilities(settings: Settings, client: mon_client.MonClient) -> Check:
     for service, prefix in _NEEDED:
-        code, _out, said = client.raw({"prefix": prefix, "format": "json"})
+        code, _out, message = client.raw({"prefix": prefix, "format": "json"})
         if code:
-            words = in_words(abs(code), said)
+            text = error_text(abs(code), message)
             return {
                 "check": "capabilities",
                 "ok": False,
-                "message": f"{client.credentials.client} may not run '{prefix}' ({service}): {words}",
+                "message": f"{client.credentials.client} may not run '{prefix}' ({service}): "
+                + text,
                 "fix": f"ceph auth caps {settings.client_name} {CAPS}",
             }
     return _passed("capabilities", f"{client.credentials.client} may read what reports need")
@@ -148,19 +145,19 @@ def _identity(conf: ceph_conf.ClusterConf, client: mon_client.MonClient) -> Chec
         return {
             "check": "fsid",
             "ok": False,
-            "message": f"{conf.path} says fsid {conf.fsid}, but its monitors are of {fsid}",
+            "message": f"{conf.path} has fsid {conf.fsid}, but its monitors report {fsid}",
             "fix": f"Correct fsid or mon_host in {conf.path}",
         }
-    return _passed("fsid", f"The monitors are of cluster {fsid}")
+    return _passed("fsid", f"The monitors belong to cluster {fsid}")
 
 
 def _sockets(settings: Settings, found: daemons.Found) -> list[Check]:
     checks = [_failed("admin sockets", problem) for problem in found.problems]
     if found.services:
         names = ", ".join(sorted(found.services))
-        checks.append(_passed("admin sockets", f"{names} answer in {settings.run_dir}"))
+        checks.append(_passed("admin sockets", f"{names} respond in {settings.run_dir}"))
     elif settings.manage:
-        checks.append(_passed("admin sockets", "No daemon runs on this host, which is managed"))
+        checks.append(_passed("admin sockets", "No daemon runs on this managed host"))
     elif not found.problems:
         checks.append(
             {

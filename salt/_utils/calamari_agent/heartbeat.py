@@ -40,7 +40,7 @@ def server(settings: Settings, found: daemons.Found, problems: list[Problem]) ->
 
 
 def bare_server(settings: Settings, problems: list[Problem]) -> Payload:
-    """A `ceph/server` event of a host where we could not look: `services` is null, not empty."""
+    """A `ceph/server` event for a host that could not be inspected: `services` is null."""
     return {
         "fqdn": settings.fqdn,
         "hostname": settings.hostname,
@@ -57,7 +57,7 @@ def bare_server(settings: Settings, problems: list[Problem]) -> Payload:
 
 
 def problems_of_host(settings: Settings, found: daemons.Found) -> list[Problem]:
-    """What can be seen to be wrong without asking the cluster. A managed host may still be empty."""
+    """Problems found without querying the cluster. A managed host may have no daemons yet."""
     confs, problems = ceph_conf.find(settings)
     empty = settings.manage and not found.services
     if mon_client.lacks_bindings(found):
@@ -86,7 +86,7 @@ def problems_of_host(settings: Settings, found: daemons.Found) -> list[Problem]:
                 )
             )
         try:
-            # A watch that is connected does not miss its key; its next start would.
+            # A connected watch no longer needs its keyring, but its next start would.
             ceph_conf.credentials(settings, ceph_conf.of_monitor(settings, fsid))
         except AgentError as error:
             problems.append(error.problem)
@@ -96,12 +96,11 @@ def problems_of_host(settings: Settings, found: daemons.Found) -> list[Problem]:
 
 
 def not_in_quorum(monitor: daemons.Monitor) -> Problem:
-    """The problem of a monitor that answers, but whose cluster has no majority for it."""
     state = monitor.status.get("state")
     return problem(
         "not_in_quorum",
         f"mon.{monitor.socket.id} of cluster {monitor.fsid} is not in quorum (it is {state})",
-        "Start enough monitors for a majority and check that they reach each other: "
+        "Start enough monitors for a quorum and check that they reach each other: "
         f"ceph daemon {monitor.socket.path} mon_status",
     )
 
@@ -109,7 +108,7 @@ def not_in_quorum(monitor: daemons.Monitor) -> Problem:
 def cluster(settings: Settings, conf: ceph_conf.ClusterConf, monitor: daemons.Monitor) -> Payload:
     """The `ceph/cluster/<fsid>` event of the heartbeat: versions only.
 
-    Raises AgentError and CommandError when the cluster cannot be asked.
+    Raises AgentError and CommandError when the cluster cannot be queried.
     """
     with mon_client.connect(settings, conf) as client:
         status = client.json("status")
@@ -143,8 +142,8 @@ def event(
 
 
 def gather(settings: Settings, skip: tuple[str, ...] = ()) -> tuple[Payload, dict[str, Payload]]:
-    """Both payloads. Clusters in `skip` are not asked. Never raises for what Ceph does."""
-    found = daemons.look(settings)
+    """Both payloads, without the clusters in `skip`. Ceph's errors become problems."""
+    found = daemons.discover(settings)
     clusters: dict[str, Payload] = {}
     problems: list[Problem] = []
     for fsid, monitor in found.by_fsid().items():
@@ -161,19 +160,19 @@ def gather(settings: Settings, skip: tuple[str, ...] = ()) -> tuple[Payload, dic
 
 
 def command_problem(settings: Settings, fsid: str, error: CommandError) -> Problem:
-    """A probe that failed: for want of time, or mostly for capabilities that are too small."""
+    """The problem behind a failed query: a timeout or, usually, missing caps."""
     if error.code == errno.ETIMEDOUT:
         return problem(
             "command_failed",
-            f"Cluster {fsid} did not tell its state in time: {error.message}",
+            f"Cluster {fsid} did not report its status in time: {error.message}",
             "See whether the monitors are overloaded or holding an election: ceph -s; "
-            "the agent asks again by itself",
+            "the agent retries automatically",
         )
     return problem(
         "command_failed",
-        f"Cluster {fsid} refused to tell its state: {error.message}",
-        f"Give the agent's key what it needs: ceph auth caps {settings.client_name} {CAPS}; "
-        "then see calamari's diagnose of this host",
+        f"Cluster {fsid} refused to report its status: {error.message}",
+        f"Grant the agent's caps: ceph auth caps {settings.client_name} {CAPS}; "
+        "then run: salt-call ceph.diagnose",
     )
 
 
@@ -181,7 +180,7 @@ def _distinct(problems: list[Problem]) -> list[Problem]:
     return list({(item["code"], item["message"]): item for item in problems}.values())
 
 
-# -- what the engine and the scheduled heartbeat tell each other --------------------------------
+# -- state shared by the watch engine and the scheduled heartbeat -------------------------------
 
 
 @dataclass(frozen=True)
@@ -201,13 +200,13 @@ class WatchState:
 
 
 def write_watch_state(settings: Settings, clusters: Mapping[str, Problem | None]) -> None:
-    """Say that the engine lives, and what it watches (a problem: why it cannot)."""
+    """Record that the engine is alive, and each cluster's problem (None: it is watched)."""
     text = json.dumps({"at": time.time(), "clusters": dict(clusters)})
     programs.replace(settings.make_state_dir() / "watch.json", text)
 
 
 def read_watch_state(settings: Settings) -> WatchState:
-    """The engine's last word; not fresh when it has been silent for three pulses."""
+    """The engine's last state; not fresh after three keepalive periods without an update."""
     try:
         saved = json.loads((settings.state_dir / "watch.json").read_text())
         age = time.time() - float(saved["at"])
@@ -218,10 +217,7 @@ def read_watch_state(settings: Settings) -> WatchState:
 
 def not_due(settings: Settings) -> tuple[str, ...]:
     """Clusters whose heartbeat may be left out: watched, and sent within the last period."""
-    try:
-        sent = json.loads((settings.state_dir / "heartbeat.json").read_text())
-    except (OSError, ValueError):
-        sent = {}
+    sent = _last_sent(settings)
     now = time.time()
     return tuple(
         fsid
@@ -230,12 +226,13 @@ def not_due(settings: Settings) -> tuple[str, ...]:
     )
 
 
-def remember_sent(settings: Settings, fsids: list[str]) -> None:
-    """Note when each cluster's heartbeat was sent."""
-    path = settings.make_state_dir() / "heartbeat.json"
+def _last_sent(settings: Settings) -> dict[str, float]:
     try:
-        sent = json.loads(path.read_text())
+        return dict(json.loads((settings.state_dir / "heartbeat.json").read_text()))
     except (OSError, ValueError):
-        sent = {}
-    sent.update({fsid: time.time() for fsid in fsids})
-    programs.replace(path, json.dumps(sent))
+        return {}
+
+
+def remember_sent(settings: Settings, fsids: list[str]) -> None:
+    sent = _last_sent(settings) | {fsid: time.time() for fsid in fsids}
+    programs.replace(settings.make_state_dir() / "heartbeat.json", json.dumps(sent))

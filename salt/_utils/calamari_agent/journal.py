@@ -1,16 +1,15 @@
-"""The journal of requests: what makes a command to Ceph happen at most once.
+"""The journal, which makes commands run at most once.
 
-One file per request key, `<cachedir>/calamari/requests/<key>.json`. Its states:
+One file per attempt id (`request_key`), `<cachedir>/calamari/requests/<id>.json`. Its states:
 
     (absent) ──execute()──► started ──the result is written──► finished
         └─forbid(), too late─► forbidden
 
-The step out of "absent" is one `link(2)`, which exactly one caller can win. So a request that was
-forbidden while absent was never executed and never will be; one that is "started" by a process
-that is gone has an outcome that nobody can know from here (`lost`).
-A call that comes later than the moment it carries (`not_after`) is forbidden by itself: it lay in
-the socket of a minion that was stopped, and the server may have ended its request since.
-Entries are forgotten after seven days.
+Leaving "absent" is one `link(2)`, which exactly one caller wins. So an attempt that was forbidden
+while absent never ran and never will; one "started" by a process that is gone has an unknown
+outcome (`lost`). A call that arrives after its `not_after` is forbidden automatically: it was
+queued for a suspended minion, and the server may have finished its request since. Entries expire
+after seven days.
 """
 
 from __future__ import annotations
@@ -32,8 +31,6 @@ Entry = dict[str, Any]
 
 
 class Journal:
-    """The journal of this minion."""
-
     def __init__(self, settings: Settings) -> None:
         self._directory = settings.make_state_dir() / "requests"
         os.makedirs(self._directory, mode=0o700, exist_ok=True)
@@ -45,11 +42,11 @@ class Journal:
         refused: Callable[[int, str], Entry],
         not_after: float | None = None,
     ) -> Entry:
-        """Run `action` if this key was never used, and keep its result; else return the first's.
+        """Run `action` and store its result; if this id was used before, return the first result.
 
-        `refused(errno, words)` makes the answer of a request that is forbidden (ECANCELED), that
-        still runs after the wait (EINPROGRESS), or whose executor died (EOWNERDEAD). `not_after`:
-        epoch seconds of this host's clock after which the key is forbidden unless it was used.
+        `refused(errno, message)` builds the result for an attempt that is forbidden (ECANCELED),
+        still running after the wait (EINPROGRESS), or whose process died (EOWNERDEAD). After
+        `not_after` (epoch seconds on this host's clock) an unused id is forbidden.
         """
         path = self._path(key)
         self._prune()
@@ -78,7 +75,7 @@ class Journal:
         return refused(errno.EINPROGRESS, "This request is still being executed")
 
     def outcome(self, key: str, forbid: bool) -> Entry:
-        """`{"state", "result"}` of a key; with `forbid`, an absent one is forbidden for ever."""
+        """`{"state", "result"}` of an attempt; `forbid` forbids an absent one permanently."""
         path = self._path(key)
         if forbid:
             self._create(path, {"state": "forbidden", "at": time.time()})
@@ -90,7 +87,7 @@ class Journal:
         return answer
 
     def executor(self, key: str) -> int | None:
-        """The process that executes this key now; None when none does."""
+        """The pid of the process that is running this attempt, if any."""
         entry = self._read(self._path(key))
         return int(entry["by"]["pid"]) if entry and entry["state"] == "started" else None
 
@@ -100,7 +97,7 @@ class Journal:
         return self._directory / f"{key}.json"
 
     def _create(self, path: Path, entry: Entry) -> bool:
-        """Make the entry unless there is one. True for the one caller who made it."""
+        """Create the entry unless it exists. True for the one caller that created it."""
         temporary = self._write(path, entry)
         try:
             os.link(temporary, path)
@@ -137,14 +134,14 @@ class Journal:
         except FileNotFoundError:
             return None
         if entry["state"] == "started" and _process(entry["by"]["pid"]) != entry["by"]:
-            entry = json.loads(path.read_text())  # it may have finished between the two looks
+            entry = json.loads(path.read_text())  # it may have finished between the two reads
             if entry["state"] == "started":
                 entry["state"] = "lost"
         return entry
 
-    def _settled(self, path: Path, patience: float) -> Entry:
-        """The entry once it is no longer being executed, or what it is after `patience` seconds."""
-        deadline = time.monotonic() + patience
+    def _settled(self, path: Path, timeout: float) -> Entry:
+        """Wait until the entry is no longer running, for at most `timeout` seconds."""
+        deadline = time.monotonic() + timeout
         while True:
             entry = self._read(path) or {"state": "lost"}
             if entry["state"] != "started" or time.monotonic() > deadline:
@@ -163,10 +160,10 @@ class Journal:
 
 
 def _process(pid: int) -> Entry:
-    """A process told apart from a later one of the same number, by boot and start time."""
+    """Identify a process by boot id and start time, since pids are reused."""
     try:
         state, *facts = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
-        started = facts[18] if state not in ("Z", "X") else ""  # a zombie does nothing any more
+        started = facts[18] if state not in ("Z", "X") else ""  # a zombie counts as dead
         boot = Path("/proc/sys/kernel/random/boot_id").read_text().strip()
     except OSError:
         started, boot = "", ""

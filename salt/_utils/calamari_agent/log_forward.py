@@ -1,4 +1,4 @@
-"""Which lines of the cluster's log are passed on to the server as they come, and how many."""
+"""Filtering and rate limiting of the cluster log lines that are forwarded to the server."""
 
 from __future__ import annotations
 
@@ -7,9 +7,9 @@ import time
 from collections import deque
 from typing import Any, NamedTuple
 
-MOST_WAITING = 200
-"""Lines kept for the next event; of a flood, the first ones are the telling ones."""
-MOST_A_SECOND = 50
+MAX_BUFFERED = 200
+"""Lines kept for the next event; in a flood the first ones matter most."""
+MAX_PER_SECOND = 50
 LONGEST_MESSAGE = 2000
 
 LEVELS = {"DBG": "debug", "INF": "info", "SEC": "sec", "WRN": "warn", "ERR": "error"}
@@ -32,10 +32,10 @@ def level_of(text: str) -> str:
 
 
 class LogForwarder:
-    """Keeps what is worth passing on until it is asked for. `add` may be called by any thread.
+    """Buffers log lines until `payload` is called. `add` is thread-safe.
 
-    Passed on are lines of level info and worse; of the audit channel only those of others than
-    `client`, which is us. Beyond MOST_A_SECOND lines are counted, not kept.
+    Keeps level info and above, except the audit lines of `client` (the agent itself). Lines beyond
+    the rate limit are only counted.
     """
 
     def __init__(self, client: str) -> None:
@@ -43,7 +43,7 @@ class LogForwarder:
         self._lock = threading.Lock()
         self._lines: deque[LogLine] = deque()
         self._dropped = 0
-        self._allowance = float(MOST_WAITING)
+        self._allowance = float(MAX_BUFFERED)
         self._refilled = time.monotonic()
 
     def add(self, line: LogLine) -> None:
@@ -51,22 +51,22 @@ class LogForwarder:
             return
         with self._lock:
             now = time.monotonic()
-            grown = self._allowance + (now - self._refilled) * MOST_A_SECOND
-            self._allowance, self._refilled = min(float(MOST_WAITING), grown), now
-            if self._allowance < 1 or len(self._lines) >= MOST_WAITING:
+            grown = self._allowance + (now - self._refilled) * MAX_PER_SECOND
+            self._allowance, self._refilled = min(float(MAX_BUFFERED), grown), now
+            if self._allowance < 1 or len(self._lines) >= MAX_BUFFERED:
                 self._dropped += 1
                 return
             self._allowance -= 1
             self._lines.append(line)
 
     def clear(self) -> None:
-        """Forget what waits: another host passes it on."""
+        """Drop the buffer: another host forwards these lines."""
         with self._lock:
             self._lines.clear()
             self._dropped = 0
 
     def payload(self, fsid: str) -> dict[str, Any] | None:
-        """What waits, as the event `ceph/log/<fsid>`; None when nothing does."""
+        """The buffered lines as the event `ceph/log/<fsid>`; None if there are none."""
         with self._lock:
             if not self._lines and not self._dropped:
                 return None

@@ -1,4 +1,4 @@
-"""What a line of the cluster's log tells the watch: whether something changed, and what.
+"""Classify cluster log lines for the watch: did something change, and what?
 
 At level `debug` the log carries a line for each OSD map epoch and each report of the manager, and
 an audit line for each command, reads too. Ours are reads: they must never wake us.
@@ -14,7 +14,7 @@ _COMMAND = re.compile(
     r"""cmd='?\[?\{.*?"prefix":\s*"(?P<json>[^"]+)"|cmd='?(?P<plain>[\w -]+?)'? args"""
 )
 _PGMAP = re.compile(r"^pgmap v\d+: (?P<states>[^;]*)")
-# The last words of commands that only read, in every release since Nautilus.
+# Subcommands that only read, in every release since Nautilus.
 _READS = frozenset(
     [
         "status",
@@ -70,7 +70,7 @@ class LogReader:
     _states: str | None = None
 
     def read(self, message: str) -> str | None:
-        """Why to look at the cluster now: `change`, `command`, `config`; None: no reason."""
+        """The reason to query the cluster now: `change`, `command`, `config`, or None."""
         report = _PGMAP.match(message)
         if report:
             same = report["states"] == self._states

@@ -73,7 +73,7 @@ def compact(data: Any) -> bytes:
 
 
 def versions_of(status: Mapping[str, Any]) -> dict[str, Version]:
-    """The counted versions out of a `status`: one probe of 0.3 ms tells them all."""
+    """The map epochs in a `status`: one query of 0.3 ms returns them all."""
     found: dict[str, Version] = {}
     osdmap = status.get("osdmap") or {}
     osdmap = osdmap.get("osdmap", osdmap)  # before Octopus it was wrapped once more
@@ -90,7 +90,7 @@ def versions_of(status: Mapping[str, Any]) -> dict[str, Version]:
 
 
 def manager_available(status: Mapping[str, Any]) -> bool:
-    """Whether a manager answers; without one, questions about placement groups only hang."""
+    """Whether a manager is available; without one, PG queries hang."""
     manager = status.get("mgrmap")
     return manager is None or bool(manager.get("available"))
 
@@ -101,9 +101,9 @@ def manager_available(status: Mapping[str, Any]) -> bool:
 def osd_map(client: MonClient, parts: dict[str, bytes] | None = None) -> SyncObject:
     """`osd dump` with `tree`, `crush`, `crush_map_text` and `osd_metadata` added.
 
-    The parts come from several commands: they are fetched again when the map changed meanwhile.
-    `parts` is the caller's memory between calls: CRUSH parts are kept per `crush_version`, and what
-    OSDs say of themselves until one of them boots.
+    The parts come from several commands, and are fetched again if the map changed meanwhile.
+    `parts` is the caller's cache: CRUSH parts are kept per `crush_version`, and OSD metadata until
+    an OSD boots.
     """
     kept = parts if parts is not None else {}
     for _attempt in range(3):
@@ -132,7 +132,7 @@ def osd_map(client: MonClient, parts: dict[str, bytes] | None = None) -> SyncObj
 
 
 def osd_map_after(former: bytes, dump: bytes, tree: bytes) -> SyncObject | None:
-    """The same, with the parts of a `former` one that rarely change. None: they have."""
+    """Like `osd_map`, reusing the rarely changing parts of `former`. None if they have changed."""
     old = former[: former.find(b',"tree":')]
     if any(mark.findall(old) != mark.findall(dump) for mark in (_BOOTS, _CRUSH_VERSION)):
         return None
@@ -143,7 +143,7 @@ def osd_map_after(former: bytes, dump: bytes, tree: bytes) -> SyncObject | None:
 
 def mds_map(client: MonClient) -> SyncObject:
     """The map of file systems (`fs dump`; `mds dump` where Ceph has no file system map), with
-    `mds_metadata` added: the map itself does not tell on which host a daemon runs.
+    `mds_metadata` added: the map itself does not show on which host a daemon runs.
     """
     raw = client.first_known({"prefix": "fs dump"}, {"prefix": "mds dump"}).strip()
     try:
@@ -174,7 +174,7 @@ def quorum_status(client: MonClient) -> SyncObject:
 
 
 def mon_status(client: MonClient, local: admin_socket.AdminSocket | None) -> SyncObject:
-    """A monitor's own view: this host's by its admin socket, else one asked over the network."""
+    """`mon_status` from the local monitor's admin socket, else from the leader."""
     data: Any = None
     if local is not None:
         try:
@@ -203,8 +203,8 @@ def pg_summary(client: MonClient) -> SyncObject:
 
 
 def pg_summary_in_time(client: MonClient) -> SyncObject | None:
-    """The same; None when the manager does not answer. The monitors go on calling one that has
-    died or restarts available for half a minute, and can tell all the rest meanwhile."""
+    """Like `pg_summary`; None on a timeout. The monitors list a dead or restarting manager as
+    available for half a minute, and can serve all other objects meanwhile."""
     try:
         return pg_summary(client)
     except CommandError as error:
@@ -268,10 +268,10 @@ def config(client: MonClient, local: admin_socket.AdminSocket | None) -> SyncObj
 
 
 def config_help(local: admin_socket.AdminSocket | None) -> SyncObject:
-    """What Ceph says of each of its options: a list, as `config help` prints them.
+    """The output of `config help` for all options, from the local monitor's admin socket.
 
-    From the admin socket of this host's monitor: the monitors themselves tell one option at a
-    time, and log each question. Raises as `config`.
+    Over the network the monitors return one option at a time and log each query. Raises as
+    `config`.
     """
     data = _ask_local(local, "config help")["options"]
     return SyncObject("config_help", digest(data), compact(data))
@@ -283,7 +283,7 @@ def _ask_local(local: admin_socket.AdminSocket | None, prefix: str) -> Any:
             problem(
                 "no_local_monitor",
                 "No monitor's admin socket on this host: its options cannot be read here",
-                "Ask a host that runs a monitor, or set calamari: run_dir: of the minion",
+                "Query a host that runs a monitor, or set calamari: run_dir: of the minion",
             )
         )
     try:
@@ -316,7 +316,7 @@ def get(client: MonClient, sync_type: str, local: admin_socket.AdminSocket | Non
         problem(
             "unknown_sync_type",
             f"There is no cluster object {sync_type!r}",
-            "Ask for one of: " + ", ".join(SYNC_TYPES),
+            "Use one of: " + ", ".join(SYNC_TYPES),
         )
     )
 

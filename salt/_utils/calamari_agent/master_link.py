@@ -1,6 +1,6 @@
 """Whether this host's minion still has its connection to the master.
 
-Salt's own way to know, `master_alive_interval`, starts a process of 100 MB for each look.
+Salt's own check, `master_alive_interval`, starts a process of 100 MB each time.
 """
 
 from __future__ import annotations
@@ -12,8 +12,8 @@ import time
 from collections.abc import Sequence
 from pathlib import Path
 
-LOOK = 5.0
-"""Seconds between two looks."""
+POLL_INTERVAL = 5.0
+"""Seconds between two checks."""
 TABLES = (Path("/proc/net/tcp"), Path("/proc/net/tcp6"))
 
 
@@ -29,11 +29,11 @@ class MasterLink:
         self._held: dict[str, str] = {}
 
     def is_lost(self) -> bool:
-        """Whether there is none any more, at a look that is due. Of a connection that never was (the
-        master may publish elsewhere than the minion's settings say) nothing is known."""
+        """Whether a check is due and finds the connection gone. False if there never was one: the
+        master may publish on another port than the minion's configuration has."""
         if time.monotonic() < self._next:
             return False
-        self._next = time.monotonic() + LOOK
+        self._next = time.monotonic() + POLL_INTERVAL
         # The tables hold each connection of each OSD. The minion closes a socket that has ended.
         if any(_target(path) == target for path, target in self._held.items()):
             return False

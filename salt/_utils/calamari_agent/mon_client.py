@@ -14,9 +14,9 @@ from types import TracebackType
 from typing import TYPE_CHECKING, Any
 
 from . import ceph_conf, containers, daemons
-from .containers.bindings import BorrowedRados
+from .containers.bindings import ContainerRados
 from .log_forward import LogLine, level_of
-from .problems import AgentError, CommandError, Problem, create_key_command, in_words, problem
+from .problems import AgentError, CommandError, Problem, create_key_command, problem
 from .programs import environment
 from .settings import Settings
 
@@ -45,12 +45,11 @@ def lacks_bindings(found: daemons.Found) -> bool:
 
 
 def no_binding_problem() -> Problem:
-    """The warning of a host where librados cannot be used from the minion's Python."""
     return problem(
         "no_rados_binding",
         "The minion's Python cannot import rados: commands go through the slower ceph program, "
         "and changes are noticed by heartbeat only",
-        "Install python3-rados and run salt-minion with the Python that package is made for "
+        "Install python3-rados and run salt-minion with the Python that package is built for "
         "(a virtual environment of /usr/bin/python3 with access to it)",
     )
 
@@ -91,7 +90,7 @@ class MonClient:
     def raw(
         self, request: Mapping[str, Any], inbuf: bytes = b"", target: Target | None = None
     ) -> Reply:
-        """Send one command as it is. Returns (0 or a negative errno, output, words)."""
+        """Send one command unchanged. Returns (0 or a negative errno, output, status message)."""
         raise NotImplementedError
 
     def first_known(self, *commands: Mapping[str, Any]) -> bytes:
@@ -106,9 +105,9 @@ class MonClient:
 
     def bytes(self, prefix: str, **arguments: Any) -> bytes:
         """The output of a command that succeeded, undecoded, asked for as JSON."""
-        code, out, said = self.raw({"prefix": prefix, "format": "json", **arguments})
+        code, out, message = self.raw({"prefix": prefix, "format": "json", **arguments})
         if code:
-            raise CommandError(abs(code), in_words(abs(code), said))
+            raise CommandError.from_reply(code, message)
         return out
 
     def json(self, prefix: str, **arguments: Any) -> Any:
@@ -117,8 +116,8 @@ class MonClient:
 
 
 class RadosClient(MonClient):
-    """Commands over librados: the host's, or that of a monitor's container where the host has none or
-    the key may be too new for it. Every wait is bounded by the configured time-out."""
+    """Commands over librados: the host's, or that of a monitor's container where the host has none
+    or the key may be too new for it. Every wait is bounded by the configured time-out."""
 
     def __init__(self, settings: Settings, conf: ceph_conf.ClusterConf) -> None:
         super().__init__(settings, conf)
@@ -142,7 +141,7 @@ class RadosClient(MonClient):
         handle: Any = None
         borrowed = (not HAS_RADOS or self.credentials.key_type() > ceph_conf.AES) and self.tools.pid
         try:
-            handle = (functools.partial(BorrowedRados, self.tools) if borrowed else rados.Rados)(
+            handle = (functools.partial(ContainerRados, self.tools) if borrowed else rados.Rados)(
                 name=self.credentials.client,
                 clustername=self.conf.stem,
                 conffile=str(self.conf.path),
@@ -182,8 +181,8 @@ class RadosClient(MonClient):
             answer = self._rados.mgr_command(text, inbuf, timeout)
         else:
             return -errno.EINVAL, b"", f"unknown target {target!r}"
-        code, out, said = answer
-        return code, out or b"", _text(said)
+        code, out, message = answer
+        return code, out or b"", _text(message)
 
     def follow_log(self, on_line: Callable[[LogLine], None]) -> None:
         """Call `on_line` for each line of the cluster's log.
@@ -221,7 +220,7 @@ class RadosClient(MonClient):
 
 
 TAKEN = frozenset({"cluster", "host", "id", "key", "name", "period", "status", "user", "version"})
-"""Options of the `ceph` program itself, which say who logs in and how."""
+"""Options that the `ceph` program interprets itself."""
 
 
 class ProgramClient(MonClient):
@@ -231,23 +230,25 @@ class ProgramClient(MonClient):
         self, request: Mapping[str, Any], inbuf: bytes = b"", target: Target | None = None
     ) -> Reply:
         seconds = str(self.settings.command_timeout)
-        base = ["ceph", *map(str, self.credentials.words(self.conf)), "--connect-timeout", seconds]
+        base = ["ceph", *map(str, self.credentials.args(self.conf)), "--connect-timeout", seconds]
         if target and target[0] in ("osd", "mon", "mgr") and len(target) > 1:
             base += ["tell", f"{target[0]}.{target[1]}"]
         elif target and target[0] == "pg":
             base += ["tell", str(target[1])]
         arguments = dict(request)
-        words = str(arguments.pop("prefix")).split()
-        wanted = arguments.pop("format", None)
-        words += self._words(arguments) + (["--format", str(wanted)] if wanted else [])
+        args = str(arguments.pop("prefix")).split()
+        output_format = arguments.pop("format", None)
+        args += self._cli_args(arguments) + (
+            ["--format", str(output_format)] if output_format else []
+        )
         with tempfile.NamedTemporaryFile(prefix="calamari-") as given:
             if inbuf:
                 given.write(inbuf)
                 given.flush()
-                words += ["-i", given.name]
+                args += ["-i", given.name]
             try:
                 done = subprocess.run(
-                    base + words,
+                    base + args,
                     stdin=subprocess.DEVNULL,
                     capture_output=True,
                     timeout=self.settings.command_timeout + 10,
@@ -258,15 +259,15 @@ class ProgramClient(MonClient):
                 return -errno.ENOENT, b"", "the ceph program is not installed on this host"
             except subprocess.TimeoutExpired:
                 return -errno.ETIMEDOUT, b"", f"ceph did not answer within {seconds} s"
-        said = done.stderr.decode("utf-8", "replace").strip()
+        message = done.stderr.decode("utf-8", "replace").strip()
         if not done.returncode:
-            return 0, done.stdout, said
-        named = re.search(r"Error (E[A-Z]+)", said)
+            return 0, done.stdout, message
+        named = re.search(r"Error (E[A-Z]+)", message)
         code = getattr(errno, named[1], 0) if named else 0
-        return -(code or done.returncode), done.stdout, said
+        return -(code or done.returncode), done.stdout, message
 
     @staticmethod
-    def _words(arguments: Mapping[str, Any]) -> list[str]:
+    def _cli_args(arguments: Mapping[str, Any]) -> list[str]:
         """Arguments by name, as far as that works; lists and flags as the CLI has them.
 
         Lists, names that `ceph` takes for itself, and all that is before these have their places:
@@ -276,38 +277,38 @@ class ProgramClient(MonClient):
         for place, (key, value) in enumerate(arguments.items(), 1):
             if key in TAKEN or isinstance(value, list):
                 placed = place
-        words: list[str] = []
+        args: list[str] = []
         for place, (key, value) in enumerate(arguments.items(), 1):
             if isinstance(value, bool):
-                words += ["--" + key.replace("_", "-")] if value else []
+                args += ["--" + key.replace("_", "-")] if value else []
             elif isinstance(value, list):
-                words += [str(item) for item in value]
+                args += [str(item) for item in value]
             elif str(value).startswith("--yes-i-really"):
-                words += [] if value in words else [value]  # it may have come as a flag, too
+                args += [] if value in args else [value]  # it may have come as a flag, too
             elif place > placed:
-                words.append(f"--{key}={value}")
+                args.append(f"--{key}={value}")
             elif isinstance(value, str) and value.startswith("-"):
                 raise CommandError(errno.EINVAL, f"{key} must not begin with a dash: {value}")
             else:
-                words.append(str(value))
-        return words
+                args.append(str(value))
+        return args
 
 
 def connect(settings: Settings, conf: ceph_conf.ClusterConf) -> MonClient:
-    """An unopened client of the better kind: `with connect(settings, conf) as client:`."""
+    """An unopened client, librados if possible: `with connect(settings, conf) as client:`."""
     client = RadosClient(settings, conf)
     return client if HAS_RADOS or client.tools.pid else ProgramClient(settings, conf)
 
 
-def connect_problem(client: MonClient, code: int, said: str) -> Problem:
-    """Why a connection failed, told apart by the errno that librados gives."""
+def connect_problem(client: MonClient, code: int, message: str) -> Problem:
+    """Why a connection failed, by the errno from librados."""
     who, where = client.credentials.client, client.credentials.keyring
     cluster = client.conf.stem
     hosts = client.conf.option("mon_host", who) or "(no mon_host in ceph.conf)"
     if code in (errno.EACCES, errno.EPERM):
         return problem(
             "authentication_failed",
-            f"The monitors of {cluster} refused {who} with the key in {where}: {said}",
+            f"The monitors of {cluster} refused {who} with the key in {where}: {message}",
             f"Write the right key: ceph auth get {who} -o {where}; or create it with: "
             + create_key_command(client.settings.client_name, cluster),
         )
@@ -315,7 +316,7 @@ def connect_problem(client: MonClient, code: int, said: str) -> Problem:
         return problem(
             "monitors_unreachable",
             f"No monitor of {cluster} answered within {client.settings.command_timeout} s "
-            f"(mon_host = {hosts}): {said}",
+            f"(mon_host = {hosts}): {message}",
             "Start the monitors (a majority must run), or correct mon_host in "
             f"{client.conf.path}; from this host try: ceph --connect-timeout 10 -s",
         )
@@ -323,13 +324,13 @@ def connect_problem(client: MonClient, code: int, said: str) -> Problem:
         return problem(
             "key_too_new",
             f"The Ceph client of this host cannot read the key of {who} in {where}: it is of a "
-            f"newer kind ({said})",
+            f"newer type ({message})",
             "Install python3-rados and ceph-common of the cluster's release on this host; or, if "
-            "the cluster allows it, create the key anew with --key-type=aes",
+            "the cluster allows it, recreate the key with --key-type=aes",
         )
     return problem(
         "cluster_unreachable",
-        f"Cannot connect to {cluster} as {who} with {client.conf.path}: {said}",
+        f"Cannot connect to {cluster} as {who} with {client.conf.path}: {message}",
         f"Check {client.conf.path} (mon_host, fsid) and {where}; from this host try: "
         f"ceph --conf {client.conf.path} --name {who} -s",
     )

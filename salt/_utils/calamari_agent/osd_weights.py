@@ -2,7 +2,7 @@
 
 `osdmaptool` changes everything else that we want changed in a copy of the map, but of these it can
 only mark one OSD out. The layout is that of Ceph's `OSDMap::encode` since Luminous; the map's own
-checksum tells whether we have read it rightly.
+checksum verifies that it was parsed correctly.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ _OLDEST = 5
 
 
 class UnknownLayout(ValueError):
-    """The bytes are no OSD map that this code can read."""
+    """The bytes are not an OSD map that this code can read."""
 
 
 def with_weights(encoded: bytes, weights: Mapping[int, int]) -> bytes:

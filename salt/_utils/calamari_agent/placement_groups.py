@@ -1,19 +1,19 @@
-"""Placement groups of some pools, small enough to travel: `pg dump pgs_brief`, filtered here.
+"""The PGs of selected pools in compact form: `pg dump pgs_brief`, filtered on the host.
 
-A whole dump of 30,000 placement groups is 6 MB of JSON. The server asks for the pools of the page
-that it shows, and gets rows without field names, compressed, in blocks that it can decode one by
-one without holding up everything else. When they were scrubbed and what they hold is told only by
-`pg ls`, at ten times the size: that is asked pool by pool, and only for those who want to know it.
+A full dump of 30,000 PGs is 6 MB of JSON. The server requests the pools of the page that it shows,
+and gets compressed rows without field names, in blocks that it can decode one at a time without
+blocking. Scrub times and sizes come only from `pg ls`, at ten times the size, so they are fetched
+per pool and on demand.
 """
 
 from __future__ import annotations
 
-import json
 import zlib
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from . import admin_socket
+from .maps import compact
 from .mon_client import MonClient
 from .problems import AgentError, problem
 from .settings import Settings
@@ -36,8 +36,7 @@ def brief(client: MonClient, pools: Sequence[int]) -> dict[str, Any]:
 
 
 def stats(client: MonClient, pools: Sequence[int]) -> dict[str, Any]:
-    """The same, and the values of STATS after those of FIELDS: two times as Ceph writes them, the
-    number of objects and their bytes. Pools are asked for one by one. Raises CommandError."""
+    """Like `brief`, with STATS after FIELDS in each row. Raises CommandError."""
     packed: dict[str, list[bytes]] = {}
     for pool in pools:
         answer = client.json("pg ls", pool=pool)
@@ -56,10 +55,9 @@ def _with_stats(row: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def query(settings: Settings, fsid: str, pgid: str, osd_id: int) -> Any:
-    """What the primary OSD of a placement group tells about it, over its admin socket here.
+    """`pg query` through the admin socket of the PG's primary OSD, which needs no caps.
 
-    An OSD answers this to a key only if that may do everything with it; to its own host it answers
-    always. Raises AgentError when that OSD does not run here or is not the primary any more.
+    Raises AgentError if that OSD does not run here or is no longer the primary.
     """
     try:
         path = admin_socket.of_daemon(settings.run_dir, fsid, "osd", str(osd_id))
@@ -68,8 +66,8 @@ def query(settings: Settings, fsid: str, pgid: str, osd_id: int) -> Any:
         raise AgentError(
             problem(
                 "no_such_primary",
-                f"osd.{osd_id} does not answer for {pgid}: {error}",
-                "Look at the placement group again; its primary may have changed",
+                f"osd.{osd_id} does not respond for {pgid}: {error}",
+                "Reload the placement group; its primary may have changed",
             )
         ) from error
 
@@ -88,11 +86,7 @@ def pack(
         numbered.sort(key=lambda item: item[0])
         values = [value for _, value in numbered]
         packed[pool] = [
-            zlib.compress(_json(values[start : start + BLOCK]), 1)
+            zlib.compress(compact(values[start : start + BLOCK]), 1)
             for start in range(0, len(values), BLOCK)
         ]
     return packed
-
-
-def _json(values: list[list[Any]]) -> bytes:
-    return json.dumps(values, separators=(",", ":")).encode()

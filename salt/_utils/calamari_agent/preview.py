@@ -1,8 +1,8 @@
-"""What a change of OSDs or of the CRUSH map would do to the data, before it is made.
+"""Preview the data movement that a change of OSDs or of the CRUSH map would cause.
 
-The map of now is copied, the copy is changed by Ceph's own tools, and they tell for both where each
-placement group belongs. The copies of a group may lie elsewhere: while it is being moved, and for as long
-as CRUSH finds too few OSDs for it. Only sums leave this host: 30,000 groups take the tools a second.
+Ceph's tools apply the change to a copy of the OSD map, and compute the PG mappings of both. A PG's
+replicas may be elsewhere: during backfill, and while CRUSH finds too few OSDs for it. Only totals
+leave this host; 30,000 PGs take the tools a second.
 """
 
 from __future__ import annotations
@@ -18,51 +18,50 @@ from typing import Any
 
 from .containers import Tools
 from .crush_codec import NotACrushMap
-from .crush_maps import BadText, Refused, with_classes
+from .crush_maps import BadText, with_classes
 from .mon_client import MonClient
 from .osd_weights import ONE, UnknownLayout, with_weights
-from .problems import AgentError, CommandError, in_words, problem
+from .problems import AgentError, CommandError, problem
 from .programs import run
 
 LIMIT = 15.0
 """Seconds for each step of a tool."""
-MOST_OUTPUT = 256 * 1024 * 1024
+MAX_OUTPUT = 256 * 1024 * 1024
 """Bytes: a line for each placement group, and one for each OSD."""
-NOBODY = 2**31 - 1
-"""In the place of an OSD that CRUSH has not found."""
+ITEM_NONE = 2**31 - 1
+"""CRUSH_ITEM_NONE: CRUSH found no OSD for this position."""
 ERASURE = 3
 
 
 @dataclass
 class Pool:
-    """A pool, and what the change does to it. `copy` is the size of one copy (or shard) of a group."""
+    """The change's effect on a pool. `replica_bytes`: the size of a PG's replica or shard."""
 
     size: int
     min_size: int
     erasure: bool
-    copy: float
+    replica_bytes: float
     remapped: int = 0
-    copies: int = 0
+    moved: int = 0
     undersized: int = 0
     below_min_size: int = 0
     staying: int = 0
 
 
 def preview(client: MonClient, changes: Mapping[str, Any]) -> dict[str, Any]:
-    """`{"pgs", "staying", "pools": [...], "osds": [[id, size, used, used afterwards], ...]}`; bytes.
+    """`{"pgs", "staying", "pools": [...], "osds": [[id, size, used, used after], ...]}`, in bytes.
 
-    `changes`: `weights` (`[[osd, override weight 0 to 1], ...]`), `crush_weights` (the same of CRUSH
-    weights), `moves` (`[[item, bucket type, bucket], ...]`, names), `removed` (names of items) and
-    `classes` (`[[osd, device class], ...]`; an empty one: none).
-    OSDs whose use does not change are left out, but for the fullest of them. A pool has `id`,
-    `remapped` (groups that get other OSDs), `bytes` (to copy), and of those groups how many then have
-    fewer OSDs than before and than they should (`undersized`), or than they need (`below_min_size`).
-    `staying` groups keep a copy where it no longer belongs, because CRUSH finds no other OSD for it.
-    Raises AgentError, CommandError.
+    `changes`: `weights` (`[[osd, override weight 0 to 1], ...]`), `crush_weights` (likewise),
+    `moves` (`[[item, bucket type, bucket], ...]`, by name), `removed` (item names) and `classes`
+    (`[[osd, device class], ...]`; empty: none). OSDs whose usage does not change are omitted,
+    except the fullest. A pool has `id`, `remapped` (PGs that get other OSDs), `bytes` (to move),
+    and how many of these PGs lose OSDs and fall below `size` (`undersized`) or `min_size`
+    (`below_min_size`). `staying` PGs keep a misplaced replica because CRUSH finds no other OSD for
+    it. Raises AgentError, CommandError.
     """
-    code, encoded, said = client.raw({"prefix": "osd getmap"})
+    code, encoded, output = client.raw({"prefix": "osd getmap"})
     if code:
-        raise CommandError(abs(code), in_words(abs(code), said))
+        raise CommandError.from_reply(code, output)
     with tempfile.TemporaryDirectory(prefix="calamari-preview-") as directory:
         before, after = Path(directory, "before"), Path(directory, "after")
         before.write_bytes(encoded)
@@ -81,7 +80,7 @@ def preview(client: MonClient, changes: Mapping[str, Any]) -> dict[str, Any]:
             {
                 "id": number,
                 "remapped": pool.remapped,
-                "bytes": round(pool.copies * pool.copy),
+                "bytes": round(pool.moved * pool.replica_bytes),
                 "undersized": pool.undersized,
                 "below_min_size": pool.below_min_size,
             }
@@ -101,8 +100,9 @@ def compare(
 ) -> dict[int, float]:
     """Count in `pools` what a change does; OSD to the bytes it gains or loses.
 
-    `acting`: which OSDs have each placement group now; `old` and `new`: which should, before the change
-    and after it. A copy that has no other place stays where it is, unless its OSD is `gone`.
+    `acting`: which OSDs have each placement group now; `old` and `new`: which should, before the
+    change and after it. A replica that has no other place stays where it is, unless its OSD is
+    `gone`.
     """
     gains: dict[int, float] = defaultdict(float)
     for has, was, becomes in zip(acting, old, new, strict=True):
@@ -110,29 +110,29 @@ def compare(
             continue
         pool = pools.get(int(was.partition(".")[0]))
         if pool is None:
-            continue  # it was made or deleted just now
-        held, before, wanted = _osds(has), _osds(was), _osds(becomes)
-        kept = [NOBODY if one in gone else one for one in held]
-        if pool.erasure:  # each place has a part of its own
-            then = _filled(wanted, kept)
-            places = list(zip_longest(held, before, then, fillvalue=NOBODY))
+            continue  # just created or deleted
+        held, before, target = _osds(has), _osds(was), _osds(becomes)
+        kept = [ITEM_NONE if one in gone else one for one in held]
+        if pool.erasure:  # each position holds a different shard
+            then = _filled(target, kept)
+            places = list(zip_longest(held, before, then, fillvalue=ITEM_NONE))
             lost = [here for here, _, one in places if here != one]
             gained = [one for here, due, one in places if one not in (here, due)]
         else:
-            then = _topped_up(wanted, kept, pool.size)
+            then = _topped_up(target, kept, pool.size)
             lost = [one for one in held if one not in then]
             gained = [one for one in then if one not in held and one not in before]
-        lost = [one for one in lost if one != NOBODY]
-        gained = [one for one in gained if one != NOBODY]
-        pool.staying += _count(then) > _count(wanted)
+        lost = [one for one in lost if one != ITEM_NONE]
+        gained = [one for one in gained if one != ITEM_NONE]
+        pool.staying += _count(then) > _count(target)
         if not lost and not gained:
             continue
         for one in lost:
-            gains[one] -= pool.copy
+            gains[one] -= pool.replica_bytes
         for one in gained:
-            gains[one] += pool.copy
+            gains[one] += pool.replica_bytes
         pool.remapped += 1
-        pool.copies += len(gained)
+        pool.moved += len(gained)
         left, had = _count(then), _count(held)
         if left < had:
             pool.undersized += left < pool.size
@@ -141,33 +141,33 @@ def compare(
 
 
 def _count(osds: Iterable[int]) -> int:
-    return sum(one != NOBODY for one in osds)
+    return sum(one != ITEM_NONE for one in osds)
 
 
-def _topped_up(wanted: Sequence[int], kept: Sequence[int], size: int) -> list[int]:
-    """The OSDs of a replicated group; when CRUSH finds too few, copies stay where they are."""
-    found = [one for one in wanted if one != NOBODY]
-    spare = [one for one in kept if one != NOBODY and one not in found]
+def _topped_up(target: Sequence[int], kept: Sequence[int], size: int) -> list[int]:
+    """The OSDs of a replicated PG; when CRUSH finds too few, replicas stay where they are."""
+    found = [one for one in target if one != ITEM_NONE]
+    spare = [one for one in kept if one != ITEM_NONE and one not in found]
     return found + spare[: max(0, size - len(found))]
 
 
-def _filled(wanted: Sequence[int], kept: Sequence[int]) -> list[int]:
-    """The places of an erasure-coded group; where CRUSH finds nobody, the part stays where it is."""
-    pairs = zip_longest(wanted, kept, fillvalue=NOBODY)
-    return [here if one == NOBODY else one for one, here in pairs]
+def _filled(target: Sequence[int], kept: Sequence[int]) -> list[int]:
+    """The OSDs of an erasure-coded PG; where CRUSH finds none, the shard stays where it is."""
+    pairs = zip_longest(target, kept, fillvalue=ITEM_NONE)
+    return [here if one == ITEM_NONE else one for one, here in pairs]
 
 
 def _osds(line: str) -> list[int]:
     """Of `1.2f <tab> [3,1,2147483647] <tab> 3`."""
     listed = line.split("\t")[1].strip("[]")
-    return [int(one) if one.isdigit() else NOBODY for one in listed.split(",") if one]
+    return [int(one) if one.isdigit() else ITEM_NONE for one in listed.split(",") if one]
 
 
 def _placement(tools: Tools, path: Path, acting: bool) -> list[str]:
     """Where the placement groups of a map belong, or (`acting`) where they are; a line for each."""
-    words = [] if acting else ["--clear-temp"]
-    said = _tool(tools, "osdmaptool", path, "--test-map-pgs-dump", *words)
-    return [line for line in said.splitlines() if "\t[" in line]
+    args = [] if acting else ["--clear-temp"]
+    output = _tool(tools, "osdmaptool", path, "--test-map-pgs-dump", *args)
+    return [line for line in output.splitlines() if "\t[" in line]
 
 
 def _change(tools: Tools, encoded: bytes, path: Path, changes: Mapping[str, Any]) -> None:
@@ -190,7 +190,7 @@ def _change(tools: Tools, encoded: bytes, path: Path, changes: Mapping[str, Any]
         if classes:
             try:
                 crush.write_bytes(with_classes(crush.read_bytes(), classes, tools))
-            except (BadText, NotACrushMap, Refused) as error:
+            except (BadText, NotACrushMap, CommandError) as error:
                 raise _cannot(str(error)) from error
         _tool(tools, "osdmaptool", path, "--import-crush", crush, writes=path)
     heavier = ",".join(f"{osd}:{weight:f}" for osd, weight in changes.get("crush_weights", ()))
@@ -198,11 +198,11 @@ def _change(tools: Tools, encoded: bytes, path: Path, changes: Mapping[str, Any]
         _tool(tools, "osdmaptool", path, "--adjust-crush-weight", heavier, "--save", writes=path)
 
 
-def _tool(tools: Tools, *words: str | Path, writes: Path | None = None) -> str:
-    done = run(tools.command(words, writes), limit=LIMIT, dies_with_us=True, most=MOST_OUTPUT)
+def _tool(tools: Tools, *args: str | Path, writes: Path | None = None) -> str:
+    done = run(tools.command(args, writes), limit=LIMIT, dies_with_us=True, most=MAX_OUTPUT)
     if done["status"]:
         last = (done["err"] or done["out"]).strip().splitlines()[-1:]
-        raise _cannot(last[0] if last else f"{words[0]} failed")
+        raise _cannot(last[0] if last else f"{args[0]} failed")
     return str(done["out"])
 
 
@@ -210,14 +210,14 @@ def _cannot(why: str) -> AgentError:
     return AgentError(
         problem(
             "no_preview",
-            f"What the change would move cannot be computed here: {why}",
-            "Install osdmaptool and crushtool (ceph-base) of the cluster's release on its monitors' hosts",
+            f"The data movement cannot be previewed on this host: {why}",
+            "Install osdmaptool and crushtool (ceph-base) of the cluster's release on mon hosts",
         )
     )
 
 
 def _pools(client: MonClient) -> dict[int, Pool]:
-    """Pools by id; the size of a copy is the average of the pool's."""
+    """Pools by id; the size of a replica is the average of the pool's."""
     used = {pool["id"]: pool["stats"] for pool in client.json("df", detail="detail")["pools"]}
     found = {}
     for pool in client.json("osd pool ls", detail="detail"):
@@ -226,7 +226,7 @@ def _pools(client: MonClient) -> dict[int, Pool]:
         erasure = pool["type"] == ERASURE
         held, parts = stats.get("bytes_used", 0), size
         if held and held == stats.get("stored"):
-            # While any OSD keeps no figures by pool, Ceph counts the data once and not its copies
+            # While any OSD lacks per-pool statistics, Ceph counts the data without its replicas
             parts = _data_shards(client, pool) if erasure else 1
         found[number] = Pool(size, pool["min_size"], erasure, held / parts / pool["pg_num"])
     return found

@@ -1,7 +1,6 @@
-"""What is wrong on a host, in words an operator can act on.
+"""Problems on a host, each with a fix that an operator can apply.
 
-The original Calamari's most frequent complaint was "hosts accepted, but no cluster" without a
-reason. Everything that stops us from reporting a cluster becomes a `Problem` and travels to the
+Everything that keeps the agent from reporting a cluster becomes a `Problem`, and is sent to the
 server in each `ceph/server` event.
 """
 
@@ -28,28 +27,33 @@ class AgentError(Exception):
 
 
 class CommandError(Exception):
-    """Ceph refused a command: `code` is a positive errno, `message` Ceph's own words."""
+    """Ceph refused a command: `code` is a positive errno, `message` Ceph's error text."""
 
     def __init__(self, code: int, message: str) -> None:
         super().__init__(message)
         self.code = code
         self.message = message
 
+    @classmethod
+    def from_reply(cls, code: int, message: str) -> CommandError:
+        return cls(abs(code), error_text(abs(code), message))
 
-def in_words(code: int, said: str) -> str:
-    """Ceph's words for an error, or the system's when Ceph said nothing."""
-    return said.strip() or f"{os.strerror(code)} ({errno.errorcode.get(code, code)})"
+
+def error_text(code: int, message: str) -> str:
+    """Ceph's error message, or the errno's if it is empty."""
+    return message.strip() or f"{os.strerror(code)} ({errno.errorcode.get(code, code)})"
 
 
 CAPS = "mon 'allow rw' mgr 'allow rw'"
-"""What the agent's key needs; programs that read or write data need `osd 'allow rwx'` besides."""
+"""The caps that the agent needs; programs that access data also need `osd 'allow rwx'`."""
 CAPS_WITH_DATA = CAPS + " osd 'allow rwx'"
 MANAGE = (
-    "To let it: run the bootstrap script with --manage on the host, or put `calamari: {manage: true}` "
-    "into /etc/salt/minion.d/calamari-manage.conf and restart salt-minion"
+    "To manage it: run the bootstrap script with --manage on the host, or put "
+    "`calamari: {manage: true}` into /etc/salt/minion.d/calamari-manage.conf and restart "
+    "salt-minion"
 )
 
 
 def create_key_command(client: str, cluster: str) -> str:
-    """The command that makes the key our agent needs; it is part of several fixes."""
+    """The command that creates the agent's cephx user."""
     return f"ceph auth get-or-create {client} {CAPS} -o /etc/ceph/{cluster}.{client}.keyring"

@@ -1,4 +1,4 @@
-"""What a program said, in files of bounded size that can be read again by offset.
+"""A program's output, in files of bounded size that can be read by offset.
 
 `output.<offset>` holds the bytes from that offset on. When it has grown to twice of what is kept,
 its second half becomes a file of its own, and takes its place.
@@ -46,7 +46,7 @@ class Output:
                     file.seek(begin - base)
                     return begin, _whole(file.read(most)), total
             except FileNotFoundError:
-                continue  # it was halved between the two looks
+                continue  # it was halved after the glob
         return offset, b"", offset
 
     def last_line(self) -> str:

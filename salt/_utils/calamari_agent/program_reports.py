@@ -1,7 +1,7 @@
-"""Tells the server what running programs say, as `ceph/async/<request id>` events.
+"""Stream the output of running programs to the server as `ceph/async/<request id>` events.
 
-An event can get lost, and a program can say more than is worth sending: the events are a view, with
-offsets by which gaps are seen. The whole, as far as it is kept, is had by `ceph.program_output`.
+Events can be lost and output may be skipped; offsets reveal the gaps. `ceph.program_output` returns
+everything that is kept.
 """
 
 from __future__ import annotations
@@ -21,14 +21,14 @@ from .settings import Settings
 
 log = logging.getLogger(__name__)
 
-LOOK = 0.5
+POLL_INTERVAL = 0.5
 CHUNK = 8 * 1024
 BEHIND = 64 * 1024
 """Bytes of delay after which what lies between is skipped."""
 
 
 class ProgramReports(threading.Thread):
-    """Looks each half second; costs one `scandir` while no program runs."""
+    """Polls every half second; costs one `listdir` while no program runs."""
 
     def __init__(self, settings: Settings, put: Callable[[str, dict[str, Any]], None]) -> None:
         super().__init__(name="program-reports", daemon=True)
@@ -41,11 +41,11 @@ class ProgramReports(threading.Thread):
         self._ending.set()
 
     def run(self) -> None:
-        while not self._ending.wait(LOOK):
+        while not self._ending.wait(POLL_INTERVAL):
             try:
                 for key in self._active():
                     self._report(key)
-            except OSError:  # a full disk, say: the next look may be luckier
+            except OSError:  # such as a full disk: retry at the next poll
                 log.exception("The output of programs cannot be reported")
 
     def _active(self) -> list[str]:
@@ -55,7 +55,7 @@ class ProgramReports(threading.Thread):
 
     def _report(self, key: str) -> None:
         directory = directory_of(self._settings, key)
-        over = self._is_over(key, directory)  # asked before the output: nothing comes after it
+        over = self._is_over(key, directory)  # checked first, so that no output is missed
         output = Output(directory)
         total = output.read(0, 0)[2]
         sent = self._sent.get(key, max(0, total - CHUNK))

@@ -20,8 +20,8 @@ from .settings import Settings
 
 LIMIT = 60
 _PR_SET_PDEATHSIG = 1
-MOST_OUTPUT = 8 * 1024 * 1024
-"""Bytes of output that travel; what is more is cut off, and `err` says so."""
+MAX_OUTPUT = 8 * 1024 * 1024
+"""Bytes of output that are returned; the rest is cut off, with a note in `err`."""
 
 
 def run(
@@ -29,7 +29,7 @@ def run(
     given: bytes | None = None,
     limit: float = LIMIT,
     dies_with_us: bool = False,
-    most: int = MOST_OUTPUT,
+    most: int = MAX_OUTPUT,
     more: Mapping[str, str] | None = None,
     user: tuple[int, int] | None = None,
 ) -> dict[str, Any]:
@@ -61,10 +61,10 @@ def run(
     except FileNotFoundError:
         return _failed(errno.ENOENT, f"{arguments[0]} is not installed on this host")
     except subprocess.TimeoutExpired:
-        return _failed(errno.ETIMEDOUT, f"{arguments[0]} did not end within {limit:g} s")
+        return _failed(errno.ETIMEDOUT, f"{arguments[0]} timed out after {limit:g} s")
     except OSError as error:
         return _failed(error.errno or errno.EIO, f"{arguments[0]}: {error.strerror}")
-    err = done.stderr[-MOST_OUTPUT:].decode("utf-8", "replace")
+    err = done.stderr[-MAX_OUTPUT:].decode("utf-8", "replace")
     if len(done.stdout) > most:
         err += f"\nThe output has {len(done.stdout)} bytes; it was cut off after {most}"
     return {
@@ -79,12 +79,12 @@ def die_with_parent() -> None:
     ctypes.CDLL(None).prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
 
 
-def _failed(code: int, said: str) -> dict[str, Any]:
-    return {"out": "", "err": said, "status": code}
+def _failed(code: int, message: str) -> dict[str, Any]:
+    return {"out": "", "err": message, "status": code}
 
 
 def environment() -> dict[str, str]:
-    """Our environment without Ceph's variables: what the minion was started with decides nothing."""
+    """Our environment without `CEPH_*`, which must not depend on how the minion was started."""
     return {key: value for key, value in os.environ.items() if not key.startswith("CEPH_")}
 
 
@@ -107,7 +107,7 @@ def crush_text(compiled: bytes, tools: Tools = OF_HOST) -> str | None:
 def ceph_version(settings: Settings) -> str | None:
     """The version of Ceph installed on this host (`16.2.15`), None without Ceph.
 
-    The answer is kept beside the program's modification time: the question costs a process.
+    Cached by the program's modification time, since finding out starts a process.
     """
     for name in ("ceph-mon", "ceph-osd", "ceph-mds", "rados", "ceph"):
         found = shutil.which(name)
@@ -124,15 +124,15 @@ def ceph_version(settings: Settings) -> str | None:
             return str(saved["version"])
     except (OSError, ValueError, KeyError, TypeError):
         pass
-    words: list[str] = run([found, "--version"])["out"].split()
-    if len(words) < 3 or words[:2] != ["ceph", "version"]:
+    fields: list[str] = run([found, "--version"])["out"].split()
+    if len(fields) < 3 or fields[:2] != ["ceph", "version"]:
         return None
-    replace(kept, json.dumps({"of": mark, "version": words[2]}))
-    return words[2]
+    replace(kept, json.dumps({"of": mark, "version": fields[2]}))
+    return fields[2]
 
 
 def replace(path: Path, text: str) -> None:
-    """Write a small private file so that a reader never sees half of it."""
+    """Write a small private file atomically."""
     temporary = path.with_name(f".{path.name}.{os.getpid()}")
     descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
     with os.fdopen(descriptor, "w") as target:

@@ -1,4 +1,4 @@
-"""What the watch tells about one cluster: which versions changed, and the changed maps themselves."""
+"""The watch's report on one cluster: the changed versions, and the changed maps themselves."""
 
 from __future__ import annotations
 
@@ -10,26 +10,26 @@ from . import daemons, heartbeat, maps
 from .mon_client import MonClient
 from .problems import AgentError
 from .settings import Settings
-from .splices import Follower
+from .splices import DeltaEncoder
 
 LARGEST_OBJECT = 256 * 1024
 PG_SUMMARY_PAUSE = 0.3  # least seconds between two placement group dumps
 PG_SUMMARY_SHARE = 20  # ... and this many times what one costs
-PG_SUMMARY_AGE = 30.0  # a dump this old is refreshed at a pulse
+PG_SUMMARY_AGE = 30.0  # a dump this old is refreshed at the next keepalive
 CONFIG_AGE = 60.0
 CONFIG_SETTLES = 8.0
-"""Seconds after a change in which each look asks for the configuration; longer than a pulse."""
+"""Seconds after a change in which each poll fetches the config; longer than a keepalive period."""
 HEALTH_AGE = 20.0
-FIGURES = ("pgmap", "progress_events", "mgrmap", "fsmap")
+STATISTICS = ("pgmap", "progress_events", "mgrmap", "fsmap")
 """Sections of `status` that change without a new map."""
 
 
 class Reporter:
-    """Looks at a cluster through one connection and makes `ceph/cluster/<fsid>` payloads.
+    """Polls a cluster over one connection and builds `ceph/cluster/<fsid>` payloads.
 
-    Every command, and every question to an admin socket, writes audit lines into the cluster's own
-    log: a look at a quiet cluster is one `status` and nothing else. `ask_monitor` tells of this
-    host's monitor, and raises when that is not in quorum; it is asked after an election.
+    Every command, also on an admin socket, writes to the cluster's audit log, so polling an idle
+    cluster is a single `status`. `get_monitor` is called after an election; it returns the local
+    monitor, and raises if that is out of quorum.
     """
 
     def __init__(
@@ -37,9 +37,9 @@ class Reporter:
         settings: Settings,
         name: str,
         client: MonClient,
-        ask_monitor: Callable[[], daemons.Monitor],
+        get_monitor: Callable[[], daemons.Monitor],
     ) -> None:
-        self._ask_monitor = ask_monitor
+        self._get_monitor = get_monitor
         self._monitor: daemons.Monitor | None = None
         self._election: Any = None
         self._health_key: Any = None
@@ -56,19 +56,19 @@ class Reporter:
         self._config_at = 0.0
         self._config_changed_at: float | None = None
         self._too_many_osds: int | None = None
-        self._big_osd_map = Follower()
-        self.due: float | None = None  # monotonic time at which to look again, if any
+        self._big_osd_map = DeltaEncoder()
+        self.due: float | None = None  # monotonic time of the next poll, if one is needed
 
     @property
     def leads(self) -> bool:
-        """Whether this host's monitor led the quorum at the last look."""
+        """Whether this host's monitor led the quorum at the last poll."""
         return self._monitor is not None and self._monitor.leads
 
-    def look(self, pulse: bool, reasons: set[str]) -> dict[str, Any] | None:
-        """One probe. The payload to send, or None when nothing changed and no pulse is due.
+    def poll(self, keepalive: bool, reasons: set[str]) -> dict[str, Any] | None:
+        """The payload to send, or None if nothing changed and no keepalive is due.
 
-        `reasons` are those of the log lines since the last look. Raises CommandError when the
-        monitors refuse or do not answer, AgentError when this host's is out of quorum.
+        `reasons` come from the log lines since the last poll. Raises CommandError if the monitors
+        refuse or time out, AgentError if the local one is out of quorum.
         """
         self.due = None
         status = self._client.json("status")
@@ -80,7 +80,7 @@ class Reporter:
             item.type: item
             for item in (
                 self._health(status, reasons, osd_map_changed),
-                self._pg_summary(status, pulse, osd_map_changed),
+                self._pg_summary(status, keepalive, osd_map_changed),
                 self._config(monitor, "config" in reasons),
             )
             if item is not None
@@ -90,19 +90,19 @@ class Reporter:
         self._versions = versions
         changes = self._changes(status, versions) if monitor.leads else {}
         objects = self._objects(monitor, status, versions, fresh) if monitor.leads else {}
-        if not changed and not objects and not pulse:
+        if not changed and not objects and not keepalive:
             return None
         payload = heartbeat.event(
             self._settings, self._name, monitor, self._versions, objects, "watch"
         )
         if monitor.leads:
-            payload["status"] = {name: status[name] for name in FIGURES if name in status}
+            payload["status"] = {name: status[name] for name in STATISTICS if name in status}
         return payload | {"changes": changes} if changes else payload
 
     def _current_monitor(self, status: dict[str, Any]) -> daemons.Monitor:
         election = (status.get("election_epoch"), status.get("quorum"))
         if self._monitor is None or election != self._election:
-            self._monitor, self._election = self._ask_monitor(), election
+            self._monitor, self._election = self._get_monitor(), election
         return self._monitor
 
     def _health(
@@ -135,17 +135,17 @@ class Reporter:
         for name, version in versions.items():
             if self._sent_objects.get(name) == version:
                 continue
-            made = fresh.get(name) or (makers[name]() if name in makers else None)
-            if made is None:
+            fetched = fresh.get(name) or (makers[name]() if name in makers else None)
+            if fetched is None:
                 continue
-            item = made.packed()
-            self._sent_objects[name] = made.version
-            versions[name] = made.version  # it may have moved on since the status
+            item = fetched.packed()
+            self._sent_objects[name] = fetched.version
+            versions[name] = fetched.version  # it may have moved on since the status
             if len(item["data"]) <= LARGEST_OBJECT:
                 packed[name] = item
             elif name == "osd_map":
                 self._too_many_osds = _osd_count(status)
-                self._big_osd_map.follow(made, LARGEST_OBJECT)
+                self._big_osd_map.encode(fetched, LARGEST_OBJECT)
         return packed
 
     def _changes(
@@ -155,9 +155,9 @@ class Reporter:
         known = self._sent_objects.get("osd_map") == versions.get("osd_map")
         if known or not self._is_too_big(status):
             return {}
-        made = maps.osd_map(self._client, self._osd_map_parts)
-        self._sent_objects["osd_map"] = versions["osd_map"] = made.version
-        change = self._big_osd_map.follow(made, LARGEST_OBJECT)
+        fetched = maps.osd_map(self._client, self._osd_map_parts)
+        self._sent_objects["osd_map"] = versions["osd_map"] = fetched.version
+        change = self._big_osd_map.encode(fetched, LARGEST_OBJECT)
         return {"osd_map": change} if change else {}
 
     def _is_too_big(self, status: dict[str, Any]) -> bool:
@@ -165,7 +165,7 @@ class Reporter:
         return self._too_many_osds is not None and _osd_count(status) > self._too_many_osds / 2
 
     def _pg_summary(
-        self, status: dict[str, Any], pulse: bool, osd_map_changed: bool
+        self, status: dict[str, Any], keepalive: bool, osd_map_changed: bool
     ) -> maps.SyncObject | None:
         """The summary, when the placement groups changed and a dump is affordable now."""
         if not maps.manager_available(status):
@@ -174,38 +174,38 @@ class Reporter:
         states = [(row["state_name"], row["count"]) for row in placement.get("pgs_by_state") or []]
         key = (sorted(states), placement.get("num_pools"), placement.get("num_pgs"))
         now = time.monotonic()
-        stale = pulse and now - self._pg_at > PG_SUMMARY_AGE
+        stale = keepalive and now - self._pg_at > PG_SUMMARY_AGE
         if key == self._pg_key and not osd_map_changed and not stale:
             return None
         if now >= self._pg_earliest:
-            made = maps.pg_summary_in_time(self._client)
+            fetched = maps.pg_summary_in_time(self._client)
             ended = time.monotonic()
-            if made is not None:
+            if fetched is not None:
                 self._pg_key, self._pg_at = key, now
                 self._pg_earliest = now + max(PG_SUMMARY_PAUSE, PG_SUMMARY_SHARE * (ended - now))
-                return made
-            # Again just after the next pulse, so that the wait does not make the cluster stale
+                return fetched
+            # Retry just after the next keepalive, so that the wait does not make the cluster stale
             self._pg_earliest = ended + self._settings.pulse_period + 1
-        self._pg_key = None  # not forgotten: looked at as soon as it is affordable
+        self._pg_key = None  # still pending: fetched as soon as it is affordable
         self.due = self._pg_earliest
         return None
 
     def _config(self, monitor: daemons.Monitor, changed: bool) -> maps.SyncObject | None:
-        """Anew after a change, and again until it has reached every monitor: the log tells of it
-        before the monitor that answers us may know."""
+        """Fetch after a change, and repeatedly until it has reached every monitor: it may be logged
+        before the monitor that we query has it."""
         now = time.monotonic()
         if changed:
             self._config_changed_at = now
-        told = self._config_changed_at
-        settling = told is not None and now - told < CONFIG_SETTLES
+        changed_at = self._config_changed_at
+        settling = changed_at is not None and now - changed_at < CONFIG_SETTLES
         if not settling and self._config_at and now - self._config_at < CONFIG_AGE:
             return None
         try:
-            made = maps.config(self._client, monitor.socket)
+            fetched = maps.config(self._client, monitor.socket)
         except AgentError:
             return None
         self._config_at = now
-        return made
+        return fetched
 
 
 def _osd_count(status: dict[str, Any]) -> int:

@@ -17,7 +17,7 @@ CONTAINERS_CONF = (
     "/var/lib/rook/*/*.config",
 )
 ROOKS_RUN_DIR = "/var/lib/rook/exporter"
-"""Where cephadm and Rook keep these; looked at wherever the default places are."""
+"""Where cephadm and Rook keep these; searched whenever the default paths are."""
 DEFAULT_CLIENT = "client.calamari"
 FALLBACK_CLIENT = "client.admin"
 DEFAULT_RESTART = ("systemctl", "--no-block", "restart", "salt-minion")

@@ -1,4 +1,4 @@
-"""What makes a new map of the one before: that of 10,000 OSDs changes in a few places."""
+"""Byte-level deltas between map versions: a map of 10,000 OSDs changes in only a few places."""
 
 from __future__ import annotations
 
@@ -13,19 +13,19 @@ Splice = tuple[int, int, bytes]
 BLOCK = 1 << 16
 FIRST_SKIP = 256
 ANCHOR = 2048
-"""Bytes that must be the same before the texts count as running on together: some OSDs' rows, whose
-numbers are in them, since one row alone may look like another."""
+"""Bytes that must match before the texts count as realigned: several OSD rows with their ids, since
+a single row may look like another."""
 
 
-class Follower:
+class DeltaEncoder:
     """Remembers the last version of a map."""
 
     def __init__(self) -> None:
         self._last: SyncObject | None = None
 
-    def follow(self, new: SyncObject, limit: int) -> dict[str, Any] | None:
-        """What makes `new` of the version before it, as it travels in events (docs/wire.md, section
-        3); None when there was none, or when that is more than `limit` bytes."""
+    def encode(self, new: SyncObject, limit: int) -> dict[str, Any] | None:
+        """The delta from the previous version to `new`, as sent in events (docs/wire.md, section
+        3); None if there is no previous version or the delta exceeds `limit` bytes."""
         last, self._last = self._last, new
         found = splices(last.raw, new.raw, limit) if last else None
         if last is None or found is None:

@@ -1,8 +1,8 @@
 """Following clusters from the host of one of their monitors (docs/wire.md, section 4).
 
-A `ClusterWatch` is a thread with one librados connection. The cluster's log wakes it, it waits a
-moment for the burst to end, looks (`Reporter`), and puts what changed into the outbox. The
-`Supervisor` owns the watches, sees daemons come and go, and is the only one that sends.
+A `ClusterWatch` is a thread with one librados connection. The cluster log wakes it; it waits for
+the burst to end, polls (`Reporter`), and puts the changes into the outbox. The `Supervisor` owns
+the watches, detects added and removed daemons, and is the only sender.
 """
 
 from __future__ import annotations
@@ -16,9 +16,10 @@ from collections.abc import Callable
 from typing import Any
 
 from . import admin_socket, ceph_conf, daemons, heartbeat, mon_client
+from .backoff import next_delay
 from .log_forward import LogForwarder, LogLine
 from .log_lines import LogReader
-from .managing import upkeep
+from .managing import agent_upgrade
 from .managing.host_watch import HostWatch
 from .problems import AgentError, CommandError, Problem, problem
 from .program_reports import ProgramReports
@@ -28,12 +29,12 @@ from .settings import Settings
 log = logging.getLogger(__name__)
 
 DEBOUNCE = 0.02  # seconds: one command makes several log lines
-LONGEST_DEBOUNCE = 0.3  # ... and when looks in a row found nothing: the log talks of other things
-WATCH_TIMEOUT = 8  # seconds for a command; the heartbeat is more patient
-SECOND_LOOK = 0.1  # a command's audit line may precede the map it makes
+LONGEST_DEBOUNCE = 0.3  # ... growing to this while polls find no change
+WATCH_TIMEOUT = 8  # seconds for a command; the heartbeat waits longer
+SECOND_POLL = 0.1  # a command's audit line may precede the map it makes
 FIRST_RETRY, LAST_RETRY = 0.5, 3.0
 SCAN = 0.5  # how soon a daemon's coming or going is noticed
-UNSETTLED_SCANS = 20  # how long a daemon that just started is asked again
+UNSETTLED_SCANS = 20  # how long a daemon that just started is queried again
 
 Message = tuple[str, dict[str, Any]]
 
@@ -56,7 +57,7 @@ class ClusterWatch(threading.Thread):
         self._wake = threading.Condition()
         self._reasons: set[str] = set()
         self._log_reader = LogReader()
-        self._heard_at = 0.0
+        self._last_line_at = 0.0
         self._forwarder: LogForwarder | None = None
 
     def stop(self) -> None:
@@ -74,17 +75,17 @@ class ClusterWatch(threading.Thread):
                 self.problem = error.problem
             except CommandError as error:
                 self.problem = self._why(error)
-            except Exception as error:  # the thread must outlive what nobody foresaw
+            except Exception as error:  # the thread must survive any error
                 log.exception("The watch of cluster %s failed", self.fsid)
                 self.problem = problem(
                     "watch_failed",
                     f"The watch of cluster {self.fsid} failed: {type(error).__name__}: {error}",
-                    "See the minion's log; the heartbeat goes on reporting this cluster",
+                    "See the minion's log; the heartbeat keeps reporting this cluster",
                 )
             if time.monotonic() - began > LAST_RETRY:
                 delay = FIRST_RETRY
             self._ending.wait(delay)
-            delay = min(delay * 2, LAST_RETRY)
+            delay = next_delay(delay, LAST_RETRY)
 
     def _why(self, error: CommandError) -> Problem:
         """The problem behind a failed command: a lost quorum shows as a time-out."""
@@ -100,45 +101,45 @@ class ClusterWatch(threading.Thread):
         """Connect and report until the connection or the quorum is lost, which raises."""
         self._monitor()
         conf = ceph_conf.of_monitor(self._settings, self.fsid)
-        impatient = dataclasses.replace(
+        bounded = dataclasses.replace(
             self._settings, command_timeout=min(WATCH_TIMEOUT, self._settings.command_timeout)
         )
-        with mon_client.RadosClient(impatient, conf) as client:
+        with mon_client.RadosClient(bounded, conf) as client:
             self._forwarder = LogForwarder(client.credentials.client)
             client.follow_log(self._on_line)
             reporter = Reporter(self._settings, conf.name, client, self._monitor)
-            self._report(reporter, pulse=True, reasons={"config"})
+            self._report(reporter, keepalive=True, reasons={"config"})
             self.problem = None
-            next_pulse = time.monotonic() + self._settings.pulse_period
-            second_look: float | None = None
+            next_keepalive = time.monotonic() + self._settings.pulse_period
+            second_poll: float | None = None
             debounce = DEBOUNCE
             while not self._ending.is_set():
-                times = [moment for moment in (next_pulse, second_look, reporter.due) if moment]
+                times = [moment for moment in (next_keepalive, second_poll, reporter.due) if moment]
                 reasons = self._wait_until(min(times), debounce)
                 if self._ending.is_set():
                     return
                 self._forward(reporter)
                 now = time.monotonic()
-                pulse = now >= next_pulse
-                if pulse:
-                    next_pulse = now + self._settings.pulse_period
-                    if now - self._heard_at > self._settings.pulse_period:
-                        self._monitor()  # the managers log each second or two: is there a quorum?
-                second_look = now + SECOND_LOOK if "command" in reasons else None
-                if self._report(reporter, pulse, reasons):
-                    second_look, debounce = None, DEBOUNCE
+                keepalive = now >= next_keepalive
+                if keepalive:
+                    next_keepalive = now + self._settings.pulse_period
+                    if now - self._last_line_at > self._settings.pulse_period:
+                        self._monitor()  # the managers log every 1-2 s: is there still a quorum?
+                second_poll = now + SECOND_POLL if "command" in reasons else None
+                if self._report(reporter, keepalive, reasons):
+                    second_poll, debounce = None, DEBOUNCE
                 else:
-                    debounce = min(debounce * 2, LONGEST_DEBOUNCE)
+                    debounce = next_delay(debounce, LONGEST_DEBOUNCE)
 
-    def _report(self, reporter: Reporter, pulse: bool, reasons: set[str]) -> bool:
-        payload = reporter.look(pulse, reasons)
+    def _report(self, reporter: Reporter, keepalive: bool, reasons: set[str]) -> bool:
+        payload = reporter.poll(keepalive, reasons)
         if payload is None:
             return False
         self._outbox.put((f"ceph/cluster/{self.fsid}", payload))
         return True
 
     def _forward(self, reporter: Reporter) -> None:
-        """Pass on the log's lines, on the host of the leader: all mons' hosts hear the same."""
+        """Forward log lines only from the leader's host: all monitors' hosts receive the same."""
         if self._forwarder is None:
             return
         if not reporter.leads:
@@ -164,7 +165,7 @@ class ClusterWatch(threading.Thread):
 
     def _on_line(self, line: LogLine) -> None:
         """Called by librados' own thread: no exception may leave it, and nothing may block."""
-        self._heard_at = time.monotonic()
+        self._last_line_at = time.monotonic()
         if self._forwarder is not None:
             self._forwarder.add(line)
         reason = self._log_reader.read(line.message)
@@ -202,21 +203,21 @@ class Supervisor:
         self._found = daemons.Found({}, [], [])
         self._sockets = daemons.Sockets(settings.run_dir)
         self._unsettled = 0
-        self._said_alive = self._said_server = 0.0
-        self._said_problems: Any = None
+        self._alive_at = self._server_sent_at = 0.0
+        self._sent_problems: Any = None
         self._host = HostWatch(settings, send) if settings.manage else None
         self._programs = ProgramReports(
             settings, lambda tag, payload: self._outbox.put((tag, payload))
         )
 
-    def run(self, go_on: Callable[[], bool]) -> None:
-        """Work while `go_on()`; called every half second."""
+    def run(self, should_run: Callable[[], bool]) -> None:
+        """Work while `should_run()`; called every half second."""
         next_scan = 0.0
         self._programs.start()
         if self._settings.manage:
-            threading.Thread(target=upkeep.run, args=[self._settings], daemon=True).start()
+            threading.Thread(target=agent_upgrade.run, args=[self._settings], daemon=True).start()
         try:
-            while go_on():
+            while should_run():
                 if time.monotonic() >= next_scan:
                     self._scan()
                     next_scan = time.monotonic() + SCAN
@@ -233,58 +234,60 @@ class Supervisor:
                 watch.join(timeout=1.0)
 
     def _scan(self) -> None:
-        """Look for daemons that came or went; a host must be told of at once."""
+        """Detect added and removed daemons, and report them at once."""
         dead = any(not daemons.alive(item["pid"]) for item in self._found.services.values())
         changed = self._sockets.changed() or dead
         if changed:
             self._unsettled = UNSETTLED_SCANS
         if changed or (self._found.problems and self._unsettled > 0 and self._unsettled % 2):
             before = (self._found.services.keys(), self._found.problems)
-            self._found = daemons.look(self._settings)
+            self._found = daemons.discover(self._settings)
             changed = changed or before != (self._found.services.keys(), self._found.problems)
             self._follow()
         self._unsettled = max(0, self._unsettled - 1)
         if self._host is not None:
-            self._host.look(self._found, changed)
+            self._host.poll(self._found, changed)
         problems = {fsid: watch.problem for fsid, watch in self._watches.items()}
-        due = time.monotonic() - self._said_server >= self._settings.heartbeat_period
-        if changed or due or problems != self._said_problems:
-            self._say_alive(problems)
-            if changed or due or _told(problems) != _told(self._said_problems or {}):
-                self._said_server = time.monotonic()
+        due = time.monotonic() - self._server_sent_at >= self._settings.heartbeat_period
+        if changed or due or problems != self._sent_problems:
+            self._write_state(problems)
+            if changed or due or _reportable(problems) != _reportable(self._sent_problems or {}):
+                self._server_sent_at = time.monotonic()
                 self._send("ceph/server", self._server(problems))
-            self._said_problems = problems
-        elif time.monotonic() - self._said_alive > self._settings.pulse_period:
-            self._say_alive(problems)
+            self._sent_problems = problems
+        elif time.monotonic() - self._alive_at > self._settings.pulse_period:
+            self._write_state(problems)
 
     def _follow(self) -> None:
         """Start and stop watches so that they are those of this host's monitors."""
-        wanted = {
+        desired = {
             fsid: monitor
             for fsid, monitor in self._found.by_fsid().items()
             if mon_client.has_bindings(monitor.pid)
         }
-        for fsid in set(self._watches) - set(wanted):
+        for fsid in set(self._watches) - set(desired):
             self._watches.pop(fsid).stop()
-        for fsid, monitor in wanted.items():
+        for fsid, monitor in desired.items():
             watch = self._watches.get(fsid)
             if watch is None or not watch.is_alive():
                 self._watches[fsid] = ClusterWatch(self._settings, monitor, self._outbox)
                 self._watches[fsid].start()
 
     def _server(self, problems: dict[str, Problem | None]) -> dict[str, Any]:
-        self._found = daemons.look(self._settings)
+        self._found = daemons.discover(self._settings)
         return heartbeat.server(
-            self._settings, self._found, [found for found in _told(problems).values() if found]
+            self._settings,
+            self._found,
+            [found for found in _reportable(problems).values() if found],
         )
 
-    def _say_alive(self, problems: dict[str, Problem | None]) -> None:
+    def _write_state(self, problems: dict[str, Problem | None]) -> None:
         heartbeat.write_watch_state(self._settings, problems)
-        self._said_alive = time.monotonic()
+        self._alive_at = time.monotonic()
 
 
-def _told(problems: dict[str, Problem | None]) -> dict[str, Problem | None]:
-    """Problems worth a message: not that a watch is just starting."""
+def _reportable(problems: dict[str, Problem | None]) -> dict[str, Problem | None]:
+    """The problems worth reporting: all but `watch_starting`."""
     return {
         fsid: None if found and found["code"] == "watch_starting" else found
         for fsid, found in problems.items()

@@ -43,7 +43,7 @@ def test_both_layouts_and_every_kind_of_name_are_found(short_path: Path) -> None
 def test_a_socket_nobody_listens_on_is_a_problem_and_no_service(settings: Settings) -> None:
     with listening(settings.run_dir / "ceph-osd.3.asok"):
         pass
-    found = daemons.look(settings)
+    found = daemons.discover(settings)
     assert found.services == {}
     assert [item["code"] for item in found.problems] == ["daemon_not_responding"]
     assert "osd.3" in found.problems[0]["message"]
@@ -53,7 +53,9 @@ def test_a_daemon_that_does_not_answer_costs_a_time_limit(tmp_path: Path) -> Non
     path = tmp_path / "ceph-osd.3.asok"
     with (
         listening(path),
-        pytest.raises(admin_socket.AdminSocketError, match=r"no answer to 'version' within 0\.2 s"),
+        pytest.raises(
+            admin_socket.AdminSocketError, match=r"no response to 'version' within 0\.2 s"
+        ),
     ):
         admin_socket.ask(path, "version", timeout=0.2)
 

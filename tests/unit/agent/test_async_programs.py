@@ -100,7 +100,7 @@ def test_a_program_that_ignores_the_polite_signal_is_killed(
 def test_a_program_is_ended_when_its_time_is_over(settings: Settings) -> None:
     start(settings, "sleep 300", limit=0.5)
     result = finished(settings)
-    assert result["error_status"] == "It did not end within 0.5 s"
+    assert result["error_status"] == "Timed out after 0.5 s"
     assert result["results"][0]["ended"] == "time limit"
 
 
@@ -109,7 +109,7 @@ def test_a_program_that_was_not_started_never_will_be_after_its_end(settings: Se
     assert start(settings, "true")["state"] == "forbidden"
 
 
-def test_a_program_dies_with_its_keeper_and_is_said_to_be_lost(
+def test_a_program_dies_with_its_runner_and_is_said_to_be_lost(
     settings: Settings, tmp_path: Path
 ) -> None:
     start(settings, f"echo $$ > {tmp_path}/pid; exec sleep 300")

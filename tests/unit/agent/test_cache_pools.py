@@ -48,7 +48,7 @@ def test_an_emptied_cache_has_nothing_to_say(rados: Any, tmp_path: Path) -> None
     assert "--pool=hot one cache-flush-evict-all" in (tmp_path / "said").read_text()
 
 
-def test_an_object_in_use_is_told(rados: Any) -> None:
+def test_an_object_in_use_is_reported(rados: Any) -> None:
     rados("echo 'failed to evict /o1: (16) Device or resource busy' >&2; exit 1")
     code, _, said = cache_pools.flush(CLIENT, {"pool": "hot"})
     assert code == -errno.EBUSY

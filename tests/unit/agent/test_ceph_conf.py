@@ -98,7 +98,7 @@ def test_the_name_of_a_cluster_is_that_of_its_file(settings: Settings) -> None:
     assert ceph_conf.resolve(settings, "anything", FSID).name == "backup"
 
 
-def test_two_files_of_one_name_are_told_apart_by_their_fsid(
+def test_two_files_of_one_name_are_reported_apart_by_their_fsid(
     settings: Settings, tmp_path: Path
 ) -> None:
     for place, fsid in (("one", FSID), ("two", FSID.replace("1", "9"))):
@@ -108,7 +108,7 @@ def test_two_files_of_one_name_are_told_apart_by_their_fsid(
     assert [conf.name for conf in ceph_conf.find(both)[0]] == ["ceph", FSID.replace("1", "9")]
 
 
-def test_a_host_without_ceph_conf_is_told_where_was_looked(settings: Settings) -> None:
+def test_a_host_without_ceph_conf_is_reported_where_was_looked(settings: Settings) -> None:
     with pytest.raises(AgentError) as raised:
         ceph_conf.resolve(settings, "ceph")
     assert raised.value.problem["code"] == "no_ceph_conf"

@@ -17,6 +17,7 @@ import pytest
 from calamari_agent import crush_codec, crush_maps
 from calamari_agent.containers import OF_HOST
 from calamari_agent.crush_codec import NotACrushMap, Rule
+from calamari_agent.problems import CommandError
 from tests.fixtures.release import ceph_release
 
 pytestmark = [
@@ -211,7 +212,7 @@ def test_a_rule_is_changed_in_its_place(compiled: bytes) -> None:
     ],
 )
 def test_a_rule_that_cannot_be_is_refused(compiled: bytes, rule: dict[str, Any], code: int) -> None:
-    with pytest.raises(crush_maps.Refused) as caught:
+    with pytest.raises(CommandError) as caught:
         edited(compiled, rule=rule)
     assert caught.value.code == code
 
@@ -227,7 +228,7 @@ def test_tunables_are_set_one_by_one(compiled: bytes) -> None:
     changed = edited(compiled, tunables={"choose_total_tries": 99, "chooseleaf_vary_r": 4})
     text = as_text(compiled).replace("choose_total_tries 50", "choose_total_tries 99")
     assert as_text(changed) == text.replace("vary_r 1", "vary_r 4")
-    with pytest.raises(crush_maps.Refused):
+    with pytest.raises(CommandError):
         edited(compiled, tunables={"nosuch": 1})
 
 
@@ -322,7 +323,7 @@ class Mon:
 NEW = {"rule": {"id": None, "name": "new", "type": 1, "steps": [[1, -1, 0], [4, 0, 0]]}}
 
 
-def test_an_edit_is_made_anew_on_what_others_have_changed_meanwhile(compiled: bytes) -> None:
+def test_an_edit_is_made_again_on_what_others_have_changed_meanwhile(compiled: bytes) -> None:
     mon: Any = Mon(compiled, rivals=3)
     code, out, _ = crush_maps.COMMANDS["calamari crush edit"](mon, NEW)
     assert (code, json.loads(out)) == (0, {"rule_id": 1, "crush_version": 9})

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from calamari_agent.log_forward import MOST_WAITING, LogForwarder, LogLine, level_of
+from calamari_agent.log_forward import MAX_BUFFERED, LogForwarder, LogLine, level_of
 
 FSID = "c143247d-2af5-46d8-b3df-6ad2e4e235a2"
 
@@ -51,8 +51,8 @@ def test_a_flood_is_counted_instead_of_passed_on() -> None:
         forwarder.add(line(f"line {number}"))
     payload = forwarder.payload(FSID)
     assert payload is not None
-    assert len(payload["lines"]) == MOST_WAITING
-    assert payload["dropped"] == 5000 - MOST_WAITING
+    assert len(payload["lines"]) == MAX_BUFFERED
+    assert payload["dropped"] == 5000 - MAX_BUFFERED
     forwarder.add(line("next"))
     later = forwarder.payload(FSID)
     assert later is not None

@@ -40,7 +40,7 @@ def test_an_option_set_by_an_admin_socket_wakes_it() -> None:
     assert LogReader().read(line) == "config"
 
 
-def test_a_changed_option_is_told_apart() -> None:
+def test_a_changed_option_is_reported_apart() -> None:
     line = AUDIT.format('[{"prefix":"config set","name":"x"}]', "finished")
     assert LogReader().read(line) == "config"
 

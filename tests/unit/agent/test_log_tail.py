@@ -54,7 +54,7 @@ def test_a_large_file_is_not_read_whole(
     logs: ModuleType, root: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (root / "big").write_bytes(b"x" * 99 + b"\n" + b"y" * 200_000)
-    monkeypatch.setattr(logs, "MOST_BYTES", 100_000)
+    monkeypatch.setattr(logs, "MAX_BYTES", 100_000)
     lines = logs.tail("big", 5)["lines"]
     assert set(lines) == {"y"}
     assert len(lines) < 200_000

@@ -11,7 +11,7 @@ from calamari_agent.master_link import MasterLink
 
 
 def test_a_connection_that_was_there_and_is_gone_is_lost(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(master_link, "LOOK", 0.0)
+    monkeypatch.setattr(master_link, "POLL_INTERVAL", 0.0)
     with socket.create_server(("127.0.0.1", 0)) as master:
         link = MasterLink(master.getsockname()[1])
         assert not link.is_lost(), "it never was there"

@@ -1,8 +1,8 @@
 """Clusters whose daemons run in containers (cephadm, Rook).
 
-Such a host may have no package of Ceph, or one too old for the cluster's keys and maps. The image of its
-monitor has the right programs and the right librados, so the agent borrows those: `enter` runs a program
-there, and `bindings` is librados at the other end of a socket. No container engine is asked.
+Such a host may have no Ceph packages, or ones too old for the cluster's keys and maps. So the agent
+uses the programs and librados in its monitor's container: `enter` runs a program there, and
+`bindings` calls librados through a socket. No container engine is involved.
 """
 
 from __future__ import annotations
@@ -15,23 +15,23 @@ from pathlib import Path
 
 from .. import admin_socket
 
-Words = Sequence["str | Path"]
+Argv = Sequence["str | Path"]
 
 
 @dataclass(frozen=True)
 class Tools:
-    """Where the programs of one cluster are: in the container of the process `pid`, or on the host."""
+    """Where a cluster's programs are: in the container of process `pid`, or on the host."""
 
     pid: int | None = None
 
-    def command(self, words: Words, writes: Path | None = None) -> list[str]:
-        """The command line that runs `words`. Each Path among them is a file of the host, of which a
+    def command(self, args: Argv, writes: Path | None = None) -> list[str]:
+        """The command line that runs `args`. Each Path among them is a file of the host, of which a
         container gets a copy; only `writes` is brought back."""
-        plain = [str(word) for word in words]
+        plain = [str(word) for word in args]
         if self.pid is None:
             return plain
         uses = "".join(
-            "w" if word == writes else "r" if isinstance(word, Path) else "-" for word in words
+            "w" if word == writes else "r" if isinstance(word, Path) else "-" for word in args
         )
         return [
             sys.executable,
@@ -47,7 +47,7 @@ OF_HOST = Tools()
 
 
 def of_process(pid: int | None) -> Tools:
-    """Those of a daemon: it is in a container when it sees other programs than we do."""
+    """A daemon runs in a container if its /usr differs from ours."""
     try:
         return OF_HOST if os.path.samefile(f"/proc/{pid}/root/usr", "/usr") else Tools(pid)
     except OSError:
@@ -55,7 +55,7 @@ def of_process(pid: int | None) -> Tools:
 
 
 def of_cluster(run_dir: Path, fsid: str | None) -> Tools:
-    """Only a monitor's container is used: it gets the agent's key, and a monitor knows all keys."""
+    """Use only a monitor's container: it sees the agent's cephx key, which monitors know anyway."""
     for socket in admin_socket.find(run_dir):
         if socket.type != "mon":
             continue

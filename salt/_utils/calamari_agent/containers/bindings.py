@@ -1,4 +1,4 @@
-"""What the agent uses of `rados.Rados`, answered by `relay.py` in a monitor's container."""
+"""The part of `rados.Rados` that the agent uses, served by `relay.py` in a monitor's container."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ GRACE = 10.0
 """Seconds beyond librados' own time-out."""
 
 
-class BorrowedRados:
+class ContainerRados:
     """One connection, for one thread. It ends with the container."""
 
     def __init__(self, tools: Tools, **options: Any) -> None:
@@ -45,7 +45,8 @@ class BorrowedRados:
             self._call("monitor_log2", level)
 
     def shutdown(self) -> None:
-        """SIGTERM first: `enter` then collects its child, without which the container could not end."""
+        """SIGTERM first, so that `enter` reaps its child; otherwise the container could not
+        stop."""
         self._process.terminate()
         with contextlib.suppress(subprocess.TimeoutExpired):
             self._process.wait(1)
@@ -73,7 +74,7 @@ class BorrowedRados:
         except queue.Empty:
             self.shutdown()
             self._answers = queue.Queue()  # a late answer must not pass for the next one
-            kind, value = "ended", (errno.ETIMEDOUT, "the monitor's container does not answer")
+            kind, value = "ended", (errno.ETIMEDOUT, "the monitor's container does not respond")
         if kind == "ended":
             self._answers.put((kind, value))
         if kind != "result":
@@ -81,20 +82,20 @@ class BorrowedRados:
         return value
 
     def _send(self, value: Any) -> None:
-        with contextlib.suppress(OSError):  # `_listen` tells why
+        with contextlib.suppress(OSError):  # `_listen` reports the cause
             self._wire.sendall(relay.encoded(value))
 
     def _listen(self) -> None:
-        answers, last_words = self._answers, "the monitor's container has ended"
+        answers, reason = self._answers, "the monitor's container has stopped"
         with contextlib.suppress(OSError), self._wire.makefile("rb") as lines:
             for line in lines:
                 try:
                     kind, value = relay.decoded(line)
                 except (ValueError, TypeError):
-                    last_words = line.decode(errors="replace").strip()[:300]
+                    reason = line.decode(errors="replace").strip()[:300]
                     continue
                 if kind != "log":
                     answers.put((kind, value))
                 elif on_log := self._on_log:
                     on_log(*value)
-        answers.put(("ended", (errno.EIO, last_words)))
+        answers.put(("ended", (errno.EIO, reason)))

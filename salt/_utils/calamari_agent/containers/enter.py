@@ -1,7 +1,8 @@
 """`enter.py PID USES PROGRAM ARGUMENT...`: run a program in the container of a process, as nobody.
 
-USES has a letter for each word: `r` is a file of the host, `w` one that the program may change, `-` no
-file. Files are handed over in memory. So no key is left in the container, and root follows no link there.
+USES has a letter for each word: `r` is a file of the host, `w` one that the program may change, `-`
+no file. Files are handed over in memory. So no key is left in the container, and root follows no
+link there.
 """
 
 from __future__ import annotations
@@ -23,7 +24,7 @@ libc = ctypes.CDLL(None, use_errno=True)
 def main(pid: str, uses: str, *given: str) -> int:
     files = {word: use for word, use in zip(given, uses) if use != "-"}  # noqa: B905
     copies = {path: _copy(Path(path)) for path in files}
-    words = [word if use == "-" else copies[word] for word, use in zip(given, uses)]  # noqa: B905
+    args = [word if use == "-" else copies[word] for word, use in zip(given, uses)]  # noqa: B905
     root, processes, *others = (
         os.open(f"/proc/{pid}/{part}", os.O_RDONLY)
         for part in ("root", "ns/pid", "ns/net", "ns/mnt")
@@ -31,7 +32,7 @@ def main(pid: str, uses: str, *given: str) -> int:
     _checked(libc.setns(processes, 0))  # it holds for children only
     child = os.fork()
     if not child:
-        _become(words, root, others)
+        _become(args, root, others)
     signal.signal(signal.SIGTERM, lambda number, _: os.kill(child, number))
     status = os.waitpid(child, 0)[1]
     for path, use in files.items():
@@ -47,7 +48,7 @@ def _copy(path: Path) -> str:
     return copy
 
 
-def _become(words: list[str], root: int, namespaces: list[int]) -> None:
+def _become(args: list[str], root: int, namespaces: list[int]) -> None:
     """Nothing may be imported here: it would come from the container, and run as root."""
     for namespace in namespaces:
         _checked(libc.setns(namespace, 0))
@@ -58,7 +59,7 @@ def _become(words: list[str], root: int, namespaces: list[int]) -> None:
     os.setuid(NOBODY)
     _checked(libc.prctl(PR_SET_NO_NEW_PRIVS, *map(ctypes.c_ulong, (1, 0, 0, 0))))
     _checked(libc.prctl(PR_SET_PDEATHSIG, signal.SIGKILL))
-    os.execve(f"/usr/bin/{words[0]}", words, ENVIRONMENT)
+    os.execve(f"/usr/bin/{args[0]}", args, ENVIRONMENT)
 
 
 def _checked(result: int) -> int:

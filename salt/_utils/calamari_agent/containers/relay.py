@@ -1,7 +1,8 @@
 """`relay.py CONF KEYRING`, in a monitor's container: its librados, called by lines of JSON.
 
-The first line has the arguments of `rados.Rados`, each later one `[method, arguments]`. It says
-`["result", value]`, `["error", [errno, words]]` and `["log", arguments]`. Images bring Python 3.6 or later.
+The first line has the arguments of `rados.Rados`, each later one `[method, arguments]`. It writes
+`["result", value]`, `["error", [errno, message]]` and `["log", arguments]`. Images bring Python 3.6
+or later.
 """
 
 import json
@@ -24,10 +25,10 @@ def decoded(line: bytes) -> Any:
 def main(conf: str, keyring: str) -> None:
     import rados
 
-    speaking = threading.Lock()
+    write_lock = threading.Lock()
 
-    def say(kind: str, value: Any) -> None:
-        with speaking:
+    def reply(kind: str, value: Any) -> None:
+        with write_lock:
             sys.stdout.buffer.write(encoded([kind, value]))
             sys.stdout.buffer.flush()
 
@@ -37,11 +38,11 @@ def main(conf: str, keyring: str) -> None:
     for line in sys.stdin.buffer:
         method, arguments = decoded(line)
         if method == "monitor_log2":
-            arguments += [lambda *told: say("log", told), None]
+            arguments += [lambda *entry: reply("log", entry), None]
         try:
-            say("result", getattr(handle, method)(*arguments))
+            reply("result", getattr(handle, method)(*arguments))
         except Exception as error:  # rados' own classes differ between its releases
-            say("error", [getattr(error, "errno", None), str(error)])
+            reply("error", [getattr(error, "errno", None), str(error)])
     os._exit(0)  # librados' threads would call into a Python that is ending
 
 

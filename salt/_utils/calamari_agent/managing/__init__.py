@@ -1,5 +1,5 @@
-"""What Calamari may do to a host that is managed: run Ceph's daemons and use its disks.
+"""Daemon and disk management on managed hosts.
 
-The Salt module `_modules/ceph_daemon.py` offers it (docs/wire.md, section 3); the functions are listed
-in `api.py`. Each can be repeated after a crash in its middle, and then completes.
+Exposed by the Salt module `_modules/ceph_daemon.py` (docs/wire.md, section 3); `api.py` lists the
+functions. Each can be repeated after a crash, and then completes.
 """

@@ -1,4 +1,4 @@
-"""Which clusters a host knows, and with which keys: their files in /etc/ceph."""
+"""A host's access to clusters: their ceph.conf and keyrings in /etc/ceph."""
 
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ from .. import ceph_conf
 from ..mon_client import MonClient
 from ..problems import AgentError, CommandError
 from ..settings import DEFAULT_CLIENT
-from . import cluster_rules, files, keys, mgr_module, sealing
-from .host import Host, manager_of
+from . import cluster_rules, files, keys, mgr_module, packaged, sealing
+from .host import Host, deploy_user_of
 from .inputs import Document, Ident, Monitors, Uuid
 from .refusals import invalid, refusal
 from .site import all_daemons
@@ -35,7 +35,7 @@ def conf_path(host: Host, fsid: str) -> Path:
 
 
 def write_conf(host: Host, fsid: str, mon_host: str) -> Path:
-    """Make the cluster's file, or change the one line in it. Everybody may read it."""
+    """Create the cluster's ceph.conf (world-readable), or update its `mon_host` line."""
     path = conf_path(host, fsid)
     if path.exists():
         text = with_mon_host(path.read_text(), mon_host)
@@ -49,7 +49,7 @@ def write_conf(host: Host, fsid: str, mon_host: str) -> Path:
 
 
 def with_mon_host(text: str, mon_host: str) -> str:
-    """The text of a ceph.conf with other monitors, and nothing else changed."""
+    """Replace `mon_host` in a ceph.conf and leave everything else unchanged."""
     line = f"mon_host = {mon_host}"
     there = re.compile(r"^[ \t]*mon[ _-]host[ \t]*=.*$", re.MULTILINE)
     if there.search(text):
@@ -61,45 +61,45 @@ def with_mon_host(text: str, mon_host: str) -> str:
 
 
 def write_keyring(host: Host, fsid: str, entity: str, key: str) -> None:
-    """Where Ceph looks for it, beside the cluster's ceph.conf."""
+    """Write a keyring beside the cluster's ceph.conf, where Ceph looks for it."""
     path = host.places.etc / f"{conf_path(host, fsid).stem}.{entity}.keyring"
     files.write(path, keys.keyring(entity, key))
     _remember(host, fsid, path)
 
 
 def monitors_of(client: MonClient) -> str:
-    """As ceph.conf names them."""
+    """The cluster's `mon_host`."""
     minimal = client.bytes("config generate-minimal-conf").decode()
     return ceph_conf.parse(minimal)["global"]["mon_host"]
 
 
 def give_access(here: Host, fsid: Uuid, host: Ident, public_key: Document) -> dict[str, Any]:
-    """What another host needs to join the cluster: its ceph.conf, and its keys, sealed for it."""
-    manager = manager_of(host)
+    """The ceph.conf and the cephx keys that another host needs, the keys sealed for it."""
+    manager = deploy_user_of(host)
     with here.connect(fsid) as client:
         secrets = {
-            DEFAULT_CLIENT: keys.obtain_as_it_is(client, DEFAULT_CLIENT, keys.AGENT_CAPS),
-            manager: keys.obtain(client, manager, keys.MANAGER_CAPS),
+            DEFAULT_CLIENT: keys.obtain_keeping_caps(client, DEFAULT_CLIENT, keys.AGENT_CAPS),
+            manager: keys.obtain(client, manager, keys.DEPLOY_CAPS),
         }
         conf = CONF.format(fsid=fsid, mon_host=monitors_of(client))
     return {"conf": conf, "sealed": sealing.seal(secrets, public_key)}
 
 
 def take_access(host: Host, fsid: Uuid, conf: Document, sealed: Document) -> dict[str, Any]:
-    """Keep what `give_access` gave. An administrator's ceph.conf that works is left as it is."""
-    told = ceph_conf.parse(conf)["global"]
-    if told.get("fsid") != fsid or not told.get("mon_host"):
+    """Install the result of `give_access`. An administrator's working ceph.conf is kept."""
+    options = ceph_conf.parse(conf)["global"]
+    if options.get("fsid") != fsid or not options.get("mon_host"):
         raise invalid("conf", f"must name the cluster {fsid} and its monitors")
     secrets = sealing.unseal(sealed, host.settings.pki_dir / "minion.pem")
-    with host.alone("access"):
+    with host.lock("access"):
         path = conf_path(host, fsid)
         is_foreign = path.exists() and not is_ours(host, fsid, path)
         if not is_foreign:
-            write_conf(host, fsid, told["mon_host"])
+            write_conf(host, fsid, options["mon_host"])
         for entity, key in secrets.items():
             write_keyring(host, fsid, entity, key)
         if is_foreign and not _reaches_monitors(host, fsid):
-            write_conf(host, fsid, told["mon_host"])
+            write_conf(host, fsid, options["mon_host"])
     return {}
 
 
@@ -113,43 +113,46 @@ def _reaches_monitors(host: Host, fsid: str) -> bool:
 
 
 def revoke_access(here: Host, fsid: Uuid, host: Ident) -> dict[str, Any]:
-    """Delete the key with which another host made daemons."""
+    """Delete the cephx user with which another host deployed daemons."""
     with here.connect(fsid) as client:
-        client.bytes("auth del", entity=manager_of(host))
+        client.bytes("auth del", entity=deploy_user_of(host))
     return {}
 
 
 def configure(host: Host, fsid: Uuid, mon_host: Monitors) -> dict[str, Any]:
-    """Write down where the monitors are now."""
+    """Update `mon_host` in the cluster's ceph.conf."""
     host.conf(fsid)
-    with host.alone("access"):
+    with host.lock("access"):
         write_conf(host, fsid, mon_host)
     return {}
 
 
 def leave(host: Host, fsid: Uuid) -> dict[str, Any]:
-    """Forget a cluster: the files that we have written are removed."""
+    """Remove the files that Calamari wrote for a cluster."""
     require_no_daemons(host, fsid)
     mgr_module.remove_module(host, fsid)
-    with host.alone("access"):
+    with host.lock("access"):
         forget(host, fsid)
     return {}
 
 
-def require_no_daemons(host: Host, fsid: str) -> None:
-    """Raises AgentError (`daemons_left`)."""
-    left = [daemon.name for daemon in all_daemons(host) if daemon.fsid == fsid]
+def require_no_daemons(host: Host, fsid: str, include_packaged: bool = False) -> None:
+    """Raises AgentError (`daemons_left`). `include_packaged`: also those in Ceph's own units."""
+    left, where = [daemon.name for daemon in all_daemons(host) if daemon.fsid == fsid], ""
+    if include_packaged and not left:
+        left = [daemon.name for daemon, _ in packaged.daemons(host, fsid)]
+        where = " in Ceph's own units"
     if left:
         raise refusal(
             "daemons_left",
-            f"{host.settings.hostname} still has {', '.join(left)} of cluster {fsid}",
+            f"{host.settings.hostname} still has {', '.join(left)} of cluster {fsid}{where}",
             "Remove these daemons first",
             errno.EBUSY,
         )
 
 
 def forget(host: Host, fsid: str) -> None:
-    """Remove what we have written of a cluster into /etc."""
+    """Remove the cluster's files that Calamari wrote to /etc."""
     cluster_rules.remove(host, fsid)
     for path in _remembered(host, fsid):
         files.remove(Path(path))
@@ -157,7 +160,7 @@ def forget(host: Host, fsid: str) -> None:
 
 
 def is_ours(host: Host, fsid: str, path: Path) -> bool:
-    """Whether we have made this file."""
+    """Whether Calamari created this file."""
     return str(path) in _remembered(host, fsid)
 
 
@@ -174,7 +177,7 @@ def _remembered(host: Host, fsid: str) -> list[str]:
 
 
 def _remember(host: Host, fsid: str, path: Path) -> None:
-    """That a file is ours to remove."""
+    """Record that Calamari created this file and may remove it."""
     files.make_directory(_record(host, fsid).parent)
     known: Mapping[str, None] = dict.fromkeys([*_remembered(host, fsid), str(path)])
     files.write(_record(host, fsid), json.dumps(list(known)))

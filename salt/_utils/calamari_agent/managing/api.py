@@ -1,4 +1,4 @@
-"""What `ceph_daemon` offers: functions by name, carried out at most once for a request key."""
+"""The functions of the Salt module `ceph_daemon`, run at most once per attempt id."""
 
 from __future__ import annotations
 
@@ -13,18 +13,18 @@ from ..problems import AgentError, CommandError, Problem, problem
 from ..settings import Settings
 from . import (
     access,
-    birth,
-    disk_care,
-    erasing,
+    bootstrap,
+    cluster_cleanup,
+    disks,
     inputs,
     inventory,
-    life,
+    lifecycle,
     mgr_module,
     mirroring,
     osds,
+    preflight,
     report,
     sources,
-    trial,
 )
 from .host import Host
 
@@ -32,7 +32,7 @@ log = logging.getLogger(__name__)
 Result = dict[str, Any]
 
 FUNCTIONS: Mapping[str, Callable[..., dict[str, Any]]] = {
-    "bootstrap": birth.bootstrap,
+    "bootstrap": bootstrap.bootstrap,
     "give_access": access.give_access,
     "take_access": access.take_access,
     "revoke_access": access.revoke_access,
@@ -40,32 +40,32 @@ FUNCTIONS: Mapping[str, Callable[..., dict[str, Any]]] = {
     "leave": access.leave,
     "install": sources.install,
     "versions": sources.versions,
-    "create": life.create,
+    "create": lifecycle.create,
     "create_osd": osds.create_osd,
     "prepare": functools.partial(osds.create_osd, start=False),
     "activate": osds.activate,
-    "start": life.start,
-    "stop": life.stop,
-    "restart": life.restart,
-    "reconfigure": life.redeploy,
-    "redeploy": life.redeploy,
-    "remove": life.remove,
+    "start": lifecycle.start,
+    "stop": lifecycle.stop,
+    "restart": lifecycle.restart,
+    "reconfigure": lifecycle.redeploy,
+    "redeploy": lifecycle.redeploy,
+    "remove": lifecycle.remove,
     "put_module": mgr_module.put_module,
     "remove_module": mgr_module.remove_module,
     "enable_module": mgr_module.enable_module,
     "disable_module": mgr_module.disable_module,
-    "erase": erasing.erase,
+    "erase": cluster_cleanup.erase,
     "give_peer": mirroring.give_peer,
     "take_peer": mirroring.take_peer,
-    "trial": trial.trial,
-    "zap": disk_care.zap,
-    "light": disk_care.light,
-    "rescan": disk_care.rescan,
+    "trial": preflight.check,
+    "zap": disks.zap,
+    "light": disks.light,
+    "rescan": disks.rescan,
 }
 
 
 def get_report(settings: Settings, refresh_disks: bool) -> Result:
-    """The host as it is now; a host that only reports tells that it does."""
+    """The host's current report, also on an unmanaged host."""
     if refresh_disks and settings.manage:
         inventory.refresh(settings)
     return report.of(Host.of(settings))
@@ -78,7 +78,7 @@ def call(
     request_key: str | None,
     not_after: float | None,
 ) -> Result:
-    """Carry it out, with a key at most once. Never raises for what the host or Ceph answers."""
+    """With a `request_key`, run at most once. Errors are returned, not raised."""
 
     def execute() -> Result:
         try:
@@ -92,22 +92,22 @@ def call(
             return _failed(error.code, _refused(error))
         except OSError as error:
             return _failed(error.errno or errno.EIO, _of_system(error))
-        except Exception as error:  # it must be noted as finished, not as lost
+        except Exception as error:  # the journal must record it as finished, not as lost
             log.exception("ceph_daemon.%s failed", name)
-            said = f"{type(error).__name__}: {error}"
-            fix = "See the minion's log on the host, and report this fault of Calamari's"
-            return _failed(errno.EIO, problem("agent_failed", f"The agent failed: {said}", fix))
+            message = f"{type(error).__name__}: {error}"
+            fix = "See the minion's log on the host, and report this as a bug in Calamari"
+            return _failed(errno.EIO, problem("agent_failed", f"The agent failed: {message}", fix))
         return {"error": False, "error_status": "", "error_code": 0, "results": [value]}
 
-    def refused(code: int, words: str) -> Result:
-        fix = "See the request's outcome, and the host's report, before you ask again"
-        return _failed(code, problem("not_executed", words, fix))
+    def refused(code: int, message: str) -> Result:
+        fix = "Check the request's outcome and the host's state before you try again"
+        return _failed(code, problem("not_executed", message, fix))
 
     if request_key is None:
         answer = execute()
     else:
         answer = Journal(settings).execute(request_key, execute, refused, not_after)
-    # Not journalled: whoever asks again wants to know how things are now
+    # Not journalled: a repeated call needs the current report
     return {**answer, "host": report.of(Host.of(settings)) if settings.manage else None}
 
 
@@ -125,14 +125,14 @@ def _refused(error: CommandError) -> Problem:
     return problem(
         "command_refused",
         f"Ceph refused: {error.message}",
-        "Correct what it complains about, and ask again",
+        "Fix the cause and try again",
     )
 
 
 def _of_system(error: OSError) -> Problem:
-    """A full disk is the one that people meet."""
+    """A full disk is the common case, and gets its own code."""
     what = f"{error.filename}: {error.strerror}" if error.filename else str(error.strerror)
     if error.errno in (errno.ENOSPC, errno.EDQUOT):
-        fix = "Free space there (`df -h`, `journalctl --vacuum-size=200M`), and ask again"
+        fix = "Free space there (`df -h`, `journalctl --vacuum-size=200M`), and try again"
         return problem("no_space", f"There is no space left ({what})", fix)
     return problem("system_refused", what, "See `dmesg` and the minion's log on the host")

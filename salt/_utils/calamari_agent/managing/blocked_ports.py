@@ -19,13 +19,13 @@ from . import files
 from .host import Host
 
 MAX_AGE = 60.0
-"""Seconds for which reports repeat what was found."""
+"""Seconds for which the result is cached."""
 Rule = list[dict[str, Any]]
 
 
-def find(host: Host, wanted: Iterable[str]) -> dict[str, str]:
-    """The firewall's name, by those of these ports that it blocks."""
-    ports = sorted(set(wanted))
+def find(host: Host, needed: Iterable[str]) -> dict[str, str]:
+    """Map each of these ports that is blocked to the firewall's name."""
+    ports = sorted(set(needed))
     if not ports:
         return {}
     try:
@@ -41,7 +41,7 @@ def find(host: Host, wanted: Iterable[str]) -> dict[str, str]:
     return blocked
 
 
-def in_words(blocked: dict[str, str], ports: Iterable[str]) -> str:
+def describe(blocked: dict[str, str], ports: Iterable[str]) -> str:
     """Empty when none of these ports is blocked."""
     its = [each for each in ports if each in blocked]
     return f"The host's firewall ({blocked[its[0]]}) blocks {', '.join(its)}" if its else ""
@@ -52,13 +52,13 @@ def outdate(host: Host) -> None:
 
 
 def covers(rule: str, ports: str) -> bool:
-    (protocol, first, last), (wanted, low, high) = _parse(rule), _parse(ports)
-    return protocol == wanted and first <= low and high <= last
+    (protocol, first, last), (needed, low, high) = _parse(rule), _parse(ports)
+    return protocol == needed and first <= low and high <= last
 
 
 def overlaps(rule: str, ports: str) -> bool:
-    (protocol, first, last), (wanted, low, high) = _parse(rule), _parse(ports)
-    return protocol == wanted and first <= high and low <= last
+    (protocol, first, last), (needed, low, high) = _parse(rule), _parse(ports)
+    return protocol == needed and first <= high and low <= last
 
 
 def _parse(ports: str) -> tuple[str, int, int]:
@@ -71,10 +71,10 @@ def _place(host: Host) -> Path:
     return host.settings.make_state_dir() / "blocked_ports.json"
 
 
-def _output(*words: str) -> str:
-    if not shutil.which(words[0]):
+def _output(*args: str) -> str:
+    if not shutil.which(args[0]):
         return ""
-    done = programs.run(words, limit=10, more={"LC_ALL": "C"})
+    done = programs.run(args, limit=10, more={"LC_ALL": "C"})
     return "" if done["status"] else str(done["out"])
 
 
@@ -115,7 +115,7 @@ def by_nft(ruleset: str, ports: str) -> str | None:
 
 
 def _passes(table: dict[str, list[Rule]], chain: str, ports: str) -> bool | None:
-    """True: the chain may accept a new connection. False: it drops each. None: it does not decide."""
+    """True: may accept a new connection. False: drops all. None: the chain does not decide."""
     for rule in table.get(chain, []):
         found = {_matches(part["match"], ports) for part in rule if "match" in part}
         if False in found:

@@ -1,4 +1,4 @@
-"""Rules for the host's own tools, one file for each cluster: logrotate and needrestart."""
+"""Per-cluster configuration for logrotate and needrestart."""
 
 from __future__ import annotations
 
@@ -7,8 +7,9 @@ from pathlib import Path
 from . import files
 from .host import Host
 
-# Ceph's own rule covers only the files directly in /var/log/ceph. The pattern matches the command lines
-# of `CephDaemonType`: other daemons would end at SIGHUP, and NFS-Ganesha opens its log for each line.
+# Ceph's own rule covers only the files directly in /var/log/ceph. The pattern matches the command
+# lines of `CephDaemonType`: other daemons would end at SIGHUP, and NFS-Ganesha opens its log for
+# each line.
 LOGROTATE = """\
 # Written by Calamari, which leaves your changes as they are.
 {logs}/*.log {{
@@ -31,7 +32,7 @@ $nrconf{{override_rc}}{{qr(^calamari-{fsid}-)}} = 0;
 
 
 def write(host: Host, fsid: str) -> None:
-    """Those that are missing."""
+    """Write the missing files; existing ones are kept."""
     for path, text in _rules(host, fsid).items():
         if not path.exists():
             files.make_directory(path.parent, mode=0o755)

@@ -1,20 +1,20 @@
-"""What a type of daemon has to say about itself (docs/adding-a-daemon-type.md).
+"""Base classes of daemon types (docs/adding-a-daemon-type.md).
 
-The server reads the same declarations, so the types import nothing that only hosts have.
+The server reads the same declarations, so types must not import anything that only hosts have.
 """
 
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-if TYPE_CHECKING:
-    from .site import Site
+Site = Any
+"""Stands for `site.Site`, which looks up its type and so imports this module."""
 
 CEPH_PORTS = "6800-7568/tcp"
-"""Where OSDs, managers and metadata servers listen: `ms_bind_port_min` to `ms_bind_port_max`."""
+"""Where OSD, mgr and MDS daemons listen: `ms_bind_port_min` to `ms_bind_port_max`."""
 SERVES_MOUNTS = {"before": ("remote-fs-pre.target",)}
-"""For `unit`: the daemon stops only after the host has unmounted what it has of its own cluster."""
+"""For `unit`: stop the daemon only after the host has unmounted its cluster's file systems."""
 
 
 def endpoint(address: str, port: int) -> str:
@@ -28,53 +28,53 @@ class DaemonType:
     name = ""
     """As in names of daemons and services: `rbd-mirror`."""
     program = ""
-    """What is executed. Where it is missing, `packages` are."""
+    """The executable. If it is missing, `packages` have to be installed."""
     packages: tuple[str, ...] = ()
-    """As Debian calls them; `packages.py` knows the names that Red Hat has for some."""
+    """Debian package names; `packages.py` maps those that differ on Red Hat."""
     packages_of_some: tuple[str, ...] = ()
-    """Packages that only some releases have; they are installed where the sources have them."""
+    """Packages that only some releases have; installed if the repositories have them."""
     needs_service_id = False
-    """Whether a service of this type needs a name of its own: `mds.home`, but `mgr`."""
+    """Whether its services need an id: `mds.home`, but `mgr`."""
     default_count: int | None = 1
-    """How many daemons a service has when nobody says so. None: one on each host."""
+    """Daemons per service if the spec gives no count. None: one on each host."""
     stateful = False
-    """Whether it has data that a daemon elsewhere would lack."""
+    """Whether it has local data, which a daemon on another host would lack."""
     keeps_removed = False
-    """Whether its data is put aside when it is removed."""
+    """Whether its data is moved aside, not deleted, on removal."""
     on_disk = False
-    """Whether it is made out of a disk, whose key and number outlive the daemon."""
+    """Whether it is created on a disk, and its cephx key and id outlive the daemon."""
     needs_osds = False
-    """Whether it cannot start before there is room for data in the cluster."""
+    """Whether it needs OSDs in order to start."""
     has_key = True
-    """Whether it has a user of its own in Ceph."""
+    """Whether it has its own cephx user."""
     options: Mapping[str, str] = {}
-    """Fields of the service's specification that it understands, each with a sentence."""
+    """Service spec fields that it supports, each with a description."""
     more_ports: tuple[str, ...] = ()
-    """What a firewall must let pass besides `ports`: `3260/tcp`, `6800-7568/tcp`."""
+    """Firewall ports besides `ports`: `3260/tcp`, `6800-7568/tcp`."""
     package_units: tuple[str, ...] = ()
-    """Services of its packages that would take its place if they were enabled."""
+    """Units of its packages that would conflict with it if enabled."""
     unit: Mapping[str, Any] = {}
     """Fields of its `Unit` that differ from the defaults: `crash_limit`, `after`, `before`, ..."""
 
     def ports(self, options: Mapping[str, Any]) -> list[int]:
-        """Where it listens, as far as that is known before."""
+        """The ports that it listens on, as far as they are known in advance."""
         return []
 
     def objections(self, options: Mapping[str, Any]) -> dict[str, str]:
-        """Options that it cannot run with, each with the cause and the cure."""
+        """Validate the options: an error message for each invalid one."""
         return {}
 
     def entity(self, ident: str) -> str:
-        """Its user in Ceph."""
+        """Its cephx user."""
         return f"{self.name}.{ident}"
 
     def caps(self, site: Site) -> dict[str, str]:
-        """That user's capabilities, by service."""
+        """The caps of its cephx user, by service."""
         return {}
 
     def prepare(self, site: Site) -> None:
-        """Write what it needs besides its key, in its directory and in the cluster. Done again when it is
-        reconfigured."""
+        """Create what it needs besides its keyring, on the host or in Ceph. Runs on each
+        redeploy."""
 
     def command(self, site: Site) -> list[str]:
         """The program with its arguments; it stays in the foreground."""
@@ -89,38 +89,38 @@ class DaemonType:
         return ""
 
     def is_outdated(self, site: Site) -> bool:
-        """Whether what `prepare` of an older agent wrote has to be written again."""
+        """Whether the files written by `prepare` of an older agent must be rewritten."""
         return False
 
     def answers(self, site: Site) -> bool:
-        """Whether the daemon, which runs, is ready to serve."""
+        """Whether the running daemon is ready to serve."""
         ports = self.ports(site.daemon.options)
         return all(site.listens(port) for port in ports) if ports else site.has_run_for(2.0)
 
     def readiness(self, site: Site) -> tuple[bool, str | None]:
-        """For reports: whether it answers, and its version if it tells. Costs little."""
+        """For reports: whether it is ready, and its version if known. Must be cheap."""
         return True, None
 
     def leave(self, site: Site) -> None:
-        """Before it is removed: take it out of what the cluster keeps about it, its key aside."""
+        """Before removal: deregister it from the cluster. The caller deletes its cephx user."""
 
     def clear(self, site: Site) -> None:
-        """When it is removed, after it was stopped: remove what it has outside its directory."""
+        """On removal, after it has stopped: delete its files outside its directory."""
 
     def hand_over(self, site: Site) -> None:
-        """After it was stopped: tell the cluster, where that would go on waiting for it."""
+        """After it has stopped: trigger a failover, if the cluster would keep waiting for it."""
 
 
 class CephDaemonType(DaemonType):
-    """A daemon of Ceph's own: configured by arguments, and asked by its admin socket."""
+    """A native Ceph daemon: configured by arguments, and queried through its admin socket."""
 
     data_option = ""
     """The option that names its directory."""
 
     def command(self, site: Site) -> list[str]:
         name = self.entity(site.daemon.id)
-        words = [self.program, "-f", "--name", name, "--conf", str(site.conf)]
-        words += ["--setuser", "ceph", "--setgroup", "ceph"]
+        args = [self.program, "-f", "--name", name, "--conf", str(site.conf)]
+        args += ["--setuser", "ceph", "--setgroup", "ceph"]
         options = {
             "keyring": site.directory / "keyring",
             "admin-socket": site.socket,
@@ -129,19 +129,19 @@ class CephDaemonType(DaemonType):
             **({self.data_option: site.directory} if self.data_option else {}),
             **self.arguments(site),
         }
-        return words + [f"--{option}={value}" for option, value in options.items()]
+        return args + [f"--{option}={value}" for option, value in options.items()]
 
     def arguments(self, site: Site) -> dict[str, object]:
-        """Options of its own, by name."""
+        """Additional options, by name."""
         return {"public-addr": site.daemon.address} if site.daemon.address else {}
 
     def environment(self, site: Site) -> dict[str, str]:
-        """As /etc/default/ceph has it: with less, OSDs wait for each other's memory."""
+        """As in /etc/default/ceph: with a smaller cache, OSD threads contend for memory."""
         return {"TCMALLOC_MAX_TOTAL_THREAD_CACHE_BYTES": "134217728"}
 
     def answers(self, site: Site) -> bool:
         return self.readiness(site)[0]
 
     def readiness(self, site: Site) -> tuple[bool, str | None]:
-        told = site.ask("version")
-        return told is not None, told and told["version"]
+        result = site.ask("version")
+        return result is not None, result and result["version"]

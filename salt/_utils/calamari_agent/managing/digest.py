@@ -1,4 +1,4 @@
-"""A short text that changes with a host's report: so the server knows that the one it has still holds."""
+"""A hash of a host's report, so that the server knows whether its copy is current."""
 
 from __future__ import annotations
 
@@ -9,21 +9,21 @@ from typing import Any
 from .. import programs
 from ..settings import Settings
 
-USAGES = frozenset(
+VOLATILE_FIELDS = frozenset(
     {"sent_at", "disks_at", "memory", "memory_free_kb", "memory_available_kb", "system_uptime"}
 )
-"""Members that change all the time, and are left out."""
+"""Fields that change constantly, and are left out."""
 
 
 def of(report: dict[str, Any]) -> str:
-    text = json.dumps(_lasting(report), sort_keys=True)
+    text = json.dumps(_stable(report), sort_keys=True)
     return hashlib.sha256(text.encode()).hexdigest()[:16]
 
 
-def _lasting(value: Any) -> Any:
+def _stable(value: Any) -> Any:
     if isinstance(value, dict):
-        return {key: _lasting(item) for key, item in value.items() if key not in USAGES}
-    return [_lasting(item) for item in value] if isinstance(value, list) else value
+        return {key: _stable(item) for key, item in value.items() if key not in VOLATILE_FIELDS}
+    return [_stable(item) for item in value] if isinstance(value, list) else value
 
 
 def keep(settings: Settings, digest: str) -> None:
@@ -31,7 +31,7 @@ def keep(settings: Settings, digest: str) -> None:
 
 
 def last(settings: Settings) -> str | None:
-    """Of the last report that anybody has made of this host; None where it is not managed."""
+    """The hash of this host's latest report; None on an unmanaged host."""
     if not settings.manage:
         return None
     try:

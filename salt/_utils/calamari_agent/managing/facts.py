@@ -1,4 +1,4 @@
-"""What a host is: names and units are those of cephadm's `gather-facts`."""
+"""Host facts, with the names and units of cephadm's `gather-facts`."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""Files on a managed host, written whole, private, and never through a link that somebody planted.
+"""Atomic, private file writes on a managed host that never follow links.
 
-Ceph's directories belong to the user `ceph`, who must not get root to write or to give away anything
+Ceph's directories belong to the user `ceph`, who must not be able to make root write or chown files
 elsewhere.
 """
 
@@ -18,14 +18,12 @@ from .refusals import refusal
 
 @dataclass(frozen=True)
 class Owner:
-    """Whose a file is."""
-
     uid: int
     gid: int
 
 
 OURS = Owner(os.geteuid(), os.getegid())
-"""root's, as whom the agent runs."""
+"""The user that the agent runs as: root."""
 
 
 def ceph() -> Owner:
@@ -43,7 +41,7 @@ def ceph() -> Owner:
 
 
 def write(path: Path, text: str | bytes, owner: Owner = OURS, mode: int = 0o600) -> None:
-    """Write a file so that nobody ever reads half of it."""
+    """Write a file atomically."""
     temporary = path.with_name(f".{path.name}.{os.getpid()}")
     remove(temporary)
     flags = os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW
@@ -58,7 +56,7 @@ def write(path: Path, text: str | bytes, owner: Owner = OURS, mode: int = 0o600)
 
 
 def make_directory(path: Path, owner: Owner = OURS, mode: int = 0o750) -> Path:
-    """Make a directory, and those above it, unless it is there."""
+    """Create a directory and its parents, unless it exists."""
     if not path.is_dir():
         if not path.parent.is_dir():
             make_directory(path.parent, owner, mode)
@@ -73,7 +71,7 @@ def make_directory(path: Path, owner: Owner = OURS, mode: int = 0o750) -> Path:
 
 
 def remove(path: Path) -> None:
-    """Remove a file or a whole directory; what is not there is no error. Links are not followed."""
+    """Remove a file or directory tree, if it exists. Links are not followed."""
     if path.is_dir() and not path.is_symlink():
         shutil.rmtree(path)
         return

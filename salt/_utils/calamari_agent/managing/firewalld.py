@@ -1,4 +1,4 @@
-"""Where firewalld runs, its default zone lets the ports of our daemons pass."""
+"""Open the ports of our daemons in firewalld's default zone, if firewalld is running."""
 
 from __future__ import annotations
 
@@ -11,25 +11,25 @@ from .host import Host
 from .site import Site, all_daemons
 
 Opened = dict[str, list[str]]
-"""By `ZONE PORTS`, what we have opened, each with the host's own rules for a part of that range:
-firewalld merges them with ours, so they are restored when ours is closed."""
+"""The ports that we opened, as `ZONE PORTS`, each with the host's own overlapping rules: firewalld
+merges those with ours, so they are restored when ours is closed."""
 
 
 def update(host: Host) -> None:
-    """Open what daemons need, and close what we have opened and none needs. Raises AgentError."""
+    """Open the ports that daemons need, and close ours that none needs. Raises AgentError."""
     if not shutil.which("firewall-cmd") or programs.run(["firewall-cmd", "--state"])["status"]:
         return
-    with host.alone("firewall"):
+    with host.lock("firewall"):
         zone, opened = _ask("--get-default-zone")[0], _recall(host)
         sites = [Site(host, daemon) for daemon in all_daemons(host)]
-        wanted = {f"{zone} {ports}" for site in sites for ports in site.firewall_ports}
-        for key in sorted(opened.keys() - wanted):
+        desired = {f"{zone} {ports}" for site in sites for ports in site.firewall_ports}
+        for key in sorted(opened.keys() - desired):
             _change("remove", *key.split())
             for ports in opened.pop(key):
                 _change("add", key.split()[0], ports)
             _remember(host, opened)
         there = _ask("--permanent", f"--zone={zone}", "--list-ports")
-        for key in sorted(wanted):
+        for key in sorted(desired):
             ports = key.split()[1]
             if not any(blocked_ports.covers(rule, ports) for rule in there):
                 opened.setdefault(
@@ -41,13 +41,14 @@ def update(host: Host) -> None:
 
 
 def _change(verb: str, zone: str, ports: str) -> None:
-    """Now and for good, without a reload: that would drop the administrator's temporary rules."""
+    """Runtime and permanent, without a reload, which would drop the administrator's runtime
+    rules."""
     for when in ((), ("--permanent",)):
         _ask(*when, f"--zone={zone}", f"--{verb}-port={ports}")
 
 
-def _ask(*words: str) -> list[str]:
-    return tools.run("firewall-cmd", *words).split()
+def _ask(*args: str) -> list[str]:
+    return tools.run("firewall-cmd", *args).split()
 
 
 def _recall(host: Host) -> Opened:

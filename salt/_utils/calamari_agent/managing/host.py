@@ -1,4 +1,4 @@
-"""A managed host: where Ceph's files are on it, and who keeps its daemons running."""
+"""A managed host: its paths, service manager, locks and cluster connections."""
 
 from __future__ import annotations
 
@@ -15,23 +15,23 @@ from .. import ceph_conf, mon_client
 from ..problems import MANAGE, AgentError
 from ..settings import Settings
 from . import files
-from .own_units import OwnUnits
 from .refusals import refusal
+from .supervised_units import SupervisedUnits
 from .systemd_units import SystemdUnits
 from .units import Units
 
-PATIENCE = 300.0
-"""Seconds for which a function waits for another one that does the same."""
+LOCK_TIMEOUT = 300.0
+"""Seconds to wait for a lock."""
 
 
-def manager_of(hostname: str) -> str:
-    """The Ceph user that may create daemons, of a host."""
+def deploy_user_of(hostname: str) -> str:
+    """The cephx user with which a host deploys daemons."""
     return f"client.calamari-host.{hostname}"
 
 
 @dataclass(frozen=True)
 class Places:
-    """Where things are. `home` is ours, and belongs to root alone."""
+    """Directories on the host. `home` is the agent's own, and accessible to root only."""
 
     etc: Path = Path("/etc/ceph")
     lib: Path = Path("/var/lib/ceph")
@@ -42,55 +42,55 @@ class Places:
 
 @dataclass(frozen=True)
 class Host:
-    """What the functions work on."""
+    """The context of every management function."""
 
     settings: Settings
     places: Places = field(default_factory=Places)
-    units: Units = field(default_factory=lambda: OwnUnits(Places().home))
+    units: Units = field(default_factory=lambda: SupervisedUnits(Places().home))
 
     @classmethod
     def of(cls, settings: Settings) -> Host:
-        """This host. Whether it may be managed is for `require_managed` to say."""
+        """This host, managed or not; see `require_managed`."""
         settings = dataclasses.replace(settings, containers=False)
         places = Places(run=settings.run_dir)
         has_systemd = Path("/run/systemd/system").is_dir()  # as sd_booted(3) knows it
-        return cls(settings, places, SystemdUnits() if has_systemd else OwnUnits(places.home))
+        return cls(
+            settings, places, SystemdUnits() if has_systemd else SupervisedUnits(places.home)
+        )
 
     @property
-    def manager(self) -> str:
-        """The Ceph user that creates daemons on this host."""
-        return manager_of(self.settings.hostname)
+    def deploy_user(self) -> str:
+        """The cephx user that deploys daemons on this host."""
+        return deploy_user_of(self.settings.hostname)
 
     def require_managed(self) -> None:
-        """Raises AgentError (`not_managed`) on a host that only reports."""
+        """Raises AgentError (`not_managed`) on an unmanaged host."""
         if not self.settings.manage:
             raise refusal(
                 "not_managed",
-                f"{self.settings.fqdn} only reports: its own settings do not allow Calamari to "
-                "manage it",
+                f"{self.settings.fqdn} is not managed: its minion's configuration does not allow "
+                "Calamari to manage it",
                 MANAGE,
                 errno.EPERM,
             )
 
     @contextmanager
-    def alone(self, what: str) -> Iterator[None]:
-        """Nobody else works on `what` meanwhile. Raises AgentError (`busy`).
-
-        The kernel lets go of it when this process ends, however that happens.
-        """
+    def lock(self, what: str) -> Iterator[None]:
+        """Hold an exclusive lock on `what`, released on process exit. Raises AgentError
+        (`busy`)."""
         directory = files.make_directory(self.settings.make_state_dir() / "locks")
-        with (directory / what.replace("/", "-")).open("w") as lock:
-            deadline = time.monotonic() + PATIENCE
+        with (directory / what.replace("/", "-")).open("w") as file:
+            deadline = time.monotonic() + LOCK_TIMEOUT
             while True:
                 try:
-                    fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+                    fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
                     break
                 except OSError:
                     if time.monotonic() > deadline:
                         raise refusal(
                             "busy",
-                            f"Something else has been working on {what} for {PATIENCE:g} s",
-                            "Wait until it has ended (`ps` on the host shows it), and ask again",
+                            f"Another operation has held the lock on {what} for {LOCK_TIMEOUT:g} s",
+                            "Wait until it has finished (`ps` on the host shows it), and try again",
                             errno.EBUSY,
                         ) from None
                 time.sleep(0.1)
@@ -108,8 +108,8 @@ class Host:
             raise self._no_access(fsid, error) from error
 
     def connect(self, fsid: str) -> mon_client.MonClient:
-        """An unopened connection with the rights to create daemons. Raises AgentError (`no_access`)."""
-        settings = dataclasses.replace(self.settings, client_name=self.manager, keyring=None)
+        """An unopened connection with caps to deploy daemons. Raises AgentError (`no_access`)."""
+        settings = dataclasses.replace(self.settings, client_name=self.deploy_user, keyring=None)
         try:
             return mon_client.connect(settings, self.conf(fsid))
         except AgentError as error:
@@ -120,8 +120,8 @@ class Host:
             return error
         return refusal(
             "no_access",
-            f"{self.settings.hostname} may not create daemons of cluster {fsid}: {error}",
-            f"Add the host to the cluster in Calamari, or put the keyring of {self.manager} or of "
-            f"client.admin into {self.places.etc}",
+            f"{self.settings.hostname} may not deploy daemons of cluster {fsid}: {error}",
+            f"Add the host to the cluster in Calamari, or put the keyring of {self.deploy_user} "
+            f"or of client.admin into {self.places.etc}",
             errno.EACCES,
         )

@@ -1,7 +1,6 @@
-"""What callers may say. The type of a function's parameter names the rule for it.
+"""Argument validation: the annotation of a function's parameter selects its rule.
 
-Each rule here is a type as well: `fsid: Uuid` is a text for mypy, and checked by `_uuid` when the
-function is called.
+`fsid: Uuid` is a `str` for mypy, and is checked by `_uuid` when the function is called.
 """
 
 from __future__ import annotations
@@ -38,7 +37,7 @@ _ADDRESS = re.compile(r"\[v2:(\S+):(\d{1,5})(?:/0)?,v1:\1:(\d{1,5})(?:/0)?\]")
 
 
 def checked(function: Callable[..., Any], arguments: Any) -> dict[str, Any]:
-    """The arguments for a function whose first parameter is the host.
+    """Validate the arguments of a function whose first parameter is the host.
 
     Raises AgentError (`invalid`) that names the field.
     """
@@ -47,7 +46,7 @@ def checked(function: Callable[..., Any], arguments: Any) -> dict[str, Any]:
     parameters = dict(list(inspect.signature(function).parameters.items())[1:])
     unknown = sorted(set(arguments) - set(parameters))
     if unknown:
-        raise invalid(unknown[0], f"is not known here; there are {', '.join(parameters)}")
+        raise invalid(unknown[0], f"is not known; expected {', '.join(parameters)}")
     found = {}
     for name, parameter in parameters.items():
         value = arguments.get(name)
@@ -83,22 +82,22 @@ def _uuid(value: Any) -> str:
     return "" if right else "must be a UUID in lower case"
 
 
-def _matches(pattern: str, words: str) -> Callable[[Any], str]:
+def _matches(pattern: str, error: str) -> Callable[[Any], str]:
     rule = re.compile(pattern)
-    return lambda value: "" if isinstance(value, str) and rule.fullmatch(value) else words
+    return lambda value: "" if isinstance(value, str) and rule.fullmatch(value) else error
 
 
-def _is(kind: type | tuple[type, ...], words: str) -> Callable[[Any], str]:
+def _is(kind: type | tuple[type, ...], error: str) -> Callable[[Any], str]:
     def check(value: Any) -> str:
         right = isinstance(value, kind) and (kind is bool or not isinstance(value, bool))
-        return "" if right else words
+        return "" if right else error
 
     return check
 
 
-def _whole(words: str) -> Callable[[Any], str]:
-    is_number = _is(int, words)
-    return lambda value: is_number(value) or ("" if value >= 0 else words)
+def _whole(error: str) -> Callable[[Any], str]:
+    is_number = _is(int, error)
+    return lambda value: is_number(value) or ("" if value >= 0 else error)
 
 
 def _type_names(value: Any) -> str:
@@ -117,10 +116,10 @@ def _peers(value: Any) -> str:
 RULES: Mapping[str, Callable[[Any], str]] = {
     "Uuid": _uuid,
     "Ident": _matches(_IDENT.pattern, "must be a name of letters, digits, `.`, `_` and `-`"),
-    "OsdId": _whole("must be the number of an OSD"),
-    "Count": _whole("must be a number from 0 on"),
+    "OsdId": _whole("must be an OSD id"),
+    "Count": _whole("must be a non-negative integer"),
     "Text": _matches(r"[^\x00-\x1f]{0,4096}", "must be a line of text"),
-    "Document": _is(str, "must be a text"),
+    "Document": _is(str, "must be a string"),
     "DaemonName": _matches(rf"[a-z-]+\.{_IDENT.pattern}", "must be like osd.3"),
     "TypeName": lambda value: "" if value in TYPES else f"must be one of {', '.join(TYPES)}",
     "TypeNames": _type_names,

@@ -1,7 +1,7 @@
-"""The disks in a host's report: the storage model, in the words of `ceph-volume inventory` and more.
+"""The disks in a host's report, in an extended `ceph-volume inventory` format.
 
-A scan reads every disk, so its result is kept, and renewed when the devices have changed. The inventory
-only informs: no command that overwrites a device relies on it.
+A scan reads every disk, so its result is cached until the devices change. The inventory is only
+informational: no command that overwrites a device relies on it.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ from ..settings import Settings
 from . import osd_layouts
 from .host import Host
 from .storage import guard, scan
-from .storage.devices import Content, Device
+from .storage.devices import CONTENT_KINDS, Content, Device
 
 FORMAT = 2
 PERIOD = 900.0
@@ -31,14 +31,6 @@ PERIOD = 900.0
 RETRY = 60.0
 """The same after a scan that has failed."""
 SMALLEST = 5 * 1024**3
-REASONS = {
-    "osd": "Has BlueStore device label", "osd_group": "LVM detected", "lvm": "LVM detected",
-    "volume": "LVM detected", "partition": "Has partitions", "partition_table": "Has partitions",
-    "file_system": "Has a FileSystem", "mounted": "Is mounted", "swap": "Has swap space",
-    "raid": "Is a member of a RAID", "luks": "Is encrypted", "mapping": "Is in use",
-    "unreadable": "Cannot be read", "unknown": "Has unknown data",
-}  # fmt: skip
-"""Kind of content to a reason against the disk; where ceph-volume has one, its words."""
 Described = dict[str, Any]
 
 
@@ -53,22 +45,22 @@ class Inventory:
 
 
 def known(settings: Settings) -> Inventory:
-    """What was found last."""
+    """The cached inventory."""
     kept = _kept(settings)
     layouts = [layout for layout, _ in kept.get("layouts", {}).values()]
-    if kept.get("fingerprint", [None])[0] != scan.boot_id():  # the names are others now
+    if kept.get("fingerprint", [None])[0] != scan.boot_id():  # device names change on reboot
         return Inventory([], layouts, None, "")
     return Inventory(kept["devices"], layouts, kept["at"], kept["error"])
 
 
 def refresh(settings: Settings) -> None:
-    """Read the disks. A failure is told in the inventory, and no disk is available then."""
+    """Scan the disks. A failure is recorded in the inventory, and no disk is available then."""
     with (settings.make_state_dir() / "disks.lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)  # an older scan must not be written over a newer one
         layouts = _kept(settings).get("layouts", {})
         kept = {"format": FORMAT, "at": time.time(), "fingerprint": scan.fingerprint(settings)}
         try:
-            storage = scan.look(settings)
+            storage = scan.current(settings)
             devices, error = [describe(disk) for disk in storage.disks], ""
             layouts = osd_layouts.update(layouts, storage)
         except AgentError as failure:
@@ -80,7 +72,7 @@ def refresh(settings: Settings) -> None:
 
 
 def is_outdated(settings: Settings) -> bool:
-    """Whether it is time for `refresh`. Costs no program."""
+    """Whether `refresh` is due. Starts no process."""
     kept = _kept(settings)
     if kept.get("fingerprint") != scan.fingerprint(settings):
         return True
@@ -89,9 +81,8 @@ def is_outdated(settings: Settings) -> bool:
 
 @contextmanager
 def changing(host: Host) -> Iterator[None]:
-    """Nobody else changes disks meanwhile; afterwards the report tells of them as they are, also of
-    what has led to a refusal."""
-    with host.alone("disks"):
+    """Lock the disks, and refresh the inventory afterwards, also after an error."""
+    with host.lock("disks"):
         try:
             yield
         finally:
@@ -142,7 +133,7 @@ def describe(device: Device, is_disk: bool = True) -> Described:
         "lsm_data": {},
         "ceph_device": any(content.osd for content in contents),
         "osd": osd and {"fsid": osd.fsid, "id": osd.id, "uuid": osd.uuid},
-        "holds": [_content(each) for each in _worth_telling(contents)],
+        "holds": [_content(each) for each in _without_implied(contents)],
         "free": device.group.free if device.group and is_shared else 0 if reasons else None,
         "volumes": [
             describe(each, is_disk=False)
@@ -158,7 +149,7 @@ def _names(device: Device) -> set[str]:
 
 
 def _reasons(device: Device, is_disk: bool) -> list[str]:
-    reasons = [REASONS[content.kind] for content in guard.obstacles(device)]
+    reasons = [CONTENT_KINDS[content.kind] for content in guard.obstacles(device)]
     if any(each.ambiguous for each in (device, *device.above())):
         reasons.append("Cannot be told from another device")
     if device.facts.get("ro") == "1":
@@ -172,8 +163,8 @@ def _reasons(device: Device, is_disk: bool) -> list[str]:
     return list(dict.fromkeys(reasons))
 
 
-def _worth_telling(contents: list[Content]) -> list[Content]:
-    """Without a volume group or partition table whose volumes or partitions are told."""
+def _without_implied(contents: list[Content]) -> list[Content]:
+    """Omit a volume group or partition table whose volumes or partitions are listed."""
     implied = {"osd": "osd_group", "volume": "osd_group", "partition": "partition_table"}
     left_out = {implied.get(content.kind) for content in contents}
     return [content for content in contents if content.kind not in left_out]
@@ -202,7 +193,7 @@ def _volume(device: Device) -> Described:
 
 
 def _kernel_facts(device: Device) -> Described:
-    """`sys_api`. What a partition or mapping does not know of itself is that of its disk."""
+    """`sys_api`. A partition or mapping inherits missing values from its disk."""
     facts: dict[str, str] = {}
     for each in (device, *device.above()):
         facts = {**each.facts, **facts}

@@ -1,4 +1,4 @@
-"""Which key-value store a daemon keeps its data in. Ceph 17 has no LevelDB, and no map tells who uses it."""
+"""A daemon's key-value backend. Ceph 17 dropped LevelDB, and no map shows who still uses it."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ STORES = ("leveldb", "rocksdb")
 
 
 def of(host: Host, row: dict[str, Any]) -> str | None:
-    """Of a daemon of the report; None when it has none, or that cannot be read."""
+    """For a daemon in the report; None if it has none or it cannot be read."""
     kind, lib = row["type"], host.places.lib
     if kind not in MARKERS:
         return None

@@ -1,8 +1,8 @@
 """OSDs on logical volumes: parts of a disk, with a DB or WAL on faster disks, or encrypted.
 
-The volumes, tags and keys are those of `ceph-volume lvm`, which activates these OSDs and lists them.
-It does not prepare them: when `prepare` fails, it wipes all volumes of the host with the same OSD
-number, of whatever cluster.
+The volumes, tags and keys are those of `ceph-volume lvm`, which activates these OSDs and lists
+them. It does not prepare them: when `prepare` fails, it wipes all volumes of the host with the same
+OSD id, of whatever cluster.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ import os
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from ..problems import CommandError, in_words
+from ..problems import CommandError
 from . import keys, tools
 from .osd_ids import Order
 from .storage import writes
@@ -22,7 +22,7 @@ from .storage.guard import Target
 
 @dataclass(frozen=True)
 class Place:
-    """Where one part of an OSD goes: `size` bytes of a device, else its `slots`th part."""
+    """Where one volume of an OSD goes: `size` bytes of a device, else 1/`slots` of it."""
 
     target: Target
     size: int | None = None
@@ -30,7 +30,7 @@ class Place:
 
 
 def create_volumes(order: Order, places: Mapping[str, Place], encrypted: bool) -> dict[str, Device]:
-    """By role. They are tagged as this OSD's from the start, so that a failure finds them."""
+    """By role. They are tagged at creation, so that a rollback finds them."""
     tags = {
         "ceph.osd_fsid": order.uuid,
         "ceph.cluster_fsid": order.fsid,
@@ -45,13 +45,13 @@ def create_volumes(order: Order, places: Mapping[str, Place], encrypted: bool) -
 
 
 def encrypt(order: Order, volumes: Mapping[str, Device]) -> tuple[dict[str, Device], str]:
-    """The mappings by role, and the secret with which this host fetches their key from the monitors.
-    They delete both when the OSD is destroyed."""
+    """The mappings by role, and the lockbox secret with which this host fetches the dm-crypt key
+    from the monitors. They delete both when the OSD is destroyed."""
     key, name = base64.b64encode(os.urandom(128)).decode(), f"dm-crypt/osd/{order.uuid}/luks"
     # As input, not as an argument: the monitors' audit log has the arguments
-    code, _, said = order.client.raw({"prefix": "config-key set", "key": name}, key.encode())
+    code, _, message = order.client.raw({"prefix": "config-key set", "key": name}, key.encode())
     if code:
-        raise CommandError(abs(code), in_words(abs(code), said))
+        raise CommandError.from_reply(code, message)
     caps = {"mon": f'allow command "config-key get" with key="{name}"'}
     lockbox = keys.obtain(order.client, f"client.osd-lockbox.{order.uuid}", caps)
     settings = order.host.settings
@@ -60,7 +60,7 @@ def encrypt(order: Order, volumes: Mapping[str, Device]) -> tuple[dict[str, Devi
 
 
 def complete(order: Order, number: int, volumes: Mapping[str, Device], lockbox: str) -> None:
-    """The tags by which ceph-volume activates the OSD. Its number among them says that it is whole."""
+    """Add the tags that ceph-volume needs for activation. `osd_id` marks the OSD as complete."""
     tags = {
         "osd_id": number,
         "cluster_name": order.host.conf(order.fsid).path.stem,
@@ -72,5 +72,5 @@ def complete(order: Order, number: int, volumes: Mapping[str, Device], lockbox: 
     for role, device in volumes.items():
         assert device.volume is not None
         tags |= {f"{role}_device": device.path, f"{role}_uuid": device.volume.uuid}
-    words = [word for key, value in tags.items() for word in ("--addtag", f"ceph.{key}={value}")]
-    tools.run("lvchange", *words, *(device.path for device in volumes.values()), secret=lockbox)
+    args = [word for key, value in tags.items() for word in ("--addtag", f"ceph.{key}={value}")]
+    tools.run("lvchange", *args, *(device.path for device in volumes.values()), secret=lockbox)

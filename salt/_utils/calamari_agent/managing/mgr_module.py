@@ -1,7 +1,7 @@
-"""Calamari's module of ceph-mgr: its files on this host, and its place in the cluster.
+"""Install, enable and remove Calamari's mgr module.
 
-No manager has to be restarted for it: each starts anew by itself when a module is enabled or
-disabled, and then finds what is in its directory.
+No manager has to be restarted: each respawns when a module is enabled or disabled, and then rescans
+its module directory.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from ..mon_client import MonClient
-from ..problems import CommandError, in_words
+from ..problems import CommandError
 from . import digest as digests
 from . import files, sealing
 from .host import Host
@@ -34,30 +34,31 @@ NOT_YET = (
     errno.ENOENT,
     errno.EINTR,
 )
-"""What a manager answers while it starts."""
+"""Errors that a manager returns while it starts."""
 
 
 def digest(host: Host, fsid: str) -> str:
-    """Of the module that was put here for this cluster; empty: none."""
+    """The hash of the module installed for this cluster; empty if there is none."""
     if not _mark(host, fsid).exists():
         return ""
     return digests.of({path.name: path.read_text() for path in (MODULES / NAME).glob("*.py")})
 
 
 def put_module(host: Host, fsid: Uuid, code: Object) -> dict[str, Any]:
-    """`code`: name to text of its files."""
+    """`code` maps file names to their contents."""
     if not all(re.fullmatch(r"\w+\.py", name) for name in code):
-        raise invalid("code", "must be files of Python, without directories")
+        raise invalid("code", "must be Python files, without directories")
     if not (MODULES / "mgr_module.py").exists():
         raise refusal(
             "package_missing",
-            f"This host has no modules of ceph-mgr in {MODULES}: its manager runs in a container, or not from Ceph's packages",
-            "Calamari's module needs managers that run from packages on the host",
+            f"This host has no mgr modules in {MODULES}: its manager runs in a container, or not "
+            "from Ceph's packages",
+            "Calamari's mgr module needs managers that run from packages on the host",
             errno.ENOENT,
         )
-    with host.alone("mgr-module"):
+    with host.lock("mgr-module"):
         place = files.make_directory(MODULES / NAME, mode=0o755)
-        for name in sorted(code, key=lambda name: name == "module.py"):  # which makes it a module
+        for name in sorted(code, key=lambda name: name == "module.py"):  # module.py goes last
             files.write(place / name, code[name], mode=0o644)
         for path in place.iterdir():
             if path.name not in code:
@@ -68,9 +69,9 @@ def put_module(host: Host, fsid: Uuid, code: Object) -> dict[str, Any]:
 
 
 def remove_module(host: Host, fsid: Uuid) -> dict[str, Any]:
-    """The files go with the last cluster that uses them."""
+    """The files are deleted when the last cluster stops using them."""
     mark = _mark(host, fsid)
-    with host.alone("mgr-module"):
+    with host.lock("mgr-module"):
         if list(mark.parent.glob("*")) == [mark]:
             files.remove(MODULES / NAME)
         files.remove(mark)
@@ -78,37 +79,37 @@ def remove_module(host: Host, fsid: Uuid) -> dict[str, Any]:
 
 
 def enable_module(host: Host, fsid: Uuid, link: Document) -> dict[str, Any]:
-    """Load it anew, tell it the way to Calamari, and make it the backend of `ceph orch`."""
-    told = json.loads(sealing.unseal(link, host.settings.pki_dir / "minion.pem")["link"])
-    told["host"] = told["host"] or host.settings.master
+    """Reload it, pass it Calamari's address, and set it as the backend of `ceph orch`."""
+    target = json.loads(sealing.unseal(link, host.settings.pki_dir / "minion.pem")["link"])
+    target["host"] = target["host"] or host.settings.master
     with host.connect(fsid) as client:
         before = client.json("mgr dump")
         if NAME in before["modules"]:
             client.bytes("mgr module disable", module=NAME)
         force = "--force" if _is_before_quincy(client) else True
         client.bytes("mgr module enable", module=NAME, force=force)
-        _connect(client, before["active_gid"], json.dumps(told).encode())
+        _connect(client, before["active_gid"], json.dumps(target).encode())
         # Without force the monitors take only the backends that come with Ceph
         client.bytes("config set", who="mgr", name=BACKEND, value=NAME, force=True)
     return {}
 
 
 def _is_before_quincy(client: MonClient) -> bool:
-    """Switches were words then."""
+    """Before Quincy, boolean arguments were strings such as `--force`."""
     return int(client.json("mon dump")["min_mon_release"]) < 17
 
 
 def _connect(client: MonClient, former: int, link: bytes) -> None:
     deadline = time.monotonic() + LOADED_WITHIN
-    code, said = errno.ETIMEDOUT, "No manager has become active"
+    code, message = errno.ETIMEDOUT, "No manager has become active"
     while time.monotonic() < deadline and abs(code) in NOT_YET:
         time.sleep(0.5)
         now = client.json("mgr dump")
         if now["available"] and now["active_gid"] != former:
             _require_loaded(now)
-            code, _, said = client.raw({"prefix": "calamari connect"}, link, ["mgr"])
+            code, _, message = client.raw({"prefix": "calamari connect"}, link, ["mgr"])
     if code:
-        raise CommandError(abs(code), in_words(abs(code), said))
+        raise CommandError.from_reply(code, message)
 
 
 def _require_loaded(managers: dict[str, Any]) -> None:
@@ -118,12 +119,12 @@ def _require_loaded(managers: dict[str, Any]) -> None:
         raise refusal(
             "module_not_loaded",
             f"mgr.{managers['active_name']} cannot run the module: {found['error_string']}",
-            "See that manager's log; `calamari-ctl mgr-module remove` takes the module out again",
+            "See that manager's log; `calamari-ctl mgr-module remove` removes the module",
         )
 
 
 def disable_module(host: Host, fsid: Uuid, backend: Text) -> dict[str, Any]:
-    """Leave nothing of it in the cluster. `backend`: the one of before, or empty."""
+    """Disable it and delete its settings. `backend`: the previous one, or empty."""
     with host.connect(fsid) as client:
         for option in client.json("config dump"):
             is_backend = (option["name"], option["value"]) == (BACKEND, NAME)

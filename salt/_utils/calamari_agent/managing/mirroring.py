@@ -1,4 +1,4 @@
-"""Two clusters become peers for the block devices of a pool. The token travels sealed."""
+"""Peer two clusters for RBD mirroring of a pool. The bootstrap token is sealed in transit."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ CAPS = {"mon": "allow *", "osd": "profile rbd"}
 def give_peer(
     host: Host, fsid: Uuid, pool: Ident, mode: Ident, site: Ident, public_key: Document
 ) -> dict[str, Any]:
-    """In the cluster that has the images: `{"sealed"}`."""
+    """On the primary cluster: `{"sealed"}`."""
     with _rbd(host, fsid) as (rbd, _):
         rbd("enable", pool, mode)
         token = rbd("peer", "bootstrap", "create", "--site-name", site, pool)
@@ -29,31 +29,22 @@ def give_peer(
 def take_peer(
     host: Host, fsid: Uuid, pool: Ident, mode: Ident, site: Ident, sealed: Document
 ) -> dict[str, Any]:
-    """In the one that gets the copies."""
+    """On the secondary cluster."""
     token = sealing.unseal(sealed, host.settings.pki_dir / "minion.pem")["token"]
     with _rbd(host, fsid) as (rbd, place):
         files.write(place / "token", token)
         rbd("enable", pool, mode)
-        rbd(
-            "peer",
-            "bootstrap",
-            "import",
-            "--site-name",
-            site,
-            "--direction",
-            "rx-tx",
-            pool,
-            str(place / "token"),
-        )
+        options = ("--site-name", site, "--direction", "rx-tx")
+        rbd("peer", "bootstrap", "import", *options, pool, str(place / "token"))
     return {}
 
 
 @contextmanager
 def _rbd(host: Host, fsid: str) -> Iterator[tuple[Callable[..., str], Path]]:
-    """`rbd mirror pool` with a key for the moment, and a private directory."""
+    """`rbd mirror pool` with a temporary cephx user, and a private directory."""
     entity = f"client.calamari-peering.{host.settings.hostname}"
     private = tempfile.TemporaryDirectory(dir=host.settings.make_state_dir())
-    with host.alone("peering"), host.connect(fsid) as client, private as directory:
+    with host.lock("peering"), host.connect(fsid) as client, private as directory:
         keyring = Path(directory, "keyring")
         files.write(keyring, keys.keyring(entity, keys.obtain(client, entity, CAPS)))
         login = ("--conf", str(host.conf(fsid).path), "--name", entity, "--keyring", str(keyring))

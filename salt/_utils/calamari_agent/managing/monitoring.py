@@ -1,4 +1,4 @@
-"""What Prometheus and its companions have in common: they are no part of Ceph, and run as its user."""
+"""Base of the monitoring daemons (Prometheus and others), which run as the user `ceph`."""
 
 from __future__ import annotations
 

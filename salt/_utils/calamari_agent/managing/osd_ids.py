@@ -1,7 +1,7 @@
-"""Numbers of OSDs: taken, given back, and never lost.
+"""Allocation and release of OSD ids.
 
-An OSD that replaces a destroyed one claims its number. Whatever fails, that one is destroyed again
-afterwards, with its place in CRUSH, so that the next attempt can claim it as well.
+A replacement OSD claims the id of a destroyed one. After a failure that id is destroyed again, and
+keeps its CRUSH position, so that the next attempt can claim it.
 """
 
 from __future__ import annotations
@@ -13,14 +13,14 @@ from dataclasses import dataclass
 from typing import Any
 
 from ..mon_client import MonClient
-from ..problems import CommandError, in_words
+from ..problems import CommandError
 from .host import Host
 from .refusals import refusal
 
 
 @dataclass(frozen=True)
 class Order:
-    """An OSD that is wanted. `uuid` is the caller's; `claimed` is the number of a destroyed OSD."""
+    """An OSD to create. The caller chooses `uuid`; `claimed` is the id of a destroyed OSD."""
 
     host: Host
     client: MonClient
@@ -31,20 +31,19 @@ class Order:
 
 
 def find(client: MonClient, uuid: str) -> dict[str, Any] | None:
-    """What the cluster's map says of the OSD with this uuid."""
+    """The OSD map's entry for this uuid."""
     osds: list[dict[str, Any]] = client.json("osd dump")["osds"]
     return next((osd for osd in osds if osd["uuid"] == uuid), None)
 
 
 def is_new(client: MonClient, uuid: str) -> bool:
-    """Whether it has a number, and has never run."""
+    """Whether it has an id but has never run."""
     found = find(client, uuid)
     return found is not None and "new" in found["state"]
 
 
-def take(order: Order) -> int:
-    """The number that belongs to the uuid; a new one unless there is one. Raises AgentError
-    (`id_taken`), CommandError."""
+def allocate(order: Order) -> int:
+    """The id of this uuid, allocated if needed. Raises AgentError (`id_taken`), CommandError."""
     found = find(order.client, order.uuid)
     if found is not None:
         return int(found["osd"])
@@ -53,25 +52,25 @@ def take(order: Order) -> int:
         request["id"] = order.claimed
     facts = {"crush_device_class": order.device_class} if order.device_class else {}
     for _ in range(20):
-        code, out, said = order.client.raw(request, json.dumps(facts).encode() if facts else b"")
+        code, out, message = order.client.raw(request, json.dumps(facts).encode() if facts else b"")
         if -code != errno.EAGAIN:  # the monitors are just changing this OSD
             break
         time.sleep(0.5)
     if order.claimed is not None and -code in (errno.EEXIST, errno.EINVAL):
         raise refusal(
             "id_taken",
-            f"osd.{order.claimed} is not destroyed: {said}",
-            f"Destroy osd.{order.claimed} first, or choose another number: "
+            f"osd.{order.claimed} is not destroyed: {message}",
+            f"Destroy osd.{order.claimed} first, or choose another id: "
             "`ceph osd tree destroyed` lists those that can be replaced",
             errno.EEXIST,
         )
     if code:
-        raise CommandError(abs(code), in_words(abs(code), said))
+        raise CommandError.from_reply(code, message)
     return int(json.loads(out)["osdid"])
 
 
-def give_back(order: Order) -> bool:
-    """Undo `take`. False: the OSD has run, and stays."""
+def release(order: Order) -> bool:
+    """Undo `allocate`. False: the OSD has run, and is kept."""
     found = find(order.client, order.uuid)
     if found is not None:
         if "new" not in found["state"]:

@@ -1,6 +1,6 @@
-"""How each OSD of a host is laid out, so that its replacement can be made alike.
+"""The disk layout of each OSD, so that its replacement can get the same.
 
-A layout is remembered: when it is needed, the disk that told it is usually dead.
+Layouts are stored, since the disk is usually dead when its layout is needed.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ Remembered = dict[str, Any]
 
 
 def update(remembered: Remembered, storage: Storage) -> Remembered:
-    """With the OSDs that are seen now. What is missing of an OSD is taken from before."""
+    """Add the OSDs that are present now. Missing devices keep their previous values."""
     now = time.time()
     found = {uuid: kept for uuid, kept in remembered.items() if now - kept[1] < KEPT_FOR}
     for uuid in {device.osd.uuid for device in storage.devices if device.osd}:

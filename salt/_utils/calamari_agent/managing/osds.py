@@ -1,9 +1,9 @@
-"""OSDs out of disks.
+"""Create and activate OSDs.
 
-    nothing ──`osd new`──► has a number ──the disk is formatted──► prepared ──it is started──► runs
+    absent ──`osd new`──► has an id ──format──► prepared ──start──► running
 
-The caller's uuid is in the cluster's map and on the disk, so each step sees whether it has been taken.
-What fails takes back the steps before it. An OSD that has ever run is left alone: it may hold data.
+The caller's uuid is in the OSD map and on the disk, so each step can see whether it is done. A
+failure rolls back the earlier steps. An OSD that has ever run is left alone: it may hold data.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ import errno
 from typing import Any
 
 from ..problems import AgentError, CommandError
-from . import inventory, life, osd_ids, preparing
+from . import inventory, lifecycle, osd_ids, osd_prepare
 from .host import Host
 from .inputs import Count, Device, Ident, Object, OsdId, Switch, Text, Uuid
 from .lvm import Place
@@ -22,7 +22,7 @@ from .site import Daemon, Site
 from .storage import scan
 from .storage.guard import Target
 
-Made = dict[str, Any]
+Result = dict[str, Any]
 
 
 def create_osd(
@@ -44,12 +44,12 @@ def create_osd(
     start: Switch | None = None,
     identities: Object | None = None,
     replaces: Uuid | None = None,
-) -> Made:
-    """Make an OSD out of a disk, and start it: `{"id"}`. Sizes are in bytes.
+) -> Result:
+    """Create an OSD on a disk and start it: `{"id"}`. Sizes are in bytes.
 
-    The same `uuid` again answers the same OSD. `id` is that of a destroyed OSD, which it replaces;
-    `replaces` is that one's uuid, whose DB and WAL make room. `identities` has, by path, those that the
-    devices had in the report.
+    The same `uuid` returns the same OSD. `id` is that of a destroyed OSD to replace, and `replaces`
+    its uuid: its DB and WAL are wiped to make room. `identities` maps device paths to their
+    identities in the report.
     """
     known = identities or {}
     places = {
@@ -64,45 +64,45 @@ def create_osd(
     needs_lvm = bool(db or wal or encrypted or (slots or 1) > 1)
     method = method or ("lvm" if needs_lvm else "raw")
     if method not in ("raw", "lvm") or (method == "raw" and needs_lvm):
-        raise invalid("method", "must be lvm for more than one plain disk, else raw or lvm")
-    life.require_program(Site(host, Daemon(fsid, "osd", "0")))
+        raise invalid("method", "must be raw or lvm, and lvm with db, wal, encrypted or slots")
+    lifecycle.require_program(Site(host, Daemon(fsid, "osd", "0")))
     with inventory.changing(host), host.connect(fsid) as client:
         order = Order(host, client, fsid, uuid, id, device_class)
-        number = preparing.prepare(order, places, method, bool(encrypted), replaces)
+        number = osd_prepare.prepare(order, places, method, bool(encrypted), replaces)
         if start is not False:
             site = _site(order, number, service, method, location)
             try:
-                with host.alone(site.daemon.unit):
-                    life.establish(site)
+                with host.lock(site.daemon.unit):
+                    lifecycle.deploy(site)
             except (AgentError, CommandError) as error:
-                if not life.is_still_starting(error) and osd_ids.is_new(client, uuid):
+                if not lifecycle.is_still_starting(error) and osd_ids.is_new(client, uuid):
                     host.units.stop(site.daemon.unit)
-                    life.clear(site)
-                    preparing.take_back(order)
+                    lifecycle.clear(site)
+                    osd_prepare.roll_back(order)
                 raise
     return {"id": number}
 
 
 def activate(
     host: Host, fsid: Uuid, uuid: Uuid, service: Text, location: Object | None = None
-) -> Made:
-    """Start the OSD that a disk of this host holds, prepared here or brought from elsewhere: `{"id"}`."""
-    with host.alone("disks"), host.connect(fsid) as client:
+) -> Result:
+    """Start an OSD on a local disk, prepared here or moved from another host: `{"id"}`."""
+    with host.lock("disks"), host.connect(fsid) as client:
         order = Order(host, client, fsid, uuid)
         found = osd_ids.find(client, uuid)
         if found is None:
             raise refusal(
                 "unknown_osd",
-                f"Cluster {fsid} knows no OSD with the uuid {uuid}",
+                f"Cluster {fsid} has no OSD with the uuid {uuid}",
                 "It was purged, or belongs to another cluster: wipe its disk (zap) to use it again",
                 errno.ENOENT,
             )
-        parts = scan.look(host.settings).parts_of(uuid)
+        parts = scan.current(host.settings).parts_of(uuid)
         tagged = any(part.volume and "ceph.osd_fsid" in part.volume.tags for part in parts)
         method = "lvm" if tagged else "raw"
         site = _site(order, int(found["osd"]), service, method, location)
-        with host.alone(site.daemon.unit):
-            life.establish(site)
+        with host.lock(site.daemon.unit):
+            lifecycle.deploy(site)
     return {"id": int(found["osd"])}
 
 

@@ -1,7 +1,7 @@
-"""What Ceph's own packages brought: programs, and daemons that run in their units.
+"""Daemons in the systemd units of Ceph's packages, such as `ceph-osd@3`.
 
-Daemons that somebody made before Calamari came run as `ceph-osd@3`. Those can be started, stopped
-and restarted, and an OSD can be removed once its cluster has given it up.
+Calamari did not deploy these, but can start, stop and restart them, and can remove an OSD once it
+is destroyed or purged.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ PLACES = {
 }
 """Where they keep their data, below /var/lib/ceph."""
 UNITS = {kind: "ceph-radosgw@rgw." if kind == "rgw" else f"ceph-{kind}@" for kind in PLACES}
-"""How the names of their units begin."""
+"""Prefixes of their unit names."""
 KEEP_STOPPED = """\
 # Written by Calamari, which has stopped this daemon and removes this file when it starts it.
 # To start it by hand, remove the file first.
@@ -80,11 +80,11 @@ class PackagedDaemon:
             return False
         return True
 
-    def last_words(self) -> str:
-        return "\n".join(self.units.last_words(self.unit).strip().splitlines()[-6:])
+    def last_log_lines(self) -> str:
+        return "\n".join(self.units.last_log_lines(self.unit).strip().splitlines()[-6:])
 
     def stop(self) -> None:
-        """It stays stopped when the host boots. Whether its unit is enabled does not change."""
+        """It stays stopped after a reboot. Whether its unit is enabled does not change."""
         files.make_directory(self._drop_in.parent, mode=0o755)
         files.write(self._drop_in, KEEP_STOPPED.format(path=self._drop_in), mode=0o644)
         systemctl("daemon-reload")
@@ -92,7 +92,7 @@ class PackagedDaemon:
         reset_failed(self.unit)
 
     def start(self, verb: str) -> None:
-        """`start` or `restart` it, also when systemd has given up on it."""
+        """`start` or `restart` it, even if it has hit systemd's start limit."""
         self._remove_drop_in()
         reset_failed(self.unit)
         volumes = self._volume_units()
@@ -101,9 +101,9 @@ class PackagedDaemon:
         systemctl(verb, f"{self.unit}.service")
 
     def remove(self) -> None:
-        """Take an OSD off the host; its disk stays as it is. Raises AgentError (`osd_in_use`, ...)."""
+        """Remove an OSD from the host, leaving its disk as is. Raises AgentError (`osd_in_use`)."""
         uuid = self.uuid
-        self._require_given_up(uuid)
+        self._require_destroyed(uuid)
         volumes = [unit for unit, its in self._volume_units().items() if uuid in (None, its)]
         systemctl("disable", "--now", *volumes, f"{self.unit}.service")
         systemctl("disable", "--runtime", f"{self.unit}.service")  # as ceph-volume enables it
@@ -128,7 +128,7 @@ class PackagedDaemon:
             or (_has_content(self.directory) and not self._removed.exists())
         )
 
-    def _require_given_up(self, uuid: str | None) -> None:
+    def _require_destroyed(self, uuid: str | None) -> None:
         with self.host.connect(self.fsid) as client:
             osds = client.json("osd dump")["osds"]
         for osd in osds:
@@ -142,11 +142,11 @@ class PackagedDaemon:
                 )
 
     def _volume_units(self) -> dict[str, str]:
-        """The enabled units that activate an OSD of this number at boot, each with its uuid."""
+        """The enabled units that activate an OSD with this id at boot, each with its uuid."""
         pattern = f"*.wants/ceph-volume@*-{self.id}-*.service"
         links = self.units.directory.glob(pattern) if self.type == "osd" else ()
         parts = {link.name: link.stem.partition("@")[2].split("-", 2) for link in links}
-        return {name: words[2] for name, words in parts.items() if words[1] == self.id}
+        return {name: args[2] for name, args in parts.items() if args[1] == self.id}
 
     def _remove_drop_in(self) -> None:
         if self._drop_in.exists():

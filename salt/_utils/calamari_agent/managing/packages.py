@@ -1,7 +1,7 @@
-"""Ceph's packages, from the host's own sources: which are there, and installing others.
+"""Query and install Ceph's packages from the host's repositories.
 
-An installation takes the version that is asked for, or the newest of the sources, and never goes back to
-an older one. No daemon is started, restarted or enabled because a package is installed.
+Installs the requested or the newest version, and never downgrades. Installing a package starts,
+restarts and enables no daemon.
 """
 
 from __future__ import annotations
@@ -49,7 +49,7 @@ APT_ENVIRONMENT = {"DEBIAN_FRONTEND": "noninteractive", "LC_ALL": "C", "NEEDREST
 LIMIT = 3600.0
 LOCK_LIMIT = 600
 FOR_LOGS = ("logrotate", "procps")
-"""Installed with every type of daemon, where the sources have them."""
+"""Installed with every daemon type, if available."""
 OF_RED_HAT = {
     "radosgw": "ceph-radosgw",
     "udev": "systemd-udev",
@@ -59,8 +59,8 @@ OF_RED_HAT = {
 
 
 def installed(settings: Settings) -> dict[str, str]:
-    """Version by package (`{"ceph-mon": "16.2.15"}`), of those that types of daemons need. What was
-    found is kept as long as the host's database of packages is the same."""
+    """Installed versions (`{"ceph-mon": "16.2.15"}`) of the packages that daemon types need. Cached
+    until the host's package database changes."""
     names = sorted(names_of(list(TYPES)))
     mark = [names, *(os.stat(path).st_mtime_ns for path in DATABASES if os.path.exists(path))]
     place = settings.make_state_dir() / "packages.json"
@@ -71,18 +71,18 @@ def installed(settings: Settings) -> dict[str, str]:
     except (OSError, ValueError, KeyError):
         pass
     if shutil.which("dpkg-query"):
-        words = ["dpkg-query", "-W", "-f=${Package} ${Version} ${db:Status-Status}\n"]
+        args = ["dpkg-query", "-W", "-f=${Package} ${Version} ${db:Status-Status}\n"]
     else:
-        words = ["rpm", "-q", "--qf", "%{NAME} %{VERSION} installed\n"]
-    said = programs.run([*words, *names])["out"]
-    rows = [line.split() for line in said.splitlines()]
+        args = ["rpm", "-q", "--qf", "%{NAME} %{VERSION} installed\n"]
+    output = programs.run([*args, *names])["out"]
+    rows = [line.split() for line in output.splitlines()]
     found = {row[0]: upstream(row[1]) for row in rows if row[2:] == ["installed"]}
     programs.replace(place, json.dumps({"mark": mark, "packages": found}))
     return found
 
 
-def as_debian_calls_them(packages: dict[str, str]) -> dict[str, str]:
-    """The server compares them with what the types of daemons name."""
+def with_debian_names(packages: dict[str, str]) -> dict[str, str]:
+    """The server compares them with the Debian names in the daemon types."""
     names = {theirs: ours for ours, theirs in OF_RED_HAT.items()}
     found = {names.get(name, name): version for name, version in packages.items()}
     if "ceph-osd" in found and shutil.which("ceph-volume"):  # before Ceph 17 they are one package
@@ -97,7 +97,7 @@ def upstream(version: str) -> str:
 
 
 def names_of(types: Sequence[str], some: bool = True) -> list[str]:
-    """The packages of these types, as this host calls them; `some`: also those that may be missing."""
+    """This host's names of the packages for these types; `some`: include the optional ones."""
     kinds = [TYPES[kind] for kind in types]
     names = [name for kind in kinds for name in kind.packages if name not in kind.packages_of_some]
     if some:
@@ -110,10 +110,10 @@ def names_of(types: Sequence[str], some: bool = True) -> list[str]:
 def install(host: Host, types: TypeNames, version: Version | None = None) -> dict[str, Any]:
     """Install or upgrade what these types of daemons need: `{"packages": {name: version}}`.
 
-    Without `version`, the newest that the host's sources have. Where the version that is asked for is
-    there already, the sources are not needed.
+    Without `version`, the newest available. If the requested version is already installed, the
+    repositories are not contacted.
     """
-    with host.alone("packages"):
+    with host.lock("packages"):
         there = installed(host.settings)
         of_ceph = {name: has for name, has in there.items() if is_of_ceph(name)}
         for name, has in of_ceph.items():
@@ -121,10 +121,10 @@ def install(host: Host, types: TypeNames, version: Version | None = None) -> dic
                 raise refusal(
                     "version_older",
                     f"{name} is installed in version {has}, which is newer than {version}",
-                    "Ceph cannot go back to an older version: ask for this one or a newer one",
+                    "Ceph cannot be downgraded: choose this version or a newer one",
                 )
         needed = {name for kind in types for name in TYPES[kind].packages}
-        complete = needed <= set(as_debian_calls_them(there))
+        complete = needed <= set(with_debian_names(there))
         if not complete or version is None or set(of_ceph.values()) != {version}:
             with _nothing_enabled():
                 (_apt if shutil.which("apt-get") else _dnf)(types, version, there)
@@ -141,19 +141,19 @@ def numbers(version: str) -> list[int]:
 
 
 def in_sources(names: Sequence[str], strict: bool = False) -> dict[str, set[str]]:
-    """The versions of those of these packages that the sources have, which are read again for it.
+    """Refresh the repositories, and return the available versions of these packages.
 
-    `strict`: a source that cannot be reached is an error.
+    `strict`: an unreachable repository is an error.
     """
     if shutil.which("apt-get"):
         _apt_get(*(["-o", "APT::Update::Error-Mode=any"] if strict else []), "update")
-        said = tools.run("apt-cache", "madison", *names, more=APT_ENVIRONMENT).replace("|", " ")
+        output = tools.run("apt-cache", "madison", *names, more=APT_ENVIRONMENT).replace("|", " ")
     else:
         options = ["--setopt=*.skip_if_unavailable=False"] if strict else []
-        words = ["repoquery", "--qf", "%{name} %{version}\n", *names]
-        said = tools.run("dnf", "-q", "--refresh", *options, *words, limit=LIMIT)
+        args = ["repoquery", "--qf", "%{name} %{version}\n", *names]
+        output = tools.run("dnf", "-q", "--refresh", *options, *args, limit=LIMIT)
     offered: dict[str, set[str]] = {}
-    for row in map(str.split, said.splitlines()):
+    for row in map(str.split, output.splitlines()):
         if len(row) > 1 and row[-1] != "Sources":
             offered.setdefault(row[0], set()).add(upstream(row[1]))
     return offered
@@ -165,19 +165,19 @@ def _apt(types: Sequence[str], version: str | None, there: dict[str, str]) -> No
     names = ["--no-install-recommends", *(name for name in names_of(types) if name in offered)]
     with _pinned(version) as pinned, _no_services():
         if any(Path("/var/lib/dpkg/updates").glob("*")):  # interrupted: apt refuses until then
-            words = ["dpkg", "--force-confold", "--configure", "-a"]
-            tools.run(*words, limit=LIMIT, more=APT_ENVIRONMENT, accepted=(1, 2))
+            args = ["dpkg", "--force-confold", "--configure", "-a"]
+            tools.run(*args, limit=LIMIT, more=APT_ENVIRONMENT, accepted=(1, 2))
             _apt_get(*pinned, "--no-remove", "--fix-broken", "install")
         _apt_get(*pinned, "install", *names)
 
 
-def _apt_get(*words: str) -> None:
+def _apt_get(*args: str) -> None:
     """apt itself waits only for dpkg's lock, not for those of its lists and downloads."""
     options = ["-o", f"DPkg::Lock::Timeout={LOCK_LIMIT}", "-o", "Dpkg::Options::=--force-confold"]
     deadline = time.monotonic() + LOCK_LIMIT
     while True:
         try:
-            tools.run("apt-get", "-q", "-y", *options, *words, limit=LIMIT, more=APT_ENVIRONMENT)
+            tools.run("apt-get", "-q", "-y", *options, *args, limit=LIMIT, more=APT_ENVIRONMENT)
             return
         except AgentError as error:
             if "Could not get lock" not in error.problem["message"] or time.monotonic() > deadline:
@@ -199,32 +199,32 @@ def _dnf(types: Sequence[str], version: str | None, there: dict[str, str]) -> No
 def _require_offered(
     types: Sequence[str], offered: dict[str, set[str]], version: str | None, there: dict[str, str]
 ) -> None:
-    """What is `there` as it is needed does not have to be. Raises AgentError (`package_missing`)."""
+    """Raises AgentError (`package_missing`) for what is neither installed nor available."""
     for name in names_of(types, some=False):
         has = offered.get(name, set())
-        wanted = version if is_of_ceph(name) else None
-        if name in there and wanted in (None, there[name]):
+        desired = version if is_of_ceph(name) else None
+        if name in there and desired in (None, there[name]):
             continue
-        if not has or (wanted and wanted not in has):
+        if not has or (desired and desired not in has):
             raise refusal(
                 "package_missing",
-                f"The package sources of this host do not have {name} {wanted or ''}".rstrip()
-                + f"; they have {', '.join(sorted(has)) or 'none of it'}",
-                "Add the package source of that release of Ceph on the host, or ask for a version "
-                "that is there",
+                f"The package repositories of this host do not have {name} {desired or ''}".rstrip()
+                + f"; they have {', '.join(sorted(has)) or 'no version of it'}",
+                "Add the package repository of that Ceph release on the host, or choose an "
+                "available version",
                 errno.ENOENT,
             )
 
 
 @contextmanager
 def _pinned(version: str | None) -> Iterator[list[str]]:
-    """Options by which apt prefers this version of all that is made from Ceph's source."""
+    """apt options that pin all packages built from Ceph's source to this version."""
     if version is None:
         yield []
         return
     usual = Path("/etc/apt/preferences")
     text = usual.read_text() if usual.exists() else ""
-    # Below 1000, so that nothing is ever replaced by something older
+    # Below 1000, so that nothing is downgraded
     text += f"\n\nPackage: src:ceph\nPin: version {version}*\nPin-Priority: 995\n"
     place = Path(f"/run/calamari-apt-preferences-{os.getpid()}")
     files.write(place, text, mode=0o644)
@@ -236,8 +236,8 @@ def _pinned(version: str | None) -> Iterator[list[str]]:
 
 @contextmanager
 def _no_services() -> Iterator[None]:
-    """Packages' daemons do not start meanwhile. A rule of the host's own stays in force; ours has no
-    effect after our end, whatever that is."""
+    """Keep packages from starting services. The host's own policy-rc.d stays in force; ours has no
+    effect once this process has exited."""
     if POLICY.exists() and "Written by Calamari" not in POLICY.read_text():
         yield
         return

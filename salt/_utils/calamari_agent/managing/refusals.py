@@ -1,4 +1,4 @@
-"""Refusals: each has a code, and words that name the cause and the cure."""
+"""Errors of management functions: each has a code, a message and a fix."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ def refusal(code: str, message: str, fix: str, number: int = errno.EINVAL) -> Ag
 
 
 def invalid(field: str, message: str) -> AgentError:
-    """An argument that cannot be right. The problem has its name as `field`."""
-    error = refusal("invalid", f"{field}: {message}", f"Correct {field} and ask again")
+    """An invalid argument, named in the problem's `field`."""
+    error = refusal("invalid", f"{field}: {message}", f"Correct {field} and try again")
     error.problem["field"] = field
     return error

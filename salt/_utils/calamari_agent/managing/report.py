@@ -1,4 +1,4 @@
-"""`ceph_daemon.report`: what a host is, runs and could hold (docs/wire.md, section 3)."""
+"""`ceph_daemon.report`: a host's facts, daemons and disks (docs/wire.md, section 3)."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ Report = dict[str, Any]
 
 
 def of(host: Host, found: daemons.Found | None = None) -> Report:
-    """The report now. `found`: the daemons' sockets, if somebody has just looked."""
+    """The current report. `found`: the daemons, if the caller has just queried them."""
     settings = host.settings
     disks = inventory.known(settings)
     report: Report = {
@@ -33,9 +33,9 @@ def of(host: Host, found: daemons.Found | None = None) -> Report:
         "facts": facts.gather(settings.hostname),
         "runs_units_by": host.units.kind,
         "ceph_version": programs.ceph_version(settings),
-        "packages": packages.as_debian_calls_them(packages.installed(settings)),
+        "packages": packages.with_debian_names(packages.installed(settings)),
         "clusters": _clusters(host),
-        "daemons": _daemons(host, found or daemons.look(settings)),
+        "daemons": _daemons(host, found or daemons.discover(settings)),
         "disks": disks.devices,
         "osd_layouts": disks.layouts,
         "disks_at": disks.at,
@@ -79,17 +79,17 @@ def _daemons(host: Host, found: daemons.Found) -> list[Report]:
         for service in found.services.values()
     }
     rows = []
-    made = all_daemons(host)
-    states = host.units.states([daemon.unit for daemon in made])
-    sites = [Site(host, daemon) for daemon in made]
+    deployed = all_daemons(host)
+    states = host.units.states([daemon.unit for daemon in deployed])
+    sites = [Site(host, daemon) for daemon in deployed]
     blocked = blocked_ports.find(host, (ports for site in sites for ports in site.firewall_ports))
     for site in sites:
         service = answering.pop((site.daemon.fsid, site.daemon.type, site.daemon.id), None)
         row = _ours(site, states[site.daemon.unit], service)
         rows.append(
-            {**row, "why": row["why"] or blocked_ports.in_words(blocked, site.firewall_ports)}
+            {**row, "why": row["why"] or blocked_ports.describe(blocked, site.firewall_ports)}
         )
-    ours = {(daemon.fsid, daemon.name) for daemon in made}
+    ours = {(daemon.fsid, daemon.name) for daemon in deployed}
     for fsid in {conf.fsid for conf in host.confs() if conf.fsid}:
         for other, state in packaged.daemons(host, fsid):
             if (fsid, other.name) not in ours:
@@ -122,7 +122,7 @@ def _ours(site: Site, unit: UnitState, service: Report | None) -> Report:
 
 def _packaged(daemon: packaged.PackagedDaemon, unit: UnitState, service: Report | None) -> Report:
     if service is not None:
-        # One that answers while its unit does not run was started by hand
+        # A daemon that responds while its unit is inactive was started by hand
         return {**_answering(service), "uuid": daemon.uuid, "controllable": unit.state == "running"}
     return {
         **_row(daemon.fsid, daemon.type, daemon.id, unit.pid),
@@ -138,14 +138,14 @@ def _answering(service: Report) -> Report:
 
 
 def _why(daemon: Site | packaged.PackagedDaemon, unit: UnitState) -> str:
-    # Of one that was killed, the last words tell nothing
-    has_words = unit.state == "error" and "status" in unit.why
-    words = daemon.last_words().splitlines()[-1:] if has_words else []
-    return ": ".join([unit.why, *words]) if unit.why else ""
+    # The last log lines do not explain why a daemon was killed
+    has_log = unit.state == "error" and "status" in unit.why
+    lines = daemon.last_log_lines().splitlines()[-1:] if has_log else []
+    return ": ".join([unit.why, *lines]) if unit.why else ""
 
 
 def _row(fsid: str | None, kind: str, ident: str, pid: int | None = None) -> Report:
-    """A daemon that is not ours, and stopped unless somebody says otherwise."""
+    """The default row: a stopped daemon that Calamari did not deploy."""
     return {
         "fsid": fsid,
         "type": kind,
@@ -171,7 +171,7 @@ def _since(pid: int) -> int | None:
 
 
 def _memory(pid: int) -> int | None:
-    """What a process has in memory, in bytes."""
+    """Resident memory in bytes."""
     try:
         pages = int(Path(f"/proc/{pid}/statm").read_text().split()[1])
     except (OSError, IndexError):

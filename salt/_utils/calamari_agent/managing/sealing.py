@@ -1,7 +1,7 @@
-"""Secrets on their way from one host to another: sealed for the minion that they are meant for.
+"""Sealing: encryption of secrets for one minion, on their way between hosts.
 
-What passes through the server, its database and Salt's job cache can be opened with that minion's
-private key alone. RSA cannot encrypt much, so it carries the key of the text (Fernet).
+They pass through the server, its database and Salt's job cache, but only that minion's private key
+opens them. The payload is encrypted with Fernet, and the Fernet key with RSA.
 """
 
 from __future__ import annotations
@@ -27,7 +27,9 @@ def seal(secrets: Mapping[str, str], public_key: str) -> str:
     except ValueError:
         receiver = None
     if not isinstance(receiver, RSAPublicKey):
-        raise invalid("public_key", "must be an RSA key as PEM, as a minion's report has it")
+        raise invalid(
+            "public_key", "must be an RSA public key in PEM format, as in the host's report"
+        )
     key = Fernet.generate_key()
     text = Fernet(key).encrypt(json.dumps(dict(secrets)).encode())
     return base64.b64encode(receiver.encrypt(key, _padding()) + text).decode()
@@ -49,8 +51,8 @@ def unseal(sealed: str, private_key: Path) -> dict[str, str]:
     except (ValueError, InvalidToken):
         raise refusal(
             "sealed_for_another",
-            "These keys were sealed for another host, or for a key that this minion no longer has",
-            "Ask for them again with the public_key of this host's present report",
+            "These secrets were encrypted for another host, or for a previous minion key",
+            "Request them again with the public_key in this host's current report",
             errno.EBADMSG,
         ) from None
     return secrets

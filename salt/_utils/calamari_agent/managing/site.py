@@ -1,4 +1,4 @@
-"""One daemon's place on a host: its files, its socket, and the cluster that it belongs to."""
+"""One daemon's context on a host: its files, its socket and its cluster connection."""
 
 from __future__ import annotations
 
@@ -27,8 +27,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class Daemon:
-    """What was asked for. `options` are fields of the service's specification, and for OSDs what
-    tells their disk."""
+    """A daemon's desired state. `options` are service spec fields, and identify an OSD's disk."""
 
     fsid: str
     type: str
@@ -37,7 +36,7 @@ class Daemon:
     address: str = ""
     options: Mapping[str, Any] = field(default_factory=dict)
     complete: bool = False
-    """Whether it has answered once."""
+    """Whether it has been ready at least once."""
 
     @property
     def name(self) -> str:
@@ -75,7 +74,7 @@ class Site:
 
     @property
     def client(self) -> MonClient:
-        """The cluster, with the rights to create daemons. Raises AgentError (`no_access`, ...)."""
+        """A connection with caps to deploy daemons. Raises AgentError (`no_access`, ...)."""
         if self._client is None:
             opened = self.host.connect(self.daemon.fsid)
             opened.open()
@@ -94,27 +93,26 @@ class Site:
 
     @property
     def socket(self) -> Path:
-        """Where its admin socket is. The name is short, since the kernel takes 107 bytes in all."""
+        """Its admin socket. The name is short, since the whole path is limited to 107 bytes."""
         return self.host.places.run / self.daemon.fsid / f"{self.daemon.name}.asok"
 
     def make_directories(self) -> None:
-        """All that the daemon writes into, of the user `ceph`."""
+        """Create the directories that the daemon writes to, owned by `ceph`."""
         owner = files.ceph()
         for path in (self.directory, self.logs, self.socket.parent, self.crashes / "posted"):
             files.make_directory(path, owner)
 
     def write(self, name: str, text: str | bytes, mode: int = 0o600) -> Path:
-        """A file in its directory, which it can read."""
+        """Write a file in its directory, owned by `ceph`."""
         files.write(self.directory / name, text, files.ceph(), mode)
         return self.directory / name
 
     def unit(self) -> Unit:
-        """How it is run."""
-        program, *words = self.kind.command(self)
+        program, *args = self.kind.command(self)
         return Unit(
             self.daemon.unit,
             f"Ceph's {self.daemon.name} of cluster {self.daemon.fsid}",
-            (shutil.which(program) or program, *words),
+            (shutil.which(program) or program, *args),
             str(self.socket.parent),
             self.kind.environment(self),
             tmpfs=self.kind.tmpfs(self),
@@ -123,7 +121,7 @@ class Site:
 
     @property
     def ports(self) -> list[int]:
-        """Where it listens, as far as that is known before."""
+        """The ports that it listens on, as far as they are known in advance."""
         if self.daemon.type == "mon":
             return monitor_address(self.daemon.address)[1]
         return self.kind.ports(self.daemon.options)
@@ -132,20 +130,20 @@ class Site:
     def firewall_ports(self) -> list[str]:
         return [*(f"{port}/tcp" for port in self.ports), *self.kind.more_ports]
 
-    # -- the daemon that runs -----------------------------------------------------------------------
+    # -- the running daemon -----------------------------------------------------------------------
 
     def state(self) -> UnitState:
         return self.host.units.states([self.daemon.unit])[self.daemon.unit]
 
     def ask(self, prefix: str) -> Any:
-        """What its admin socket answers; None when nobody does."""
+        """Run an admin socket command; None if the daemon does not respond."""
         try:
             return admin_socket.ask(self.socket, prefix, timeout=5.0)
         except admin_socket.AdminSocketError:
             return None
 
     def listens(self, port: int) -> bool:
-        """Whether somebody takes connections at this port of the daemon's address."""
+        """Whether any program accepts connections on this port of the daemon's address."""
         try:
             socket.create_connection((self.daemon.address or "127.0.0.1", port), 1.0).close()
         except OSError:
@@ -156,16 +154,18 @@ class Site:
         pid = self.state().pid
         return pid is not None and time.time() - programs.started_at(pid) >= seconds
 
-    def last_words(self) -> str:
-        """The end of what it said, else of its log: at most six lines."""
-        said = self.host.units.last_words(self.daemon.unit).strip()
-        if not said:
+    def last_log_lines(self) -> str:
+        """The last six lines of its output, else of its log file."""
+        output = self.host.units.last_log_lines(self.daemon.unit).strip()
+        if not output:
             logs = sorted(self.logs.glob(f"*{self.daemon.name}.log"))
-            said = logs[0].read_text(errors="replace")[-4000:].strip() if logs else ""
-        return "\n".join(said.splitlines()[-6:])
+            output = logs[0].read_text(errors="replace")[-4000:].strip() if logs else ""
+        return "\n".join(output.splitlines()[-6:])
+
+    last_words = last_log_lines  # its released name
 
 
-# -- what is remembered of the daemons that we have made ---------------------------------------------
+# -- records of the daemons that Calamari has deployed -------------------------------------------
 
 
 def _record(host: Host, fsid: str, name: str) -> Path:
@@ -179,7 +179,7 @@ def remember(host: Host, daemon: Daemon) -> None:
 
 
 def recall(host: Host, fsid: str, name: str) -> Daemon | None:
-    """A daemon of this host that we have made, or begun to make."""
+    """The record of a daemon, whether its deployment is complete or not."""
     try:
         return Daemon(**json.loads(_record(host, fsid, name).read_text()))
     except FileNotFoundError:
@@ -191,6 +191,6 @@ def forget(host: Host, daemon: Daemon) -> None:
 
 
 def all_daemons(host: Host) -> list[Daemon]:
-    """All that we have made on this host."""
+    """All daemons that Calamari has deployed on this host."""
     paths = sorted((host.places.home / "daemons").glob("*/*.json"))
     return [Daemon(**json.loads(path.read_text())) for path in paths]

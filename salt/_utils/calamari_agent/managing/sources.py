@@ -1,4 +1,4 @@
-"""Which versions of Ceph the host's package sources offer, and which of them a new daemon gets."""
+"""The Ceph versions in the host's package repositories, and which one a new daemon gets."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ from .refusals import refusal
 
 
 def versions(host: Host) -> dict[str, Any]:
-    """`{"versions": [version]}`, the oldest first: those that all of Ceph's packages here can have.
+    """`{"versions": [version]}`, oldest first: those available for all installed Ceph packages.
 
-    The sources are read again. One that cannot be reached is an error: what it offers is not known.
+    Refreshes the repositories. An unreachable one is an error, since its versions are unknown.
     """
-    with host.alone("packages"):
+    with host.lock("packages"):
         there = _installed(host)
         return {"versions": _offered(there, list(there) or ["ceph-base"], strict=True)}
 
@@ -26,28 +26,28 @@ def versions(host: Host) -> dict[str, Any]:
 def install(
     host: Host, types: TypeNames, version: Version | None = None, or_newer: Switch = False
 ) -> dict[str, Any]:
-    """`packages.install`. With `or_newer`, `version` is that of the monitors, which a security update
-    may have left behind: a later one of the same release will do, unless that replaced Ceph's
+    """`packages.install`. With `or_newer`, `version` is the monitors', which a security update may
+    have superseded: a later one of the same release is accepted, unless it would replace Ceph
     packages on this host. Raises AgentError (`upgrade_needed`)."""
     if not or_newer or version is None:
         return packages.install(host, types, version)
     needed = [name for name in packages.names_of(types, some=False) if packages.is_of_ceph(name)]
     there = _installed(host)
-    wanted = max([version, *there.values()], key=numbers)
-    if needed and not _same_release(wanted, version):
-        raise _upgrade_needed(f"This host has the packages of Ceph {wanted}", version, wanted)
+    desired = max([version, *there.values()], key=numbers)
+    if needed and not _same_release(desired, version):
+        raise _upgrade_needed(f"This host has the packages of Ceph {desired}", version, desired)
     try:
-        return packages.install(host, types, wanted)
+        return packages.install(host, types, desired)
     except AgentError as error:
         if error.problem["code"] != "package_missing" or not needed:
             raise
-        with host.alone("packages"):
+        with host.lock("packages"):
             offered = _offered(there, needed)
-        newer = next((each for each in offered if numbers(each) > numbers(wanted)), None)
-        if newer is None or wanted in offered:
+        newer = next((each for each in offered if numbers(each) > numbers(desired)), None)
+        if newer is None or desired in offered:
             raise
     if there or not _same_release(newer, version):
-        found = f"The package sources of this host have Ceph {newer}, and not {wanted}"
+        found = f"The package repositories of this host have Ceph {newer}, and not {desired}"
         raise _upgrade_needed(found, version, newer)
     return packages.install(host, types, newer)
 
@@ -66,7 +66,7 @@ def _installed(host: Host) -> dict[str, str]:
 
 
 def _offered(there: dict[str, str], names: list[str], strict: bool = False) -> list[str]:
-    """Versions in which each of these packages is `there` or in the sources, the oldest first."""
+    """Versions in which all these packages are installed or available, oldest first."""
     found = packages.in_sources(names, strict)
     common = set.intersection(*({there.get(name, ""), *found.get(name, ())} for name in names))
     return sorted((each for each in common if re.fullmatch(r"\d+\.\d+\.\d+", each)), key=numbers)

@@ -45,8 +45,8 @@ MOUNT = (
     *("/usr/bin/nsenter", "--mount=/proc/1/ns/mnt", "/bin/sh", "-c"),
     'mkdir -p "$0" && { mountpoint -q "$0" || mount -t tmpfs -o mode=750 tmpfs "$0"; }',
 )
-# StartLimitBurst would count every start: an operator's, and those while a disk or the monitors are late.
-# systemd keeps the directory, with a file for each crash, until the unit is stopped.
+# StartLimitBurst would count every start: an operator's, and those while a disk or the monitors are
+# late. systemd keeps the directory, with a file for each crash, until the unit is stopped.
 CRASHES = """\
 # Gives up after {limit} crashes in {minutes} minutes
 RuntimeDirectory=%n
@@ -60,7 +60,6 @@ FACTS = "Id,ActiveState,SubState,MainPID,Result,ExecMainStatus,UnitFileState"
 
 
 def text_of(unit: Unit) -> str:
-    """The unit's file."""
     environment = "".join(
         f"Environment={_quoted(f'{key}={value}')}\n" for key, value in unit.environment.items()
     )
@@ -79,8 +78,8 @@ def text_of(unit: Unit) -> str:
     )
 
 
-def _command(words: Iterable[str]) -> str:
-    return " ".join(_quoted(word).replace("$", "$$") for word in words)
+def _command(args: Iterable[str]) -> str:
+    return " ".join(_quoted(word).replace("$", "$$") for word in args)
 
 
 def _quoted(word: str) -> str:
@@ -88,15 +87,15 @@ def _quoted(word: str) -> str:
     return word if re.fullmatch(r"[\w@/.,:=+%-]+", word) else f'"{word}"'
 
 
-def systemctl(*words: str, limit: float = STOP_LIMIT) -> str:
-    """What `systemctl` prints. Raises AgentError with its words."""
-    done = programs.run(["systemctl", *words], limit=limit)
+def systemctl(*args: str, limit: float = STOP_LIMIT) -> str:
+    """The output of `systemctl`. Raises AgentError with its error message."""
+    done = programs.run(["systemctl", *args], limit=limit)
     if done["status"]:
-        said = done["err"].strip() or f"exit status {done['status']}"
+        message = done["err"].strip() or f"exit status {done['status']}"
         raise refusal(
             "systemd_refused",
-            f"`systemctl {' '.join(words)}` failed: {said}",
-            f"See `systemctl status {words[-1]}` and `journalctl -u {words[-1]}` on the host",
+            f"`systemctl {' '.join(args)}` failed: {message}",
+            f"See `systemctl status {args[-1]}` and `journalctl -u {args[-1]}` on the host",
             errno.EIO,
         )
     return str(done["out"])
@@ -119,7 +118,7 @@ def show(names: Iterable[str]) -> dict[str, dict[str, str]]:
 
 
 class SystemdUnits(Units):
-    """Our units are enabled while they shall run."""
+    """Units are enabled while their daemons should run."""
 
     kind = "systemd"
 
@@ -150,34 +149,25 @@ class SystemdUnits(Units):
         systemctl("daemon-reload")
 
     def states(self, names: Iterable[str]) -> dict[str, UnitState]:
-        wanted = list(names)
-        found = show(wanted) if wanted else {}
-        return {name: state_of(found[name]) if name in found else STOPPED for name in wanted}
+        units = list(names)
+        found = show(units) if units else {}
+        return {name: state_of(found[name]) if name in found else STOPPED for name in units}
 
-    def look_after(self) -> None:
-        """systemd does so by itself."""
+    def ensure_started(self) -> None:
+        """systemd does this itself."""
 
-    def last_words(self, name: str) -> str:
+    def last_log_lines(self, name: str) -> str:
         # Not `-u`, whose last lines are systemd's own: the time that the unit has consumed
-        words = [
-            "journalctl",
-            f"_SYSTEMD_UNIT={name}.service",
-            "-n",
-            "20",
-            "-o",
-            "cat",
-            "--no-pager",
-        ]
-        return str(programs.run(words, limit=10)["out"])
+        options = ["-n", "20", "-o", "cat", "--no-pager"]
+        args = ["journalctl", f"_SYSTEMD_UNIT={name}.service", *options]
+        return str(programs.run(args, limit=10)["out"])
 
     def disable_idle(self, names: Iterable[str]) -> None:
-        """Those that are enabled and do not run. One that runs is the administrator's."""
-        wanted = list(names)
-        for name, facts in (show(wanted) if wanted else {}).items():
-            if facts["UnitFileState"] == "enabled" and facts["ActiveState"] in (
-                "inactive",
-                "failed",
-            ):
+        """Disable those that are enabled but not running. A running one is the administrator's."""
+        units = list(names)
+        for name, facts in (show(units) if units else {}).items():
+            is_idle = facts["ActiveState"] in ("inactive", "failed")
+            if facts["UnitFileState"] == "enabled" and is_idle:
                 systemctl("disable", f"{name}.service")
 
     def _stop_limit(self, name: str) -> float:

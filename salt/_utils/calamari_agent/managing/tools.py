@@ -1,4 +1,4 @@
-"""Programs that have to succeed."""
+"""Run host tools, and raise an error if they fail."""
 
 from __future__ import annotations
 
@@ -11,43 +11,43 @@ from .refusals import refusal
 
 
 def run(
-    *words: str,
+    *args: str,
     limit: float = 60,
     more: Mapping[str, str] | None = None,
     accepted: Sequence[int] = (),
     owner: files.Owner | None = None,
     secret: str = "",
 ) -> str:
-    """What a program prints. It is ended with us. Raises AgentError (`package_missing`,
-    `program_failed`) with its last words, unless its exit status is 0 or `accepted`.
-    `owner`: as whom it runs. A program that changes its user itself would survive us.
-    `secret` is its input, and appears in no message."""
+    """Return a program's output. The program is killed if the agent dies.
+
+    Raises AgentError (`package_missing`, `program_failed`) unless the exit status is 0 or in
+    `accepted`. `owner`: the user to run as; a program that switches user itself would survive the
+    agent. `secret` is its stdin, and is redacted in messages.
+    """
     user = (owner.uid, owner.gid) if owner else None
-    done = programs.run(
-        words, secret.encode(), limit=limit, dies_with_us=True, more=more, user=user
-    )
+    done = programs.run(args, secret.encode(), limit=limit, dies_with_us=True, more=more, user=user)
     if done["status"] == errno.ENOENT and "not installed" in done["err"]:
         raise refusal(
             "package_missing",
             done["err"],
-            f"Install the package that has {words[0]} (ceph_daemon.install does)",
+            f"Install the package that has {args[0]} (ceph_daemon.install does)",
             errno.ENOENT,
         )
     if done["status"] and done["status"] not in accepted:
-        hidden = [text.replace(secret, "…") if secret else text for text in (*words, done["err"])]
-        said = last_lines(hidden.pop() or done["out"], done["status"])
+        hidden = [text.replace(secret, "…") if secret else text for text in (*args, done["err"])]
+        message = last_lines(hidden.pop() or done["out"], done["status"])
         raise refusal(
             "program_failed",
-            f"`{shown(hidden)}` failed: {said}",
-            "Run the command on the host to see all that it says",
+            f"`{shown(hidden)}` failed: {message}",
+            "Run the command on the host to see its full output",
             errno.EIO,
         )
     return str(done["out"])
 
 
-def shown(words: Sequence[str]) -> str:
+def shown(args: Sequence[str]) -> str:
     """A command line short enough for a message."""
-    line = " ".join(words)
+    line = " ".join(args)
     return line if len(line) <= 200 else line[:200] + " …"
 
 

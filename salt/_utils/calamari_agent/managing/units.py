@@ -1,4 +1,4 @@
-"""How daemons are kept running: by systemd, or by a supervisor of our own where there is none."""
+"""The service manager interface: systemd, or Calamari's supervisor on hosts without it."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from .refusals import refusal
 CRASH_WINDOW = 30
 """Minutes in which the crashes of a daemon are counted."""
 STOP_LIMIT = 120.0
-"""Seconds for a daemon's end: after 90 of them it is killed."""
+"""Seconds to wait for a daemon to stop; it is killed after 90."""
 
 
 @dataclass(frozen=True)
@@ -23,11 +23,11 @@ class Unit:
     description: str
     argv: tuple[str, ...]
     sockets: str
-    """A directory that the user `ceph` must find at each start: boots empty /run."""
+    """A directory created for the user `ceph` at each start, since a reboot empties /run."""
     environment: Mapping[str, str] = field(default_factory=dict)
     crash_limit: int = 0
-    """After so many crashes within `CRASH_WINDOW` it is not restarted; 0: it always is. A crash is an
-    end by a signal. An exit status is none: that is how a daemon ends whose disk or monitors are late."""
+    """After this many crashes within `CRASH_WINDOW` it is not restarted; 0: no limit. Only death by
+    a signal counts: a daemon whose disk or monitors are late exits with a status."""
     # The rest is for systemd alone
     after: tuple[str, ...] = ()
     """Units that start before it, and stop after it."""
@@ -35,12 +35,12 @@ class Unit:
     stop_timeout: int = 90
     """Seconds between SIGTERM and SIGKILL."""
     tmpfs: str = ""
-    """A directory that gets one before the start."""
+    """A directory on which a tmpfs is mounted before the start."""
 
 
 @dataclass(frozen=True)
 class UnitState:
-    """`state` is running, stopped or error: it should run, and has ended."""
+    """`state` is running, stopped, or error (it should run but has exited)."""
 
     state: str
     pid: int | None = None
@@ -51,13 +51,13 @@ STOPPED = UnitState("stopped")
 
 
 class Units(ABC):
-    """One of the two ways. What is started stays so when the host boots, and what is stopped, too."""
+    """A service manager. Started and stopped daemons stay that way after a reboot."""
 
     kind = ""
 
     @abstractmethod
     def put(self, unit: Unit) -> None:
-        """Define a unit, or define it anew: a daemon that runs goes on as it was."""
+        """Create or update a unit. A running daemon is not affected."""
 
     @abstractmethod
     def start(self, name: str) -> None:
@@ -65,34 +65,34 @@ class Units(ABC):
 
     @abstractmethod
     def restart(self, name: str) -> None:
-        """Start it anew, as it is defined now. Nothing that ends us leaves it stopped."""
+        """Restart it with its current definition. A crash of the agent cannot leave it stopped."""
 
     @abstractmethod
     def stop(self, name: str) -> None:
-        """Stop it, and return when it has ended. Raises AgentError (`did_not_stop`)."""
+        """Stop it and wait for its exit. Raises AgentError (`did_not_stop`)."""
 
     @abstractmethod
     def remove(self, name: str) -> None:
-        """Forget a unit that is stopped, or has never been there."""
+        """Remove a stopped unit, if it exists."""
 
     @abstractmethod
     def states(self, names: Iterable[str]) -> dict[str, UnitState]:
-        """What is, of each of these names."""
+        """The state of each unit."""
 
     @abstractmethod
-    def look_after(self) -> None:
-        """Have what should run be started, after a boot, say."""
+    def ensure_started(self) -> None:
+        """Start the daemons that should be running, for instance after a reboot."""
 
     @abstractmethod
-    def last_words(self, name: str) -> str:
-        """The last lines that the daemon wrote to its standard output and errors."""
+    def last_log_lines(self, name: str) -> str:
+        """The daemon's last lines on stdout and stderr."""
 
 
 def did_not_stop(name: str) -> Exception:
-    """The refusal of a daemon that survives everything."""
+    """The error for a daemon that survives SIGKILL."""
     return refusal(
         "did_not_stop",
-        f"{name} has not ended within {STOP_LIMIT:g} s, though it was killed",
-        "It waits for a disk or the kernel: see `dmesg`; when nothing helps, restart the host",
+        f"{name} has not stopped within {STOP_LIMIT:g} s, though it was killed",
+        "It is blocked on a disk or in the kernel: see `dmesg`; if nothing helps, reboot the host",
         errno.ETIMEDOUT,
     )

@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 from calamari_agent.managing.host import Host, Places
-from calamari_agent.managing.own_units import OwnUnits
+from calamari_agent.managing.supervised_units import SupervisedUnits
 from calamari_agent.managing.systemd_units import SystemdUnits
 from calamari_agent.settings import Settings
 
@@ -32,7 +32,7 @@ def host(settings: Settings, tmp_path: Path) -> Iterator[Host]:
         home=tmp_path / "home",
     )
     managed = dataclasses.replace(settings, manage=True, devices=())
-    units = OwnUnits(places.home)
+    units = SupervisedUnits(places.home)
     yield Host(managed, places, units)
     for unit in (places.home / "units").glob("*.json"):
         units.stop(unit.stem)

@@ -12,7 +12,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from calamari_agent.managing import life, types
+from calamari_agent.managing import lifecycle, types
 from calamari_agent.managing.host import Host
 from calamari_agent.managing.site import Daemon, Site, recall
 
@@ -64,7 +64,7 @@ def test_a_daemon_of_that_type_runs_and_is_removed(host: Host, kind: Any) -> Non
     cluster.json.return_value = [{"key": "AQ=="}]
     daemon = Daemon(FSID, kind.name, "a", kind.name, "", {"directory_scan_interval": 60})
     with Site(host, daemon, cluster) as site:
-        life.establish(site)
+        lifecycle.deploy(site)
         assert site.state().state == "running"
         assert recall(host, FSID, "cephfs-mirror.a") == dataclasses.replace(daemon, complete=True)
         told = (site.logs / "ceph-client.cephfs-mirror.a.log").read_text()
@@ -73,6 +73,6 @@ def test_a_daemon_of_that_type_runs_and_is_removed(host: Host, kind: Any) -> Non
         asked = cluster.json.call_args
         assert asked.args == ("auth get-or-create",)
         assert asked.kwargs["entity"] == "client.cephfs-mirror.a"
-        life.take_back(site)
+        lifecycle.roll_back(site)
     assert recall(host, FSID, "cephfs-mirror.a") is None
     assert not site.directory.exists()

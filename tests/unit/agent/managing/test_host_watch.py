@@ -31,19 +31,19 @@ def clock(monkeypatch: pytest.MonkeyPatch, host: Host) -> Clock:
     return clock
 
 
-def test_changes_are_told_at_once_and_all_else_once_a_minute(host: Host, clock: Clock) -> None:
+def test_changes_are_reported_at_once_and_all_else_once_a_minute(host: Host, clock: Clock) -> None:
     sent: list[tuple[str, dict[str, Any]]] = []
     watch = HostWatch(host.settings, lambda tag, payload: sent.append((tag, payload)))
-    watch.look(NOTHING, changed=True)
+    watch.poll(NOTHING, changed=True)
     assert [tag for tag, _ in sent] == ["ceph/host"]
     assert digest.last(host.settings) == sent[0][1]["digest"]
     for _ in range(110):
         clock.now += 0.5
-        watch.look(NOTHING, changed=False)
+        watch.poll(NOTHING, changed=False)
     assert len(sent) == 1
     remember(host, Daemon(FSID, "mgr", "x", "mgr"))
     clock.now += 0.5
-    watch.look(NOTHING, changed=False)
+    watch.poll(NOTHING, changed=False)
     (row,) = sent[1][1]["daemons"]
     assert (row["type"], row["state"], row["ours"], row["service"]) == (
         "mgr",
@@ -52,7 +52,7 @@ def test_changes_are_told_at_once_and_all_else_once_a_minute(host: Host, clock: 
         "mgr",
     )
     clock.now += 61
-    watch.look(NOTHING, changed=False)
+    watch.poll(NOTHING, changed=False)
     assert len(sent) == 3
     assert sent[2][1]["digest"] == sent[1][1]["digest"] != sent[0][1]["digest"]
 
@@ -69,7 +69,7 @@ def test_a_fault_costs_a_pause_and_never_the_engine(
     monkeypatch.setattr(host_watch.report, "of", fail)
     watch = HostWatch(host.settings, lambda *_: None)
     for _ in range(40):
-        watch.look(NOTHING, changed=True)
+        watch.poll(NOTHING, changed=True)
         clock.now += 0.5
     assert asked == [1000.0, 1010.0]
 

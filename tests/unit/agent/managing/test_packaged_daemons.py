@@ -8,7 +8,7 @@ from unittest.mock import MagicMock
 import pytest
 
 from calamari_agent.daemons import Found
-from calamari_agent.managing import life, report
+from calamari_agent.managing import lifecycle, report
 from calamari_agent.managing.host import Host
 from calamari_agent.managing.site import Daemon, remember
 from calamari_agent.problems import AgentError
@@ -64,12 +64,12 @@ def test_a_directory_of_another_cluster_is_no_daemon_of_this_one(booted, osd):
     assert rows(booted) == {}
 
 
-def test_one_that_has_crashed_is_an_error_with_its_last_words(booted, osd, systemctl):
+def test_one_that_has_crashed_is_an_error_with_its_last_log_lines(booted, osd, systemctl):
     shows(systemctl, CRASHED)
     row = rows(booted)["3"]
     assert (row["state"], row["why"]) == ("error", "systemd: signal, status 6: FAILED ceph_assert")
     with pytest.raises(AgentError, match=r"osd\.3 did not start.*FAILED ceph_assert"):
-        life.restart(booted, FSID, "osd.3")
+        lifecycle.restart(booted, FSID, "osd.3")
     assert changes(systemctl) == ["reset-failed ceph-osd@3.service", "restart ceph-osd@3.service"]
 
 
@@ -82,7 +82,7 @@ def test_one_that_runs_outside_its_unit_cannot_be_controlled(booted, osd):
 def test_one_that_the_host_does_not_have_is_refused(booted, osd):
     for fsid, name in ((FSID, "osd.4"), (OTHER, "osd.3")):
         with pytest.raises(AgentError, match=name):
-            life.stop(booted, fsid, name)
+            lifecycle.stop(booted, fsid, name)
 
 
 @pytest.mark.parametrize(
@@ -93,20 +93,20 @@ def test_an_osd_that_is_needed_or_not_meant_stays(
 ):
     osd_map.append({"osd": 3, "uuid": UUID, "state": [state]})
     with pytest.raises(AgentError) as caught:
-        life.remove(booted, FSID, "osd.3", uuid=uuid)
+        lifecycle.remove(booted, FSID, "osd.3", uuid=uuid)
     assert caught.value.problem["code"] == code
     assert changes(systemctl) == []
 
 
 def test_an_osd_stays_when_the_monitors_cannot_be_asked(booted, osd, systemctl):
     with pytest.raises(AgentError):
-        life.remove(booted, FSID, "osd.3", last=True)
+        lifecycle.remove(booted, FSID, "osd.3", last=True)
     assert changes(systemctl) == []
 
 
 def test_a_purged_osd_is_no_daemon_any_more_and_keeps_its_data(booted, osd, osd_map, systemctl):
     osd_map.append({"osd": 3, "uuid": OTHER, "state": ["exists", "up"]})  # its number is used again
-    life.remove(booted, FSID, "osd.3", uuid=UUID)
+    lifecycle.remove(booted, FSID, "osd.3", uuid=UUID)
     assert changes(systemctl)[0] == f"disable --now {VOLUME} ceph-osd@3.service"
     (booted.units.directory / "multi-user.target.wants" / VOLUME).unlink()  # as systemctl would
     assert (osd / "fsid").exists()
@@ -118,6 +118,6 @@ def test_our_own_osd_on_lvm_takes_its_directory_with_it(booted):
     directory.mkdir(parents=True)
     remember(booted, Daemon(FSID, "osd", "5", options={"method": "lvm", "uuid": UUID}))
     with pytest.raises(AgentError, match=f"has the uuid {UUID}"):
-        life.remove(booted, FSID, "osd.5", uuid=OTHER)
-    life.remove(booted, FSID, "osd.5", uuid=UUID)
+        lifecycle.remove(booted, FSID, "osd.5", uuid=OTHER)
+    lifecycle.remove(booted, FSID, "osd.5", uuid=UUID)
     assert not directory.exists()

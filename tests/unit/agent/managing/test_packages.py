@@ -82,9 +82,9 @@ def test_ceph_volume_is_missing_only_where_ceph_osd_does_not_have_it(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("PATH", str(tmp_path))
-    assert "ceph-volume" not in packages.as_debian_calls_them({"ceph-osd": "18.2.7"})
+    assert "ceph-volume" not in packages.with_debian_names({"ceph-osd": "18.2.7"})
     (tmp_path / "ceph-volume").touch(0o755)
-    assert packages.as_debian_calls_them({"ceph-osd": "16.2.15"})["ceph-volume"] == "16.2.15"
+    assert packages.with_debian_names({"ceph-osd": "16.2.15"})["ceph-volume"] == "16.2.15"
 
 
 @pytest.mark.parametrize(
@@ -105,7 +105,7 @@ def test_a_package_has_the_version_of_what_is_in_it(text: str, version: str) -> 
     assert packages.upstream(text) == version
 
 
-def test_dnf_is_told_the_version_in_the_name(
+def test_dnf_is_reported_the_version_in_the_name(
     host: Host, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Scripts stand for the programs of a Red Hat."""

@@ -1,4 +1,4 @@
-"""A host that only reports stays as it is, and errors come with code and cure."""
+"""An unmanaged host is left unchanged, and errors have a code and a fix."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from calamari_agent.settings import Settings
 
 
 @pytest.mark.parametrize("name", api.FUNCTIONS)
-def test_a_host_that_only_reports_refuses_everything(settings: Settings, name: str) -> None:
+def test_an_unmanaged_host_refuses_everything(settings: Settings, name: str) -> None:
     answer = api.call(settings, name, {}, None, None)
     assert answer["error"]
     assert answer["error_code"] == errno.EPERM
@@ -37,7 +37,7 @@ def test_only_a_plain_true_lets_calamari_manage_a_host(value: Any) -> None:
         (KeyError("x"), "agent_failed"),
     ],
 )
-def test_whatever_fails_is_told_and_noted(
+def test_whatever_fails_is_reported_and_journalled(
     settings: Settings, monkeypatch: pytest.MonkeyPatch, error: Exception, code: str
 ) -> None:
     def fail(_host: Any) -> dict[str, Any]:

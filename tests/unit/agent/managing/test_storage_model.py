@@ -128,7 +128,7 @@ def test_a_disk_that_gave_errors_is_refused(scan):
 @pytest.mark.parametrize(
     "answer",
     [
-        {"status": 110, "out": "", "err": "blkid did not end within 30 s"},
+        {"status": 110, "out": "", "err": "blkid timed out after 30 s"},
         {"status": 2, "out": "", "err": "blkid is not installed on this host"},
         {"status": 4, "out": "", "err": ""},
         {"status": -9, "out": "", "err": ""},

@@ -49,7 +49,7 @@ def test_a_daemon_that_was_killed_is_started_again(host: Host) -> None:
     assert before is not None
     os.kill(before, signal.SIGKILL)
     wait_for(lambda: state(units).state == "error")
-    assert state(units).why == "It was ended by SIGKILL"
+    assert state(units).why == "It was killed by SIGKILL"
     wait_for(lambda: state(units).pid not in (None, before))
 
 
@@ -61,7 +61,7 @@ def test_a_restart_takes_what_is_defined_now(host: Host) -> None:
     assert state(units).pid == before
     units.restart(NAME)
     assert state(units).pid != before
-    wait_for(lambda: units.last_words(NAME) == "hello\n")
+    wait_for(lambda: units.last_log_lines(NAME) == "hello\n")
 
 
 def test_daemons_survive_the_supervisor_and_are_looked_after_again(host: Host) -> None:
@@ -80,7 +80,7 @@ def test_a_program_that_is_missing_is_an_error_with_its_words(host: Host) -> Non
     units = put(host, "/no/such/program")
     units.start(NAME)
     wait_for(lambda: state(units).state == "error")
-    assert "No such file or directory: '/no/such/program'" in units.last_words(NAME)
+    assert "No such file or directory: '/no/such/program'" in units.last_log_lines(NAME)
 
 
 def test_a_unit_that_is_removed_is_forgotten(host: Host) -> None:
@@ -96,11 +96,11 @@ def test_a_daemon_that_keeps_crashing_is_given_up_until_it_is_started(host: Host
     units.put(Unit(NAME, "A test", ("sh", "-c", "echo once; kill -KILL $$"), "/", crash_limit=2))
     for crashes in (2, 4):
         units.start(NAME)
-        wait_for(lambda: "given up after 2 crashes" in state(units).why)
-        assert (state(units).state, units.last_words(NAME)) == ("error", "once\n" * crashes)
+        wait_for(lambda: "not restarted after 2 crashes" in state(units).why)
+        assert (state(units).state, units.last_log_lines(NAME)) == ("error", "once\n" * crashes)
 
 
 def test_an_exit_status_is_no_crash(host: Host) -> None:
     host.units.put(Unit(NAME, "A test", ("sh", "-c", "echo late; exit 1"), "/", crash_limit=1))
     host.units.start(NAME)
-    wait_for(lambda: host.units.last_words(NAME) == "late\n" * 2)
+    wait_for(lambda: host.units.last_log_lines(NAME) == "late\n" * 2)

@@ -2,19 +2,19 @@
 
     supervisor.py HOME
 
-`HOME/units/<name>.json` says what is wanted: `{"argv", "environment", "sockets", "crashes", "run"}`. A daemon runs
-as long as `run` is a text, and is started anew when that becomes another one. `sockets` is a directory
-that the user `ceph` must have. `crashes`, `[limit, seconds]`, has a daemon given up (`failed`) that
-signals have ended so often in that time: until another run is wanted, or the host boots.
-`HOME/states/<name>.json` tells what is: `{"state", "run", "pid", "mark", "why"}`, and
-`HOME/output/<name>` what it said. The states:
+`HOME/units/<name>.json` is the desired state: `{"argv", "environment", "sockets", "crashes",
+"run"}`. A daemon runs while `run` is a string, and is restarted when that changes. `sockets` is a
+directory created for the user `ceph`. With `crashes`, `[limit, seconds]`, a daemon killed by
+signals that often in that time stays `failed` until `run` changes or the host reboots.
+`HOME/states/<name>.json` is the actual state: `{"state", "run", "pid", "mark", "why"}`, and
+`HOME/output/<name>` the daemon's output. The states:
 
-    stopped ──a run is wanted──► running ──it fails──► waiting ──the pause is over──► running
+    stopped ─────run is set────► running ──it fails──► waiting ──the backoff ends──► running
        ▲                         │    └──it ends with status 0──► ended
-       └──────it has ended────── ending ◄┘ this run is no longer wanted
+       └──────it has ended────── ending ◄┘ run has changed
 
-SIGHUP has it look at once, SIGUSR1 has it become the program that its file holds now. When it ends,
-however, the daemons go on, and the next one takes care of them. Python 3.6 is enough.
+SIGHUP makes it reread the units, SIGUSR1 makes it re-execute its file. If it exits, the daemons
+keep running and the next supervisor adopts them. Runs on Python 3.6.
 """
 
 import contextlib
@@ -30,20 +30,20 @@ from typing import Any
 
 FIRST_PAUSE = 1.0
 LONGEST_PAUSE = 30.0
-GOOD_LIFE = 60.0
-"""Seconds after which a daemon is forgiven its earlier deaths."""
-PATIENCE = 90.0
+STABLE_AFTER = 60.0
+"""Seconds of uptime after which the backoff is reset."""
+KILL_AFTER = 90.0
 """Seconds between SIGTERM and SIGKILL."""
-MOST_OUTPUT = 1024 * 1024
+MAX_OUTPUT = 1024 * 1024
 """Bytes after which, at a start, its earlier output is put aside as `<name>.old`."""
-LOOK = 60.0
-"""Seconds between two looks when nothing happens."""
+POLL_INTERVAL = 60.0
+"""Seconds between two polls when nothing happens."""
 SIGNALS = {signal.SIGCHLD, signal.SIGHUP, signal.SIGUSR1}
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 
 def mark_of(pid: int) -> "str | None":
-    """Tells a process from a later one with its number; None: it has ended."""
+    """Identifies a process although pids are reused; None if it has exited."""
     try:
         with open(f"/proc/{pid}/stat") as file:
             state, *facts = file.read().rpartition(")")[2].split()
@@ -60,77 +60,84 @@ def boot_mark() -> "str | None":
 
 
 class Daemon:
-    """One daemon, as it is wanted and as it is. Times are monotonic."""
+    """One daemon's desired and actual state. Times are monotonic."""
 
     def __init__(self, home: str, name: str) -> None:
         self.unit = os.path.join(home, "units", name + ".json")
         self.place = os.path.join(home, "states", name + ".json")
         self.output = os.path.join(home, "output", name)
-        self.told = _read(self.place) or {"state": "stopped", "run": None}
+        self.actual = _read(self.place) or {"state": "stopped", "run": None}
         self.is_child = False
         self.pause = FIRST_PAUSE
         self.crashes = []  # type: list[float]
         self.started = self.due = time.monotonic()
 
-    def look(self, now: float) -> float:
-        """Do what is due. Returns in how many seconds to look again, though no signal comes."""
+    def poll(self, now: float) -> float:
+        """Do what is due. Returns the seconds until the next poll."""
         unit = _read(self.unit) or {"run": None}
-        if self.told["state"] in ("running", "ending"):
-            self._look_at_process(unit, now)
-        if self.told["state"] not in ("running", "ending"):
+        if self.actual["state"] in ("running", "ending"):
+            self._poll_process(unit, now)
+        if self.actual["state"] not in ("running", "ending"):
             if unit["run"] is None:
-                if self.told["state"] != "stopped":
-                    self._tell("stopped", run=None)
-            elif unit["run"] != self.told["run"] or self._failed_before_boot():
+                if self.actual["state"] != "stopped":
+                    self._set_state("stopped", run=None)
+            elif unit["run"] != self.actual["run"] or self._failed_before_boot():
                 self.pause, self.crashes = FIRST_PAUSE, []
                 self._start(unit, now)
-            elif self.told["state"] == "waiting" and now >= self.due:
+            elif self.actual["state"] == "waiting" and now >= self.due:
                 self._start(unit, now)
-        if self.told["state"] in ("running", "ending") and not self.is_child:
-            return 1.0  # no signal tells of its end: an earlier supervisor has started it
-        return max(0.1, self.due - now) if self.told["state"] in ("waiting", "ending") else LOOK
+        if self.actual["state"] in ("running", "ending") and not self.is_child:
+            return 1.0  # started by an earlier supervisor: no SIGCHLD reports its exit
+        return (
+            max(0.1, self.due - now)
+            if self.actual["state"] in ("waiting", "ending")
+            else POLL_INTERVAL
+        )
 
     def _failed_before_boot(self) -> bool:
-        return bool(self.told["state"] == "failed" and self.told["boot"] != boot_mark())
+        return bool(self.actual["state"] == "failed" and self.actual["boot"] != boot_mark())
 
-    def _look_at_process(self, unit: "dict[str, Any]", now: float) -> None:
+    def _poll_process(self, unit: "dict[str, Any]", now: float) -> None:
         status = self._status()
         if status is not None:
             self._has_ended(unit, status, now)
-        elif self.told["state"] == "running" and unit["run"] != self.told["run"]:
-            os.kill(self.told["pid"], signal.SIGTERM)
-            self.due = now + PATIENCE
-            self._tell("ending")
-        elif self.told["state"] == "ending" and now >= self.due:
-            os.kill(self.told["pid"], signal.SIGKILL)
+        elif self.actual["state"] == "running" and unit["run"] != self.actual["run"]:
+            os.kill(self.actual["pid"], signal.SIGTERM)
+            self.due = now + KILL_AFTER
+            self._set_state("ending")
+        elif self.actual["state"] == "ending" and now >= self.due:
+            os.kill(self.actual["pid"], signal.SIGKILL)
 
     def _status(self) -> "int | None":
-        """None while it runs; -1: nobody knows how it ended."""
+        """None while it runs; -1 if its exit status is unknown."""
         try:
-            pid, status = os.waitpid(self.told["pid"], os.WNOHANG)
+            pid, status = os.waitpid(self.actual["pid"], os.WNOHANG)
         except ChildProcessError:
             self.is_child = False
-            return None if mark_of(self.told["pid"]) == self.told["mark"] else -1
+            return None if mark_of(self.actual["pid"]) == self.actual["mark"] else -1
         self.is_child = True
         return status if pid else None
 
     def _has_ended(self, unit: "dict[str, Any]", status: int, now: float) -> None:
         if self.is_child:
             with contextlib.suppress(ProcessLookupError, PermissionError):
-                os.killpg(self.told["pid"], signal.SIGKILL)  # what it has left behind
-        if self.told["state"] == "ending":
-            self._tell("stopped", run=None, why="")
+                os.killpg(self.actual["pid"], signal.SIGKILL)  # what it has left behind
+        if self.actual["state"] == "ending":
+            self._set_state("stopped", run=None, why="")
         elif status == 0:
-            self._tell("ended", why="It ended by itself")
+            self._set_state("ended", why="It exited normally")
         elif self._crashes_too_often(unit, status, now):
-            why = f"{_in_words(status)}, and is given up after {len(self.crashes)} crashes"
-            self._tell("failed", why=why, boot=boot_mark())
+            why = (
+                f"{_describe_exit(status)}, and is not restarted after {len(self.crashes)} crashes"
+            )
+            self._set_state("failed", why=why, boot=boot_mark())
         else:
-            if now - self.started >= GOOD_LIFE:
+            if now - self.started >= STABLE_AFTER:
                 self.pause = FIRST_PAUSE
             self.due = now + self.pause
+            # As `backoff.next_delay`, which a standalone program cannot import
             self.pause = min(self.pause * 2, LONGEST_PAUSE)
-            self._tell("waiting", why=_in_words(status))
+            self._set_state("waiting", why=_describe_exit(status))
 
     def _crashes_too_often(self, unit: "dict[str, Any]", status: int, now: float) -> bool:
         limit, seconds = unit.get("crashes") or (0, 0)
@@ -140,18 +147,18 @@ class Daemon:
         return bool(0 < limit <= len(self.crashes))
 
     def _start(self, unit: "dict[str, Any]", now: float) -> None:
-        if os.path.exists(self.output) and os.path.getsize(self.output) > MOST_OUTPUT:
+        if os.path.exists(self.output) and os.path.getsize(self.output) > MAX_OUTPUT:
             os.replace(self.output, self.output + ".old")
         pid = os.fork()
         if pid == 0:
             _become(unit, self.output)
         self.started, self.is_child = now, True
-        self._tell("running", run=unit["run"], pid=pid, mark=mark_of(pid))
+        self._set_state("running", run=unit["run"], pid=pid, mark=mark_of(pid))
 
-    def _tell(self, state: str, **facts: Any) -> None:
-        self.told = dict(self.told, state=state, **facts)
+    def _set_state(self, state: str, **facts: Any) -> None:
+        self.actual = dict(self.actual, state=state, **facts)
         with open(self.place + ".new", "w") as file:
-            json.dump(self.told, file)
+            json.dump(self.actual, file)
         os.replace(self.place + ".new", self.place)
 
 
@@ -159,8 +166,8 @@ def _become(unit: "dict[str, Any]", output: str) -> None:
     """In the child: execute the daemon."""
     try:
         os.setsid()
-        said = os.open(output, os.O_WRONLY | os.O_CREAT | os.O_APPEND, 0o600)
-        for source, number in ((os.open(os.devnull, os.O_RDONLY), 0), (said, 1), (said, 2)):
+        log = os.open(output, os.O_WRONLY | os.O_CREAT | os.O_APPEND, 0o600)
+        for source, number in ((os.open(os.devnull, os.O_RDONLY), 0), (log, 1), (log, 2)):
             os.dup2(source, number)
         if not os.path.isdir(unit["sockets"]):
             os.makedirs(unit["sockets"], 0o750)
@@ -186,12 +193,12 @@ def _read(path: str) -> Any:
         return None
 
 
-def _in_words(status: int) -> str:
+def _describe_exit(status: int) -> str:
     if status == -1:
-        return "It has ended"
+        return "It has exited"
     if os.WIFSIGNALED(status):
-        return "It was ended by " + signal.Signals(os.WTERMSIG(status)).name
-    return f"It ended with status {os.WEXITSTATUS(status)}"
+        return "It was killed by " + signal.Signals(os.WTERMSIG(status)).name
+    return f"It exited with status {os.WEXITSTATUS(status)}"
 
 
 def main(home: str) -> None:
@@ -200,7 +207,7 @@ def main(home: str) -> None:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except OSError:
-            return  # another one is at work
+            return  # another supervisor is running
         lock.truncate(0)
         lock.write(f"{os.getpid()}\n")
         lock.flush()
@@ -208,16 +215,16 @@ def main(home: str) -> None:
 
 
 def keep_running(home: str) -> None:
-    """Look after all daemons, for ever."""
+    """Supervise all daemons, forever."""
     daemons = {}  # type: dict[str, Daemon]
     while True:
         names = {name[:-5] for name in os.listdir(home + "/units") if name.endswith(".json")}
         for name in names - set(daemons):
             daemons[name] = Daemon(home, name)
-        again = LOOK
+        again = POLL_INTERVAL
         for name, daemon in list(daemons.items()):
-            again = min(again, daemon.look(time.monotonic()))
-            if name not in names and daemon.told["state"] == "stopped":
+            again = min(again, daemon.poll(time.monotonic()))
+            if name not in names and daemon.actual["state"] == "stopped":
                 del daemons[name]
                 with contextlib.suppress(FileNotFoundError):
                     os.unlink(daemon.place)

@@ -2,8 +2,8 @@
 
 | file | does |
 |---|---|
-| scan.py | asks lsblk, LVM, blkid, wipefs and udev, and reads BlueStore's labels |
-| model.py | makes devices (devices.py) of their answers, with identities and contents (contents.py) |
+| scan.py | queries lsblk, LVM, blkid, wipefs and udev, and reads BlueStore's labels |
+| model.py | builds devices (devices.py) with their identities and contents (contents.py) |
 | guard.py | decides whether a device may be overwritten |
 | writes.py | overwrites devices; each of its commands passes the guard first |
 """

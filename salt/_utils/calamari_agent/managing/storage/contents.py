@@ -1,7 +1,7 @@
 """What one device holds, by its tags, labels and signatures.
 
-An OSD is recognized by the tags of its logical volumes, by the partitions that these tags name, and by
-BlueStore's labels. What cannot be explained is content as well, never "nothing".
+An OSD is recognized by the tags of its logical volumes, by the partitions that these tags name, and
+by BlueStore's labels. What cannot be explained is content as well, never "nothing".
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ _KINDS = {
 
 
 def read(device: Device, probe: dict[str, Any] | None, devices: Sequence[Device]) -> None:
-    """Set its `osd` and `own`. `probe` is None where it was not read; `devices` are all of the host."""
+    """Set its `osd` and `own`. `probe` is None if it was not read; `devices` are all the host's."""
     found = _exported(probe["blkid"]["out"]) if probe and "blkid" in probe else {}
     labels = (probe or {}).get("labels", {})
     # Amid other data, what looks like a copy of a label is the start of a partition or an image
@@ -37,8 +37,8 @@ def read(device: Device, probe: dict[str, Any] | None, devices: Sequence[Device]
 def _tagged(
     device: Device, found: dict[str, str], labelled: OsdPart | None, devices: Sequence[Device]
 ) -> OsdPart | None:
-    """By the tags of this volume, or of a volume that names this partition. Those outlive what
-    was in the partition, so they count only while its content fits."""
+    """From this volume's tags, or those of a volume that names this partition. Such tags outlive
+    the partition's content, so they count only while that content matches."""
     if device.volume is not None:
         return _osd_of(device.volume.tags, device.volume.tags.get("ceph.type", ""))
     partition = found.get("PART_ENTRY_UUID")
@@ -81,7 +81,7 @@ def _labelled(label: dict[str, str]) -> OsdPart:
 def _others(
     device: Device, probe: dict[str, Any] | None, found: dict[str, str]
 ) -> Iterator[tuple[str, str]]:
-    """Kind and words of all that is not an OSD."""
+    """Kind and description of everything that is not an OSD."""
     if device.mountpoint:
         swaps = device.mountpoint == "[SWAP]"
         yield "mounted", "swap space in use" if swaps else f"the mount {device.mountpoint}"
@@ -102,7 +102,8 @@ def _others(
         names = _unnamed(probe)
         yield (
             "unknown",
-            f"{'a damaged signature' if len(names) == 1 else 'several signatures'} ({', '.join(names)})",
+            f"{'a damaged signature' if len(names) == 1 else 'several signatures'} "
+            f"({', '.join(names)})",
         )
     else:
         yield from _signatures(device, found)

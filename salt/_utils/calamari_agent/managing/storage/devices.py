@@ -7,6 +7,17 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 UUID = r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}"
+CONTENT_KINDS = {
+    "osd": "Has BlueStore device label",
+    "osd_group": "LVM detected",  # a volume group created for OSDs
+    "lvm": "LVM detected",  # any other volume group
+    "mapping": "Is in use",  # a device built on this one
+    "volume": "LVM detected", "partition": "Has partitions", "partition_table": "Has partitions",
+    "file_system": "Has a FileSystem", "mounted": "Is mounted", "swap": "Has swap space",
+    "raid": "Is a member of a RAID", "luks": "Is encrypted", "unreadable": "Cannot be read",
+    "unknown": "Has unknown data",
+}  # fmt: skip
+"""Each kind of content, with its `rejected_reasons` text (ceph-volume's, where it has one)."""
 
 
 @dataclass(frozen=True)
@@ -28,12 +39,7 @@ class OsdPart:
 
 @dataclass(frozen=True)
 class Content:
-    """Something on the device `path`.
-
-    `kind`: `osd`, `osd_group` (a volume group made for OSDs), `mounted`, `file_system`, `swap`, `raid`,
-    `luks`, `lvm` (any other volume group), `volume`, `partition_table`, `partition`, `mapping` (a device
-    made of this one), `unreadable` or `unknown`.
-    """
+    """Something on the device `path`. `kind` is one of `CONTENT_KINDS`."""
 
     kind: str
     path: str
@@ -74,7 +80,7 @@ class Device:
 
     path: str
     type: str
-    """As lsblk says: `disk`, `loop`, `mpath`, `part`, `lvm`, `crypt`, `raid1`, ..."""
+    """As in lsblk: `disk`, `loop`, `mpath`, `part`, `lvm`, `crypt`, `raid1`, ..."""
     size: int
     node: str = ""
     """The kernel's name; empty for a logical volume that is not active."""
@@ -88,7 +94,7 @@ class Device:
     volume: Volume | None = None
     allowed: bool = False
     ambiguous: str = ""
-    """Why it cannot be told from another device."""
+    """Why it cannot be distinguished from another device."""
     osd: OsdPart | None = None
     own: list[Content] = field(default_factory=list)
     """What it holds, without what is in the devices made of it."""

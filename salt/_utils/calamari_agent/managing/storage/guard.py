@@ -1,8 +1,8 @@
 """The one check in front of every command that overwrites a device.
 
-A device passes when it is the one that was meant, the host's settings allow it, nothing uses it, and
-all that it holds belongs to the OSDs that the caller may destroy. Whatever is unknown, ambiguous or
-unreadable is refused.
+A device passes when it is the one that was meant, the host's settings allow it, nothing uses it,
+and all that it holds belongs to the OSDs that the caller may destroy. Whatever is unknown,
+ambiguous or unreadable is refused.
 """
 
 from __future__ import annotations
@@ -24,9 +24,9 @@ from . import scan
 from .devices import Content, Device
 from .model import Storage
 
-PATIENCE = 15.0
-"""Seconds for which a device may stay open: udev reads it after each write, and a program that was
-killed needs a moment to let go."""
+BUSY_TIMEOUT = 15.0
+"""Seconds for which a device may stay open: udev reads it after each write, and a killed program
+needs a moment to release it."""
 CODES = {
     "unreadable": ("disk_unreadable", errno.EIO),
     "mounted": ("disk_mounted", errno.EBUSY),
@@ -37,7 +37,7 @@ CODES = {
     "lvm": ("disk_in_lvm", errno.EEXIST),
     "osd_group": ("disk_in_lvm", errno.EEXIST),
 }
-"""Kind of content to code and errno, the gravest first; all others are `disk_has_data`."""
+"""Kind of content to code and errno, most severe first; all others are `disk_has_data`."""
 
 
 @dataclass(frozen=True)
@@ -53,8 +53,8 @@ class Target:
 
 
 def check(settings: Settings, target: Target, osds: Collection[str] | None = None) -> Device:
-    """Look at the device now, and return it if it may be overwritten. `osds` are the uuids of those
-    that may be lost with it; None: it must be empty. Raises AgentError."""
+    """Rescan the device, and return it if it may be overwritten. `osds` are the uuids of the OSDs
+    that may be destroyed with it; None: it must be empty. Raises AgentError."""
     device = find(settings, target)
     admit(device, osds)
     require_unused(device)
@@ -63,17 +63,17 @@ def check(settings: Settings, target: Target, osds: Collection[str] | None = Non
 
 def find(settings: Settings, target: Target) -> Device:
     """The device as it is now. Raises AgentError."""
-    return resolve(scan.look(settings, target.path, target.identity), target)
+    return resolve(scan.current(settings, target.path, target.identity), target)
 
 
 def resolve(storage: Storage, target: Target) -> Device:
-    """Raises AgentError unless the name means that very device, and we may use it."""
+    """Raises AgentError unless the path still names the same device, and it is allowed."""
     device = storage.at(target.path)
     if device is None:
         raise refusal(
             "disk_not_found",
             f"There is no disk {target.path} on this host",
-            "See the host's list of disks; ceph_daemon.rescan looks for new ones",
+            "See the host's list of disks; ceph_daemon.rescan scans for new ones",
             errno.ENODEV,
         )
     if not device.allowed:
@@ -108,8 +108,8 @@ def obstacles(device: Device, osds: Collection[str] | None = None) -> list[Conte
 
 
 def _beneath(device: Device) -> Iterator[Content]:
-    """What the devices that it is made of hold besides: a partition table that is left in somebody's
-    data describes nothing."""
+    """Other content of its parent devices: a stale partition table inside other data means
+    nothing."""
     explains = (
         ("partition_table",) if device.type == "part" else ("lvm", "osd_group", "raid", "luks")
     )
@@ -134,16 +134,16 @@ def require_unambiguous(device: Device) -> None:
         if each.ambiguous:
             raise refusal(
                 "disk_ambiguous",
-                f"{each.path} cannot be told from another device: {each.ambiguous}",
-                "Set up multipathd if both lead to one disk; else give each a serial number or "
-                "name of its own",
+                f"{each.path} cannot be distinguished from another device: {each.ambiguous}",
+                "Set up multipathd if both are paths to one disk; otherwise give each a unique "
+                "serial number or name",
                 errno.ENOTUNIQ,
             )
 
 
 def require_unused(device: Device) -> None:
-    """Raises AgentError (`disk_in_use`): also for mounts of other namespaces, and virtual machines."""
-    deadline = time.monotonic() + PATIENCE
+    """Raises AgentError (`disk_in_use`): also for mounts in other namespaces, and VMs."""
+    deadline = time.monotonic() + BUSY_TIMEOUT
     # Those further up are held by the kernel, for these
     nodes = {each.node for each in device.below() if not any(c.node for c in each.children)} - {""}
     while why := next(filter(None, map(_user_of, sorted(nodes))), ""):
@@ -153,17 +153,17 @@ def require_unused(device: Device) -> None:
 
 
 def changed(what: str) -> AgentError:
-    fix = "Names of disks change when a host boots: look at its disks again"
+    fix = "Device names can change when a host reboots: look at its disks again"
     return refusal("disk_changed", what, fix, errno.ESTALE)
 
 
 def busy(path: str, why: str) -> AgentError:
-    fix = f"End what uses it: `lsblk {path}` and `fuser -v {path}` on the host show it"
+    fix = f"Stop what uses it: `lsblk {path}` and `fuser -v {path}` on the host show it"
     return refusal("disk_in_use", f"{path} is in use: {why}", fix, errno.EBUSY)
 
 
 def _user_of(node: str) -> str:
-    """Who uses it, in words; empty: nobody."""
+    """A description of what uses it; empty if nothing does."""
     number = os.stat(node).st_rdev
     for link in glob.glob("/proc/[0-9]*/fd/*"):
         try:
@@ -198,13 +198,14 @@ def _refusal(device: Device, found: list[Content]) -> AgentError:
         fix = "See `dmesg` on the host; the disk or its cable may be broken"
         return refusal(code, f"{first.path} cannot be read: {first.text}", fix, number)
     fix = {
-        "mounted": f"If nobody needs what is there: unmount {first.path}, and take it out of /etc/fstab",
-        "osd": f"If nobody needs its data: wipe {path} in Calamari (zap), once that OSD is removed",
+        "mounted": f"If its data is not needed: unmount {first.path}, and remove it from "
+        "/etc/fstab",
+        "osd": f"If its data is not needed: remove that OSD, then wipe {path} in Calamari (zap)",
         "osd_group": f"Wipe {path} in Calamari (zap)",
     }.get(
         first.kind,
-        "Calamari wipes nothing but OSDs. If nobody needs it, remove it on the host: "
+        "Calamari only wipes OSDs. If the data is not needed, remove it on the host: "
         f"`lsblk --fs {path}` shows it, `wipefs --all {path}` erases it",
     )
-    told = [each.text for each in found[:5]] + ["more"] * (len(found) > 5)
-    return refusal(code, f"{path} holds {', '.join(told)}", fix, number)
+    texts = [each.text for each in found[:5]] + ["more"] * (len(found) > 5)
+    return refusal(code, f"{path} holds {', '.join(texts)}", fix, number)

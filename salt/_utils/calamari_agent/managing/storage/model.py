@@ -55,7 +55,7 @@ class Storage:
         return sorted(found, key=lambda device: device.volume is not None)
 
     def is_ready(self, part: Device) -> bool:
-        """Whether the creation of this part of an OSD came to its end."""
+        """Whether this part of an OSD was created completely."""
         if part.volume is not None and "ceph.osd_fsid" in part.volume.tags:
             return "ceph.osd_id" in part.volume.tags
         labels = self._scan["probes"].get(part.node, {}).get("labels", {})
@@ -63,15 +63,15 @@ class Storage:
 
     def to_probe(self, path: str | None, identity: str | None) -> list[str]:
         """The nodes that have to be read, to know about one device or about all."""
-        wanted = self.disks
+        selected = self.disks
         if path is not None:
             named = self.at(path)
             is_right = named and named.allowed and identity in (None, named.identity)
-            wanted = [named] if named and is_right else []
-        family = [each for device in wanted for each in (*device.above(), *device.below())]
+            selected = [named] if named and is_right else []
+        family = [each for device in selected for each in (*device.above(), *device.below())]
         return sorted({each.node for each in family if each.node and not each.is_multipath_member})
 
-    # -- what is made of what -----------------------------------------------------------------------
+    # -- device tree -----------------------------------------------------------------------------
 
     def _add(self, row: dict[str, Any], parent: Device | None) -> None:
         node = row["kname"]
@@ -130,10 +130,11 @@ class Storage:
             return True
         return bool(device.parents) and all(map(self._is_allowed, device.parents))
 
-    # -- identities ---------------------------------------------------------------------------------
+    # -- identities -------------------------------------------------------------------------------
 
     def _identity(self, device: Device) -> str:
-        """What stays when its name changes. Without a serial number, it holds for this boot alone."""
+        """An identity that survives renaming. Without a serial number, it holds for this boot
+        only."""
         if device.volume is not None:
             return f"lvm-{device.volume.uuid}"
         if device.type == "mpath" and device.parents:

@@ -1,4 +1,4 @@
-"""What the host's programs say about its block devices, as they say it. Nothing is written.
+"""Collect the raw output of the host's tools about its block devices. Read-only.
 
 A `Scan` is plain JSON, so that tests can keep the scans of real hosts.
 """
@@ -27,7 +27,7 @@ from .model import Scan, Storage
 BLOCKS = Path("/sys/class/block")
 UDEV = Path("/run/udev/data")
 PROBE_LIMIT = 30.0
-"""Seconds after which a device that does not answer counts as unreadable."""
+"""Seconds after which an unresponsive device counts as unreadable."""
 EDGE = 1024**2
 """Bytes at each end of a device that must be readable: most signatures are there."""
 NOT_DISKS = re.compile(r"/dev/(rbd|nbd|drbd|zram|ram|zd|sr|fd)\d")
@@ -44,9 +44,9 @@ PVS = "pv_name,pv_size,pv_free,vg_name,vg_uuid"
 LVS = "lv_name,lv_uuid,lv_size,lv_attr,lv_tags,vg_name,vg_uuid,devices"
 
 
-def look(settings: Settings, path: str | None = None, identity: str | None = None) -> Storage:
-    """The storage as it is now. With `path` only that device is read, with those below and above it:
-    another disk that is dying holds nothing up. Raises AgentError."""
+def current(settings: Settings, path: str | None = None, identity: str | None = None) -> Storage:
+    """The current storage. With `path`, only that device, its parents and its children are read, so
+    that another, failing disk causes no delay. Raises AgentError."""
     return Storage(scan(settings, path, identity))
 
 
@@ -77,7 +77,7 @@ def scan(settings: Settings, path: str | None = None, identity: str | None = Non
 
 
 def boot_id() -> str:
-    """Another one after each boot, when devices get their names."""
+    """Changes on each boot, when devices get their names."""
     return Path("/proc/sys/kernel/random/boot_id").read_text().strip()
 
 
@@ -94,7 +94,7 @@ def is_allowed(settings: Settings, path: str) -> bool:
 
 
 def fingerprint(settings: Settings) -> list[Any]:
-    """What changes when a device comes or goes, is written to, mounted or mapped. Costs no program."""
+    """Changes when a device is added, removed, written, mounted or mapped. Starts no process."""
     if settings.devices == ():
         return [boot_id()]
     mounted = {line.split()[0] for line in Path("/proc/self/mounts").read_text().splitlines()}
@@ -135,29 +135,29 @@ def _flat(rows: list[dict[str, Any]]) -> Iterator[dict[str, Any]]:
         yield from _flat(row.get("children", []))
 
 
-def _json(*words: str) -> Any:
-    done = programs.run(words, limit=2 * PROBE_LIMIT, more={"LC_ALL": "C.UTF-8"})
+def _json(*args: str) -> Any:
+    done = programs.run(args, limit=2 * PROBE_LIMIT, more={"LC_ALL": "C.UTF-8"})
     try:
         if not done["status"]:
             # lsblk prints nothing where there is no device
             return json.loads(done["out"].strip() or '{"blockdevices": []}')
     except ValueError:
         pass
-    said = done["err"].strip().splitlines()[-1:] or [f"exit status {done['status']}"]
+    message = done["err"].strip().splitlines()[-1:] or [f"exit status {done['status']}"]
     raise refusal(
         "storage_unknown",
-        f"What this host's disks hold is not known: `{words[0]}` failed: {said[0].strip()}",
-        f"Run `{words[0]}` on the host, and repair what it complains about",
+        f"The contents of this host's disks are unknown: `{args[0]}` failed: {message[0].strip()}",
+        f"Run `{args[0]}` on the host, and fix the cause",
         done["status"] if done["status"] == errno.ENOENT else errno.EIO,
     )
 
 
 def _ask_lvm(found: Scan, must: bool) -> None:
-    """Without LVM's programs a physical volume is known by its signature, as somebody else's."""
-    words = ["--reportformat", "json", "--units", "b", "--nosuffix", "--options"]
+    """Without the LVM tools, a physical volume is known only by its signature, as foreign data."""
+    args = ["--reportformat", "json", "--units", "b", "--nosuffix", "--options"]
     try:
-        found["pvs"] = _json("pvs", *words, PVS)["report"][0]["pv"]
-        found["lvs"] = _json("lvs", *words, LVS)["report"][0]["lv"]
+        found["pvs"] = _json("pvs", *args, PVS)["report"][0]["pv"]
+        found["lvs"] = _json("lvs", *args, LVS)["report"][0]["lv"]
     except AgentError as error:
         if must or error.error_code != errno.ENOENT:
             raise
@@ -183,7 +183,7 @@ def _facts(name: str, number: str) -> dict[str, str]:
 
 
 def _probe_all(names: list[str]) -> dict[str, dict[str, Any]]:
-    """Side by side, in threads that can be left behind: a read of a dying disk may never end."""
+    """In parallel, in threads that can be abandoned: a read of a failing disk may never return."""
     probes: dict[str, dict[str, Any]] = {}
 
     def probe(name: str) -> None:
@@ -200,8 +200,7 @@ def _probe_all(names: list[str]) -> dict[str, dict[str, Any]]:
 
 
 def _probe(name: str) -> dict[str, Any]:
-    """blkid ends alike for a device that holds nothing and for one that it cannot read, so the
-    device is read here first."""
+    """blkid has the same exit status for an empty and an unreadable device, so read it first."""
     try:
         with open(name, "rb", buffering=0) as device:
             # OSDs and virtual machines write past the kernel's cache
@@ -217,6 +216,6 @@ def _probe(name: str) -> dict[str, Any]:
     probe: dict[str, Any] = {"labels": labels, "blkid": blkid}
     # Of several signatures blkid names none, and that of util-linux 2.41 ends as if there were none
     if not re.search("^TYPE=", blkid["out"], re.MULTILINE):
-        words = ["wipefs", "--no-act", "--noheadings", "--output", "TYPE", name]
-        probe["wipefs"] = programs.run(words, limit=PROBE_LIMIT)
+        args = ["wipefs", "--no-act", "--noheadings", "--output", "TYPE", name]
+        probe["wipefs"] = programs.run(args, limit=PROBE_LIMIT)
     return probe

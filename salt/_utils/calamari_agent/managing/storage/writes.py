@@ -1,7 +1,7 @@
-"""All commands that overwrite a device. Each asks the guard first, which looks at the host again.
+"""All commands that overwrite a device. Each first calls the guard, which rescans the device.
 
-The caller holds the host's lock on its disks. Every function can be repeated after a crash in its middle:
-what tells whose a device is, a tag or the first label, is removed last.
+The caller holds the host's disk lock. Every function can be repeated after a crash: what identifies
+a device's owner, a tag or the first label, is removed last.
 """
 
 from __future__ import annotations
@@ -50,9 +50,9 @@ def new_volume(
         admit_for_volume(device, tags["ceph.cluster_fsid"], size, slots)
     assert device.group is not None
     group, name = device.group.name, f"osd-{role}-{uuid}"
-    wanted = _share(device.group.size, size, slots)
-    words = ["--yes", "--size", f"{wanted}B", "--name", name, *tagging]
-    tools.run("lvcreate", *words, group, device.path)
+    needed = _share(device.group.size, size, slots)
+    args = ["--yes", "--size", f"{needed}B", "--name", name, *tagging]
+    tools.run("lvcreate", *args, group, device.path)
     volume = guard.find(settings, Target(f"/dev/{group}/{name}"))
     if not volume.node:
         raise _not_active(volume)
@@ -70,34 +70,34 @@ def admit_for_volume(device: Device, fsid: str, size: int | None, slots: int) ->
     else:
         guard.admit_volume(device, fsid)
         whole, free = device.group.size, device.group.free
-    wanted = _share(whole, size, slots)
-    if device.volume is None and not 0 < wanted <= free:
+    needed = _share(whole, size, slots)
+    if device.volume is None and not 0 < needed <= free:
         raise refusal(
             "disk_full",
-            f"{device.path} has {free} bytes free, and the volume needs {wanted}",
+            f"{device.path} has {free} bytes free, and the volume needs {needed}",
             "Choose another disk or a smaller size",
             errno.ENOSPC,
         )
 
 
 def encrypt(settings: Settings, volume: Device, uuid: str, key: str) -> Device:
-    """LUKS on a new volume of the OSD `uuid`; returns the open mapping, named as ceph-volume expects."""
+    """LUKS on a new volume of the OSD `uuid`; returns the mapping, named for ceph-volume."""
     device = guard.check(settings, Target.of(volume), [uuid])
     assert device.volume is not None
     # The key is 1024 random bits: stretching it would add nothing but time and memory at each boot
     cheap = ["--pbkdf", "pbkdf2", "--pbkdf-force-iterations", "1000"]
-    words = ["--batch-mode", "--key-size", "512", *cheap, "--key-file", "-"]
-    tools.run("cryptsetup", "luksFormat", *words, device.path, secret=key)
-    words = ["--key-file", "-", "--allow-discards", device.path, device.volume.uuid]
-    tools.run("cryptsetup", "luksOpen", *words, secret=key)
+    args = ["--batch-mode", "--key-size", "512", *cheap, "--key-file", "-"]
+    tools.run("cryptsetup", "luksFormat", *args, device.path, secret=key)
+    args = ["--key-file", "-", "--allow-discards", device.path, device.volume.uuid]
+    tools.run("cryptsetup", "luksOpen", *args, secret=key)
     return guard.find(settings, Target(f"/dev/mapper/{device.volume.uuid}"))
 
 
 def format_osd(
-    settings: Settings, uuid: str, parts: Mapping[str, Device], words: Sequence[str], key: str = ""
+    settings: Settings, uuid: str, parts: Mapping[str, Device], args: Sequence[str], key: str = ""
 ) -> None:
-    """BlueStore on these devices, by role. `words` are for `ceph-osd`, which reads `key` from its
-    input. Without `-f` a child would do the work, and go on when we are killed."""
+    """Create BlueStore on these devices, by role. `args` are for `ceph-osd`, which reads `key` from
+    stdin. Without `-f` it would fork, and the child would survive if the agent is killed."""
     owner, places = files.ceph(), []
     for role, part in parts.items():
         device = guard.check(settings, Target.of(part), [uuid])
@@ -106,13 +106,13 @@ def format_osd(
         places += [option, device.node]
     tools.run(
         "ceph-osd", "-f", "--mkfs", "--osd-uuid", uuid, "--osd-objectstore", "bluestore",
-        "--log-file", "", *words, *places, limit=600, owner=owner, secret=key,
+        "--log-file", "", *args, *places, limit=600, owner=owner, secret=key,
     )  # fmt: skip
 
 
 def wipe(settings: Settings, uuid: str, parts: Sequence[Device]) -> None:
-    """Erase these devices of the OSD `uuid`: all or, when one is refused, none. A volume that was
-    created for it is removed; one that somebody had made is left empty. Raises AgentError."""
+    """Wipe these devices of the OSD `uuid`: all, or none if one is refused. A volume created for it
+    is removed; a pre-existing one is left empty. Raises AgentError."""
     for part in parts:
         if not part.node:
             with contextlib.suppress(AgentError):
@@ -147,9 +147,9 @@ def remove_group(settings: Settings, target: Target) -> None:
     tools.run("pvremove", device.path)
 
 
-def take_back(settings: Settings, uuid: str) -> None:
+def roll_back(settings: Settings, uuid: str) -> None:
     """Erase all that an attempt to create the OSD `uuid` has left on this host."""
-    storage = scan.look(settings)
+    storage = scan.current(settings)
     wipe(settings, uuid, [part for part in storage.parts_of(uuid) if part.allowed])
     groups = {_group_for(uuid, role) for role in ("block", "db", "wal")}
     for device in storage.devices:
@@ -168,18 +168,18 @@ def _to_wipe(settings: Settings, uuid: str, part: Device) -> Device:
     device = guard.check(settings, Target.of(part), [uuid])
     if device.osd is None:
         raise guard.changed(f"{device.path} no longer holds the OSD {uuid}")
-    if not device.node and device.osd.id is not None:  # one without a number has never held data
+    if not device.node and device.osd.id is not None:  # one without an id has never held data
         raise _not_active(device)
     return device
 
 
 def _untag(device: Device, tags: list[str]) -> None:
-    """The model does not keep the secret among the tags, and LVM deletes a tag only by its whole text."""
-    said = tools.run("lvs", "--noheadings", "--options", "lv_tags", device.path)
-    secret = next((tag for tag in said.strip().split(",") if "secret=" in tag), "")
+    """The model omits the secret tag's value, and LVM deletes a tag only by its full text."""
+    output = tools.run("lvs", "--noheadings", "--options", "lv_tags", device.path)
+    secret = next((tag for tag in output.strip().split(",") if "secret=" in tag), "")
     tags = [secret if "secret=" in tag else tag for tag in tags]
-    words = [word for tag in tags for word in ("--deltag", tag)]
-    tools.run("lvchange", *words, device.path, secret=secret)
+    args = [word for tag in tags for word in ("--deltag", tag)]
+    tools.run("lvchange", *args, device.path, secret=secret)
 
 
 def _zero(node: str) -> None:
@@ -210,6 +210,6 @@ def _not_active(device: Device) -> AgentError:
     return refusal(
         "disk_unreadable",
         f"The logical volume {device.path} cannot be activated",
-        f"See what `lvchange --activate y {device.path}` says on the host",
+        f"Run `lvchange --activate y {device.path}` on the host to see why",
         errno.EIO,
     )

@@ -1,4 +1,4 @@
-"""The types of daemons that Calamari can run: one file each, which defines `TYPE`."""
+"""The daemon types that Calamari can deploy: one module each, which defines `TYPE`."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Alertmanager: it passes Prometheus' alerts on."""
+"""Alertmanager, which routes Prometheus alerts."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Reporters of crashes: what a daemon left when it crashed goes to the managers."""
+"""ceph-crash, which posts crash dumps to the managers."""
 
 from __future__ import annotations
 

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from ..site import Site
 
 SHARED_PASSWORD = "iscsi/calamari-api-password"
-"""Where in Ceph's store of keys: gateways ask each other, and all have the same."""
+"""The config-key of the API password, which all gateways share since they call each other."""
 
 
 class Iscsi(DaemonType):
@@ -36,8 +36,8 @@ class Iscsi(DaemonType):
         "pool": "Pool that keeps the gateways' configuration; it must exist.",
         "trusted_ip_list": "Addresses that may use the gateways' API, separated by commas.",
         "api_port": "Port of that API; by default 5000.",
-        "api_user": "Its user; by default admin. The password is made, and in iscsi-gateway.cfg.",
-        "api_secure": "Whether it speaks HTTPS: with /etc/ceph/iscsi-gateway.crt and .key.",
+        "api_user": "Its user; by default admin. The password is generated, see iscsi-gateway.cfg.",
+        "api_secure": "Whether it uses HTTPS, with /etc/ceph/iscsi-gateway.crt and .key.",
     }
 
     def ports(self, options: Mapping[str, Any]) -> list[int]:
@@ -55,7 +55,7 @@ class Iscsi(DaemonType):
         }
 
     def prepare(self, site: Site) -> None:
-        """Files in /etc/ceph, and the kernel's part, which runs in a unit of its package."""
+        """Write its files in /etc/ceph, and start tcmu-runner in its package's unit."""
         if site.host.units.kind != "systemd":
             raise refusal(
                 "systemd_missing",
@@ -103,11 +103,11 @@ def _password(site: Site) -> str:
     except CommandError as error:
         if error.code != errno.ENOENT:
             raise
-    # As the command's input: its words are written into the cluster's log
+    # As input, not as an argument: arguments appear in the audit log
     request = {"prefix": "config-key set", "key": SHARED_PASSWORD}
-    code, _, said = site.client.raw(request, secrets.token_urlsafe(18).encode())
+    code, _, message = site.client.raw(request, secrets.token_urlsafe(18).encode())
     if code:
-        raise CommandError(abs(code), said)
+        raise CommandError(abs(code), message)
     return site.client.bytes("config-key get", key=SHARED_PASSWORD).decode().strip()
 
 

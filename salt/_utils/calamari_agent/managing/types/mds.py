@@ -1,4 +1,4 @@
-"""Metadata servers of CephFS."""
+"""MDS daemons of CephFS."""
 
 from __future__ import annotations
 
@@ -31,8 +31,8 @@ class Mds(CephDaemonType):
     def arguments(self, site: Site) -> dict[str, object]:
         """It prefers the file system that its service is named after."""
         file_system = site.daemon.service.partition(".")[2]
-        wanted = {"mds-join-fs": file_system} if file_system else {}
-        return {**super().arguments(site), **wanted}
+        desired = {"mds-join-fs": file_system} if file_system else {}
+        return {**super().arguments(site), **desired}
 
 
 TYPE = Mds()

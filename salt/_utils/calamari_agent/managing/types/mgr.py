@@ -1,4 +1,4 @@
-"""Managers: one is active, the others take over when it ends."""
+"""Manager daemons: one is active, the others are standbys."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ class Mgr(CephDaemonType):
         return {**super().environment(site), "PYTHONPATH": str(site.directory)}
 
     def hand_over(self, site: Site) -> None:
-        """It ends without a word, and the monitors would count on it for another half minute."""
+        """It exits silently, and the monitors would wait another half minute before a failover."""
         site.client.bytes("mgr fail", who=site.daemon.id)
 
 

@@ -1,4 +1,4 @@
-"""Monitors: they keep the cluster's maps, and work only together."""
+"""Monitors."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ..refusals import refusal
 if TYPE_CHECKING:
     from ..site import Site
 
-AGREED_WITHIN = 60.0
+MONMAP_TIMEOUT = 60.0
 
 
 class Mon(CephDaemonType):
@@ -29,13 +29,13 @@ class Mon(CephDaemonType):
     unit = SERVES_MOUNTS
 
     def prepare(self, site: Site) -> None:
-        """Make its store from the other monitors' key and map, unless it has one."""
+        """Create its store from the other monitors' key and monmap, unless it has one."""
         if not (site.directory / "store.db").is_dir():
             key = site.client.json("auth get", entity="mon.")[0]["key"]
             self.make_store(site, key, site.client.bytes("mon getmap"))
 
     def make_store(self, site: Site, key: str, monmap: bytes) -> None:
-        """All of it or nothing: it is made beside its place, and then moved there."""
+        """Atomic: the store is built in a temporary directory, then moved into place."""
         keyring = site.write("keyring", f'[mon.]\n\tkey = {key}\n\tcaps mon = "allow *"\n')
         place = site.directory / "store.new"
         files.remove(place)
@@ -47,10 +47,9 @@ class Mon(CephDaemonType):
             "--mon-data", str(place), "--log-file", "",
             limit=120, owner=files.ceph(),
         )  # fmt: skip
+        # store.db goes last: it marks the store as complete
         for path in sorted(place.iterdir(), key=lambda path: path.name == "store.db"):
-            path.replace(
-                site.directory / path.name
-            )  # the store comes last: it says that all is there
+            path.replace(site.directory / path.name)
         files.remove(place)
 
     def arguments(self, site: Site) -> dict[str, object]:
@@ -64,29 +63,29 @@ class Mon(CephDaemonType):
         }
 
     def leave(self, site: Site) -> None:
-        """Leave the monitors' map. Ceph refuses to do without the last one.
+        """Remove it from the monmap. Ceph refuses to remove the last monitor.
 
-        It answers before the others have agreed. A monitor that ended now could take the majority with
-        it, and so the agreement, for ever: so it is waited for.
+        The command returns before the change is committed. Stopping the monitor then could lose
+        quorum, and the change with it, permanently: so wait for the new monmap.
         """
         if not _is_member(site):
             return
         site.client.bytes("mon remove", name=site.daemon.id)
-        deadline = time.monotonic() + AGREED_WITHIN
+        deadline = time.monotonic() + MONMAP_TIMEOUT
         while _is_member(site):
             if time.monotonic() > deadline:
                 raise refusal(
                     "monitors_unreachable",
-                    f"The monitors have not agreed within {AGREED_WITHIN:g} s to do without "
-                    f"{site.daemon.name}, which goes on",
-                    "Start the other monitors (a majority must run), and remove it then",
+                    f"{site.daemon.name} is still in the monmap after {MONMAP_TIMEOUT:g} s, and "
+                    "keeps running",
+                    "Start the other monitors (a majority must run), then remove it again",
                     errno.ETIMEDOUT,
                 )
             time.sleep(0.5)
 
 
 def _is_member(site: Site) -> bool:
-    """Whether the monitors' map has it. While they elect a leader nobody knows: then it has."""
+    """Whether it is in the monmap. During an election that is unknown, and counts as yes."""
     try:
         members = site.client.json("mon dump")["mons"]
     except CommandError as error:

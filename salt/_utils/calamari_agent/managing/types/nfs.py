@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from ..site import Site
 
 POOL = ".nfs"
-"""The manager's module `nfs` knows no other."""
+"""The only pool that the mgr module `nfs` supports."""
 CONFIGURATION = """\
 NFS_CORE_PARAM {{
     Enable_NLM = false;
@@ -65,7 +65,7 @@ class Nfs(DaemonType):
         return f"client.nfs.{ident}"
 
     def caps(self, site: Site) -> dict[str, str]:
-        """Exports of CephFS bring keys of their own; for those of buckets it is an object gateway."""
+        """CephFS exports have their own cephx users; for bucket exports it acts as an RGW."""
         exports = f"allow rw pool={POOL} namespace={_namespace(site)}"
         return {"mon": "allow r", "osd": f"{exports}, allow rwx tag rgw *=*"}
 
@@ -73,7 +73,7 @@ class Nfs(DaemonType):
         return "RGW {" not in (site.directory / "ganesha.conf").read_text()
 
     def prepare(self, site: Site) -> None:
-        """The pool, the object that lists the exports, and this gateway's place among the others."""
+        """Create the pool and the exports object, and add this gateway to the grace database."""
         pools = {pool["pool_name"] for pool in site.client.json("osd dump")["pools"]}
         if POOL not in pools:
             site.client.bytes("osd pool create", pool=POOL, yes_i_really_mean_it=True)
@@ -102,15 +102,15 @@ class Nfs(DaemonType):
         return [self.program, "-F", "-L", f"{site.logs}/{site.daemon.name}.log", *files]
 
     def environment(self, site: Site) -> dict[str, str]:
-        """For librados, which is not told where the key is."""
+        """The keyring for librados."""
         return {"CEPH_ARGS": f"--keyring {site.directory / 'keyring'}"}
 
     def leave(self, site: Site) -> None:
-        """So that no other gateway waits for this one's clients when it is restarted."""
+        """Remove it from the grace database, so that other gateways do not wait for its clients."""
         if not (site.directory / "ganesha.conf").exists():
-            return  # it was never one of them
+            return  # it was never added
         if "grace" not in self._rados(site, "ls"):
-            return  # `ceph nfs cluster rm` has deleted their list
+            return  # `ceph nfs cluster rm` has deleted the database
         tools.run(
             "ganesha-rados-grace", "--cephconf", str(site.conf), "--userid", self._user(site),
             "--pool", POOL, "--ns", _namespace(site), "remove", site.daemon.id,
@@ -120,9 +120,9 @@ class Nfs(DaemonType):
     def _user(self, site: Site) -> str:
         return self.entity(site.daemon.id)[len("client.") :]
 
-    def _rados(self, site: Site, *words: str) -> list[str]:
+    def _rados(self, site: Site, *args: str) -> list[str]:
         place = ["--pool", POOL, "--namespace", _namespace(site)]
-        return tools.run("rados", *self._login(site), *place, *words).split()
+        return tools.run("rados", *self._login(site), *place, *args).split()
 
     def _login(self, site: Site) -> list[str]:
         name = self.entity(site.daemon.id)

@@ -1,4 +1,4 @@
-"""Figures of a host for Prometheus."""
+"""node-exporter: host metrics for Prometheus."""
 
 from __future__ import annotations
 

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from .. import osd_directory
 from ..daemon_type import CEPH_PORTS, SERVES_MOUNTS, CephDaemonType
-from ..own_units import install_program, python
+from ..supervised_units import install_program, python
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -30,7 +30,7 @@ class Osd(CephDaemonType):
         return {"mon": "allow profile osd", "mgr": "allow profile osd", "osd": "allow *"}
 
     def prepare(self, site: Site) -> None:
-        """A new OSD does not inherit the place to which a purged one with its number was moved."""
+        """A new OSD must not inherit the CRUSH location of a purged one with the same id."""
         in_crush = {device["id"] for device in site.client.json("osd crush tree")["nodes"]}
         if int(site.daemon.id) not in in_crush:
             site.client.bytes("config rm", who=site.daemon.name, name="crush_location")
@@ -39,15 +39,15 @@ class Osd(CephDaemonType):
         return str(_mounted(site)) if site.daemon.options["method"] == "lvm" else ""
 
     def command(self, site: Site) -> list[str]:
-        """A program of ours becomes the OSD as soon as it has found the disk."""
+        """`start_osd.py` finds the disk, then executes the OSD."""
         program, _ = install_program(site.host.places.home, "start_osd.py")
         disk = site.daemon.options
-        words = [disk["method"], disk["uuid"]]
+        args = [disk["method"], disk["uuid"]]
         if disk["method"] == "raw":
-            words.append(str(site.directory))
+            args.append(str(site.directory))
         else:
-            words += [site.daemon.id, site.conf.stem]
-        return [python(), str(program), *words, *super().command(site)]
+            args += [site.daemon.id, site.conf.stem]
+        return [python(), str(program), *args, *super().command(site)]
 
     def arguments(self, site: Site) -> dict[str, object]:
         here = {"root": "default", "host": site.host.settings.hostname}

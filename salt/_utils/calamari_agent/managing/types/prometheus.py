@@ -1,4 +1,4 @@
-"""Prometheus: it collects the figures of the managers and of whatever it is told."""
+"""Prometheus, which scrapes the managers and any further targets."""
 
 from __future__ import annotations
 
@@ -27,8 +27,8 @@ class Prometheus(MonitoringType):
     package_units = (program,)
     options = {
         "port": PORT.format(port),
-        "retention_time": "How long figures are kept, such as 15d.",
-        "retention_size": "How much room they may take, such as 50GB.",
+        "retention_time": "How long metrics are kept, such as 15d.",
+        "retention_size": "How much disk space metrics may use, such as 50GB.",
         "targets": "What to scrape besides the managers: `{job: [host:port]}`.",
         "alertmanagers": "Where alerts go: a list of `host:port`.",
     }
@@ -59,15 +59,15 @@ class Prometheus(MonitoringType):
 
     def arguments(self, site: Site) -> list[str]:
         place = site.directory
-        words = [f"--config.file={place}/prometheus.yml", f"--storage.tsdb.path={place}/data"]
+        args = [f"--config.file={place}/prometheus.yml", f"--storage.tsdb.path={place}/data"]
         for limit in ("time", "size"):
             if value := site.daemon.options.get(f"retention_{limit}"):
-                words.append(f"--storage.tsdb.retention.{limit}={value}")
-        return words
+                args.append(f"--storage.tsdb.retention.{limit}={value}")
+        return args
 
 
 def _enable_module(site: Site) -> None:
-    """Managers that have just started tell some seconds later which modules they have."""
+    """Managers report their modules only some seconds after they start."""
     deadline = time.monotonic() + MODULES_KNOWN
     while True:
         try:

@@ -1,4 +1,4 @@
-"""Daemons that copy images of block devices from another cluster."""
+"""rbd-mirror, which replicates RBD images from another cluster."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Object gateways: S3 and Swift."""
+"""RGW, the object gateway: S3 and Swift."""
 
 from __future__ import annotations
 
@@ -21,14 +21,14 @@ class Rgw(CephDaemonType):
     needs_osds = True
     data_option = "rgw-data"
     options = {
-        "rgw_realm": "Realm of a gateway that shares its objects with other sites; it must exist.",
+        "rgw_realm": "Realm of a multisite RGW; it must exist.",
         "rgw_zonegroup": "Zone group of that realm.",
         "rgw_zone": "Zone of that realm.",
         "rgw_frontend_port": "Port; by default 80, with `ssl` 443.",
         "rgw_frontend_type": "Its web server: beast.",
-        "ssl": "Whether it speaks HTTPS.",
+        "ssl": "Whether it uses HTTPS.",
         "rgw_frontend_ssl_certificate": "Where its certificate and key are: a file on the host, or "
-        "`config://<name>` in Ceph's store of keys.",
+        "`config://<name>` in Ceph's config-key store.",
     }
 
     def ports(self, options: Mapping[str, Any]) -> list[int]:
@@ -40,8 +40,9 @@ class Rgw(CephDaemonType):
         place = options.get("rgw_frontend_ssl_certificate")
         if (place or options.get("ssl")) and not re.fullmatch(r"(/|config://)\S+", str(place)):
             return {
-                "rgw_frontend_ssl_certificate": "must name a file on the host, or config://NAME after"
-                " `ceph config-key set NAME -i FILE`: a private key does not pass through Calamari"
+                "rgw_frontend_ssl_certificate": "must name a file on the host, or config://NAME "
+                "after `ceph config-key set NAME -i FILE`: a private key does not pass through "
+                "Calamari"
             }
         return {}
 
@@ -67,7 +68,7 @@ class Rgw(CephDaemonType):
         return {"rgw-frontends": frontend, **places}
 
     def answers(self, site: Site) -> bool:
-        """Its socket answers long before it has found its pools, and serves."""
+        """Its admin socket responds long before it has found its pools and is serving."""
         return super().answers(site) and site.listens(self.ports(site.daemon.options)[0])
 
 

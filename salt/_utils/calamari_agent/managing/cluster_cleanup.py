@@ -1,30 +1,21 @@
-"""What is left on a host of a cluster that has ended."""
+"""Remove what a deleted cluster has left on a host."""
 
 from __future__ import annotations
 
-import errno
 from typing import Any
 
-from . import access, files, inventory, packaged
+from . import access, files, inventory
 from .host import Host
 from .inputs import Switch, Uuid
-from .refusals import refusal
 from .storage import scan, writes
 
 
 def erase(host: Host, fsid: Uuid, disks: Switch | None = None) -> dict[str, Any]:
-    """Its data, logs and keys; with `disks`, also its OSDs. All else on their disks stays."""
-    access.require_no_daemons(host, fsid)
+    """Remove its data, logs and keyrings; with `disks`, also wipe its OSDs and nothing else."""
+    access.require_no_daemons(host, fsid, include_packaged=bool(disks))
     if disks:
-        if left := [daemon.name for daemon, _ in packaged.daemons(host, fsid)]:
-            raise refusal(
-                "daemons_left",
-                f"{host.settings.hostname} still has {', '.join(left)} of cluster {fsid} in Ceph's own units",
-                "Remove these daemons first",
-                errno.EBUSY,
-            )
         with inventory.changing(host):
-            storage = scan.look(host.settings)
+            storage = scan.current(host.settings)
             osds = [each.osd for each in storage.devices if each.osd and each.allowed]
             for uuid in sorted({osd.uuid for osd in osds if osd.fsid == fsid}):
                 writes.wipe(host.settings, uuid, storage.parts_of(uuid))
@@ -36,7 +27,7 @@ def erase(host: Host, fsid: Uuid, disks: Switch | None = None) -> dict[str, Any]
 
 
 def _remove_traces_of_ceph_volume(host: Host, fsid: str) -> None:
-    """It names its files after the ceph.conf, and so would those of a cluster that we did not create."""
+    """Only for a ceph.conf that we wrote: ceph-volume names its files after it for any cluster."""
     confs = host.confs()
     for conf in confs:
         if conf.fsid == fsid and access.is_ours(host, fsid, conf.path):

@@ -1,4 +1,4 @@
-"""What an older agent wrote for this host's daemons is brought up to date when the minion starts.
+"""When the minion starts, update the files that an older agent wrote for this host's daemons.
 
 No daemon is restarted: a new command line takes effect at its next start.
 """
@@ -8,33 +8,33 @@ from __future__ import annotations
 import logging
 
 from ..settings import Settings
-from . import life
+from . import lifecycle
 from .host import Host
-from .own_units import OwnUnits
 from .site import Site, all_daemons, recall
+from .supervised_units import SupervisedUnits
 from .systemd_units import SystemdUnits
 
 log = logging.getLogger(__name__)
 
 
 def run(settings: Settings) -> None:
-    """Never raises: a daemon whose files cannot be updated goes on as it was."""
+    """Never raises: a daemon whose files cannot be updated keeps running unchanged."""
     host = Host.of(settings)
     for daemon in all_daemons(host):
         try:
-            with host.alone(daemon.unit):
+            with host.lock(daemon.unit):
                 if (current := recall(host, daemon.fsid, daemon.name)) and current.complete:
                     with Site(host, current) as site:
                         update(site)
-        except Exception:  # one daemon's fault must not keep the others from their update
+        except Exception:  # one daemon's error must not block the others
             log.exception("The files of %s cannot be updated; redeploy it", daemon.unit)
-    if isinstance(host.units, OwnUnits):
+    if isinstance(host.units, SupervisedUnits):
         host.units.keep_running()
 
 
 def update(site: Site) -> None:
-    life.define(site)
+    lifecycle.define(site)
     if isinstance(site.host.units, SystemdUnits):
         site.host.units.disable_idle(site.kind.package_units)
     if site.kind.is_outdated(site):
-        life.write(site)
+        lifecycle.write(site)

@@ -1,4 +1,4 @@
-"""What is done to disks besides making OSDs: wiped, lit up, looked for."""
+"""Disk operations other than OSD creation: zap, enclosure LEDs and rescan."""
 
 from __future__ import annotations
 
@@ -19,26 +19,26 @@ from .storage.guard import Target
 
 SCSI_HOSTS = Path("/sys/class/scsi_host")
 PATTERNS = {"ident": ("locate", "locate_off"), "fault": ("failure", "normal")}
-"""What `ledctl` calls each light, on and off."""
-Done = dict[str, Any]
+"""The `ledctl` patterns of each LED: on and off."""
+Result = dict[str, Any]
 
 
-def zap(host: Host, path: Device, uuid: Uuid | None = None, identity: Text | None = None) -> Done:
-    """Wipe the OSDs on a device, so that it can be used again. An empty device is no error.
+def zap(host: Host, path: Device, uuid: Uuid | None = None, identity: Text | None = None) -> Result:
+    """Wipe the OSDs on a device so that it can be reused. An empty device is not an error.
 
-    With `uuid` only that OSD's parts are wiped, and all else stays. Without it the device must hold
-    nothing but OSDs, of clusters that this host knows. `identity` is the device's in the report.
+    With `uuid`, only that OSD's volumes are wiped. Without it, the device must hold nothing but
+    OSDs of clusters that this host knows. `identity` is the device's identity in the report.
     """
     settings, target = host.settings, Target(path, identity)
     with inventory.changing(host):
-        storage = scan.look(settings, path, identity)
+        storage = scan.current(settings, path, identity)
         device = guard.resolve(storage, target)
         held = {each.osd.uuid: each.osd for each in device.contents if each.osd}
         if uuid is not None and held and uuid not in held and identity is None:
             raise guard.changed(f"{path} does not hold the OSD {uuid}, but {', '.join(held)}")
         if uuid is None:
             for osd in held.values():
-                _require_losable(host, path, osd, confirmed=False)
+                _require_gone(host, path, osd, confirmed=False)
         if uuid is None or not held:
             guard.admit(device, held)
         for each in held if uuid is None else {uuid} & held.keys():
@@ -51,13 +51,13 @@ def wipe_osd(host: Host, uuid: str, parts: Sequence[devices.Device]) -> None:
     """Erase devices of an OSD that its cluster no longer has. Raises AgentError."""
     for part in parts[:1]:
         assert part.osd is not None
-        _require_losable(host, part.path, part.osd, confirmed=True)
+        _require_gone(host, part.path, part.osd, confirmed=True)
     writes.wipe(host.settings, uuid, parts)
 
 
-def _require_losable(host: Host, path: str, osd: devices.OsdPart, confirmed: bool) -> None:
-    """Raises AgentError unless the monitors say now that this OSD is gone. Of a cluster that the host
-    cannot ask, the caller must have named it (`confirmed`)."""
+def _require_gone(host: Host, path: str, osd: devices.OsdPart, confirmed: bool) -> None:
+    """Raises AgentError unless the monitors confirm now that this OSD is gone. If the host does not
+    know its cluster, the caller must have named the OSD (`confirmed`)."""
     for daemon in all_daemons(host):
         if daemon.options.get("uuid") == osd.uuid:
             raise refusal(
@@ -71,7 +71,7 @@ def _require_losable(host: Host, path: str, osd: devices.OsdPart, confirmed: boo
         raise refusal(
             "disk_has_osd",
             f"{path} holds {osd}, and this host does not know its cluster",
-            f"If nobody needs its data, ask again with uuid {osd.uuid}",
+            f"If its data is not needed, try again with uuid {osd.uuid}",
             errno.EEXIST,
         )
     # The label of a DB or WAL does not name its cluster
@@ -82,46 +82,47 @@ def _require_losable(host: Host, path: str, osd: devices.OsdPart, confirmed: boo
         except (AgentError, CommandError) as error:
             raise refusal(
                 "disk_has_osd",
-                f"{path} holds {osd}, and cluster {fsid} cannot be asked whether it needs it: {error}",
-                "Ask again when its monitors answer. If that cluster is gone for good, remove its "
+                f"{path} holds {osd}, and cluster {fsid} cannot be asked whether it is in use: "
+                f"{error}",
+                "Try again when its monitors respond. If that cluster no longer exists, remove its "
                 f"ceph.conf from {host.places.etc} first",
                 errno.EEXIST,
             ) from error
         if found is not None and "destroyed" not in found["state"]:
             raise refusal(
                 "disk_has_osd",
-                f"{path} holds {osd}, which is in the cluster's map",
+                f"{path} holds {osd}, which is still in the OSD map",
                 f"Remove osd.{found['osd']} first",
                 errno.EEXIST,
             )
 
 
 def close_mappings(host: Host, uuid: str) -> None:
-    """dm-crypt forgets the key of an OSD that is removed, also where its disk is dead or pulled. The
-    kernel refuses a mapping that is in use; wiping the disk then says by whom."""
+    """Close a removed OSD's dm-crypt mappings, even if its disk is dead or pulled. The kernel
+    refuses for a mapping in use; a later wipe reports what uses it."""
     for layout in inventory.known(host.settings).layouts:
         for path in layout.get("mappings", ()) if layout["uuid"] == uuid else ():
             with contextlib.suppress(AgentError):
                 tools.run("cryptsetup", "close", path)
 
 
-def light(host: Host, path: Device, light: Light, on: Switch) -> Done:
-    """Switch the light of a disk's slot that identifies it (`ident`), or marks it as broken (`fault`)."""
+def light(host: Host, path: Device, light: Light, on: Switch) -> Result:
+    """Switch a disk's `ident` or `fault` LED."""
     device = guard.find(host.settings, Target(path))
     tools.run(*light_command(device.node, light, on))
     return {}
 
 
 def light_command(path: str, light: str, on: bool) -> list[str]:
-    """For the enclosure: of the package ledmon."""
+    """`ledctl` is in the package ledmon."""
     word = PATTERNS[light][0 if on else 1]
     return ["ledctl", f"{word}={path}"]
 
 
-def rescan(host: Host) -> Done:
-    """Have the kernel look for new disks: `{"found": [path]}`."""
+def rescan(host: Host) -> Result:
+    """Make the kernel scan for new disks: `{"found": [path]}`."""
     with inventory.changing(host):
-        before = {disk.path for disk in scan.look(host.settings).disks}
+        before = {disk.path for disk in scan.current(host.settings).disks}
         for adapter in sorted(SCSI_HOSTS.glob("*/scan")):
             adapter.write_text("- - -")
-        return {"found": sorted({disk.path for disk in scan.look(host.settings).disks} - before)}
+        return {"found": sorted({disk.path for disk in scan.current(host.settings).disks} - before)}

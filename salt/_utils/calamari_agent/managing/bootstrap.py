@@ -1,7 +1,7 @@
-"""A new cluster: its first monitor and manager, and the keys to go on with.
+"""Bootstrap a cluster: its first monitor and manager, and its cephx users.
 
-Whatever ends it, asking again with the same fsid goes on with the same cluster: the monitors' key and
-the store are kept as soon as they exist, and all that follows is asked of the monitor itself.
+After an interruption, a call with the same fsid continues: the monitors' key and store are kept
+once they exist, and everything else is read from the monitor.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from typing import Any
 from .. import mon_client
 from ..problems import AgentError
 from ..settings import DEFAULT_CLIENT, FALLBACK_CLIENT
-from . import access, files, keys, life, packaged, packages, tools
+from . import access, files, keys, lifecycle, packaged, packages, tools
 from .host import Host
 from .inputs import Ident, Monitors, Object, Uuid, Version, monitor_address
 from .refusals import invalid, refusal
@@ -27,8 +27,8 @@ FIRST = ("mon", "mgr")
 QUORUM_LIMIT = 60.0
 SETTINGS = {"mon": {"auth_allow_insecure_global_id_reclaim": "false"}}
 """Without them a new cluster never becomes HEALTH_OK."""
-NEEDLESS_MODULES = ("restful",)
-"""On by default. It quarrels with the dashboard about a library, and Calamari does its work."""
+DISABLED_MODULES = ("restful",)
+"""On by default, but has a library conflict with the dashboard, and Calamari replaces it."""
 
 
 def bootstrap(
@@ -40,67 +40,67 @@ def bootstrap(
     settings: Object | None = None,
     version: Version | None = None,
 ) -> dict[str, Any]:
-    """Make the cluster `fsid`, or go on making it. `settings` is `{section: {option: value}}`."""
+    """Create the cluster, or resume creating it. `settings` is `{section: {option: value}}`."""
     ip, _ = monitor_address(address)
-    wanted = _merged(SETTINGS, _settings(settings or {}))
+    desired = _merged(SETTINGS, _settings(settings or {}))
     if ":" in ip:
-        wanted = _merged(wanted, {"global": {"ms_bind_ipv6": "true", "ms_bind_ipv4": "false"}})
+        desired = _merged(desired, {"global": {"ms_bind_ipv6": "true", "ms_bind_ipv4": "false"}})
     daemon = Daemon(fsid, "mon", mon, "mon", address)
-    with host.alone("birth"):  # two at once would take the same ports
+    with host.lock("birth"):  # two bootstraps at once would take the same ports
         needed = ["monmaptool", *(TYPES[kind].program for kind in FIRST)]
         if not all(packaged.has_program(program) for program in needed) or version:
             packages.install(host, list(FIRST), version)
-        with host.alone(daemon.unit):
+        with host.lock(daemon.unit):
             _first_monitor(host, daemon)
         with _as_monitor(host, daemon) as client:
             for entity, caps in (
-                (FALLBACK_CLIENT, keys.EVERYTHING),
+                (FALLBACK_CLIENT, keys.ADMIN_CAPS),
                 (DEFAULT_CLIENT, keys.AGENT_CAPS),
-                (host.manager, keys.MANAGER_CAPS),
+                (host.deploy_user, keys.DEPLOY_CAPS),
             ):
                 access.write_keyring(host, fsid, entity, keys.obtain(client, entity, caps))
-            for section, options in wanted.items():
+            for section, options in desired.items():
                 for name, value in options.items():
                     client.bytes("config set", who=section, name=name, value=str(value))
-            for module in NEEDLESS_MODULES:
+            for module in DISABLED_MODULES:
                 client.bytes("mgr module disable", module=module)
-        life.create(host, fsid, "mgr", mgr, "mgr")
+        lifecycle.create(host, fsid, "mgr", mgr, "mgr")
     return {}
 
 
 def _first_monitor(host: Host, daemon: Daemon) -> None:
-    """Raises AgentError; then nothing is left of a monitor that never ran."""
+    """Raises AgentError, after removing a monitor that never ran."""
     mon = TYPES["mon"]
     assert isinstance(mon, Mon)
     site = Site(host, daemon)
     known = recall(host, daemon.fsid, daemon.name)
     if known is None:
-        life.require_program(site)
+        lifecycle.require_program(site)
         ip, ports = monitor_address(daemon.address)
         for port in ports:
             if Site(host, dataclasses.replace(daemon, address=ip)).listens(port):
-                raise life.port_taken(ip, port)
+                raise lifecycle.port_taken(ip, port)
         remember(host, daemon)
-    with host.alone("access"):
+    with host.lock("access"):
         access.write_conf(host, daemon.fsid, daemon.address)
     site.make_directories()
     try:
         if not (site.directory / "store.db").is_dir():
             mon.make_store(site, _new_key(site), _first_map(site))
-        life.define(site)
-        life.run(site, host.units.start)
+        lifecycle.define(site)
+        lifecycle.run(site, host.units.start)
         _wait_for_quorum(site)
     except AgentError as error:
-        if (known is None or not known.complete) and not life.is_still_starting(error):
+        if (known is None or not known.complete) and not lifecycle.is_still_starting(error):
             host.units.stop(daemon.unit)
-            life.clear(site)
+            lifecycle.clear(site)
             access.forget(host, daemon.fsid)
         raise
     remember(host, dataclasses.replace(daemon, complete=True))
 
 
 def _new_key(site: Site) -> str:
-    """The monitors' key; what an interrupted birth has written is used again."""
+    """The monitors' cephx key; that of an interrupted bootstrap is reused."""
     path = site.directory / "keyring"
     found = re.search(r"key = (\S+)", path.read_text()) if path.exists() else None
     return found[1] if found else tools.run("ceph-authtool", "--gen-print-key").strip()
@@ -120,7 +120,7 @@ def _first_map(site: Site) -> bytes:
 
 
 def _as_monitor(host: Host, daemon: Daemon) -> mon_client.MonClient:
-    """A connection with the monitors' own key: at first there is no other."""
+    """Connect as `mon.`: at first there is no other cephx user."""
     keyring = Site(host, daemon).directory / "keyring"
     settings = dataclasses.replace(host.settings, client_name="mon.", keyring=keyring)
     return mon_client.connect(settings, host.conf(daemon.fsid))
@@ -133,7 +133,7 @@ def _wait_for_quorum(site: Site) -> None:
             raise refusal(
                 "still_starting",
                 f"{site.daemon.name} runs, but has no quorum after {QUORUM_LIMIT:g} s",
-                "If the cluster has other monitors, start them; else ask again",
+                "If the cluster has other monitors, start them; otherwise try again",
                 errno.ETIMEDOUT,
             )
         time.sleep(0.1)

@@ -1,4 +1,4 @@
-"""Units without systemd: files that tell the supervisor (`standalone/supervisor.py`) what to run."""
+"""Units without systemd: files that define what `standalone/supervisor.py` runs."""
 
 from __future__ import annotations
 
@@ -19,8 +19,8 @@ from . import files, standalone
 from .units import CRASH_WINDOW, STOP_LIMIT, STOPPED, Unit, Units, UnitState, did_not_stop
 
 HOST_PYTHON = "/usr/bin/python3"
-"""Present wherever Ceph is: its own tools need it. The minion's may go away when that is updated."""
-HEARD_WITHIN = 10.0
+"""Installed wherever Ceph is. The minion's Python may disappear when Salt is updated."""
+START_TIMEOUT = 10.0
 
 
 def python() -> str:
@@ -28,7 +28,7 @@ def python() -> str:
 
 
 def install_program(home: Path, name: str) -> tuple[Path, bool]:
-    """Copy one of the standalone programs to the host: where it is, and whether it is another one."""
+    """Copy a standalone program to the host. Returns its path, and whether it has changed."""
     source = standalone.source_of(name)
     target = files.make_directory(home) / name
     if target.is_file() and target.read_bytes() == source:
@@ -37,8 +37,8 @@ def install_program(home: Path, name: str) -> tuple[Path, bool]:
     return target, True
 
 
-class OwnUnits(Units):
-    """Units as files in `home`, which belongs to root alone."""
+class SupervisedUnits(Units):
+    """Units as files in `home`, which only root can access."""
 
     kind = "calamari"
 
@@ -90,41 +90,43 @@ class OwnUnits(Units):
         return {name: self._state(name) for name in names}
 
     def _state(self, name: str) -> UnitState:
-        told = self._read("states", name)
-        if self._read("units", name).get("run") is None and told.get("state") != "ending":
+        actual = self._read("states", name)
+        if self._read("units", name).get("run") is None and actual.get("state") != "ending":
             return STOPPED
-        if told.get("state") in ("running", "ending") and os.path.exists(f"/proc/{told['pid']}"):
-            return UnitState("running", told["pid"])
-        if told.get("state") == "ended":
-            return UnitState("stopped", None, told["why"])
-        return UnitState("error", None, told.get("why") or "It has not been started yet")
+        if actual.get("state") in ("running", "ending") and os.path.exists(
+            f"/proc/{actual['pid']}"
+        ):
+            return UnitState("running", actual["pid"])
+        if actual.get("state") == "ended":
+            return UnitState("stopped", None, actual["why"])
+        return UnitState("error", None, actual.get("why") or "Not started yet")
 
-    def last_words(self, name: str) -> str:
+    def last_log_lines(self, name: str) -> str:
         try:
-            said = (self._home / "output" / name).read_bytes()[-4000:]
+            output = (self._home / "output" / name).read_bytes()[-4000:]
         except FileNotFoundError:
             return ""
-        return said.decode("utf-8", "replace")
+        return output.decode("utf-8", "replace")
 
-    def look_after(self) -> None:
+    def ensure_started(self) -> None:
         if self._supervisor() is None:
             self.keep_running()
 
     def keep_running(self) -> None:
-        """Have the supervisor run, in its present version, and look at the units now."""
+        """Start or update the supervisor, and make it reread the units."""
         if not any((self._home / "units").glob("*.json")):
             return
         program, is_new = install_program(self._home, "supervisor.py")
         for name in ("states", "output"):
             files.make_directory(self._home / name)
-        deadline = time.monotonic() + HEARD_WITHIN
+        deadline = time.monotonic() + START_TIMEOUT
         started = None
         while time.monotonic() < deadline:
             pid = self._supervisor()
             if pid is not None:
                 os.kill(pid, signal.SIGUSR1 if is_new else signal.SIGHUP)
                 return
-            if started is None or started.poll() is not None:  # on a busy host it takes its time
+            if started is None or started.poll() is not None:  # slow to start on a busy host
                 started = subprocess.Popen(
                     [python(), "-I", "-S", str(program), str(self._home)],
                     stdin=subprocess.DEVNULL,
@@ -138,7 +140,7 @@ class OwnUnits(Units):
             time.sleep(0.05)
 
     def _supervisor(self) -> int | None:
-        """Its process; None when there is none, whatever the file says."""
+        """Its pid; None if nothing holds the lock on the pid file."""
         try:
             with (self._home / "supervisor.pid").open() as lock:
                 fcntl.flock(lock, fcntl.LOCK_SH | fcntl.LOCK_NB)
@@ -149,9 +151,9 @@ class OwnUnits(Units):
             return int(text) if text else None
         return None
 
-    def _wait(self, so: Any, limit: float, name: str) -> None:
+    def _wait(self, condition: Any, limit: float, name: str) -> None:
         deadline = time.monotonic() + limit
-        while not so():
+        while not condition():
             if time.monotonic() > deadline:
                 raise did_not_stop(name)
             time.sleep(0.05)

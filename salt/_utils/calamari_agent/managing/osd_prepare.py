@@ -1,11 +1,11 @@
-"""Empty devices become an OSD that has a number and is formatted, but does not run yet."""
+"""Prepare an OSD on empty devices: allocate its id and format them, without starting it."""
 
 from __future__ import annotations
 
 import errno
 from collections.abc import Mapping
 
-from . import disk_care, files, keys, lvm, osd_ids
+from . import disks, files, keys, lvm, osd_ids
 from .lvm import Place
 from .osd_ids import Order
 from .refusals import invalid, refusal
@@ -15,35 +15,35 @@ from .storage.devices import Device
 from .storage.model import Storage
 
 SMALLEST = 5 * 10**9
-"""Bytes of an OSD's data. ceph-volume offers no smaller disks, either."""
+"""Minimum bytes of an OSD's data device, as in ceph-volume."""
 
 
 def prepare(
     order: Order, places: Mapping[str, Place], method: str, encrypted: bool, replaces: str | None
 ) -> int:
-    """The OSD's number. Raises AgentError, CommandError; then nothing is left of it.
+    """Return the OSD's id. Raises AgentError or CommandError after rolling back.
 
-    The DB and WAL of the destroyed OSD `replaces` are erased where the new ones go.
+    The DB and WAL of the destroyed OSD `replaces` are wiped on the devices for the new ones.
     """
     settings = order.host.settings
-    # What a `_format` that was killed has left
+    # Leftovers of a killed `_format`
     for left in (order.host.places.lib / order.fsid).glob("new-*"):
         files.remove(left)
-    storage, found = scan.look(settings), osd_ids.find(order.client, order.uuid)
+    storage, found = scan.current(settings), osd_ids.find(order.client, order.uuid)
     parts = storage.parts_of(order.uuid)
     if any(part.osd and part.osd.fsid not in ("", order.fsid) for part in parts):
         raise invalid("uuid", f"is that of another cluster's OSD on {parts[0].path}")
     if found is not None and ("new" not in found["state"] or _is_whole(storage, parts)):
         return int(found["osd"])
     if found is not None or parts:
-        take_back(order)  # what an attempt that was interrupted has left
-        storage = scan.look(settings)
+        roll_back(order)  # leftovers of an interrupted attempt
+        storage = scan.current(settings)
     devices = _make_room(order, storage, places, method, replaces)
     try:
-        number = osd_ids.take(order)
+        number = osd_ids.allocate(order)
         site = Site(order.host, Daemon(order.fsid, "osd", str(number)), order.client)
         if method == "raw":
-            # The disk does not get the key: whoever has it one day shall not be in the cluster
+            # Keep the cephx key off the disk: whoever gets the disk must not get cluster access
             _format(site, order.uuid, devices, ["--no-mon-config"])
         else:
             volumes = lvm.create_volumes(order, places, encrypted)
@@ -52,16 +52,16 @@ def prepare(
             key = keys.obtain(order.client, site.daemon.name, site.kind.caps(site))
             _format(site, order.uuid, opened, ["--keyfile", "-"], key)
             lvm.complete(order, number, volumes, lockbox)
-    except Exception:  # whatever went wrong, no half-made OSD stays
-        take_back(order)
+    except Exception:  # never leave a half-created OSD
+        roll_back(order)
         raise
     return number
 
 
-def take_back(order: Order) -> None:
-    """Number and devices, unless the OSD has run."""
-    if osd_ids.give_back(order):
-        writes.take_back(order.host.settings, order.uuid)
+def roll_back(order: Order) -> None:
+    """Release the id and wipe the devices, unless the OSD has run."""
+    if osd_ids.release(order):
+        writes.roll_back(order.host.settings, order.uuid)
 
 
 def _is_whole(storage: Storage, parts: list[Device]) -> bool:
@@ -71,7 +71,7 @@ def _is_whole(storage: Storage, parts: list[Device]) -> bool:
 def _make_room(
     order: Order, storage: Storage, places: Mapping[str, Place], method: str, replaces: str | None
 ) -> dict[str, Device]:
-    """The devices by role. Refuses early what the guard would refuse when a number is taken."""
+    """The devices by role. Runs the guard's checks early, before an id is allocated."""
     devices = {role: guard.resolve(storage, place.target) for role, place in places.items()}
     _admit(order, "block", devices["block"], places["block"], method)
     for role in sorted(devices.keys() - {"block"}):
@@ -80,7 +80,7 @@ def _make_room(
     for role in sorted(devices.keys() - {"block"}):
         found = storage.parts_of(replaces, devices[role]) if replaces else []
         if replaces and (old := [part for part in found if part.osd and part.osd.role == role]):
-            disk_care.wipe_osd(order.host, replaces, old)
+            disks.wipe_osd(order.host, replaces, old)
         device = guard.find(order.host.settings, places[role].target) if found else devices[role]
         _admit(order, role, device, places[role], method)
     return devices
@@ -101,12 +101,12 @@ def _admit(order: Order, role: str, device: Device, place: Place, method: str) -
 
 
 def _format(
-    site: Site, uuid: str, parts: Mapping[str, Device], words: list[str], key: str = ""
+    site: Site, uuid: str, parts: Mapping[str, Device], args: list[str], key: str = ""
 ) -> None:
     place = site.directory.parent / f"new-{uuid}"  # the label has all that is written there
     files.make_directory(place, files.ceph())
-    words = [*words, "--id", site.daemon.id, "--conf", str(site.conf), "--osd-data", str(place)]
+    args = [*args, "--id", site.daemon.id, "--conf", str(site.conf), "--osd-data", str(place)]
     try:
-        writes.format_osd(site.host.settings, uuid, parts, words, key)
+        writes.format_osd(site.host.settings, uuid, parts, args, key)
     finally:
         files.remove(place)

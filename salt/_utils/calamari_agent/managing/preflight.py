@@ -1,4 +1,4 @@
-"""Whether a monitor could live on a host: tried for real, before any is made."""
+"""Preflight check of a host for a monitor, before one is deployed."""
 
 from __future__ import annotations
 
@@ -11,22 +11,22 @@ from pathlib import Path
 from typing import Any
 
 from ..problems import AgentError
-from . import files, life
+from . import files, lifecycle
 from .daemon_type import CEPH_PORTS
 from .host import Host
 from .inputs import Count, Monitors, Number, Peers, monitor_address
 from .refusals import refusal
 
-MOST_BEHIND = 1.0
-"""Seconds. A clock that is ahead cannot be told from a call that took its time: `time` in the answer is
-for the server to compare with the moment in which it arrives."""
+MAX_CLOCK_LAG = 1.0
+"""Seconds. A clock that is ahead looks like a slow call, so the server checks that case by
+comparing the result's `time` with its arrival."""
 REACH_LIMIT = 3.0
 
 
-def trial(
+def check(
     host: Host, address: Monitors, bytes: Count, peers: Peers, server_time: Number
 ) -> dict[str, Any]:
-    """`{"time": epoch seconds of this host's clock}`. Raises AgentError that names what is missing."""
+    """`{"time": this host's clock, in epoch seconds}`. Raises AgentError for a failed check."""
     _compare_clocks(server_time)
     ip, ports = monitor_address(address)
     for port in ports:
@@ -38,7 +38,7 @@ def trial(
         raise refusal(
             "no_space",
             f"{place} has {free / 10**9:.1f} GB free; a monitor needs {bytes / 10**9:.1f} GB",
-            f"Free space there (`du -xh {place} | sort -h | tail` shows what takes it)",
+            f"Free space there (`du -xh {place} | sort -h | tail` shows what uses it)",
             errno.ENOSPC,
         )
     for peer, port in peers:
@@ -48,11 +48,11 @@ def trial(
 
 def _compare_clocks(server_time: float) -> None:
     behind = server_time - time.time()
-    if behind > MOST_BEHIND:
+    if behind > MAX_CLOCK_LAG:
         raise refusal(
             "clock_off",
-            f"This host's clock is {behind:.1f} s behind the server's; monitors need the same time",
-            "Install chrony on the host and let it follow a time server: `chronyc makestep`",
+            f"This host's clock is {behind:.1f} s behind the server's; monitors need synced clocks",
+            "Install chrony on the host and sync it with a time server: `chronyc makestep`",
             errno.ETIME,
         )
 
@@ -60,21 +60,21 @@ def _compare_clocks(server_time: float) -> None:
 def _bind(ip: str, port: int) -> None:
     """Listen there for a moment. Raises AgentError (`port_taken`, `not_my_address`)."""
     family = socket.AF_INET6 if ":" in ip else socket.AF_INET
-    with socket.socket(family, socket.SOCK_STREAM) as trial_socket:
-        trial_socket.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    with socket.socket(family, socket.SOCK_STREAM) as listener:
+        listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         try:
-            trial_socket.bind((ip, port))
-            trial_socket.listen(1)
+            listener.bind((ip, port))
+            listener.listen(1)
         except OSError as error:
             raise _not_bound(ip, port, error) from error
 
 
 def _not_bound(ip: str, port: int, error: OSError) -> AgentError:
     if error.errno == errno.EADDRINUSE:
-        return life.port_taken(ip, port)
+        return lifecycle.port_taken(ip, port)
     return refusal(
         "not_my_address",
-        f"Nobody can listen at {ip} on this host: {error.strerror}",
+        f"Cannot bind to {ip} on this host: {error.strerror}",
         "Choose one of the host's own addresses: `ip address` shows them",
         error.errno or errno.EADDRNOTAVAIL,
     )
@@ -96,7 +96,7 @@ def _reach(peer: str, port: int) -> None:
         raise refusal(
             "peer_unreachable",
             f"The monitor at {peer}:{port} cannot be reached from this host: {error}",
-            f"Check that it runs, and let the firewalls between the hosts pass port {port}, "
+            f"Check that it runs, and open the firewalls between the hosts for port {port}, "
             f"6789/tcp and {CEPH_PORTS}",
             errno.EHOSTUNREACH,
         ) from error

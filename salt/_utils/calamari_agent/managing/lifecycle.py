@@ -1,9 +1,9 @@
-"""The life of a daemon: made, started, configured anew, removed.
+"""The lifecycle of a daemon: deploy, start, stop, redeploy, remove.
 
-    nothing ──create──► begun ──it answers──► complete ──remove──► nothing
-                          └──it does not start: all that was made is taken back──► nothing
+    absent ──create──► incomplete ──it responds──► complete ──remove──► absent
+                            └──it fails to start: roll back──► absent
 
-A daemon that was begun and not completed is completed by asking again.
+Repeating `create` completes an incomplete daemon.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import Any
 
 from ..problems import AgentError, CommandError
-from . import cluster_rules, disk_care, files, firewalld, keys, packaged
+from . import cluster_rules, disks, files, firewalld, keys, packaged
 from .daemon_type import DaemonType
 from .host import Host
 from .inputs import DaemonName, Ident, Object, Switch, Text, TypeName, Uuid
@@ -29,10 +29,10 @@ from .types import TYPES
 log = logging.getLogger(__name__)
 
 START_LIMIT = 120.0
-"""Seconds in which a daemon must answer after its start."""
+"""Seconds in which a started daemon must become ready."""
 LONGEST_SOCKET = 107
 """Bytes in the path of a unix socket."""
-Nothing = dict[str, Any]
+Result = dict[str, Any]
 
 
 def create(
@@ -44,19 +44,19 @@ def create(
     address: Text | None = None,
     options: Object | None = None,
     location: Object | None = None,
-) -> Nothing:
-    """Any daemon but an OSD. One that is there already gets what is asked for now."""
+) -> Result:
+    """Deploy any daemon but an OSD. An existing one is updated to match the arguments."""
     if TYPES[type].on_disk:
-        raise invalid("type", f"{type} is made by create_osd, which is told the disk")
+        raise invalid("type", f"{type} needs a disk: use create_osd")
     _check(TYPES[type], options or {})
     if location:
         options = {**(options or {}), "location": location}
     daemon = Daemon(fsid, type, id, service, address or "", options or {})
-    with Site(host, daemon) as site, host.alone(daemon.unit):
+    with Site(host, daemon) as site, host.lock(daemon.unit):
         too_long = len(str(site.socket)) - LONGEST_SOCKET
         if too_long > 0:
             raise invalid("id", f"is {too_long} characters too long for the daemon's admin socket")
-        establish(site)
+        deploy(site)
     return {}
 
 
@@ -65,7 +65,7 @@ def _check(kind: DaemonType, options: Object) -> None:
     for name in options:
         if name not in kind.options:
             known = ", ".join(kind.options) or "none"
-            raise invalid("options", f"{kind.name} does not know {name}; it knows {known}")
+            raise invalid("options", f"{kind.name} does not support {name}; it supports {known}")
     for name, why in kind.objections(options).items():
         raise invalid("options", f"{name} {why}")
     try:
@@ -74,10 +74,10 @@ def _check(kind: DaemonType, options: Object) -> None:
         raise invalid("options", f"a port must be a number: {error}") from error
 
 
-def establish(site: Site) -> None:
-    """Have the daemon run as it is described. Raises AgentError, CommandError.
+def deploy(site: Site) -> None:
+    """Bring the daemon to its desired state and start it. Raises AgentError, CommandError.
 
-    The caller keeps others away from the daemon, and takes back what it made if it is made of a disk.
+    The caller holds the daemon's lock, and does the rollback for an OSD.
     """
     host, daemon = site.host, site.daemon
     known = recall(host, daemon.fsid, daemon.name)
@@ -95,7 +95,7 @@ def establish(site: Site) -> None:
         run(site, host.units.restart)
     except (AgentError, CommandError) as error:
         if is_new and not site.kind.on_disk and not is_still_starting(error):
-            take_back(site)
+            roll_back(site)
         raise
     remember(host, done)
 
@@ -125,13 +125,13 @@ def port_taken(where: str, port: int) -> AgentError:
     return refusal(
         "port_taken",
         f"Another program listens on port {port} of {where}",
-        f"Choose another port, or end that program: `ss -ltnp 'sport = :{port}'` shows it",
+        f"Choose another port, or stop that program: `ss -ltnp 'sport = :{port}'` shows it",
         errno.EADDRINUSE,
     )
 
 
 def write(site: Site) -> None:
-    """Its directory, key, settings and unit, as they have to be now."""
+    """Write its directories, keyring, configuration and unit."""
     kind, daemon = site.kind, site.daemon
     site.make_directories()
     if kind.has_key:
@@ -143,14 +143,14 @@ def write(site: Site) -> None:
 
 
 def define(site: Site) -> None:
-    """What the host needs to run it: its unit, the rotation of its log, and open ports."""
+    """Write its unit and logrotate rule, and open its ports."""
     site.host.units.put(site.unit())
     cluster_rules.write(site.host, site.daemon.fsid)
     _update_firewall(site.host)
 
 
 def _update_firewall(host: Host) -> None:
-    """A firewall that refuses holds up no daemon: the report names the ports that stay blocked."""
+    """A firewall error does not block a daemon: the report names the ports that stay closed."""
     try:
         firewalld.update(host)
     except AgentError as error:
@@ -158,7 +158,8 @@ def _update_firewall(host: Host) -> None:
 
 
 def run(site: Site, begin: Callable[[str], None]) -> None:
-    """Start it, and wait until it answers. Raises AgentError (`did_not_start`, `still_starting`)."""
+    """Start it and wait until it is ready. Raises AgentError (`did_not_start`,
+    `still_starting`)."""
     begin(site.daemon.unit)
     _wait(site, site.daemon.name, site.logs, lambda: site.kind.answers(site))
 
@@ -172,8 +173,8 @@ def _wait(
         if state.state != "running":
             raise refusal(
                 "did_not_start",
-                f"{name} did not start. {state.why}. Its last words: {daemon.last_words()}",
-                f"See {logs} on the host, repair what it complains about, and start it again",
+                f"{name} did not start. {state.why}. Last log lines: {daemon.last_log_lines()}",
+                f"See {logs} on the host, fix the cause, and start it again",
                 errno.EIO,
             )
         if answers():
@@ -181,8 +182,8 @@ def _wait(
         if time.monotonic() > deadline:
             raise refusal(
                 "still_starting",
-                f"{name} runs, but has not answered for {START_LIMIT:g} s",
-                f"Wait and look again. If it stays so, {logs} on the host may say why",
+                f"{name} runs, but has not responded for {START_LIMIT:g} s",
+                f"Wait and check again. If it still does not respond, see {logs} on the host",
                 errno.ETIMEDOUT,
             )
         time.sleep(0.1)
@@ -193,8 +194,8 @@ def is_still_starting(error: Exception) -> bool:
     return isinstance(error, AgentError) and error.problem["code"] == "still_starting"
 
 
-def take_back(site: Site) -> None:
-    """Undo a creation that failed, as far as the cluster answers."""
+def roll_back(site: Site) -> None:
+    """Undo a failed deployment, as far as the cluster is reachable."""
     host, kind, daemon = site.host, site.kind, site.daemon
     host.units.stop(daemon.unit)
     try:
@@ -202,12 +203,12 @@ def take_back(site: Site) -> None:
         if kind.has_key:
             site.client.bytes("auth del", entity=kind.entity(daemon.id))
     except (AgentError, CommandError):
-        return  # what remains is completed, or taken back, when somebody asks again
+        return  # a repeated call completes or rolls back the rest
     clear(site)
 
 
 def clear(site: Site) -> None:
-    """Remove what the host has of a daemon that is stopped."""
+    """Remove a stopped daemon's files from the host."""
     site.host.units.remove(site.daemon.unit)
     site.kind.clear(site)
     files.remove(site.directory)
@@ -216,7 +217,7 @@ def clear(site: Site) -> None:
     _update_firewall(site.host)
 
 
-# -- daemons that are there -------------------------------------------------------------------------
+# -- existing daemons ----------------------------------------------------------------------------
 
 
 def ours(host: Host, fsid: str, name: str) -> Daemon:
@@ -225,32 +226,31 @@ def ours(host: Host, fsid: str, name: str) -> Daemon:
     if found is None:
         raise refusal(
             "unknown_daemon",
-            f"Calamari has made no {name} of cluster {fsid} on this host",
-            "See the list of this host's daemons; those of Ceph's own packages can be started, "
-            "stopped and restarted only",
+            f"Calamari has not deployed {name} of cluster {fsid} on this host",
+            "See the list of this host's daemons; those in Ceph's own units can only be started, "
+            "stopped and restarted",
             errno.ENOENT,
         )
     return found
 
 
-def start(host: Host, fsid: Uuid, name: DaemonName) -> Nothing:
+def start(host: Host, fsid: Uuid, name: DaemonName) -> Result:
     """Start it unless it runs."""
     return _begin(host, fsid, name, "start")
 
 
-def restart(host: Host, fsid: Uuid, name: DaemonName) -> Nothing:
-    """End it and start it again."""
+def restart(host: Host, fsid: Uuid, name: DaemonName) -> Result:
     return _begin(host, fsid, name, "restart")
 
 
-def _begin(host: Host, fsid: str, name: str, how: str) -> Nothing:
-    with host.alone(f"calamari-{fsid}-{name}"):
+def _begin(host: Host, fsid: str, name: str, how: str) -> Result:
+    with host.lock(f"calamari-{fsid}-{name}"):
         if found := _packaged(host, fsid, name):
             found.start(how)
             _wait(found, name, host.places.log, found.answers)
             return {}
         with Site(host, ours(host, fsid, name)) as site:
-            _update_firewall(host)  # it may have been switched on since
+            _update_firewall(host)  # the firewall may have been enabled since
             run(site, host.units.start if how == "start" else host.units.restart)
     return {}
 
@@ -259,9 +259,9 @@ def _packaged(host: Host, fsid: str, name: str) -> packaged.PackagedDaemon | Non
     return None if recall(host, fsid, name) else packaged.find(host, fsid, name)
 
 
-def stop(host: Host, fsid: Uuid, name: DaemonName) -> Nothing:
+def stop(host: Host, fsid: Uuid, name: DaemonName) -> Result:
     """Stop it. It stays stopped when the host boots."""
-    with host.alone(f"calamari-{fsid}-{name}"):
+    with host.lock(f"calamari-{fsid}-{name}"):
         if found := _packaged(host, fsid, name):
             found.stop()
             daemon = Daemon(fsid, found.type, found.id)
@@ -274,14 +274,14 @@ def stop(host: Host, fsid: Uuid, name: DaemonName) -> Nothing:
 
 
 def _hand_over(site: Site) -> None:
-    """A cluster that cannot be told finds out by itself: the daemon has stopped all the same."""
+    """Errors are ignored: the daemon has stopped, and the cluster notices that eventually."""
     with contextlib.suppress(AgentError, CommandError):
         site.kind.hand_over(site)
 
 
-def redeploy(host: Host, fsid: Uuid, name: DaemonName) -> Nothing:
-    """Settings, key and unit anew, then a restart: few daemons read settings while they run."""
-    with host.alone(f"calamari-{fsid}-{name}"), Site(host, ours(host, fsid, name)) as site:
+def redeploy(host: Host, fsid: Uuid, name: DaemonName) -> Result:
+    """Rewrite configuration, keyring and unit, then restart: few daemons reload them."""
+    with host.lock(f"calamari-{fsid}-{name}"), Site(host, ours(host, fsid, name)) as site:
         write(site)
         run(site, host.units.restart)
     return {}
@@ -289,15 +289,15 @@ def redeploy(host: Host, fsid: Uuid, name: DaemonName) -> Nothing:
 
 def remove(
     host: Host, fsid: Uuid, name: DaemonName, last: Switch | None = None, uuid: Uuid | None = None
-) -> Nothing:
-    """Take a daemon out of the cluster and off this host. What is gone already is no error.
+) -> Result:
+    """Remove a daemon from the cluster and this host. One that is already gone is not an error.
 
-    Data of a monitor is put aside into `removed/`. An OSD keeps its disk, key and id: those are for
-    `zap` and for the commands that destroy or purge it. `last`: the cluster ends, and is not told.
-    `uuid`: of the OSD that is meant, since numbers are used again. Of the daemons in Ceph's own units
-    only OSDs are removed, after the cluster has destroyed or purged them.
+    A monitor's data is moved to `removed/`. An OSD keeps its disk, cephx key and id until it is
+    zapped and destroyed or purged. `last`: the cluster is being deleted and is not contacted.
+    `uuid` identifies an OSD, since ids are reused. Of the daemons in Ceph's own units, only
+    destroyed or purged OSDs can be removed.
     """
-    with host.alone(f"calamari-{fsid}-{name}"):
+    with host.lock(f"calamari-{fsid}-{name}"):
         if daemon := recall(host, fsid, name):
             _require_uuid(name, daemon.options.get("uuid"), uuid)
             _remove(host, daemon, bool(last))
@@ -307,7 +307,7 @@ def remove(
             uuid = found.uuid or uuid
             found.remove()
         if uuid:
-            disk_care.close_mappings(host, uuid)
+            disks.close_mappings(host, uuid)
     return {}
 
 
@@ -316,7 +316,7 @@ def _require_uuid(name: str, found: str | None, expected: str | None) -> None:
         raise refusal(
             "other_osd",
             f"{name} of this host has the uuid {found}, not {expected}",
-            "It is another OSD with the same number: see the list of this host's daemons",
+            "It is another OSD with the same id: see the list of this host's daemons",
             errno.ESTALE,
         )
 
