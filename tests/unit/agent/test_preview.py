@@ -183,7 +183,7 @@ def test_bytes_that_are_no_osd_map_are_refused(encoded: bytes) -> None:
 
 
 def a_pool(erasure: bool = False) -> Pool:
-    return Pool(size=3, min_size=2, erasure=erasure, copy=10.0)
+    return Pool(size=3, min_size=2, erasure=erasure, replica_bytes=10.0)
 
 
 def compared(pool: Pool, old: str, new: str, acting: str = "", gone: int = -1) -> dict[int, float]:
@@ -197,7 +197,7 @@ def test_copies_are_alike_and_the_parts_of_an_erasure_coded_group_are_not() -> N
     replicated, erasure = a_pool(), a_pool(erasure=True)
     assert compared(replicated, "1,2,3", "2,1,4") == {3: -10.0, 4: 10.0}
     assert compared(erasure, "1,2,3", "2,1,4") == {1: 0.0, 2: 0.0, 3: -10.0, 4: 10.0}
-    assert (replicated.copies, erasure.copies) == (1, 3)
+    assert (replicated.moved, erasure.moved) == (1, 3)
 
 
 def test_another_order_of_copies_moves_nothing() -> None:
@@ -224,4 +224,4 @@ def test_an_osd_that_still_has_its_copies_gets_none_when_it_is_marked_in(erasure
     # On the way to osd.4, and back; what goes there anyway is not the change's.
     assert compared(pool, "1,2,4", "1,2,3", acting="1,2,3") == {}
     assert compared(pool, "1,2,4", "1,5,4", acting="1,2,3") == {2: -10.0, 3: -10.0, 5: 10.0}
-    assert pool.copies == 1
+    assert pool.moved == 1
