@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass\n\nfrom calamari_agent.backoff import next_delay
 
 FIRST_PAUSE = 1.0
 LONGEST_PAUSE = 30.0
@@ -64,4 +64,4 @@ class Supervisor:
             process.pause = FIRST_PAUSE
         process.due = now + process.pause
         self._say(f"{process.name} has exited; restarting in {process.pause:g} s")
-        process.pause = min(process.pause * 2, LONGEST_PAUSE)
+        process.pause = next_delay(process.pause, LONGEST_PAUSE)

@@ -18,7 +18,7 @@ from typing import Any
 
 from diamond.handler.Handler import Handler
 
-from calamari_diamond import names
+from calamari_agent.backoff import next_delay\nfrom calamari_diamond import names
 from calamari_diamond.spool import Spool
 
 log = logging.getLogger("diamond")
@@ -167,7 +167,7 @@ class CalamariHandler(Handler):
         return 0.0
 
     def _next_pause(self, pause: float) -> float:
-        return min(max(pause * 2, FIRST_PAUSE), self._longest_pause)
+        return next_delay(pause, self._longest_pause, FIRST_PAUSE)
 
     def _take(self) -> list[str]:
         with self.lock:

@@ -1,6 +1,6 @@
 """The audit trail: who tried to change what, when, from where, and what came of it.
 
-Every call of the API that is not a mere read is written down *before* it is carried out, and
+Every call of the API that is not a mere read is recorded *before* it is carried out, and
 completed afterwards. When the first of the two cannot be written, the call is refused (503,
 `audit_unavailable`): nothing is changed here that nobody can trace. When the second cannot, the
 row stays without a status, which reads "its outcome is not known".
@@ -74,7 +74,7 @@ def audit_trail(get_response: GetResponse) -> GetResponse:
 
 @contextmanager
 def audited_command(user: str, command: str, arguments: str) -> Iterator[AuditRecord]:
-    """A command of calamari-ctl. Raises DatabaseError when it cannot be written down.
+    """A command of calamari-ctl. Raises DatabaseError when it cannot be recorded.
 
     The status is 0, or 1 when the command raises.
     """
@@ -103,7 +103,7 @@ def audited_command(user: str, command: str, arguments: str) -> Iterator[AuditRe
 def rotate(days: float, most: int, today: datetime | None = None) -> int:
     """Drop rows that are older than `days`, and the oldest beyond `most`; says how many.
 
-    When there are too many, refused calls of nobody go first: whoever floods us with them must
+    When there are too many, refused anonymous calls go first: whoever floods us with them must
     not wash away what really was done.
     """
     limit = (today or timezone.now()) - timedelta(days=days)

@@ -50,7 +50,7 @@ def test_configure_writes_carbon_s_files_once_and_again_after_a_change(
     assert f"LOCAL_DATA_DIR = {whispers}" in (directory / "carbon.conf").read_text()
     capsys.readouterr()
     assert metrics("configure") == 0
-    assert "is as calamari.conf wants it" in capsys.readouterr().out
+    assert "matches calamari.conf" in capsys.readouterr().out
     with (state.parent / "calamari.conf").open("a") as file:
         file.write("[graphite]\ninterval = 30\n")
     assert metrics("configure") == 0
@@ -66,7 +66,7 @@ def test_check_names_what_is_wrong_and_resize_mends_it(
     assert metrics("check") == 1
     said = capsys.readouterr()
     assert f"retention    {SERIES} has 60s:1h, not 60s:1d,15m:7d" in said.out
-    assert "1 of 1 series are not as calamari.conf wants them" in said.err
+    assert "1 of 1 series do not match calamari.conf" in said.err
     assert metrics("resize", "--verbose") == 0
     assert f"resized {SERIES}" in capsys.readouterr().out
     assert 4.0 in whisper.fetch(str(path), time.time() - 600)[1]

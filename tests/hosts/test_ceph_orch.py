@@ -68,7 +68,7 @@ def test_a_service_follows_a_label_and_is_removed(orch: Grown) -> None:
                 ("orch device zap n2 /dev/sdz --force", "has no disk /dev/sdz"),
                 ("orch apply cephfs-mirror", "cannot run 'cephfs-mirror'"),
                 ("orch daemon add mgr n4", "change its placement"),
-                ("orch daemon add osd n2:{disk}", "No OSD can be made"),
+                ("orch daemon add osd n2:{disk}", "No OSD can be created"),
                 ("orch daemon restart mds.none", "not found"),
                 ("orch daemon rm mds.none", "not found"),
                 ("orch daemon redeploy mon.a some/image", "image"),

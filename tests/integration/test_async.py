@@ -107,7 +107,7 @@ def test_a_command_that_fails_fails_with_its_last_words(calamari: Calamari) -> N
 def test_it_is_ended_when_its_time_is_over(calamari: Calamari, image: str) -> None:
     words = ["rbd", "bench", "--io-type", "write", "--io-size", "512", "--io-total", "100G", image]
     row = calamari.wait_for_request(start(calamari, *words, timeout=3))
-    assert (row["phase"], row["error_message"]) == ("failed", "It did not end within 3 s")
+    assert (row["phase"], row["error_message"]) == ("failed", "Timed out after 3 s")
     assert programs() == []
 
 

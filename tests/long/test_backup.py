@@ -72,7 +72,8 @@ def test_hosts_report_again_without_a_hand_on_them(
         postgres.create_database()
     file.with_name("half").write_bytes(file.read_bytes()[:-100])
     assert (
-        "no whole backup" in server.ctl("restore", str(file.with_name("half")), check=False).stderr
+        "not a complete backup"
+        in server.ctl("restore", str(file.with_name("half")), check=False).stderr
     )
     server.ctl("restore", str(file), "--yes-i-am-sure")
     server.initialize()

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from calamari_agent.managing.disk_care import PATTERNS
+from calamari_agent.managing.disks import PATTERNS
 from calamari_demo import processes
 from tests.fixtures.ceph import NewPath
 from tests.fixtures.grown import Grown, grow

@@ -127,7 +127,7 @@ def test_an_upgrade_is_steered(ctl):
     assert "stop it first" in ctl.refuses("upgrade start 17.2.98")
     assert "Paused:" in ctl("upgrade pause")
     assert "has paused it" not in ctl("upgrade resume")
-    assert ctl("upgrade stop") == ctl("upgrade status") == "No upgrade is under way\n"
+    assert ctl("upgrade stop") == ctl("upgrade status") == "No upgrade is in progress\n"
 
 
 def test_it_gets_a_document_which_is_changed_and_put_back(ctl):

@@ -136,7 +136,9 @@ def test_a_failure_pauses_it_and_no_client_sees_an_error(grown: Grown) -> None:
             assert "Set max_mds of home to 1" in plan
             grown.change(ceph_version=NEWER)
             wait_until(lambda: upgrade(grown)["paused"])
-            assert "on n4: The package sources of this host do not have" in upgrade(grown)["why"]
+            assert (
+                "on n4: The package repositories of this host do not have" in upgrade(grown)["why"]
+            )
             assert upgrade(grown)["why"] in grown.condition("Upgrading")["reason"]
             offer([grown.hosts["n4"]], *PACKAGES, suite="trixie")
             assert "do not have" in grown.says("orch upgrade status")

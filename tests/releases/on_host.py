@@ -43,7 +43,7 @@ def systemd_units(tree: Path) -> dict[str, str]:
 def upkeep(tree: Path) -> None:
     """What the agent does to the files of an older one when its minion starts."""
     sys.path.insert(0, str(tree / "salt/_utils"))
-    from calamari_agent.managing.upkeep import run
+    from calamari_agent.managing.agent_upgrade import run
     from calamari_agent.settings import Settings
 
     run(Settings.from_salt(OPTIONS, {}))

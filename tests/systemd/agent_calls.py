@@ -14,7 +14,7 @@ FSID = "0f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a69"
 PRELUDE = """
 import json, sys
 sys.path.insert(0, "/opt/calamari/minion")
-from calamari_agent.managing import api, upkeep
+from calamari_agent.managing import agent_upgrade, api
 options = {"calamari": {"manage": True, "devices": ["/dev/loop*"]}, "cachedir": "/var/cache/test"}
 settings = api.Settings.from_salt(options, {"host": "ceph1", "fqdn": "ceph1.example.com"})
 """

@@ -103,7 +103,7 @@ def test_files_of_an_older_agent_are_updated_and_nothing_restarts(agent: Agent) 
         f"sed -i -e '/^Before=/d' -e 's/--default-crush/--crush/' {unit}\n"
         f"rm {RULE}; systemctl daemon-reload"
     )
-    agent.evaluate("upkeep.run(settings)")
+    agent.evaluate("agent_upgrade.run(settings)")
     assert host.path(unit).read_text() == current
     assert host.path(RULE).exists()
     assert OSD in host.shell("systemctl show -p After remote-fs-pre.target")

@@ -48,7 +48,7 @@ def test_both_kinds_of_exports_are_served_after_the_agent_s_update(new_path: New
         agent.call("create", type="nfs", id="share.a", service="nfs.share")
         conf = f"/var/lib/ceph/{FSID}/nfs.share.a/ganesha.conf"
         host.run("sed", "-i", r"/^\(CEPH\|RGW\) {/,/^}/d", conf)  # as an older agent wrote it
-        agent.evaluate("upkeep.run(settings)")
+        agent.evaluate("agent_upgrade.run(settings)")
         host.shell(CLUSTER + EXPORTS)
         host.run("sed", "-i", "s/Versions = 1/Versions = 0, 1/", conf)  # libnfs speaks only 4.0
         agent.call("restart", name="nfs.share.a")

@@ -65,7 +65,7 @@ def test_a_unit_that_an_older_agent_left_enabled_is_disabled(agent: Agent) -> No
     agent.call("create", **EXPORTER)
     before = host.shell(ENABLED)
     host.run("systemctl", "enable", "prometheus-node-exporter")
-    agent.evaluate("upkeep.run(settings)")
+    agent.evaluate("agent_upgrade.run(settings)")
     assert host.shell(ENABLED) == before
     agent.call("remove", name="node-exporter.a")
 

@@ -106,7 +106,7 @@ def _unpack(file: str, scratch: Path) -> None:
             for member in archive.infolist():
                 os.chmod(archive.extract(member, scratch), member.external_attr >> 16 & 0o777)
     except (OSError, zipfile.BadZipFile, zlib.error) as error:
-        raise CommandError(f"{file} is no whole backup: {error}") from error
+        raise CommandError(f"{file} is not a complete backup: {error}") from error
 
 
 def _put_back(scratch: Path, places: dict[str, Path]) -> None:
@@ -163,10 +163,10 @@ def _run(words: list[str], more: dict[str, str]) -> str:
 def add_commands(
     group: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand
 ) -> None:
-    command(group, "backup", backup, "Write database, keys and settings into a file").add_argument(
-        "file"
-    )
-    made = command(group, "restore", restore, "Put a backup in their place", audited=False)
+    command(
+        group, "backup", backup, "Back up the database, minion keys, secrets and settings"
+    ).add_argument("file")
+    made = command(group, "restore", restore, "Restore a backup", audited=False)
     made.add_argument("file")
     made.add_argument("--keep-settings", action="store_true", help="restore only database and keys")
     made.add_argument("--yes-i-am-sure", action="store_true")

@@ -30,7 +30,7 @@ def apply(options: argparse.Namespace, config: Config) -> None:
     body = {"document": text, "version": draft["version"] - 1}
     reply = calls.client.replace(SPEC, name, body, caller=calls.caller)
     print(
-        f"{name} is as it was"
+        f"{name} is unchanged"
         if reply.status == 304
         else f"{name} is at version {reply.decode()['version']}"
     )
@@ -131,7 +131,7 @@ def delete(options: argparse.Namespace, config: Config) -> None:
 def release(options: argparse.Namespace, config: Config) -> None:
     calls = Calls(options, config)
     calls.client.apply(SPEC, options.name, "release", caller=calls.caller)
-    print(f"{options.name} runs on, without a document")
+    print(f"{options.name} keeps running, without a cluster spec")
 
 
 def upgrade(verb: str) -> Run:
@@ -147,7 +147,7 @@ def upgrade(verb: str) -> Run:
             )
         row = calls.client.get("orchestrator", calls.cluster()).decode()["upgrade"]
         if row is None:
-            print("No upgrade is under way")
+            print("No upgrade is in progress")
         else:
             paused = " Paused:" if row["paused"] else ""
             print(
@@ -184,24 +184,24 @@ def versions(options: argparse.Namespace, config: Config) -> None:
 def add_commands(
     group: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand
 ) -> None:
-    made = command(group, "apply", apply, "Make a cluster as a document says, and keep it so")
+    made = command(group, "apply", apply, "Apply a cluster spec as the desired state")
     made.add_argument("-f", "--file", required=True, help="YAML or JSON; - for standard input")
-    made.add_argument("--name", help="where the document has none")
+    made.add_argument("--name", help="if the cluster spec has none")
     made.add_argument("--dry-run", action="store_true", help="only show the plan")
     made.add_argument(
         "--wait", type=int, nargs="?", const=3600, metavar="SECONDS", help="until it is ready"
     )
 
-    add = commands_below(group, command, "declared", "Clusters that a document declares")
-    add("list", listed, "Show them", False)
+    add = commands_below(group, command, "declared", "Declared clusters and their cluster specs")
+    add("list", listed, "List them", False)
     for run, text in (
         (status, "Show conditions, plan and drift"),
-        (export, "Print the document"),
+        (export, "Print the cluster spec"),
         (history, "Show who changed what"),
-        (revert, "Go back to the document of a version"),
-        (adopt, "Write the document of a cluster that is there"),
+        (revert, "Revert to an earlier version of the cluster spec"),
+        (adopt, "Generate the cluster spec of an existing cluster"),
         (delete, "Remove a cluster from its hosts"),
-        (release, "Forget the document; the cluster runs on"),
+        (release, "Forget the cluster spec; the cluster keeps running"),
     ):
         made = add(run.__name__, run, text, run not in (status, export, history))
         made.add_argument("name")
@@ -212,8 +212,8 @@ def add_commands(
                 "--confirm", metavar="NAME", help="its name again: destroy its data, too"
             )
 
-    add = commands_below(group, command, "upgrade", "A newer Ceph, daemon by daemon")
-    add("ls", versions, "Show the versions that the hosts' package sources offer", False)
+    add = commands_below(group, command, "upgrade", "Rolling upgrades of Ceph")
+    add("ls", versions, "Show the versions that the hosts' package repositories offer", False)
     made = add("start", upgrade("start"), "Begin")
     made.add_argument("version", help="such as 18.2.7")
     for name, text in (
@@ -222,7 +222,7 @@ def add_commands(
         ("services", "services"),
     ):
         made.add_argument(f"--{name}", nargs="+", help=f"only these {text}")
-    made.add_argument("--limit", type=int, help="only so many daemons")
+    made.add_argument("--limit", type=int, help="at most this many daemons")
     for verb in ("pause", "resume", "stop"):
         add(verb, upgrade(verb), f"{verb.capitalize()} it")
-    add("status", upgrade("status"), "Show how far it is", False)
+    add("status", upgrade("status"), "Show the upgrade's progress", False)

@@ -18,7 +18,7 @@ HIDDEN = "(hidden)"
 
 
 def real_user() -> str:
-    """Who sits at the keyboard, also behind sudo."""
+    """The calling user, also behind sudo."""
     return os.environ.get("SUDO_USER") or getpass.getuser()
 
 
@@ -39,7 +39,7 @@ def hidden(arguments: Sequence[str]) -> list[str]:
 def write_failure(config: Config | None, arguments: Sequence[str]) -> str:
     """Keep what is needed to look into a failure, for its owner only; says where, or what failed.
 
-    The original wrote such files to /tmp, where everybody could read or replace them.
+    Not in /tmp, where everybody could read or replace it.
     """
     directory = (config.state_dir if config else Path("/var/lib/calamari")) / "failures"
     now = datetime.now(UTC)

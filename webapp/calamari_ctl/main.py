@@ -57,7 +57,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
         print(f"calamari-ctl: {error}. Is cthulhu running?", file=sys.stderr)
         return 1
     except msgspec.DecodeError:
-        print("calamari-ctl: cthulhu is of another version: restart it", file=sys.stderr)
+        print("calamari-ctl: cthulhu runs another version: restart it", file=sys.stderr)
         return 1
     except Exception as error:  # the edge of the process: its caller gets a reason and a file
         print(f"calamari-ctl: {type(error).__name__}: {error}", file=sys.stderr)
@@ -140,7 +140,7 @@ def _command(
 def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="calamari-ctl", description="Administer Calamari.")
     parser.add_argument(
-        "--devmode", action="store_true", help="run as somebody else than root (for developers)"
+        "--devmode", action="store_true", help="run as a user other than root (for developers)"
     )
     group = parser.add_subparsers(required=True, metavar="command")
 
@@ -162,32 +162,32 @@ def _parser() -> argparse.ArgumentParser:
     role = _command(group, "assign_role", assign_role, "Give a user one role")
     role.add_argument("username")
     role.add_argument(
-        "--role", required=True, help="readonly, read/write, superuser or one that was made"
+        "--role", required=True, help="readonly, read/write, superuser or a custom role"
     )
 
     password = _command(group, "change_password", change_password, "Change a user's password")
     password.add_argument("username")
     password.add_argument("--password")
 
-    _command(group, "disable_user", disable_user, "Keep a user out").add_argument("username")
-    _command(group, "enable_user", enable_user, "Let a disabled user in").add_argument("username")
+    _command(group, "disable_user", disable_user, "Disable a user").add_argument("username")
+    _command(group, "enable_user", enable_user, "Enable a disabled user").add_argument("username")
 
-    rename = _command(group, "rename_user", rename_user, "Give a user another name")
+    rename = _command(group, "rename_user", rename_user, "Rename a user")
     rename.add_argument("username")
     rename.add_argument("new_username")
 
     text = "Forget all clusters, servers, events and requests; users stay"
     _command(group, "clear", clear, text).add_argument("--yes-i-am-sure", action="store_true")
 
-    _command(group, "status", status, "Show what runs", audited=False)
+    _command(group, "status", status, "Show the status of cthulhu and the clusters", audited=False)
 
-    text = "Show, accept or reject the keys of Salt minions"
+    text = "List, accept or reject minion keys"
     keys = group.add_parser("key", help=text, description=text)
     key_group = keys.add_subparsers(required=True, metavar="command")
-    _command(key_group, "list", key_list, "Show keys and their fingerprints", audited=False)
+    _command(key_group, "list", key_list, "List minion keys and their fingerprints", audited=False)
     for name, run, text in (
-        ("accept", key_accept, "Let hosts report"),
-        ("reject", key_reject, "Refuse hosts"),
+        ("accept", key_accept, "Accept minion keys"),
+        ("reject", key_reject, "Reject minion keys"),
     ):
         change = _command(key_group, name, run, text)
         change.set_defaults(command=f"key {name}")
@@ -200,7 +200,7 @@ def _parser() -> argparse.ArgumentParser:
 
 
 def _add_metrics(group: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
-    text = "The metrics' store: carbon's configuration, whisper's files"
+    text = "Metrics storage: carbon's configuration and the whisper files"
     metrics = group.add_parser("metrics", help=text, description=text)
     commands = metrics.add_subparsers(required=True, metavar="command")
     text = "Write carbon's files for the settings of calamari.conf"
@@ -214,7 +214,7 @@ def _add_metrics(group: argparse._SubParsersAction[argparse.ArgumentParser]) -> 
     resized = _command(commands, "resize", resize, text)
     resized.set_defaults(command="metrics resize")
     resized.add_argument("--verbose", action="store_true", help="Name each series")
-    text = "What takes the room: bytes on the disk, series, seconds since the newest point"
+    text = "Disk usage by subtree: bytes, series, seconds since the newest point"
     rooms = _command(commands, "top", top, text, audited=False)
     rooms.add_argument("--depth", type=whole, default=2, help="components of the names (2)")
     rooms.add_argument("--limit", type=whole, default=20, help="subtrees that are shown (20)")

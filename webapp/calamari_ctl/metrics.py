@@ -20,9 +20,9 @@ from .errors import CommandError
 
 SHOWN = 20
 """Findings of each kind that are listed without --all."""
-MENDED = {
-    "retention": "`calamari-ctl metrics resize` mends it, keeping the points",
-    "aggregation": "`calamari-ctl metrics resize` mends it",
+FIXES = {
+    "retention": "`calamari-ctl metrics resize` fixes it, keeping the points",
+    "aggregation": "`calamari-ctl metrics resize` fixes it",
     "corrupt": "`calamari-ctl metrics clean` removes it",
     "empty": "`calamari-ctl metrics clean` removes it",
     "stale": "`calamari-ctl metrics clean --stale-days N` removes it",
@@ -35,10 +35,10 @@ def configure(options: argparse.Namespace, config: Config) -> None:
     for path in changed:
         print(f"Wrote {path}")
     if not changed:
-        print(f"{config.carbon_config} is as calamari.conf wants it")
+        print(f"{config.carbon_config} matches calamari.conf")
         return
     print("`systemctl restart calamari-carbon` makes carbon use new ports and limits;")
-    print("`calamari-ctl metrics check` finds series that were made under other retentions")
+    print("`calamari-ctl metrics check` finds series that were created with other retentions")
 
 
 def write_carbon_files(config: Config) -> list[Path]:
@@ -87,10 +87,10 @@ def check(options: argparse.Namespace, config: Config) -> None:
             print(f"{finding.problem:<12} {series} {finding.text}")
     print(f"{total} series in {config.whisper_path}")
     for problem, count in sorted(found.items()):
-        print(f"{count} {problem}: {MENDED[problem]}")
+        print(f"{count} {problem}: {FIXES[problem]}")
     wrong = sum(found[problem] for problem in ("corrupt", "retention", "aggregation"))
     if wrong:
-        raise CommandError(f"{wrong} of {total} series are not as calamari.conf wants them")
+        raise CommandError(f"{wrong} of {total} series do not match calamari.conf")
 
 
 def _findings(
@@ -122,13 +122,13 @@ def resize(options: argparse.Namespace, config: Config) -> None:
     except OSError as error:
         raise CommandError(
             f"Stopped after {resized} of {len(wrong)} series: {error}. "
-            "Nothing is lost; run it again when that is mended"
+            "Nothing is lost; run it again when that is fixed"
         ) from error
     print(f"Resized {resized} series, gave {changed} another aggregation")
 
 
 def top(options: argparse.Namespace, config: Config) -> None:
-    """What takes the room."""
+    """Disk usage by subtree."""
     found = whisper_files.usage(config.whisper_path, options.prefix, options.depth)
     rows = sorted(found.items(), key=lambda row: (-row[1].bytes, row[0]))
     for subtree, one in rows[: options.limit]:

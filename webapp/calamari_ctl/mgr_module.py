@@ -23,7 +23,7 @@ def install(options: argparse.Namespace, config: Config) -> None:
 
 def remove(options: argparse.Namespace, config: Config) -> None:
     _bring_about(Calls(options, config), "remove_module", None, "absent")
-    print("The module's token is void, and what Calamari had installed is gone")
+    print("The module's token is revoked, and the module is uninstalled")
 
 
 def link(options: argparse.Namespace, config: Config) -> None:
@@ -64,8 +64,8 @@ def add_commands(
     group: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand
 ) -> None:
     add = commands_below(group, command, "mgr-module", "Calamari behind `ceph orch`")
-    made = add("install", install, "Put the module into the managers, and make it the backend")
+    made = add("install", install, "Install the mgr module and make it the orchestrator backend")
     made.add_argument("--replace-backend", action="store_true", help="in place of cephadm or Rook")
-    add("remove", remove, "Leave the managers as they were")
-    add("status", status, "Show whether the module calls", False)
-    add("link", link, "Print address and token, for a module that you put in place yourself")
+    add("remove", remove, "Uninstall the mgr module and restore the former backend")
+    add("status", status, "Show whether the mgr module is connected", False)
+    add("link", link, "Print address and token, for a module that you install yourself")

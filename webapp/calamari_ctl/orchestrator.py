@@ -22,7 +22,7 @@ LOOK = 0.5
 
 
 class Calls:
-    """cthulhu, as whoever is at the keyboard."""
+    """Calls to cthulhu, as the calling user."""
 
     def __init__(self, options: argparse.Namespace, config: Config) -> None:
         self.client = RpcClient(config.rpc_socket)
@@ -43,7 +43,7 @@ class Calls:
         if len(found) == 1:
             return str(found[0])
         if self._given is None and found:
-            raise CommandError(f"Say which cluster, with --cluster: {', '.join(found)}")
+            raise CommandError(f"Choose a cluster with --cluster: {', '.join(found)}")
         raise CommandError("There is no cluster" + (f" {self._given}" if self._given else " yet"))
 
     def follow(self, request: str) -> None:
@@ -189,7 +189,7 @@ def _tell_plan(plan: dict[str, Any]) -> None:
     print(f"{plan['service']}:")
     lines = [f"+ {each['daemon']} on {each['host']}" for each in plan["adds"]]
     lines += [f"- {each['daemon']} on {each['host']}" for each in plan["removes"]]
-    lines += [f"+ an OSD of {each['disk']} on {each['host']}" for each in plan["osds"]]
+    lines += [f"+ OSD on {each['host']}:{each['disk']}" for each in plan["osds"]]
     for line in lines + plan["notes"] or ["nothing changes"]:
         print(f"  {line}")
 
@@ -321,55 +321,67 @@ def add_commands(
     """All of the above, below `cluster`, `host`, `service`, `daemon`, `disk` and `osd`."""
 
     below = partial(commands_below, group, command)
-    add = below("cluster", "Make a cluster")
-    made = add("create", cluster_create, "Make a cluster: its first monitor and manager on a host")
+    add = below("cluster", "Create a cluster")
+    made = add("create", cluster_create, "Bootstrap a cluster: its first monitor and manager")
     made.add_argument("host")
     made.add_argument("--join", nargs="+", default=[], help="other hosts that the cluster may use")
     made.add_argument("--address", help="which of the host's addresses the monitor listens on")
 
-    add = below("host", "The hosts on which Calamari runs daemons")
-    add("list", host_list, "Show them", False)
-    made = add("add", host_add, "Let daemons run on hosts")
+    add = below("host", "Managed hosts")
+    add("list", host_list, "List them", False)
+    made = add("add", host_add, "Add hosts to the orchestrator")
     made.add_argument("host", nargs="+")
-    made.add_argument("--label", action="append", help="a word that placements refer to")
-    made = add("label", host_label, "Give a host labels, or take them away")
+    made.add_argument("--label", action="append", help="a label that placements can refer to")
+    made = add("label", host_label, "Add or remove labels of a host")
     made.add_argument("host")
     made.add_argument("label", nargs="+")
     made.add_argument("--remove", action="store_true")
     for verb, applied, text in (
-        ("drain", "drain", "Empty hosts: OSDs are removed, other daemons move"),
-        ("stop-draining", "stop_draining", "What has not gone yet stays"),
-        ("enter-maintenance", "enter_maintenance", "Stop all daemons of hosts"),
-        ("exit-maintenance", "exit_maintenance", "Start them again"),
+        ("drain", "drain", "Drain hosts: OSDs are removed, other daemons move"),
+        ("stop-draining", "stop_draining", "Stop draining; the remaining daemons stay"),
+        (
+            "enter-maintenance",
+            "enter_maintenance",
+            "Enter maintenance: set noout and stop all daemons",
+        ),
+        ("exit-maintenance", "exit_maintenance", "Exit maintenance: start the daemons again"),
     ):
         made = add(verb, host_command(applied), text)
         made.add_argument("host", nargs="+")
         if verb == "enter-maintenance":
-            made.add_argument("--force", action="store_true", help="even if data are not available")
-    made = add("remove", host_remove, "Take empty hosts out of their clusters")
+            made.add_argument(
+                "--force", action="store_true", help="even if data becomes unavailable"
+            )
+    made = add("remove", host_remove, "Remove drained hosts from their clusters")
     made.add_argument("host", nargs="+")
     made.add_argument(
-        "--dead", action="store_true", help="it will never come back: forget all it had"
+        "--dead",
+        action="store_true",
+        help="it is lost for good: remove its daemons from the cluster",
     )
 
-    add = below("service", "Which daemons run, and where")
-    add("list", service_list, "Show them", False)
-    made = add("apply", service_apply, "Want services as a file says, in the YAML of `ceph orch`")
+    add = below("service", "Service specs: which daemons run where")
+    add("list", service_list, "List them", False)
+    made = add(
+        "apply",
+        service_apply,
+        "Apply host and service specs from a file, as `ceph orch apply -i` does",
+    )
     made.add_argument("-f", "--file", required=True, help="- for standard input")
-    made.add_argument("--dry-run", action="store_true", help="only say what would change")
+    made.add_argument("--dry-run", action="store_true", help="only show what would change")
     add("remove", service_remove, "Remove a service with its daemons; OSDs stay").add_argument(
         "service"
     )
 
     add = below("daemon", "Single daemons")
-    add("list", daemon_list, "Show them", False)
+    add("list", daemon_list, "List them", False)
     for verb in ("start", "stop", "restart", "reconfigure", "redeploy", "remove"):
         made = add(verb, daemon_command(verb), f"{verb.capitalize()} daemons such as osd.3")
         made.add_argument("daemon", nargs="+")
-        made.add_argument("--force", action="store_true", help="even if data are not available")
+        made.add_argument("--force", action="store_true", help="even if data becomes unavailable")
 
     add = below("disk", "The disks of the hosts")
-    add("list", disk_list, "Show them", False)
+    add("list", disk_list, "List them", False)
     made = add("zap", disk_zap, "Wipe a disk that holds nothing but removed OSDs")
     made.add_argument("host")
     made.add_argument("path", help="any of its names, such as /dev/disk/by-id/wwn-0x5000c500a1b2")
@@ -378,15 +390,15 @@ def add_commands(
     add = below("osd", "Remove or replace OSDs")
     add("removals", osd_removals, "Show what is being removed or replaced", False)
     for verb, replace, text in (
-        ("remove", False, "Empty OSDs, then remove them"),
-        ("replace", True, "Empty OSDs, and make them anew on the next new disk of their host"),
+        ("remove", False, "Drain OSDs, then remove them"),
+        ("replace", True, "Drain OSDs, and recreate them on the next new disk of their host"),
     ):
         made = add(verb, osd_remove(replace), text)
         made.add_argument("osd", nargs="+", type=int)
         made.add_argument("--zap", action="store_true", help="wipe the disk afterwards")
-        made.add_argument("--force", action="store_true", help="do not wait until they are empty")
+        made.add_argument("--force", action="store_true", help="do not wait until they are drained")
     made = add("new-disk", osd_new_disk, "Choose the disk for an OSD that is being replaced")
     made.add_argument("osd", type=int)
     made.add_argument("path")
-    made = add("keep", osd_keep, "End a removal: the OSD stays")
+    made = add("keep", osd_keep, "Cancel a removal: the OSD stays")
     made.add_argument("osd", nargs="+", type=int)

@@ -28,7 +28,7 @@ def initialize(options: argparse.Namespace, config: Config) -> None:
     from calamari_rest.audit import audited_command
 
     if make_secret_key(config.secret_key_path):
-        print(f"Made the secret key {config.secret_key_path}")
+        print(f"Created the secret key {config.secret_key_path}")
     call_command("migrate", interactive=False, verbosity=0)
     if config.database_url.startswith("sqlite:"):
         Path(config.database_url.partition("///")[2]).chmod(0o640)
@@ -66,7 +66,7 @@ def _add_roles_and_superuser(options: argparse.Namespace) -> None:
         return
     name = options.admin_username or ask_name()
     if User.objects.filter(username=name).exists():
-        print(f"The user {name} is there already, and keeps password and role")
+        print(f"The user {name} already exists, and keeps password and role")
         return
     password = options.admin_password or ask_password(f"Password for {name}: ")
     user = User.objects.create_user(name, options.admin_email, password)

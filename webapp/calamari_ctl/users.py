@@ -97,7 +97,7 @@ def _keeping_a_superuser() -> Iterator[None]:
     try:
         yield
     except LastSuperuser as error:
-        raise CommandError(f"{error} is the last superuser: make another one first") from error
+        raise CommandError(f"{error} is the last superuser: create another one first") from error
 
 
 def _user(username: str) -> User:

@@ -1,4 +1,4 @@
-"""Daemons on the hosts that Calamari manages."""
+"""The daemons of a cluster."""
 
 from __future__ import annotations
 
@@ -11,15 +11,15 @@ from cthulhu.resources.daemon import DaemonRow
 
 class Interruption(InputSerializer):
     force = serializers.BooleanField(
-        required=False, help_text="Also when data or the quorum are not available without it"
+        required=False, help_text="Even if data becomes unavailable or the monitors lose quorum"
     )
 
 
 FACE = ResourceFace(
     name="daemon",
     scope=Scope.ORCHESTRATOR,
-    help="Daemons on the hosts that Calamari manages. `reconfigure` gives one its settings and key anew, "
-    "`redeploy` also its unit. One that `remove` takes away comes back if its service still wants it.",
+    help="The cluster's daemons; commands need a managed host. `reconfigure` rewrites configuration and keyring, "
+    "`redeploy` also the unit. After `remove`, a managed service deploys another daemon.",
     row=DaemonRow,
     in_cluster=True,
     id_pattern=r"[a-z-]{1,32}\.[a-zA-Z0-9_.-]{1,255}",

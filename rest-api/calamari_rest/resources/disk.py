@@ -37,13 +37,13 @@ class MakeOsd(SameDisk):
 
 class Light(InputSerializer):
     light = serializers.ChoiceField(("ident", "fault"), help_text="Which light")
-    on = serializers.BooleanField(help_text="Whether it shall shine")
+    on = serializers.BooleanField(help_text="On or off")
 
 
 FACE = ResourceFace(
     name="disk",
     scope=Scope.ORCHESTRATOR,
-    help="Disks of the hosts that Calamari manages, also of those that are in no cluster yet. `make_osd` makes an OSD of an empty one now; `zap` "
+    help="Disks of the hosts that Calamari manages, also of those that are in no cluster yet. `make_osd` creates an OSD on an empty one; `zap` "
     "wipes OSDs that their cluster no longer has, and nothing else; `light` switches the light at its slot.",
     row=DiskRow,
     in_cluster=True,

@@ -16,9 +16,7 @@ class HostUpdate(InputSerializer):
 
 
 class HostCreate(HostUpdate):
-    name = serializers.RegexField(
-        rf"^{HOST}\Z", help_text="Its name, its full name, or the id of its minion"
-    )
+    name = serializers.RegexField(rf"^{HOST}\Z", help_text="Host name, FQDN or minion id")
     cluster = serializers.RegexField(
         rf"^{FSID}\Z",
         required=False,
@@ -28,16 +26,16 @@ class HostCreate(HostUpdate):
 
 class Maintenance(InputSerializer):
     force = serializers.BooleanField(
-        required=False, help_text="Also when data or the quorum are not available meanwhile"
+        required=False, help_text="Even if data becomes unavailable or the monitors lose quorum"
     )
 
 
 FACE = ResourceFace(
     name="host",
     scope=Scope.ORCHESTRATOR,
-    help="Hosts on which Calamari may run daemons. `drain` empties one: its OSDs are removed, other "
-    "daemons move. `enter_maintenance` stops its daemons until `exit_maintenance`. An empty host can be "
-    "deleted; `give_up` takes out one that will never come back, with all that it had.",
+    help="Managed hosts, on which Calamari deploys daemons. `drain` removes a host's OSDs; its other "
+    "daemons move. `enter_maintenance` stops its daemons until `exit_maintenance`. A drained host can be "
+    "deleted; `give_up` removes one that is lost for good, with its daemons.",
     row=HostRow,
     is_global=True,
     in_cluster=True,

@@ -18,8 +18,8 @@ class ServiceWanted(InputSerializer):
 FACE = ResourceFace(
     name="service",
     scope=Scope.ORCHESTRATOR,
-    help="Services: which daemons shall run, and where. Calamari makes it so, and keeps it so. Deleting "
-    "one removes its daemons; OSDs stay.",
+    help="Service specs: the desired state of daemons, which Calamari maintains automatically. Deleting "
+    "one removes its daemons; OSDs stay. Daemons that Calamari has not deployed appear as unmanaged services.",
     row=DaemonServiceRow,
     in_cluster=True,
     id_pattern=r"[a-z-]{1,32}(?:\.[a-zA-Z0-9_.-]{1,255})?",

@@ -1,4 +1,4 @@
-"""What services would change, before they are wanted."""
+"""A dry run of service specs."""
 
 from __future__ import annotations
 
@@ -22,14 +22,14 @@ class PlanInput(InputSerializer):
         child=serializers.RegexField(rf"^{HOST}\Z"),
         required=False,
         max_length=1000,
-        help_text="Hosts that are taken for drained",
+        help_text="Hosts to treat as drained",
     )
 
 
 FACE = ResourceFace(
     name="service_plan",
     scope=Scope.ORCHESTRATOR,
-    help="What services would change if they were wanted so: which daemons come and go, and which disk "
+    help="A dry run of service specs: which daemons would be deployed or removed, and which disk "
     "becomes an OSD. Nothing is changed.",
     row=ServicePlanRow,
     in_cluster=True,

@@ -71,12 +71,12 @@ def test_changes_build_on_each_other_and_a_gap_costs_one_fetch(
     tell: tuple[Agent, Callable[..., list[int]]],
 ) -> None:
     agents, hear = tell
-    follower = splices.Follower()
-    assert follower.follow(agents.newest, LIMIT) is None
+    follower = splices.DeltaEncoder()
+    assert follower.encode(agents.newest, LIMIT) is None
 
     def change(epoch: int, *down: int) -> dict[str, Any]:
         agents.newest = made(epoch, down)
-        found: dict[str, Any] = follower.follow(agents.newest, LIMIT)
+        found: dict[str, Any] = follower.encode(agents.newest, LIMIT)
         assert len(found["data"]) < len(agents.newest.raw) / 50
         return found
 
@@ -93,13 +93,13 @@ def test_a_change_of_another_text_of_the_same_version_is_noticed(
     tell: tuple[Agent, Callable[..., list[int]]],
 ) -> None:
     agents, hear = tell
-    follower = splices.Follower()
-    follower.follow(made(0), LIMIT)
-    hear(follower.follow(agents.newest, LIMIT))
-    other = splices.Follower()
-    other.follow(made(1, down=(3,)), LIMIT)
+    follower = splices.DeltaEncoder()
+    follower.encode(made(0), LIMIT)
+    hear(follower.encode(agents.newest, LIMIT))
+    other = splices.DeltaEncoder()
+    other.encode(made(1, down=(3,)), LIMIT)
     agents.newest = made(2, down=(3, 900))
-    assert hear(other.follow(agents.newest, LIMIT)) == [3, 900]
+    assert hear(other.encode(agents.newest, LIMIT)) == [3, 900]
     assert agents.fetched == 2
 
 
@@ -115,9 +115,9 @@ def test_any_two_texts_are_told_apart() -> None:
         for _ in range(chance.randrange(4)):
             place = chance.randrange(len(new) + 1)
             new[place : place + chance.randrange(30)] = text(b"abc", 30)
-        follower = splices.Follower()
-        follower.follow(maps.SyncObject("x", 1, old), 1 << 20)
-        change = follower.follow(maps.SyncObject("x", 2, bytes(new)), 1 << 20)
+        follower = splices.DeltaEncoder()
+        follower.encode(maps.SyncObject("x", 1, old), 1 << 20)
+        change = follower.encode(maps.SyncObject("x", 2, bytes(new)), 1 << 20)
         assert spliced(old, change, lambda: None) == new
 
 

@@ -76,7 +76,7 @@ def test_spaces_and_case_do_not_matter() -> None:
         ("label:a label:b", "label", "more than one label"),
         ("a* b*", "host_pattern", "more than one host_pattern"),
         ("host1 label:mon", "hosts", "exclude each other"),
-        ("host_1", "hostname", "no host name"),
+        ("host_1", "hostname", "not a valid host name"),
         ("host1:10.0.0.999", "hosts", "neither an address nor a network"),
         ("count-per-host:2", "count_per_host", "needs a choice of hosts"),
         ("3 count-per-host:2 label:a", "count_per_host", "exclude each other"),

@@ -115,7 +115,7 @@ def test_what_cannot_be_read_is_refused_with_the_line(text: str | bytes, words: 
         ("service_type: mon\n---\n\nservice_type: mds\n", "Line 4: A service of type `mds` needs"),
         ("- service_type: mon\n- service_type: mom\n", "Line 2: There is no service"),
         ("just words", "Line 1: Expected a mapping"),
-        ("service_type: host\nhostname: n_1\n", "Line 2: `n_1` is no host name"),
+        ("service_type: host\nhostname: n_1\n", "Line 2: `n_1` is not a valid host name"),
         ("service_type: host\n", "hostname"),
     ],
 )

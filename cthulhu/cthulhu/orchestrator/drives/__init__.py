@@ -1,4 +1,4 @@
-"""Disks: what the hosts report of them, and which ones a drive group makes into OSDs."""
+"""Disks: what the hosts report of them, and which ones a drive group turns into OSDs."""
 
 from __future__ import annotations
 

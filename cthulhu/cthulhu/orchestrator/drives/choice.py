@@ -1,4 +1,4 @@
-"""The choice of disks: which ones of a host a drive group makes into OSDs, and why not the others."""
+"""The choice of disks: which ones of a host a drive group turns into OSDs, and why not the others."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from .selecting import Selecting
 
 
 class NewOsd(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
-    """An OSD that is to be made, in the arguments of `ceph_daemon.create_osd`.
+    """An OSD to create, in the arguments of `ceph_daemon.create_osd`.
 
     Paths are those of disks; sizes are in bytes, and None is the whole disk.
     """
@@ -56,8 +56,8 @@ def choose(
 
     `osds` are those that the group has on this host already: they count towards its limits, and
     new ones join them on their disks. `claims` are ids of destroyed OSDs, for the first new ones.
-    An OSD that should have a fast disk, and for which none has room, is not made at all: one cannot
-    be added without making the OSD anew.
+    An OSD that should have a fast disk, and for which none has room, is not created at all: one cannot
+    be added without recreating the OSD.
     """
     host = Selecting(group, disks, osds)
     each = group.osds_per_device or 1

@@ -43,7 +43,7 @@ class Content(msgspec.Struct, frozen=True):
 
 
 class Device(msgspec.Struct):
-    """A disk of a host, and whether an OSD can be made of it."""
+    """A disk of a host, and whether it is available for an OSD."""
 
     path: str
     sys_api: dict[str, Any] = {}

@@ -46,12 +46,12 @@ class Fast:
         return len(self._places) if self._wanted else float("inf")
 
     def take(self) -> str | None:
-        """The disk for the next OSD; None when the group wants none."""
+        """The disk for the next OSD; None when the group has no such devices."""
         return self._places.pop() if self._wanted else None
 
 
 def _size(wanted: int | str | None, slots: int, disks: list[Disk]) -> int | None:
-    """What is wanted, else an equal share of the smallest disk."""
+    """The given size, else an equal share of the smallest disk."""
     if wanted:
         return parse_size(wanted).bytes
     smallest = min((size_of(disk) or 0 for disk in disks), default=0)

@@ -1,4 +1,4 @@
-"""The Python interface of Ceph's orchestrators: what an orchestrator can be asked, and what it answers."""
+"""The Python interface of Ceph's orchestrators: its methods and their results."""
 
 from __future__ import annotations
 

@@ -34,7 +34,7 @@ class Completion(Generic[T]):
     A step that returns a Completion goes on when that one has finished. Nothing ever waits: `advance`
     does what can be done now.
 
-    The result of a write is there as soon as the change is persistent: written down, so that it will
+    The result of a write is there as soon as the change is persistent: stored, so that it will
     happen even if everybody crashes now. `progress_reference` tells when it is effective.
 
     `value` is what the first step begins with; without one, somebody else calls `finalize`.

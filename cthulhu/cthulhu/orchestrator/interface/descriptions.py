@@ -1,4 +1,4 @@
-"""What an orchestrator tells of services and daemons: where it has put them, and how they are."""
+"""Descriptions of services and daemons: their placement and status."""
 
 from __future__ import annotations
 
@@ -109,7 +109,7 @@ class DaemonDescriptionStatus(IntEnum):
 
 
 class DaemonDescription(Record, kw_only=True):
-    """A daemon, where it is, and how it does."""
+    """A daemon with its host and status."""
 
     ORDERS: ClassVar = (
         "daemon_type daemon_id hostname container_id container_image_id container_image_name"
@@ -135,7 +135,7 @@ class DaemonDescription(Record, kw_only=True):
     started: datetime | None = None
     last_configured: datetime | None = None
     osdspec_affinity: str | None = None
-    """Of an OSD: the id of the drive group that made it"""
+    """Of an OSD: the id of the drive group that created it"""
     last_deployed: datetime | None = None
     events: list[OrchestratorEvent] = []
     is_active: bool = False
@@ -164,7 +164,7 @@ class DaemonDescription(Record, kw_only=True):
         return f"{self.daemon_type}.{self.daemon_id}"
 
     def service_name(self) -> str:
-        """`mds.cephfs`; of a daemon that nobody ordered, its type."""
+        """`mds.cephfs`; of a daemon without a service, its type."""
         return self.service or str(self.daemon_type)
 
     def to_json(self) -> dict[str, Any]:

@@ -1,4 +1,4 @@
-"""The part of the interface that speaks of hosts."""
+"""The interface's methods for hosts."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ class HostMethods:
         raise NotImplementedError
 
     def host_ok_to_stop(self, hostname: str) -> Completion[str]:
-        """Whether all that runs there can be missed for a while."""
+        """Whether all its daemons are ok to stop."""
         raise NotImplementedError
 
     def enter_host_maintenance(self, hostname: str, force: bool = False) -> Completion[str]:

@@ -1,4 +1,4 @@
-"""What hosts have: the part of the interface that speaks of disks."""
+"""The interface's types for the disk inventory."""
 
 from __future__ import annotations
 

@@ -164,7 +164,7 @@ class UpgradeSpec:
 
 
 class OlderOrchestrator:
-    """Today's orchestrator for callers of then."""
+    """Adapts an Orchestrator for callers of the Mimic interface."""
 
     def __init__(self, orchestrator: Orchestrator) -> None:
         self._now = orchestrator

@@ -49,7 +49,7 @@ class Orchestrator(HostMethods, ServiceMethods, OsdMethods, UpgradeMethods):
         raise NotImplementedError
 
     def pause(self) -> None:
-        """Change nothing by itself any more, until `resume`."""
+        """Make no automatic changes until `resume`."""
         raise NotImplementedError
 
     def resume(self) -> None:

@@ -1,4 +1,4 @@
-"""The part of the interface that speaks of OSDs and their disks.
+"""The interface's methods for OSDs and their disks.
 
 A disk is replaced in two phases, since somebody has to change it in between: `remove_osds` with
 `replace`, and `create_osds` with the ids in `osd_id_claims`.
@@ -44,11 +44,11 @@ class OsdRemovalStatus(msgspec.Struct):
 
 class OsdMethods:
     def create_osds(self, drive_group: DriveGroupSpec) -> Completion[str]:
-        """Make OSDs of the disks that fit now; those yet to come are left alone."""
+        """Create OSDs on the matching disks once; later disks are left alone."""
         raise NotImplementedError
 
     def apply_drivegroups(self, specs: list[DriveGroupSpec]) -> Completion[list[str]]:
-        """Make OSDs of the disks that fit, now and later."""
+        """Create OSDs on the matching disks, now and later."""
         raise NotImplementedError
 
     def set_unmanaged_flag(

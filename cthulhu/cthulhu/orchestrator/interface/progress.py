@@ -1,4 +1,4 @@
-"""ProgressReference: how far a change is that has been taken, but has not happened yet."""
+"""ProgressReference: the progress of a change that is stored, but not yet effective."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The part of the interface that speaks of services and their daemons."""
+"""The interface's methods for services and their daemons."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ ACTIONS = ("start", "stop", "restart", "redeploy", "reconfig")
 
 
 class ServiceMethods:
-    """`apply…` says what shall be from now on, `add…` makes daemons once, for unmanaged services."""
+    """`apply…` sets the desired state, `add…` deploys daemons once, for unmanaged services."""
 
     def describe_service(
         self,

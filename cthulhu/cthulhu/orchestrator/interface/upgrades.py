@@ -1,4 +1,4 @@
-"""The part of the interface that speaks of new versions of Ceph."""
+"""The interface's methods for upgrades."""
 
 from __future__ import annotations
 

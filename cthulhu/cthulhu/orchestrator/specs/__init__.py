@@ -1,4 +1,4 @@
-"""What is wanted of a cluster's hosts and daemons, in the words and the JSON of Ceph's orchestrators."""
+"""Host and service specs, with the fields and the JSON of Ceph's orchestrators."""
 
 from __future__ import annotations
 

@@ -11,7 +11,7 @@ from .placement import AtLeastOne, PlacementSpec
 from .service import ServiceSpec
 from .sizes import parse_range, parse_size
 
-_FILESTORE = "is for filestore, which Ceph has given up"
+_FILESTORE = "is for FileStore, which Ceph no longer supports"
 FILTERS = ("model", "vendor", "size", "rotational")
 
 
@@ -83,7 +83,7 @@ class DriveGroupSpec(ServiceSpec, kw_only=True):
         **ServiceSpec.IMPOSSIBLE,
         **dict.fromkeys(("journal_devices", "journal_size", "data_directories"), _FILESTORE),
         "data_allocate_fraction": "would leave a part of each disk unused",
-        "networks": "is no matter of single OSDs: they use the cluster's networks",
+        "networks": "does not apply to OSDs: they use the cluster's networks",
     }
 
     data_devices: DeviceSelection | None = None
@@ -134,7 +134,7 @@ class DriveGroupSpec(ServiceSpec, kw_only=True):
         super().validate()
         if self.placement.is_empty():
             raise SpecInvalid(
-                "OSDs need a choice of hosts",
+                "OSDs need a placement",
                 "Add `placement`, such as `host_pattern: '*'`",
                 field="placement",
             )

@@ -1,4 +1,4 @@
-"""What is wrong with a specification, and how to mend it."""
+"""What is wrong with a spec, and how to fix it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Services that serve files: metadata servers of CephFS, and NFS."""
+"""Specs of MDS and NFS services."""
 
 from __future__ import annotations
 

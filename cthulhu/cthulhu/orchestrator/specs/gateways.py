@@ -1,4 +1,4 @@
-"""Gateways: S3 and Swift, iSCSI, and what spreads clients over them."""
+"""Specs of RGW, iSCSI and ingress services."""
 
 from __future__ import annotations
 
@@ -125,7 +125,7 @@ class IngressSpec(ServiceSpec, kw_only=True):
     ssl_ciphers: list[str] | None = None
     ssl_options: list[str] | None = None
     monitor_port: int | None = None
-    """Where the load balancer tells how it is"""
+    """The load balancer's status port"""
     monitor_user: str | None = None
     monitor_password: str | None = None
     keepalived_password: str | None = None

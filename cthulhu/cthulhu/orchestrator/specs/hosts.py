@@ -1,4 +1,4 @@
-"""HostSpec: a host that is wanted."""
+"""HostSpec: the desired state of a host."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ def check_hostname(name: str) -> None:
     """Raises SpecInvalid for what cannot be a host's name."""
     if len(name) > MAX_HOSTNAME or not _HOSTNAME.fullmatch(name):
         raise SpecInvalid(
-            f"`{name}` is no host name",
+            f"`{name}` is not a valid host name",
             "It has letters, digits and hyphens, and dots between parts of at most 63 characters",
             field="hostname",
         )

@@ -1,4 +1,4 @@
-"""How the records of Ceph's interface are made out of arguments, and what is said when these are wrong."""
+"""Record: the base of specs and descriptions, built and validated from arguments or JSON."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ class RecordMeta(msgspec.StructMeta):
 
 
 class Record(msgspec.Struct, kw_only=True, forbid_unknown_fields=True, metaclass=RecordMeta):
-    """What is wanted or reported, as Ceph's orchestrators tell each other. The JSON is Ceph's, too."""
+    """A spec or a description, with the JSON of Ceph's orchestrators."""
 
     ORDERS: ClassVar[tuple[str, ...]] = ()
 
@@ -107,7 +107,9 @@ def _refusal(kind: type[Record], message: str) -> SpecInvalid:
         known = sorted(kind.__struct_fields__)
         near = get_close_matches(unknown[1], known, n=1)
         cure = f"Did you mean `{near[0]}`?" if near else f"Known are {', '.join(known)}"
-        return SpecInvalid(f"`{unknown[1]}` is no field of {kind.__name__}", cure, field=unknown[1])
+        return SpecInvalid(
+            f"`{unknown[1]}` is not a field of {kind.__name__}", cure, field=unknown[1]
+        )
     if message.startswith("Invalid enum value") and field:
         hint = get_type_hints(kind)[field]
         choices = [

@@ -1,4 +1,4 @@
-"""Services that watch a cluster from outside: Prometheus and its company."""
+"""Specs of the monitoring stack."""
 
 from __future__ import annotations
 
@@ -106,7 +106,7 @@ class SNMPGatewaySpec(ServiceSpec, kw_only=True):
             raise SpecInvalid(
                 "SNMP V3 needs an `engine_id`"
                 if not wrong
-                else f"`{self.engine_id}` is no engine id",
+                else f"`{self.engine_id}` is not a valid engine id",
                 "It has 10 to 64 hexadecimal digits, an even number",
                 field="engine_id",
             )

@@ -45,7 +45,9 @@ class HostPlacementSpec(NamedTuple):
         members = named(data)
         wrong = [name for name in members if name not in cls._fields]
         if wrong or not all(isinstance(value, str) for value in members.values()):
-            raise SpecInvalid("A host has the texts hostname, network and name", field="hosts")
+            raise SpecInvalid(
+                "A host has the string fields hostname, network and name", field="hosts"
+            )
         return cls(**{"hostname": "", **members})
 
     def to_json(self) -> str:

@@ -1,4 +1,4 @@
-"""ServiceSpec: the daemons that are wanted of one type."""
+"""ServiceSpec: the desired state of one service."""
 
 from __future__ import annotations
 
@@ -156,7 +156,7 @@ class ServiceSpec(Record, kw_only=True):
                 ipaddress.ip_network(network)
             except ValueError as error:
                 raise SpecInvalid(
-                    f"`{network}` is no network: {error}", "Write 10.0.0.0/24", field="networks"
+                    f"`{network}` is not a network: {error}", "Write 10.0.0.0/24", field="networks"
                 ) from None
 
     def _check_id(self) -> None:
@@ -174,7 +174,7 @@ class ServiceSpec(Record, kw_only=True):
             )
         if self.service_id and not re.fullmatch(r"[a-zA-Z0-9_.-]+", self.service_id):
             raise SpecInvalid(
-                f"`{self.service_id}` is no id of a service",
+                f"`{self.service_id}` is not a valid service id",
                 "It has letters, digits, underscores, dots and hyphens",
                 field="service_id",
             )

@@ -47,7 +47,7 @@ def parse_size(text: str | int) -> Size:
     """`10G`, `10 GB`, `1.5 TiB`, or bytes. Raises SpecInvalid."""
     match = _SIZE.fullmatch(str(text))
     if not match:
-        raise SpecInvalid(f"`{text}` is no size", "Write a number and a unit, such as 10GB")
+        raise SpecInvalid(f"`{text}` is not a size", "Write a number and a unit, such as 10GB")
     return Size(float(match[1]), 1024 ** _UNITS.index((match[2] or "").upper()))
 
 
