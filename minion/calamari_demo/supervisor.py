@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
-from dataclasses import dataclass\n\nfrom calamari_agent.backoff import next_delay
+from dataclasses import dataclass
+
+from calamari_agent.backoff import next_delay
 
 FIRST_PAUSE = 1.0
 LONGEST_PAUSE = 30.0

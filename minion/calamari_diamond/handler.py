@@ -18,7 +18,8 @@ from typing import Any
 
 from diamond.handler.Handler import Handler
 
-from calamari_agent.backoff import next_delay\nfrom calamari_diamond import names
+from calamari_agent.backoff import next_delay
+from calamari_diamond import names
 from calamari_diamond.spool import Spool
 
 log = logging.getLogger("diamond")

@@ -82,10 +82,16 @@ def test_a_cluster_is_made_and_a_file_gives_it_a_host_and_osds(ctl):
     assert ctl("mgr-module status") == "absent\n"
     assert "There is no cluster other" in ctl.refuses("daemon list --cluster other")
     assert "No such file" in ctl.refuses("service apply -f /nowhere.yaml")
-    assert "+ an OSD of" in ctl("service apply -f - --dry-run", SERVICES)
+    assert "+ OSD on" in ctl("service apply -f - --dry-run", SERVICES)
     assert "osd.all" not in ctl.rows("service list")
-    assert ctl("service apply -f -", SERVICES) == "added n3\nosd.all: taken\n"
-    assert ctl("service apply -f -", SERVICES) == "osd.all: as it was\n"
+    assert (
+        ctl("service apply -f -", SERVICES)
+        == "host n2: updated\nhost n3: added\nservice osd.all: added\n"
+    )
+    assert (
+        ctl("service apply -f -", SERVICES)
+        == "host n2: updated\nhost n3: updated\nservice osd.all: unchanged\n"
+    )
     for name in ("osd.0", "osd.1", "osd.2"):
         ctl.shows("daemon list", name, "running")
     ctl.shows("disk list", ctl.rows("daemon list")["osd.0"][0], "osd.0")
@@ -137,7 +143,7 @@ def test_it_gets_a_document_which_is_changed_and_put_back(ctl):
     said = ctl("apply -f - --wait 240", second)
     assert "lab is at version 2" in said
     assert "lab is ready" in said
-    assert "lab is as it was" in ctl("apply -f -", second)
+    assert "lab is unchanged" in ctl("apply -f -", second)
     assert "osd_max_backfills" in ctl("declared history lab")
     ctl("declared revert lab 1")
     assert yaml.safe_load(ctl("declared export lab")) == first

@@ -17,9 +17,9 @@ from ..problems import AgentError
 from ..settings import DEFAULT_CLIENT, FALLBACK_CLIENT
 from . import access, files, keys, lifecycle, packaged, packages, tools
 from .host import Host
-from .inputs import Ident, Monitors, Object, Uuid, Version, monitor_address
+from .inputs import Ident, Monitors, Object, Uuid, Version
 from .refusals import invalid, refusal
-from .site import Daemon, Site, recall, remember
+from .site import Daemon, Site, monitor_address, recall, remember
 from .types import TYPES
 from .types.mon import Mon
 

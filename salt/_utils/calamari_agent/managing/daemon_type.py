@@ -6,10 +6,10 @@ The server reads the same declarations, so types must not import anything that o
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
-Site = Any
-"""Stands for `site.Site`, which looks up its type and so imports this module."""
+if TYPE_CHECKING:
+    from .site import Site
 
 CEPH_PORTS = "6800-7568/tcp"
 """Where OSD, mgr and MDS daemons listen: `ms_bind_port_min` to `ms_bind_port_max`."""

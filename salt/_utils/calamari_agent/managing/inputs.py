@@ -33,7 +33,6 @@ Object = Mapping[str, Any]
 Peers = list[list[Any]]
 
 _IDENT = re.compile(r"[A-Za-z0-9][A-Za-z0-9_.-]{0,63}")
-_ADDRESS = re.compile(r"\[v2:(\S+):(\d{1,5})(?:/0)?,v1:\1:(\d{1,5})(?:/0)?\]")
 
 
 def checked(function: Callable[..., Any], arguments: Any) -> dict[str, Any]:
@@ -64,14 +63,6 @@ def checked(function: Callable[..., Any], arguments: Any) -> dict[str, Any]:
 def rule_of(parameter: inspect.Parameter) -> str:
     """The name of the rule for a parameter."""
     return str(parameter.annotation).replace(" | None", "")
-
-
-def monitor_address(value: str) -> tuple[str, list[int]]:
-    """The IP address and both ports of `[v2:192.0.2.1:3300,v1:192.0.2.1:6789]`."""
-    found = _ADDRESS.fullmatch(value)
-    if not found:
-        raise invalid("address", f"must be like [v2:IP:3300,v1:IP:6789], not {value!r:.80}")
-    return found[1].strip("[]"), [int(found[2]), int(found[3])]
 
 
 def _uuid(value: Any) -> str:

@@ -14,8 +14,9 @@ from ..problems import AgentError
 from . import files, lifecycle
 from .daemon_type import CEPH_PORTS
 from .host import Host
-from .inputs import Count, Monitors, Number, Peers, monitor_address
+from .inputs import Count, Monitors, Number, Peers
 from .refusals import refusal
+from .site import monitor_address
 
 MAX_CLOCK_LAG = 1.0
 """Seconds. A clock that is ahead looks like a slow call, so the server checks that case by

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shutil
 import socket
 import time
@@ -17,12 +18,14 @@ from ..ceph_conf import ClusterConf
 from ..mon_client import MonClient
 from . import files
 from .host import Host
-from .inputs import monitor_address
+from .refusals import invalid
 from .types import TYPES
 from .units import Unit, UnitState
 
 if TYPE_CHECKING:
     from typing import Self  # which older Pythons of hosts do not have
+
+_ADDRESS = re.compile(r"\[v2:(\S+):(\d{1,5})(?:/0)?,v1:\1:(\d{1,5})(?:/0)?\]")
 
 
 @dataclass(frozen=True)
@@ -194,3 +197,11 @@ def all_daemons(host: Host) -> list[Daemon]:
     """All daemons that Calamari has deployed on this host."""
     paths = sorted((host.places.home / "daemons").glob("*/*.json"))
     return [Daemon(**json.loads(path.read_text())) for path in paths]
+
+
+def monitor_address(value: str) -> tuple[str, list[int]]:
+    """The IP address and both ports of `[v2:192.0.2.1:3300,v1:192.0.2.1:6789]`."""
+    found = _ADDRESS.fullmatch(value)
+    if not found:
+        raise invalid("address", f"must be like [v2:IP:3300,v1:IP:6789], not {value!r:.80}")
+    return found[1].strip("[]"), [int(found[2]), int(found[3])]

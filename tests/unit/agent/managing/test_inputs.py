@@ -8,7 +8,8 @@ from typing import Any
 import pytest
 
 from calamari_agent.managing import api
-from calamari_agent.managing.inputs import RULES, checked, monitor_address, rule_of
+from calamari_agent.managing.inputs import RULES, checked, rule_of
+from calamari_agent.managing.site import monitor_address
 from calamari_agent.problems import AgentError
 
 FSID = "0f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a69"
