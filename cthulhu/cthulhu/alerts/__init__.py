@@ -1,1 +1,1 @@
-"""Thresholds on metrics: what is beyond one for long enough is an event (docs/alerts.md)."""
+"""Threshold alerts on metrics (docs/alerts.md)."""

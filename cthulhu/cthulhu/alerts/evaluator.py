@@ -1,4 +1,4 @@
-"""Evaluator: from values to alerts that begin and end."""
+"""Evaluator: turns metric values into alerts that fire and resolve."""
 
 from __future__ import annotations
 
@@ -11,29 +11,29 @@ from ..persistence.alerts import Alert, Key, Rule
 
 @dataclass
 class Verdict:
-    """What one look has changed."""
+    """The changes of one evaluation."""
 
     began: list[Alert] = field(default_factory=list)
     ended: list[Alert] = field(default_factory=list)
-    """With the value that ended them."""
+    """With the value that resolved them."""
     gone: list[Alert] = field(default_factory=list)
-    """Their objects are no more."""
+    """Their objects no longer exist."""
 
 
 class Evaluator:
-    """An object without a value is not known to be well or ill: nothing begins or ends by that.
+    """A missing value neither fires nor resolves an alert.
 
-    well     → pending  beyond the threshold
-    pending  → firing   beyond it at every look for `lasting` seconds
-    pending  → well     not beyond it, or without a value: that time does not count
-    firing   → well     not beyond it any more
+    ok       → pending  beyond the threshold
+    pending  → firing   beyond it at every evaluation for `lasting` seconds
+    pending  → ok       not beyond it, or without a value: that time does not count
+    firing   → ok       not beyond it any more
     """
 
     def __init__(self, firing: Sequence[Alert]) -> None:
         self.firing = {alert.key: alert for alert in firing}
         self._pending: dict[Key, datetime] = {}
 
-    def look(
+    def evaluate(
         self,
         rule: Rule,
         fsid: str,
@@ -41,33 +41,33 @@ class Evaluator:
         values: Mapping[str, float],
         now: datetime,
     ) -> Verdict:
-        """`values` are those that are known of `objects`."""
+        """`values` lacks the objects whose value is unknown."""
         verdict = Verdict()
         for name in objects:
-            self._look_at((rule.id, fsid, name), rule, values.get(name), now, verdict)
+            self._evaluate_one((rule.id, fsid, name), rule, values.get(name), now, verdict)
         return verdict
 
-    def miss(self, rule: Rule, fsid: str, objects: Sequence[str]) -> Verdict:
-        """What is not among `objects` any more, which are all that there are."""
+    def prune(self, rule: Rule, fsid: str, objects: Sequence[str]) -> Verdict:
+        """Drop the alerts of objects that no longer exist; `objects` must be complete."""
         verdict = Verdict()
-        there = set(objects)
+        existing = set(objects)
         for key in [*self.firing, *self._pending]:
-            if key[:2] == (rule.id, fsid) and key[2] not in there:
+            if key[:2] == (rule.id, fsid) and key[2] not in existing:
                 self._pending.pop(key, None)
                 if key in self.firing:
                     verdict.gone.append(self.firing.pop(key))
         return verdict
 
     def forget(self, rule: int | None = None, fsid: str | None = None) -> list[Alert]:
-        """Of a rule or a cluster; returns the alerts that fired."""
+        """Forget a rule or a cluster; returns its firing alerts."""
 
-        def is_meant(key: Key) -> bool:
+        def matches(key: Key) -> bool:
             return rule in (None, key[0]) and fsid in (None, key[1])
 
-        self._pending = {key: since for key, since in self._pending.items() if not is_meant(key)}
-        return [self.firing.pop(key) for key in list(self.firing) if is_meant(key)]
+        self._pending = {key: since for key, since in self._pending.items() if not matches(key)}
+        return [self.firing.pop(key) for key in list(self.firing) if matches(key)]
 
-    def _look_at(
+    def _evaluate_one(
         self, key: Key, rule: Rule, value: float | None, now: datetime, verdict: Verdict
     ) -> None:
         known = self.firing.get(key)

@@ -1,4 +1,4 @@
-"""AlertWatch: looks each minute whether a rule holds, and tells when that begins and ends."""
+"""AlertWatch: evaluates the rules every minute and emits events when alerts fire and resolve."""
 
 from __future__ import annotations
 
@@ -26,25 +26,23 @@ from ..persistence import alerts as table
 from ..persistence.alerts import Alert, Mute, Rule
 from ..persistence.store import Store
 from ..yielding import Yielder, yielding
-from . import words
+from . import messages
 from .evaluator import Evaluator, Verdict, is_beyond
 from .mutes import Mutes, key_of
 
 log = logging.getLogger(__name__)
 
-EVERY = 60.0
+INTERVAL = 60.0
 WINDOW = 5
-"""Intervals of the metrics over which the mean is taken. Without a point in them a value is not
-known: carbon writes some intervals late."""
-PART = 50
-"""Objects that are judged, and told of, in one go: a threshold may be wrong for all 10,000."""
-TAKEN = "There is a rule of that name already"
+"""Metrics intervals to average over. More than one, because carbon writes some points late."""
+BATCH = 50
+"""Objects evaluated between two yields: a wrong threshold may fire for 10,000 OSDs at once."""
+NAME_IN_USE = "A rule with that name already exists"
 Values = dict[str, float]
 
 
 class AlertWatch:
-    """Values come straight out of the metrics store, as for the lists of what stands out, and are
-    read in a thread: once for all rules on the same measure."""
+    """Reads the values from the metrics store in a thread, once per measure."""
 
     def __init__(
         self,
@@ -60,18 +58,18 @@ class AlertWatch:
         self._servers = servers
         self._clusters = clusters
         self._rules: dict[int, Rule] = {}
-        self._judge = Evaluator([])
+        self._evaluator = Evaluator([])
         self.mutes = Mutes(store)
         self._pool = ThreadPool(1)
 
     def restore(self) -> None:
         rules, firing = self._store.run(table.load)
         self._rules = {rule.id: rule for rule in rules}
-        self._judge = Evaluator(firing)
+        self._evaluator = Evaluator(firing)
         self.mutes.restore()
 
     def register(self, hooks: Hooks) -> None:
-        hooks.on_start.append(lambda: gevent.spawn(self._forever))
+        hooks.on_start.append(lambda: gevent.spawn(self._loop))
         hooks.on_restore.append(self.restore)
         hooks.on_forget_cluster.append(self.forget_cluster)
 
@@ -85,43 +83,40 @@ class AlertWatch:
             raise NotFound.of("alert_rule", identifier) from None
 
     def firing(self) -> list[Alert]:
-        return sorted(self._judge.firing.values(), key=lambda alert: alert.since, reverse=True)
+        return sorted(self._evaluator.firing.values(), key=lambda alert: alert.since, reverse=True)
 
     def create(self, values: dict[str, Any]) -> Rule:
-        """Raises Invalid for a measure that there is not or a threshold that nothing can pass, Conflict
-        for a name that is taken."""
+        """Raises Invalid (unknown measure, unreachable threshold), Conflict (name in use)."""
         if (values["scope"], values["measure"]) not in MEASURE:
             known = ", ".join(name for scope, name in MEASURE if scope == values["scope"])
             raise Invalid(f"Measures of {values['scope']}: {known}", field="measure")
         rule = Rule(id=0, **values)
         _check_threshold(rule)
-        number = self._store.run_unique(TAKEN, table.create_rule, values)
+        number = self._store.run_unique(NAME_IN_USE, table.create_rule, values)
         rule = self._rules[number] = replace(rule, id=number)
         return rule
 
     def update(self, identifier: str, values: dict[str, Any]) -> Rule:
-        """What fires stays until the next look, where it is still watched. Raises Invalid, Conflict."""
+        """Firing alerts stay until the next evaluation. Raises Invalid, Conflict."""
         rule = replace(self.rule(identifier), **values)
         if values.keys() & {"condition", "threshold"}:
             _check_threshold(rule)
-        self._store.run_unique(TAKEN, table.save_rule, rule)
+        self._store.run_unique(NAME_IN_USE, table.save_rule, rule)
         self._rules[rule.id] = rule
         for cluster in self._clusters():
-            if not _watches(rule, cluster.fsid):
-                self._drop(rule, self._judge.forget(rule.id, cluster.fsid))
+            if not _applies_to(rule, cluster.fsid):
+                self._drop(rule, self._evaluator.forget(rule.id, cluster.fsid))
         return rule
 
     def delete(self, identifier: str) -> None:
         rule = self.rule(identifier)
         self._store.run(table.delete_rule, rule.id)
         self._rules.pop(rule.id, None)
-        self._drop(rule, self._judge.forget(rule.id))
+        self._drop(rule, self._evaluator.forget(rule.id))
         self.mutes.forget(rule=rule.id)
 
     def mute(self, identifier: str, ttl: int | None, reason: str, user: str) -> Mute:
-        """A rule, or an alert whether it fires or not: nobody is told of it for `ttl` seconds.
-
-        Raises Invalid when there is nothing of that id."""
+        """Mute a rule or an alert, firing or not. Raises Invalid for an unknown id."""
         try:
             number, fsid, name = key = key_of(identifier)
             rule = self._rules[number]
@@ -131,48 +126,49 @@ class AlertWatch:
                 if objects is not None and name not in objects:
                     raise KeyError(name)
         except (KeyError, ValueError, StopIteration):
-            message = f"There is no alert_rule {identifier}, and no object of that alert"
+            message = f"{identifier} is not the id of an alert_rule or of a possible alert"
             raise Invalid(message, field="id") from None
         return self.mutes.mute(key, ttl, reason, user)
 
     def forget_cluster(self, fsid: str) -> None:
-        self._judge.forget(fsid=fsid)
+        self._evaluator.forget(fsid=fsid)
         self.mutes.forget(fsid=fsid)
         self._store.run(table.forget_cluster, fsid)
 
-    def look(self) -> None:
-        """At all clusters and rules."""
+    def evaluate_all(self) -> None:
         for cluster in self._clusters():
             known: dict[Measure, Values] = {}
             for rule in self.rules():
-                measure = words.measure_of(rule)
+                measure = messages.measure_of(rule)
                 objects = self._objects(measure.scope, cluster)
-                if objects is None or not _watches(rule, cluster.fsid):
+                if objects is None or not _applies_to(rule, cluster.fsid):
                     continue
                 if measure not in known:
                     known[measure] = self._pool.apply(self._read, (measure, cluster.fsid, objects))
-                self._look_at(rule, cluster, objects, known[measure])
-        self._tell_of_unmuted()
+                self._evaluate(rule, cluster, objects, known[measure])
+        self._report_unmuted()
 
-    def _look_at(
+    def _evaluate(
         self, rule: Rule, cluster: ClusterMonitor, objects: Sequence[str], values: Values
     ) -> None:
         moment, pause = now(), Yielder()
-        for begin in range(0, len(objects), PART):
-            if not self._is_known(rule, cluster):
+        for begin in range(0, len(objects), BATCH):
+            if not self._still_exists(rule, cluster):
                 return
-            part = objects[begin : begin + PART]
-            self._tell(rule, self._judge.look(rule, cluster.fsid, part, values, moment), cluster)
+            part = objects[begin : begin + BATCH]
+            self._report(
+                rule, self._evaluator.evaluate(rule, cluster.fsid, part, values, moment), cluster
+            )
             pause()
-        if self._is_known(rule, cluster):
-            self._tell(rule, self._judge.miss(rule, cluster.fsid, objects), cluster)
+        if self._still_exists(rule, cluster):
+            self._report(rule, self._evaluator.prune(rule, cluster.fsid, objects), cluster)
 
-    def _is_known(self, rule: Rule, cluster: ClusterMonitor) -> bool:
-        """Others may have had their turn meanwhile, and changed or forgotten it."""
+    def _still_exists(self, rule: Rule, cluster: ClusterMonitor) -> bool:
+        """Another greenlet may have changed or deleted either one while we yielded."""
         return self._rules.get(rule.id) is rule and cluster in self._clusters()
 
     def _read(self, measure: Measure, fsid: str, objects: Sequence[str]) -> Values:
-        """In the thread. Nothing is known when the store cannot be read."""
+        """Runs in the thread. An unreadable store gives no values."""
         interval = self._config.metrics_interval
         try:
             return read_measure(
@@ -188,7 +184,7 @@ class AlertWatch:
             return {}
 
     def _objects(self, scope: Scope, cluster: ClusterMonitor) -> Sequence[str] | None:
-        """None while nobody has told us what there is."""
+        """None until the OSD map is known."""
         if scope is Scope.HOST:
             return [server.fqdn for server in self._servers.servers(cluster.fsid)]
         if scope is Scope.CLUSTER:
@@ -200,40 +196,42 @@ class AlertWatch:
             str(each.id) for each in (held.data.osds if scope is Scope.OSD else held.data.pools)
         ]
 
-    def _tell(self, rule: Rule, verdict: Verdict, cluster: ClusterMonitor) -> None:
+    def _report(self, rule: Rule, verdict: Verdict, cluster: ClusterMonitor) -> None:
         over = [*verdict.ended, *verdict.gone]
         if not verdict.began and not over:
             return
         found = [
-            *((Severity(rule.severity), words.began, alert) for alert in verdict.began),
-            *((Severity.RECOVERY, words.ended, alert) for alert in verdict.ended),
-            *((Severity.RECOVERY, words.gone, alert) for alert in verdict.gone),
+            *((Severity(rule.severity), messages.began, alert) for alert in verdict.began),
+            *((Severity.RECOVERY, messages.ended, alert) for alert in verdict.ended),
+            *((Severity.RECOVERY, messages.gone, alert) for alert in verdict.gone),
         ]
         for severity, sentence, alert in found:
             if not self.mutes.is_quiet(alert.key):
-                name = words.phrase(rule.scope, alert.object, cluster.view)
+                name = messages.phrase(rule.scope, alert.object, cluster.view)
                 self._emit(severity, sentence(rule, alert, name), rule, alert)
         self._store.run(table.record, verdict.began, [alert.key for alert in over])
 
-    def _tell_of_unmuted(self) -> None:
-        """Of what still fires though its mute has ended."""
+    def _report_unmuted(self) -> None:
+        """Report the alerts that still fire when their mute ends."""
         moment = now()
-        if not self.mutes.has_ended(moment):
+        if not self.mutes.any_ended(moment):
             return
         views = {cluster.fsid: cluster.view for cluster in self._clusters()}
         for alert in yielding(self.firing()):
-            is_over = self.mutes.is_quiet(alert.key) and not self.mutes.of(alert.key, moment)
+            was_muted = self.mutes.is_quiet(alert.key) and not self.mutes.of(alert.key, moment)
             rule, view = self._rules.get(alert.rule), views.get(alert.fsid)
-            if is_over and rule is not None and view is not None:
-                name = words.phrase(rule.scope, alert.object, view)
-                self._emit(Severity(rule.severity), words.began(rule, alert, name), rule, alert)
+            if was_muted and rule is not None and view is not None:
+                name = messages.phrase(rule.scope, alert.object, view)
+                self._emit(Severity(rule.severity), messages.began(rule, alert, name), rule, alert)
         self.mutes.drop_ended(moment)
 
     def _drop(self, rule: Rule, alerts: list[Alert]) -> None:
-        """They are not watched any more, and whoever was told of them hears it."""
+        """Resolve alerts that the rule no longer covers."""
         for alert in yielding(alerts):
             if not self.mutes.is_quiet(alert.key):
-                message = f"Over: {rule.name}: {rule.scope} {alert.object} is not watched any more"
+                message = (
+                    f"Resolved: {rule.name}: {rule.scope} {alert.object} is no longer monitored"
+                )
                 self._emit(Severity.RECOVERY, message, rule, alert)
         self._store.run(table.record, [], [alert.key for alert in alerts])
 
@@ -250,24 +248,24 @@ class AlertWatch:
             matter=f"alert.{rule.id}.{alert.object}",
         )
 
-    def _forever(self) -> None:
+    def _loop(self) -> None:
         while True:
-            gevent.sleep(EVERY)
+            gevent.sleep(INTERVAL)
             try:
-                self.look()
-            except Exception:  # the watch must not die: nobody else would tell
-                log.exception("Looking at the alerts failed")
+                self.evaluate_all()
+            except Exception:  # the loop must survive
+                log.exception("Evaluating the alert rules failed")
 
 
 def _check_threshold(rule: Rule) -> None:
-    """Raises Invalid for what can never be: nobody would notice that such a rule is none."""
-    measure = words.measure_of(rule)
+    """Raises Invalid for a rule that could never fire, which would go unnoticed."""
+    measure = messages.measure_of(rule)
     end = measure.most if rule.condition == "above" else 0.0
     if end is not None and not is_beyond(rule, end):
-        limit = words.quantity(end, measure.unit)
+        limit = messages.quantity(end, measure.unit)
         detail = f"{measure.title} is never {rule.condition} {limit}: this rule would never fire"
         raise Invalid(detail, field="threshold")
 
 
-def _watches(rule: Rule, fsid: str) -> bool:
+def _applies_to(rule: Rule, fsid: str) -> bool:
     return rule.enabled and rule.fsid in (None, fsid)

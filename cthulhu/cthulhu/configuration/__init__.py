@@ -1,1 +1,1 @@
-"""The configuration database of a cluster: its options, and which values they take."""
+"""The central configuration database: Ceph's options and their valid values."""

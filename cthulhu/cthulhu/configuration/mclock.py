@@ -1,4 +1,4 @@
-"""Limits of recovery that the monitors take, and that OSDs under mClock then remove without a word."""
+"""Recovery limits that the monitors accept, but OSDs under mClock silently remove."""
 
 from __future__ import annotations
 
@@ -9,15 +9,15 @@ LIMITS = ("osd_max_backfills", "osd_recovery_max_active_hdd", "osd_recovery_max_
 OVERRIDE = "osd_mclock_override_recovery_settings"
 
 
-def refuse_what_mclock_undoes(view: ClusterView, name: str, section: str) -> None:
-    """Raises Conflict. One running OSD of the section is taken for all of them."""
+def check_mclock(view: ClusterView, name: str, section: str) -> None:
+    """Raises Conflict. One running OSD stands for its whole section."""
     if name not in LIMITS or not view.osd_map.is_at_least("quincy"):
         return
     running = (f"osd.{osd.id}" for osd in view.osd_map.osds if osd.up)
     who = next((osd for osd in running if section in ("global", "osd", osd)), None)
     if who is None:
         return
-    # The database too: an OSD tells the manager of a new value only seconds later
+    # Read the database too: an OSD reports a new value to the mgr only seconds later.
     shown, stored = view.ask(
         [
             ("config show-with-defaults", {"who": who, "__target__": ["mgr"]}),
@@ -28,6 +28,7 @@ def refuse_what_mclock_undoes(view: ClusterView, name: str, section: str) -> Non
     allowed = stored.get(OVERRIDE, {}).get("value", used.get(OVERRIDE))
     if used.get("osd_op_queue") == "mclock_scheduler" and allowed == "false":
         raise Conflict(
-            f"{who} uses the mClock scheduler, and would remove {name} again. Choose another osd_mclock_profile, or first set {OVERRIDE} to true",
+            f"{who} uses the mClock scheduler, and would remove {name} again. Choose another"
+            f" osd_mclock_profile, or first set {OVERRIDE} to true",
             field="name",
         )

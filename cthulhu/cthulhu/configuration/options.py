@@ -1,4 +1,4 @@
-"""What Ceph says of its options (`config help`), and which texts are values of them."""
+"""Option descriptions (`config help`) and the validation of values."""
 
 from __future__ import annotations
 
@@ -29,15 +29,13 @@ _TARGET = re.compile(
     r"(?P<section>global|(mon|mgr|osd|mds|client)(\.[A-Za-z0-9_.-]{1,128})?)"
     r"(?P<mask>(/(class|[a-z]{1,32}):[A-Za-z0-9_.-]{1,128}){0,2})"
 )
-_WHOLE = re.compile(r"-?\d{1,20}[KMGTPE]?i?")
+_INTEGER = re.compile(r"-?\d{1,20}[KMGTPE]?i?")
 _SIZE = re.compile(r"\d{1,20}([KMGTPE]i?)?B?")
 _TIME = re.compile(r"\d{1,18}|(\d{1,18}\s*[a-zA-Z]+\s*)+")
-_TRUTH = re.compile(r"true|false|-?\d{1,18}", re.IGNORECASE)
+_BOOLEAN = re.compile(r"true|false|-?\d{1,18}", re.IGNORECASE)
 
 
 class Option(msgspec.Struct):
-    """`config help` of one option, as texts."""
-
     name: str
     type: str = "str"
     level: str = ""
@@ -55,25 +53,25 @@ class Option(msgspec.Struct):
 
     @property
     def settable(self) -> bool:
-        """May it be in the configuration database? Some must be known before that is reached."""
+        """False for options that a daemon needs before it reaches the monitors."""
         return "no_mon_update" not in self.flags
 
 
-def services_of(name: str, said: list[str]) -> list[str]:
-    """Which daemons an option is for. Many say nothing: then their names do."""
-    if said:
-        return said
+def services_of(name: str, listed: list[str]) -> list[str]:
+    """The daemon types that use an option; guessed from its name if Ceph lists none."""
+    if listed:
+        return listed
     word = re.split("[_/]", name, maxsplit=1)[0]
     return [_PREFIXES.get(word, word)]
 
 
 def is_secret(name: str) -> bool:
-    """Does an option of that name hold a password or a key? Ceph has no flag that would say so."""
+    """Guessed from the name: Ceph does not flag passwords and keys."""
     return _SECRET.search(name) is not None
 
 
 def target_of(who: str) -> tuple[str, str] | None:
-    """Section and mask of `osd/class:hdd`, `osd.3`, `global`; None when it is none of these."""
+    """Section and mask of `osd/class:hdd`, `osd.3` or `global`; None if malformed."""
     found = _TARGET.fullmatch(who)
     return (found["section"], found["mask"].lstrip("/")) if found else None
 
@@ -85,17 +83,15 @@ def text_of(value: Any) -> str:
     return "" if value is None else str(value)
 
 
-def fault_of(option: Option, value: str) -> str | None:
-    """Why a monitor would refuse this value, as far as `config help` tells; None: it would not.
-
-    What is beyond that (addresses, rules of single options) the monitor says when it is set.
-    """
+def value_error(option: Option, value: str) -> str | None:
+    """Why a monitor would refuse the value, or None. Only the monitor checks addresses and the
+    rules of individual options."""
     if option.enum_values and value not in option.enum_values:
         return f"{value!r} is not one of the permitted values: {', '.join(option.enum_values)}"
     match option.type:
-        case "bool" if not _TRUTH.fullmatch(value):
+        case "bool" if not _BOOLEAN.fullmatch(value):
             return f"Expected true or false, got {value!r}"
-        case "int" | "uint" if not _WHOLE.fullmatch(value):
+        case "int" | "uint" if not _INTEGER.fullmatch(value):
             return f"Expected a whole number, got {value!r}"
         case "uint" if value.startswith("-"):
             return "The value should not be negative"
@@ -109,14 +105,14 @@ def fault_of(option: Option, value: str) -> str | None:
             return f"Expected a number, got {value!r}"
         case "uuid" if not _is_uuid(value):
             return f"Expected a UUID, got {value!r}"
-    return _beyond(option, value)
+    return _range_error(option, value)
 
 
-def _beyond(option: Option, value: str) -> str | None:
-    number, least, most = _number(value), _number(option.min), _number(option.max)
-    if number is not None and least is not None and number < least:
+def _range_error(option: Option, value: str) -> str | None:
+    number, minimum, maximum = _number(value), _number(option.min), _number(option.max)
+    if number is not None and minimum is not None and number < minimum:
         return f"Value '{value}' is below minimum {option.min}"
-    if number is not None and most is not None and number > most:
+    if number is not None and maximum is not None and number > maximum:
         return f"Value '{value}' exceeds maximum {option.max}"
     return None
 

@@ -1,1 +1,1 @@
-"""Flags of OSDs: of a whole cluster, a host, a device class or one OSD; why, and for how long."""
+"""OSD flags of a cluster, CRUSH bucket, device class or OSD, with reason and expiry."""

@@ -1,4 +1,4 @@
-"""FlagKeeper: remembers why flags are set and until when, and unsets them when their time is over."""
+"""FlagKeeper: stores why flags are set and until when, and unsets them when they expire."""
 
 from __future__ import annotations
 
@@ -26,21 +26,20 @@ from .places import Place
 
 log = logging.getLogger(__name__)
 
-LOOK_EVERY = 1.0
+INTERVAL = 1.0
 RETRY = 60.0
-"""Seconds until an expired flag is unset once more, after the monitors refused it."""
+"""Seconds before retrying to unset an expired flag that the monitors refused to unset."""
 CALAMARI = Caller(user="calamari")
 
 Key = tuple[str, Place]
 
 
 class FlagKeeper:
-    """A hold is what is known about one flag that was set through us.
+    """A hold is the record of one flag that was set through Calamari.
 
-    It is on disk before the request that sets the flag, and names it, so that a crash between
-    the two leaves nothing behind. It ends when the flag has been unset, by whomever: by our
-    request, because its time is over or somebody asked, or by hand. Requests wait by themselves
-    for a cluster that cannot be reached, and survive restarts.
+    It is saved first, with the id of the request that sets the flag, so a crash between the two
+    leaves no untracked flag. It ends when the flag is unset, by Calamari or outside it. Requests
+    wait for an unreachable cluster and survive restarts.
     """
 
     def __init__(
@@ -55,10 +54,10 @@ class FlagKeeper:
         self._requests = requests
         self._cluster_of = cluster_of
         self._holds: dict[Key, FlagHold] = {}
-        self._settled: set[str] = set()
-        """Requests that are known to have ended well: they need not be looked up again."""
+        self._succeeded: set[str] = set()
+        """Requests known to have succeeded, which need no further lookup."""
         self._submitting: set[str] = set()
-        """Requests that a hold names already, and that are not in the journal yet."""
+        """Requests that a hold names, but that are not in the journal yet."""
         self._retry_at: dict[Key, float] = {}
 
     def restore(self) -> None:
@@ -66,53 +65,52 @@ class FlagKeeper:
             self._holds[_key(hold)] = hold
 
     def register(self, hooks: Hooks) -> None:
-        hooks.on_start.append(lambda: gevent.spawn(self._look_forever))
+        hooks.on_start.append(lambda: gevent.spawn(self._loop))
         hooks.on_restore.append(self.restore)
         hooks.on_forget_cluster.append(self.forget_cluster)
 
-    def hold(self, fsid: str, place: Place) -> FlagHold | None:
-        return self._holds.get((fsid, place))
+    def hold(self, fsid: str, scoped: Place) -> FlagHold | None:
+        return self._holds.get((fsid, scoped))
 
     def holds(self, fsid: str) -> dict[Place, FlagHold]:
-        return {place: hold for (of, place), hold in self._holds.items() if of == fsid}
+        return {scoped: hold for (of, scoped), hold in self._holds.items() if of == fsid}
 
     def is_pending(self, hold: FlagHold) -> bool:
-        """Is the request that sets the flag still on its way?"""
         return self._phase(hold.set_request) == "pending"
 
     def set(
-        self, fsid: str, place: Place, reason: str, expires_at: datetime | None, caller: Caller
+        self, fsid: str, scoped: Place, reason: str, expires_at: datetime | None, caller: Caller
     ) -> str:
         """Set a flag, or take over one that is set; returns the id of the request."""
         with self._new_request() as identifier:
-            before = self._holds.get((fsid, place))
+            before = self._holds.get((fsid, scoped))
             hold = FlagHold(
-                fsid, *place, reason, caller.user, now(), expires_at, set_request=identifier
+                fsid, *scoped, reason, caller.user, now(), expires_at, set_request=identifier
             )
-            self._keep(hold)
-            plan = place.plan(True, self._cluster_of(fsid).name, reason)
+            self._save(hold)
+            plan = scoped.plan(True, self._cluster_of(fsid).name, reason)
             try:
                 return self._requests.submit(fsid, plan, caller, identifier)
             except BaseException:
                 if before is None:
                     self._drop(hold)
                 else:
-                    self._keep(before)
+                    self._save(before)
                 raise
 
-    def unset(self, fsid: str, place: Place, caller: Caller) -> str:
+    def unset(self, fsid: str, scoped: Place, caller: Caller) -> str:
         """Unset a flag; returns the id of the request. The hold ends with the flag."""
         with self._new_request() as identifier:
-            hold = self._holds.get((fsid, place))
+            hold = self._holds.get((fsid, scoped))
             if hold is not None:
                 hold.unset_request = identifier
-                self._keep(hold)
-            plan = place.plan(False, self._cluster_of(fsid).name)
+                self._save(hold)
+            plan = scoped.plan(False, self._cluster_of(fsid).name)
             return self._requests.submit(fsid, plan, caller, identifier)
 
     @contextmanager
     def _new_request(self) -> Iterator[str]:
-        """Its id. The ticker runs while we wait for the disk, and must not take it for lost."""
+        """Yields a request id that the ticker will not consider lost while we wait for the disk."""
         identifier = str(uuid4())
         self._submitting.add(identifier)
         try:
@@ -124,49 +122,47 @@ class FlagKeeper:
         self._holds = {key: hold for key, hold in self._holds.items() if key[0] != fsid}
         self._store.run(table.forget, fsid)
 
-    # The ticker
-
-    def _look_forever(self) -> None:
+    def _loop(self) -> None:
         while True:
-            gevent.sleep(LOOK_EVERY)
+            gevent.sleep(INTERVAL)
             for hold in list(self._holds.values()):
                 try:
-                    self.look(hold)
-                except Exception:  # the ticker must not die: nobody else ends what has expired
-                    log.exception("Looking at the flag %s failed", _key(hold)[1].id)
+                    self.check(hold)
+                except Exception:  # the ticker must survive
+                    log.exception("Checking the flag %s failed", _key(hold)[1].id)
 
-    def look(self, hold: FlagHold) -> None:
-        """Is it time for this one to end, or has it ended?"""
+    def check(self, hold: FlagHold) -> None:
+        """Unset the flag if it has expired; drop the hold if the flag is gone."""
         key = _key(hold)
         if self._holds.get(key) is not hold or self._phase(hold.set_request) == "pending":
             return
         if hold.unset_request is not None:
-            self._look_at_unsetting(hold)
+            self._check_unsetting(hold)
             return
         cluster = self._cluster_of(hold.fsid)
         held = cluster.sync_objects.peek(SyncType.OSD_MAP)
-        place = key[1]
-        if held is not None and not cluster.stale and not place.is_set(held.data):
+        scoped = key[1]
+        if held is not None and not cluster.stale and not scoped.is_set(held.data):
             if self._phase(hold.set_request) == "complete":
-                self._tell(
-                    hold, f"Flag {place.words} of cluster '{cluster.name}' was unset by hand"
+                self._emit(
+                    hold, f"Flag {scoped.label} of cluster '{cluster.name}' was unset by hand"
                 )
             self._drop(hold)
-        elif self._is_over(key, hold):
+        elif self._is_expired(key, hold):
             self._expire(hold, cluster.name)
 
-    def _is_over(self, key: Key, hold: FlagHold) -> bool:
+    def _is_expired(self, key: Key, hold: FlagHold) -> bool:
         if hold.expires_at is None or hold.expires_at > now():
             return False
         return time.monotonic() >= self._retry_at.get(key, 0.0)
 
     def _expire(self, hold: FlagHold, cluster: str) -> None:
-        place = _key(hold)[1]
+        scoped = _key(hold)[1]
         why = f" (set by {hold.set_by}: {hold.reason})" if hold.reason else ""
-        self._tell(hold, f"Flag {place.words} of cluster '{cluster}' has expired{why}")
-        self.unset(hold.fsid, place, CALAMARI)
+        self._emit(hold, f"Flag {scoped.label} of cluster '{cluster}' has expired{why}")
+        self.unset(hold.fsid, scoped, CALAMARI)
 
-    def _look_at_unsetting(self, hold: FlagHold) -> None:
+    def _check_unsetting(self, hold: FlagHold) -> None:
         phase = self._phase(hold.unset_request or "")
         if phase == "pending":
             return
@@ -176,15 +172,15 @@ class FlagKeeper:
         hold.unset_request = None
         self._retry_at[_key(hold)] = time.monotonic() + (RETRY if phase == "failed" else 0.0)
         if phase == "cancelled":
-            # Whoever stopped the unsetting wants the flag to stay.
+            # Cancelling the request means that the flag should stay.
             hold.expires_at = None
-        self._keep(hold)
+        self._save(hold)
 
     def _phase(self, request_id: str) -> str:
         """pending, complete, failed or cancelled; `lost` when the journal has no such request."""
         if request_id in self._submitting:
             return "pending"
-        if request_id in self._settled:
+        if request_id in self._succeeded:
             return "complete"
         try:
             row = self._requests.get(request_id)
@@ -193,10 +189,10 @@ class FlagKeeper:
         if row.state != "complete":
             return "pending"
         if row.phase == "complete":
-            self._settled.add(request_id)
+            self._succeeded.add(request_id)
         return row.phase
 
-    def _tell(self, hold: FlagHold, message: str) -> None:
+    def _emit(self, hold: FlagHold, message: str) -> None:
         osd = hold.target if hold.scope == "osd" else None
         self._eventer.emit(
             Severity.INFO,
@@ -206,7 +202,7 @@ class FlagKeeper:
             service_id=osd,
         )
 
-    def _keep(self, hold: FlagHold) -> None:
+    def _save(self, hold: FlagHold) -> None:
         self._store.run(table.save, hold)
         self._holds[_key(hold)] = hold
 

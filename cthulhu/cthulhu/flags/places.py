@@ -1,4 +1,4 @@
-"""Where an OSD map has flags, and how they are set and unset."""
+"""OSD flags with their scope: where the OSD map has them, and how to set and unset them."""
 
 from __future__ import annotations
 
@@ -26,15 +26,14 @@ CLUSTER_FLAGS = (
     "notieragent",
     "nosnaptrim",
 )
-"""What an operator may set for a whole cluster; `pause` stands for Ceph's pauserd and pausewr."""
+"""Cluster-wide flags; `pause` stands for Ceph's pauserd and pausewr."""
 SCOPES = ("cluster", "host", "bucket", "class", "osd")
 _ID = re.compile(r"([a-z-]{1,32})(?:\.(host|bucket|class|osd)\.([A-Za-z0-9_.-]{1,255}))?")
 
 
 class Place(NamedTuple):
-    """A flag and what it is of. `target` is the name of a CRUSH bucket (scope `host`, or `bucket`
-    for one of another type) or device class, the id of an OSD, or empty for the whole cluster.
-    """
+    """`target` is the name of a CRUSH bucket (scope `host`, or `bucket` for other types) or device
+    class, an OSD id, or empty for the whole cluster."""
 
     flag: str
     scope: str
@@ -46,7 +45,7 @@ class Place(NamedTuple):
         return self.flag if self.scope == "cluster" else f"{self.flag}.{self.scope}.{self.target}"
 
     @property
-    def words(self) -> str:
+    def label(self) -> str:
         """`noout on host node1`."""
         return (
             self.flag if self.scope == "cluster" else f"{self.flag} on {self.scope} {self.target}"
@@ -63,29 +62,29 @@ class Place(NamedTuple):
     def is_set(self, osd_map: OsdMap) -> bool:
         return self._expectation(True).holds(osd_map)
 
-    def plan(self, wanted: bool, cluster: str, reason: str = "") -> Plan:
+    def plan(self, on: bool, cluster: str, reason: str = "") -> Plan:
         """A request that sets the flag, or unsets it."""
-        verb = "set" if wanted else "unset"
+        verb = "set" if on else "unset"
         command: Command = (f"osd {verb}", {"key": self.flag})
         if self.scope != "cluster":
             who = f"osd.{self.target}" if self.scope == "osd" else self.target
             command = (f"osd {verb}-group", {"flags": self.flag, "who": [who]})
-        headline = f"{'Setting' if wanted else 'Unsetting'} {self.words} in {cluster}"
+        headline = f"{'Setting' if on else 'Unsetting'} {self.label} in {cluster}"
         return Plan(
             kind="osd_map",
             headline=f"{headline} ({reason})" if reason else headline,
             commands=[command],
-            expect=[self._expectation(wanted)],
+            expect=[self._expectation(on)],
             about=["flag", self.id],
         )
 
-    def _expectation(self, wanted: bool) -> Expectation:
+    def _expectation(self, on: bool) -> Expectation:
         if self.scope == "cluster":
-            return FlagIs(self.flag, wanted)
-        return PartFlagIs(self.flag, self.scope, self.target, wanted)
+            return FlagIs(self.flag, on)
+        return PartFlagIs(self.flag, self.scope, self.target, on)
 
 
-def places_of(osd_map: OsdMap, host_type: str) -> Iterator[Place]:
+def flags_in(osd_map: OsdMap, host_type: str) -> Iterator[Place]:
     """Every flag that is set in the map, the cluster's own first."""
     for flag in CLUSTER_FLAGS:
         if FlagIs(flag, True).holds(osd_map):
@@ -103,8 +102,8 @@ def places_of(osd_map: OsdMap, host_type: str) -> Iterator[Place]:
             yield Place(flag, "osd", str(osd.id))
 
 
-def place_for(flag: str, scope: str, target: str, osd_map: OsdMap, host_type: str) -> Place:
-    """What somebody asks for, checked against the map. Raises Invalid with the field's name."""
+def validated_flag(flag: str, scope: str, target: str, osd_map: OsdMap, host_type: str) -> Place:
+    """Validate a flag and its target against the map. Raises Invalid."""
     known = CLUSTER_FLAGS if scope == "cluster" else sorted(PART_FLAGS)
     if scope not in SCOPES:
         raise Invalid(f"Must be one of {', '.join(SCOPES)}", field="scope")
@@ -123,7 +122,9 @@ def place_for(flag: str, scope: str, target: str, osd_map: OsdMap, host_type: st
         if not target or target not in classes:
             raise Invalid(f"No OSD has the device class {target!r}", field="target")
         if target in types:
-            raise Invalid(f"{target} is a CRUSH bucket, too: Ceph would take that", field="target")
+            raise Invalid(
+                f"{target} is also a CRUSH bucket, which Ceph would prefer", field="target"
+            )
         return Place(flag, scope, target)
     if target not in types or (scope == "host") != (types[target] == host_type):
         kind = "host" if scope == "host" else "CRUSH bucket other than a host"

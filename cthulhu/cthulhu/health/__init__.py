@@ -1,1 +1,1 @@
-"""What health checks mean, what to do about them, and what they are about."""
+"""Health checks: explanations, affected objects, muting."""

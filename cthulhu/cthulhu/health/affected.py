@@ -1,4 +1,4 @@
-"""Which OSDs, placement groups, pools, ... a health check is about, read out of its messages."""
+"""The OSDs, PGs, pools and so on that a health check affects, parsed from its messages."""
 
 from __future__ import annotations
 
@@ -21,8 +21,8 @@ class Affected(msgspec.Struct, frozen=True):
 
 
 _NAME = r"[A-Za-z0-9][A-Za-z0-9_.-]*"
-# `acting [1,2]` says where a group lies, not what is wrong; `(mds.0)` is a rank.
-_ASIDE = re.compile(r"\b(last )?acting \[[^\]]*\]|\bpeers? \[[^\]]*\]|\(mds\.\d+\)")
+# `acting [1,2]` is where a PG is mapped, not what is wrong; `(mds.0)` is a rank.
+_IGNORED = re.compile(r"\b(last )?acting \[[^\]]*\]|\bpeers? \[[^\]]*\]|\(mds\.\d+\)")
 _PATTERNS: tuple[tuple[str, re.Pattern[str]], ...] = (
     ("pg", re.compile(r"\bpg (\d+\.[0-9a-f]+)\b")),
     ("osd", re.compile(r"\bosd\.(\d+)\b")),
@@ -55,10 +55,10 @@ def affected(summary: str, details: Iterable[str]) -> list[Affected]:
 
 
 def _in_line(line: str) -> Iterable[Affected]:
-    line = _ASIDE.sub("", line)
+    line = _IGNORED.sub("", line)
     for match in _POOL.finditer(line):
         yield Affected("pool", match["quoted"] or match["bare"])
-    line = _POOL.sub("", line)  # `default.rgw.log` is no gateway
+    line = _POOL.sub("", line)  # the pool `default.rgw.log` is not an RGW
     for kind, pattern in _PATTERNS:
         for match in pattern.finditer(line):
             yield Affected(kind, match[1].rstrip(".:-"))

@@ -1,10 +1,8 @@
-"""Health checks in plain words: what each means, and what to do about it. For Ceph 14 to 20."""
+"""What each health check of Ceph 14 to 20 means, and what to do about it."""
 
 from __future__ import annotations
 
 from typing import NamedTuple
-
-from .rarer_explanations import RARER
 
 DOCUMENTATION = "https://docs.ceph.com/en/latest/rados/operations/health-checks/"
 
@@ -15,368 +13,664 @@ class Explanation(NamedTuple):
 
 
 def explain(code: str) -> Explanation | None:
-    """None for a check that we have no words for: its own messages then have to do."""
-    return _EXPLANATIONS.get(code)
+    return Explanation(*_EXPLANATIONS[code]) if code in _EXPLANATIONS else None
 
 
 def documentation(code: str) -> str:
-    """Where Ceph's manual describes the check."""
+    """The URL of the check in Ceph's documentation."""
     return f"{DOCUMENTATION}#{code.lower().replace('_', '-')}"
 
 
-_EXPLANATIONS: dict[str, Explanation] = {
+_HARDWARE = {
+    "STORAGE": "disk",
+    "MEMORY": "memory module",
+    "PROCESSORS": "processor",
+    "NETWORK": "network card",
+    "POWER": "power supply",
+    "FANS": "fan",
+}
+_EXPLANATIONS: dict[str, tuple[str, str]] = {
     # Monitors
-    "MON_DOWN": Explanation(
-        "A monitor takes no part in the quorum. The others go on as long as they are a majority.",
-        "See whether its daemon runs and reaches the other monitors. While one is missing, do not"
-        " stop another.",
+    "MON_DOWN": (
+        "A monitor is out of quorum. The cluster keeps working while a majority is in quorum.",
+        "Check that its daemon runs and can reach the other monitors. Do not stop another one"
+        " meanwhile.",
     ),
-    "MON_CLOCK_SKEW": Explanation(
-        "The clocks of the monitors' hosts differ by more than they may (0.05 s by default).",
-        "Let every monitor's host follow the same time servers (chrony), then wait five minutes.",
+    "MON_CLOCK_SKEW": (
+        "The monitors' clocks differ by more than allowed (0.05 s by default).",
+        "Sync all monitor hosts to the same time servers (chrony), then wait five minutes.",
     ),
-    "MON_DISK_LOW": Explanation(
+    "MON_DISK_LOW": (
         "The file system that holds a monitor's database is getting full.",
-        "Make room there (old logs, other programs' data) before a monitor stops for lack of it.",
+        "Free space there (old logs, other programs' data) before the monitor stops.",
     ),
-    "MON_DISK_CRIT": Explanation(
+    "MON_DISK_CRIT": (
         "The file system that holds a monitor's database is nearly full. The monitor stops soon.",
-        "Make room there at once; a monitor with a full disk ends itself.",
+        "Free space there now: a monitor shuts down when its disk is full.",
     ),
-    "MON_DISK_BIG": Explanation(
-        "A monitor's database has grown large, mostly because placement groups have not been clean"
-        " for long.",
+    "MON_DISK_BIG": (
+        "A monitor's database is very large, usually because PGs have long been unclean.",
         "Bring the placement groups back to active+clean; then `ceph tell mon.<id> compact`.",
     ),
-    "MON_MSGR2_NOT_ENABLED": Explanation(
-        "Monitors could speak the newer protocol (msgr2), but one or more do not listen for it.",
+    "MON_MSGR2_NOT_ENABLED": (
+        "One or more monitors do not listen for the msgr2 protocol.",
         "Run `ceph mon enable-msgr2`.",
     ),
-    "AUTH_INSECURE_GLOBAL_ID_RECLAIM": Explanation(
-        "Clients are connected that renew their identity in an old, unsafe way (CVE-2021-20288).",
+    "MON_NETSPLIT": (
+        "Some monitors cannot reach each other, although all run: the network is partitioned.",
+        "Check the network between the sites or racks that the details name.",
+    ),
+    "MON_LOCATION_NOT_SET": (
+        "Stretch mode is on, but a monitor has no location.",
+        "Run `ceph mon set_location <mon> <type>=<site>` for it.",
+    ),
+    "AUTH_INSECURE_GLOBAL_ID_RECLAIM": (
+        "Connected clients reclaim their global_id insecurely (CVE-2021-20288).",
         "Upgrade the clients that the details name.",
     ),
-    "AUTH_INSECURE_GLOBAL_ID_RECLAIM_ALLOWED": Explanation(
-        "The monitors still let clients renew their identity in an old, unsafe way"
-        " (CVE-2021-20288).",
+    "AUTH_INSECURE_GLOBAL_ID_RECLAIM_ALLOWED": (
+        "The monitors still let clients reclaim their global_id insecurely (CVE-2021-20288).",
         "Once all clients are new enough:"
         " `ceph config set mon auth_allow_insecure_global_id_reclaim false`.",
     ),
+    "AUTH_BAD_CAPS": (
+        "A cephx user has caps that cannot be parsed, so its access may be wrong.",
+        "See the details, and set them again: `ceph auth caps <entity> <caps>`.",
+    ),
+    "AUTH_INSECURE_KEYS_ALLOWED": (
+        "cephx keys of the old type (aes) are still accepted. Newer releases have a stronger one.",
+        "Rotate the keys that the details name; when none is left, disallow the old type.",
+    ),
+    "AUTH_INSECURE_KEYS_CREATABLE": (
+        "The monitors still create cephx keys of the old type (aes).",
+        "Allow only the new type once all clients support it.",
+    ),
+    "AUTH_INSECURE_SERVICE_TICKETS": (
+        "Service tickets are still encrypted with the old cipher (aes).",
+        "Switch them over once all clients and daemons are new enough.",
+    ),
+    "AUTH_EMERGENCY_CIPHERS_SET": (
+        "Emergency ciphers are allowed, which weakens authentication.",
+        "Disallow them as soon as the emergency is over.",
+    ),
+    "AUTH_INSECURE_CLIENT_KEY_TYPE": (
+        "Some clients have cephx keys of the old, weaker type.",
+        "Upgrade whatever uses the keys that the details name, then replace them with keys of the"
+        " type aes256k. Older clients cannot read those.",
+    ),
+    "AUTH_INSECURE_SERVICE_KEY_TYPE": (
+        "Some daemons have cephx keys of the old, weaker type.",
+        "Upgrade whatever uses the keys that the details name, then replace them with keys of the"
+        " type aes256k. Older clients cannot read those.",
+    ),
+    "AUTH_INSECURE_ROTATING_SERVICE_KEY_TYPE": (
+        "The rotating service keys are still of the old, weaker type.",
+        "Once service tickets use aes256k, wait until the old keys have expired.",
+    ),
     # Managers
-    "MGR_DOWN": Explanation(
-        "No manager is active. Data is served, but usage, placement group states and balancing"
-        " stand still.",
+    "MGR_DOWN": (
+        "No manager is active. I/O continues, but usage and PG states are not updated, and the"
+        " balancer stops.",
         "Start a manager daemon; keep two, on different hosts.",
     ),
-    "MGR_MODULE_ERROR": Explanation(
-        "A module of the manager ended with an error and does its work no more.",
-        "Read the error in the details and the manager's log; `ceph mgr fail` starts all modules"
-        " anew.",
+    "MGR_MODULE_ERROR": (
+        "A mgr module failed with an error and has stopped working.",
+        "Read the details and the manager's log; `ceph mgr fail` restarts all modules.",
     ),
-    "MGR_MODULE_DEPENDENCY": Explanation(
-        "A module of the manager cannot run because something it needs is missing on the host.",
-        "Install what the details name on every manager's host, or disable the module."
-        " If they name PyO3, as on Debian 13, nothing is missing: a library such as bcrypt cannot be loaded"
-        " by more than one module, and managers that Calamari deploys get around that for bcrypt.",
+    "MGR_MODULE_DEPENDENCY": (
+        "A mgr module cannot run because a dependency is missing on the host.",
+        "Install what the details name on every manager's host, or disable the module. If they"
+        " name PyO3, as on Debian 13, nothing is missing: a library such as bcrypt cannot be"
+        " loaded by more than one module, and managers that Calamari deploys get around that for"
+        " bcrypt.",
     ),
-    "MODULE_OPTION": Explanation(
-        "An option of a manager's module has a value that the module does not take.",
+    "MODULE_OPTION": (
+        "An option of a mgr module has an invalid value.",
         "Correct it, or remove it from the configuration database.",
     ),
-    # OSDs
-    "OSD_DOWN": Explanation(
-        "One or more OSDs do not run, or the others do not reach them. Their data has fewer copies"
-        " until they are back, or until they are marked out and the data is copied elsewhere.",
-        "See whether the daemon runs on its host (its log says why it ended), whether its disk is"
-        " well, and whether the network between the hosts works.",
+    "RECENT_MGR_MODULE_CRASH": (
+        "A mgr module crashed recently, and the crash has not been archived.",
+        "`ceph crash ls-new`, `ceph crash info <id>`; then `ceph crash archive <id>`.",
     ),
-    "OSD_HOST_DOWN": Explanation(
+    "DASHBOARD_DEBUG": (
+        "The Ceph Dashboard runs in debug mode: error responses expose tracebacks.",
+        "`ceph dashboard debug disable`.",
+    ),
+    "TELEMETRY_CHANGED": (
+        "What the telemetry module would report has changed since you agreed to it.",
+        "`ceph telemetry show`, then `ceph telemetry on` or `off`.",
+    ),
+    # OSDs
+    "OSD_DOWN": (
+        "One or more OSDs are stopped or unreachable. Their data has fewer replicas until they are"
+        " back, or until they are marked out and the data is recovered elsewhere.",
+        "Check that the daemon runs (its log says why it exited), that its disk is healthy, and"
+        " that the network between the hosts works.",
+    ),
+    "OSD_HOST_DOWN": (
         "All OSDs of a host are down. If its agent still answers, the host runs and only its OSDs"
         " have stopped; if not, the host or its network has failed.",
         "Open the host's page. If its agent answers, read the logs of its OSDs and start them;"
         " otherwise check its power and network.",
     ),
-    "OSD_RACK_DOWN": Explanation(
-        "All OSDs of a rack are down.", "Look at what the rack has in common: power, switch."
+    "OSD_CHASSIS_DOWN": (
+        "All OSDs of a chassis are down.",
+        "Check what its hosts share: power, network.",
     ),
-    "OSD_ROOT_DOWN": Explanation(
+    "OSD_RACK_DOWN": ("All OSDs of a rack are down.", "Check the rack's power and switch."),
+    "OSD_ROW_DOWN": (
+        "All OSDs of a row of racks are down.",
+        "Check what its racks share: power, network.",
+    ),
+    "OSD_ROOM_DOWN": ("All OSDs of a room are down.", "Check its power, cooling and network."),
+    "OSD_DATACENTER_DOWN": (
+        "All OSDs of a data centre are down.",
+        "Check the links between the data centres first, then its power.",
+    ),
+    "OSD_ROOT_DOWN": (
         "All OSDs below a root of the CRUSH tree are down.",
-        "Look at what they have in common: the network, power, or a wrong setting for all.",
+        "Check what they share: the network, power, or a wrong setting.",
     ),
-    "OSD_ORPHAN": Explanation(
+    "OSD_ORPHAN": (
         "The CRUSH tree names an OSD that does not exist.",
         "Remove it from the tree: `ceph osd crush rm osd.<id>`.",
     ),
-    "OSD_OUT_OF_ORDER_FULL": Explanation(
-        "The limits nearfull, backfillfull, full and failsafe full are not in rising order.",
+    "OSD_OUT_OF_ORDER_FULL": (
+        "The nearfull, backfillfull, full and failsafe full ratios are not in ascending order.",
         "Set them in order with `ceph osd set-nearfull-ratio`, `set-backfillfull-ratio` and"
         " `set-full-ratio`.",
     ),
-    "OSD_FULL": Explanation(
-        "An OSD is full, and therefore nothing can be written any more.",
-        "Add OSDs or delete data. To be able to delete, raise the limit a little for the time"
-        " being: `ceph osd set-full-ratio 0.96`; never near 1.",
+    "OSD_FULL": (
+        "An OSD is full, so writes are blocked.",
+        "Add OSDs or delete data. To be able to delete, raise the full ratio slightly and"
+        " temporarily: `ceph osd set-full-ratio 0.96`; never near 1.",
     ),
-    "OSD_BACKFILLFULL": Explanation(
-        "An OSD is too full to take more data by backfill: lost copies may not be restored.",
-        "Add OSDs, or let the balancer even out their use. Do not only raise the limit.",
+    "OSD_BACKFILLFULL": (
+        "An OSD is too full for backfill: lost replicas may not be restored.",
+        "Add OSDs, or let the balancer even out their use. Do not only raise the ratio.",
     ),
-    "OSD_NEARFULL": Explanation(
-        "An OSD has passed the limit at which Ceph warns (85 % by default).",
-        "Plan more space now; look whether a few OSDs are far fuller than the rest, which the"
-        " balancer can mend.",
+    "OSD_NEARFULL": (
+        "An OSD has passed the nearfull ratio (85 % by default).",
+        "Plan more capacity now. If a few OSDs are much fuller than the rest, use the balancer.",
     ),
-    "OSD_FLAGS": Explanation(
-        "Flags are set on single OSDs, hosts or device classes, such as noout.",
-        "Unset them when the work that they were set for is over:"
-        " `ceph osd unset-group <flags> <who>`.",
+    "OSD_FLAGS": (
+        "Flags such as noout are set on individual OSDs, hosts or device classes.",
+        "Unset them when the maintenance is over: `ceph osd unset-group <flags> <who>`.",
     ),
-    "OSDMAP_FLAGS": Explanation(
-        "Flags are set for the whole cluster. Some stop what keeps data safe: with noout or"
-        " norecover lost copies are not made again; full and pause stop clients.",
-        "Unset them when the work that they were set for is over: `ceph osd unset <flag>`, or"
-        " PATCH osd_config.",
+    "OSDMAP_FLAGS": (
+        "Cluster-wide flags are set. With noout or norecover, lost replicas are not restored; full"
+        " and pause block client I/O.",
+        "Unset them when the maintenance is over: `ceph osd unset <flag>`, or PATCH osd_config.",
     ),
-    "OLD_CRUSH_TUNABLES": Explanation(
-        "The CRUSH map uses old rules of placement, which spread data less well.",
-        "`ceph osd crush tunables optimal` when all clients are new enough; it moves much data.",
+    "OSD_NO_DOWN_OUT_INTERVAL": (
+        "Down OSDs are never marked out automatically (mon_osd_down_out_interval is 0), so lost"
+        " replicas are not restored.",
+        "Set the interval to 600 s or so, or mark such OSDs out yourself.",
     ),
-    "OSD_SCRUB_ERRORS": Explanation(
-        "Scrubs found copies of objects that differ from each other.",
-        "See PG_DAMAGED for the groups concerned; look at the disks of their OSDs.",
+    "OSD_NO_SORTBITWISE": (
+        "The cluster still uses the object sort order from before Jewel.",
+        "`ceph osd set sortbitwise`.",
     ),
-    "OSD_TOO_MANY_REPAIRS": Explanation(
-        "An OSD has had to repair its data on reading again and again: its disk is failing.",
-        "Look at the disk's own report (smartctl) and replace it.",
+    "OSD_FILESTORE": (
+        "OSDs use FileStore, which newer releases no longer support.",
+        "Recreate them with BlueStore, one at a time.",
     ),
-    "OSD_SLOW_PING_TIME_BACK": Explanation(
+    "OLD_CRUSH_TUNABLES": (
+        "The CRUSH map uses old tunables, which distribute data less evenly.",
+        "`ceph osd crush tunables optimal` when all clients are new enough; it moves a lot of"
+        " data.",
+    ),
+    "OLD_CRUSH_STRAW_CALC_VERSION": (
+        "The CRUSH map computes the weights of straw buckets in an old, less exact way.",
+        "`ceph osd crush set-tunable straw_calc_version 1`; it may move some data.",
+    ),
+    "TOO_FEW_OSDS": (
+        "There are fewer OSDs than the default pool size, so some replicas cannot be placed.",
+        "Add OSDs, or lower osd_pool_default_size.",
+    ),
+    "OSD_SCRUB_ERRORS": (
+        "Scrubs found inconsistent replicas of objects.",
+        "See PG_DAMAGED for the affected PGs, and check the disks of their OSDs.",
+    ),
+    "OSD_TOO_MANY_REPAIRS": (
+        "An OSD has repeatedly repaired data on read: its disk is failing.",
+        "Check the disk's SMART data (smartctl) and replace it.",
+    ),
+    "OSD_SLOW_PING_TIME_BACK": (
         "Heartbeats between OSDs on the cluster network take too long.",
-        "Look for an overloaded or failing link, switch port or host: `ceph daemon mgr.<id>"
-        " dump_osd_network`.",
+        "Look for an overloaded or failing link, switch port or host:"
+        " `ceph daemon mgr.<id> dump_osd_network`.",
     ),
-    "OSD_SLOW_PING_TIME_FRONT": Explanation(
+    "OSD_SLOW_PING_TIME_FRONT": (
         "Heartbeats between OSDs on the public network take too long.",
-        "Look for an overloaded or failing link, switch port or host: `ceph daemon mgr.<id>"
-        " dump_osd_network`.",
+        "Look for an overloaded or failing link, switch port or host:"
+        " `ceph daemon mgr.<id> dump_osd_network`.",
     ),
-    "OSD_UPGRADE_FINISHED": Explanation(
-        "All OSDs run a newer release, but the cluster does not use what it brings yet.",
-        "When you are sure not to go back: `ceph osd require-osd-release <release>`.",
+    "OSD_UPGRADE_FINISHED": (
+        "All OSDs run a newer release, but require_osd_release has not been raised.",
+        "When you are sure that you will not downgrade: `ceph osd require-osd-release <release>`.",
     ),
-    "OSD_UNREACHABLE": Explanation(
-        "An OSD's address lies outside the configured public network, so clients may not reach it.",
+    "OSD_UNREACHABLE": (
+        "An OSD's address is outside the public network, so clients may not reach it.",
         "Correct public_network or the OSD's address, and restart that OSD.",
     ),
-    "BLUEFS_SPILLOVER": Explanation(
-        "The metadata of an OSD did not fit on its fast device and went on to the slow one.",
-        "Give it a larger DB device, or compact: `ceph tell osd.<id> compact`. It is slower, not"
-        " in danger.",
+    # BlueStore and disks
+    "BLUEFS_SPILLOVER": (
+        "An OSD's metadata did not fit on its DB device and spilled over to the slow device.",
+        "Give it a larger DB device, or compact: `ceph tell osd.<id> compact`. This costs speed,"
+        " but no data is at risk.",
     ),
-    "BLUESTORE_LEGACY_STATFS": Explanation(
-        "OSDs made before Nautilus do not count usage by pool.",
+    "BLUESTORE_LEGACY_STATFS": (
+        "OSDs created before Nautilus do not track usage by pool.",
         "Stop one OSD at a time and run `ceph-bluestore-tool repair` on it.",
     ),
-    "BLUESTORE_NO_PER_POOL_OMAP": Explanation(
-        "OSDs made before Octopus do not count key-value data by pool.",
+    "BLUESTORE_NO_PER_POOL_OMAP": (
+        "OSDs created before Octopus do not track omap usage by pool.",
         "Stop one OSD at a time and run `ceph-bluestore-tool repair` on it.",
     ),
-    "BLUESTORE_SLOW_OP_ALERT": Explanation(
-        "The disk below an OSD was slow in answering several times within a day.",
-        "Look at the disk's own report; replace it if it is alone in being slow.",
+    "BLUESTORE_NO_PER_PG_OMAP": (
+        "OSDs created before Pacific do not track omap by PG, which makes removing PGs slow.",
+        "Stop one OSD at a time and run `ceph-bluestore-tool repair` on it.",
     ),
-    "BLUESTORE_DISK_SIZE_MISMATCH": Explanation(
-        "What an OSD believes of its device's size does not agree with the device.",
-        "Make that OSD anew; until then it may end with an error.",
+    "BLUESTORE_SLOW_OP_ALERT": (
+        "An OSD's disk was slow several times within a day.",
+        "Check the disk's SMART data; replace it if it is the only slow one.",
     ),
-    "DEVICE_HEALTH": Explanation(
+    "BLUESTORE_DISK_SIZE_MISMATCH": (
+        "The device size that an OSD has recorded differs from the actual size.",
+        "Recreate that OSD; until then it may crash.",
+    ),
+    "BLUESTORE_NO_COMPRESSION": (
+        "An OSD cannot load its compression plugin, and writes data uncompressed.",
+        "Install the same Ceph packages on its host as on the others, and restart it.",
+    ),
+    "BLUESTORE_SPURIOUS_READ_ERRORS": (
+        "An OSD's disk returned bad data that was correct on a retry.",
+        "Update the kernel and the controller's firmware; replace the disk if it continues.",
+    ),
+    "BLUESTORE_FRAGMENTATION": (
+        "An OSD's free space is fragmented, which makes it slower.",
+        "Give it more free space; if it stays slow, recreate that OSD.",
+    ),
+    "BLUESTORE_FREE_FRAGMENTATION": (
+        "An OSD's free space is fragmented, which makes it slower.",
+        "Give it more free space; if it stays slow, recreate that OSD.",
+    ),
+    "BLOCK_DEVICE_STALLED_READ_ALERT": (
+        "Reads from an OSD's disk stalled several times within a day.",
+        "Check its SMART data (smartctl) and the kernel log; replace it if no other disk stalls.",
+    ),
+    "DB_DEVICE_STALLED_READ_ALERT": (
+        "Reads from an OSD's DB device stalled several times within a day.",
+        "Check that device: it slows down all OSDs that share it.",
+    ),
+    "WAL_DEVICE_STALLED_READ_ALERT": (
+        "Reads from an OSD's WAL device stalled several times within a day.",
+        "Check that device: it slows down all OSDs that share it.",
+    ),
+    "DEVICE_HEALTH": (
         "A disk is expected to fail soon.",
         "Mark its OSD out, wait until its data has moved, and replace the disk.",
     ),
-    "DEVICE_HEALTH_IN_USE": Explanation(
+    "DEVICE_HEALTH_IN_USE": (
         "A disk that is expected to fail has been marked out, but still holds data.",
-        "Wait until its data has moved; see why it does not if that takes long.",
+        "Wait until its data has moved; if that takes long, find out what blocks backfill.",
     ),
-    # Placement groups and pools
-    "PG_AVAILABILITY": Explanation(
-        "Some placement groups do not serve: their data can be neither read nor written now.",
-        "Bring the OSDs back that they wait for: `ceph pg <id> query` names them.",
+    "DEVICE_HEALTH_TOOMANY": (
+        "Too many disks are expected to fail to mark them all out without filling the others.",
+        "Add disks, then replace those that the details name.",
     ),
-    "PG_DEGRADED": Explanation(
-        "Some data has fewer copies than it should have. It is readable, and safe as long as"
-        " nothing else fails.",
+    # Placement groups
+    "PG_AVAILABILITY": (
+        "Some placement groups are inactive: their data cannot be read or written.",
+        "Bring back the OSDs that they wait for: `ceph pg <id> query` names them.",
+    ),
+    "PG_DEGRADED": (
+        "Some data has fewer replicas than it should. It is readable, and safe as long as nothing"
+        " else fails.",
         "Find out why OSDs are missing. If recovery is running, wait; avoid further restarts.",
     ),
-    "PG_DEGRADED_FULL": Explanation(
-        "Lost copies cannot be made again because OSDs are too full.",
+    "PG_DEGRADED_FULL": (
+        "Lost replicas cannot be restored because OSDs are too full.",
         "Add OSDs or delete data: until then another failure may lose data.",
     ),
-    "PG_BACKFILL_FULL": Explanation(
-        "Data cannot be moved where it belongs because OSDs are too full.",
+    "PG_BACKFILL_FULL": (
+        "Backfill is blocked because OSDs are too full.",
         "Add OSDs or even out their use.",
     ),
-    "PG_RECOVERY_FULL": Explanation(
-        "Recovery is stopped because OSDs are full: data is in danger.",
+    "PG_RECOVERY_FULL": (
+        "Recovery is blocked because OSDs are full: data is at risk.",
         "Add OSDs or delete data at once.",
     ),
-    "PG_DAMAGED": Explanation(
-        "A scrub found that the copies of some objects do not agree, or that one is damaged.",
-        "`rados list-inconsistent-obj <pg>` says what differs. If the disk is to blame, replace it;"
+    "PG_DAMAGED": (
+        "A scrub found inconsistent or damaged replicas of some objects.",
+        "`rados list-inconsistent-obj <pg>` shows what differs. Replace the disk if it is faulty;"
         " then `ceph pg repair <pg>`.",
     ),
-    "PG_NOT_SCRUBBED": Explanation(
-        "Placement groups were not scrubbed for longer than intended.",
-        "Let scrubs run at more hours or more at once (osd_max_scrubs), unless noscrub is set.",
+    "PG_NOT_SCRUBBED": (
+        "Placement groups have not been scrubbed in time.",
+        "Check that noscrub is unset; allow more scrub hours or parallel scrubs (osd_max_scrubs).",
     ),
-    "PG_NOT_DEEP_SCRUBBED": Explanation(
-        "Placement groups have not had their data checked in full for longer than intended.",
-        "Let scrubs run at more hours or more at once, unless nodeep-scrub is set; or allow a"
+    "PG_NOT_DEEP_SCRUBBED": (
+        "Placement groups have not been deep-scrubbed in time.",
+        "Check that nodeep-scrub is unset; allow more scrub hours, more parallel scrubs, or a"
         " longer interval (osd_deep_scrub_interval).",
     ),
-    "PG_SLOW_SNAP_TRIMMING": Explanation(
-        "Deleted snapshots are removed more slowly than new ones are made.",
-        "Make fewer snapshots, or give trimming more room (osd_snap_trim_sleep).",
+    "PG_SLOW_SNAP_TRIMMING": (
+        "Snapshots are deleted faster than they are trimmed.",
+        "Take fewer snapshots, or speed up trimming (osd_snap_trim_sleep).",
     ),
-    "OBJECT_MISPLACED": Explanation(
-        "Data lies on other OSDs than it should, mostly because OSDs were added, removed or"
-        " reweighted. No copy is missing.",
+    "OBJECT_MISPLACED": (
+        "Data is not on the OSDs that CRUSH maps it to, usually because OSDs were added, removed"
+        " or reweighted. No replica is missing.",
         "Wait: it is being moved.",
     ),
-    "OBJECT_UNFOUND": Explanation(
-        "The newest version of some objects is on no OSD that is up.",
+    "OBJECT_UNFOUND": (
+        "No OSD that is up has the newest version of some objects.",
         "Bring back the OSDs that were up last (`ceph pg <id> query`: might_have_unfound). Only if"
         " they are lost for good: `ceph pg <id> mark_unfound_lost revert`.",
     ),
-    "LARGE_OMAP_OBJECTS": Explanation(
-        "Some objects hold very many keys, often the index of a large bucket.",
+    "LARGE_OMAP_OBJECTS": (
+        "Some objects have very many omap keys, often the index of a large bucket.",
         "Find them by `Large omap object found` in the cluster log; reshard the bucket.",
     ),
-    "SLOW_OPS": Explanation(
+    "SLOW_OPS": (
         "Requests have waited at a daemon for more than 30 seconds (by default).",
-        "`ceph tell <daemon> dump_ops_in_flight` shows what they wait for: mostly a failing disk, an"
-        " overloaded host, or the network.",
+        "`ceph tell <daemon> dump_ops_in_flight` shows what they wait for: usually a failing disk,"
+        " an overloaded host, or the network.",
     ),
-    "TOO_FEW_PGS": Explanation(
+    "TOO_FEW_PGS": (
         "There are so few placement groups that OSDs are used unevenly.",
         "Raise pg_num of the pools with most data, or let the autoscaler do it.",
     ),
-    "TOO_MANY_PGS": Explanation(
-        "There are so many placement groups for each OSD that memory and peering suffer.",
+    "TOO_MANY_PGS": (
+        "There are so many placement groups per OSD that memory use and peering suffer.",
         "Lower pg_num of pools with little data, add OSDs, or let the autoscaler do it.",
     ),
-    "POOL_TOO_FEW_PGS": Explanation(
+    # Pools
+    "POOL_TOO_FEW_PGS": (
         "A pool should have more placement groups for the data that it holds.",
         "Raise its pg_num, or set its autoscale mode to on.",
     ),
-    "POOL_TOO_MANY_PGS": Explanation(
+    "POOL_TOO_MANY_PGS": (
         "A pool has more placement groups than its data calls for.",
         "Lower its pg_num, or set its autoscale mode to on.",
     ),
-    "POOL_PG_NUM_NOT_POWER_OF_TWO": Explanation(
-        "A pool's number of placement groups is no power of two, so that they differ in size.",
+    "POOL_PG_NUM_NOT_POWER_OF_TWO": (
+        "A pool's pg_num is not a power of two, so its placement groups differ in size.",
         "Set pg_num to the nearest power of two.",
     ),
-    "POOL_FULL": Explanation(
-        "A pool has reached its quota: nothing more can be written into it.",
+    "SMALLER_PGP_NUM": (
+        "A pool's pgp_num is below its pg_num, so the new PGs have not been rebalanced.",
+        "Set pgp_num to pg_num; this moves data.",
+    ),
+    "MANY_OBJECTS_PER_PG": (
+        "A pool has far more objects in each placement group than the others.",
+        "Raise its pg_num, or set its autoscale mode to on.",
+    ),
+    "POOL_FULL": (
+        "A pool has reached its quota: writes to it are blocked.",
         "Raise the quota or delete data.",
     ),
-    "POOL_NEAR_FULL": Explanation(
-        "A pool is near its quota.", "Raise the quota or delete data before it is reached."
+    "POOL_NEAR_FULL": (
+        "A pool is near its quota.",
+        "Raise the quota or delete data before it is reached.",
     ),
-    "POOL_BACKFILLFULL": Explanation(
-        "A pool lies on an OSD that is too full for backfill.", "See OSD_BACKFILLFULL."
+    "POOL_BACKFILLFULL": (
+        "A pool uses an OSD that is too full for backfill.",
+        "See OSD_BACKFILLFULL.",
     ),
-    "POOL_NEARFULL": Explanation("A pool lies on an OSD that is nearly full.", "See OSD_NEARFULL."),
-    "POOL_APP_NOT_ENABLED": Explanation(
-        "A pool is used, but nobody said for what (rbd, cephfs, rgw, ...).",
+    "POOL_NEARFULL": ("A pool uses an OSD that is nearly full.", "See OSD_NEARFULL."),
+    "POOL_APP_NOT_ENABLED": (
+        "A pool has no application enabled (rbd, cephfs, rgw, ...).",
         "`ceph osd pool application enable <pool> <application>`.",
     ),
-    "POOL_NO_REDUNDANCY": Explanation(
-        "A pool keeps one copy of its data: with the first disk that fails data is lost.",
-        "Set its size to 3, or mute this check if that is what you want.",
+    "POOL_NO_REDUNDANCY": (
+        "A pool has only one replica: a single disk failure loses data.",
+        "Set its size to 3, or mute this check if that is intended.",
     ),
-    "POOL_TARGET_SIZE_BYTES_OVERCOMMITTED": Explanation(
-        "The sizes that pools are expected to reach add up to more than the cluster has.",
+    "POOL_TARGET_SIZE_BYTES_OVERCOMMITTED": (
+        "The pools' target sizes add up to more than the cluster's capacity.",
         "Lower target_size_bytes of the pools that the details name.",
     ),
-    "POOL_HAS_TARGET_SIZE_BYTES_AND_RATIO": Explanation(
-        "A pool has an expected size and an expected share; only the share counts.",
+    "POOL_HAS_TARGET_SIZE_BYTES_AND_RATIO": (
+        "A pool has both a target size and a target ratio; only the ratio counts.",
         "Set one of target_size_bytes and target_size_ratio to 0.",
     ),
-    "CACHE_POOL_NEAR_FULL": Explanation(
-        "A cache pool is nearly at the size from which it slows down.",
-        "Give it more room (target_max_bytes), or let it flush sooner.",
+    "POOL_SCRUB_FLAGS": (
+        "Scrubbing is disabled for some pools, so damage there is not detected.",
+        "`ceph osd pool set <pool> noscrub 0` and `nodeep-scrub 0` when no longer needed.",
     ),
-    # Daemons, file systems and the rest
-    "RECENT_CRASH": Explanation(
-        "A daemon crashed within the last two weeks, and nobody has said to have seen it.",
+    "CACHE_POOL_NEAR_FULL": (
+        "A cache pool is near its target size, at which it slows down.",
+        "Raise target_max_bytes, or let it flush sooner.",
+    ),
+    "CACHE_POOL_NO_HIT_SET": (
+        "A cache pool has no hit set, so it cannot tell which objects to keep.",
+        "Set hit_set_type, hit_set_period and hit_set_count of that pool.",
+    ),
+    # Stretch mode
+    "DEGRADED_STRETCH_MODE": (
+        "One site of a stretch cluster is down: the other serves alone, with fewer replicas.",
+        "Bring the site back. The cluster then recovers automatically.",
+    ),
+    "INCORRECT_NUM_BUCKETS_STRETCH_MODE": (
+        "Stretch mode needs exactly two sites in the CRUSH map.",
+        "Move all hosts into one of the two sites.",
+    ),
+    "UNEVEN_WEIGHTS_STRETCH_MODE": (
+        "The two sites of a stretch cluster differ in weight: the smaller one fills up first.",
+        "Even out the weights of the two sites.",
+    ),
+    "STRETCH_MODE_BUCKET_WEIGHT_IMBALANCE": (
+        "The two sites of a stretch cluster differ in weight: the smaller one fills up first.",
+        "Even out the weights of the two sites.",
+    ),
+    "NONEXISTENT_MON_CRUSH_LOC_STRETCH_MODE": (
+        "The location of a monitor of a stretch cluster is not in the CRUSH map.",
+        "Correct it: `ceph mon set_location <mon> <type>=<site>`.",
+    ),
+    # CephFS
+    "MDS_ALL_DOWN": ("A file system has no MDS and is offline.", "Start its MDS daemons."),
+    "MDS_DAMAGE": (
+        "An MDS found damaged metadata and has isolated it.",
+        "`ceph tell mds.<id> damage ls`. Do not attempt a repair before you understand the damage.",
+    ),
+    "MDS_INSUFFICIENT_STANDBY": (
+        "There are fewer standby MDS daemons than the file system requires.",
+        "Start more, or require fewer: `ceph fs set <fs> standby_count_wanted <n>`.",
+    ),
+    "MDS_UP_LESS_THAN_MAX": (
+        "A file system has fewer active MDS daemons than max_mds.",
+        "Start more MDS daemons, or lower max_mds.",
+    ),
+    "MDS_READ_ONLY": (
+        "An MDS could not write its metadata and has become read-only.",
+        "Find the cause in its log, fix it, and restart the MDS.",
+    ),
+    "MDS_SLOW_METADATA_IO": (
+        "An MDS has slow I/O to the metadata pool.",
+        "Check for slow or down OSDs; metadata belongs on fast devices.",
+    ),
+    "MDS_SLOW_REQUEST": (
+        "An MDS has slow requests.",
+        "`ceph daemon mds.<id> dump_ops_in_flight`; usually slow OSDs or a client that holds"
+        " locks.",
+    ),
+    "MDS_TRIM": (
+        "The journal of an MDS grows faster than it is trimmed.",
+        "Check whether the metadata pool is slow; wait, or give the MDS cache more memory.",
+    ),
+    "MDS_CACHE_OVERSIZED": (
+        "The cache of an MDS exceeds its memory limit.",
+        "Raise mds_cache_memory_limit if memory allows, or find the client that holds the most"
+        " caps.",
+    ),
+    "MDS_ESTIMATED_REPLAY_TIME": (
+        "A starting MDS is replaying a long journal; the details estimate the time left.",
+        "Wait. Do not restart it: the replay would start over.",
+    ),
+    "MDS_CLIENT_LATE_RELEASE": (
+        "A client does not release the caps that the MDS revokes.",
+        "Upgrade that client, or evict it: `ceph tell mds.<id> client evict id=<id>`.",
+    ),
+    "MDS_CLIENT_LATE_RELEASE_MANY": (
+        "Many clients are late in releasing the caps that the MDS revokes.",
+        "Check the network between them and the cluster; upgrade old clients.",
+    ),
+    "MDS_CLIENT_RECALL": (
+        "A client does not respond to cache pressure, so the MDS cache grows.",
+        "Check what that client does, and upgrade it. If that does not help, evict it.",
+    ),
+    "MDS_CLIENT_RECALL_MANY": (
+        "Many clients do not respond to cache pressure from the MDS.",
+        "Give the MDS cache more memory, or add active MDS daemons.",
+    ),
+    "MDS_CLIENT_OLDEST_TID": (
+        "A client does not report its completed requests, so the MDS must keep them all.",
+        "Upgrade that client, or remount the file system there.",
+    ),
+    "MDS_CLIENT_OLDEST_TID_MANY": (
+        "Many clients do not report their completed requests.",
+        "Upgrade those clients.",
+    ),
+    "MDS_CLIENTS_LAGGY": (
+        "CephFS clients are laggy because OSDs are, and so are not evicted.",
+        "Find the slow OSDs.",
+    ),
+    "MDS_CLIENTS_LAGGY_MANY": (
+        "Many CephFS clients do not respond to the MDS, perhaps because OSDs are slow.",
+        "Check for slow OSDs first, then the clients that the details name.",
+    ),
+    "MDS_CLIENTS_BROKEN_ROOTSQUASH": (
+        "Clients without root_squash support are connected: they may lose writes.",
+        "Upgrade those clients, or remove root_squash from their caps.",
+    ),
+    "FS_DEGRADED": (
+        "An MDS rank of a file system has failed or is still starting.",
+        "Start MDS daemons, and wait until one has taken over.",
+    ),
+    "FS_WITH_FAILED_MDS": (
+        "A rank of a file system has failed, and there is no standby MDS.",
+        "Start MDS daemons.",
+    ),
+    "FS_INLINE_DATA_DEPRECATED": (
+        "A file system uses inline data, which is deprecated.",
+        "Switch it off: `ceph fs set <fs> inline_data false`.",
+    ),
+    # Daemons
+    "RECENT_CRASH": (
+        "A daemon crashed within the last two weeks, and the crash has not been archived.",
         "`ceph crash ls-new`, `ceph crash info <id>`; then `ceph crash archive <id>` or"
         " `ceph crash archive-all`.",
     ),
-    "DAEMON_OLD_VERSION": Explanation(
-        "Daemons of different releases have run beside each other for days.",
-        "Finish the upgrade, or mute this check for the time it takes.",
+    "DAEMON_OLD_VERSION": (
+        "Daemons have been running different versions of Ceph for days.",
+        "Finish the upgrade, or mute this check until then.",
     ),
-    "MDS_ALL_DOWN": Explanation(
-        "A file system has no metadata server: it cannot be used.", "Start its MDS daemons."
+    "NVMEOF_GATEWAY_DOWN": (
+        "An NVMe-oF gateway is down; clients use the others of its group.",
+        "Read its log, and restart it: `ceph orch daemon restart <daemon>`.",
     ),
-    "MDS_DAMAGE": Explanation(
-        "A metadata server found damaged metadata and keeps away from it.",
-        "`ceph tell mds.<id> damage ls`. Do not try to repair before you have understood it.",
+    "NVMEOF_GATEWAY_DELETING": (
+        "An NVMe-oF gateway is being deleted, and still serves namespaces.",
+        "Wait until the others have taken over; if that takes long, read their logs.",
     ),
-    "MDS_INSUFFICIENT_STANDBY": Explanation(
-        "There are fewer standby metadata servers than the file system asks for.",
-        "Start more, or ask for fewer: `ceph fs set <fs> standby_count_wanted <n>`.",
+    "NVMEOF_SINGLE_GATEWAY": (
+        "An NVMe-oF gateway group has only one member, so there is no failover.",
+        "Add a second gateway to the group.",
     ),
-    "MDS_SLOW_METADATA_IO": Explanation(
-        "A metadata server waits long for the OSDs of the metadata pool.",
-        "See which OSDs are slow or down; metadata belongs on fast devices.",
+    # Calamari's orchestrator
+    "CALAMARI_UNREACHABLE": (
+        "Calamari's mgr module cannot reach Calamari. The cluster keeps working, but `ceph orch`"
+        " does not.",
+        "Check `calamari-ctl status` on the server, and firewalls between it and the manager.",
     ),
-    "MDS_SLOW_REQUEST": Explanation(
-        "Requests wait long at a metadata server.",
-        "`ceph daemon mds.<id> dump_ops_in_flight`; mostly slow OSDs or a client that holds locks.",
+    "CALAMARI_HOST_SILENT": (
+        "A host has stopped reporting to Calamari. Its daemons may still run.",
+        "Check that the host is up and salt-minion runs there.",
     ),
-    "MDS_TRIM": Explanation(
-        "A metadata server's journal grows faster than it is trimmed.",
-        "See whether the metadata pool is slow; wait, or give its cache more memory.",
+    "CALAMARI_FAILED_DAEMON": (
+        "A daemon that Calamari manages has failed.",
+        "Its page shows its last log lines. Fix the cause, and start it.",
     ),
-    "MDS_CACHE_OVERSIZED": Explanation(
-        "A metadata server uses more memory for its cache than it may.",
-        "Raise mds_cache_memory_limit if there is memory, or find the client that opens so much.",
+    "CALAMARI_PAUSED": (
+        "Calamari's orchestrator is paused: no daemon is deployed, moved or removed.",
+        "Run `ceph orch resume`.",
     ),
-    "MDS_CLIENT_LATE_RELEASE": Explanation(
-        "A client does not give back what the metadata server asks it to release.",
-        "Upgrade that client, or evict it: `ceph tell mds.<id> client evict id=<id>`.",
-    ),
-    "FS_DEGRADED": Explanation(
-        "A file system has a metadata server that failed or is still starting.",
-        "Start MDS daemons, and wait until one has taken over.",
-    ),
-    "FS_WITH_FAILED_MDS": Explanation(
-        "A rank of a file system has no metadata server that could take it.",
-        "Start MDS daemons.",
-    ),
-    "CEPHADM_FAILED_DAEMON": Explanation(
-        "A daemon that cephadm placed has ended with an error.",
+    # cephadm
+    "CEPHADM_FAILED_DAEMON": (
+        "A daemon that cephadm manages has failed.",
         "`ceph orch ps` shows which; its log says why (`cephadm logs --name <daemon>`).",
     ),
-    "CEPHADM_HOST_CHECK_FAILED": Explanation(
-        "cephadm cannot manage a host: it does not answer by ssh, or lacks something.",
-        "`ceph cephadm check-host <host>` says what.",
+    "CEPHADM_HOST_CHECK_FAILED": (
+        "cephadm cannot manage a host: it is unreachable by ssh, or lacks a prerequisite.",
+        "`ceph cephadm check-host <host>` shows the cause.",
     ),
-    "CEPHADM_STRAY_DAEMON": Explanation(
-        "A daemon runs that cephadm did not place.",
-        "Let it be adopted (`cephadm adopt`), or stop it.",
+    "CEPHADM_STRAY_DAEMON": (
+        "A daemon is running that cephadm does not manage.",
+        "Adopt it (`cephadm adopt`), or stop it.",
     ),
-    "CEPHADM_STRAY_HOST": Explanation(
+    "CEPHADM_STRAY_HOST": (
         "Daemons run on a host that cephadm does not manage.",
         "Add the host (`ceph orch host add`), or move its daemons.",
     ),
-    "CEPHADM_PAUSED": Explanation(
-        "cephadm was told to change nothing.", "`ceph orch resume` when you want it to go on."
+    "CEPHADM_PAUSED": ("cephadm is paused.", "Run `ceph orch resume`."),
+    "CEPHADM_REFRESH_FAILED": (
+        "cephadm could not refresh its inventory of some hosts, so what it shows is stale.",
+        "The details say why: usually ssh, or a container that does not start.",
     ),
-    "TELEMETRY_CHANGED": Explanation(
-        "What the telemetry module would report has changed since you agreed to it.",
-        "`ceph telemetry show`, then `ceph telemetry on` or `off`.",
+    "CEPHADM_APPLY_SPEC_FAIL": (
+        "cephadm could not apply a service spec.",
+        "Correct what the details name, and apply it again: `ceph orch apply -i <file>`.",
     ),
+    "CEPHADM_DAEMON_PLACE_FAIL": (
+        "cephadm could not deploy a daemon.",
+        "The details say on which host and why; `ceph orch ps` shows what runs.",
+    ),
+    "CEPHADM_AGENT_DOWN": (
+        "cephadm's agent on a host does not report.",
+        "`ceph orch daemon restart <agent>`; check that the host can reach the manager.",
+    ),
+    "CEPHADM_CERT_ERROR": (
+        "A certificate of a service that cephadm runs is invalid, has expired or is about to.",
+        "Replace the certificate that the details name, then `ceph orch reconfig <service>`.",
+    ),
+    "CEPHADM_CERT_WARNING": (
+        "A certificate of a service that cephadm runs expires soon.",
+        "Replace the certificate that the details name, then `ceph orch reconfig <service>`.",
+    ),
+    "HOST_IN_MAINTENANCE": (
+        "A host is in cephadm's maintenance mode: its daemons are stopped.",
+        "`ceph orch host maintenance exit <host>` when the work is done.",
+    ),
+    "UPGRADE_EXCEPTION": (
+        "The upgrade by cephadm stopped with an error.",
+        "`ceph orch upgrade status` and the details say why; then `ceph orch upgrade resume`.",
+    ),
+    "UPGRADE_FAILED_PULL": (
+        "The upgrade by cephadm stopped: the container image cannot be pulled.",
+        "Check the image name and that the hosts reach the registry; then"
+        " `ceph orch upgrade resume`.",
+    ),
+    "UPGRADE_OFFLINE_HOST": (
+        "The upgrade by cephadm waits for a host that cannot be reached.",
+        "Bring the host back, or remove it; then `ceph orch upgrade resume`.",
+    ),
+    "UPGRADE_NO_STANDBY_MGR": (
+        "The upgrade by cephadm needs a standby manager.",
+        "Deploy one: `ceph orch apply mgr 2`.",
+    ),
+    "UPGRADE_REDEPLOY_DAEMON": (
+        "The upgrade by cephadm stopped: a daemon could not be started with the new version.",
+        "Its log says why; then `ceph orch upgrade resume`.",
+    ),
+    **{
+        f"HARDWARE_{code}": (
+            f"A host's management controller reports a faulty {part}.",
+            "The details and `ceph orch hardware status` name the part. Put the host into"
+            " maintenance if it must be switched off for the repair.",
+        )
+        for code, part in _HARDWARE.items()
+    },
 }
-_EXPLANATIONS |= {code: Explanation(*words) for code, words in RARER.items()}

@@ -12,10 +12,7 @@ from ..requests.user_request import UserRequest
 
 
 class HealthMuting(Kind):
-    """Complete when the health report that we hold shows the check muted, or not muted any more.
-
-    Who did it and why is kept by us: Ceph does not.
-    """
+    """Complete when the health report shows the change. Stores user and reason: Ceph does not."""
 
     name = "health_mute"
     looks_at = SyncType.HEALTH

@@ -1,1 +1,1 @@
-"""The server's side of the metrics: what carbon stores and for how long, cthulhu's own series (docs/metrics.md)."""
+"""The metrics store: carbon's configuration, retention, reading and sending (docs/metrics.md)."""

@@ -1,4 +1,4 @@
-"""Points that carbon-cache has and the disk has not yet: one question for all series of a request."""
+"""Points that carbon-cache has not written yet, fetched in one query per API call."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ log = logging.getLogger(__name__)
 
 TIMEOUT = 1.0
 RETRY_AFTER = 15.0
-"""A cache that does not answer is left alone for so long."""
+"""Seconds for which a cache that did not answer is skipped."""
 MAX_REPLY = 256 * 1024 * 1024
 _LENGTH = struct.Struct("!L")
 
@@ -36,20 +36,20 @@ class CarbonLink:
         self._ports = dict(map(_parsed, hosts))
         self._ring = ConsistentHashRing(self._ports, hash_type="carbon_ch")
         self._connections: dict[Host, socket.socket] = {}
-        self._silent_until: dict[Host, float] = {}
+        self._skip_until: dict[Host, float] = {}
 
     def query(self, names: Iterable[str]) -> dict[str, Points]:
-        """What the caches hold of these series; nothing of a cache that does not answer."""
-        asked: dict[Host, list[str]] = defaultdict(list)
+        """The cached points of these series; a cache that does not answer contributes none."""
+        by_host: dict[Host, list[str]] = defaultdict(list)
         for name in names:
-            # Each cache counts its own work under names that belong to none of them.
+            # Every cache writes its own `carbon.*` series, regardless of the hash ring.
             hosts = self._ports if name.startswith("carbon") else [self._host_of(name)]
             for host in hosts:
                 if host is not None:
-                    asked[host].append(name)
+                    by_host[host].append(name)
         found: dict[str, Points] = {}
-        for host, wanted in asked.items():
-            for name, points in self._ask(host, wanted).items():
+        for host, series in by_host.items():
+            for name, points in self._query_host(host, series).items():
                 if points:
                     found.setdefault(name, []).extend(points)
         return found
@@ -60,22 +60,22 @@ class CarbonLink:
         host: Host = self._ring.get_node(name)
         return host
 
-    def _ask(self, host: Host, names: list[str]) -> dict[str, Points]:
-        if self._silent_until.get(host, 0.0) > time.monotonic():
+    def _query_host(self, host: Host, names: list[str]) -> dict[str, Points]:
+        if self._skip_until.get(host, 0.0) > time.monotonic():
             return {}
         request = pickle.dumps({"type": "cache-query-bulk", "metrics": names}, protocol=2)
-        kept = host in self._connections
+        reused = host in self._connections
         try:
             try:
                 return self._exchange(host, request)
             except OSError:
-                # A kept connection may be of a carbon-cache that was restarted since.
-                if not kept:
+                # The cache may have restarted since the connection was opened.
+                if not reused:
                     raise
                 return self._exchange(host, request)
-        except Exception as error:  # whatever it answers, the points on disk are there
-            self._silent_until[host] = time.monotonic() + RETRY_AFTER
-            log.warning("carbon-cache %s:%s gives no points: %s", host[0], self._ports[host], error)
+        except Exception as error:  # the points on disk are still usable
+            self._skip_until[host] = time.monotonic() + RETRY_AFTER
+            log.warning("Querying carbon-cache %s:%s failed: %s", host[0], self._ports[host], error)
             return {}
 
     def _exchange(self, host: Host, request: bytes) -> dict[str, Points]:
@@ -84,10 +84,10 @@ class CarbonLink:
             connection = socket.create_connection((host[0], self._ports[host]), TIMEOUT)
         try:
             connection.sendall(_LENGTH.pack(len(request)) + request)
-            (length,) = _LENGTH.unpack(_exactly(connection, _LENGTH.size))
+            (length,) = _LENGTH.unpack(_receive(connection, _LENGTH.size))
             if length > MAX_REPLY:
                 raise ValueError(f"an answer of {length} bytes")
-            reply = _Unpickler(BytesIO(_exactly(connection, length))).load()
+            reply = _Unpickler(BytesIO(_receive(connection, length))).load()
             points: dict[str, Points] = reply["datapointsByMetric"]
         except BaseException:
             connection.close()
@@ -96,7 +96,7 @@ class CarbonLink:
         return points
 
 
-def _exactly(connection: socket.socket, count: int) -> bytes:
+def _receive(connection: socket.socket, count: int) -> bytes:
     parts = bytearray()
     while len(parts) < count:
         part = connection.recv(count - len(parts))
@@ -107,7 +107,7 @@ def _exactly(connection: socket.socket, count: int) -> bytes:
 
 
 class _Unpickler(pickle.Unpickler):
-    """For dictionaries, lists and numbers, which need no class."""
+    """Allows only dictionaries, lists and numbers."""
 
     def find_class(self, module: str, name: str) -> NoReturn:
         raise pickle.UnpicklingError(f"{module}.{name} in an answer")
@@ -122,18 +122,18 @@ def _parsed(text: str) -> tuple[Host, int]:
 
 
 def merged(fetched: Fetched, fresh: Points | None) -> list[float | None]:
-    """The values of a file with what the cache has of them: the same as graphite-web's."""
+    """The values of a file merged with the cached points, as graphite-web does it."""
     values = fetched.values
     newest = {at - at % fetched.raw_step: value for at, value in fresh or ()}
     if fetched.step != fetched.raw_step:
-        bands: dict[int, list[float]] = defaultdict(list)
+        buckets: dict[int, list[float]] = defaultdict(list)
         for at, value in newest.items():
-            bands[at - at % fetched.step].append(value)
+            buckets[at - at % fetched.step].append(value)
         newest = {
-            at: whisper.aggregate(fetched.aggregation, each, each) for at, each in bands.items()
+            at: whisper.aggregate(fetched.aggregation, each, each) for at, each in buckets.items()
         }
     for at, value in newest.items():
-        place = (at - fetched.start) // fetched.step
-        if 0 <= place < len(values):
-            values[place] = value
+        index = (at - fetched.start) // fetched.step
+        if 0 <= index < len(values):
+            values[index] = value
     return values

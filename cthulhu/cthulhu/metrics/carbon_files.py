@@ -9,7 +9,7 @@ from .storage_classes import AGGREGATIONS, X_FILES_FACTOR, retentions, storage_c
 
 LOOPBACK = "127.0.0.1"
 INSTANCE_STEP = 100
-"""Ports of one carbon-cache behind a relay to those of the next."""
+"""Distance between the ports of consecutive carbon-caches behind a relay."""
 
 HEAD = """\
 # Written by `calamari-ctl metrics configure` out of calamari.conf: changes are lost when it runs again.
@@ -107,7 +107,7 @@ class Cache:
 
     instance: str
     host: str
-    """As `carbon_query` writes it: relay and graphite-web hash it, so both must have the same text."""
+    """Spelled as in `carbon_query`: the relay and graphite-web must hash the same text."""
     bind: str
     line: int
     pickle: int
@@ -117,8 +117,8 @@ class Cache:
 def caches(config: Config) -> tuple[Cache, ...]:
     """The carbon-caches of this server: one for each entry of `carbon_query`.
 
-    One alone has `carbon_line`'s port. Several stand behind a relay, which has it; the first of
-    them has its line receiver 100 ports above, the next 200, … all on loopback.
+    A single cache listens on `carbon_line`'s port. With several, a relay does, and their line
+    receivers listen on loopback 100, 200, … ports above it.
     """
     line = config.carbon_line[1] if config.carbon_line else 2003
     hosts = [_query_parts(text) for text in config.carbon_query]
@@ -142,7 +142,7 @@ def _query_parts(text: str) -> tuple[str, int, str]:
 
 
 def files(config: Config) -> dict[str, str]:
-    """File name → content. `relay.conf` only where several caches stand behind a relay."""
+    """File name → content. `relay.conf` exists only with several caches."""
     members = caches(config)
     content = {
         "carbon.conf": _carbon(config, members),

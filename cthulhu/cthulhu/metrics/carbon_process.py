@@ -1,12 +1,11 @@
-"""`python -m cthulhu.metrics.carbon_process [instance]`: be this server's carbon-cache.
+"""`python -m cthulhu.metrics.carbon_process [instance]`: run this server's carbon-cache.
 
-It prepares what carbon-cache.py leaves to others, and then is that program:
-- carbon refuses to start when its pid file names a live process, whatever that is: after a crash it
-  may be anybody. systemd (or the demonstration) sees to it that there is one of each, and a second
-  one fails at the port. So the file goes before each start.
-- carbon's protobuf receiver, which we do not use, stops the start beside a protobuf of today, and
-  Twisted complains about a half of its TLS support. Neither is let in.
-- with a full disk carbon logs a traceback for each point of each new series. A minute's log has an end.
+Runs carbon-cache.py with these workarounds:
+- carbon refuses to start when its pid file names a live process, which after a crash may be any
+  process. The file is removed first; a second instance fails to bind its port anyway.
+- carbon's unused protobuf receiver fails to import with a current protobuf, and Twisted warns
+  about incomplete TLS support. Both imports are blocked.
+- with a full disk carbon logs a traceback per point of each new series, so the log is limited.
 """
 
 from __future__ import annotations
@@ -23,19 +22,17 @@ from ..config import Config, ConfigError
 from . import old_python
 from .carbon_files import caches
 
-NOT_LET_IN = ("carbon.protobuf", "OpenSSL")
+BLOCKED_IMPORTS = ("carbon.protobuf", "OpenSSL")
 
 
 MOST_MESSAGES = 100
-"""A minute's: more than carbon says at its start and end."""
+"""Per minute; more than carbon logs at start-up and shutdown."""
 MINUTE = 60.0
 
 
 class LimitedOutput:
-    """Passes on so many messages each minute, and says how many it has left out.
-
-    Carbon writes each message at once. The minute's end is seen at the next message.
-    """
+    """Limits the messages per minute, and reports how many it dropped with the next message after
+    that minute. Carbon writes each message in one call."""
 
     def __init__(
         self,
@@ -44,37 +41,37 @@ class LimitedOutput:
         clock: Callable[[], float] = time.monotonic,
     ) -> None:
         self._target = target
-        self._most = most
+        self._limit = most
         self._clock = clock
         self._began = clock()
-        self._passed = self._left_out = 0
+        self._passed = self._suppressed = 0
 
     def write(self, text: str) -> int:
         now = self._clock()
         if now - self._began >= MINUTE:
-            if self._left_out:
-                self._target.write(f"({self._left_out} messages of the last time were left out)\n")
-            self._began, self._passed, self._left_out = now, 0, 0
-        if self._passed < self._most:
+            if self._suppressed:
+                self._target.write(f"({self._suppressed} messages were suppressed)\n")
+            self._began, self._passed, self._suppressed = now, 0, 0
+        if self._passed < self._limit:
             self._passed += 1
             self._target.write(text)
         else:
-            self._left_out += 1
+            self._suppressed += 1
         return len(text)
 
     def __getattr__(self, name: str) -> Any:
         return getattr(self._target, name)
 
 
-def prepare(config: Config, asked: str | None) -> tuple[str, list[str]]:
+def prepare(config: Config, requested: str | None) -> tuple[str, list[str]]:
     """Program and arguments of a carbon-cache in the foreground. Raises ConfigError."""
     settings = config.carbon_config / "carbon.conf"
     if not settings.exists():
         raise ConfigError(f"There is no {settings}: `calamari-ctl metrics configure` writes it")
     known = [cache.instance for cache in caches(config)]
-    instance = asked or known[0]
+    instance = requested or known[0]
     if instance not in known:
-        raise ConfigError(f"There is no carbon-cache {instance!r}, but {', '.join(known)}")
+        raise ConfigError(f"There is no carbon-cache {instance!r}; configured: {', '.join(known)}")
     (config.run_dir / f"carbon-cache-{instance}.pid").unlink(missing_ok=True)
     config.whisper_path.mkdir(parents=True, exist_ok=True)
     program = str(Path(sys.executable).parent / "carbon-cache.py")
@@ -83,7 +80,9 @@ def prepare(config: Config, asked: str | None) -> tuple[str, list[str]]:
 
 def main() -> None:
     parser = argparse.ArgumentParser(prog="carbon_process", description="Run a carbon-cache.")
-    parser.add_argument("instance", nargs="?", help="of several behind a relay")
+    parser.add_argument(
+        "instance", nargs="?", help="which one, if there are several behind a relay"
+    )
     given = parser.parse_args()
     try:
         program, arguments = prepare(Config.load(), given.instance)
@@ -91,8 +90,8 @@ def main() -> None:
         print(error, file=sys.stderr)
         sys.exit(2)
     sys.argv = [program, *arguments]
-    # None makes an import fail as that of a module which is not installed
-    sys.modules.update(dict.fromkeys(NOT_LET_IN))  # type: ignore[arg-type]
+    # None makes the import fail as if the module were not installed.
+    sys.modules.update(dict.fromkeys(BLOCKED_IMPORTS))  # type: ignore[arg-type]
     sys.stdout = LimitedOutput(sys.stdout)
     old_python.install()
     runpy.run_path(program, run_name="__main__")

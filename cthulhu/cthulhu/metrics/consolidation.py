@@ -1,4 +1,4 @@
-"""Many points drawn together, so that a graph gets no more than it can show: as graphite-web does it."""
+"""Consolidation of points to a graph's resolution, as graphite-web does it."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import Any
 
 Values = list[float | None]
 
-_WHOLE: dict[str, Callable[[list[float]], float]] = {
+_FUNCTIONS: dict[str, Callable[[list[float]], float]] = {
     "sum": sum,
     "average": lambda values: sum(values) / len(values),
     "avg": lambda values: sum(values) / len(values),
@@ -19,64 +19,60 @@ _WHOLE: dict[str, Callable[[list[float]], float]] = {
     "last": lambda values: values[-1],
 }
 _AVERAGES = ("average", "avg", "avg_zero")
-_WHOLE_BANDS: dict[str, Callable[[Any], Any]] = {
+_FAST_PATH: dict[str, Callable[[Any], Any]] = {
     **dict.fromkeys(("sum", *_AVERAGES), sum),
     "max": max,
     "min": min,
 }
-"""Those that fail for a None; of averages, the sum."""
+"""The functions that raise TypeError for a None; averages use the sum."""
 
 
 def thinned(
     start: int, step: int, values: Values, seconds: int, most: int | None
 ) -> tuple[int, int] | None:
-    """Where a series begins, and how many of its values become one, so that at most `most` are shown
-    of a graph that reaches over so many seconds; None when there are few enough.
-
-    What lies before that beginning is taken out of `values`. Raises ZeroDivisionError for `most` of
-    zero.
-    """
+    """The aligned start and the values per point, so that a graph over `seconds` has at most `most`
+    points; None if there are few enough. Removes the values before that start from `values`. Raises
+    ZeroDivisionError if `most` is zero."""
     if most == 1:
         return start, len(values)
     if most is None or most >= seconds / step:
         return None
     per_point = math.ceil(seconds / step / most)
-    band = int(per_point * step)
-    # Bands begin at multiples of their length, so that a graph does not tremble as it moves on.
-    shift = band + start % step - start % band
+    bucket = int(per_point * step)
+    # Buckets start at multiples of their length, so that a moving graph does not jitter.
+    shift = bucket + start % step - start % bucket
     del values[: max(0, int(shift / step) - 1)]
     return start + shift, per_point
 
 
 def consolidated(values: Values, count: int, name: str, enough: float) -> Values:
-    """Each `count` values as one, as `consolidateBy(…, name)` has it; None where fewer than the part
-    `enough` of them are there. The same numbers as graphite-web's, to the last bit.
-
-    Raises ValueError for a function that does not exist.
-    """
-    if name not in _WHOLE:
+    """Consolidate each `count` values into one, bit for bit as `consolidateBy(…, name)`; None where
+    less than the fraction `enough` is known. Raises ValueError for an unknown function."""
+    if name not in _FUNCTIONS:
         raise ValueError(f"Invalid consolidation function: {name!r}")
-    pick = _WHOLE_BANDS.get(name)
+    pick = _FAST_PATH.get(name)
     if pick is None or enough > 1:
-        bands = (values[begin : begin + count] for begin in range(0, len(values), count))
-        return [_together(band, name, count, enough) for band in bands]
+        buckets = (values[begin : begin + count] for begin in range(0, len(values), count))
+        return [_consolidate(bucket, name, count, enough) for bucket in buckets]
     divisor = count if name in _AVERAGES else 1
-    together: Values = []
-    for band in zip(*[iter(values)] * count, strict=False):
+    result: Values = []
+    for bucket in zip(*[iter(values)] * count, strict=False):
         try:
-            found = pick(band)
+            found = pick(bucket)
         except TypeError:  # there are Nones
-            together.append(_together(band, name, count, enough))
+            result.append(_consolidate(bucket, name, count, enough))
         else:
-            together.append(found / divisor if divisor > 1 else found)
+            result.append(found / divisor if divisor > 1 else found)
     rest = values[len(values) - len(values) % count :]
-    return [*together, _together(rest, name, count, enough)] if rest else together
+    return [*result, _consolidate(rest, name, count, enough)] if rest else result
 
 
-def _together(band: Sequence[float | None], name: str, count: int, enough: float) -> float | None:
-    there = [value for value in band if value is not None]
-    if not there or len(there) / count < enough:
+def _consolidate(
+    bucket: Sequence[float | None], name: str, count: int, enough: float
+) -> float | None:
+    known = [value for value in bucket if value is not None]
+    if not known or len(known) / count < enough:
         return None
     if name == "avg_zero":
-        there += [0.0] * (len(band) - len(there))
-    return _WHOLE[name](there)
+        known += [0.0] * (len(bucket) - len(known))
+    return _FUNCTIONS[name](known)

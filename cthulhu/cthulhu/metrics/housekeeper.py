@@ -1,4 +1,4 @@
-"""Looks each hour which series belong to what is gone, and has them archived (retirement.py)."""
+"""Periodically archives the series of removed daemons, pools and hosts."""
 
 from __future__ import annotations
 
@@ -17,26 +17,19 @@ from ..config import Config
 from ..events.event import Severity
 from ..events.eventer import Eventer
 from ..hooks import Hooks
-from .retirement import (
-    DAEMONS,
-    DAY,
-    Archived,
-    Present,
-    Retirement,
-    daemon_component,
-    host_component,
-)
+from .archiver import DAEMONS, DAY, Archived, Archiver, Present, daemon_component
+from .names import component
 
 log = logging.getLogger(__name__)
 
 LONGEST_PERIOD = 3600.0
 SHORTEST_PERIOD = 5.0
-WORDS = {
+LABELS = {
     "osd": "OSD",
     "mon": "monitor",
     "mgr": "manager",
     "mds": "MDS",
-    "rgw": "RADOS gateway",
+    "rgw": "RGW",
 }
 
 
@@ -54,7 +47,7 @@ class Housekeeper:
         self._servers = servers
         self._clusters = clusters
         self._days = config.archive_after_days
-        self._retirement = Retirement(
+        self._archiver = Archiver(
             config.whisper_path, config.archive_path, self._days, config.delete_after_days
         )
         tenth = self._days * DAY / 10 or LONGEST_PERIOD
@@ -62,27 +55,27 @@ class Housekeeper:
         self._pool = ThreadPool(1)
 
     def register(self, hooks: Hooks) -> None:
-        hooks.on_start.append(lambda: gevent.spawn(self._forever))
+        hooks.on_start.append(lambda: gevent.spawn(self._loop))
 
-    def _forever(self) -> None:
+    def _loop(self) -> None:
         while True:
             gevent.sleep(self._period)
             try:
-                for archived in self._pool.apply(self._look, (self.present(),)):
-                    self._tell(archived)
-            except Exception:  # edge of the greenlet: what is gone can wait for the next look
-                log.exception("Looking for series of what is gone failed")
+                for archived in self._pool.apply(self._sweep, (self.present(),)):
+                    self._emit(archived)
+            except Exception:  # the loop must survive
+                log.exception("Archiving the series of removed objects failed")
 
-    def _look(self, present: Present) -> list[Archived]:
-        """Runs in the thread, whose tracebacks gevent would print."""
+    def _sweep(self, present: Present) -> list[Archived]:
+        """Runs in the thread; gevent would print the traceback of an exception."""
         try:
-            return self._retirement.look(present)
+            return self._archiver.sweep(present)
         except OSError as error:
-            log.error("Series of what is gone cannot be archived: %s", error)
+            log.error("The series of removed objects cannot be archived: %s", error)
             return []
 
     def present(self) -> Present:
-        """Only what is known for certain: of clusters in contact, whose OSD map is the newest."""
+        """Only what is certain: from clusters in contact whose OSD map is current."""
         osds, pools, daemons = {}, {}, {}
         for cluster in self._clusters():
             _, stale = cluster.freshness([SyncType.OSD_MAP])
@@ -92,13 +85,13 @@ class Housekeeper:
             osds[cluster.fsid] = frozenset(osd.id for osd in osd_map.osds)
             pools[cluster.fsid] = frozenset(pool.id for pool in osd_map.pools)
             daemons[cluster.fsid] = self._daemons(cluster.view)
-        # A server that has just begun knows few hosts: those with a cluster in contact count
+        # Few hosts are known right after start-up: wait until a cluster is in contact.
         servers = self._servers.servers() if osds else []
-        hosts = frozenset(host_component(server.fqdn) for server in servers)
+        hosts = frozenset(component(server.fqdn) for server in servers)
         return Present(osds, pools, hosts or None, daemons)
 
     def _daemons(self, view: ClusterView) -> dict[str, frozenset[str]]:
-        """By type: those that some host has, running or not, and those of the maps."""
+        """By type: those on any host, running or not, and those in the maps."""
         found: dict[str, set[str]] = {kind: set() for kind in DAEMONS}
         for server in self._servers.servers(view.fsid):
             for key in server.services:
@@ -108,16 +101,16 @@ class Housekeeper:
             found["mon"].update(mon.name for mon in view.mon_map.mons)
         return {kind: frozenset(map(daemon_component, ids)) for kind, ids in found.items()}
 
-    def _tell(self, archived: Archived) -> None:
-        thing = archived.thing
-        what = f"{WORDS.get(thing.kind, thing.kind)} {thing.name}"
-        is_daemon = thing.kind not in ("pool", "host")
+    def _emit(self, archived: Archived) -> None:
+        owner = archived.owner
+        what = f"{LABELS.get(owner.kind, owner.kind)} {owner.name}"
+        is_daemon = owner.kind not in ("pool", "host")
         since = datetime.fromtimestamp(archived.since, UTC)
         self._eventer.emit(
             Severity.INFO,
             f"Archived the metrics of {what}, gone since {since:%Y-%m-%d %H:%M} UTC",
-            fsid=thing.fsid,
-            service_type=thing.kind if is_daemon else None,
-            service_id=thing.name if is_daemon else None,
+            fsid=owner.fsid,
+            service_type=owner.kind if is_daemon else None,
+            service_id=owner.name if is_daemon else None,
         )
         log.info("The series of %s are now in %s", what, archived.where)

@@ -1,8 +1,5 @@
-"""Quantities of which there is one number an object: for maps, outliers and "top" lists.
-
-A measure is computed from the means of a few series over a window. Like the
-catalogue of graphs (calamari_rest.metrics), this is data.
-"""
+"""Measures: one number per object, for heat maps, outliers, top lists and alerts. Each is computed
+from the means of a few series over a window."""
 
 from __future__ import annotations
 
@@ -29,7 +26,7 @@ class Scope(StrEnum):
 
 
 Combine = Callable[[Sequence[float | None]], float | None]
-"""Makes one value of the means of the series, None for those without a point."""
+"""Combines the means of the series; a series without points is None."""
 
 
 def _first(values: Sequence[float | None]) -> float | None:
@@ -51,7 +48,7 @@ def _ratio(values: Sequence[float | None]) -> float | None:
     return part / whole if part is not None and whole else None
 
 
-def _all_but_ratio(values: Sequence[float | None]) -> float | None:
+def _one_minus_ratio(values: Sequence[float | None]) -> float | None:
     found = _ratio(values)
     return None if found is None else 1 - found
 
@@ -62,7 +59,7 @@ def _busy(values: Sequence[float | None]) -> float | None:
 
 @dataclass(frozen=True)
 class Measure:
-    """`series` are templates of names; `{object}` is the object's id. Of the series that a `*` stands for
+    """`series` are name templates; `{object}` is the object's id. Of the series that a `*` matches,
     the highest counts."""
 
     name: str
@@ -74,7 +71,7 @@ class Measure:
 
     @property
     def most(self) -> float | None:
-        """The highest value there can be; None: there is no such. The lowest is 0 for all."""
+        """The upper bound, if any. The lower bound is always 0."""
         return {"ratio": 1.0, "percent": 100.0}.get(self.unit)
 
 
@@ -91,8 +88,8 @@ MEASURES: Final[tuple[Measure, ...]] = (
     *_measures(
         Scope.CLUSTER,
         "ceph.cluster.{fsid}",
-        ("read_ops", "ops/s", "Reads of clients", ("client_io.read_op_per_sec",), _first),
-        ("write_ops", "ops/s", "Writes of clients", ("client_io.write_op_per_sec",), _first),
+        ("read_ops", "ops/s", "Client reads", ("client_io.read_op_per_sec",), _first),
+        ("write_ops", "ops/s", "Client writes", ("client_io.write_op_per_sec",), _first),
         ("read_bytes", "bytes/s", "Read by clients", ("client_io.read_bytes_sec",), _first),
         ("write_bytes", "bytes/s", "Written by clients", ("client_io.write_bytes_sec",), _first),
         ("recovery_bytes", "bytes/s", "Recovered", ("recovery.bytes_sec",), _first),
@@ -101,9 +98,9 @@ MEASURES: Final[tuple[Measure, ...]] = (
         ("used_bytes", "bytes", "Raw space used", ("df.total_used_raw_bytes",), _first),
         ("free_bytes", "bytes", "Raw space free", ("df.total_avail_bytes",), _first),
         ("fill", "ratio", "Raw space used", ("df.total_used_raw_bytes", "df.total_bytes"), _ratio),
-        ("degraded", "objects", "Missing copies of objects", ("pg.objects_degraded",), _first),
-        ("misplaced", "objects", "Objects that must move", ("pg.objects_misplaced",), _first),
-        ("unfound", "objects", "Objects without a copy", ("pg.objects_unfound",), _first),
+        ("degraded", "objects", "Degraded objects", ("pg.objects_degraded",), _first),
+        ("misplaced", "objects", "Misplaced objects", ("pg.objects_misplaced",), _first),
+        ("unfound", "objects", "Unfound objects", ("pg.objects_unfound",), _first),
     ),
     *_measures(
         Scope.POOL,
@@ -114,9 +111,9 @@ MEASURES: Final[tuple[Measure, ...]] = (
         ("bytes", "bytes/s", "Throughput", ("num_read_kb", "num_write_kb"), _kib_to_bytes),
         ("read_bytes", "bytes/s", "Read", ("num_read_kb",), _kib_to_bytes),
         ("write_bytes", "bytes/s", "Written", ("num_write_kb",), _kib_to_bytes),
-        ("stored_bytes", "bytes", "Stored, without copies", ("stored",), _first),
-        ("used_bytes", "bytes", "Stored, with all copies", ("bytes_used",), _first),
-        ("free_bytes", "bytes", "Can still be written", ("max_avail",), _first),
+        ("stored_bytes", "bytes", "Stored, without replicas", ("stored",), _first),
+        ("used_bytes", "bytes", "Used, with replicas", ("bytes_used",), _first),
+        ("free_bytes", "bytes", "Available", ("max_avail",), _first),
         ("fill", "ratio", "Space used", ("percent_used",), _first),
         ("objects", "objects", "Objects", ("objects",), _first),
     ),
@@ -124,8 +121,20 @@ MEASURES: Final[tuple[Measure, ...]] = (
         Scope.OSD,
         "ceph.cluster.{fsid}.osd.{object}",
         ("latency", "seconds", "Latency", ("osd.op_latency.last_interval_avg",), _first),
-        ("read_latency", "seconds", "Of reads", ("osd.op_r_latency.last_interval_avg",), _first),
-        ("write_latency", "seconds", "Of writes", ("osd.op_w_latency.last_interval_avg",), _first),
+        (
+            "read_latency",
+            "seconds",
+            "Read latency",
+            ("osd.op_r_latency.last_interval_avg",),
+            _first,
+        ),
+        (
+            "write_latency",
+            "seconds",
+            "Write latency",
+            ("osd.op_w_latency.last_interval_avg",),
+            _first,
+        ),
         ("fill", "ratio", "Space used", ("osd.stat_bytes_used", "osd.stat_bytes"), _ratio),
         ("used_bytes", "bytes", "Space used", ("osd.stat_bytes_used",), _first),
         ("ops", "ops/s", "Operations", ("osd.op",), _first),
@@ -136,16 +145,16 @@ MEASURES: Final[tuple[Measure, ...]] = (
     *_measures(
         Scope.HOST,
         "servers.{object}",
-        ("cpu", "percent", "Processors busy", ("cpu.total.idle",), _busy),
-        ("load", "processes", "Load average of a minute", ("loadavg.01",), _first),
+        ("cpu", "percent", "CPU usage", ("cpu.total.idle",), _busy),
+        ("load", "processes", "Load average (1 min)", ("loadavg.01",), _first),
         (
             "memory",
             "ratio",
             "Memory in use",
             ("memory.MemAvailable", "memory.MemTotal"),
-            _all_but_ratio,
+            _one_minus_ratio,
         ),
-        # A bond has the traffic of its parts: a sum of all would count it twice.
+        # A bond repeats the traffic of its members, so a sum would count it twice.
         ("received", "bytes/s", "Received, busiest interface", ("network.*.rx_byte",), _first),
         ("sent", "bytes/s", "Sent, busiest interface", ("network.*.tx_byte",), _first),
     ),
@@ -154,7 +163,6 @@ MEASURE: Final[Mapping[tuple[Scope, str], Measure]] = {
     (measure.scope, measure.name): measure for measure in MEASURES
 }
 SCOPES: Final = tuple(dict.fromkeys(measure.scope for measure in MEASURES))
-"""Scopes that have measures."""
 
 
 def measures_of(scope: Scope) -> tuple[Measure, ...]:
@@ -169,7 +177,7 @@ class TopList:
     title: str
     measure: Measure
     window: int
-    """Seconds over which the mean is taken when the caller names none; 0: the newest point."""
+    """Default seconds to average over; 0: the newest point."""
 
 
 def _top(id: str, title: str, scope: Scope, measure: str, window: int = 300) -> TopList:

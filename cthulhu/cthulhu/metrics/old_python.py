@@ -1,4 +1,4 @@
-"""What carbon and graphite-web 1.1.10 import, and Python 3.12 has dropped."""
+"""Shims for what carbon and graphite-web 1.1.10 import and Python 3.12 has removed."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from typing import Any
 
 
 def install() -> None:
-    """Before either is imported, in a process of theirs."""
+    """Call before importing either."""
     vars(configparser).setdefault("SafeConfigParser", configparser.ConfigParser)
     if "imp" not in sys.modules and importlib.util.find_spec("imp") is None:
         imp = sys.modules["imp"] = ModuleType("imp")

@@ -1,9 +1,6 @@
-"""The newest points of many series, straight out of their whisper files.
-
-For 10,000 OSDs graphite-web's functions would take a quarter of a minute, the files a second. What carbon
-has received and not yet written is not seen; readings therefore say how new their newest point is.
-Everything here runs in a thread of its own and touches neither Django nor the network.
-"""
+"""The newest points of many series, read directly from their whisper files. For 10,000 OSDs that
+takes a second, against 15 through graphite-web. Points that carbon has not written yet are not
+seen, so readings carry their age. Runs in a thread, without Django or the network."""
 
 from __future__ import annotations
 
@@ -82,16 +79,14 @@ def read_measure(
 
 
 def _matching(root: Path, name: str) -> list[str]:
-    """The series of that name; a node `*` stands for each one that there is."""
+    """Expands a `*` node in the name."""
     above, star, below = name.partition(".*")
     return [each + below for each in names_below(root, above)] if star else [name]
 
 
 def read_points(root: Path, name: str, start: int, end: int) -> list[Point]:
-    """Points of one series in order; none for a series that there is not, or whose file is broken.
-
-    Raises StoreUnavailable when the file may not be read.
-    """
+    """The points of a series in order; none if its file is missing or corrupt. Raises
+    StoreUnavailable if it cannot be read."""
     path = f"{root}/{name.replace('.', '/')}.wsp"
     try:
         found = fetch(path, start, end, int(time.time()))
@@ -107,7 +102,7 @@ def read_points(root: Path, name: str, start: int, end: int) -> list[Point]:
 
 
 def newest_points(root: Path, names: Iterable[str], span: int, now: int) -> dict[str, Point]:
-    """Of each of these series that has one in the last `span` seconds. Raises StoreUnavailable."""
+    """Each series' newest point in the last `span` seconds, if any. Raises StoreUnavailable."""
     check_store(root)
     found: dict[str, Point] = {}
     for name in names:
@@ -118,7 +113,7 @@ def newest_points(root: Path, names: Iterable[str], span: int, now: int) -> dict
 
 
 def names_below(root: Path, prefix: str) -> list[str]:
-    """Nodes right below one that have series of their own, sorted."""
+    """The child nodes that have series below them, sorted."""
     directory = root / prefix.replace(".", "/")
     try:
         with os.scandir(directory) as entries:

@@ -1,4 +1,4 @@
-"""Sender: points for carbon's line receiver, out of a greenlet of its own."""
+"""Sender: sends points to carbon's line receiver from its own greenlet."""
 
 from __future__ import annotations
 
@@ -15,27 +15,25 @@ from ..backoff import backoff
 log = logging.getLogger(__name__)
 
 MAX_WAITING = 100_000
-"""Lines that wait at most, each some 100 bytes: at 200 series a minute these are hours."""
+"""Queued lines, of about 100 bytes each: hours' worth at 200 series a minute."""
 BATCH = 500
 TIMEOUT = 10.0
-FIRST_PAUSE, LONGEST_PAUSE = 1.0, 30.0
+MIN_BACKOFF, MAX_BACKOFF = 1.0, 30.0
 
 Point = tuple[str, float]
 
 
 class Sender:
-    """Never blocks who sends. When carbon is away or takes nothing, lines wait; the oldest go first
-    when there are too many, and are counted.
-
-    Carbon confirms nothing. A connection that broke shows at the earliest when more is sent, so what
-    went out last is sent once more after a reconnect: a point that carbon has twice is the same point.
-    """
+    """Never blocks the caller. While carbon is down or stalled, lines queue up; on overflow the
+    oldest are dropped and counted. Carbon acknowledges nothing and a broken connection shows only
+    on a later send, so the last batch is resent after a reconnect. Duplicate points are
+    harmless."""
 
     def __init__(self, address: tuple[str, int]) -> None:
         self._address = address
         self._waiting: deque[bytes] = deque()
         self._last: list[bytes] = []
-        self._news = Event()
+        self._wakeup = Event()
         self._socket: socket.socket | None = None
         self._error: str | None = None
         self._greenlet: gevent.Greenlet[[], None] | None = None
@@ -47,7 +45,7 @@ class Sender:
         return len(self._waiting)
 
     def start(self) -> None:
-        self._greenlet = gevent.spawn(self._forever)
+        self._greenlet = gevent.spawn(self._loop)
 
     def stop(self) -> None:
         if self._greenlet is not None:
@@ -60,17 +58,17 @@ class Sender:
         while len(self._waiting) > MAX_WAITING:
             self._waiting.popleft()
             self.dropped += 1
-        self._news.set()
+        self._wakeup.set()
 
-    def _forever(self) -> None:
+    def _loop(self) -> None:
         failures = 0
         while True:
-            self._news.wait()
+            self._wakeup.wait()
             try:
                 self._connect()
                 while self._waiting:
                     self._send_batch()
-                self._news.clear()
+                self._wakeup.clear()
                 failures = 0
             except OSError as error:
                 self._disconnect()
@@ -78,7 +76,7 @@ class Sender:
                     log.warning("carbon at %s:%d: %s", *self._address, error)
                 self._error = str(error)
                 failures += 1
-                gevent.sleep(backoff(failures, FIRST_PAUSE, LONGEST_PAUSE))
+                gevent.sleep(backoff(failures, MIN_BACKOFF, MAX_BACKOFF))
 
     def _connect(self) -> None:
         if self._socket is not None and self._is_open(self._socket):
@@ -88,12 +86,12 @@ class Sender:
         self._waiting.extendleft(reversed(self._last))
         self._last = []
         if self._error is not None:
-            log.info("carbon at %s:%d takes points again", *self._address)
+            log.info("carbon at %s:%d accepts points again", *self._address)
             self._error = None
 
     @staticmethod
     def _is_open(connection: socket.socket) -> bool:
-        """Carbon says nothing, so whatever can be read is the end of the connection."""
+        """Carbon never sends, so a readable socket is a closed one."""
         connection.settimeout(0.0)
         try:
             connection.recv(1)

@@ -1,8 +1,5 @@
-"""How long series are kept, and what becomes of them when they get coarser (docs/metrics.md, section 4).
-
-The one place that decides it: carbon's files are written out of this, and `calamari-ctl metrics
-check` compares the whisper files with it. Nothing else than the standard library is needed.
-"""
+"""Retention and aggregation of series (docs/metrics.md, section 4). Carbon's configuration is
+generated from this, and `calamari-ctl metrics check` compares the whisper files with it."""
 
 from __future__ import annotations
 
@@ -15,7 +12,7 @@ YEAR = 365 * DAY
 QUARTER = 15 * MINUTE
 POINT_BYTES = 12
 X_FILES_FACTOR = 0.0
-"""A coarser point is made of what is known: many series have no point when nothing happened."""
+"""Aggregate whatever points exist: many series have none while nothing happens."""
 
 Archives = tuple[tuple[int, int], ...]
 """`(seconds per point, points)`, finest first."""
@@ -23,7 +20,7 @@ Archives = tuple[tuple[int, int], ...]
 
 @dataclass(frozen=True)
 class StorageClass:
-    """Series whose name matches `pattern` are kept like this. The first class that matches counts."""
+    """The retention of the series that match `pattern`. The first match wins."""
 
     name: str
     pattern: str
@@ -38,7 +35,7 @@ class StorageClass:
 
 @dataclass(frozen=True)
 class Aggregation:
-    """How finer points of a series become a coarser one. The first one that matches counts."""
+    """The aggregation method of the series that match `pattern`. The first match wins."""
 
     name: str
     pattern: str
@@ -60,7 +57,7 @@ AGGREGATIONS = (
 def storage_classes(interval: int) -> tuple[StorageClass, ...]:
     """The classes of a server whose series have a point each `interval` seconds.
 
-    `detail` is for what there is of each daemon: many series, of which only the last days matter.
+    `detail` is for per-daemon metrics: many series, of which only the last days matter.
     `long` is for hosts, pools and the cluster. Intervals below a minute get some hours more.
     """
     fine: tuple[tuple[int, int], ...] = ((interval, 6 * HOUR),) if interval < MINUTE else ()
@@ -79,10 +76,10 @@ def storage_classes(interval: int) -> tuple[StorageClass, ...]:
     )
 
 
-def _archives(*wanted: tuple[int, int]) -> Archives:
+def _archives(*retention: tuple[int, int]) -> Archives:
     """`(seconds per point, seconds kept)` as numbers of points; the same step only once."""
     kept: dict[int, int] = {}
-    for step, seconds in wanted:
+    for step, seconds in retention:
         kept[step] = max(kept.get(step, 0), seconds // step)
     return tuple(sorted(kept.items()))
 
@@ -97,9 +94,9 @@ def aggregation_of(metric: str) -> Aggregation:
 
 
 def duration(seconds: int) -> str:
-    """Carbon's words: 86400 → 1d."""
+    """Carbon's notation: 86400 → 1d."""
     units: Mapping[str, int] = {"y": YEAR, "d": DAY, "h": HOUR, "m": MINUTE}
-    # Minutes only where steps are: carbon's examples say 60s for a minute
+    # Carbon's examples write a minute as 60s.
     for letter, size in units.items():
         if seconds % size == 0 and seconds > MINUTE:
             return f"{seconds // size}{letter}"

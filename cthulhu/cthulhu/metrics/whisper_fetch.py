@@ -1,8 +1,5 @@
-"""Reading whisper files: what `whisper.fetch` and `whisper.info` answer, mostly from two reads.
-
-Points without a gap, the ordinary case, are taken as a whole: their times are compared with the
-expected ones at C's speed, instead of one by one.
-"""
+"""A faster `whisper.fetch`, usually two reads per file. Runs of points without a gap are checked by
+comparing tuples of timestamps, not point by point."""
 
 from __future__ import annotations
 
@@ -21,11 +18,11 @@ _ARCHIVE = struct.Struct(whisper.archiveInfoFormat)
 _POINT = struct.Struct(whisper.pointFormat)
 _USUAL_ARCHIVES = 8
 _HEAD = _METADATA.size + _USUAL_ARCHIVES * _ARCHIVE.size + _POINT.size
-_MOST_ARCHIVES = 100
+_MAX_ARCHIVES = 100
 _FEW = 48
-"""Points that are not worth to be halved."""
+"""Runs this short are not bisected."""
 _MANY = 100_000
-"""Points that no file of ours has: whether this one has them is looked up before they are read."""
+"""More points than any of our files has: check the file's size before reading so many."""
 
 
 class Corrupt(Exception):
@@ -57,7 +54,7 @@ def fetch(path: str, start: int, end: int, now: int) -> Fetched | None:
 
 
 def try_fetch(path: str, start: int, end: int, now: int) -> Fetched | None:
-    """The same; None also for a file that cannot be read, which is logged."""
+    """Like `fetch`, but logs and returns None for an unreadable file."""
     try:
         return fetch(path, start, end, now)
     except FileNotFoundError:
@@ -71,7 +68,7 @@ def _fetch(descriptor: int, start: int, end: int, now: int) -> Fetched | None:
     head = os.pread(descriptor, _HEAD, 0)
     try:
         kind, longest, _, count = _METADATA.unpack_from(head)
-        if count > _MOST_ARCHIVES:
+        if count > _MAX_ARCHIVES:
             raise Corrupt(f"it has {count} archives")
         if count > _USUAL_ARCHIVES:
             head = os.pread(descriptor, _METADATA.size + count * _ARCHIVE.size, 0)
@@ -101,8 +98,8 @@ def _fetch(descriptor: int, start: int, end: int, now: int) -> Fetched | None:
 def _values(
     descriptor: int, head: bytes, offset: int, step: int, points: int, first: int, after: int
 ) -> list[float | None]:
-    """An archive is a ring; the time of its first point says where each other one lies. That of the
-    finest archive has come with the head."""
+    """An archive is a ring buffer, anchored by the timestamp of its first point. For the finest
+    archive that point is already in `head`."""
     count = (after - first) // step
     base = head[offset : offset + _POINT.size]
     if len(base) < _POINT.size:
@@ -127,7 +124,7 @@ def _values(
         raise Corrupt("an archive is shorter than its header says")
     flat = _layout(expected).unpack(packed)
     values: list[float | None] = []
-    _take(flat[::2], _due(first, step, expected), flat[1::2], values)
+    _take(flat[::2], _expected_times(first, step, expected), flat[1::2], values)
     return values
 
 
@@ -137,8 +134,8 @@ def _layout(points: int) -> struct.Struct:
 
 
 @lru_cache(maxsize=16)
-def _due(first: int, step: int, count: int) -> tuple[int, ...]:
-    """The times of an archive without gaps: the same for all series of a request."""
+def _expected_times(first: int, step: int, count: int) -> tuple[int, ...]:
+    """The timestamps of an archive without gaps; the same for all series of a query."""
     return tuple(range(first, first + count * step, step))
 
 
@@ -148,10 +145,8 @@ def _take(
     values: tuple[float, ...],
     into: list[float | None],
 ) -> None:
-    """Append the values whose times are due, and None for others.
-
-    Halves in which all is due are taken whole: what is missing is mostly in one place, the end.
-    """
+    """Append the values with the expected timestamps, None for the others. Bisects, because gaps
+    are usually in one place: the end."""
     if times == due:
         into.extend(values)
     elif len(times) <= _FEW:

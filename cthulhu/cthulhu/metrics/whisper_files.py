@@ -1,8 +1,5 @@
-"""Whisper files: which there are, whether they are as their storage class wants them, and making them so.
-
-Works beside a running carbon-cache, whose files are locked while they are written
-(WHISPER_LOCK_WRITES). Raises OSError for what the disk refuses.
-"""
+"""Lists, checks, resizes and removes whisper files. Safe while carbon-cache runs, because it locks
+the files that it writes (WHISPER_LOCK_WRITES). Disk errors raise OSError."""
 
 from __future__ import annotations
 
@@ -29,17 +26,15 @@ from .storage_classes import (
 SUFFIX = ".wsp"
 UNFINISHED = ".resize"
 BATCH = 100
-"""Files whose old contents are kept open while carbon gets to see the new ones."""
+"""Replaced files kept open until carbon has switched to the new ones."""
 SETTLE = 0.2
-"""Seconds in which carbon ends what it was writing into an old file."""
+"""Seconds for carbon to finish a write to a replaced file."""
 
 Points = list[tuple[int, float]]
 
 
 @dataclass(frozen=True)
 class Header:
-    """What a whisper file says of itself."""
-
     archives: Archives
     method: str
     x_files_factor: float
@@ -75,14 +70,12 @@ def series_name(root: Path, path: Path) -> str:
 
 
 def read_header(path: Path) -> Header | None:
-    """None for a file that is corrupt: its header makes no sense, or it has another length."""
+    """None if the file is corrupt: an invalid header, or the wrong length."""
     try:
         info = whisper.info(str(path))
         size = path.stat().st_size
     except whisper.WhisperException:
         return None
-    except FileNotFoundError:
-        raise
     if info is None:
         raise FileNotFoundError(path)
     archives = tuple((one["secondsPerPoint"], one["points"]) for one in info["archives"])
@@ -100,24 +93,22 @@ def read_header(path: Path) -> Header | None:
 def examine(
     path: Path, series: str, classes: tuple[StorageClass, ...], stale_before: float
 ) -> Finding | None:
-    """The worst that is wrong with a file; None: nothing, or it went away meanwhile.
-
-    Stale is what nobody has written to since `stale_before` (a time since the epoch).
-    """
+    """A file's worst problem; None if it has none or has vanished. It is stale if not written since
+    `stale_before` (epoch seconds)."""
     try:
         header = read_header(path)
         written = path.stat().st_mtime
     except FileNotFoundError:
         return None
     if header is None:
-        return Finding(path, series, "corrupt", "is no whisper file, or a part of one")
-    wanted = class_of(classes, series)
-    if header.archives != wanted.archives:
-        text = f"has {retentions(header.archives)}, not {retentions(wanted.archives)}"
+        return Finding(path, series, "corrupt", "is not a whisper file, or is truncated")
+    target = class_of(classes, series)
+    if header.archives != target.archives:
+        text = f"has {retentions(header.archives)}, not {retentions(target.archives)}"
         return Finding(path, series, "retention", text)
     method = aggregation_of(series).method
     if (header.method, header.x_files_factor) != (method, X_FILES_FACTOR):
-        text = f"gets coarser by {header.method} ({header.x_files_factor:g}), not {method}"
+        text = f"is aggregated by {header.method} ({header.x_files_factor:g}), not {method}"
         return Finding(path, series, "aggregation", text)
     if written < stale_before:
         days = (time.time() - written) / 86400
@@ -140,7 +131,7 @@ def _is_empty(path: Path, archives: int) -> bool:
 
 
 def set_aggregation(path: Path, series: str) -> None:
-    """Change in place how finer points of a file become coarser ones from now on."""
+    """Set the aggregation method in place; affects future points only."""
     whisper.LOCK = True
     whisper.setAggregationMethod(str(path), aggregation_of(series).method, X_FILES_FACTOR)
 
@@ -148,49 +139,46 @@ def set_aggregation(path: Path, series: str) -> None:
 def resize(
     files: Iterable[tuple[Path, str]], classes: tuple[StorageClass, ...], preallocate: bool
 ) -> Iterator[str]:
-    """Give files the archives of their class, with their points; yields the series done.
-
-    Each is written anew beside the old file, and takes its place at once. What carbon still wrote
-    into the old one is carried over before it is let go. An OSError (a full disk) leaves the file
-    that it happened to as it was.
-    """
-    batch: list[_Moved] = []
+    """Give files the retention of their class, keeping their points; yields the series done. Each
+    is rewritten beside the old file and replaces it atomically; carbon's late writes to the old one
+    are then carried over. An OSError (a full disk) leaves the affected file unchanged."""
+    batch: list[_Replaced] = []
     try:
         for path, series in files:
-            moved = _Moved.replace(path, series, class_of(classes, series), preallocate)
-            if moved is not None:
-                batch.append(moved)
+            replaced = _Replaced.replace(path, series, class_of(classes, series), preallocate)
+            if replaced is not None:
+                batch.append(replaced)
             if len(batch) >= BATCH:
                 yield from _carry_over(batch)
     finally:
-        # also when the disk is full: those before have been replaced
+        # Also on a full disk: the earlier files have been replaced.
         done = list(_carry_over(batch))
     yield from done
 
 
-def _carry_over(batch: list[_Moved]) -> Iterator[str]:
+def _carry_over(batch: list[_Replaced]) -> Iterator[str]:
     if batch:
         time.sleep(SETTLE)
     while batch:
-        moved = batch.pop()
-        moved.carry_over()
-        yield moved.series
+        replaced = batch.pop()
+        replaced.carry_over()
+        yield replaced.series
 
 
 @dataclass
-class _Moved:
+class _Replaced:
     """A file that has been replaced, and the old one, which carbon may still be writing to."""
 
     path: Path
     series: str
     old: BinaryIO
     written: int
-    """When the old file had been written to last, in nanoseconds, before it was read."""
+    """The old file's mtime before it was read, in nanoseconds."""
 
     @classmethod
     def replace(
-        cls, path: Path, series: str, wanted: StorageClass, preallocate: bool
-    ) -> _Moved | None:
+        cls, path: Path, series: str, target: StorageClass, preallocate: bool
+    ) -> _Replaced | None:
         """None when the file is gone or corrupt."""
         try:
             old = path.open("rb")
@@ -205,13 +193,13 @@ class _Moved:
         try:
             whisper.create(
                 str(new),
-                list(wanted.archives),
+                list(target.archives),
                 X_FILES_FACTOR,
                 aggregation_of(series).method,
                 sparse=not preallocate,
                 useFallocate=preallocate,
             )
-            for points in _all_points(old, wanted.archives[0][0], aggregation_of(series).method):
+            for points in _all_points(old, target.archives[0][0], aggregation_of(series).method):
                 whisper.update_many(str(new), points)
             new.chmod(before.st_mode & 0o777)
             os.chown(new, before.st_uid, before.st_gid)
@@ -227,7 +215,7 @@ class _Moved:
     def carry_over(self) -> None:
         """Take over the points that were written to the old file after it was read."""
         with self.old:
-            # Carbon holds the lock while it writes: now nobody does, and nobody will again.
+            # Carbon holds the lock while it writes, and will not open this file again.
             fcntl.flock(self.old, fcntl.LOCK_EX)
             if os.fstat(self.old.fileno()).st_mtime_ns == self.written:
                 return
@@ -244,7 +232,7 @@ class _Moved:
 
 
 def _archives(file: BinaryIO) -> list[dict[str, int]]:
-    """Whisper's own words for the archives of an open file, finest first."""
+    """The archive headers of an open file, finest first."""
     header: dict[str, Any] = whisper.__dict__["__readHeader"](file)
     archives: list[dict[str, int]] = header["archives"]
     return archives
@@ -288,15 +276,13 @@ def _aggregated(points: Points, step: int, method: str) -> Points:
 
 @dataclass
 class Usage:
-    """What a subtree of series takes."""
-
     series: int = 0
     bytes: int = 0
     newest: float = 0.0
 
 
 def usage(root: Path, prefix: str, depth: int) -> dict[str, Usage]:
-    """Subtree (of `depth` components below `prefix`) → what it takes on the disk."""
+    """Disk usage by subtree, `depth` components below `prefix`."""
     found: dict[str, Usage] = {}
     begin = len(prefix.split(".")) if prefix else 0
     for path, series in series_files(root, prefix):

@@ -1,1 +1,1 @@
-"""People are told of events, by mail and by webhooks (docs/alerts.md)."""
+"""Notifications of events by mail and webhook (docs/alerts.md)."""

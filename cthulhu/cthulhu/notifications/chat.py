@@ -1,6 +1,6 @@
-"""What chat servers want to be sent: each a body of its own, in which people's text stays text.
+"""Webhook bodies for chat services, in which event text is never interpreted as markup.
 
-After their documentation: Microsoft's "Create and send messages" (Adaptive Cards), Google's
+Based on their documentation: Microsoft's "Create and send messages" (Adaptive Cards), Google's
 "spaces.messages" and "Format messages", Discord's "Execute Webhook".
 """
 
@@ -15,9 +15,9 @@ from .message import Message
 Body = dict[str, Any]
 TEAMS_LINES: Final = 40
 TEAMS_LINE: Final = 250
-"""Teams takes 28 KB, and a character may be four bytes: with these it stays below 20 in practice."""
+"""Teams accepts 28 KB; at up to four bytes a character, these limits give under 20 in practice."""
 GOOGLE_CHAT_BYTES: Final = 30_000
-"""Of 32,000, with what is around the text."""
+"""The limit is 32,000 for the whole message."""
 DISCORD_CHARACTERS: Final = 2000
 
 
@@ -32,7 +32,7 @@ def teams(message: Message) -> Body:
         "$schema": "http://adaptivecards.io/schemas/adaptive-card.json",
         "type": "AdaptiveCard",
         "version": "1.2",
-        "body": [_paragraph(line, is_title=not place) for place, line in enumerate(shown)],
+        "body": [_paragraph(line, is_title=not index) for index, line in enumerate(shown)],
     }
     if message.link:
         card["actions"] = [
@@ -44,9 +44,9 @@ def teams(message: Message) -> Body:
 
 
 def google_chat(message: Message) -> Body:
-    """It refuses fields that it does not know."""
+    """Google Chat refuses unknown fields."""
     text = "\n".join(_lines(message)).encode()[:GOOGLE_CHAT_BYTES].decode(errors="ignore")
-    # Also in a block of code this would call people.
+    # This would mention users even inside a code block.
     return {"text": _as_code(text.replace("<users/", "< users/"), message.link)}
 
 
@@ -65,14 +65,14 @@ BODIES: Final[dict[str, Callable[[Message], Body]]] = {
 
 
 def format_of(url: str) -> str:
-    """The format that this address wants, as far as it tells."""
+    """The format guessed from the URL."""
     parts = urlsplit(url)
     host = parts.hostname or ""
     if host.endswith((".logic.azure.com", ".api.powerplatform.com")):
         return "teams"
     if host == "chat.googleapis.com":
         return "google_chat"
-    # Discord itself takes the format of others below an address that ends so.
+    # With these suffixes Discord accepts other services' formats.
     if host in ("discord.com", "discordapp.com") and not parts.path.endswith(("/slack", "/github")):
         return "discord"
     return "json"
@@ -90,6 +90,6 @@ def _paragraph(line: str, is_title: bool) -> Body:
 
 
 def _as_code(text: str, link: str) -> str:
-    """In a block of code nothing is markup, but for what ends the block."""
+    """Inside a code block only the closing fence is markup."""
     inside = text.replace("```", "'" * 3)
     return f"```\n{inside}\n```" + (f"\n{link}" if link else "")

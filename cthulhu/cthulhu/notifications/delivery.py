@@ -1,4 +1,4 @@
-"""Sends a message to a target of any kind, in limited time, and puts into words what fails."""
+"""Delivers a message to a target of any kind, with a timeout and a readable error."""
 
 from __future__ import annotations
 
@@ -16,40 +16,40 @@ from ..persistence.notifications import Target
 from . import mail, webhook
 from .message import Message
 
-LIMIT: Final = 25.0
-"""Seconds that a message may take in all, however slowly the other side answers."""
+TIMEOUT: Final = 25.0
+"""Seconds for a whole delivery, however slowly the other side answers."""
 
 Send = Callable[[dict[str, Any], dict[str, str], Message], str]
 _SEND: Final[dict[str, Send]] = {"email": mail.send, "webhook": webhook.send}
 
 
 def deliver(target: Target, message: Message) -> str:
-    """Returns what went wrong for some of the recipients, or nothing. Raises NotDelivered."""
-    limit = gevent.Timeout(LIMIT)
+    """Returns the error for refused recipients, if any. Raises NotDelivered."""
+    limit = gevent.Timeout(TIMEOUT)
     try:
         with limit:
             return _SEND[target.kind](target.settings, target.secrets, message)
     except gevent.Timeout as error:
         if error is not limit:
             raise
-        raise NotDelivered(f"Not done within {LIMIT:g} s") from error
+        raise NotDelivered(f"Timed out after {TIMEOUT:g} s") from error
     except (OSError, smtplib.SMTPException, HTTPException, ValueError) as error:
-        raise NotDelivered(_words(error)) from error
+        raise NotDelivered(_error_text(error)) from error
 
 
-def _words(error: Exception) -> str:
-    """Never the address of a webhook, which is a secret."""
+def _error_text(error: Exception) -> str:
+    """Never includes a webhook's URL, which is a secret."""
     if isinstance(error, smtplib.SMTPException):
-        return mail.words_of(error)
+        return mail.error_text(error)
     if isinstance(error, urllib.error.HTTPError):
         error.close()
-        return f"The address answers {error.code} {error.reason}"
+        return f"The webhook returned {error.code} {error.reason}"
     if isinstance(error, urllib.error.URLError) and isinstance(error.reason, Exception):
-        return _words(error.reason)
+        return _error_text(error.reason)
     if isinstance(error, ssl.SSLCertVerificationError):
-        return f"Its certificate is not trusted: {error.verify_message}"
+        return f"The certificate is not trusted: {error.verify_message}"
     if isinstance(error, TimeoutError):
-        return "No answer in time"
+        return "Timed out"
     if isinstance(error, OSError):
-        return f"It cannot be reached: {error.strerror or type(error).__name__}"
-    return f"It does not speak the protocol ({type(error).__name__})"
+        return f"Connection failed: {error.strerror or type(error).__name__}"
+    return f"Protocol error ({type(error).__name__})"

@@ -1,8 +1,6 @@
-"""What of the events that wait is worth a message, and when: one message tells a whole incident.
-
-Each event stands for itself, but for those of one matter (an OSD that goes down and comes back, a
-health check that comes and goes): what is undone before it has lasted long enough is not told.
-"""
+"""Which queued events to send, and when: one message covers a whole incident. Events with the same
+`matter` (an OSD that goes down and up, a flapping health check) cancel out if the state did not
+last long enough."""
 
 from __future__ import annotations
 
@@ -13,16 +11,15 @@ from typing import Final
 from ..persistence.notifications import RECOVERY, WARNING, Mark, Target
 
 QUIET: Final = 5.0
-"""Seconds without another event after which a burst is taken to be over."""
-MOST_PATIENCE: Final = 30.0
-"""Seconds after which people are told, though the burst goes on; more when it must last."""
+"""Seconds without an event that end a burst."""
+MAX_DELAY: Final = 30.0
+"""Seconds after which a message is sent although the burst continues; `lasting` adds to it."""
 PEERING: Final = 20.0
-"""Seconds that a health check lasts at least: after each change of a pool or an OSD placement groups
-peer, and checks say so meanwhile."""
+"""Minimum duration of a health check: any pool or OSD change raises some while PGs peer."""
 
 
-def standing(marks: Sequence[Mark], target: Target) -> list[Mark]:
-    """Those that nothing has undone in time, in order."""
+def remaining(marks: Sequence[Mark], target: Target) -> list[Mark]:
+    """The events that were not cancelled out, in order."""
     found: dict[int, Mark] = {}
     by_matter: dict[tuple[str | None, str], list[Mark]] = {}
     for mark in marks:
@@ -30,36 +27,36 @@ def standing(marks: Sequence[Mark], target: Target) -> list[Mark]:
         if mark.matter is None:
             continue
         key = (mark.fsid, mark.matter)
-        undone = [
+        cancelled = [
             each
             for each in _opposite(mark, by_matter)
             if _seconds(each.when, mark.when) < lasting(each, target)
         ]
-        for each in undone:
+        for each in cancelled:
             del found[each.id]
             by_matter[each.fsid, each.matter or ""].remove(each)
-        # Of what has only become worse meanwhile the rest is over, too, and people know of that.
-        if any(each.matter == mark.matter or target.severity < WARNING for each in undone):
+        # If only an escalation cancels out, keep the recovery: the original problem was sent.
+        if any(each.matter == mark.matter or target.severity < WARNING for each in cancelled):
             del found[mark.id]
         else:
             by_matter.setdefault(key, []).append(mark)
     return list(found.values())
 
 
-def pause(marks: Sequence[Mark], target: Target, moment: datetime) -> float:
-    """Seconds until these are told: when each has lasted, or the first one for long enough."""
+def delay(marks: Sequence[Mark], target: Target, moment: datetime) -> float:
+    """Seconds until sending: when every event has lasted, or the first one long enough."""
     left = [max(QUIET, lasting(mark, target)) - _seconds(mark.when, moment) for mark in marks]
-    return min(max(left), min(left) + MOST_PATIENCE - QUIET)
+    return min(max(left), min(left) + MAX_DELAY - QUIET)
 
 
 def lasting(mark: Mark, target: Target) -> float:
-    """Seconds that it must last to be told."""
+    """Seconds that the state must last to be sent."""
     is_health = mark.matter is not None and mark.matter.startswith("health")
     return max(target.lasting, PEERING if is_health else 0.0)
 
 
 def _opposite(mark: Mark, known: dict[tuple[str | None, str], list[Mark]]) -> list[Mark]:
-    """What `mark` undoes, if that is recent. The end of `health.X` is also that of `health.X.worse`."""
+    """The events that `mark` could cancel. The end of `health.X` also ends `health.X.worse`."""
     if mark.severity != RECOVERY:
         before = known.get((mark.fsid, mark.matter or ""), [])[-1:]
         return [
@@ -74,5 +71,5 @@ def _opposite(mark: Mark, known: dict[tuple[str | None, str], list[Mark]]) -> li
 
 
 def _seconds(begin: datetime, end: datetime) -> float:
-    # Events of the future are those from before the clock was set back.
+    # Events lie in the future if the clock was set back.
     return abs((end - begin).total_seconds())

@@ -1,4 +1,4 @@
-"""What each kind of target needs to know, checked before it is kept."""
+"""The settings of each kind of target, and their validation."""
 
 from __future__ import annotations
 
@@ -34,13 +34,15 @@ class Settings:
     secrets: dict[str, str]
 
 
-def checked(kind: str, known: Settings, attributes: dict[str, Any]) -> Settings:
-    """`known` with the changes that `attributes` ask for. Raises Invalid."""
+def validated(kind: str, known: Settings, attributes: dict[str, Any]) -> Settings:
+    """`known` with `attributes` applied. Raises Invalid."""
     allowed = {*SETTINGS[kind], *SECRETS[kind]} - {"address"}
     others = {name for each in (SETTINGS, SECRETS) for names in each.values() for name in names}
     foreign = sorted(attributes.keys() & (others - allowed))
     if foreign:
-        raise Invalid.fields({name: [f"A target of the kind {kind} has none"] for name in foreign})
+        raise Invalid.fields(
+            {name: [f"Not allowed for a target of kind {kind}"] for name in foreign}
+        )
     public = SETTINGS[kind] | known.public
     public |= {name: attributes[name] for name in allowed & attributes.keys() & public.keys()}
     secrets = known.secrets | {
@@ -51,11 +53,11 @@ def checked(kind: str, known: Settings, attributes: dict[str, Any]) -> Settings:
         _check_mail(found, known, attributes)
     else:
         url = found.secrets.get("webhook_url", "")
-        found.public["address"] = f"{_place(url, 'webhook_url')}/…"
+        found.public["address"] = f"{_origin(url, 'webhook_url')}/…"
         if "webhook_url" in attributes and "format" not in attributes:
             found.public["format"] = format_of(url)
     if attributes.get("calamari_url"):
-        _place(attributes["calamari_url"], "calamari_url")
+        _origin(attributes["calamari_url"], "calamari_url")
     return found
 
 
@@ -63,23 +65,23 @@ def _check_mail(new: Settings, known: Settings, attributes: dict[str, Any]) -> N
     public = new.public
     missing = [name for name in ("host", "sender", "recipients") if not public[name]]
     if missing:
-        raise Invalid.fields({name: ["Needed for mail"] for name in missing})
+        raise Invalid.fields({name: ["Required for email"] for name in missing})
     if public["port"] is None:
         public["port"] = PORTS[public["security"]]
     if public["username"] and public["security"] == "none":
         raise Invalid("A password is not sent without encryption", field="security")
-    moved = known.public and any(
+    server_changed = known.public and any(
         public[name] != known.public[name] for name in ("host", "port", "security")
     )
-    if moved and "password" in new.secrets and "password" not in attributes:
-        # Else whoever may change a target could have the password sent to himself.
+    if server_changed and "password" in new.secrets and "password" not in attributes:
+        # Otherwise anyone who may edit a target could send the password to their own server.
         raise Invalid("Give the password again for another server", field="password")
 
 
-def _place(url: str, field: str) -> str:
-    """`https://chat.example.com`: path and query are what lets one in. Raises Invalid."""
+def _origin(url: str, field: str) -> str:
+    """The origin, `https://chat.example.com`; path and query are secret. Raises Invalid."""
     if not url:
-        raise Invalid("Needed for a webhook", field=field)
+        raise Invalid("Required for a webhook", field=field)
     try:
         parts = urlsplit(url)
         usable = parts.scheme in ("http", "https") and parts.hostname and parts.port != 0
@@ -93,7 +95,7 @@ def _place(url: str, field: str) -> str:
         or " " in url
     ):
         raise Invalid(
-            "Must be an address such as https://chat.example.com/hooks/1, without a user",
+            "Must be a URL such as https://chat.example.com/hooks/1, without a user",
             field=field,
         )
     return f"{parts.scheme}://{parts.netloc}"

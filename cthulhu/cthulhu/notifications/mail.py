@@ -1,4 +1,4 @@
-"""Targets of the kind `email`: an SMTP server, and who gets mail through it."""
+"""Targets of kind `email`: an SMTP server and recipients."""
 
 from __future__ import annotations
 
@@ -10,15 +10,15 @@ from typing import Any
 
 from ..errors import NotDelivered
 from .message import Message
-from .trust import tls
+from .tls import tls
 
 TIMEOUT = 10.0
-"""Seconds that one answer of the server may take."""
+"""Seconds per SMTP reply."""
 
 
 def send(settings: dict[str, Any], secrets: dict[str, str], message: Message) -> str:
-    """Returns what the server refused all the same; empty when everybody gets it. Raises
-    NotDelivered, OSError, SMTPException."""
+    """Returns the error for refused recipients, if any. Raises NotDelivered, OSError,
+    SMTPException."""
     host, port = settings["host"], settings["port"]
     if settings["security"] == "tls":
         server: smtplib.SMTP = smtplib.SMTP_SSL(host, port, timeout=TIMEOUT, context=tls())
@@ -31,12 +31,12 @@ def send(settings: dict[str, Any], secrets: dict[str, str], message: Message) ->
             server.login(settings["username"], secrets.get("password", ""))
         refused = server.send_message(_mail(settings, message))
         with suppress(OSError, smtplib.SMTPException):
-            server.quit()  # the mail has been taken, whatever the server says now
+            server.quit()  # the mail is accepted, whatever QUIT returns
     except smtplib.SMTPRecipientsRefused as error:
-        raise NotDelivered(f"The server takes no mail for {_refused(error.recipients)}") from error
+        raise NotDelivered(f"The server refused mail for {_refused(error.recipients)}") from error
     finally:
         server.close()
-    return f"The server takes no mail for {_refused(refused)}" if refused else ""
+    return f"The server refused mail for {_refused(refused)}" if refused else ""
 
 
 def _mail(settings: dict[str, Any], message: Message) -> EmailMessage:
@@ -48,26 +48,25 @@ def _mail(settings: dict[str, Any], message: Message) -> EmailMessage:
     domain = settings["sender"].rpartition("@")[2]
     mail["Message-ID"] = f"<{message.id.replace(':', '')}@{domain}>"
     mail["Auto-Submitted"] = "auto-generated"
-    # Names may be of any script, and not every server takes more than ASCII.
+    # Names may be non-ASCII, which not every server accepts.
     mail.set_content(message.text_with_link, cte="quoted-printable")
     return mail
 
 
 def _refused(recipients: dict[str, tuple[int, bytes]]) -> str:
     return ", ".join(
-        f"{address} ({code} {_text(words)})" for address, (code, words) in recipients.items()
+        f"{address} ({code} {_text(reply)})" for address, (code, reply) in recipients.items()
     )
 
 
-def _text(words: bytes | str) -> str:
-    return words.decode(errors="replace") if isinstance(words, bytes) else words
+def _text(reply: bytes | str) -> str:
+    return reply.decode(errors="replace") if isinstance(reply, bytes) else reply
 
 
-def words_of(error: smtplib.SMTPException) -> str:
-    """What the server said, or what is wrong with it."""
+def error_text(error: smtplib.SMTPException) -> str:
     if isinstance(error, smtplib.SMTPResponseException):
-        said = f"{error.smtp_code} {_text(error.smtp_error)}"
+        response = f"{error.smtp_code} {_text(error.smtp_error)}"
         if isinstance(error, smtplib.SMTPAuthenticationError):
-            return f"The server refuses the user or the password: {said}"
-        return f"The server answers {said}"
+            return f"The server refuses the user or the password: {response}"
+        return f"The server answers {response}"
     return str(error) or type(error).__name__

@@ -1,4 +1,4 @@
-"""What a target is sent: one message about one event, or about a whole burst of them."""
+"""The message sent to a target, about one event or a burst of them."""
 
 from __future__ import annotations
 
@@ -11,22 +11,22 @@ from ..events.event import EventRow, Severity, row_of
 from ..persistence.models import EventRecord
 from ..persistence.notifications import Target
 
-MOST_SUBJECT = 150
-TEST = "This is a test from Calamari: whoever reads it will be told of events"
+MAX_SUBJECT = 150
+TEST = "This is a test from Calamari: events will be sent to this target"
 
 
 @dataclass(frozen=True)
 class Message:
-    """`id` stays the same when the message is sent again: who gets it twice can tell."""
+    """`id` stays the same on a retry, so receivers can detect duplicates."""
 
     id: str
     subject: str
     text: str
     count: int
-    """Events that it is about; `events` are the first of them."""
+    """Total number of events; `events` are the first of them."""
     events: list[EventRow]
     link: str = ""
-    """The page about it, where Calamari's address is known."""
+    """The related UI page, if Calamari's URL is configured."""
     is_test: bool = False
 
     @property
@@ -42,10 +42,10 @@ def message_of(target: Target, records: Sequence[EventRecord], count: int) -> Me
     subject = f"{Severity(worst.severity).name}: {_line(worst.message)}"
     lines = [f"{_moment(event)}  {event.severity:<8}  {_line(event.message)}" for event in events]
     if count > len(events):
-        lines += ["", f"and {count - len(events)} more: Calamari's page of events has all."]
+        lines += ["", f"and {count - len(events)} more: see Calamari's Events page."]
     return Message(
         id=f"{target.series}.{target.sending_until}",
-        subject=_cut(subject, MOST_SUBJECT) + (f" (and {rest} more)" if rest else ""),
+        subject=_cut(subject, MAX_SUBJECT) + (f" (and {rest} more)" if rest else ""),
         text="\n".join(lines) + "\n",
         count=count,
         events=events,
@@ -66,7 +66,7 @@ def _link(target: Target, page: str) -> str:
 
 
 def _page_of(event: EventRecord) -> str:
-    """Of the browser UI: about the object itself, else about the cluster's health."""
+    """The UI page of the affected object, else of the cluster's health."""
     if event.fsid is None:
         return ""
     kind, _, name = (event.matter or "").partition(".")

@@ -1,4 +1,4 @@
-"""Targets of the kind `webhook`: an address that gets each message as JSON, ours or a chat server's."""
+"""Targets of kind `webhook`: a URL that receives JSON, in Calamari's or a chat service's format."""
 
 from __future__ import annotations
 
@@ -14,15 +14,14 @@ from .. import __version__
 from ..events.event import EventRow
 from .chat import BODIES
 from .message import Message
-from .trust import tls
+from .tls import tls
 
 TIMEOUT = 10.0
-"""Seconds that the address may be silent."""
 SIGNATURE = "X-Calamari-Signature"
 
 
 class WebhookBody(msgspec.Struct):
-    """`text` is for people: chat servers show it. `events` are at most 100 of `count`."""
+    """`text` is what chat services display. `events` holds at most 100 of `count`."""
 
     id: str
     test: bool
@@ -34,7 +33,7 @@ class WebhookBody(msgspec.Struct):
 
 
 class _NoRedirect(urllib.request.HTTPRedirectHandler):
-    """Followed, a POST becomes a GET that says nothing: it would look as if it had arrived."""
+    """A redirect would turn the POST into an empty GET, which would look like a delivery."""
 
     def redirect_request(
         self,
@@ -49,11 +48,11 @@ class _NoRedirect(urllib.request.HTTPRedirectHandler):
 
 
 def send(settings: dict[str, Any], secrets: dict[str, str], message: Message) -> str:
-    """Raises OSError, HTTPException. Returns an empty text: there are no others to refuse it."""
+    """Raises OSError, HTTPException. Returns "": there is no partial failure."""
     url, to_chat = secrets["webhook_url"], BODIES.get(settings.get("format", ""))
     body = msgspec.json.encode(to_chat(message) if to_chat else _own_body(message))
     if settings.get("format") == "discord":
-        # Else it says that all is well before it has looked at the message.
+        # Without this, Discord reports success before it validates the message.
         url += "&wait=true" if "?" in url else "?wait=true"
     headers = {"Content-Type": "application/json", "User-Agent": f"Calamari/{__version__}"}
     if secrets.get("webhook_secret"):

@@ -1,4 +1,4 @@
-"""DeliveryWorker: tells one target of its events."""
+"""DeliveryWorker: delivers events to one target."""
 
 from __future__ import annotations
 
@@ -21,27 +21,27 @@ from .message import message_of
 
 log = logging.getLogger(__name__)
 
-PAUSES = (10.0, 30.0, 60.0, 120.0, 300.0, 900.0)
-"""Seconds before the second attempt, the third, and so on; the last one for all that follow."""
+BACKOFF = (10.0, 30.0, 60.0, 120.0, 300.0, 900.0)
+"""Seconds before each retry; the last value repeats."""
 DATABASE_RETRY = 10.0
 
 
 class DeliveryWorker:
-    """The table of events is the queue, `told_until` is how far it has been told.
+    """The event table is the queue, and `told_until` the position in it.
 
         settling    events wait for the end of their incident (`incidents`)
-        sending     `sending_until` is on disk: what the message is about does not change any more
-        told        `told_until` moves there, and it begins anew
+        sending     `sending_until` is on disk: the message's content is fixed
+        sent        `told_until` advances to it
 
     After a crash between the last two the same message is sent again, with the same id. While a
-    target cannot be reached, what comes meanwhile waits for the message after that.
+    target cannot be reached, new events wait for the following message.
     """
 
     def __init__(self, store: Store, target: Target, clock: Callable[[], datetime] = now) -> None:
         self.target = target
         self._clock = clock
         self._store = store
-        self._news = Event()
+        self._wakeup = Event()
         self._greenlet: gevent.Greenlet[[], None] | None = None
 
     def start(self) -> None:
@@ -52,45 +52,43 @@ class DeliveryWorker:
             self._greenlet.kill()
 
     def wake(self) -> None:
-        """There may be something to tell."""
-        self._news.set()
+        self._wakeup.set()
 
     def retry(self) -> None:
-        """It works now: do not wait for the next attempt."""
+        """Skip the backoff: the target works again."""
         self.target.next_attempt = None
         self.wake()
 
     def step(self) -> float | None:
-        """Do what is to be done now; returns in how many seconds to look again, None: when there
-        are new events."""
+        """Do what is due; returns the seconds until the next step, or None to wait for events."""
         target, moment = self.target, self._clock()
         if target.next_attempt is not None:
-            pause = (target.next_attempt - moment).total_seconds()
-            if 0 < pause <= PAUSES[-1]:  # more than that: the clock was set back
-                return pause
+            delay = (target.next_attempt - moment).total_seconds()
+            if 0 < delay <= BACKOFF[-1]:  # more than that: the clock was set back
+                return delay
         marks, seen = self._store.run(table.waiting, target)
-        standing = incidents.standing(marks, target)
-        if not standing:
+        remaining = incidents.remaining(marks, target)
+        if not remaining:
             if target.sending_until is None:
-                # Not worth a write: after a restart they are looked through once more.
+                # Not worth a write: after a restart they are just filtered again.
                 target.told_until = seen
                 return None
-            # Its events are too old to be kept, or are none for this target any more.
+            # The message's events have expired, or no longer match this target.
             self._done(target.sending_until)
             return 0.0
         if target.sending_until is None:
-            pause = incidents.pause(standing, target, moment)
-            if pause > 0:
-                return pause
+            delay = incidents.delay(remaining, target, moment)
+            if delay > 0:
+                return delay
             target.sending_until = marks[-1].id
             self._save()
-        events = self._store.run(table.events, standing)
+        events = self._store.run(table.events, remaining)
         try:
-            complaint = deliver(target, message_of(target, events, len(standing)))
+            partial_error = deliver(target, message_of(target, events, len(remaining)))
         except NotDelivered as error:
             return self._failed(error)
         target.last_sent = self._clock()
-        target.error = complaint
+        target.error = partial_error
         self._done(target.sending_until)
         return 0.0
 
@@ -102,28 +100,28 @@ class DeliveryWorker:
 
     def _failed(self, error: NotDelivered) -> float:
         target, moment = self.target, self._clock()
-        pause = PAUSES[min(target.attempts, len(PAUSES) - 1)]
+        delay = BACKOFF[min(target.attempts, len(BACKOFF) - 1)]
         target.attempts += 1
         target.error = error.detail
         target.failing_since = target.failing_since or moment
-        target.next_attempt = moment + timedelta(seconds=pause)
+        target.next_attempt = moment + timedelta(seconds=delay)
         self._save()
-        log.warning("%s cannot be told: %s (attempt %d)", target.name, error, target.attempts)
-        return pause
+        log.warning("Delivery to %s failed: %s (attempt %d)", target.name, error, target.attempts)
+        return delay
 
     def _save(self) -> None:
         self._store.run(table.save, self.target, PROGRESS)
 
     def _run(self) -> None:
         while True:
-            self._news.clear()
+            self._wakeup.clear()
             try:
-                pause = self.step()
+                delay = self.step()
             except DatabaseError as error:
-                log.error("Whom to tell what cannot be read or written: %s", error)
-                pause = DATABASE_RETRY
-            except Exception:  # edge of the greenlet: nobody else would tell this target
-                log.exception("Telling %s failed", self.target.name)
-                pause = PAUSES[-1]
-            if pause != 0:
-                self._news.wait(pause)
+                log.error("Database error while delivering notifications: %s", error)
+                delay = DATABASE_RETRY
+            except Exception:  # the loop must survive
+                log.exception("Delivery to %s failed", self.target.name)
+                delay = BACKOFF[-1]
+            if delay != 0:
+                self._wakeup.wait(delay)

@@ -1,1 +1,1 @@
-"""What the `osd` resource is made of: its rows, changes, commands, and questions about safety."""
+"""The parts of the `osd` resource: rows, changes, commands and safety checks."""

@@ -1,4 +1,4 @@
-"""A PATCH of an OSD: what differs, and which commands bring it about."""
+"""A PATCH of an OSD: validation and commands."""
 
 from __future__ import annotations
 
@@ -18,37 +18,37 @@ from ..requests.expectations import (
 )
 from ..requests.plan import Command, Plan
 
-MOST_CRUSH_WEIGHT = 10_000.0
+MAX_CRUSH_WEIGHT = 10_000.0
 """In TiB, usually; the CRUSH map's fixed point ends at 65535 for a whole bucket."""
 _CLASS_NAME = re.compile(r"[A-Za-z0-9_.-]{1,64}")
 
 
 @dataclass(frozen=True)
 class _Number:
-    """A number from 0 on; a difference below `step` is none to the monitors."""
+    """A non-negative number; the monitors ignore differences below `step`."""
 
-    most: float
+    maximum: float
     step: float
 
     def problem(self, value: Any) -> str | None:
         if isinstance(value, bool) or not isinstance(value, int | float):
-            return self._words
-        return None if 0 <= value <= self.most else self._words
+            return self._message
+        return None if 0 <= value <= self.maximum else self._message
 
     @property
-    def _words(self) -> str:
-        return f"Must be a number from 0 to {self.most:g}"
+    def _message(self) -> str:
+        return f"Must be a number from 0 to {self.maximum:g}"
 
-    def differs(self, value: Any, held: Any) -> bool:
-        return held is None or abs(value - held) > self.step
+    def differs(self, value: Any, current: Any) -> bool:
+        return current is None or abs(value - current) > self.step
 
 
 class _Flag:
     def problem(self, value: Any) -> str | None:
         return None if isinstance(value, bool) else "Must be true or false"
 
-    def differs(self, value: Any, held: Any) -> bool:
-        return bool(value != held)
+    def differs(self, value: Any, current: Any) -> bool:
+        return bool(value != current)
 
 
 class _ClassName:
@@ -57,15 +57,15 @@ class _ClassName:
             return None
         return "Must be a name of letters, digits, '_', '.' and '-', or null for none"
 
-    def differs(self, value: Any, held: Any) -> bool:
-        return bool(value != held)
+    def differs(self, value: Any, current: Any) -> bool:
+        return bool(value != current)
 
 
 _FIELDS: dict[str, _Number | _Flag | _ClassName] = {
     "in": _Flag(),
     "up": _Flag(),
     "reweight": _Number(1.0, REWEIGHT_STEP),
-    "crush_weight": _Number(MOST_CRUSH_WEIGHT, CRUSH_WEIGHT_STEP),
+    "crush_weight": _Number(MAX_CRUSH_WEIGHT, CRUSH_WEIGHT_STEP),
     "device_class": _ClassName(),
     "primary_affinity": _Number(1.0, REWEIGHT_STEP),
 }
@@ -74,23 +74,23 @@ _FIELDS: dict[str, _Number | _Flag | _ClassName] = {
 def plan_change(view: ClusterView, osd: Osd, attributes: dict[str, Any]) -> Plan | None:
     """None when nothing differs. Raises Invalid with every field that is wrong."""
     _check(attributes)
-    held = _held(view, osd)
+    current = _current(view, osd)
     changes = {
         name: value
         for name, value in attributes.items()
-        if _FIELDS[name].differs(value, held[name])
+        if _FIELDS[name].differs(value, current[name])
     }
     if not changes:
         return None
-    _check_changes(changes, held)
+    _check_changes(changes, current)
     name = f"{view.name}-osd.{osd.id}"
-    steps = [step for key in changes for step in _steps(osd.id, name, key, changes[key], held)]
+    steps = [step for key in changes for step in _steps(osd.id, name, key, changes[key], current)]
     headline = steps[0][0]
     if len(changes) > 1:
         listed = ", ".join(f"{key}={value}" for key, value in changes.items())
         headline = f"Modifying {name} ({listed})"
-    lasting = {key: value for key, value in changes.items() if key != "up"}
-    expect: list[Expectation] = [OsdIs(id=osd.id, values=lasting)] if lasting else []
+    persistent = {key: value for key, value in changes.items() if key != "up"}
+    expect: list[Expectation] = [OsdIs(id=osd.id, values=persistent)] if persistent else []
     if "up" in changes:
         # A daemon that was marked down marks itself up again.
         expect.append(OsdWentDown(id=osd.id, after=view.osd_map.epoch))
@@ -103,13 +103,12 @@ def plan_change(view: ClusterView, osd: Osd, attributes: dict[str, Any]) -> Plan
 
 
 def plan_marking(osd: Osd, name: str, in_: bool) -> Plan:
-    """Marks an OSD in, or out."""
     [(headline, command)] = _steps(osd.id, name, "in", in_, {})
     expect: list[Expectation] = [OsdIs(id=osd.id, values={"in": in_})]
     return Plan(kind="osd_map", headline=headline, commands=[command], expect=expect)
 
 
-def _held(view: ClusterView, osd: Osd) -> dict[str, Any]:
+def _current(view: ClusterView, osd: Osd) -> dict[str, Any]:
     node = view.osd_map.osd_node_by_id.get(osd.id)
     placed = node is not None and osd.id in view.osd_map.ancestry
     return {
@@ -133,22 +132,22 @@ def _check(attributes: dict[str, Any]) -> None:
         raise Invalid.fields(errors)
 
 
-def _check_changes(changes: dict[str, Any], held: dict[str, Any]) -> None:
+def _check_changes(changes: dict[str, Any], current: dict[str, Any]) -> None:
     if changes.get("up") is True:
-        raise Invalid("An OSD cannot be told to be up: start its daemon on its server", field="up")
+        raise Invalid("An OSD cannot be marked up: start its daemon on its host", field="up")
     if "in" in changes and changes["in"] != (changes.get("reweight", changes["in"]) > 0):
         # To Ceph an OSD is out when its override weight is 0.
         raise Invalid(
             "Must be above 0 for an OSD that is in, and 0 for one that is out", field="reweight"
         )
-    if "crush_weight" in changes and held["crush_weight"] is None:
+    if "crush_weight" in changes and current["crush_weight"] is None:
         raise Invalid("This OSD is not in the CRUSH map yet: move it there", field="crush_weight")
 
 
 def _steps(
-    osd_id: int, name: str, key: str, value: Any, held: dict[str, Any]
+    osd_id: int, name: str, key: str, value: Any, current: dict[str, Any]
 ) -> list[tuple[str, Command]]:
-    """Headline and command of each step of one change. Ceph wants weights as JSON floats."""
+    """Headline and command of each step of one change. Ceph requires weights as JSON floats."""
     ids: dict[str, Any] = {"ids": [str(osd_id)]}
     arguments: dict[str, Any]
     match key:
@@ -168,19 +167,19 @@ def _steps(
             arguments = {"id": osd_id, "weight": float(value)}
             headline = f"Setting the primary affinity of {name} to {value:.1%}"
             return [(headline, ("osd primary-affinity", arguments))]
-    return _class_steps(osd_id, name, value, held["device_class"])
+    return _class_steps(osd_id, name, value, current["device_class"])
 
 
 def _class_steps(
-    osd_id: int, name: str, value: str | None, held: str | None
+    osd_id: int, name: str, value: str | None, current: str | None
 ) -> list[tuple[str, Command]]:
-    """A class must be taken away before another can be given."""
+    """The old class must be removed before a new one is set."""
     headline = f"Setting the device class of {name} to {value}"
     if value is None:
         headline = f"Removing the device class of {name}"
     ids = {"ids": [str(osd_id)]}
     steps: list[tuple[str, Command]] = []
-    if held is not None:
+    if current is not None:
         steps.append((headline, ("osd crush rm-device-class", ids)))
     if value is not None:
         steps.append((headline, ("osd crush set-device-class", {"class": value, **ids})))

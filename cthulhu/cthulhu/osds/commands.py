@@ -1,4 +1,4 @@
-"""The commands of an OSD: scrubs while it is up; lost, destroy and purge while it is down; move always."""
+"""OSD commands: scrubs while it is up; lost, destroy and purge while it is down; move always."""
 
 from __future__ import annotations
 
@@ -15,13 +15,10 @@ from ..requests.query_expectations import OptionIs
 from .safety import reason_not_to_destroy
 
 SCRUBS = ("scrub", "deep_scrub", "repair")
-ENDINGS = ("lost", "destroy", "purge")
+REMOVALS = ("lost", "destroy", "purge")
 MOVE = "move"
-MORE = (*ENDINGS, MOVE)
-"""Those that the original did not have."""
-
-_PREFIX = {"scrub": "osd scrub", "deep_scrub": "osd deep-scrub", "repair": "osd repair"}
-_WORDS = {"scrub": "scrub", "deep_scrub": "deep scrub", "repair": "repair"}
+MORE = (*REMOVALS, MOVE)
+"""The commands that the original did not have."""
 
 
 def valid_scrubs(osd: Osd) -> tuple[str, ...]:
@@ -37,23 +34,23 @@ def valid_more(osd: Osd) -> tuple[str, ...]:
 def plan_command(
     view: ClusterView, osd: Osd, command: str, arguments: dict[str, Any]
 ) -> Plan | None:
-    """None when nothing would change. Raises Invalid, Conflict, and what asking the cluster raises."""
+    """None when nothing would change. Raises Invalid, Conflict, and what `view.ask` raises."""
     name = f"{view.name}-osd.{osd.id}"
     if command in SCRUBS:
         return Plan(
             kind="rados",
-            headline=f"Initiating {_WORDS[command]} on {name}",
-            commands=[(_PREFIX[command], {"who": str(osd.id)})],
+            headline=f"Initiating {command.replace('_', ' ')} on {name}",
+            commands=[(f"osd {command.replace('_', '-')}", {"who": str(osd.id)})],
         )
     if command == "lost":
         return _lost(view, osd, name, arguments)
     if command == MOVE:
         return _move(view, osd, name, arguments["to"])
-    return _end(view, osd, name, command, arguments)
+    return _checked_removal(view, osd, name, command, arguments)
 
 
 def _move(view: ClusterView, osd: Osd, name: str, to: dict[str, str]) -> Plan | None:
-    """Puts this OSD into a bucket, beside whatever that holds by the time it is done."""
+    """Move the OSD into a bucket, leaving the bucket's other items alone."""
     crush = view.osd_map.crush
     bucket = bucket_named(crush, to)
     place = f"{bucket.type_name}={bucket.name}"
@@ -84,10 +81,12 @@ def _lost(view: ClusterView, osd: Osd, name: str, arguments: dict[str, Any]) -> 
     )
 
 
-def _end(view: ClusterView, osd: Osd, name: str, command: str, arguments: dict[str, Any]) -> Plan:
-    """Destroying and purging are commands of the mgr, which looks once more whether it is safe.
+def _checked_removal(
+    view: ClusterView, osd: Osd, name: str, command: str, arguments: dict[str, Any]
+) -> Plan:
+    """The mgr runs destroy and purge, and checks again that they are safe.
 
-    To it `yes_i_really_mean_it` is another word for `force`, so it is never sent.
+    It treats `yes_i_really_mean_it` as `force`, so it is never sent.
     """
     force = arguments.get("force", False)
     if not isinstance(force, bool):
@@ -95,7 +94,7 @@ def _end(view: ClusterView, osd: Osd, name: str, command: str, arguments: dict[s
     if not force:
         why = reason_not_to_destroy(view, osd.id)
         if why is not None:
-            raise Conflict(f"{why} (force: true does it all the same)", field="force")
+            raise Conflict(f"{why} (force: true overrides this)", field="force")
     return ending(osd, name, command, force)
 
 
@@ -110,13 +109,13 @@ def ending(osd: Osd, name: str, command: str, force: bool) -> Plan:
     )
     commands: list[Command] = [(f"osd {command}", command_arguments)]
     if command == "purge":
-        # Where it was moved to in CRUSH: the next OSD with this id belongs elsewhere.
+        # The next OSD with this id must not inherit the CRUSH location.
         commands.append(("config rm", {"who": f"osd.{osd.id}", "name": "crush_location"}))
     return Plan(
         kind="osd_map",
         headline=f"{verb} {name}" + (" by force" if force else ""),
         commands=commands,
         expect=[expectation],
-        # The id may belong to a new OSD by the time it is done once more.
+        # On a retry the id may already belong to a new OSD.
         repeatable=False,
     )

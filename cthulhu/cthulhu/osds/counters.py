@@ -1,4 +1,4 @@
-"""Performance counters of a daemon, told by the agent on its host."""
+"""A daemon's performance counters, read by the agent on its host."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ..formats import Time, one_of
 
 TIMEOUT = 10.0
 _TIME = 1
-"""The bit of a counter's type that says: seconds."""
+"""The bit of a counter's type that marks seconds."""
 
 
 class CounterRow(msgspec.Struct):
@@ -26,25 +26,25 @@ class CounterRow(msgspec.Struct):
     name: str
     description: str
     unit: str | None
-    """seconds or bytes; null: a number of things"""
+    """seconds or bytes; null: a plain count"""
     kind: Annotated[str, one_of("counter", "gauge", "average")]
-    """counter: it grows while the daemon runs; gauge: it goes up and down; average: the value is
-    the sum of as many measurements as count says"""
+    """counter: only increases while the daemon runs; gauge: goes up and down; average: `value` is
+    the sum of `count` samples"""
     value: float
     count: int | None
-    """Of an average"""
+    """Number of samples of an average"""
 
 
 class CountersRow(msgspec.Struct):
-    """All counters of a daemon at one moment. Two of them make rates."""
+    """All counters of a daemon at one time. Compute rates from two of these."""
 
     at: Time
     """By the clock of its host"""
     counters: list[CounterRow]
 
 
-class _Meaning(msgspec.Struct):
-    """What `perf schema` says of a counter."""
+class _Schema(msgspec.Struct):
+    """An entry of `perf schema`."""
 
     type: int = 0
     metric_type: str = ""
@@ -57,42 +57,42 @@ class _Average(msgspec.Struct):
     sum: float
 
 
-class _Told(msgspec.Struct):
-    schema: dict[str, dict[str, _Meaning]]
+class _Reply(msgspec.Struct):
+    schema: dict[str, dict[str, _Schema]]
     dump: dict[str, dict[str, Any]]
 
 
 def counters_of(view: ClusterView, daemon: str, timeout: float = TIMEOUT) -> CountersRow:
-    """Of `osd.3` or `mon.a`. Raises NoReply, also where no agent is, and AgentFailed."""
+    """`daemon` is like `osd.3`. Raises NoReply (also if its host has no agent), AgentFailed."""
     kind, _, name = daemon.partition(".")
     host = view.servers.fqdn_of_service(view.fsid, kind, name)
     minion_id = view.servers.minion_of(host) if host else None
     if minion_id is None:
-        raise NoReply(f"No agent runs on the host of {daemon}, and only there it can be asked")
+        raise NoReply(f"No agent runs on the host of {daemon}, so its counters cannot be read")
     answer = view.call(
         "ceph.perf_counters", view.fsid, daemon, timeout=timeout, minion_id=minion_id
     )
     try:
-        told = msgspec.json.decode(zlib.decompress(answer["data"]), type=_Told, strict=False)
-        return CountersRow(iso(from_epoch(answer["at"])), _rows(told, kind))
+        reply = msgspec.json.decode(zlib.decompress(answer["data"]), type=_Reply, strict=False)
+        return CountersRow(iso(from_epoch(answer["at"])), _rows(reply, kind))
     except (msgspec.DecodeError, KeyError, TypeError, zlib.error) as error:
         raise AgentFailed(f"The counters of {daemon} cannot be read: {error}") from error
 
 
-def _rows(told: _Told, kind: str) -> list[CounterRow]:
-    """The group that is named after the kind of daemon has what matters most: it comes first."""
-    groups = sorted(told.dump.items(), key=lambda item: (item[0] != kind, item[0]))
+def _rows(reply: _Reply, kind: str) -> list[CounterRow]:
+    """The group named after the daemon type matters most and comes first."""
+    groups = sorted(reply.dump.items(), key=lambda item: (item[0] != kind, item[0]))
     return [
         row
         for group, values in groups
         for name, value in values.items()
-        if (row := _row(group, name, value, told.schema.get(group, {}).get(name, _Meaning())))
+        if (row := _row(group, name, value, reply.schema.get(group, {}).get(name, _Schema())))
     ]
 
 
-def _row(group: str, name: str, value: Any, meaning: _Meaning) -> CounterRow | None:
-    """None for what is no number: a histogram, say."""
-    kind, count = ("counter" if meaning.metric_type == "counter" else "gauge"), None
+def _row(group: str, name: str, value: Any, entry: _Schema) -> CounterRow | None:
+    """None for non-numeric values, such as histograms."""
+    kind, count = ("counter" if entry.metric_type == "counter" else "gauge"), None
     if isinstance(value, dict) and {"avgcount", "sum"} <= value.keys():
         average = msgspec.convert(value, _Average, strict=False)
         kind, count, value = "average", average.avgcount, average.sum
@@ -102,16 +102,16 @@ def _row(group: str, name: str, value: Any, meaning: _Meaning) -> CounterRow | N
         id=f"{group}.{name}",
         group=group,
         name=name,
-        description=meaning.description,
-        unit=_unit(name, meaning),
+        description=entry.description,
+        unit=_unit(name, entry),
         kind=kind,
         value=float(value),
         count=count,
     )
 
 
-def _unit(name: str, meaning: _Meaning) -> str | None:
-    """Of many that count bytes only the name says so."""
-    if meaning.type & _TIME:
+def _unit(name: str, entry: _Schema) -> str | None:
+    """Many byte counters are marked as such only by their name."""
+    if entry.type & _TIME:
         return "seconds"
-    return "bytes" if meaning.units == "bytes" or name.endswith("_bytes") else None
+    return "bytes" if entry.units == "bytes" or name.endswith("_bytes") else None

@@ -1,4 +1,4 @@
-"""What the commands of plans would do to the data: the question to the agent, and what its sums mean."""
+"""Data movement preview: translates commands for the agent, and interprets its result."""
 
 from __future__ import annotations
 
@@ -14,19 +14,19 @@ from ..formats import Time
 from ..requests.plan import Command, Warned
 from ..yielding import yielding
 
-STILL = frozenset(
+NO_MOVEMENT = frozenset(
     {
         *("config rm", "config set", "osd destroy", "osd down", "osd lost", "osd primary-affinity"),
         *("osd crush rename-bucket", "osd scrub", "osd deep-scrub", "osd repair"),
     }
 )
-"""Commands that leave every placement group where it belongs."""
-MOVING_POOLS = frozenset({"size", "crush_rule", "pg_num", "pgp_num", "hashpspool"})
-"""What of a pool moves its data, of which nobody can tell beforehand how much."""
+"""Commands that remap no placement group."""
+MOVING_POOL_SETTINGS = frozenset({"size", "crush_rule", "pg_num", "pgp_num", "hashpspool"})
+"""Pool settings that move an unpredictable amount of data."""
 
 
 class Changes(msgspec.Struct, omit_defaults=True):
-    """What the agent changes in its copy of the map, as `ceph.preview` takes it."""
+    """Changes to the agent's copy of the OSD map: the argument of `ceph.preview`."""
 
     weights: list[tuple[int, float]] = []
     crush_weights: list[tuple[int, float]] = []
@@ -36,11 +36,11 @@ class Changes(msgspec.Struct, omit_defaults=True):
 
 
 def changes_of(osd_map: OsdMap, commands: Iterable[Command]) -> Changes:
-    """Raises Invalid for a command of which nobody can tell beforehand what it moves."""
+    """Raises Invalid for a command whose effect cannot be predicted."""
     found = Changes()
     for prefix, arguments in commands:
         if prefix.startswith("osd pool "):
-            continue  # `moves_pools` tells of them
+            continue  # see `moves_pools`
         match prefix:
             case "osd out" | "osd in":
                 weight = float(prefix == "osd in")
@@ -58,9 +58,9 @@ def changes_of(osd_map: OsdMap, commands: Iterable[Command]) -> Changes:
                     if any(bucket_id in path for path in paths)
                 ]
             case "osd crush move":
-                found.moves.append((arguments["name"], *_place(arguments["args"])))
+                found.moves.append((arguments["name"], *_location(arguments["args"])))
             case "osd crush set":
-                found.moves.append((f"osd.{arguments['id']}", *_place(arguments["args"])))
+                found.moves.append((f"osd.{arguments['id']}", *_location(arguments["args"])))
                 found.crush_weights.append((arguments["id"], arguments["weight"]))
             case "osd crush rm-device-class" | "osd crush set-device-class":
                 name = arguments.get("class", "")
@@ -69,17 +69,19 @@ def changes_of(osd_map: OsdMap, commands: Iterable[Command]) -> Changes:
                 found.weights.append((arguments["id"], 0.0))
                 if arguments["id"] in osd_map.ancestry:
                     found.removed.append(f"osd.{arguments['id']}")
-            case _ if prefix not in STILL:
-                raise Invalid(f"What `{prefix}` moves cannot be told beforehand", field="changes")
+            case _ if prefix not in NO_MOVEMENT:
+                raise Invalid(
+                    f"The data movement of `{prefix}` cannot be predicted", field="changes"
+                )
     return found
 
 
 def moves_pools(commands: Iterable[Command]) -> bool:
-    return any(arguments.get("var") in MOVING_POOLS for _, arguments in commands)
+    return any(arguments.get("var") in MOVING_POOL_SETTINGS for _, arguments in commands)
 
 
-def _place(words: Sequence[str]) -> tuple[str, str]:
-    kind, _, name = words[0].partition("=")
+def _location(args: Sequence[str]) -> tuple[str, str]:
+    kind, _, name = args[0].partition("=")
     return kind, name
 
 
@@ -92,7 +94,7 @@ class _PoolSums(msgspec.Struct):
 
 
 class Sums(msgspec.Struct):
-    """The agent's answer; an OSD is its id, size, use now and use afterwards, in bytes."""
+    """The agent's result; each OSD is (id, size, used before, used after), in bytes."""
 
     pgs: int = 0
     staying: int = 0
@@ -101,7 +103,7 @@ class Sums(msgspec.Struct):
 
 
 class PoolMoves(msgspec.Struct):
-    """What happens to one pool."""
+    """The data movement in one pool."""
 
     id: int
     name: str
@@ -120,47 +122,45 @@ class Fullest(msgspec.Struct):
 
 
 class Preview(msgspec.Struct):
-    """What would happen to the data; OSDs are named that get fuller and beyond a limit by it."""
+    """The predicted data movement of a change."""
 
     when: Time
-    """Of the maps and figures that it was computed from"""
+    """Time of the maps and statistics used"""
     pgs_total: int
     pgs_remapped: int
-    """Placement groups that get other OSDs"""
+    """Placement groups that are mapped to other OSDs"""
     bytes_to_move: int
-    """To be copied, all copies counted; by the average size of a pool's groups"""
+    """Bytes to backfill, over all replicas; estimated from each pool's average PG size"""
     at_most: bool
-    """An OSD that comes back gets copies of which it may still hold some: fewer bytes may be copied"""
+    """`bytes_to_move` is an upper bound: an OSD that is marked in may still hold some replicas"""
     pgs_undersized: int
-    """Of these, how many lose a copy for which CRUSH finds no other OSD"""
+    """Remapped PGs that lose a replica because CRUSH finds no other OSD"""
     pgs_below_min_size: int
-    """Of these, how many get fewer OSDs than they need to serve clients"""
+    """Remapped PGs that fall below min_size and stop serving I/O"""
     pgs_staying: int
-    """Placement groups of which a copy stays on an OSD that it should leave: CRUSH finds no other"""
+    """PGs that keep a replica on an OSD that it should leave, because CRUSH finds no other"""
     fullest_after: Fullest | None
     """The OSD that will be the fullest"""
     nearfull_after: list[int]
-    """OSDs that get fuller by it, and beyond nearfull_ratio"""
+    """OSDs that get fuller and end above nearfull_ratio"""
     too_full_after: list[int]
-    """OSDs that would get beyond backfillfull_ratio: they take no more copies then, and the change
-    cannot come to its end"""
+    """OSDs that would exceed backfillfull_ratio: backfill stops, and the change cannot complete"""
     pools: list[PoolMoves]
-    """Pools of which something moves"""
+    """Pools in which data moves"""
     uncounted: bool
-    """Another size, rule or number of placement groups of a pool moves data, too: how much, nobody can
-    tell beforehand"""
+    """A pool's size, rule or pg_num changes too, which moves an unpredictable amount of data"""
     warnings: list[Warned]
-    """What Ceph would take without a word, and operators regret"""
+    """Risky settings that Ceph accepts without a warning"""
 
 
-def judged(
+def build_preview(
     osd_map: OsdMap,
     changes: Changes,
     sums: Sums,
     uncounted: bool = False,
     warnings: Sequence[Warned] = (),
 ) -> Preview:
-    """The sums in the terms of the cluster's own limits."""
+    """Compare the agent's result with the cluster's full ratios."""
     out = {osd.id for osd in osd_map.osds if not osd.in_}
     back = {osd_id for osd_id, weight in changes.weights if weight > 0 and osd_id in out}
     names = {pool.id: pool.name for pool in osd_map.pools}

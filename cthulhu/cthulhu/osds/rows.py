@@ -15,7 +15,7 @@ class OsdRow(msgspec.Struct, gc=False):
     id: int
     uuid: str
     up: bool
-    """The daemon answers its peers"""
+    """The daemon is running and answers its peers"""
     in_: bool = msgspec.field(name="in")
     """Data is placed on it"""
     reweight: float
@@ -35,15 +35,15 @@ class OsdRow(msgspec.Struct, gc=False):
     osd_data: str | None
     osd_journal: str | None
     crush_weight: float | None
-    """Its share of the data, usually in TiB; null: not in CRUSH"""
+    """CRUSH weight, usually in TiB; null: not in the CRUSH map"""
     device_class: str | None
     """hdd, ssd, nvme or your own"""
     primary_affinity: float
-    """How readily it becomes a primary, 0 to 1"""
+    """Relative likelihood of being chosen as primary, 0 to 1"""
     destroyed: bool
-    """Destroyed: its id waits for a new disk"""
+    """Destroyed: its id is kept for a replacement disk"""
     more_commands: tuple[str, ...]
-    """The same of lost, destroy, purge and move, which the original did not have"""
+    """Which of lost, destroy, purge and move can be applied now"""
 
 
 def row_of(view: ClusterView, osd_map: OsdMap, osd: Osd) -> OsdRow:

@@ -1,4 +1,4 @@
-"""Questions to the mgr: what would be lost without these OSDs?"""
+"""The mgr's safety checks: `osd safe-to-destroy` and `osd ok-to-stop`."""
 
 from __future__ import annotations
 
@@ -15,37 +15,37 @@ if TYPE_CHECKING:
 
     from ..cluster.view import ClusterView
 
-NOT_NOW = (errno.EBUSY, errno.EAGAIN)
-"""With these the mgr says no: data is there, or it has no numbers to tell."""
+REFUSALS = (errno.EBUSY, errno.EAGAIN)
+"""How the mgr says no: the OSD holds data, or its statistics are missing."""
 MGR = ["mgr"]
 
 
 class SafeToDestroyRow(msgspec.Struct):
-    """Whether anything would be missed of these OSDs."""
+    """Whether these OSDs can be destroyed without reducing data durability."""
 
     osds: list[int]
-    """The OSDs in question"""
+    """The OSDs checked"""
     safe: bool
     reason: str | None
-    """Why not, in the mgr's words"""
+    """The mgr's reason, if not"""
     safe_to_destroy: list[int] = []
-    """Those that nothing would be missed of"""
+    """OSDs that are safe to destroy"""
     active: list[int] = []
-    """Those that placement groups are mapped to"""
+    """OSDs that placement groups are mapped to"""
     missing_stats: list[int] = []
-    """Those that have not told"""
+    """OSDs that have not reported statistics"""
     stored_pgs: list[int] = []
-    """Those that still hold placement groups"""
+    """OSDs that still store placement groups"""
 
 
 class OkToStopRow(msgspec.Struct):
     """Whether all data stays available while these OSDs are stopped."""
 
     osds: list[int]
-    """The OSDs in question"""
+    """The OSDs checked"""
     ok_to_stop: bool
     reason: str | None
-    """Why not, in the mgr's words"""
+    """The mgr's reason, if not"""
     num_ok_pgs: int | None = None
     num_not_ok_pgs: int | None = None
     unknown_pgs: list[str] = []
@@ -53,7 +53,7 @@ class OkToStopRow(msgspec.Struct):
     bad_no_pool_pgs: list[str] = []
     """PGs of a pool that is not known"""
     bad_already_inactive: list[str] = []
-    """PGs that are inactive as it is"""
+    """PGs that are already inactive"""
     bad_become_inactive: list[str] = []
     """PGs that would become inactive"""
     ok_become_degraded: list[str] = []
@@ -63,50 +63,43 @@ class OkToStopRow(msgspec.Struct):
 
 
 def safe_to_destroy(view: ClusterView, osd_ids: Sequence[int]) -> SafeToDestroyRow:
-    """`osd safe-to-destroy`."""
     arguments = {"ids": [str(osd_id) for osd_id in osd_ids], "__target__": MGR}
-    question = "osd safe-to-destroy"
+    prefix = "osd safe-to-destroy"
     reason = None
     try:
-        # The lists come in JSON only, the mgr's words only without it.
-        (lists, _) = view.ask([(question, arguments), (question, {**arguments, "format": "plain"})])
+        # The lists come only in JSON, the reason only in plain format.
+        (lists, _) = view.ask([(prefix, arguments), (prefix, {**arguments, "format": "plain"})])
     except CommandRefused as refused:
-        if refused.errno not in NOT_NOW or not refused.results:
+        if refused.errno not in REFUSALS or not refused.results:
             raise
         lists, reason = refused.results[0], refused.detail
-    told = {**lists, "osds": list(osd_ids), "safe": reason is None, "reason": reason}
-    return typed(told, SafeToDestroyRow)
+    fields = {**lists, "osds": list(osd_ids), "safe": reason is None, "reason": reason}
+    return typed(fields, SafeToDestroyRow)
 
 
 def ok_to_stop(view: ClusterView, osd_ids: Sequence[int]) -> OkToStopRow:
-    """`osd ok-to-stop`. Before Ceph 16 it had words only."""
+    """Before Ceph 16 the command returns only text."""
     reason = None
     try:
         (answer,) = view.ask(
             [("osd ok-to-stop", {"ids": [str(osd_id) for osd_id in osd_ids], "__target__": MGR})]
         )
     except CommandRefused as refused:
-        if refused.errno not in NOT_NOW:
+        if refused.errno not in REFUSALS:
             raise
         answer, reason = refused.output, refused.detail
-    told = answer if isinstance(answer, dict) else {}
-    told |= {"osds": list(osd_ids), "ok_to_stop": reason is None, "reason": reason}
-    return typed(told, OkToStopRow)
+    fields = answer if isinstance(answer, dict) else {}
+    fields |= {"osds": list(osd_ids), "ok_to_stop": reason is None, "reason": reason}
+    return typed(fields, OkToStopRow)
 
 
 def reason_not_to_destroy(view: ClusterView, osd_id: int) -> str | None:
-    """The mgr's words, or None when nothing speaks against it."""
+    """The mgr's reason, or None if it is safe."""
+    arguments = {"ids": [str(osd_id)], "format": "plain", "__target__": MGR}
     try:
-        view.ask(
-            [
-                (
-                    "osd safe-to-destroy",
-                    {"ids": [str(osd_id)], "format": "plain", "__target__": MGR},
-                )
-            ]
-        )
+        view.ask([("osd safe-to-destroy", arguments)])
     except CommandRefused as refused:
-        if refused.errno in NOT_NOW:
+        if refused.errno in REFUSALS:
             return refused.detail
         raise
     return None

@@ -1,4 +1,4 @@
-"""What a disk told of its health: the readings of smartctl that the managers keep."""
+"""SMART data: the smartctl readings that the mgr stores."""
 
 from __future__ import annotations
 
@@ -13,16 +13,16 @@ from ..cluster.answers import typed
 from ..formats import Time
 
 STAMP = "%Y%m%d-%H%M%S"
-"""How the managers name a reading; UTC."""
+"""The mgr's key of a reading, in UTC."""
 
 
 class AttributeRow(msgspec.Struct):
-    """One value that a disk tells of itself."""
+    """A SMART attribute."""
 
     name: str
     value: str
     rating: int | None = None
-    """Of ATA disks: the lower, the worse"""
+    """Normalized value of ATA disks; lower is worse"""
     worst: int | None = None
     """The lowest rating ever"""
     threshold: int | None = None
@@ -32,12 +32,12 @@ class AttributeRow(msgspec.Struct):
 
 
 class DeviceHealthRow(msgspec.Struct):
-    """What a disk last said of its health (SMART)."""
+    """A disk's latest SMART data."""
 
     read_at: Time | None = None
     """null: not read yet"""
     passed: bool | None = None
-    """The disk's own judgement"""
+    """The disk's overall self-assessment"""
     model: str | None = None
     serial: str | None = None
     firmware: str | None = None
@@ -79,7 +79,7 @@ class _PowerOn(msgspec.Struct):
 
 
 class _Reading(msgspec.Struct):
-    """`smartctl -x --json`, or why it failed. Disks of ATA, NVMe and SCSI fill other parts."""
+    """`smartctl -x --json`, or its error. ATA, NVMe and SCSI disks fill different fields."""
 
     smart_status: _Status = msgspec.field(default_factory=_Status)
     temperature: _Temperature = msgspec.field(default_factory=_Temperature)
@@ -96,25 +96,25 @@ class _Reading(msgspec.Struct):
 
 
 def last_reading(answer: Any) -> DeviceHealthRow:
-    """Out of the answer to `device get-health-metrics`. Raises AgentFailed."""
+    """Parse the reply to `device get-health-metrics`. Raises AgentFailed."""
     readings = typed(answer or {}, dict[str, Any])
     if not readings:
         return DeviceHealthRow()
     stamp = max(readings)
-    told = typed(readings[stamp], _Reading)
-    error = told.error
-    if error and isinstance(told.smartctl_output, str) and told.smartctl_output.strip():
-        error = f"{error}: {told.smartctl_output.strip()}"
+    reading = typed(readings[stamp], _Reading)
+    error = reading.error
+    if error and isinstance(reading.smartctl_output, str) and reading.smartctl_output.strip():
+        error = f"{error}: {reading.smartctl_output.strip()}"
     return DeviceHealthRow(
         read_at=_when(stamp),
-        passed=told.smart_status.passed,
-        model=told.model_name,
-        serial=told.serial_number,
-        firmware=told.firmware_version,
-        temperature=told.temperature.current,
-        power_on_hours=told.power_on_time.hours,
+        passed=reading.smart_status.passed,
+        model=reading.model_name,
+        serial=reading.serial_number,
+        firmware=reading.firmware_version,
+        temperature=reading.temperature.current,
+        power_on_hours=reading.power_on_time.hours,
         error=error,
-        attributes=[*map(_rated, told.ata_smart_attributes.table), *_plain(told)],
+        attributes=[*map(_rated, reading.ata_smart_attributes.table), *_plain(reading)],
     )
 
 
@@ -124,11 +124,11 @@ def _rated(one: _Attribute) -> AttributeRow:
     )
 
 
-def _plain(told: _Reading) -> Iterable[AttributeRow]:
-    yield from _flat(told.nvme_smart_health_information_log)
-    if told.scsi_grown_defect_list is not None:
-        yield AttributeRow("grown_defect_list", str(told.scsi_grown_defect_list))
-    yield from _flat(told.scsi_error_counter_log)
+def _plain(reading: _Reading) -> Iterable[AttributeRow]:
+    yield from _flat(reading.nvme_smart_health_information_log)
+    if reading.scsi_grown_defect_list is not None:
+        yield AttributeRow("grown_defect_list", str(reading.scsi_grown_defect_list))
+    yield from _flat(reading.scsi_error_counter_log)
 
 
 def _flat(values: Mapping[str, Any], above: str = "") -> Iterable[AttributeRow]:

@@ -1,1 +1,1 @@
-"""Plugins: checks of hosts that an operator adds, and what is made of their answers."""
+"""Plugins: host checks that an operator adds."""

@@ -1,4 +1,5 @@
-"""Which plugins there are. Read by cthulhu, which runs them, and by the gateway, which lets them."""
+"""Plugin discovery, for cthulhu, which runs them, and salt-gateway, which allows their
+functions."""
 
 from __future__ import annotations
 

@@ -25,16 +25,16 @@ from .found import PROCESSOR, find, function_of
 log = logging.getLogger(__name__)
 
 SHORTEST_PERIOD = 5.0
-SHARE = 0.75
-"""Of the period, which a host may take to answer."""
-AT_ONCE = 20
+TIMEOUT_FRACTION = 0.75
+"""The fraction of the period that a host has to answer."""
+CONCURRENCY = 20
 
 
 class StatusProcessor(Protocol):
     """What a plugin's `status_processor.py` defines under this name, as a class without arguments.
 
-    `run` gets FQDN to what `status_check` returned there, and answers FQDN to what is made of it.
-    It is called in a thread of its own.
+    `run` takes the results of `status_check` by FQDN and returns the processed results by FQDN.
+    It is called in a thread.
     """
 
     period: float
@@ -43,18 +43,18 @@ class StatusProcessor(Protocol):
 
 
 class PluginResultRow(msgspec.Struct):
-    """What one plugin says of one host."""
+    """One plugin's result for one host."""
 
     id: str
     """Name of the plugin"""
     value: Any
-    """What the host answered"""
+    """What `status_check` returned on the host"""
     result: Any
-    """What the plugin made of it"""
+    """What the plugin's processor made of it"""
     when: Time | None
     """When the host answered"""
     error: str | None
-    """Why there is nothing newer"""
+    """Why the last check failed"""
 
 
 @dataclass
@@ -78,7 +78,7 @@ class Plugin:
 
 
 class PluginMonitor:
-    """One greenlet for each plugin. `hosts` answers FQDN to minion id of those to be asked."""
+    """One greenlet per plugin. `hosts` returns the minion ids to check, by FQDN."""
 
     def __init__(
         self, plugin_path: tuple[Path, ...], jobs: Jobs, hosts: Callable[[], dict[str, str]]
@@ -93,10 +93,10 @@ class PluginMonitor:
     def start(self) -> None:
         for plugin in self.plugins:
             if plugin.processor is not None:
-                gevent.spawn(self._forever, plugin, plugin.processor)
+                gevent.spawn(self._loop, plugin, plugin.processor)
 
     def of_host(self, fqdn: str) -> list[PluginResultRow]:
-        """The latest answers of all plugins about a host; those that never asked it are left out."""
+        """Each plugin's latest result for a host, if it has checked it."""
         rows = []
         for plugin in self.plugins:
             answer = plugin.answers.get(fqdn)
@@ -107,13 +107,13 @@ class PluginMonitor:
                 )
         return rows
 
-    def _forever(self, plugin: Plugin, processor: StatusProcessor) -> None:
+    def _loop(self, plugin: Plugin, processor: StatusProcessor) -> None:
         period = max(SHORTEST_PERIOD, float(processor.period))
         while True:
             begun = gevent.get_hub().loop.now()
             try:
                 self._run(plugin, processor, period)
-            except Exception as error:  # a plugin is code of somebody else: it may raise anything
+            except Exception as error:  # third-party code may raise anything
                 log.exception("The plugin %s failed", plugin.name)
                 plugin.error = f"{type(error).__name__}: {error}"
             took = gevent.get_hub().loop.now() - begun
@@ -121,20 +121,20 @@ class PluginMonitor:
 
     def _run(self, plugin: Plugin, processor: StatusProcessor, period: float) -> None:
         hosts = self._hosts()
-        pool = Pool(AT_ONCE)
+        pool = Pool(CONCURRENCY)
         for fqdn, minion_id in hosts.items():
-            pool.spawn(self._check, plugin, fqdn, minion_id, SHARE * period)
+            pool.spawn(self._check, plugin, fqdn, minion_id, TIMEOUT_FRACTION * period)
         pool.join()
         for fqdn in plugin.answers.keys() - hosts.keys():
             del plugin.answers[fqdn]
         answered = {
             fqdn: answer.value for fqdn, answer in plugin.answers.items() if answer.error is None
         }
-        made = gevent.get_hub().threadpool.apply(processor.run, (answered,))
-        if not isinstance(made, dict):
-            raise TypeError(f"run answered {type(made).__name__}, not a dict of FQDNs")
+        results = gevent.get_hub().threadpool.apply(processor.run, (answered,))
+        if not isinstance(results, dict):
+            raise TypeError(f"run returned {type(results).__name__}, not a dict of FQDNs")
         for fqdn in answered:
-            plugin.answers[fqdn].result = msgspec.to_builtins(made.get(fqdn), str_keys=True)
+            plugin.answers[fqdn].result = msgspec.to_builtins(results.get(fqdn), str_keys=True)
         plugin.error, plugin.last_run = None, now()
 
     def _check(self, plugin: Plugin, fqdn: str, minion_id: str, timeout: float) -> None:
@@ -161,7 +161,7 @@ def _load(name: str, directory: Path) -> Plugin:
         spec.loader.exec_module(module)
         plugin.processor = module.StatusProcessor()
         float(plugin.processor.period)
-    except Exception as error:  # a plugin is code of somebody else: it may raise anything
+    except Exception as error:  # third-party code may raise anything
         log.exception("The plugin %s cannot be loaded", name)
         plugin.processor, plugin.error = None, f"{type(error).__name__}: {error}"
     return plugin

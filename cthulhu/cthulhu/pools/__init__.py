@@ -1,1 +1,1 @@
-"""Pools, beside their resource: which attributes they have, what is allowed, and which commands set them."""
+"""Pools: validation, commands, warnings and request kinds."""

@@ -1,4 +1,4 @@
-"""CacheRunner: drives the removal of a cache tier, of which emptying the cache may take hours."""
+"""CacheRunner: drives the removal of a cache tier, whose flush may take hours."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ from ..requests.ending_runner import EndingRunner
 from ..requests.user_request import State
 
 SLICE = 1.0
-"""Seconds in which a cancel is noticed."""
+"""Seconds between checks for a cancel."""
 
 
 class CacheRunner(EndingRunner):
-    """The status tells how many objects are left in the cache. A cancel ends the flush; what it has
-    not written back then stays in the cache, where clients find it."""
+    """The status shows how many objects are left in the cache. A cancel stops the flush; unflushed
+    objects stay in the cache, where clients find them."""
 
     what = "flush"
 
@@ -40,19 +40,19 @@ class CacheRunner(EndingRunner):
             return
         super()._ask(raised)
         if self.request.state is State.SUBMITTED:
-            self._tell_progress()
+            self._report_progress()
 
-    def _tell_progress(self) -> None:
+    def _report_progress(self) -> None:
         left = self._objects_left()
         if left is None or self._is_being_cancelled:
             return
         record = self.request.record
-        most = max(left, int(record.progress.get("objects", 0)))
-        if most != record.progress.get("objects"):
-            record.progress = {**record.progress, "objects": most}
+        total = max(left, int(record.progress.get("objects", 0)))
+        if total != record.progress.get("objects"):
+            record.progress = {**record.progress, "objects": total}
             self._commit(self.request, {"progress": record.progress})
-        self.request.reached((most - left, most) if most else None)
-        self._say(self.request, f"Emptying the cache: {left} of {most} objects are left")
+        self.request.reached((total - left, total) if total else None)
+        self._say(self.request, f"Emptying the cache: {left} of {total} objects are left")
 
     def _left_behind(self) -> str:
         left = self._objects_left()
@@ -64,14 +64,14 @@ class CacheRunner(EndingRunner):
         return int(self.request.plan.note["cache"])
 
     def _objects_left(self) -> int | None:
-        """Objects in the cache pool as its OSDs last reported, without its hit sets; None: not known."""
+        """Objects in the cache pool as last reported, without hit sets; None: unknown."""
         try:
-            (told,) = self._cluster.view.ask(
+            (dump,) = self._cluster.view.ask(
                 [("pg dump", {"dumpcontents": ["pools"]})], driver.ASK_TIMEOUT
             )
         except (CalamariError, NoAnswer, JobFailed):
             return None
-        for row in told.get("pool_stats", ()):
+        for row in dump.get("pool_stats", ()):
             if row.get("poolid") == self._cache:
                 counts = row.get("stat_sum", {})
                 hit_sets = int(counts.get("num_objects_hit_set_archive", 0))

@@ -1,4 +1,4 @@
-"""From what is wanted of a pool to what changes, and to the monitors' commands in their order."""
+"""From a pool's requested attributes to the changes, and to mon commands in a safe order."""
 
 from __future__ import annotations
 
@@ -12,8 +12,7 @@ from ..requests.plan import Command
 from .sizes import min_size
 
 BOUNDS: tuple[str, ...] = ("pg_num_min", "pg_num_max")
-"""Of the autoscaler."""
-AT_BIRTH: dict[str, Any] = {
+NEW_POOL_DEFAULTS: dict[str, Any] = {
     "hashpspool": True,
     "bulk": False,
     "allow_ec_overwrites": False,
@@ -22,65 +21,69 @@ AT_BIRTH: dict[str, Any] = {
     **dict.fromkeys(QUOTAS, 0),
     **OPTIONS,
 }
-"""What a new pool has anyway. The other flags, and the autoscaler's mode, have defaults of the
-cluster's own: they are set when they are asked for."""
+"""What every new pool has. The other flags and the autoscale mode have per-cluster defaults, so
+they are always set when requested."""
 
 
 def changes_for_new(view: ClusterView, attributes: dict[str, Any]) -> dict[str, Any]:
-    """What is to be set once the pool is created; without what the creation itself brings."""
-    wanted = _normal(view, attributes)
+    """What to set after `osd pool create`."""
+    requested = _normalized(view, attributes)
     for name in ("name", "pg_num", "pgp_num", "type", "erasure_code_profile", "crush_ruleset"):
-        wanted.pop(name, None)
-    wanted.pop("crash_replay_interval", None)
-    if attributes.get("type") != "erasure" and ("size" in wanted or "min_size" in wanted):
-        wanted["min_size"] = min_size(view, wanted.get("min_size"), wanted.get("size"))
-    return {name: value for name, value in wanted.items() if AT_BIRTH.get(name) != value}
+        requested.pop(name, None)
+    requested.pop("crash_replay_interval", None)
+    if attributes.get("type") != "erasure" and ("size" in requested or "min_size" in requested):
+        requested["min_size"] = min_size(view, requested.get("min_size"), requested.get("size"))
+    return {
+        name: value for name, value in requested.items() if NEW_POOL_DEFAULTS.get(name) != value
+    }
 
 
 def changes_of(view: ClusterView, attributes: dict[str, Any], pool: Pool) -> dict[str, Any]:
-    """What differs from what the pool is."""
+    """The attributes that differ from the pool's."""
     held = current(pool)
-    wanted = _normal(view, attributes)
+    requested = _normalized(view, attributes)
     # Ceph no longer has the interval: there is nothing to change.
-    wanted.pop("crash_replay_interval", None)
-    if "min_size" in wanted:
-        wanted["min_size"] = min_size(view, wanted["min_size"], wanted.get("size", pool.size))
-    changes = {name: value for name, value in wanted.items() if value != held[name]}
+    requested.pop("crash_replay_interval", None)
+    if "min_size" in requested:
+        requested["min_size"] = min_size(
+            view, requested["min_size"], requested.get("size", pool.size)
+        )
+    changes = {name: value for name, value in requested.items() if value != held[name]}
     if "size" in changes:
-        # Since Octopus a new size brings its default min_size with it.
-        kept = wanted.get("min_size", pool.min_size)
+        # Since Octopus, setting size resets min_size to its default.
+        kept = requested.get("min_size", pool.min_size)
         changes["min_size"] = min_size(view, kept, changes["size"])
-    autoscaled = pool.pg_autoscale_mode == "on" and "pg_autoscale_mode" not in wanted
+    autoscaled = pool.pg_autoscale_mode == "on" and "pg_autoscale_mode" not in requested
     if "pg_num" in changes and autoscaled:
-        # The autoscaler would undo what somebody has just decided; with `warn` it gives advice.
+        # The autoscaler would undo the new pg_num; in `warn` mode it only advises.
         changes["pg_autoscale_mode"] = "warn"
     return changes
 
 
-def _normal(view: ClusterView, attributes: dict[str, Any]) -> dict[str, Any]:
+def _normalized(view: ClusterView, attributes: dict[str, Any]) -> dict[str, Any]:
     """Without nulls; the CRUSH rule by its id, numbers and lists as the map has them."""
-    wanted = {name: value for name, value in attributes.items() if value is not None}
-    rule = wanted.pop("crush_rule", None)
+    requested = {name: value for name, value in attributes.items() if value is not None}
+    rule = requested.pop("crush_rule", None)
     if rule is not None:
-        wanted["crush_ruleset"] = view.osd_map.rule_by_name[rule].rule_id
-    if "applications" in wanted:
-        wanted["applications"] = sorted(set(wanted["applications"]))
-    for name in RATIOS.keys() & wanted.keys():
-        wanted[name] = float(wanted[name])
-    return wanted
+        requested["crush_ruleset"] = view.osd_map.rule_by_name[rule].rule_id
+    if "applications" in requested:
+        requested["applications"] = sorted(set(requested["applications"]))
+    for name in RATIOS.keys() & requested.keys():
+        requested[name] = float(requested[name])
+    return requested
 
 
 def commands_for(
     view: ClusterView, name: str, changes: dict[str, Any], held: dict[str, Any]
 ) -> list[Command]:
-    """Locks that are opened first, then settings, quotas, placement groups, locks that are
-    closed, the new name last. `held` is what the pool is now."""
-    opened = [flag for flag in FLAGS if changes.get(flag) is False]
-    closed = [flag for flag in FLAGS if changes.get(flag) is True]
+    """In order: flags to clear, settings, quotas, PG counts, flags to set, the rename. `held` are
+    the pool's current attributes."""
+    cleared = [flag for flag in FLAGS if changes.get(flag) is False]
+    raised = [flag for flag in FLAGS if changes.get(flag) is True]
     plain = ["allow_ec_overwrites", "fast_read", *OPTIONS]
     bounds = [bound for bound in BOUNDS if bound in changes]
     plain = [key for key in plain if key not in BOUNDS]
-    commands = [_set(name, flag, "0", _is_risky(flag, False)) for flag in opened]
+    commands = [_set(name, flag, "0", _is_risky(flag, False)) for flag in cleared]
     sizes = [
         _set(name, key, str(changes[key]), _is_risky(key, changes[key]))
         for key in ("size", "min_size")
@@ -91,7 +94,7 @@ def commands_for(
         # Since Luminous a rule is set by its name.
         rule_name = view.osd_map.rule_by_id[changes["crush_ruleset"]].rule_name
         rule = [_set(name, "crush_rule", rule_name)]
-    # A rule may take small pools only: one that shrinks does so before it gets its rule.
+    # A rule may allow only small sizes, so a shrinking pool gets its size first.
     grows = changes.get("size", 0) > held.get("size", 0)
     commands += [*rule, *sizes] if grows else [*sizes, *rule]
     commands += [_set(name, key, _text(changes[key])) for key in plain if key in changes]
@@ -101,7 +104,7 @@ def commands_for(
             arguments = {"pool": name, "field": field, "val": str(changes[key])}
             commands.append(("osd pool set-quota", arguments))
     commands += _placement_groups(name, changes, held, bounds)
-    commands += [_set(name, flag, "1", _is_risky(flag, True)) for flag in closed]
+    commands += [_set(name, flag, "1", _is_risky(flag, True)) for flag in raised]
     if "name" in changes:
         commands.append(("osd pool rename", {"srcpool": name, "destpool": changes["name"]}))
     return commands
@@ -110,8 +113,8 @@ def commands_for(
 def _placement_groups(
     name: str, changes: dict[str, Any], held: dict[str, Any], bounds: Sequence[str]
 ) -> list[Command]:
-    """Bounds that give way come before pg_num, those that close in after it; an autoscaler that
-    is to keep off is told before, one that is to take over last."""
+    """Bounds that widen go before pg_num, those that narrow after it. The autoscaler is turned off
+    first, or on last."""
     goal, before = changes.get("pg_num", 0), held.get("pg_num", 0)
     first = "pg_num_max" if goal > before else "pg_num_min"
     mode = changes.get("pg_autoscale_mode")
@@ -126,9 +129,9 @@ def _placement_groups(
 def _applications(name: str, changes: dict[str, Any], held: dict[str, Any]) -> list[Command]:
     if "applications" not in changes:
         return []
-    wanted, had = set(changes["applications"]), set(held.get("applications", ()))
-    steps = [("disable", app) for app in sorted(had - wanted)]
-    steps += [("enable", app) for app in sorted(wanted - had)]
+    requested, had = set(changes["applications"]), set(held.get("applications", ()))
+    steps = [("disable", app) for app in sorted(had - requested)]
+    steps += [("enable", app) for app in sorted(requested - had)]
     return [
         (f"osd pool application {verb}", {"pool": name, "app": app, "yes_i_really_mean_it": True})
         for verb, app in steps
@@ -141,7 +144,7 @@ def _set(pool: str, key: str, value: str, risky: bool = False) -> Command:
 
 
 def _is_risky(key: str, value: Any) -> bool:
-    """Would the monitors want to be told twice?"""
+    """Whether the monitors require `yes_i_really_mean_it`."""
     return key == "hashpspool" or (key == "size" and value == 1)
 
 

@@ -1,4 +1,4 @@
-"""Deleting a pool: what stands in the way, said before anything is tried."""
+"""Pool deletion and its preconditions."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from ..requests.plan import Command
 from .settings import allows
 
 OPTION = "mon_allow_pool_delete"
-HOW = (
+DISABLED = (
     f"Pool deletion is disabled on this cluster ({OPTION} is false). To allow it: "
     f"`ceph config set mon {OPTION} true`, delete the pool, then `ceph config set mon {OPTION} false`"
 )
@@ -28,8 +28,7 @@ def deletion_of(pool: Pool) -> Command:
 
 
 def check_deletion(view: ClusterView, pool: Pool) -> None:
-    """Raises Conflict when the pool is locked, has to do with a cache tier, or when the cluster
-    does not allow any pool to be deleted."""
+    """Raises Conflict for `nodelete`, a cache tier, or a cluster that forbids pool deletion."""
     if "nodelete" in pool.flags:
         raise Conflict(
             f"The flag nodelete of pool {pool.name} forbids it: set nodelete to false first"
@@ -42,4 +41,4 @@ def check_deletion(view: ClusterView, pool: Pool) -> None:
         tiers = ", ".join(names.get(tier, str(tier)) for tier in pool.tiers)
         raise Conflict(f"Pool {pool.name} has the cache tier {tiers}: remove the tier first")
     if not allows(view, OPTION):
-        raise Conflict(HOW)
+        raise Conflict(DISABLED)

@@ -1,8 +1,5 @@
-"""Erasure-code profiles: which parameters each plugin has, and what it makes of them.
-
-The rules are those of Ceph's plugins; the monitors check them too, but only when the profile is
-set, and some only when a pool is created from it.
-"""
+"""Validation of erasure-code profiles, by the rules of Ceph's plugins. The monitors check them too,
+but some only when a pool is created from the profile."""
 
 from __future__ import annotations
 
@@ -21,9 +18,9 @@ TEXTS = ("plugin", "technique", "mapping", "layers", "scalar_mds", "crush_locali
 FIELDS = (*NUMBERS, *TEXTS, *CRUSH)
 
 MAX_CHUNKS = 254
-WORDS = (8, 16, 32)
+WORD_SIZES = (8, 16, 32)
 SCALAR_PLUGINS = ("jerasure", "isa", "shec")
-"""What can work beneath clay."""
+"""The plugins that clay can use as `scalar_mds`."""
 RAID6 = ("reed_sol_r6_op", "liberation", "blaum_roth", "liber8tion")
 """Techniques of jerasure that compute exactly two coding chunks."""
 JERASURE = ("reed_sol_van", "cauchy_orig", "cauchy_good", *RAID6)
@@ -31,7 +28,7 @@ JERASURE = ("reed_sol_van", "cauchy_orig", "cauchy_good", *RAID6)
 
 @dataclass(frozen=True)
 class Plugin:
-    """What a plugin knows: its techniques, its parameters beside the common ones, its own rules."""
+    """A plugin's techniques, additional parameters and checks."""
 
     techniques: tuple[str, ...] = ()
     parameters: tuple[str, ...] = ()
@@ -48,7 +45,7 @@ def check_parameters(osd_map: OsdMap, parameters: Parameters) -> Errors:
     """What is wrong with a profile's parameters, by field; nulls count as not given."""
     given = {name: value for name, value in parameters.items() if value is not None}
     errors: Errors = {}
-    _check_forms(given, errors)
+    _check_types(given, errors)
     name = given.get("plugin", "jerasure")
     plugin = PLUGINS.get(name) if "plugin" not in errors else None
     if plugin is None:
@@ -77,7 +74,7 @@ def check_parameters(osd_map: OsdMap, parameters: Parameters) -> Errors:
     return errors
 
 
-def _check_forms(given: Parameters, errors: Errors) -> None:
+def _check_types(given: Parameters, errors: Errors) -> None:
     for name, value in given.items():
         if name in NUMBERS:
             if isinstance(value, bool) or not isinstance(value, int) or not 0 < value < 2**31:
@@ -85,7 +82,7 @@ def _check_forms(given: Parameters, errors: Errors) -> None:
         elif name in FIELDS and not (
             isinstance(value, str) and 0 < len(value) <= 4096 and value.isprintable()
         ):
-            errors[name] = ["Must be a text without control characters, not empty"]
+            errors[name] = ["Must be a non-empty string without control characters"]
 
 
 def _check_crush(osd_map: OsdMap, given: Parameters, errors: Errors) -> None:
@@ -108,14 +105,14 @@ def _jerasure(given: Parameters, errors: Errors) -> None:
     k, m, w = given["k"], given["m"], given.get("w")
     if technique in RAID6 and m != 2:
         errors["m"] = [f"Must be 2 for the technique {technique}"]
-    if technique in ("reed_sol_van", "reed_sol_r6_op") and w not in (None, *WORDS):
+    if technique in ("reed_sol_van", "reed_sol_r6_op") and w not in (None, *WORD_SIZES):
         errors["w"] = ["Must be 8, 16 or 32"]
     if technique in ("liberation", "blaum_roth"):
         width = w or 7
         prime = width if technique == "liberation" else width + 1
         if not _is_prime(prime) or width <= 2:
-            wanted = "w" if technique == "liberation" else "w + 1"
-            errors["w"] = [f"{wanted} must be a prime number for the technique {technique}"]
+            term = "w" if technique == "liberation" else "w + 1"
+            errors["w"] = [f"{term} must be a prime number for the technique {technique}"]
         elif k > width:
             errors["k"] = [f"Must be at most w, {width}"]
     if technique == "liber8tion":
@@ -156,7 +153,7 @@ def _lrc(given: Parameters, errors: Errors) -> None:
     elif short:
         for name in ("k", "m", "l"):
             if name not in given:
-                errors[name] = ["k, m and l belong together"]
+                errors[name] = ["k, m and l must be given together"]
         if not errors:
             _lrc_groups(given["k"], given["m"], given["l"], errors)
     else:
@@ -185,7 +182,7 @@ def _shec(given: Parameters, errors: Errors) -> None:
         errors["k"] = ["Must be at most 12"]
     elif k + m > 20:
         errors["m"] = ["k + m must be at most 20"]
-    if given.get("w") not in (None, *WORDS):
+    if given.get("w") not in (None, *WORD_SIZES):
         errors["w"] = ["Must be 8, 16 or 32"]
 
 

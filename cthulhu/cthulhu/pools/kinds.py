@@ -13,18 +13,17 @@ from ..requests.kind import Done, Failed, OsdMapModifying, Verdict, Waiting
 from ..requests.pool_expectations import PoolExists, PoolIs
 from ..requests.user_request import UserRequest
 from .cache_runner import CacheRunner
-from .places import places_of
+from .domains import failure_domains
 
-PATIENCE = 10.0
-"""Seconds after which a new pool tells which of its placement groups is missing."""
+EXPLAIN_AFTER = 10.0
+"""Seconds after which the status of a new pool names a missing placement group."""
 NOT_CREATED = frozenset({"creating", "unknown"})
 
 
 class PoolCreating(OsdMapModifying):
     """Complete when the pool is in the map and its placement groups have been created.
 
-    An autoscaler that gives the pool another number meanwhile does as it was told: the request
-    ends with what the pool has, and says so.
+    If the autoscaler changes pg_num meanwhile, the request completes and says so.
     """
 
     name = "pool_create"
@@ -34,14 +33,14 @@ class PoolCreating(OsdMapModifying):
         pool = view.osd_map.pool_by_name.get(name)
         if pool is None:
             return Failed(f"Expected pool '{name}' not found")
-        asked = int(request.plan.note.get("pg_num", pool.pg_num_goal))
-        if pool.pg_autoscale_mode == "on" and pool.pg_num_goal != asked:
-            return _autoscaled(pool, asked)
+        requested = int(request.plan.note.get("pg_num", pool.pg_num_goal))
+        if pool.pg_autoscale_mode == "on" and pool.pg_num_goal != requested:
+            return _autoscaled(pool, requested)
         verdict = _placement_groups_created(view, pool, pool.pg_num)
-        if isinstance(verdict, Waiting) and request.age > PATIENCE:
-            return replace(verdict, status=f"{verdict.status}{_hindrance(view, pool)}")
+        if isinstance(verdict, Waiting) and request.age > EXPLAIN_AFTER:
+            return replace(verdict, status=f"{verdict.status}{_blocker(view, pool)}")
         if isinstance(verdict, Done):
-            return Done(_missing_copies(view, pool))
+            return Done(_missing_replicas(view, pool))
         return verdict
 
 
@@ -68,7 +67,6 @@ class PgCreating(OsdMapModifying):
         return self.towards(goal, view, pool)
 
     def towards(self, goal: int, view: ClusterView, pool: Pool) -> Verdict:
-        """Whether the placement groups are as many as they are to be."""
         created = _placement_groups_created(view, pool, goal)
         if isinstance(created, Done) and pool.pg_num != goal:
             status = f"Waiting for PG creation ({pool.pg_num}/{goal})"
@@ -85,7 +83,7 @@ class PgMerging(PgCreating):
 
     def towards(self, goal: int, view: ClusterView, pool: Pool) -> Verdict:
         if pool.pg_num != goal:
-            return Waiting(f"Waiting for PG merging ({pool.pg_num} PGs, {goal} wanted)")
+            return Waiting(f"Waiting for PG merging ({pool.pg_num} PGs, target {goal})")
         return _placed(pool)
 
 
@@ -97,9 +95,9 @@ def _placed(pool: Pool) -> Verdict:
     return Done()
 
 
-def _autoscaled(pool: Pool, asked: int) -> Done:
+def _autoscaled(pool: Pool, requested: int) -> Done:
     return Done(
-        f"the autoscaler of pool '{pool.name}' has chosen {pool.pg_num_goal} PGs instead of {asked}"
+        f"the autoscaler of pool '{pool.name}' has chosen {pool.pg_num_goal} PGs instead of {requested}"
     )
 
 
@@ -120,8 +118,8 @@ def _placement_groups_created(view: ClusterView, pool: Pool, goal: int) -> Verdi
     return Waiting(status, share=(created, goal))
 
 
-def _hindrance(view: ClusterView, pool: Pool) -> str:
-    """The first placement group that is not there, and why; empty when nobody can tell."""
+def _blocker(view: ClusterView, pool: Pool) -> str:
+    """Names the first missing placement group and why; empty if unknown."""
 
     def is_missing(group: PgBrief) -> bool:
         return not NOT_CREATED.isdisjoint(group.state.split("+"))
@@ -136,13 +134,13 @@ def _hindrance(view: ClusterView, pool: Pool) -> str:
     osds = [f"osd.{osd}" for osd in group.up if osd in view.osd_map.osd_by_id]
     if osds:
         return f": {group.pgid} is {group.state} on {', '.join(osds)}"
-    why = _missing_copies(view, pool)
+    why = _missing_replicas(view, pool)
     return f": CRUSH finds no OSD for {group.pgid}" + (f": {why}" if why else "")
 
 
-def _missing_copies(view: ClusterView, pool: Pool) -> str:
-    places = places_of(view.osd_map, view.osd_map.rule_by_id.get(pool.rule_id))
-    return places.too_few(pool.size) if places and places.count < pool.size else ""
+def _missing_replicas(view: ClusterView, pool: Pool) -> str:
+    domains = failure_domains(view.osd_map, view.osd_map.rule_by_id.get(pool.rule_id))
+    return domains.too_few(pool.size) if domains and domains.count < pool.size else ""
 
 
 class CacheRemoving(OsdMapModifying):

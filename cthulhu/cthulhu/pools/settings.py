@@ -1,4 +1,4 @@
-"""Options of a monitor that decide about pools."""
+"""Monitor options that affect pools."""
 
 from __future__ import annotations
 
@@ -7,8 +7,7 @@ from ..errors import CalamariError, NotReady
 
 
 def number(view: ClusterView, name: str, default: int) -> int:
-    """A number out of a mon's configuration. Raises NotReady while we do not hold it (the
-    original skipped the validation then)."""
+    """A numeric mon option. Raises NotReady while the configuration is unknown."""
     try:
         return int(float(view.config.get(name, default)))
     except (TypeError, ValueError, OverflowError):
@@ -16,14 +15,12 @@ def number(view: ClusterView, name: str, default: int) -> int:
 
 
 def is_on(value: object) -> bool:
-    """What an option of Ceph's means by its text."""
     return value is True or str(value).lower() in ("true", "1", "yes")
 
 
 def allows(view: ClusterView, option: str) -> bool:
-    """Whether an option that permits something is on, as a monitor is configured; one that its release
-    does not have permits it. The configuration that we hold may be a minute old, so a "no" of it is
-    not believed unasked; a wrong "yes" ends with the monitors' own refusal."""
+    """Whether a `mon_allow_*` option is on; a release that lacks it allows the action. Our copy may
+    be a minute old, so a "no" is checked again; on a wrong "yes" the monitors refuse."""
     try:
         if is_on(view.config.get(option, True)):
             return True

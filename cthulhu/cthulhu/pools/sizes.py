@@ -1,4 +1,4 @@
-"""How many placement groups and copies a pool may have."""
+"""Limits on a pool's placement groups and replicas."""
 
 from __future__ import annotations
 
@@ -12,10 +12,10 @@ from .settings import allows, number
 
 MAX_PG_NUM = 65536
 MAX_SIZE = 10
-"""The monitors take no replicated pool with more copies."""
+"""The monitors' limit for replicated pools."""
 SIZE_ONE = "mon_allow_pool_size_one"
-FEWEST_OSDS = 3
-"""The monitors reckon with at least so many OSDs."""
+MIN_OSDS = 3
+"""The monitors assume at least this many OSDs."""
 
 Errors = dict[str, list[str]]
 
@@ -36,14 +36,16 @@ def check_size(
         return
     if size > MAX_SIZE:
         errors["size"] = [f"Must be between 1 and {MAX_SIZE}"]
-    elif attributes.get("size") == 1 and not allows(view, SIZE_ONE):  # as a default it is taken
+    elif attributes.get("size") == 1 and not allows(view, SIZE_ONE):  # allowed as the default
         errors["size"] = [
-            f"Pools of one copy are disabled on this cluster ({SIZE_ONE} is false): one lost OSD loses "
-            f"data. To allow them: `ceph config set mon {SIZE_ONE} true`"
+            f"Pools with one replica are disabled on this cluster ({SIZE_ONE} is false): one lost"
+            f" OSD loses data. To allow them: `ceph config set mon {SIZE_ONE} true`"
         ]
     elif rule is not None and not (rule.min_size or 1) <= size <= (rule.max_size or MAX_SIZE):
-        least, most = rule.min_size or 1, rule.max_size or MAX_SIZE
-        errors["size"] = [f"The rule {rule.rule_name} is for {least} to {most} copies, not {size}"]
+        minimum, maximum = rule.min_size or 1, rule.max_size or MAX_SIZE
+        errors["size"] = [
+            f"The rule {rule.rule_name} is for {minimum} to {maximum} replicas, not {size}"
+        ]
 
 
 def rule_of(osd_map: OsdMap, attributes: dict[str, Any], pool: Pool | None) -> CrushRule | None:
@@ -57,7 +59,7 @@ def rule_of(osd_map: OsdMap, attributes: dict[str, Any], pool: Pool | None) -> C
 
 
 def default_rule(view: ClusterView) -> CrushRule | None:
-    """The one that a new replicated pool gets when nobody chooses."""
+    """The default rule for new replicated pools."""
     rules = view.osd_map.rule_by_id
     names = ("osd_pool_default_crush_rule", "osd_pool_default_crush_replicated_ruleset")
     chosen = (number(view, name, -1) for name in names)
@@ -68,8 +70,8 @@ def check_pg_num(
     view: ClusterView, attributes: dict[str, Any], pool: Pool | None, errors: Errors
 ) -> None:
     """Adds what is wrong with `pg_num`, `pgp_num` and the autoscaler's bounds to `errors`."""
-    wanted = ("pg_num", "pgp_num", "pg_num_min", "pg_num_max")
-    if any(name in errors for name in wanted):
+    fields = ("pg_num", "pgp_num", "pg_num_min", "pg_num_max")
+    if any(name in errors for name in fields):
         return
     pg_num, pgp_num = attributes.get("pg_num"), attributes.get("pgp_num")
     if pg_num is not None and pg_num > (limit := number(view, "mon_max_pool_pg_num", MAX_PG_NUM)):
@@ -90,12 +92,12 @@ def check_pg_num(
 
 
 def _check_bounds(attributes: dict[str, Any], pg_num: int | None, errors: Errors) -> None:
-    least, most = attributes.get("pg_num_min") or 0, attributes.get("pg_num_max") or 0
+    minimum, maximum = attributes.get("pg_num_min") or 0, attributes.get("pg_num_max") or 0
     if pg_num is None:
         return
-    if least > pg_num:
+    if minimum > pg_num:
         errors.setdefault("pg_num_min", [f"Must be less than or equal to pg_num, {pg_num}"])
-    if most and most < pg_num:
+    if maximum and maximum < pg_num:
         errors.setdefault("pg_num_max", [f"Must be greater than or equal to pg_num, {pg_num}"])
 
 
@@ -117,19 +119,19 @@ def _too_many_per_osd(
         for other in osd_map.pools
         if pool is None or other.id != pool.id
     )
-    osds = max(sum(1 for osd in osd_map.osds if osd.in_), FEWEST_OSDS)
+    osds = max(sum(1 for osd in osd_map.osds if osd.in_), MIN_OSDS)
     per_osd = number(view, "mon_max_pg_per_osd", 250)
-    total, most = others + pg_num * size, per_osd * osds
-    if total <= most:
+    total, maximum = others + pg_num * size, per_osd * osds
+    if total <= maximum:
         return None
     return (
-        f"pg_num {pg_num} size {size} would mean {total} total pgs, which exceeds max {most} "
+        f"pg_num {pg_num} size {size} would mean {total} total pgs, which exceeds max {maximum} "
         f"(mon_max_pg_per_osd {per_osd} * num_in_osds {osds})"
     )
 
 
 def size_of(view: ClusterView, attributes: dict[str, Any], pool: Pool | None) -> int:
-    """Copies or chunks; as few as possible where we cannot tell."""
+    """Replicas or chunks; the lowest possible number if unknown."""
     size = attributes.get("size")
     if isinstance(size, int) and not isinstance(size, bool) and size > 0:
         return size
@@ -145,10 +147,9 @@ def size_of(view: ClusterView, attributes: dict[str, Any], pool: Pool | None) ->
         return 1
 
 
-def min_size(view: ClusterView, wanted: int | None, size: int | None) -> int:
-    """As wanted, else the monitors' default, but never above `size`; 0 lets Ceph's rule decide:
-    more than half of `size`."""
+def min_size(view: ClusterView, requested: int | None, size: int | None) -> int:
+    """As requested, else the monitors' default, at most `size`. For 0, Ceph's formula applies."""
     if size is None:
         size = number(view, "osd_pool_default_size", 3)
-    wanted = wanted or number(view, "osd_pool_default_min_size", 0)
-    return min(wanted, size) or size - size // 2
+    requested = requested or number(view, "osd_pool_default_min_size", 0)
+    return min(requested, size) or size - size // 2

@@ -1,4 +1,4 @@
-"""Cache tiers: which pool may cache which, and how a tier is taken away without losing data."""
+"""Cache tiers: validation, and removal without data loss."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ SETTINGS = (
     "target_max_objects",
 )
 DEFAULTS = {"hit_set_type": "bloom", "hit_set_period": 1200, "hit_set_count": 4}
-"""Those of Ceph's own `osd tier add-cache`: without a hit set the cluster's health warns."""
+"""As in `osd tier add-cache`; without a hit set Ceph raises a health warning."""
 
 
 def settings_of(cache: Pool) -> dict[str, Any]:
@@ -30,20 +30,20 @@ def settings_of(cache: Pool) -> dict[str, Any]:
     }
 
 
-def setting_commands(cache: Pool, wanted: dict[str, Any]) -> list[Command]:
+def setting_commands(cache: Pool, requested: dict[str, Any]) -> list[Command]:
     """Commands for those settings that differ."""
     held = settings_of(cache)
     return [
-        ("osd pool set", {"pool": cache.name, "var": name, "val": str(wanted[name])})
+        ("osd pool set", {"pool": cache.name, "var": name, "val": str(requested[name])})
         for name in SETTINGS
-        if wanted.get(name) is not None and wanted[name] != held[name]
+        if requested.get(name) is not None and requested[name] != held[name]
     ]
 
 
 def mode_command(cache: Pool, mode: str) -> Command:
     arguments: dict[str, Any] = {"pool": cache.name, "mode": mode}
     if mode == "readonly":
-        # The mons want to be told twice that reads may be stale.
+        # Reads may be stale in this mode.
         arguments["yes_i_really_mean_it"] = True
     return ("osd tier cache-mode", arguments)
 
@@ -86,11 +86,11 @@ def check_pair(osd_map: OsdMap, base: Pool, cache: Pool) -> None:
 
 
 def removal_commands(base: Pool, cache: Pool) -> list[Command]:
-    """The safe order: nothing new comes into the cache; what it holds is flushed and evicted;
-    only then are clients sent past it. It stops where that fails, and nothing is lost."""
+    """The safe order: stop caching new objects, flush and evict, then remove the overlay. A failure
+    at any step loses nothing."""
     commands: list[Command] = []
     if cache.cache_mode == "readonly":
-        # Its objects are copies: there is nothing to flush.
+        # A read-only cache has nothing to flush.
         commands.append(mode_command(cache, "none"))
     else:
         if cache.cache_mode == "writeback":

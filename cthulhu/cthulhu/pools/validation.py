@@ -1,9 +1,9 @@
-"""What may be asked of a pool: all that the maps can tell before the monitors are troubled."""
+"""Validation of pool attributes against the maps, before any command is sent."""
 
 from __future__ import annotations
 
 import math
-from typing import Any
+from typing import Any, TypeGuard
 
 from ..cluster.crush import CrushRule
 from ..cluster.crush_rules import TYPE_NAMES
@@ -41,7 +41,7 @@ def check_new(view: ClusterView, attributes: dict[str, Any]) -> None:
     for name in ("name", "pg_num"):
         if attributes.get(name) is None:
             errors[name] = ["Required during POST"]
-    _check_forms(attributes, errors)
+    _check_types(attributes, errors)
     erasure = attributes.get("type") == "erasure"
     _check_name(view.osd_map, attributes, None, errors)
     _check_rule(view.osd_map, attributes, erasure, errors)
@@ -65,7 +65,7 @@ def check_change(view: ClusterView, attributes: dict[str, Any], pool: Pool) -> N
     errors: Errors = {
         name: ["Not allowed during PATCH"] for name in sorted(set(attributes) - CHANGEABLE)
     }
-    _check_forms(attributes, errors)
+    _check_types(attributes, errors)
     erasure = pool.type == ERASURE
     _check_name(view.osd_map, attributes, pool, errors)
     _check_rule(view.osd_map, attributes, erasure, errors)
@@ -116,9 +116,9 @@ def _check_rule(osd_map: OsdMap, attributes: dict[str, Any], erasure: bool, erro
             errors["crush_rule"] = [f"CRUSH rule {name} not found"]
     field = "crush_rule" if name is not None else "crush_ruleset"
     if len({rule.rule_id for rule in found}) > 1:
-        errors[field] = [f"crush_ruleset {number} is another rule than {name}"]
-    wanted, kind = ("erasure", "erasure-coded") if erasure else ("replicated", "replicated")
-    if any(TYPE_NAMES.get(rule.type) != wanted for rule in found):
+        errors[field] = [f"crush_ruleset {number} and crush_rule {name} are different rules"]
+    rule_type, kind = ("erasure", "erasure-coded") if erasure else ("replicated", "replicated")
+    if any(TYPE_NAMES.get(rule.type) != rule_type for rule in found):
         errors.setdefault(field, [f"The rule is not for {kind} pools"])
 
 
@@ -136,17 +136,17 @@ def _check_locks(attributes: dict[str, Any], pool: Pool) -> None:
         for name in locked:
             if attributes.get(name) is not None and attributes[name] != held[name]:
                 raise Conflict(
-                    f"The flag {flag} of the pool forbids it: unset {flag}, in the same request "
-                    "if you like",
+                    f"The flag {flag} of the pool forbids it: unset {flag} first, or in the same"
+                    " request",
                     field=name,
                 )
 
 
-def _check_forms(attributes: dict[str, Any], errors: Errors) -> None:
+def _check_types(attributes: dict[str, Any], errors: Errors) -> None:
     for name, value in attributes.items():
         if name in errors or value is None:
             continue
-        message = _wrong_form(name, value)
+        message = _type_error(name, value)
         if message is not None:
             errors[name] = [message]
     for name in ("pg_num", "pgp_num", "size"):
@@ -154,8 +154,8 @@ def _check_forms(attributes: dict[str, Any], errors: Errors) -> None:
             errors[name] = ["Must be at least 1"]
 
 
-def _wrong_form(name: str, value: Any) -> str | None:
-    """What is wrong with a value, whatever the cluster looks like."""
+def _type_error(name: str, value: Any) -> str | None:
+    """The checks that do not depend on the cluster."""
     if name in NUMBERS:
         if isinstance(value, bool) or not isinstance(value, int):
             return "A valid integer is required"
@@ -167,20 +167,20 @@ def _wrong_form(name: str, value: Any) -> str | None:
     if name in RATIOS:
         if isinstance(value, bool) or not isinstance(value, int | float):
             return "A valid number is required"
-        most = RATIOS[name]
-        if not math.isfinite(value) or value < 0 or (most is not None and value > most):
-            return f"Must be between 0 and {most}" if most else "Must not be negative"
+        maximum = RATIOS[name]
+        if not math.isfinite(value) or value < 0 or (maximum is not None and value > maximum):
+            return f"Must be between 0 and {maximum}" if maximum else "Must not be negative"
         return None
     if name == "applications":
-        if not isinstance(value, list) or not all(_is_name(item) for item in value):
+        if not isinstance(value, list) or not all(is_name(item) for item in value):
             return "Must be a list of names"
         return None if len(value) <= MAX_APPLICATIONS else f"At most {MAX_APPLICATIONS} names"
     if name in NAMES and name == "erasure_code_profile" and value == "":
         return None
-    if name in NAMES and not _is_name(value):
-        return "Must be a text without control characters, not empty"
+    if name in NAMES and not is_name(value):
+        return "Must be a non-empty string without control characters"
     return None
 
 
-def _is_name(value: object) -> bool:
+def is_name(value: object) -> TypeGuard[str]:
     return isinstance(value, str) and 0 < len(value) <= 255 and value.isprintable()

@@ -1,4 +1,4 @@
-"""Alerts: what is beyond the threshold of a rule now."""
+"""Alerts that are firing."""
 
 from __future__ import annotations
 
@@ -6,49 +6,49 @@ from typing import Annotated
 
 import msgspec
 
+from cthulhu.alerts.messages import measure_of, name_of
 from cthulhu.alerts.mutes import AlertMuteRow, id_of, row_of
-from cthulhu.alerts.words import measure_of, name_of
 from cthulhu.clock import iso, now
 from cthulhu.cluster.view import ClusterView
-from cthulhu.errors import NotFound
 from cthulhu.events.event import Severity
 from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
 from cthulhu.persistence.alerts import Alert, Mute, Rule
-from cthulhu.resource import Query, ServiceResource
+from cthulhu.resource import Query
+from cthulhu.resources._common import ListedResource
 from cthulhu.yielding import yielding
 
 
 class AlertRow(msgspec.Struct):
-    """What is beyond the threshold of an alert rule now."""
+    """A firing alert."""
 
     id: str
     rule: int
     """Id of its alert_rule"""
     name: str
-    """Of the rule"""
+    """Name of the rule"""
     severity: Annotated[str, one_of("CRITICAL", "ERROR", "WARNING", "INFO")]
     fsid: str
     scope: Annotated[str, one_of("cluster", "pool", "osd", "host")]
     object: str
     """Id of the OSD or pool, FQDN of the host, fsid"""
     object_name: str
-    """What people call it"""
+    """Display name of the object"""
     unit: str
     value: float
-    """The last one known"""
+    """The latest known value"""
     threshold: float
     condition: Annotated[str, one_of("above", "below")]
     since: Time
     age: float
-    """Seconds since the value was known: an alert does not end by silence"""
+    """Age of the value in seconds; missing data does not resolve an alert"""
     muted: bool
-    """Nobody is told of it"""
+    """It causes no events or notifications"""
     mute: AlertMuteRow | None
-    """Of the alert itself, or of its rule"""
+    """The alert's own mute, else its rule's"""
 
 
-class AlertResource(ServiceResource):
+class AlertResource(ListedResource):
     name = "alert"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[AlertRow]:
@@ -60,12 +60,6 @@ class AlertResource(ServiceResource):
             for alert in yielding(manager.alerts.firing())
             if fsid in (None, alert.fsid) and alert.fsid in views
         ]
-
-    def get(self, manager: Manager, fsid: str | None, identifier: str) -> AlertRow:
-        for row in self.list(manager, fsid, {}):
-            if row.id == identifier:
-                return row
-        raise NotFound.of(self.name, identifier)
 
 
 def _row(rule: Rule, alert: Alert, mute: Mute | None, view: ClusterView) -> AlertRow:

@@ -1,17 +1,17 @@
-"""Alert mutes: of which alerts nobody is told, why, and until when."""
+"""Mutes of alerts and alert rules."""
 
 from __future__ import annotations
 
 from typing import Any
 
 from cthulhu.alerts.mutes import AlertMuteRow, row_of
-from cthulhu.errors import NotFound
 from cthulhu.manager import Manager
 from cthulhu.persistence.alerts import Mute
-from cthulhu.resource import Caller, Query, Result, ServiceResource
+from cthulhu.resource import Caller, Query, Result
+from cthulhu.resources._common import ListedResource
 
 
-class AlertMuteResource(ServiceResource):
+class AlertMuteResource(ListedResource):
     name = "alert_mute"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[AlertMuteRow]:
@@ -21,16 +21,10 @@ class AlertMuteResource(ServiceResource):
         mutes = manager.alerts.mutes.listed()
         return [_row(manager, mute) for mute in mutes if mute.rule in rules]
 
-    def get(self, manager: Manager, fsid: str | None, identifier: str) -> AlertMuteRow:
-        for row in self.list(manager, fsid, {}):
-            if row.id == identifier:
-                return row
-        raise NotFound.of(self.name, identifier)
-
     def create(
         self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
     ) -> Result:
-        """What is muted already is muted anew. Raises Invalid."""
+        """Replaces an existing mute. Raises Invalid."""
         mute = manager.alerts.mute(
             attributes["id"], attributes.get("ttl"), attributes.get("reason", ""), caller.user
         )

@@ -1,4 +1,4 @@
-"""Alert rules: thresholds on what the metrics tell."""
+"""Alert rules: thresholds on metrics."""
 
 from __future__ import annotations
 
@@ -6,8 +6,8 @@ from typing import Annotated, Any
 
 import msgspec
 
+from cthulhu.alerts.messages import measure_of
 from cthulhu.alerts.mutes import AlertMuteRow, row_of
-from cthulhu.alerts.words import measure_of
 from cthulhu.events.event import Severity
 from cthulhu.formats import one_of
 from cthulhu.manager import Manager
@@ -23,18 +23,18 @@ class AlertRuleRow(msgspec.Struct):
     enabled: bool
     scope: Annotated[str, one_of("cluster", "pool", "osd", "host")]
     measure: str
-    """As `metrics` names the scope's measures, such as `fill` or `latency` of `osd`"""
+    """A measure of the scope as listed by `metrics`, such as `fill` or `latency` for `osd`"""
     unit: str
     condition: Annotated[str, one_of("above", "below")]
     threshold: float
     """In the measure's unit: 0.8 for 80 % of a `ratio`, seconds, bytes"""
     lasting: int
-    """Seconds for which it must be so"""
+    """Seconds that the threshold must be passed before the alert fires"""
     severity: Annotated[str, one_of("CRITICAL", "ERROR", "WARNING", "INFO")]
     fsid: str | None
-    """Of one cluster; null: of all"""
+    """The cluster that it applies to; null: all"""
     muted: bool
-    """Nobody is told of its alerts"""
+    """Its alerts cause no events or notifications"""
     mute: AlertMuteRow | None
 
 
@@ -70,7 +70,7 @@ class AlertRuleResource(ServiceResource):
         attributes: dict[str, Any],
         caller: Caller,
     ) -> Result:
-        """All but what it measures. Raises Conflict, NotFound."""
+        """Scope and measure cannot be changed. Raises Conflict, NotFound."""
         return Result(200, _row(manager, manager.alerts.update(identifier, _values(attributes))))
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:

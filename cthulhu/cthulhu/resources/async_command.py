@@ -1,15 +1,16 @@
-"""Commands that take long, as requests: with their output as it comes, and a cancel that ends them."""
+"""Long-running commands as requests, with streamed output and cancellation."""
 
 from __future__ import annotations
 
 from typing import Any
 
-from cthulhu.errors import Invalid, MethodNotAllowed
+from cthulhu.errors import Invalid
 from cthulhu.manager import Manager
 from cthulhu.programs import checked, parse
 from cthulhu.requests.kind import AsyncCommand
 from cthulhu.requests.plan import Plan
-from cthulhu.resource import Caller, Query, Result, ServiceResource
+from cthulhu.resource import Caller, Result
+from cthulhu.resources._common import PostOnlyResource
 from cthulhu.wire import RequestAccepted
 
 TIMEOUT = 3600
@@ -17,14 +18,8 @@ MAX_TIMEOUT = 7 * 24 * 3600 - 3600
 """The minion's journal remembers a request for seven days."""
 
 
-class AsyncCommandResource(ServiceResource):
+class AsyncCommandResource(PostOnlyResource):
     name = "async_command"
-
-    def list(self, manager: Manager, fsid: str | None, query: Query) -> Any:
-        raise MethodNotAllowed("async_command can only be posted to; see the requests")
-
-    def get(self, manager: Manager, fsid: str | None, identifier: str) -> Any:
-        raise MethodNotAllowed("async_command can only be posted to; see the requests")
 
     def create(
         self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller

@@ -1,4 +1,4 @@
-"""Cache tiers: one row for each pool that is a tier of another. All of it stands in the OSD map."""
+"""Cache tiers: one row per pool that is a tier of another."""
 
 from __future__ import annotations
 
@@ -45,33 +45,29 @@ class CacheTierRow(msgspec.Struct):
     """Name of the cache pool"""
     cache_pool_id: int
     mode: str
-    """writeback: reads and writes are served by the cache; proxy: by the base pool, what is in the
-    cache stays there; readproxy: the same, but objects in the cache can still be read and
-    written; readonly: may serve outdated data; none: off"""
+    """writeback: the cache serves reads and writes; proxy: the base pool does, and cached objects
+    stay cached; readproxy: like proxy, but the cache serves the objects that it has; readonly: may
+    serve stale data; none: off"""
     overlay: bool
-    """Clients of the base pool are sent to the cache"""
+    """Clients of the base pool are redirected to the cache"""
     hit_set_type: str
-    """How recent use is remembered; none: it is not"""
+    """How recent accesses are tracked; none: not at all"""
     hit_set_period: int
-    """Seconds of one hit set"""
+    """Seconds that one hit set covers"""
     hit_set_count: int
-    """Hit sets that are kept"""
+    """Number of hit sets kept"""
     target_max_bytes: int
-    """The cache evicts above so many bytes; 0: not set, it never does"""
+    """Size at which the cache evicts; 0: unset, it never does"""
     target_max_objects: int
-    """The cache evicts above so many objects; 0: not set"""
+    """Object count at which the cache evicts; 0: unset"""
 
 
 class CacheTierRequestFactory(RequestFactory):
-    """Adds tiers, changes their mode and overlay, and removes them once they are flushed.
-
-    All commands can be repeated, so that a request which a crash cut in half is just carried out
-    again.
-    """
+    """All commands are idempotent, so a request that a crash interrupted is simply rerun."""
 
     def create(self, attributes: dict[str, Any]) -> Plan | None:
         osd_map = self.view.osd_map
-        _check_forms(attributes, CREATABLE, "POST")
+        _check_types(attributes, CREATABLE, "POST")
         base = pool_named(osd_map, "pool", attributes.get("pool"))
         cache = pool_named(osd_map, "cache_pool", attributes.get("cache_pool"))
         check_pair(osd_map, base, cache)
@@ -82,12 +78,12 @@ class CacheTierRequestFactory(RequestFactory):
         adding: dict[str, Any] = {"pool": base.name, "tierpool": cache.name}
         if force:
             adding["force_nonempty"] = "--force-nonempty"
-        wanted = (DEFAULTS if mode != "none" else {}) | {
+        settings = (DEFAULTS if mode != "none" else {}) | {
             name: attributes[name] for name in SETTINGS if attributes.get(name) is not None
         }
         commands: list[Command] = [
             ("osd tier add", adding),
-            *setting_commands(cache, wanted),
+            *setting_commands(cache, settings),
             mode_command(cache, mode),
         ]
         if overlay:
@@ -100,7 +96,7 @@ class CacheTierRequestFactory(RequestFactory):
         )
 
     def update(self, cache_id: int, attributes: dict[str, Any]) -> Plan | None:
-        _check_forms(attributes, CHANGEABLE, "PATCH")
+        _check_types(attributes, CHANGEABLE, "PATCH")
         base, cache = self._pair(cache_id)
         held_overlay = base.read_tier == cache.id
         mode = attributes.get("mode") or cache.cache_mode
@@ -129,7 +125,7 @@ class CacheTierRequestFactory(RequestFactory):
         )
 
     def delete(self, cache_id: int) -> Plan | None:
-        """Emptying the cache may take hours: the request tells how far it is, and can be cancelled."""
+        """The flush may take hours: the request shows its progress and can be cancelled."""
         base, cache = self._pair(cache_id)
         return Plan(
             kind="cache_remove",
@@ -145,7 +141,7 @@ class CacheTierRequestFactory(RequestFactory):
         return pools[cache.tier_of], cache
 
 
-def _check_forms(attributes: dict[str, Any], allowed: frozenset[str], verb: str) -> None:
+def _check_types(attributes: dict[str, Any], allowed: frozenset[str], verb: str) -> None:
     errors = {name: [f"Not allowed during {verb}"] for name in sorted(set(attributes) - allowed)}
     for name, value in attributes.items():
         if name in errors or value is None:
@@ -166,7 +162,7 @@ def _check_forms(attributes: dict[str, Any], allowed: frozenset[str], verb: str)
 def _check_readonly(mode: str, force: bool) -> None:
     if mode == "readonly" and not force:
         raise Invalid(
-            "The mode readonly may serve outdated data: say `force` if that does not matter",
+            "The mode readonly may serve outdated data: set `force` if that does not matter",
             field="mode",
         )
 

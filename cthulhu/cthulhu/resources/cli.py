@@ -1,4 +1,4 @@
-"""`ceph`, `rbd` and `radosgw-admin` as one types them, run on a monitor's host at once."""
+"""Runs `ceph`, `rbd` or `radosgw-admin` synchronously on a monitor's host."""
 
 from __future__ import annotations
 
@@ -8,41 +8,36 @@ from typing import Any
 import msgspec
 
 from cthulhu.cluster.answers import typed
-from cthulhu.errors import Invalid, MethodNotAllowed
+from cthulhu.errors import Invalid
 from cthulhu.manager import Manager
 from cthulhu.programs import Program, checked, parse
-from cthulhu.resource import Caller, Query, Result, ServiceResource
+from cthulhu.resource import Caller, Result
+from cthulhu.resources._common import PostOnlyResource
 
 TIMEOUT = 60
 MAX_TIMEOUT = 300
 GRACE = 15.0
-"""Seconds more than its limit that an answer may take to get here."""
+"""Seconds that the reply may take beyond the command's timeout."""
 
 
 class CliReply(msgspec.Struct):
-    """What a program said, and how it ended."""
+    """The output and exit status of a command."""
 
     out: str
-    """Output"""
+    """Standard output"""
     err: str
-    """Error output"""
+    """Standard error"""
     status: int
-    """Exit status; 110 when the time limit ended it"""
+    """Exit status; 110 after a timeout"""
 
 
-class CliResource(ServiceResource):
+class CliResource(PostOnlyResource):
     name = "cli"
-
-    def list(self, manager: Manager, fsid: str | None, query: Query) -> Any:
-        raise MethodNotAllowed("cli can only be posted to")
-
-    def get(self, manager: Manager, fsid: str | None, identifier: str) -> Any:
-        raise MethodNotAllowed("cli can only be posted to")
 
     def create(
         self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
     ) -> Result:
-        """200 whatever the program's status is: it was run."""
+        """Returns 200 whatever the exit status."""
         cluster = manager.cluster(fsid or "")
         program = parse(attributes.get("command"))
         timeout = attributes.get("timeout", TIMEOUT)
@@ -51,12 +46,12 @@ class CliResource(ServiceResource):
         program = checked(program, cluster.view)
         function, given = _call_of(program, cluster.fsid)
         answer = cluster.view.call(function, *given, timeout, timeout=timeout + GRACE, resume=False)
-        cluster.changes += 1  # whatever it was: what was asked before may be old now
+        cluster.changes += 1  # any command may have made cached replies stale
         return Result(200, typed(answer, CliReply))
 
 
 def _call_of(program: Program, fsid: str) -> tuple[str, Sequence[Any]]:
-    """The agent's function and its arguments, up to the time limit."""
+    """The agent's function, and its arguments before the timeout."""
     words = list(program.arguments)
     if program.tool == "rbd":
         return "ceph.rbd_command", (words, None, fsid)

@@ -1,4 +1,4 @@
-"""Clusters: every cluster that an agent has told us of."""
+"""The clusters that agents have reported."""
 
 from __future__ import annotations
 
@@ -19,25 +19,25 @@ from cthulhu.wire import RequestAccepted
 
 
 class ClusterRow(msgspec.Struct):
-    """A Ceph cluster, and how current our knowledge of it is."""
+    """A Ceph cluster, and how current Calamari's data about it is."""
 
     id: str
     """FSID"""
     name: str
     """What its hosts call it, as in `ceph --cluster`: mostly `ceph`"""
     display_name: str
-    """What pages, tasks and events call it: the name of its document, else `name`"""
+    """The name in pages, requests and events: that of its cluster spec, else `name`"""
     update_time: Time | None
-    """When a monitor last confirmed what we know of the cluster"""
+    """When a monitor last confirmed the cluster's state"""
     age: float | None
     """Seconds since then"""
     stale: bool
-    """What we know may not hold any more"""
+    """The data may be out of date"""
     health: Annotated[str, one_of("HEALTH_OK", "HEALTH_WARN", "HEALTH_ERR")] | None
     error: str | None
-    """Why our knowledge does not get newer"""
+    """Why the data is not being updated"""
     orchestrated: bool
-    """Calamari runs its daemons"""
+    """Calamari manages its daemons"""
 
 
 class ClusterListResource(TypedResource):
@@ -52,7 +52,7 @@ class ClusterListResource(TypedResource):
     def create(
         self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
     ) -> Result:
-        """A new cluster: its first monitor and manager on one host."""
+        """Bootstrap a cluster: its first monitor and manager on one host."""
         known = manager.requests.known(caller)
         if known is None:
             known = bootstrap(manager.orchestrator, attributes, caller)

@@ -1,4 +1,4 @@
-"""The configuration database of the cluster: which options are set for whom, and to set others."""
+"""The cluster's central configuration database."""
 
 from __future__ import annotations
 
@@ -10,41 +10,41 @@ import msgspec
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.configuration.library import OptionLibrary
-from cthulhu.configuration.mclock import refuse_what_mclock_undoes
+from cthulhu.configuration.mclock import check_mclock
 from cthulhu.configuration.options import (
     Option,
-    fault_of,
     is_secret,
     services_of,
     target_of,
     text_of,
+    value_error,
 )
 from cthulhu.errors import Invalid
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
-from cthulhu.resource import ClusterResource, Query
+from cthulhu.resource import Query
+from cthulhu.resources._common import NamedResource
 
-MOST_MATCHES = 100
+MAX_MATCHES = 100
 
 LIBRARY = OptionLibrary()
 
 
 class ConfigOptionRow(msgspec.Struct):
-    """An option, what it is set to, for whom, and what it means. Values are texts as Ceph prints
-    them."""
+    """A configuration option and its value. Values are strings as Ceph prints them."""
 
     id: str
     """`<who>:<name>`, with ~ for each slash"""
     name: str
     section: str | None
-    """For whom: global, osd, osd.3, ...; null: it is not set"""
+    """Section: global, osd, osd.3, ...; null: the option is not set"""
     mask: str
-    """Only for these of them: class:hdd, host:node1"""
+    """Limits the section: class:hdd, host:node1"""
     value: str | None
     """null: it is secret, and never shown"""
     secret: bool
     source: str
-    """database or default; of a daemon: mon, file, override or default"""
+    """database or default; for a daemon: mon, file, override or default"""
     default: str | None
     type: str | None
     level: str | None
@@ -52,23 +52,21 @@ class ConfigOptionRow(msgspec.Struct):
     description: str | None
     can_update_at_runtime: bool | None
     needs_restart: bool | None
-    """Daemons take a new value with their next start only"""
+    """A new value takes effect only when the daemon restarts"""
     enum_values: list[str]
-    """The values it takes; empty: not only certain ones"""
+    """Allowed values; empty: not an enumeration"""
     min: str | None
     max: str | None
     services: list[str]
-    """Which daemons it is for: osd, mon, common, ..."""
+    """Daemon types that use it: osd, mon, common, ..."""
     see_also: list[str]
-    """Options that have to do with it"""
+    """Related options"""
     long_description: str | None
     settable: bool | None
-    """false: it must be in ceph.conf, the database does not take it"""
+    """false: it can only be set in ceph.conf"""
 
 
 class ConfigOptionRequestFactory(RequestFactory):
-    """Sets and removes options, after looking whether name and value make sense."""
-
     def create(self, attributes: dict[str, Any]) -> Plan | None:
         """`{"who": "osd/class:hdd", "name", "value"}`."""
         errors = {
@@ -78,12 +76,11 @@ class ConfigOptionRequestFactory(RequestFactory):
         }
         if errors:
             raise Invalid.fields(errors)
-        # Ceph takes names with spaces, as people write them in ceph.conf.
+        # Ceph accepts spaces in names, as in ceph.conf.
         name = "_".join(attributes["name"].split())
         return self._set(attributes["who"], name, attributes["value"])
 
     def update(self, identifier: str, attributes: dict[str, Any]) -> Plan | None:
-        """`{"value"}` for what is set already."""
         if not isinstance(attributes.get("value"), str):
             raise Invalid("Required during PATCH", field="value")
         who, name = _parts(identifier)
@@ -109,12 +106,12 @@ class ConfigOptionRequestFactory(RequestFactory):
             raise Invalid(f"unrecognized config option {name!r:.200}", field="name")
         if not option.settable:
             raise Invalid(f"{name} is special and cannot be stored by the mon", field="name")
-        fault = fault_of(option, value)
-        if fault is not None:
-            shown = "The value is not one that it takes" if is_secret(name) else fault
+        problem = value_error(option, value)
+        if problem is not None:
+            shown = "Invalid value for this option" if is_secret(name) else problem
             raise Invalid(shown, field="value")
         if target[0].partition(".")[0] in ("global", "osd"):
-            refuse_what_mclock_undoes(self.view, name, target[0])
+            check_mclock(self.view, name, target[0])
         # Ceph keeps 0.25 as 0.250000.
         kept = float if option.type == "float" else str
         for entry in _dump(self.view):
@@ -129,10 +126,10 @@ class ConfigOptionRequestFactory(RequestFactory):
         )
 
 
-class ConfigOptionResource(ClusterResource):
+class ConfigOptionResource(NamedResource):
     name = "config_option"
     maps = (SyncType.CONFIG,)
-    # What the database says of single daemons is in no map, but makes a new version of that one.
+    # Per-daemon entries are in no map, but changing them bumps that map's version.
     max_age = 10.0
     factory = ConfigOptionRequestFactory
 
@@ -152,14 +149,10 @@ class ConfigOptionResource(ClusterResource):
         ]
         return sorted(rows, key=lambda row: row.id)
 
-    def parse_id(self, text: str) -> str:
-        return text
-
     def select(self, view: ClusterView, rows: Sequence[Any], query: Query) -> Sequence[Any]:
-        """`?match=backfill`: all options with that in their names, set or not; `?all=true`: all
-        that there are; `?daemon=osd.0`: what is in force in one daemon that is not its default.
-        `?service=`: of these, what is for such daemons; `?find=`: what has each of the words in
-        its name or description."""
+        """`?match=backfill`: options with that in their name, set or not; `?all=true`: all options;
+        `?daemon=osd.0`: that daemon's non-default values. `?service=` narrows these to a daemon
+        type, `?find=` to those with every word in their name or description."""
         found = self._chosen(view, rows, query)
         if "service" in query:
             service = query["service"][-1]
@@ -175,7 +168,7 @@ class ConfigOptionResource(ClusterResource):
             return rows
         word = query["match"][-1].lower()
         names = [name for name in LIBRARY.names(view) if word in name]
-        options = LIBRARY.options(view, names[:MOST_MATCHES])
+        options = LIBRARY.options(view, names[:MAX_MATCHES])
         there = [row for row in rows if word in row.name]
         return _with_unset(there, options)
 
@@ -197,14 +190,14 @@ def _containing(rows: Sequence[Any], text: str) -> Sequence[Any]:
         return rows
 
     def has_all(row: ConfigOptionRow) -> bool:
-        said = f"{row.name} {row.description or ''}".casefold()
-        return all(word in said for word in words)
+        haystack = f"{row.name} {row.description or ''}".casefold()
+        return all(word in haystack for word in words)
 
     return [row for row in rows if has_all(row)]
 
 
 def _default(option: Option) -> Any:
-    """Some have another default in daemons than in programs."""
+    """Some options have a different default for daemons."""
     return option.default if option.daemon_default == "" else option.daemon_default
 
 
@@ -266,7 +259,7 @@ def _row(
 
 
 def _identifier(section: str, mask: str, name: str) -> str:
-    """`osd~class:hdd:osd_recovery_sleep`: a slash, which a URL would divide at, is written `~`."""
+    """`osd~class:hdd:osd_recovery_sleep`: `~` stands for a slash, which would split the URL."""
     who = f"{section}/{mask}" if mask else section
     return f"{who}:{name}".replace("/", "~")
 

@@ -1,4 +1,4 @@
-"""Crash reports of daemons, as the managers keep them."""
+"""Crash reports, from the mgr's crash module."""
 
 from __future__ import annotations
 
@@ -15,24 +15,24 @@ from cthulhu.cluster.view import ClusterView
 from cthulhu.formats import Time
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
-from cthulhu.resource import ClusterResource
+from cthulhu.resources._common import NamedResource
 
 COMMANDS = ("archive",)
 
 
 class CrashRow(msgspec.Struct):
-    """A crash of a daemon, or of a module of the manager."""
+    """A crash of a daemon or mgr module."""
 
     id: str
     timestamp: Time
     """When it crashed"""
     archived: Time | None = None
-    """null: it is new, and a health check warns of it for two weeks"""
+    """null: not archived; it raises a health warning for two weeks"""
     entity_name: str = ""
     """The daemon, such as osd.3"""
     process_name: str = ""
     mgr_module: str | None = None
-    """The module of the manager that crashed, if it was one"""
+    """The mgr module that crashed, if any"""
     utsname_hostname: str = ""
     """Its host"""
     ceph_version: str = ""
@@ -43,17 +43,17 @@ class CrashRow(msgspec.Struct):
 
 
 class CrashReportRow(CrashRow):
-    """All that is known of a crash."""
+    """A full crash report."""
 
     assert_msg: str | None = None
-    """The assertion that failed, if it was one"""
+    """The failed assertion, if any"""
     backtrace: list[str] = []
     stack_sig: str | None = None
-    """The same for crashes in the same place"""
+    """Equal for crashes with the same backtrace"""
 
 
 class CrashRequestFactory(RequestFactory):
-    """Archives: no health check warns of the crash any more."""
+    """Archives crashes, which clears their health warning."""
 
     def apply(self, crash_id: str, command: str, arguments: dict[str, Any]) -> Plan | None:
         if report_of(self.view, crash_id).archived:
@@ -68,7 +68,7 @@ class CrashRequestFactory(RequestFactory):
         return {crash_id: list(COMMANDS) for crash_id in crash_ids}
 
 
-class CrashResource(ClusterResource):
+class CrashResource(NamedResource):
     name = "crash"
     # A new crash raises a health check.
     maps = (SyncType.HEALTH,)
@@ -77,19 +77,16 @@ class CrashResource(ClusterResource):
     commands = COMMANDS
 
     def rows(self, view: ClusterView) -> Sequence[CrashRow]:
-        (told,) = view.ask([("crash ls", {})])
-        return typed([_with_id(crash) for crash in told or []], list[CrashRow])
-
-    def parse_id(self, text: str) -> str:
-        return text
+        (reply,) = view.ask([("crash ls", {})])
+        return typed([_with_id(crash) for crash in reply or []], list[CrashRow])
 
     def one(self, view: ClusterView, row: CrashRow) -> CrashReportRow:
         return report_of(view, row.id)
 
 
 def report_of(view: ClusterView, crash_id: str) -> CrashReportRow:
-    (told,) = view.ask([("crash info", {"id": crash_id})])
-    return typed(_with_id(told), CrashReportRow)
+    (reply,) = view.ask([("crash info", {"id": crash_id})])
+    return typed(_with_id(reply), CrashReportRow)
 
 
 def _with_id(crash: dict[str, Any]) -> dict[str, Any]:
@@ -97,7 +94,7 @@ def _with_id(crash: dict[str, Any]) -> dict[str, Any]:
 
 
 def _in_utc(text: str) -> str:
-    """ISO 8601: Ceph does not always say that a moment is in UTC."""
+    """ISO 8601; Ceph sometimes omits the UTC marker."""
     return iso(datetime.fromisoformat(text).replace(tzinfo=UTC))
 
 

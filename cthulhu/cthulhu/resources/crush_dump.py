@@ -1,4 +1,4 @@
-"""The CRUSH map as JSON, as `osd crush dump` prints it, with the version that a change names."""
+"""The CRUSH map as `osd crush dump` prints it, with its version."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from cthulhu.resource import ClusterResource
 
 
 class _Held(msgspec.Struct):
-    """What is taken out of the held OSD map; the dump stays the bytes that it is."""
+    """The parts of the cached OSD map that are needed; the dump is not decoded."""
 
     crush_version: int = 0
     crush: dict[str, msgspec.Raw] = {}

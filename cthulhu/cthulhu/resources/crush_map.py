@@ -16,7 +16,7 @@ COMPILE_TIMEOUT = 60.0
 
 
 class CrushMapRequestFactory(RequestFactory):
-    """Replaces the whole map. The text is compiled on a minion before anything is promised."""
+    """Replaces the whole map. The text is compiled on a minion before the request is accepted."""
 
     def create(self, attributes: dict[str, Any]) -> Plan | None:
         """`text`, and optionally `prior_version`: the version of the map that was edited."""
@@ -35,7 +35,7 @@ class CrushMapRequestFactory(RequestFactory):
                 f"The CRUSH map has changed since version {prior}: it has version {version} now",
                 field="prior_version",
             )
-        self._rules_in_use_stay(set(checked["rules"]))
+        self._check_rules_in_use(set(checked["rules"]))
         return Plan(
             kind="osd_map",
             headline=f"Replacing CRUSH map in {self.view.name}",
@@ -43,7 +43,7 @@ class CrushMapRequestFactory(RequestFactory):
             expect=[CrushTextIs(str(checked["digest"]))],
         )
 
-    def _rules_in_use_stay(self, rules: set[int]) -> None:
+    def _check_rules_in_use(self, rules: set[int]) -> None:
         for pool in self.view.osd_map.pools:
             if pool.rule_id not in rules:
                 raise Invalid(
@@ -60,11 +60,11 @@ class CrushMapResource(ClusterResource):
     takes_json = False
 
     def rows(self, view: ClusterView) -> Any:
-        """The text. Raises NotReady when the host that told the map has no crushtool."""
+        """Raises NotReady if the host that reported the map has no crushtool."""
         text = view.osd_map.crush_map_text
         if text is None:
             raise NotReady(
-                "The host that told us the OSD map cannot decompile the CRUSH map: "
+                "The host that reported the OSD map cannot decompile the CRUSH map: "
                 "install crushtool (ceph-base) on the monitors' hosts"
             )
         return text

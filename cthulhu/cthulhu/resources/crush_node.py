@@ -1,4 +1,4 @@
-"""CRUSH buckets, which the original calls nodes: racks, hosts, ... and what they hold."""
+"""CRUSH buckets, which the original calls nodes."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ class CrushItemRow(msgspec.Struct, gc=False):
 
 
 class CrushNodeRow(msgspec.Struct, gc=False):
-    """A CRUSH bucket and what it holds."""
+    """A CRUSH bucket and its items."""
 
     bucket_type: str
     """Name of its crush_type"""
@@ -57,12 +57,9 @@ class CrushNodeRow(msgspec.Struct, gc=False):
 
 
 class CrushNodeRequestFactory(RequestFactory):
-    """Makes, changes and removes buckets.
-
-    The commands of each plan may be carried out twice. A plan that moves OSDs also lets them stay
-    there when they restart, which no map shows: of that the configuration database is asked when
-    nobody knows what became of it.
-    """
+    """Every plan is idempotent. One that moves OSDs also sets their `crush_location`, so that they
+    stay put on restart. No map shows that, so the configuration database is queried when the
+    outcome is unknown."""
 
     def create(self, attributes: dict[str, Any]) -> Plan | None:
         osd_map = self.view.osd_map
@@ -84,11 +81,11 @@ class CrushNodeRequestFactory(RequestFactory):
             if command is not None:
                 commands.append(command)
                 moved += [item] if item >= 0 else []
-        places = staying(osd_map, moved, location)
-        commands += places
+        pins = staying(osd_map, moved, location)
+        commands += pins
         parents = [] if parent is None else [parent.id]
         expected = CrushBucketIs(name, kind, _expected(items), parents)
-        return self._plan("Creating", commands, [expected], places)
+        return self._plan("Creating", commands, [expected], pins)
 
     def update(self, bucket_id: int, attributes: dict[str, Any]) -> Plan | None:
         osd_map = self.view.osd_map
@@ -98,8 +95,7 @@ class CrushNodeRequestFactory(RequestFactory):
             raise Invalid("The id of a bucket cannot be changed", field="id")
         name = attributes.get("name", bucket.name)
         kind = attributes.get("bucket_type", bucket.type_name)
-        # Name and type come first: what follows speaks of the bucket by them, also when all of it
-        # is carried out once more.
+        # Name and type go first: later commands use the new ones, on a rerun too.
         commands: list[Command] = []
         if name != bucket.name:
             _check_name(crush, name)
@@ -121,9 +117,9 @@ class CrushNodeRequestFactory(RequestFactory):
         moved = [item for item in items if item >= 0 and (renamed or item not in present)]
         if not commands:
             return None
-        places = staying(osd_map, moved, _location(crush, bucket, kind, name))
+        pins = staying(osd_map, moved, _location(crush, bucket, kind, name))
         expected = CrushBucketIs(name, kind, _expected(items))
-        return self._plan("Updating", commands + places, [expected], places)
+        return self._plan("Updating", commands + pins, [expected], pins)
 
     def delete(self, bucket_id: int) -> Plan | None:
         crush = self.view.osd_map.crush
@@ -132,11 +128,10 @@ class CrushNodeRequestFactory(RequestFactory):
             raise BucketNotEmpty(
                 f"The CRUSH bucket {bucket.name} is not empty: it holds {len(bucket.items)} items"
             )
-        names = {bucket.name}
         rules = [
             rule.rule_name
             for rule in crush.rules
-            if names & {_plain_name(crush, item) for item in rule.takes}
+            if bucket.name in {_plain_name(crush, item) for item in rule.takes}
         ]
         if rules:
             raise Conflict(f"The CRUSH bucket {bucket.name} is taken by: {', '.join(rules)}")
@@ -158,7 +153,7 @@ class CrushNodeRequestFactory(RequestFactory):
         crush = self.view.osd_map.crush
         target = bucket_named(crush, to)
         if target.id == bucket.id or bucket.id in crush.ancestors(target.id):
-            raise Invalid(f"{bucket.name} cannot lie below itself", field="to.name")
+            raise Invalid(f"{bucket.name} cannot be moved below itself", field="to.name")
         if crush.parents.get(bucket.id) == [target.id]:
             return None
         place = f"{target.type_name}={target.name}"
@@ -170,7 +165,7 @@ class CrushNodeRequestFactory(RequestFactory):
         crush = self.view.osd_map.crush
         weights = list(_osd_weights(crush, bucket))
         if not weights:
-            raise Invalid(f"No OSD lies below {bucket.name}", field="weight")
+            raise Invalid(f"There is no OSD below {bucket.name}", field="weight")
         if all(same(weight, held) for held in weights):
             return None
         command: Command = (
@@ -185,16 +180,14 @@ class CrushNodeRequestFactory(RequestFactory):
         verb: str,
         commands: list[Command],
         expect: list[Expectation],
-        places: Sequence[Command] = (),
+        pins: Sequence[Command] = (),
     ) -> Plan:
-        asks: list[Asked] = [OptionIs(to["who"], to["name"], to.get("value")) for _, to in places]
+        asks: list[Asked] = [OptionIs(to["who"], to["name"], to.get("value")) for _, to in pins]
         headline = f"{verb} CRUSH node in {self.view.name}"
         return Plan(kind="osd_map", headline=headline, commands=commands, expect=expect, asks=asks)
 
 
 class BucketNotEmpty(Conflict):
-    """Ceph removes only buckets that hold nothing."""
-
     code, title = "bucket_not_empty", "Bucket not empty"
 
 

@@ -21,13 +21,13 @@ EDIT = "calamari crush edit"
 
 
 class CrushRuleRequestFactory(RequestFactory):
-    """Rules by their steps are edited into the compiled map; simple ones Ceph makes itself."""
+    """Rules given as steps are edited into the compiled map; Ceph creates the simple ones."""
 
     def create(self, attributes: dict[str, Any]) -> Plan | None:
         """One of three forms: `steps`; `root` and `failure_domain`; `erasure_code_profile`."""
         osd_map = self.view.osd_map
         name = attributes["name"]
-        self._name_is_free(osd_map, name)
+        self._check_name(osd_map, name)
         expected = CrushRuleIs(name=name)
         if "root" in attributes:
             command = _replicated(osd_map, name, attributes)
@@ -35,7 +35,7 @@ class CrushRuleRequestFactory(RequestFactory):
             command = _erasure(osd_map, name, attributes["erasure_code_profile"])
         else:
             steps = _steps(osd_map, attributes["steps"])
-            _free_ruleset(osd_map, attributes.get("ruleset"))
+            _check_ruleset(osd_map, attributes.get("ruleset"))
             rule: dict[str, Any] = {
                 "id": None,
                 "name": name,
@@ -45,7 +45,7 @@ class CrushRuleRequestFactory(RequestFactory):
             rule |= {size: attributes[size] for size in _SIZES if size in attributes}
             if "ruleset" in attributes:
                 rule["place"] = attributes["ruleset"]
-            _sizes_in_order(rule.get("min_size", 1), rule.get("max_size", 10))
+            _check_sizes(rule.get("min_size", 1), rule.get("max_size", 10))
             command = (EDIT, {"rule": rule})
             expected = CrushRuleIs(name=name, steps=steps)
         return Plan(
@@ -60,13 +60,13 @@ class CrushRuleRequestFactory(RequestFactory):
         rule = osd_map.rule_by_id[rule_id]
         if attributes.get("ruleset", _ruleset(rule)) != _ruleset(rule):
             raise Invalid(
-                "Since Luminous a rule's set is its id and cannot be changed", field="ruleset"
+                "Since Luminous a rule's ruleset is its id and cannot be changed", field="ruleset"
             )
         changes = _changes(osd_map, rule, attributes)
         if not changes:
             return None
         if "name" in changes:
-            self._name_is_free(osd_map, changes["name"])
+            self._check_name(osd_map, changes["name"])
         command: Command = (EDIT, {"rule": {"id": rule_id, **changes}})
         if list(changes) == ["name"]:
             names = {"srcname": rule.rule_name, "dstname": changes["name"]}
@@ -91,7 +91,7 @@ class CrushRuleRequestFactory(RequestFactory):
             expect=[CrushRuleGone(rule.rule_name)],
         )
 
-    def _name_is_free(self, osd_map: OsdMap, name: str) -> None:
+    def _check_name(self, osd_map: OsdMap, name: str) -> None:
         if name in osd_map.rule_by_name:
             raise Conflict(f"CRUSH rule with name {name} already exists", field="name")
 
@@ -106,9 +106,9 @@ def _changes(osd_map: OsdMap, rule: CrushRule, attributes: dict[str, Any]) -> di
         changes["name"] = attributes["name"]
     row = rule_row(osd_map, rule)
     sizes = {size: attributes.get(size, getattr(row, size)) for size in _SIZES}
-    _sizes_in_order(**sizes)
+    _check_sizes(**sizes)
     for size, value in sizes.items():
-        # A release that does not tell sizes has none to change.
+        # Releases that report no sizes have none to change.
         if getattr(rule, size) is not None and value != getattr(rule, size):
             changes[size] = value
     if "steps" in attributes:
@@ -122,10 +122,12 @@ def _steps(osd_map: OsdMap, steps: Sequence[dict[str, Any]]) -> list[Triple]:
     try:
         return parse(steps, osd_map.crush)
     except BadSteps as bad:
-        raise Invalid.fields({f"steps.{path}": said for path, said in bad.errors.items()}) from None
+        raise Invalid.fields(
+            {f"steps.{path}": messages for path, messages in bad.errors.items()}
+        ) from None
 
 
-def _sizes_in_order(min_size: int, max_size: int) -> None:
+def _check_sizes(min_size: int, max_size: int) -> None:
     if min_size > max_size:
         raise Invalid("Must not be greater than max_size", field="min_size")
 
@@ -134,8 +136,8 @@ def _ruleset(rule: CrushRule) -> int:
     return rule.rule_id if rule.ruleset is None else rule.ruleset
 
 
-def _free_ruleset(osd_map: OsdMap, ruleset: int | None) -> None:
-    """Since Luminous the set of a rule is its id: that place must be free."""
+def _check_ruleset(osd_map: OsdMap, ruleset: int | None) -> None:
+    """Since Luminous a rule's ruleset is its id, which must be unused."""
     if ruleset is not None and any(_ruleset(rule) == ruleset for rule in osd_map.crush.rules):
         raise Conflict(f"There is a rule in the set {ruleset} already", field="ruleset")
 

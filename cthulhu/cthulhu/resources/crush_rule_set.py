@@ -1,4 +1,4 @@
-"""CRUSH rule sets: the rules by the number under which pools once chose one of them by size."""
+"""CRUSH rulesets, from which pools chose a rule by size before Luminous."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from cthulhu.resource import ClusterResource
 
 
 class CrushRuleSetRow(msgspec.Struct):
-    """The CRUSH rules of one number."""
+    """A CRUSH ruleset."""
 
     id: int
     """Since Luminous the id of its only rule"""

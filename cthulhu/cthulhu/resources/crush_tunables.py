@@ -1,4 +1,4 @@
-"""Tunables: how CRUSH chooses, as one object."""
+"""CRUSH tunables, as one object."""
 
 from __future__ import annotations
 
@@ -14,24 +14,24 @@ from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Command, Plan
 from cthulhu.resource import ClusterResource
 
-_AS_TOLD: dict[str, dict[str, int | str]] = {
+_PROFILE_MARKERS: dict[str, dict[str, int | str]] = {
     "optimal": {"optimal_tunables": 1},
     "default": {},
     "legacy": {"legacy_tunables": 1},
 }
-"""Profiles that Ceph then calls by another name: what its map says of them instead."""
+"""Profiles that the map reports under another name, and the values that identify them."""
 
 
 class CrushTunablesRow(msgspec.Struct):
-    """How CRUSH chooses, and which profile that is."""
+    """The CRUSH tunables and their profile."""
 
     profile: str
-    """`unknown` when the values are those of none"""
+    """`unknown` if the values match no profile"""
     optimal_tunables: bool
-    """The best that this release knows"""
+    """The values are this release's optimal profile"""
     legacy_tunables: bool
     minimum_required_version: str
-    """Release that clients must have"""
+    """Oldest release that clients may run"""
     choose_local_tries: int
     choose_local_fallback_tries: int
     choose_total_tries: int
@@ -47,7 +47,7 @@ VALUES = CrushTunablesRow.__struct_fields__[4:]
 
 
 class CrushTunablesRequestFactory(RequestFactory):
-    """Sets a profile, or single values in the compiled map: Ceph has a command for one of them."""
+    """Sets a profile, or edits single values in the compiled map: most have no mon command."""
 
     def update(self, _: None, attributes: dict[str, Any]) -> Plan | None:
         held = self.view.osd_map.crush.tunables
@@ -56,8 +56,10 @@ class CrushTunablesRequestFactory(RequestFactory):
         expected: dict[str, int | str]
         if profile is not None:
             if len(attributes) > 1:
-                raise Invalid("A profile sets all values: give either", field="profile")
-            expected = _AS_TOLD.get(profile, {"profile": profile})
+                raise Invalid(
+                    "A profile sets all values: give either a profile or values", field="profile"
+                )
+            expected = _PROFILE_MARKERS.get(profile, {"profile": profile})
             if expected and expected.items() <= held.items():
                 return None
             command = ("osd crush tunables", {"profile": profile})

@@ -15,7 +15,7 @@ class CrushTypeRow(msgspec.Struct):
     """A type of CRUSH bucket."""
 
     id: int
-    """0 is an OSD; a higher number is further up"""
+    """0 is an OSD; higher numbers are higher in the hierarchy"""
     name: str
 
 

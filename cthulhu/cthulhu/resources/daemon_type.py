@@ -1,4 +1,4 @@
-"""Types of daemons that Calamari can run, for whoever wants a service of one."""
+"""The daemon types that Calamari can deploy."""
 
 from __future__ import annotations
 
@@ -6,16 +6,16 @@ from typing import Annotated
 
 import msgspec
 
-from cthulhu.errors import NotFound
 from cthulhu.formats import one_of
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.daemon_types import TYPES, DaemonType
 from cthulhu.orchestrator.specs import kind_of_field
-from cthulhu.resource import Query, ServiceResource
+from cthulhu.resource import Query
+from cthulhu.resources._common import ListedResource
 
 
 class TypeOptionRow(msgspec.Struct):
-    """Something that the specification of such a service may say of its daemons."""
+    """An option in the service spec of this daemon type."""
 
     name: str
     kind: Annotated[str, one_of("text", "integer", "switch", "words")]
@@ -28,22 +28,17 @@ class DaemonTypeRow(msgspec.Struct):
     id: str
     """As in the names of services and daemons, such as `rbd-mirror`"""
     needs_service_id: bool
-    """There can be several services of it, which have names"""
+    """Its services need an id, and there can be several"""
     default_count: int | None
-    """Daemons of a service when nobody says how many; null: one on each host"""
+    """Number of daemons if the placement gives none; null: one per host"""
     options: list[TypeOptionRow]
 
 
-class DaemonTypeResource(ServiceResource):
+class DaemonTypeResource(ListedResource):
     name = "daemon_type"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[DaemonTypeRow]:
         return [_row(kind) for _, kind in sorted(TYPES.items())]
-
-    def get(self, manager: Manager, fsid: str | None, identifier: str) -> DaemonTypeRow:
-        if identifier not in TYPES:
-            raise NotFound.of(self.name, identifier)
-        return _row(TYPES[identifier])
 
 
 def _row(kind: DaemonType) -> DaemonTypeRow:

@@ -1,4 +1,4 @@
-"""Device classes: hdd, ssd, nvme, or whatever one calls a kind of device."""
+"""CRUSH device classes: hdd, ssd, nvme or custom ones."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from cthulhu.requests.crush_expectations import DeviceClassIs
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.query_expectations import DeviceClassExists
-from cthulhu.resource import ClusterResource
+from cthulhu.resources._common import NamedResource
 
 
 class DeviceClassRow(msgspec.Struct):
@@ -30,17 +30,17 @@ class DeviceClassRow(msgspec.Struct):
 
 
 def class_names(view: ClusterView) -> list[str]:
-    """All classes. The OSD map shows only those that an OSD has, so the monitors are asked."""
-    (told,) = view.ask([("osd crush class ls", {})])
-    return [str(name) for name in told]
+    """Queries the monitors: the OSD map lacks classes without OSDs."""
+    (reply,) = view.ask([("osd crush class ls", {})])
+    return [str(name) for name in reply]
 
 
 class DeviceClassRequestFactory(RequestFactory):
-    """Which class an OSD has is changed at the OSD."""
+    """An OSD's class is changed through the `osd` resource."""
 
     def create(self, attributes: dict[str, Any]) -> Plan | None:
         name = attributes["name"]
-        self._is_free(name)
+        self._check_name(name)
         return Plan(
             kind="osd_map",
             headline=f"Creating device class {name} in {self.view.name}",
@@ -52,7 +52,7 @@ class DeviceClassRequestFactory(RequestFactory):
         new = attributes.get("name", old)
         if new == old:
             return None
-        self._is_free(new)
+        self._check_name(new)
         osds = self.view.osd_map.crush.osds_by_class.get(old, [])
         return Plan(
             kind="osd_map",
@@ -63,7 +63,7 @@ class DeviceClassRequestFactory(RequestFactory):
         )
 
     def delete(self, name: str) -> Plan | None:
-        """Ceph would take the class from its OSDs without a word, and move their data."""
+        """Ceph would silently remove the class from its OSDs, which moves their data."""
         crush = self.view.osd_map.crush
         rules = [
             rule.rule_name for rule in crush.rules if name in crush.classes_by_rule[rule.rule_id]
@@ -72,7 +72,7 @@ class DeviceClassRequestFactory(RequestFactory):
             raise Conflict(f"The device class {name} is used by: {', '.join(rules)}")
         osds = crush.osds_by_class.get(name, [])
         if osds:
-            raise Conflict(f"The device class {name} is that of {len(osds)} OSDs")
+            raise Conflict(f"The device class {name} is used by {len(osds)} OSDs")
         return Plan(
             kind="osd_map",
             headline=f"Removing device class {name} in {self.view.name}",
@@ -80,12 +80,12 @@ class DeviceClassRequestFactory(RequestFactory):
             asks=[DeviceClassExists(name, False)],
         )
 
-    def _is_free(self, name: str) -> None:
+    def _check_name(self, name: str) -> None:
         if name in class_names(self.view):
             raise Conflict(f"Device class with name {name} already exists", field="name")
 
 
-class DeviceClassResource(ClusterResource):
+class DeviceClassResource(NamedResource):
     name = "device_class"
     maps = (SyncType.OSD_MAP,)
     factory = DeviceClassRequestFactory
@@ -105,9 +105,6 @@ class DeviceClassResource(ClusterResource):
             )
             for name in names
         ]
-
-    def parse_id(self, text: str) -> str:
-        return text
 
 
 RESOURCE = DeviceClassResource()

@@ -15,9 +15,9 @@ class Space(msgspec.Struct):
     total_bytes: int
     total_avail_bytes: int
     total_used_bytes: int
-    """Without what object stores need"""
+    """Without the object stores' overhead"""
     total_used_raw_bytes: int = 0
-    """With it"""
+    """With that overhead"""
     total_used_raw_ratio: float = 0.0
     """0 to 1"""
 
@@ -29,7 +29,7 @@ class PoolSpace(msgspec.Struct):
     """Bytes that clients wrote"""
     objects: int = 0
     bytes_used: int = 0
-    """With all copies"""
+    """Including all replicas"""
     percent_used: float = 0.0
     """0 to 1"""
     max_avail: int = 0
@@ -47,7 +47,7 @@ class PoolSpace(msgspec.Struct):
     wr_bytes: int = 0
     compress_bytes_used: int = 0
     compress_under_bytes: int = 0
-    """Before they were compressed"""
+    """Size before compression"""
     stored_raw: int = 0
 
 

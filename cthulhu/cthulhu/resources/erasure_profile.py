@@ -1,5 +1,4 @@
-"""Erasure-code profiles: how an erasure-coded pool divides its objects into chunks, and where
-these go. They are part of the OSD map; a profile never changes once a pool was made from it."""
+"""Erasure-code profiles, from the OSD map. A profile that a pool uses never changes."""
 
 from __future__ import annotations
 
@@ -13,14 +12,15 @@ from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Conflict, Invalid
 from cthulhu.pools.erasure import FIELDS, ceph_name, check_parameters
+from cthulhu.pools.validation import is_name
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.pool_expectations import ProfileIs
-from cthulhu.resource import ClusterResource
+from cthulhu.resources._common import NamedResource
 
 
 class ErasureProfileRow(msgspec.Struct):
-    """An erasure-code profile. What its plugin has no parameter for is null."""
+    """An erasure-code profile. Parameters that its plugin lacks are null."""
 
     id: str
     """The name"""
@@ -30,7 +30,7 @@ class ErasureProfileRow(msgspec.Struct):
     k: int | None
     """Data chunks, at least 2"""
     m: int | None
-    """Coding chunks: so many may be lost"""
+    """Coding chunks: the number that may be lost"""
     l: int | None  # noqa: E741 (Ceph's name)
     """lrc: chunks in a locality group; k + m is a multiple of it"""
     c: int | None
@@ -40,20 +40,18 @@ class ErasureProfileRow(msgspec.Struct):
     w: int | None
     """jerasure, shec: word size in bits"""
     crush_root: str | None
-    """CRUSH bucket below which the chunks go, by default `default`"""
+    """CRUSH bucket below which chunks are placed; default: `default`"""
     crush_failure_domain: str | None
-    """CRUSH type of which no two chunks share a bucket, by default `host`"""
+    """CRUSH type across which chunks are spread; default: `host`"""
     crush_device_class: str | None
     """Only OSDs of this class"""
     pools: list[str]
-    """Pools that were made from it"""
+    """Pools that use it"""
     parameters: dict[str, str]
-    """Everything, as Ceph keeps it"""
+    """All parameters, as Ceph stores them"""
 
 
 class ErasureProfileRequestFactory(RequestFactory):
-    """Creates and removes profiles."""
-
     def create(self, attributes: dict[str, Any]) -> Plan | None:
         name, force = attributes.get("name"), bool(attributes.get("force"))
         given = {
@@ -64,8 +62,8 @@ class ErasureProfileRequestFactory(RequestFactory):
         errors = {
             key: ["Not allowed during POST"] for key in sorted(given.keys() - set(FIELDS))
         } | check_parameters(self.view.osd_map, {k: v for k, v in given.items() if k in FIELDS})
-        if not isinstance(name, str) or not 0 < len(name) <= 255 or not name.isprintable():
-            errors["name"] = ["Must be a text without control characters, not empty"]
+        if not is_name(name):
+            errors["name"] = ["Must be a non-empty string without control characters"]
         if errors:
             raise Invalid.fields(errors)
         assert isinstance(name, str)
@@ -100,8 +98,7 @@ class ErasureProfileRequestFactory(RequestFactory):
         )
 
     def _check_overwriting(self, name: str, force: bool) -> None:
-        """Raises Conflict: another profile under the name of one that a pool was made from would
-        garble that pool."""
+        """Raises Conflict: replacing a profile that a pool uses would corrupt the pool."""
         users = _users(self.view.osd_map, name)
         if users:
             raise Conflict(
@@ -120,7 +117,7 @@ def _pools(names: list[str]) -> str:
     return f"{'pool' if len(names) == 1 else 'the pools'} {', '.join(names)}"
 
 
-class ErasureProfileResource(ClusterResource):
+class ErasureProfileResource(NamedResource):
     name = "erasure_profile"
     maps = (SyncType.OSD_MAP,)
     factory = ErasureProfileRequestFactory
@@ -128,9 +125,6 @@ class ErasureProfileResource(ClusterResource):
     def rows(self, view: ClusterView) -> Sequence[ErasureProfileRow]:
         osd_map = view.osd_map
         return [_row(osd_map, name) for name in sorted(osd_map.erasure_code_profiles)]
-
-    def parse_id(self, text: str) -> str:
-        return text
 
 
 def _row(osd_map: OsdMap, name: str) -> ErasureProfileRow:
@@ -155,7 +149,7 @@ def _row(osd_map: OsdMap, name: str) -> ErasureProfileRow:
 
 
 def _number(profile: dict[str, str], name: str) -> int | None:
-    """lrc says -1 where its layers decide."""
+    """lrc reports -1 when it is configured by layers."""
     text = profile.get(name, "")
     return int(text) if text.isascii() and text.isdigit() and len(text) <= 10 else None
 

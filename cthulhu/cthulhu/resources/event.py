@@ -18,7 +18,7 @@ class EventResource(ServiceResource):
     queries_itself = True
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> Any:
-        """`?severity=WARNING` (that or more severe), `?fqdn=` (of one server), `?since=`, `?until=`."""
+        """`?severity=WARNING` (or more severe), `?fqdn=`, `?since=`, `?until=`."""
         severity = severity_of(query)
         fqdn = query.get("fqdn", [None])[-1]
         listing = parse(between(query, "when"))

@@ -1,4 +1,4 @@
-"""How many events there were, over time: what a timeline draws."""
+"""Event counts over time, for timelines."""
 
 from __future__ import annotations
 
@@ -17,9 +17,9 @@ from cthulhu.persistence import events as table
 from cthulhu.persistence.listing import moment
 from cthulhu.resource import Query, ServiceResource, integer_of
 
-MOST_SLOTS = 1000
+MAX_SLOTS = 1000
 SLOTS = 60
-"""Unless `width` says otherwise."""
+"""The default, without `width`."""
 DAY = timedelta(days=1)
 _FIRST = datetime.min.replace(tzinfo=UTC)
 _NAMES = tuple(Severity.__members__)
@@ -27,27 +27,27 @@ _FILTERS = ("service_type", "service_id")
 
 
 class EventCountSlot(msgspec.Struct, rename={"from_": "from"}):
-    """How many events there were in one slot of the range."""
+    """Event counts in one time slot."""
 
     from_: Time
     until: Time
-    """Its end, which belongs to the next one"""
+    """End of the slot, exclusive"""
     total: int
     severities: dict[str, int]
-    """Each severity to the number of its events"""
+    """Counts by severity"""
 
 
 class EventCountRow(msgspec.Struct):
-    """How many events there were in a range of time."""
+    """Event counts in a time range."""
 
     since: Time
     until: Time
     width: int
-    """Seconds of each slot"""
+    """Seconds per slot"""
     total: int
     """Events in all slots together"""
     slots: list[EventCountSlot]
-    """Those with events, oldest first; they begin at multiples of `width`"""
+    """Non-empty slots, oldest first; they start at multiples of `width`"""
 
 
 class EventCountResource(ServiceResource):
@@ -82,7 +82,7 @@ def _filter(name: str) -> str:
 
 
 def _range(query: Query) -> tuple[datetime, datetime]:
-    """The last day, unless the query says otherwise."""
+    """The last day by default."""
     until = _moment(query, "until") or now()
     since = _moment(query, "since") or max(until, _FIRST + DAY) - DAY
     if since >= until:
@@ -95,7 +95,7 @@ def _moment(query: Query, name: str) -> datetime | None:
     try:
         return moment(text) if text else None
     except (ValueError, OverflowError):
-        raise Invalid(f"{text!r:.80} is not a time as ISO 8601 has it", field=name) from None
+        raise Invalid(f"{text!r:.80} is not an ISO 8601 time", field=name) from None
 
 
 def _width(query: Query, length: timedelta) -> int:
@@ -103,8 +103,8 @@ def _width(query: Query, length: timedelta) -> int:
     if "width" not in query:
         return max(1, -int(-seconds // SLOTS))
     width = integer_of("width", query["width"][-1])
-    if width < 1 or seconds / width > MOST_SLOTS:
-        least = max(1, -int(-seconds // MOST_SLOTS))
+    if width < 1 or seconds / width > MAX_SLOTS:
+        least = max(1, -int(-seconds // MAX_SLOTS))
         raise Invalid(f"width must be {least} or more for this range", field="width")
     return width
 

@@ -12,7 +12,7 @@ from cthulhu.resource import ClusterResource
 
 
 class HealthRow(msgspec.Struct):
-    """The level of the cluster's health, and the checks that say so."""
+    """The cluster's health status and the checks behind it."""
 
     status: str
     """HEALTH_OK, HEALTH_WARN or HEALTH_ERR"""
@@ -21,13 +21,13 @@ class HealthRow(msgspec.Struct):
     warnings: int
     """Checks of severity HEALTH_WARN, without muted ones"""
     muted: int
-    """Checks that are there, but muted"""
+    """Checks that are raised but muted"""
     checks: list[str]
     """Codes of the checks that are not muted, errors first"""
     since: Time | None
     """When the oldest of these checks was first seen"""
     reported_at: Time | None
-    """When this report came; X-Calamari-Age tells when it was last confirmed"""
+    """When this report arrived; X-Calamari-Age says when it was last confirmed"""
 
 
 class HealthResource(ClusterResource):
@@ -38,16 +38,18 @@ class HealthResource(ClusterResource):
     def rows(self, view: ClusterView) -> HealthRow:
         health = view.health
         muted = {mute.code for mute in health.mutes}
-        there = {code: c for code, c in health.checks.items() if code not in muted and not c.muted}
-        errors = sorted(code for code, c in there.items() if c.severity == "HEALTH_ERR")
-        warnings = sorted(there.keys() - set(errors))
+        unmuted = {
+            code: c for code, c in health.checks.items() if code not in muted and not c.muted
+        }
+        errors = sorted(code for code, c in unmuted.items() if c.severity == "HEALTH_ERR")
+        warnings = sorted(unmuted.keys() - set(errors))
         log = view.health_log
-        seen = [when for code in there if log is not None and (when := log.since(code))]
+        seen = [when for code in unmuted if log is not None and (when := log.since(code))]
         return HealthRow(
             status=health.level,
             errors=len(errors),
             warnings=len(warnings),
-            muted=len(health.checks) - len(there),
+            muted=len(health.checks) - len(unmuted),
             checks=[*errors, *warnings],
             since=iso(min(seen, default=None)),
             reported_at=iso(from_epoch(view.object(SyncType.HEALTH).when)),

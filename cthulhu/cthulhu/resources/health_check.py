@@ -1,10 +1,9 @@
-"""Health checks: what is wrong in the cluster, about what, since when, and what to do."""
+"""Health checks, with affected objects, explanations and mutes."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Sequence
-from datetime import datetime
 from typing import Any
 
 import msgspec
@@ -20,18 +19,19 @@ from cthulhu.health.explanations import documentation, explain
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import ClusterResource, Query
+from cthulhu.resources._common import ceph_time
 
 _CODE = re.compile(r"[A-Z][A-Z0-9_]{0,63}")
 MAX_TTL = 10 * 365 * 86400
 
 
 class MuteRow(msgspec.Struct):
-    """How a health check is muted."""
+    """The mute of a health check."""
 
     until: Time | None
     """null: until it is unmuted"""
     sticky: bool
-    """The mute stays when the check goes away, or becomes worse"""
+    """The mute stays when the check clears or gets worse"""
     user: str | None
     """Who muted it; null when that was not done through Calamari"""
     reason: str | None
@@ -52,35 +52,33 @@ class HealthCheckRow(msgspec.Struct):
     detail: list[str]
     """Ceph's messages, at most 50"""
     objects: list[Affected]
-    """What these messages name"""
+    """The objects that the messages name"""
     muted: bool
     mute: MuteRow | None
     since: Time | None
-    """When we first saw it"""
+    """When Calamari first saw it"""
     meaning: str | None
-    """What it means, in plain words"""
+    """What it means"""
     advice: str | None
     """What to do about it"""
     documentation: str
-    """Where Ceph's manual describes it"""
+    """URL in Ceph's documentation"""
 
 
 class ExplanationRow(msgspec.Struct):
-    """What a health check means, also while it is not raised."""
+    """The explanation of a health check, raised or not."""
 
     meaning: str
-    """What it means, in plain words"""
+    """What it means"""
     advice: str
     """What to do about it"""
     documentation: str
-    """Where Ceph's manual describes it"""
+    """URL in Ceph's documentation"""
 
 
 class HealthCheckRequestFactory(RequestFactory):
-    """Mutes and unmutes."""
-
     def create(self, attributes: dict[str, Any]) -> Plan | None:
-        """Mute a check that is not there yet: this must be sticky."""
+        """Mute a check; the mute must be sticky if the check is not raised."""
         code = str(attributes.get("id", ""))
         if not _CODE.fullmatch(code):
             raise Invalid("Must be the code of a health check, such as OSD_DOWN", field="id")
@@ -127,15 +125,15 @@ class HealthCheckRequestFactory(RequestFactory):
             raise Conflict("Checks can be muted from Ceph 15 on", field="id")
         ttl, sticky = arguments.get("ttl"), bool(arguments.get("sticky", False))
         given: dict[str, Any] = {"code": code, "sticky": sticky}
-        lasting = ""
+        duration = ""
         if ttl is not None:
             if isinstance(ttl, bool) or not isinstance(ttl, int) or not 0 < ttl <= MAX_TTL:
                 raise Invalid(f"Must be 1 to {MAX_TTL} seconds, or null", field="ttl")
             given["ttl"] = _span(ttl)
-            lasting = f" for {ttl} s"
+            duration = f" for {ttl} s"
         return Plan(
             kind="health_mute",
-            headline=f"Muting {code} in {self.view.name}{lasting}",
+            headline=f"Muting {code} in {self.view.name}{duration}",
             commands=[("health mute", given)],
             note={"code": code, "muted": True, "reason": arguments.get("reason") or ""},
         )
@@ -162,15 +160,15 @@ class HealthCheckResource(ClusterResource):
         return text
 
     def detail(self, view: ClusterView, identifier: str, name: str, query: Query) -> ExplanationRow:
-        """`explanation`: for each code that we have words for, raised or not."""
-        words = explain(identifier)
-        if name != "explanation" or words is None:
+        """`explanation`: for any known code, raised or not."""
+        explanation = explain(identifier)
+        if name != "explanation" or explanation is None:
             raise NotFound.of(self.name, f"{identifier}/{name}")
-        return ExplanationRow(words.meaning, words.advice, documentation(identifier))
+        return ExplanationRow(explanation.meaning, explanation.advice, documentation(identifier))
 
 
 def _span(seconds: int) -> str:
-    """As one would type it to Ceph: `4h`."""
+    """Ceph's notation: `4h`."""
     units = (("w", 604800), ("d", 86400), ("h", 3600), ("m", 60), ("s", 1))
     return next(f"{seconds // length}{unit}" for unit, length in units if seconds % length == 0)
 
@@ -180,7 +178,7 @@ def _row(
 ) -> HealthCheckRow:
     summary = check.summary.message if check else (mute.summary if mute else "")
     details = [item.message for item in check.detail] if check else []
-    words = explain(code)
+    explanation = explain(code)
     since = view.health_log.since(code) if view.health_log else None
     return HealthCheckRow(
         id=code,
@@ -193,8 +191,8 @@ def _row(
         muted=mute is not None or (check is not None and check.muted),
         mute=_mute_row(view, mute) if mute else None,
         since=iso(since),
-        meaning=words.meaning if words else None,
-        advice=words.advice if words else None,
+        meaning=explanation.meaning if explanation else None,
+        advice=explanation.advice if explanation else None,
         documentation=documentation(code),
     )
 
@@ -202,20 +200,12 @@ def _row(
 def _mute_row(view: ClusterView, mute: HealthMute) -> MuteRow:
     note = view.health_log.note(mute.code) if view.health_log else None
     return MuteRow(
-        until=iso(_when(mute.ttl)),
+        until=ceph_time(mute.ttl),
         sticky=mute.sticky,
         user=note.user if note else None,
         reason=(note.reason or None) if note else None,
         since=iso(note.since) if note else None,
     )
-
-
-def _when(text: str) -> datetime | None:
-    """Ceph's `2026-11-21T17:20:22.230570+0000`; None for anything else."""
-    try:
-        return datetime.strptime(text, "%Y-%m-%dT%H:%M:%S.%f%z")
-    except ValueError:
-        return None
 
 
 RESOURCE = HealthCheckResource()

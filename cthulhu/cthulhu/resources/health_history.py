@@ -1,4 +1,4 @@
-"""The history of health checks: which were there, from when to when."""
+"""The history of health checks."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from cthulhu.resource import Query, ServiceResource
 
 
 class HealthHistoryRow(msgspec.Struct):
-    """One appearance of a health check."""
+    """One period in which a health check was raised."""
 
     id: int
     code: str
@@ -25,11 +25,11 @@ class HealthHistoryRow(msgspec.Struct):
     severity: str
     """HEALTH_WARN or HEALTH_ERR"""
     message: str
-    """The last summary that it had"""
+    """Its last summary"""
     since: Time | None = msgspec.field(name="from")
-    """When we first saw it"""
+    """When Calamari first saw it"""
     until: Time | None = msgspec.field(name="to")
-    """null: it is still there"""
+    """null: it is still raised"""
 
 
 class HealthHistoryResource(ServiceResource):
@@ -37,7 +37,7 @@ class HealthHistoryResource(ServiceResource):
     queries_itself = True
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> Any:
-        """`?code=OSD_DOWN`, `?to=null` (those that are there now), `?since=`, `?until=`."""
+        """`?code=OSD_DOWN`, `?to=null` (still raised), `?since=`, `?until=`."""
         listing = parse(between(query, "from"))
         page = manager.store.run(table.page, _cluster(fsid), listing)
         return page.reply(listing, _row)

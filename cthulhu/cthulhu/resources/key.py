@@ -1,4 +1,4 @@
-"""Keys of minions: which hosts may talk to us, and whether they do."""
+"""Salt's minion keys, and whether their agents report."""
 
 from __future__ import annotations
 
@@ -18,36 +18,38 @@ from cthulhu.manager import Manager
 from cthulhu.resource import Caller, Query, Result, ServiceResource
 
 STATUSES = ("accepted", "rejected")
-"""What a key that waits (`pre`) can become."""
+"""What a pending key (`pre`) can become."""
 
 _VERBS = {"accepted": "accept", "rejected": "reject"}
-"""To what `salt-key` calls it."""
+"""The options of `salt-key`."""
 
 _NEVER_REPORTED = AgentProblem(
     "never_reported",
-    "The key of this host is accepted, but its agent has not reported yet",
-    "Look whether salt-minion runs there and can reach this server; then call"
+    "The minion key of this host is accepted, but its agent has not reported yet",
+    "Check that salt-minion runs there and can reach this server; then run"
     " `salt-call ceph.diagnose` on the host",
 )
 _NOT_ACCEPTED = {
     "pre": AgentProblem(
         "key_not_accepted",
-        "The key of this host waits to be accepted",
+        "The minion key of this host has not been accepted yet",
         "Compare the fingerprint with `salt-call --local key.finger` on the host, then accept it",
     ),
     "rejected": AgentProblem(
-        "key_rejected", "The key of this host was rejected", "Delete the key to be asked again"
+        "key_rejected",
+        "The minion key of this host was rejected",
+        "Delete the key, so that the minion can submit it again",
     ),
     "denied": AgentProblem(
         "key_denied",
-        "The host came with another key than the accepted one of the same id",
-        "Delete the key here if the host was installed anew; else find who uses its id",
+        "The host presented a minion key that differs from the accepted one with its id",
+        "If the host was reinstalled, delete the key here; otherwise find out who uses its id",
     ),
 }
 
 
 class KeyAgentRow(msgspec.Struct):
-    """Whether the host of a key reports."""
+    """The state of the agent behind a minion key."""
 
     state: Annotated[str, one_of("ok", "error", "late", "unknown", "silent", "not_accepted")]
     server: str | None
@@ -94,11 +96,8 @@ class KeyResource(ServiceResource):
         attributes: dict[str, Any],
         caller: Caller,
     ) -> Result:
-        """Accept or reject a key that waits: `{"status", "fingerprint"?}`.
-
-        With a fingerprint, a key that has another one is refused with Conflict.
-        """
-        status, fingerprint = _wanted(attributes)
+        """Accept or reject a pending key. Raises Conflict if a given `fingerprint` differs."""
+        status, fingerprint = _requested(attributes)
         known = self.get(manager, fsid, identifier)
         _check_change(known, status, fingerprint)
         try:
@@ -121,12 +120,12 @@ class KeyResource(ServiceResource):
                 raise NotFound.of(self.name, each["id"])
             if verb == "PATCH":
                 attributes = {name: value for name, value in each.items() if name != "id"}
-                _check_change(key, *_wanted(attributes))
+                _check_change(key, *_requested(attributes))
 
     def detail(
         self, manager: Manager, fsid: str | None, identifier: str, name: str, query: Query
     ) -> Doctor:
-        """`doctor`: why its agent does not report, link by link."""
+        """`doctor`: step-by-step diagnosis of why its agent does not report."""
         if name == "doctor":
             return examine_key(manager, identifier)
         raise NotFound.of(self.name, f"{identifier}/{name}")
@@ -139,7 +138,7 @@ class KeyResource(ServiceResource):
         rest: Sequence[str],
         attributes: dict[str, Any],
     ) -> Sequence[str]:
-        verb = "delete" if method == "DELETE" else _VERBS[_wanted(attributes)[0]]
+        verb = "delete" if method == "DELETE" else _VERBS[_requested(attributes)[0]]
         return [shlex.join(["salt-key", f"--{verb}={rest[0]}"])]
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
@@ -177,7 +176,7 @@ def _check_change(row: KeyRow, status: str, fingerprint: str | None) -> None:
         raise Conflict(f"The key of {row.id} has another fingerprint", field="fingerprint")
 
 
-def _wanted(attributes: dict[str, Any]) -> tuple[str, str | None]:
+def _requested(attributes: dict[str, Any]) -> tuple[str, str | None]:
     errors: dict[str, list[str]] = {
         name: ["Not allowed during PATCH"] for name in sorted(attributes.keys() - _ATTRIBUTES)
     }

@@ -1,4 +1,4 @@
-"""The end of the cluster's log, as text, in the form that programs written for the original know."""
+"""The tail of the cluster log as text, in the original's format."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ class LogResource(ServiceResource):
     name = "log"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> Any:
-        """`?lines=40&channel=cluster|audit|*&level=info&since=&until=`; raises ClusterUnavailable, NoReply."""
+        """`?lines=40&channel=cluster|audit|*&level=info&since=&until=`."""
         if fsid is None:
             raise NotFound("log is below a cluster only")
         cluster = manager.cluster(fsid)
@@ -29,7 +29,7 @@ class LogResource(ServiceResource):
 
 
 def address_of(view: ClusterView, who: str) -> str:
-    """Of a monitor or an OSD, as the maps have it; empty for others."""
+    """The address of a monitor or OSD in the maps; empty for others."""
     kind, _, name = who.partition(".")
     try:
         if kind == "mon":

@@ -1,4 +1,4 @@
-"""The cluster's log, line by line."""
+"""The cluster log as rows."""
 
 from __future__ import annotations
 
@@ -16,16 +16,13 @@ class LogEntryResource(ServiceResource):
     name = "log_entry"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> Any:
-        """The last lines, oldest first: `?lines=40&channel=cluster|audit|*&level=info`,
-        and of these with `since` and `until` those between two moments.
-
-        When no monitor answers, those that are known from elsewhere, as stale.
-        """
+        """The last lines, oldest first; query as for `log`. If no monitor answers, the lines
+        already known are served as stale."""
         rows, confirmed = _lines(manager, fsid, query)
         return rows if confirmed else LastKnown(rows)
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> LogEntryRow:
-        """Raises NotFound for a line that is not among the last ones any more."""
+        """Raises NotFound for a line that is no longer among the last ones."""
         query = {"lines": [str(MOST_LINES)], "channel": ["*"], "level": ["debug"]}
         for row in _lines(manager, fsid, query)[0]:
             if row.id == identifier:

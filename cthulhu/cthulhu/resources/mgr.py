@@ -1,15 +1,14 @@
-"""Managers: which one is active, and those that would take over (`ceph mgr dump`)."""
+"""The active and standby managers (`ceph mgr dump`)."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any
 
 import msgspec
 
 from cthulhu.cluster.answers import typed
 from cthulhu.cluster.view import ClusterView
-from cthulhu.resource import ClusterResource
+from cthulhu.resources._common import NamedResource
 
 
 class MgrRow(msgspec.Struct):
@@ -17,7 +16,7 @@ class MgrRow(msgspec.Struct):
 
     name: str
     active: bool
-    """False: a standby, which takes over"""
+    """false: a standby"""
     available: bool
     """Active, and serves commands"""
     server: str | None
@@ -25,9 +24,9 @@ class MgrRow(msgspec.Struct):
     addr: str | None
     """null for a standby"""
     version: str | None
-    """Of Ceph, such as 16.2.15"""
+    """Ceph version, such as 16.2.15"""
     hostname: str | None
-    """As it calls its host itself"""
+    """The host name that it reports"""
 
 
 class _Standby(msgspec.Struct):
@@ -47,21 +46,21 @@ class _Metadata(msgspec.Struct):
     hostname: str | None = None
 
 
-class MgrResource(ClusterResource):
+class MgrResource(NamedResource):
     name = "mgr"
     maps = ()
     max_age = 10.0
     follows_servers = True
 
     def rows(self, view: ClusterView) -> Sequence[MgrRow]:
-        dumped, told = view.ask([("mgr dump", {}), ("mgr metadata", {})])
+        dumped, metadata = view.ask([("mgr dump", {}), ("mgr metadata", {})])
         dump = typed(dumped, _Dump)
-        known = {one.name: one for one in typed(told, list[_Metadata])}
-        # A manager that is on its way has no name yet.
+        known = {one.name: one for one in typed(metadata, list[_Metadata])}
+        # A starting manager has no name yet.
         names = [name for name in (dump.active_name, *(one.name for one in dump.standbys)) if name]
         return [self._row(view, dump, name, known.get(name)) for name in names]
 
-    def _row(self, view: ClusterView, dump: _Dump, name: str, told: _Metadata | None) -> MgrRow:
+    def _row(self, view: ClusterView, dump: _Dump, name: str, metadata: _Metadata | None) -> MgrRow:
         active = name == dump.active_name
         return MgrRow(
             name=name,
@@ -69,16 +68,12 @@ class MgrResource(ClusterResource):
             available=active and dump.available,
             server=view.servers.fqdn_of_service(view.fsid, "mgr", name),
             addr=dump.active_addr if active else None,
-            version=told.ceph_version_short if told else None,
-            hostname=told.hostname if told else None,
+            version=metadata.ceph_version_short if metadata else None,
+            hostname=metadata.hostname if metadata else None,
         )
 
-    def parse_id(self, text: str) -> str:
-        return text
-
-    def id_of(self, row: Any) -> str:
-        name: str = row.name
-        return name
+    def id_of(self, row: MgrRow) -> str:
+        return row.name
 
 
 RESOURCE = MgrResource()

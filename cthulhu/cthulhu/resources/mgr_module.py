@@ -1,4 +1,4 @@
-"""Modules of the managers: which of them run, could run, and what can be set for them."""
+"""mgr modules and their options."""
 
 from __future__ import annotations
 
@@ -14,9 +14,9 @@ from cthulhu.errors import Conflict, Invalid, NotFound
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.query_expectations import ModuleIs
-from cthulhu.resource import ClusterResource
+from cthulhu.resources._common import NamedResource
 
-QUESTIONS: list[tuple[str, dict[str, Any]]] = [("mgr module ls", {}), ("mgr dump", {})]
+QUERIES: list[tuple[str, dict[str, Any]]] = [("mgr module ls", {}), ("mgr dump", {})]
 
 
 class ModuleOptionRow(msgspec.Struct):
@@ -36,11 +36,11 @@ class ModuleOptionRow(msgspec.Struct):
     is_set: bool
     """false: the value is the default"""
     enum_values: list[str]
-    """The values it takes; empty: not only certain ones"""
+    """Allowed values; empty: not an enumeration"""
 
 
 class MgrModuleRow(msgspec.Struct):
-    """A module of the managers."""
+    """A mgr module."""
 
     id: str
     """The name"""
@@ -48,7 +48,7 @@ class MgrModuleRow(msgspec.Struct):
     always_on: bool
     """This release of Ceph always runs it: it cannot be disabled"""
     can_run: bool | None
-    """null: no manager has told of it yet"""
+    """null: no manager has reported it yet"""
     error: str | None
     """Why it cannot run"""
     options: list[ModuleOptionRow]
@@ -71,7 +71,7 @@ class _Module(msgspec.Struct):
 
 
 class _Dump(msgspec.Struct):
-    """`mgr dump`, the same in the map of managers that the monitors keep."""
+    """`mgr dump`."""
 
     active_name: str = ""
     modules: list[str] = []
@@ -79,20 +79,18 @@ class _Dump(msgspec.Struct):
 
 
 class _Modules(msgspec.Struct):
-    """`mgr module ls`: it knows which release the managers have."""
+    """`mgr module ls`, which knows the always-on modules of the managers' release."""
 
     always_on_modules: list[str] = []
     force_disabled_modules: list[str] = []
 
 
 class MgrModuleRequestFactory(RequestFactory):
-    """Enables and disables."""
-
     def update(self, name: str, attributes: dict[str, Any]) -> Plan | None:
         enabled = attributes.get("enabled")
         if not isinstance(enabled, bool):
             raise Invalid("Required during PATCH", field="enabled")
-        listed, dumped = self.view.ask(QUESTIONS)
+        listed, dumped = self.view.ask(QUERIES)
         row = next((row for row in rows_of(listed, dumped, []) if row.id == name), None)
         if row is None:
             raise NotFound.of("mgr_module", name)
@@ -102,45 +100,42 @@ class MgrModuleRequestFactory(RequestFactory):
             raise Conflict(f"Ceph always runs the module {name}", field="enabled")
         if enabled and row.can_run is False:
             raise Conflict(f"The module {name} cannot run: {row.error}", field="enabled")
-        word = "enable" if enabled else "disable"
+        verb = "enable" if enabled else "disable"
         return Plan(
             kind="rados",
             headline=f"{'Enabling' if enabled else 'Disabling'} the manager module {name}"
             f" in {self.view.name}",
-            commands=[(f"mgr module {word}", {"module": name})],
+            commands=[(f"mgr module {verb}", {"module": name})],
             asks=[ModuleIs(name, enabled)],
         )
 
 
-class MgrModuleResource(ClusterResource):
+class MgrModuleResource(NamedResource):
     name = "mgr_module"
     maps = ()
     max_age = 10.0
     factory = MgrModuleRequestFactory
 
     def rows(self, view: ClusterView) -> Sequence[MgrModuleRow]:
-        listed, dumped, configured = view.ask([*QUESTIONS, ("config dump", {})])
+        listed, dumped, configured = view.ask([*QUERIES, ("config dump", {})])
         return rows_of(listed, dumped, configured or [])
-
-    def parse_id(self, text: str) -> str:
-        return text
 
 
 def rows_of(listed: Any, dumped: Any, configured: Iterable[Any]) -> list[MgrModuleRow]:
-    """Out of the answers to `mgr module ls`, `mgr dump` and `config dump`."""
-    told = typed(listed, _Modules)
-    always_on = set(told.always_on_modules) - set(told.force_disabled_modules)
+    """From the replies to `mgr module ls`, `mgr dump` and `config dump`."""
+    modules_ls = typed(listed, _Modules)
+    always_on = set(modules_ls.always_on_modules) - set(modules_ls.force_disabled_modules)
     dump = typed(dumped, _Dump)
     known = {module.name: module for module in dump.available_modules}
     enabled = always_on | set(dump.modules)
-    held = _held(configured, dump.active_name)
+    held = _configured(configured, dump.active_name)
     return [
         MgrModuleRow(
             id=name,
             enabled=name in enabled,
             always_on=name in always_on,
             can_run=module.can_run if (module := known.get(name)) else None,
-            # Of modules that run, newer releases tell errors of their inspection.
+            # Newer releases report inspection errors even for modules that run.
             error=(module.error_string or None) if module and not module.can_run else None,
             options=_options(module, held) if module else [],
         )
@@ -148,8 +143,8 @@ def rows_of(listed: Any, dumped: Any, configured: Iterable[Any]) -> list[MgrModu
     ]
 
 
-def _held(configured: Iterable[Any], active: str) -> dict[str, Any]:
-    """What the database has for the active manager: the narrower section goes before the wider."""
+def _configured(configured: Iterable[Any], active: str) -> dict[str, Any]:
+    """The active manager's options in the database; the more specific section wins."""
     sections = ("global", "mgr", f"mgr.{active}")
     entries = [
         entry

@@ -1,4 +1,4 @@
-"""Monitors: the mon map, with who is in quorum by the newest word of each."""
+"""Monitors: the mon map, with the quorum according to their newest reports."""
 
 from __future__ import annotations
 
@@ -12,7 +12,8 @@ from cthulhu.cluster.quorum import Quorum, quorum_of
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
-from cthulhu.resource import ClusterResource, Query
+from cthulhu.resource import Query
+from cthulhu.resources._common import NamedResource
 
 
 class MonRow(msgspec.Struct):
@@ -27,8 +28,8 @@ class MonRow(msgspec.Struct):
     addr: str
 
 
-class MonResource(ClusterResource):
-    """Without a mon map there is no monitor to be found: 404, as the original answered."""
+class MonResource(NamedResource):
+    """Without a mon map the answer is 404, as in the original."""
 
     name = "mon"
     maps = (SyncType.MON_MAP, SyncType.MON_STATUS, SyncType.QUORUM_STATUS)
@@ -49,14 +50,11 @@ class MonResource(ClusterResource):
             for mon in sorted(mon_map.mons, key=lambda mon: mon.rank)
         ]
 
-    def parse_id(self, text: str) -> str:
-        return text
-
     def id_of(self, row: MonRow) -> str:
         return row.name
 
     def detail(self, view: ClusterView, identifier: str, name: str, query: Query) -> Any:
-        """`mon/<name>/status`: its own mon_status as it is, or None when nothing is known."""
+        """`status`: the monitor's raw mon_status, or None if unknown."""
         if name != "status" or all(mon.name != identifier for mon in _mon_map(view).mons):
             return super().detail(view, identifier, name, query)
         return view.servers.raw_mon_status(view.fsid, identifier)

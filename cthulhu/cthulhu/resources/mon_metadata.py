@@ -1,9 +1,8 @@
-"""What monitors say of themselves and of each other's clocks: `mon metadata`, `time-sync-status`."""
+"""Monitor metadata and clock skew: `mon metadata`, `time-sync-status`."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any
 
 import gevent
 import msgspec
@@ -12,31 +11,31 @@ from cthulhu.cluster.answers import typed
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import CalamariError
 from cthulhu.osds.counters import counters_of
-from cthulhu.resource import ClusterResource
+from cthulhu.resources._common import NamedResource
 
 TIMEOUT = 5.0
-"""For the hosts of the monitors."""
+"""Seconds for a monitor's host to return its counters."""
 
 
 class MonMetadataRow(msgspec.Struct):
-    """What a monitor says of itself. What it has not told is null."""
+    """A monitor's metadata. Unreported values are null."""
 
     name: str
     version: str | None
-    """Of Ceph, such as 16.2.15"""
+    """Ceph version, such as 16.2.15"""
     addrs: str | None
     """All of its addresses"""
     hostname: str | None
-    """As it calls its host itself"""
+    """The host name that it reports"""
     os: str | None
     kernel: str | None
     cpu: str | None
     memory: int | None
-    """Bytes, of its host"""
+    """Memory of its host, in bytes"""
     skew: float | None
-    """Seconds between its clock and the leader's; null: not in the quorum, or alone"""
+    """Clock skew from the leader, in seconds; null: out of quorum, or the only monitor"""
     latency: float | None
-    """Seconds of a round trip from the leader, as it measured the clock"""
+    """Round-trip time from the leader during the clock check, in seconds"""
     clock: str | None
     """HEALTH_OK or HEALTH_WARN"""
     sessions: int | None
@@ -61,58 +60,54 @@ class _Clock(msgspec.Struct):
 
 
 class _Clocks(msgspec.Struct):
-    """A single monitor has nobody to compare itself with: then there is no `time_skew_status`."""
+    """With a single monitor there is no `time_skew_status`."""
 
     time_skew_status: dict[str, _Clock] = {}
 
 
-class MonMetadataResource(ClusterResource):
+class MonMetadataResource(NamedResource):
     name = "mon_metadata"
     maps = ()
     max_age = 10.0
 
     def rows(self, view: ClusterView) -> Sequence[MonMetadataRow]:
-        told, compared = view.ask([("mon metadata", {}), ("time-sync-status", {})])
+        reply, compared = view.ask([("mon metadata", {}), ("time-sync-status", {})])
         clocks = typed(compared, _Clocks).time_skew_status
-        mons = typed(told, list[_Metadata])
-        # At once: one host that is silent holds up the others no longer than itself.
-        asked = [gevent.spawn(_sessions, view, one.name) for one in mons]
-        gevent.joinall(asked)
+        mons = typed(reply, list[_Metadata])
+        # In parallel, so that silent hosts cost one timeout in all.
+        greenlets = [gevent.spawn(_sessions, view, one.name) for one in mons]
+        gevent.joinall(greenlets)
         return [
             _row(one, clocks.get(one.name), sessions.value)
-            for one, sessions in zip(mons, asked, strict=True)
+            for one, sessions in zip(mons, greenlets, strict=True)
         ]
 
-    def parse_id(self, text: str) -> str:
-        return text
-
-    def id_of(self, row: Any) -> str:
-        name: str = row.name
-        return name
+    def id_of(self, row: MonMetadataRow) -> str:
+        return row.name
 
 
 def _sessions(view: ClusterView, name: str) -> int | None:
     host = view.servers.fqdn_of_service(view.fsid, "mon", name)
     try:
         if host is None or view.servers.get(host).late:
-            return None  # nobody there would answer
-        told = counters_of(view, f"mon.{name}", TIMEOUT)
+            return None  # it would time out
+        reply = counters_of(view, f"mon.{name}", TIMEOUT)
     except CalamariError:
         return None
-    found = (int(one.value) for one in told.counters if one.id == "mon.num_sessions")
+    found = (int(one.value) for one in reply.counters if one.id == "mon.num_sessions")
     return next(found, None)
 
 
-def _row(told: _Metadata, clock: _Clock | None, sessions: int | None) -> MonMetadataRow:
+def _row(reply: _Metadata, clock: _Clock | None, sessions: int | None) -> MonMetadataRow:
     return MonMetadataRow(
-        name=told.name,
-        version=told.ceph_version_short,
-        addrs=told.addrs,
-        hostname=told.hostname,
-        os=told.distro_description,
-        kernel=told.kernel_version,
-        cpu=told.cpu,
-        memory=None if told.mem_total_kb is None else told.mem_total_kb * 1024,
+        name=reply.name,
+        version=reply.ceph_version_short,
+        addrs=reply.addrs,
+        hostname=reply.hostname,
+        os=reply.distro_description,
+        kernel=reply.kernel_version,
+        cpu=reply.cpu,
+        memory=None if reply.mem_total_kb is None else reply.mem_total_kb * 1024,
         skew=clock.skew if clock else None,
         latency=clock.latency if clock else None,
         clock=clock.health if clock else None,

@@ -1,4 +1,4 @@
-"""Notification targets: who is told of events, and whether that works."""
+"""Notification targets and their delivery status."""
 
 from __future__ import annotations
 
@@ -16,39 +16,39 @@ from cthulhu.resource import Caller, Query, Result, ServiceResource
 
 
 class NotificationTargetRow(msgspec.Struct):
-    """Who is told of events, and whether that works."""
+    """A mail or webhook target for events, and its delivery status."""
 
     id: int
     name: str
     kind: Annotated[str, one_of("email", "webhook")]
     enabled: bool
     severity: Annotated[str, one_of("CRITICAL", "ERROR", "WARNING", "INFO")]
-    """The least that is told. The end of what was told is told, too"""
+    """Lowest severity that is sent; recoveries of such events are sent too"""
     lasting: int
-    """Seconds for which it must be so, and its end as well"""
+    """Seconds that a problem, or its recovery, must last before it is sent"""
     clusters: list[str]
-    """fsids; empty: of all. Events of hosts are of no cluster, and always told"""
+    """fsids; empty: all. Host events belong to no cluster and are always sent"""
     host: str | None
-    """Of mail: the SMTP server"""
+    """email: the SMTP server"""
     port: int | None
     security: Annotated[str, one_of("starttls", "tls", "none")] | None
     username: str | None
     sender: str | None
     recipients: list[str]
     address: str | None
-    """Of a webhook: where it is, without its path, which is secret"""
+    """webhook: the URL without its secret path"""
     format: Annotated[str, one_of("json", "teams", "google_chat", "discord")] | None
-    """Of a webhook: what it is sent: `json` is our own, the others those of chat servers"""
+    """webhook: the body's format; `json` is Calamari's, the others are those of chat services"""
     calamari_url: str | None
-    """Where messages link to: this server, as their readers reach it"""
+    """Calamari's URL for links in messages"""
     has_secret: bool
-    """There is a password, or a secret that webhooks are signed with"""
+    """An SMTP password or a webhook signing secret is set"""
     last_sent: Time | None
-    """When a message arrived last"""
+    """Time of the last successful delivery"""
     failing_since: Time | None
-    """null: it works"""
+    """null: deliveries work"""
     error: str | None
-    """What went wrong last, in words"""
+    """The last delivery error"""
     next_attempt: Time | None
 
 
@@ -91,7 +91,7 @@ class NotificationTargetResource(ServiceResource):
         arguments: dict[str, Any],
         caller: Caller,
     ) -> Result:
-        """`test`: send a message now. Raises NotDelivered with what went wrong."""
+        """`test`: send a message now. Raises NotDelivered."""
         if command != "test":
             raise MethodNotAllowed(f"{command} is not possible on {self.name}")
         return Result(200, _row(manager.notifier.test(identifier)))

@@ -20,8 +20,6 @@ from cthulhu.yielding import BIG, yield_now, yielding
 
 
 class OsdRequestFactory(RequestFactory):
-    """Changes OSDs, starts scrubs and repairs, and ends the lives of those that are down."""
-
     def update(self, osd_id: int, attributes: dict[str, Any]) -> Plan | None:
         return changes.plan_change(self.view, self.view.osd_map.osd_by_id[osd_id], attributes)
 
@@ -44,7 +42,7 @@ class OsdResource(ClusterResource):
 
     def rows(self, view: ClusterView) -> Sequence[OsdRow]:
         rows = []
-        osd_map = view.osd_map  # this one to the end, though a newer may come while we breathe
+        osd_map = view.osd_map  # keep this one: a newer map may arrive while we yield
         if osd_map.pools_by_osd and len(osd_map.osds) > BIG:
             yield_now()  # that was the longest part
         for osd in yielding(sorted(osd_map.osds, key=lambda osd: osd.id)):
@@ -59,17 +57,15 @@ class OsdResource(ClusterResource):
                 raise NotFound.of("pool", pool_id)
             rows = [row for row in rows if pool_id in row.pools]
         if "id__in[]" in query:
-            wanted = {integer_of("id__in[]", text) for text in query["id__in[]"]}
-            rows = [row for row in rows if row.id in wanted]
+            ids = {integer_of("id__in[]", text) for text in query["id__in[]"]}
+            rows = [row for row in rows if row.id in ids]
         return rows
 
     def detail(
         self, view: ClusterView, identifier: str, name: str, query: Query
     ) -> CountersRow | SafeToDestroyRow | OkToStopRow | dict[str, Any]:
-        """`metadata` and `counters` of one; `safe_to_destroy` and `ok_to_stop` of one or of several (`1,2`).
-
-        Asked of the cluster now.
-        """
+        """Live queries: `metadata`, `counters`; `safe_to_destroy` and `ok_to_stop` also of
+        `1,2`."""
         osd_ids = [self.parse_id(text) for text in identifier.split(",")]
         for osd_id in osd_ids:
             if osd_id not in view.osd_map.osd_by_id:

@@ -25,7 +25,7 @@ class OsdConfigRow(msgspec.Struct):
     """Each flag of the OSD map, set or not."""
 
     pause: bool
-    """All reading and writing by clients is stopped"""
+    """Client reads and writes are paused"""
     noup: bool
     """OSDs are not marked up"""
     nodown: bool
@@ -48,8 +48,6 @@ FLAGS = tuple(field.encode_name for field in msgspec.structs.fields(OsdConfigRow
 
 
 class OsdConfigRequestFactory(RequestFactory):
-    """Sets and unsets the flags that differ."""
-
     def update(self, _: None, attributes: dict[str, Any]) -> Plan | None:
         errors = {}
         for name, value in attributes.items():
@@ -87,14 +85,7 @@ class OsdConfigResource(ClusterResource):
 
 
 def _row(view: ClusterView) -> OsdConfigRow:
-    names = view.osd_map.flag_names
-    values = {
-        name.replace("-", "_"): {"pauserd", "pausewr"} <= names
-        if name == "pause"
-        else name in names
-        for name in FLAGS
-    }
-    return OsdConfigRow(**values)
+    return OsdConfigRow(*(FlagIs(name, True).holds(view.osd_map) for name in FLAGS))
 
 
 RESOURCE = OsdConfigResource()

@@ -76,7 +76,7 @@ class OsdDfResource(ClusterResource):
     def rows(self, view: ClusterView) -> Sequence[OsdDfRow]:
         pause = Yielder()
         answer = view.ask([("osd df", {})], timeout=60.0)[0]
-        pause()  # it was unpacked just now
+        pause()  # unpacking it took a while
         found = typed(answer, _Answer)
         pause()
         rows = {}

@@ -1,4 +1,4 @@
-"""Which OSDs hold placement groups in a state: counted by the agent, so that none is fetched for it."""
+"""The OSDs that serve PGs in each state. The agent counts, so no PG has to be fetched."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ from cthulhu.yielding import yielding
 
 
 class OsdPgStateRow(msgspec.Struct):
-    """A word that occurs in the states of placement groups, and the OSDs that serve such groups."""
+    """A PG state, and the OSDs that serve placement groups in it."""
 
     id: str
-    """A word of their state, such as degraded"""
+    """One state, such as degraded"""
     pgs: int
-    """Placement groups with this word in their state"""
+    """Placement groups in this state"""
     osd_count: int
     """OSDs that serve some of them"""
     osds: list[int]

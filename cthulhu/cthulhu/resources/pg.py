@@ -1,5 +1,4 @@
-"""Placement groups: rows by the agent's `pg dump pgs_brief` (with `?stats`: by `pg ls`), scrubs and
-repairs."""
+"""Placement groups, from `pg dump pgs_brief` (with `?stats`: `pg ls`); scrubs and repairs."""
 
 from __future__ import annotations
 
@@ -23,14 +22,12 @@ from cthulhu.resource import Fetched, FetchedResource, Query, integer_of
 log = logging.getLogger(__name__)
 
 COMMANDS = ("scrub", "deep_scrub", "repair")
-_PREFIX = {"scrub": "pg scrub", "deep_scrub": "pg deep-scrub", "repair": "pg repair"}
-_WORDS = {"scrub": "scrub", "deep_scrub": "deep-scrub", "repair": "repair"}
 _PGID = re.compile(r"([0-9]{1,10})\.([0-9a-f]{1,8})")
 _STUCK_PGID = re.compile(r"^([0-9]+\.[0-9a-f]+)\s", re.MULTILINE)
 STUCK = ("inactive", "unclean", "stale", "undersized", "degraded")
 STATS = ("last_scrub", "last_deep_scrub", "objects", "bytes")
-"""Fields that are asked for only when somebody wants them."""
-Test = Callable[[PgBrief], bool]
+"""Fields that are fetched only on demand."""
+Filter = Callable[[PgBrief], bool]
 
 
 class PgRow(msgspec.Struct, gc=False):
@@ -53,12 +50,12 @@ class PgRow(msgspec.Struct, gc=False):
 
 
 class PgListedRow(PgRow, gc=False):
-    """A placement group, with `stats` also when it was scrubbed and what it holds."""
+    """A placement group; with `stats`, also its scrub times and size."""
 
     last_scrub: Annotated[str | None, SOMETIMES] = None
-    """When it was scrubbed last; only with `stats`"""
+    """Time of the last scrub; only with `stats`"""
     last_deep_scrub: Annotated[str | None, SOMETIMES] = None
-    """The same of the deep scrub"""
+    """Time of the last deep scrub; only with `stats`"""
     objects: Annotated[int | None, SOMETIMES] = None
     """Objects that it holds; only with `stats`"""
     bytes: Annotated[int | None, SOMETIMES] = None
@@ -66,29 +63,30 @@ class PgListedRow(PgRow, gc=False):
 
 
 class PgDetail(PgRow, gc=False):
-    """A placement group, with what its primary OSD tells."""
+    """A placement group with the result of `pg query`."""
 
     query: dict[str, Any] | None = None
-    """What the primary OSD tells (`ceph pg <id> query`)"""
+    """The output of `ceph pg <id> query`"""
     query_error: str | None = None
-    """Why there is no query, such as a primary that is silent"""
+    """Why the query failed, such as an unresponsive primary"""
 
 
 class PgRequestFactory(RequestFactory):
-    """Starts scrubs and repairs, which the primary OSD carries out when it finds the time."""
+    """Schedules scrubs and repairs on the primary OSD."""
 
     def apply(self, pgid: str, command: str, arguments: dict[str, Any]) -> Plan | None:
+        verb = command.replace("_", "-")
         return Plan(
             kind="rados",
-            headline=f"Initiating {_WORDS[command]} on {self.view.name}-pg{pgid}",
-            commands=[(_PREFIX[command], {"pgid": pgid})],
+            headline=f"Initiating {verb} on {self.view.name}-pg{pgid}",
+            commands=[(f"pg {verb}", {"pgid": pgid})],
         )
 
     def valid_commands(self, pgids: Iterable[str]) -> dict[str, list[str]]:
-        """Nothing can be done with a group that no OSD leads."""
+        """A PG without a primary has no commands."""
         groups = self.view.placement_groups
-        leaders = {pgid: groups.one(pgid)[0].acting_primary for pgid in pgids}
-        return {pgid: list(COMMANDS) if leader >= 0 else [] for pgid, leader in leaders.items()}
+        primaries = {pgid: groups.one(pgid)[0].acting_primary for pgid in pgids}
+        return {pgid: list(COMMANDS) if primary >= 0 else [] for pgid, primary in primaries.items()}
 
 
 class PgResource(FetchedResource):
@@ -102,26 +100,25 @@ class PgResource(FetchedResource):
         return GroupList(view.placement_groups, pools, _row)
 
     def id_of(self, row: PgRow) -> tuple[int, int]:
-        """The order of the lists: by pool and number, not by letters."""
+        """Sorts numerically by pool and number."""
         pool, _, number = row.id.partition(".")
         return int(pool), int(number, 16)
 
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
-        """`?pool=<id>`: those of this pool; `?osd=<id>`: those in whose up or acting set it is;
-        `?state=degraded`: those with this word in their state, or with just this state
-        (`active+clean`); `?stuck=true`: those of `pg dump_stuck`. `?stats=true`, or any word about
-        one of the fields that come with it: PgListedRow."""
-        with_stats = _wants_stats(query)
+        """`?pool=<id>`; `?osd=<id>`: in the up or acting set; `?state=degraded`, or exactly
+        `active+clean`; `?stuck=true`: as in `pg dump_stuck`. With `?stats=true`, or a parameter
+        that names one of STATS, the rows are PgListedRow."""
+        with_stats = _needs_stats(query)
         groups = view.placement_group_stats if with_stats else view.placement_groups
         pools: Sequence[Pool] = sorted(view.osd_map.pools, key=lambda pool: pool.id)
         if "pool" in query:
             pools = [groups.pool(integer_of("pool", query["pool"][-1]))]
         row_type = PgListedRow if with_stats else PgRow
         listed = GroupList(groups, pools, _stats_row if with_stats else _row)
-        tests = _tests(view, query)
+        filters = _filters(view, query)
         rows: Sequence[PgRow] = listed
-        if tests:
-            rows = listed.filtered(lambda brief: all(test(brief) for test in tests))
+        if filters:
+            rows = listed.filtered(lambda brief: all(test(brief) for test in filters))
         return Fetched(rows, lambda: (listed.when, listed.unconfirmed), row_type)
 
     def fetch_one(self, view: ClusterView, identifier: str) -> Fetched:
@@ -129,7 +126,7 @@ class PgResource(FetchedResource):
         row = _row(brief, view.placement_groups.pool_of(identifier))
         detail = PgDetail(**msgspec.structs.asdict(row))
         if brief.acting_primary < 0:
-            detail.query_error = "No OSD leads this placement group"
+            detail.query_error = "This placement group has no primary OSD"
         else:
             try:
                 detail.query = _query(view, identifier, brief.acting_primary)
@@ -146,7 +143,6 @@ class PgResource(FetchedResource):
         return text
 
     def detail(self, view: ClusterView, identifier: str, name: str, query: Query) -> Any:
-        """`query`: what the primary OSD tells about the group."""
         if name != "query":
             return super().detail(view, identifier, name, query)
         pgid = self.parse_id(identifier)
@@ -155,8 +151,8 @@ class PgResource(FetchedResource):
 
 
 def _query(view: ClusterView, pgid: str, primary: int) -> Any:
-    """The agent on the primary's host asks its admin socket: over the network an OSD tells this only
-    to a key that may do everything with it. That is tried where the host has no agent."""
+    """Uses the admin socket on the primary's host, because over the network `pg query` needs full
+    OSD caps. The network is the fallback."""
     host = view.servers.fqdn_of_service(view.fsid, "osd", str(primary))
     minion_id = view.servers.minion_of(host) if host else None
     if minion_id is not None:
@@ -190,45 +186,42 @@ def _stats_row(brief: PgBrief, pool: Pool) -> PgListedRow:
 
 
 def _moment(stamp: str | None) -> str | None:
-    """`2026-11-22T00:26:41.347745+0000` with a colon, as ISO 8601 wants it; `0.000000` is never."""
+    """Adds the colon of ISO 8601 to `…+0000`; `0.000000` means never."""
     if stamp is None or not stamp.endswith("+0000"):
         return None
     return stamp.removesuffix("+0000") + "+00:00"
 
 
-def _wants_stats(query: Query) -> bool:
+def _needs_stats(query: Query) -> bool:
     named = {name.partition("__")[0] for name in query}
     for word in ("sort", "fields"):
         named |= {name.strip(" -") for text in query.get(word, []) for name in text.split(",")}
     return query.get("stats", [""])[-1].lower() == "true" or not named.isdisjoint(STATS)
 
 
-def _tests(view: ClusterView, query: Query) -> list[Test]:
-    tests: list[Test] = []
+def _filters(view: ClusterView, query: Query) -> list[Filter]:
+    filters: list[Filter] = []
     if "osd" in query:
         osd = integer_of("osd", query["osd"][-1])
-        tests.append(lambda brief: osd in brief.acting or osd in brief.up)
+        filters.append(lambda brief: osd in brief.acting or osd in brief.up)
     if "state" in query:
-        wanted = query["state"][-1]
-        tests.append(lambda brief: _is_in_state(brief, wanted))
+        name = query["state"][-1]
+        filters.append(lambda brief: _is_in_state(brief, name))
     if "stuck" in query:
         stuck = _stuck(view)
         expected = query["stuck"][-1].lower() == "true"
-        tests.append(lambda brief: (brief.pgid in stuck) is expected)
-    return tests
+        filters.append(lambda brief: (brief.pgid in stuck) is expected)
+    return filters
 
 
 def _stuck(view: ClusterView) -> frozenset[str]:
-    """Ids of the groups that have not been active, clean, ... for `mon_pg_stuck_threshold` seconds.
-
-    As text, in which a group is a line, and not the whole of what is known about it.
-    """
+    """PGs stuck for `mon_pg_stuck_threshold` seconds. The plain format is much smaller."""
     answer = view.ask([("pg dump_stuck", {"stuckops": list(STUCK), "format": "plain"})])[0]
     return frozenset(_STUCK_PGID.findall(answer)) if isinstance(answer, str) else frozenset()
 
 
-def _is_in_state(brief: PgBrief, wanted: str) -> bool:
-    return brief.state == wanted or wanted in brief.state.split("+")
+def _is_in_state(brief: PgBrief, name: str) -> bool:
+    return brief.state == name or name in brief.state.split("+")
 
 
 RESOURCE = PgResource()

@@ -1,4 +1,4 @@
-"""The states of all placement groups, pool by pool, in few bytes: what a map of them is drawn from."""
+"""The states of all placement groups, run-length encoded by pool, for the UI's PG map."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from cthulhu.resource import Fetched, FetchedResource, Query
 from cthulhu.yielding import Yielder
 
 UNKNOWN = "unknown"
-"""Ceph's own word for a group that no OSD has reported."""
+"""Ceph's state for a PG that no OSD has reported."""
 Runs = list[tuple[int, int]]
 
 
@@ -27,12 +27,12 @@ class PgStatesRow(msgspec.Struct):
     name: str
     """Name of the pool"""
     pg_num: int
-    """Placement groups that it has"""
+    """Number of placement groups"""
     states: list[str]
     """States that occur, such as active+clean; unknown: not reported yet"""
     runs: Runs
-    """From placement group 0 on: pairs of an index in `states` and how many placement groups that
-    follow each other are in that state. The counts add up to `pg_num`"""
+    """Run-length encoding from PG 0 on: pairs of an index into `states` and a count. The counts add
+    up to `pg_num`"""
 
 
 class PgStatesResource(FetchedResource):
@@ -69,7 +69,7 @@ def _rows(groups: PlacementGroups, listed: GroupList[str]) -> list[PgStatesRow]:
 
 
 def _states_of(groups: PlacementGroups, pool: Pool, held: PoolGroups) -> tuple[list[str], Runs]:
-    """Made once of the groups that we hold, whoever asks."""
+    """Cached with the pool's PGs."""
     known = held.made.get("states")
     if known is None or known[0] != pool.pg_num:
         known = held.made["states"] = (pool.pg_num, _runs(groups, pool.pg_num, held))
@@ -87,8 +87,8 @@ def _runs(groups: PlacementGroups, pg_num: int, held: PoolGroups) -> tuple[list[
 
 
 def _each_state(groups: PlacementGroups, pg_num: int, held: PoolGroups) -> Iterator[str]:
-    """One for each number below `pg_num`, also of those groups that nobody has reported."""
-    breath = Yielder()
+    """One state per PG number below `pg_num`, including unreported PGs."""
+    pause = Yielder()
     expected = 0
     for block in held.blocks:
         for brief in groups.decoded(block):
@@ -99,7 +99,7 @@ def _each_state(groups: PlacementGroups, pg_num: int, held: PoolGroups) -> Itera
                 yield UNKNOWN
             yield brief.state
             expected = number + 1
-        breath()
+        pause()
     for _missing in range(expected, pg_num):
         yield UNKNOWN
 

@@ -5,11 +5,11 @@ from __future__ import annotations
 import msgspec
 
 from cthulhu.clock import iso
-from cthulhu.errors import NotFound
 from cthulhu.formats import Time
 from cthulhu.manager import Manager
 from cthulhu.plugins.monitor import Plugin
-from cthulhu.resource import Query, ServiceResource
+from cthulhu.resource import Query
+from cthulhu.resources._common import ListedResource
 
 
 class PluginRow(msgspec.Struct):
@@ -20,23 +20,17 @@ class PluginRow(msgspec.Struct):
     period: float | None
     """Seconds between two checks"""
     hosts: int
-    """Of how many hosts it has an answer"""
+    """Number of hosts that have answered"""
     last_run: Time | None
     error: str | None
     """Why it does not work"""
 
 
-class PluginResource(ServiceResource):
+class PluginResource(ListedResource):
     name = "plugin"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[PluginRow]:
         return [_row(plugin) for plugin in manager.plugins.plugins]
-
-    def get(self, manager: Manager, fsid: str | None, identifier: str) -> PluginRow:
-        for row in self.list(manager, fsid, {}):
-            if row.id == identifier:
-                return row
-        raise NotFound.of(self.name, identifier)
 
 
 def _row(plugin: Plugin) -> PluginRow:

@@ -18,7 +18,7 @@ from cthulhu.pools.deletion import check_deletion, deletion_of
 from cthulhu.pools.settings import number
 from cthulhu.pools.sizes import default_rule, min_size
 from cthulhu.pools.validation import check_change, check_new
-from cthulhu.pools.warnings import regrets
+from cthulhu.pools.warnings import pool_warnings
 from cthulhu.requests.expectations import Expectation
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Command, Plan
@@ -33,15 +33,15 @@ class PoolRow(msgspec.Struct):
     name: str | None
     type: Annotated[str, one_of("replicated", "erasure")]
     size: int
-    """Copies (replicated) or chunks (erasure)"""
+    """Number of replicas (replicated) or chunks (erasure)"""
     min_size: int
-    """Copies without which there is no I/O"""
+    """Fewest replicas or chunks with which I/O continues"""
     pg_num: int | None
     pgp_num: int | None
     crush_ruleset: int
     """Id of the CRUSH rule"""
     crush_rule: str | None
-    """Name of the CRUSH rule; one made for a device class too"""
+    """Name of the CRUSH rule, which may be limited to a device class"""
     crash_replay_interval: int
     """Seconds; 0 since Luminous"""
     hashpspool: bool
@@ -71,8 +71,7 @@ class PoolRow(msgspec.Struct):
     compression_required_ratio: float = 0.0
     """Compressed size to original size above which chunks are stored as they are; 0: unset"""
     allow_ec_overwrites: bool = False
-    """Objects of an erasure-coded pool can be overwritten (RBD and CephFS need it); cannot be taken
-    back"""
+    """Allow overwrites in an erasure-coded pool (RBD and CephFS need them); cannot be undone"""
     fast_read: bool = False
     """An erasure-coded pool reads all shards at once and takes the first that suffice"""
     bulk: bool = False
@@ -90,8 +89,6 @@ class PoolRow(msgspec.Struct):
 
 
 class PoolRequestFactory(RequestFactory):
-    """Creates, changes, grows, shrinks and deletes pools."""
-
     def create(self, attributes: dict[str, Any]) -> Plan | None:
         check_new(self.view, attributes)
         name = attributes["name"]
@@ -102,7 +99,7 @@ class PoolRequestFactory(RequestFactory):
             "pool_type": kind,
         }
         if attributes.get("size") is not None:
-            # From the beginning: its rule may take no pool of the default size.
+            # Set at creation: its rule may not allow the default size.
             arguments["size"] = attributes["size"]
         if attributes.get("size") == 1:
             arguments["yes_i_really_mean_it"] = True
@@ -123,7 +120,7 @@ class PoolRequestFactory(RequestFactory):
             commands=commands,
             expect=expect,
             note={"pg_num": attributes["pg_num"]},
-            warnings=regrets(self.view, attributes, None),
+            warnings=pool_warnings(self.view, attributes, None),
         )
 
     def update(self, pool_id: int, attributes: dict[str, Any]) -> Plan | None:
@@ -133,11 +130,11 @@ class PoolRequestFactory(RequestFactory):
         if not changes:
             return None
         commands = commands_for(self.view, pool.name, changes, current(pool))
-        # Beside a new pg_num, pgp_num follows by itself.
+        # pgp_num follows a new pg_num automatically.
         follows = {"pgp_num"} if "pg_num" in changes else set()
         values = {name: value for name, value in changes.items() if name not in follows}
         expect: list[Expectation] = [PoolIs(values=values, id=pool_id)]
-        warnings = regrets(self.view, changes, pool)
+        warnings = pool_warnings(self.view, changes, pool)
         if "pg_num" in changes:
             grows = changes["pg_num"] > pool.pg_num_goal
             verb, kind = ("Growing", "pg_create") if grows else ("Shrinking", "pg_merge")
@@ -210,6 +207,7 @@ class PoolResource(ClusterResource):
 
 def _row(pool: Pool, osd_map: OsdMap) -> PoolRow:
     values = current(pool)
+    flags = ("hashpspool", "bulk", "nodelete", "nopgchange", "nosizechange", "noscrub")
     rule = osd_map.rule_by_id.get(pool.rule_id)
     return PoolRow(
         id=pool.id,
@@ -222,22 +220,16 @@ def _row(pool: Pool, osd_map: OsdMap) -> PoolRow:
         crush_ruleset=pool.rule_id,
         crush_rule=None if rule is None else rule.rule_name,
         crash_replay_interval=pool.crash_replay_interval,
-        hashpspool=values["hashpspool"],
         full="full" in pool.flags or "full_quota" in pool.flags,
         quota_max_objects=pool.quota_max_objects,
         quota_max_bytes=pool.quota_max_bytes,
         erasure_code_profile=pool.erasure_code_profile or None,
         pg_autoscale_mode=pool.pg_autoscale_mode,
-        applications=values["applications"],
-        allow_ec_overwrites=values["allow_ec_overwrites"],
         fast_read=pool.fast_read,
-        bulk=values["bulk"],
-        nodelete=values["nodelete"],
-        nopgchange=values["nopgchange"],
-        nosizechange=values["nosizechange"],
-        noscrub=values["noscrub"],
         nodeep_scrub=values["nodeep-scrub"],
-        **{name: values[name] for name in OPTIONS},
+        **{
+            name: values[name] for name in (*OPTIONS, *flags, "applications", "allow_ec_overwrites")
+        },
     )
 
 

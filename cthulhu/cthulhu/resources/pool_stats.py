@@ -1,4 +1,4 @@
-"""What pools hold and how much was read and written: `pg dump pools`, with librados' names."""
+"""Pool usage and I/O counters: `pg dump pools`, with librados' names."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from cthulhu.resource import ClusterResource
 
 
 class PoolStatsRow(msgspec.Struct):
-    """What a pool holds, and how much was read and written, as librados counts."""
+    """A pool's usage and I/O counters, as in librados."""
 
     id: int
     name: str
@@ -51,7 +51,7 @@ class PoolStatsResource(ClusterResource):
     max_age = 5.0
 
     def rows(self, view: ClusterView) -> Sequence[PoolStatsRow]:
-        """A pool that the manager has not counted yet holds nothing."""
+        """A pool without statistics yet counts as empty."""
         dump = typed(view.ask([("pg dump", {"dumpcontents": ["pools"]})])[0], _Answer)
         sums = {pool.poolid: pool.stat_sum for pool in dump.pool_stats}
         pools = sorted(view.osd_map.pools, key=lambda pool: pool.id)

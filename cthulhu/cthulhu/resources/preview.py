@@ -1,4 +1,4 @@
-"""What changes would do to the data, before they are made."""
+"""Previews the data movement of changes."""
 
 from __future__ import annotations
 
@@ -9,28 +9,22 @@ from typing import Any, cast
 import msgspec
 
 from cthulhu.cluster.answers import typed
-from cthulhu.errors import MethodNotAllowed, NotFound
+from cthulhu.errors import NotFound
 from cthulhu.manager import Manager
-from cthulhu.osds.moving import Preview, Sums, changes_of, judged, moves_pools
+from cthulhu.osds.moving import Preview, Sums, build_preview, changes_of, moves_pools
 from cthulhu.requests.plan import Command, Warned
-from cthulhu.resource import Caller, ClusterResource, Query, Result, ServiceResource, plan_call
+from cthulhu.resource import Caller, ClusterResource, Result, plan_call
+from cthulhu.resources._common import PostOnlyResource
 
 TIMEOUT = 45.0
-ENDINGS = frozenset({"destroy", "purge"})
+REMOVALS = frozenset({"destroy", "purge"})
 POOL = "pool"
 
 
-class PreviewResource(ServiceResource):
-    """The changes are given as the calls that make them. Each becomes the commands that it would
-    send, and the agent tells what these do to a copy of the OSD map."""
+class PreviewResource(PostOnlyResource):
+    """The changes are API calls. The agent applies their commands to a copy of the OSD map."""
 
     name = "preview"
-
-    def list(self, manager: Manager, fsid: str | None, query: Query) -> Any:
-        raise MethodNotAllowed("preview can only be posted to")
-
-    def get(self, manager: Manager, fsid: str | None, identifier: str) -> Any:
-        raise MethodNotAllowed("preview can only be posted to")
 
     def create(
         self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
@@ -61,8 +55,8 @@ class PreviewResource(ServiceResource):
                 resource,
                 call["method"],
                 rest,
-                # Whether it is safe is another question, asked of the manager.
-                call.get("body", {}) | ({"force": True} if ENDINGS & {*rest} else {}),
+                # A preview skips the safety check.
+                call.get("body", {}) | ({"force": True} if REMOVALS & {*rest} else {}),
                 partial(existing, resource),
             )
             if plan is not None:
@@ -75,7 +69,7 @@ class PreviewResource(ServiceResource):
             given = msgspec.to_builtins(changes)
             answer = view.call("ceph.preview", view.fsid, view.conf_name, given, timeout=TIMEOUT)
             sums = typed(answer, Sums)
-        preview: Preview = judged(view.osd_map, changes, sums, uncounted, warnings)
+        preview: Preview = build_preview(view.osd_map, changes, sums, uncounted, warnings)
         return Result(200, preview)
 
 

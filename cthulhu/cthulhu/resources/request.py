@@ -36,7 +36,7 @@ class RequestResource(ServiceResource):
     def detail(
         self, manager: Manager, fsid: str | None, identifier: str, name: str, query: Query
     ) -> OutputRow:
-        """`output?offset=`: what a program said."""
+        """`output?offset=`: a command's output."""
         if name != "output":
             raise NotFound.of(self.name, f"{identifier}/{name}")
         text = query.get("offset", ["0"])[-1]

@@ -1,4 +1,4 @@
-"""Servers: the hosts of the clusters, with what runs on them and how their agents are."""
+"""Servers: the clusters' hosts, their services and the state of their agents."""
 
 from __future__ import annotations
 
@@ -49,9 +49,8 @@ class ServerResource(ServiceResource):
             ClusterView, tuple[tuple[Any, ...], dict[str, Addresses]]
         ] = WeakKeyDictionary()
 
-    def id_of(self, row: Any) -> str:
-        fqdn: str = row.fqdn
-        return fqdn
+    def id_of(self, row: HostRow) -> str:
+        return row.fqdn
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[Any]:
         servers = manager.servers.servers(fsid)
@@ -73,7 +72,7 @@ class ServerResource(ServiceResource):
     def _addresses_of(
         self, manager: Manager, view: ClusterView
     ) -> Callable[[ServerState], Addresses]:
-        """Looks up a server's addresses; they are worked out once for each state of the maps."""
+        """A lookup of a server's addresses, cached per version of the maps."""
         held = (view.sync_objects.peek(kind) for kind in (SyncType.OSD_MAP, SyncType.MON_MAP))
         state = (manager.servers.generation, *(o.version if o else None for o in held))
         known = self._known.get(view)
@@ -91,8 +90,8 @@ class ServerResource(ServiceResource):
     def detail(
         self, manager: Manager, fsid: str | None, identifier: str, name: str, query: Query
     ) -> Doctor | Lines | Sequence[PluginResultRow] | Sequence[str] | dict[str, Any]:
-        """`doctor`: why its agent does not report, link by link. `log`: its log files, `log/<path>`:
-        the end of one. `grains`: what Salt knows of it. `plugin`: what plugins say."""
+        """`doctor`: why its agent does not report. `log`: its log files; `log/<path>`: the tail of
+        one. `grains`: its Salt grains. `plugin`: the plugins' results."""
         if name == "doctor":
             return examine_server(manager, identifier)
         if name == "plugin":
@@ -183,7 +182,7 @@ def _held_osd_map(view: ClusterView) -> OsdMap | None:
 def _networks(
     server: ServerState, osd_ids: list[int], view: ClusterView
 ) -> tuple[str | None, str | None]:
-    """Of its first OSD that has some; a host with only a mon has no backend address."""
+    """From its first OSD with an address; a mon-only host has no backend address."""
     osd_map = _held_osd_map(view)
     for osd_id in osd_ids:
         osd = osd_map.osd_by_id.get(osd_id) if osd_map else None

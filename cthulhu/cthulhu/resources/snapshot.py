@@ -1,7 +1,4 @@
-"""Snapshots of whole pools (`osd pool mksnap`): they stand in the OSD map with their pool.
-
-An object's id is `<pool>.<snapshot>`, both numbers.
-"""
+"""Pool snapshots (`osd pool mksnap`), from the OSD map. The id is `<pool id>.<snapshot id>`."""
 
 from __future__ import annotations
 
@@ -16,13 +13,14 @@ from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Conflict, Invalid, NotFound
 from cthulhu.formats import Time
+from cthulhu.pools.validation import is_name
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.pool_expectations import SnapshotIs
 from cthulhu.resource import ClusterResource, Query
 
-OWN_SNAPSHOTS = ("rbd", "cephfs")
-"""Applications that make snapshots of their own, which a pool cannot have beside those of the pool."""
+SELF_MANAGED = ("rbd", "cephfs")
+"""Applications that use self-managed snapshots, which exclude pool snapshots."""
 
 
 class SnapshotRow(msgspec.Struct):
@@ -40,28 +38,26 @@ class SnapshotRow(msgspec.Struct):
 
 
 class SnapshotRequestFactory(RequestFactory):
-    """Makes and removes snapshots."""
-
     def create(self, attributes: dict[str, Any]) -> Plan | None:
         if attributes.get("pool") is None:
             raise Invalid("Required during POST", field="pool")
         pool = _pool(self.view, attributes["pool"])
         name = attributes.get("name")
-        if not isinstance(name, str) or not 0 < len(name) <= 255 or not name.isprintable():
-            raise Invalid("Must be a text without control characters, not empty", field="name")
+        if not is_name(name):
+            raise Invalid("Must be a non-empty string without control characters", field="name")
         if any(snap.name == name for snap in pool.pool_snaps):
             raise Conflict(f"pool {pool.name} snap {name} already exists", field="name")
         if "selfmanaged_snaps" in pool.flags:
             raise Conflict(
-                f"pool {pool.name} is in unmanaged snaps mode: its client (RBD, CephFS) makes "
-                "snapshots of its own"
+                f"pool {pool.name} is in unmanaged snaps mode: its client (RBD, CephFS) uses"
+                " self-managed snapshots"
             )
-        clients = [app for app in OWN_SNAPSHOTS if app in pool.application_metadata]
+        clients = [app for app in SELF_MANAGED if app in pool.application_metadata]
         if clients and not pool.pool_snaps and not attributes.get("force"):
             raise Conflict(
-                f"Pool {pool.name} belongs to {', '.join(clients)}, which could make no more "
-                "snapshots of its own (RBD no images) in a pool with snapshots of the pool: say "
-                "`force` if it is not so used"
+                f"Pool {pool.name} belongs to {', '.join(clients)}: a pool snapshot would prevent"
+                " self-managed snapshots (and new RBD images). Set `force` if the pool is not"
+                " used that way"
             )
         return Plan(
             kind="osd_map",

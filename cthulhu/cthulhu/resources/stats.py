@@ -17,7 +17,7 @@ class StatsRow(msgspec.Struct):
     kb_used: int
     kb_avail: int
     num_objects: int
-    """Objects in all pools, without their copies"""
+    """Objects in all pools, not counting replicas"""
 
 
 class _Total(msgspec.Struct):

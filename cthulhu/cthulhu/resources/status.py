@@ -36,7 +36,7 @@ class StatusRow(msgspec.Struct):
     servicemap: dict[str, Any] = {}
     """Other daemons that report to the manager"""
     progress_events: dict[str, Any] = {}
-    """What the manager is busy with"""
+    """The mgr's progress events"""
 
 
 class StatusResource(ClusterResource):

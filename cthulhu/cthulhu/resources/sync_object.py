@@ -1,4 +1,4 @@
-"""The maps themselves, raw, as the monitors gave them; health has its old form beside it."""
+"""The raw maps, as the monitors returned them; health also has its legacy fields."""
 
 from __future__ import annotations
 
@@ -7,20 +7,17 @@ from typing import Any
 
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
-from cthulhu.health.old_form import with_old_form
-from cthulhu.resource import ClusterResource
+from cthulhu.health.legacy_report import with_legacy_fields
+from cthulhu.resources._common import NamedResource
 
 
-class SyncObjectResource(ClusterResource):
+class SyncObjectResource(NamedResource):
     name = "sync_object"
     maps = tuple(SyncType)
 
     def rows(self, view: ClusterView) -> Sequence[Any]:
         """Each row is the name of a type; `one` turns it into the map."""
         return [str(sync_type) for sync_type in SyncType]
-
-    def parse_id(self, text: str) -> str:
-        return text
 
     def id_of(self, row: str) -> str:
         return row
@@ -30,7 +27,7 @@ class SyncObjectResource(ClusterResource):
         if held is None:
             return b"null"
         if held.type is SyncType.HEALTH:
-            return with_old_form(view, held.raw, held.data)
+            return with_legacy_fields(view, held.raw, held.data)
         return held.raw
 
 

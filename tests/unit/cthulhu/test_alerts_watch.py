@@ -54,8 +54,8 @@ def test_a_full_osd_is_an_event_an_alert_and_its_end_an_event_again(service: Ser
     rule = create(service)
     measured(service, 0, 0.5)
     measured(service, 1, 0.83)
-    service.manager.alerts.look()
-    service.manager.alerts.look()
+    service.manager.alerts.evaluate_all()
+    service.manager.alerts.evaluate_all()
     (alert,) = service.get("alert", FSID)
     assert (alert["rule"], alert["object"], alert["value"]) == (rule["id"], "1", 0.83)
     assert service.get(f"alert/{alert['id']}") == service.get("alert")[0] | {
@@ -64,14 +64,14 @@ def test_a_full_osd_is_an_event_an_alert_and_its_end_an_event_again(service: Ser
     began = "Full: OSD ceph.1, space used 83 % (above 80 %)"
     assert told(service) == [began]
     measured(service, 1, 0.7)
-    service.manager.alerts.look()
+    service.manager.alerts.evaluate_all()
     assert service.get("alert") == []
     assert told(service) == ["Over: Full: OSD ceph.1, space used 70 %", began]
 
 
 def test_without_a_metrics_store_nothing_is_known_and_nothing_told(service: Service) -> None:
     create(service, condition="below", threshold=1.0)
-    service.manager.alerts.look()
+    service.manager.alerts.evaluate_all()
     assert told(service) == []
     assert service.get("alert") == []
 
@@ -101,9 +101,9 @@ def test_a_rule_that_can_never_fire_is_refused(
 def test_a_rule_that_is_switched_off_ends_its_alerts(service: Service) -> None:
     rule = create(service)
     measured(service, 1, 0.9)
-    service.manager.alerts.look()
+    service.manager.alerts.evaluate_all()
     service.write("PATCH", f"alert_rule/{rule['id']}", enabled=False)
-    service.manager.alerts.look()
+    service.manager.alerts.evaluate_all()
     assert service.get("alert") == []
     assert told(service)[0] == "Over: Full: osd 1 is not watched any more"
 
@@ -113,7 +113,7 @@ def test_a_muted_alert_is_told_when_its_mute_is_over_and_it_still_fires(service:
     identifier = f"{rule['id']}.{FSID}.1"
     service.write("POST", "alert_mute", id=identifier, ttl=3600, reason="a new disk comes")
     measured(service, 1, 0.9)
-    service.manager.alerts.look()
+    service.manager.alerts.evaluate_all()
     (alert,) = service.get("alert")
     assert alert["muted"]
     assert (alert["mute"]["user"], alert["mute"]["reason"]) == ("admin", "a new disk comes")
@@ -125,8 +125,8 @@ def test_a_muted_alert_is_told_when_its_mute_is_over_and_it_still_fires(service:
     service.write("DELETE", f"alert_mute/{identifier}")
     assert service.get("alert_mute") == []
     service.manager.alerts.restore()  # nobody has been told yet
-    service.manager.alerts.look()
-    service.manager.alerts.look()
+    service.manager.alerts.evaluate_all()
+    service.manager.alerts.evaluate_all()
     assert told(service) == ["Full: OSD ceph.1, space used 90 % (above 80 %)"]
 
 
@@ -137,14 +137,14 @@ def test_the_mute_of_a_rule_ends_by_itself_and_is_no_event_for_what_ended_before
     service.write("POST", "alert_mute", id=str(rule["id"]), ttl=60)
     for osd in (0, 1):
         measured(service, osd, 0.9)
-    service.manager.alerts.look()
+    service.manager.alerts.evaluate_all()
     assert [alert["muted"] for alert in service.get("alert")] == [True, True]
     assert service.get("alert_rule")[-1]["mute"]["object"] is None
     measured(service, 0, 0.5)
     monkeypatch.setattr(mutes, "now", lambda: now() + timedelta(seconds=61))
     monkeypatch.setattr(watch, "now", lambda: now() + timedelta(seconds=61))
     assert not service.get("alert_rule")[-1]["muted"]
-    service.manager.alerts.look()
+    service.manager.alerts.evaluate_all()
     assert told(service) == ["Full: OSD ceph.1, space used 90 % (above 80 %)"]
 
 

@@ -14,7 +14,7 @@ from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.errors import Invalid, NotFound
 from cthulhu.flags import keeper as module
 from cthulhu.flags.keeper import FlagKeeper
-from cthulhu.flags.places import Place, place_for, places_of
+from cthulhu.flags.places import Place, flags_in, validated_flag
 from cthulhu.persistence import flags as table
 from cthulhu.requests.collection import RequestCollection
 from cthulhu.requests.plan import Plan
@@ -90,9 +90,9 @@ class Setting:
         self.requests.phases[request] = phase
         self.map_with(*flags)
 
-    def look(self) -> None:
+    def check(self) -> None:
         for hold in list(self.keeper.holds(FSID).values()):
-            self.keeper.look(hold)
+            self.keeper.check(hold)
 
     @property
     def hold(self) -> table.FlagHold | None:
@@ -112,12 +112,12 @@ def setting(world: World) -> Setting:
 
 def test_an_expired_flag_is_unset_once(setting: Setting) -> None:
     setting.end(setting.set(-1), "complete", "noout")
-    setting.look()
-    setting.look()
+    setting.check()
+    setting.check()
     commands = [plan.commands for plan in setting.requests.plans]
     assert commands == [[("osd set", {"key": "noout"})], [("osd unset", {"key": "noout"})]]
     setting.end(setting.unsetting)
-    setting.look()
+    setting.check()
     assert setting.hold is None
     assert setting.world.events() == [
         ("INFO", "Flag noout of cluster 'ceph' has expired (set by admin: why)")
@@ -128,37 +128,37 @@ def test_an_expired_flag_is_unset_once(setting: Setting) -> None:
 def test_a_look_while_the_request_is_being_written_keeps_the_end_of_a_flag(
     setting: Setting,
 ) -> None:
-    setting.requests.meanwhile = setting.look
+    setting.requests.meanwhile = setting.check
     setting.end(setting.set(-1), "complete", "noout")
-    setting.look()
+    setting.check()
     assert setting.unsetting in setting.requests.phases
 
 
 def test_such_a_look_does_not_make_our_unsetting_one_by_hand(setting: Setting) -> None:
     setting.end(setting.set(), "complete", "noout")
-    setting.requests.meanwhile = setting.look
+    setting.requests.meanwhile = setting.check
     setting.end(setting.keeper.unset(FSID, NOOUT, ADMIN))
-    setting.look()
+    setting.check()
     assert (setting.hold, setting.world.events()) == (None, [])
 
 
 def test_nothing_ends_before_it_has_been_set(setting: Setting) -> None:
     setting.set(-1)
-    setting.look()
+    setting.check()
     assert setting.hold is not None
     assert len(setting.requests.plans) == 1
 
 
 def test_a_flag_that_was_unset_by_hand_is_held_no_longer(setting: Setting) -> None:
     setting.end(setting.set(3600), "complete", "noout")
-    setting.look()
+    setting.check()
     assert setting.hold is not None
     setting.map_with()
     setting.stale = True  # a map of which nobody knows whether it is that of now
-    setting.look()
+    setting.check()
     assert setting.hold is not None
     setting.stale = False
-    setting.look()
+    setting.check()
     assert setting.hold is None
     assert setting.world.events() == [("INFO", "Flag noout of cluster 'ceph' was unset by hand")]
 
@@ -166,14 +166,14 @@ def test_a_flag_that_was_unset_by_hand_is_held_no_longer(setting: Setting) -> No
 @pytest.mark.parametrize("phase", ["failed", "cancelled"])
 def test_a_setting_that_came_to_nothing_leaves_nothing(setting: Setting, phase: str) -> None:
     setting.end(setting.set(3600), phase)
-    setting.look()
+    setting.check()
     assert setting.hold is None
     assert setting.world.events() == []
 
 
 def test_what_was_cancelled_too_late_still_expires(setting: Setting) -> None:
     setting.end(setting.set(-1), "cancelled", "noout")
-    setting.look()
+    setting.check()
     assert setting.unsetting
 
 
@@ -181,7 +181,7 @@ def test_a_crash_between_hold_and_request_leaves_nothing(setting: Setting) -> No
     identifier = setting.set(3600)
     del setting.requests.phases[identifier]
     setting.again()
-    setting.look()
+    setting.check()
     assert setting.hold is None
 
 
@@ -203,37 +203,37 @@ def test_an_unsetting_that_failed_is_tried_again_after_a_while(
     setting: Setting, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     setting.end(setting.set(-1), "complete", "noout")
-    setting.look()
+    setting.check()
     first = setting.unsetting
     setting.end(first, "failed", "noout")
-    setting.look()
-    setting.look()
+    setting.check()
+    setting.check()
     assert setting.hold is not None
     assert setting.hold.unset_request is None
     monkeypatch.setattr(module, "RETRY", 0.0)
     setting.keeper._retry_at.clear()
-    setting.look()
+    setting.check()
     assert setting.unsetting != first
 
 
 def test_who_cancels_the_unsetting_keeps_the_flag(setting: Setting) -> None:
     setting.end(setting.set(-1), "complete", "noout")
-    setting.look()
+    setting.check()
     setting.end(setting.unsetting, "cancelled", "noout")
-    setting.look()
-    setting.look()
+    setting.check()
+    setting.check()
     assert setting.hold is not None
     assert (setting.hold.expires_at, setting.hold.unset_request) == (None, None)
 
 
 def test_a_restart_goes_on_with_an_unsetting(setting: Setting) -> None:
     setting.end(setting.set(-1), "complete", "noout")
-    setting.look()
+    setting.check()
     setting.again()
-    setting.look()
+    setting.check()
     assert len(setting.requests.plans) == 2
     setting.end(setting.unsetting)
-    setting.look()
+    setting.check()
     assert setting.hold is None
 
 
@@ -250,7 +250,7 @@ def parts() -> dict[str, Any]:
 
 
 def test_every_flag_of_the_map_is_found() -> None:
-    found = [place.id for place in places_of(as_osd_map(parts()), "host")]
+    found = [place.id for place in flags_in(as_osd_map(parts()), "host")]
     assert found == [
         "pause",
         "noscrub",
@@ -280,12 +280,12 @@ def test_a_place_that_does_not_exist_names_its_field(
     flag: str, scope: str, target: str, field: str
 ) -> None:
     with pytest.raises(Invalid) as caught:
-        place_for(flag, scope, target, as_osd_map(parts()), "host")
+        validated_flag(flag, scope, target, as_osd_map(parts()), "host")
     assert caught.value.field == field
 
 
 def test_a_flag_of_an_osd_is_set_by_its_full_name() -> None:
-    place = place_for("noout", "osd", "osd.1", as_osd_map(parts()), "host")
+    place = validated_flag("noout", "osd", "osd.1", as_osd_map(parts()), "host")
     assert place.id == "noout.osd.1"
     plan = place.plan(True, "ceph", "why")
     assert plan.commands == [("osd set-group", {"flags": "noout", "who": ["osd.1"]})]

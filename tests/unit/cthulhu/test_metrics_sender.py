@@ -57,7 +57,7 @@ def wait_for(condition: Callable[[], object], timeout: float = 10) -> None:
 
 @pytest.fixture
 def carbon(monkeypatch: pytest.MonkeyPatch) -> Iterator[Carbon]:
-    monkeypatch.setattr(module, "FIRST_PAUSE", 0.05)
+    monkeypatch.setattr(module, "MIN_BACKOFF", 0.05)
     made = Carbon()
     made.start()
     yield made

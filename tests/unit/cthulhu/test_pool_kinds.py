@@ -11,7 +11,7 @@ import pytest
 
 from cthulhu.cluster.placement_groups import FIELDS
 from cthulhu.cluster.sync_objects import SyncType
-from cthulhu.pools.kinds import PATIENCE, PgCreating, PgMerging, PoolCreating
+from cthulhu.pools.kinds import EXPLAIN_AFTER, PgCreating, PgMerging, PoolCreating
 from cthulhu.requests.kind import Done, Failed, Kind, Waiting
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.pool_expectations import PoolExists, PoolIs
@@ -146,7 +146,7 @@ def test_a_pool_that_takes_long_tells_which_group_is_missing_and_why(
     request = _Executed(plan)
     shown = PoolCreating().verdict(cast(UserRequest, request), cluster.view)
     assert shown == Waiting("Waiting for PG creation (3/4)", share=(3, 4))
-    request.age = PATIENCE + 1
+    request.age = EXPLAIN_AFTER + 1
     shown = PoolCreating().verdict(cast(UserRequest, request), cluster.view)
     assert isinstance(shown, Waiting)
     assert shown.status.startswith(f"Waiting for PG creation (3/4): {why}")

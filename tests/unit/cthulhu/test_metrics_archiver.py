@@ -8,7 +8,8 @@ from pathlib import Path
 import pytest
 import whisper
 
-from cthulhu.metrics.retirement import DAY, Present, Retirement, host_component
+from cthulhu.metrics.archiver import DAY, Archiver, Present
+from cthulhu.metrics.names import component
 
 from .rpc_calls import Service
 from .world import FSID as FSID_OF_WORLD
@@ -30,7 +31,7 @@ class Store:
     def __init__(self, root: Path, archive_days: float = 7, delete_days: float = 90) -> None:
         self.whisper = root / "whisper"
         self.archive = root / "archive"
-        self.retirement = Retirement(self.whisper, self.archive, archive_days, delete_days)
+        self.archiver = Archiver(self.whisper, self.archive, archive_days, delete_days)
 
     def make(self, series: str, days_old: float, value: float = 1.0) -> Path:
         path = self.whisper.joinpath(*series.split(".")).with_suffix(".wsp")
@@ -41,10 +42,10 @@ class Store:
         os.utime(path, (written, written))
         return path
 
-    def look(self, present: Present = HERE, days: float = 0) -> list[str]:
+    def sweep(self, present: Present = HERE, days: float = 0) -> list[str]:
         """What is archived when we look so many days from NOW."""
-        done = self.retirement.look(present, NOW + days * DAY)
-        return [f"{one.thing.kind} {one.thing.name}" for one in done]
+        done = self.archiver.sweep(present, NOW + days * DAY)
+        return [f"{one.owner.kind} {one.owner.name}" for one in done]
 
     def archived(self) -> list[str]:
         return sorted(str(path.relative_to(self.archive)) for path in self.archive.rglob("*.wsp"))
@@ -57,10 +58,10 @@ def store(tmp_path: Path) -> Store:
 
 def test_a_removed_osd_is_archived_with_its_date_after_seven_days(store: Store) -> None:
     path = store.make(f"ceph.cluster.{FSID}.osd.7.osd.op_r", days_old=0)
-    assert store.look() == []
-    assert store.look(days=6.9) == []
+    assert store.sweep() == []
+    assert store.sweep(days=6.9) == []
     assert path.exists()
-    assert store.look(days=7.1) == ["osd 7"]
+    assert store.sweep(days=7.1) == ["osd 7"]
     assert not path.exists()
     assert store.archived() == [f"2027-01-22/ceph/cluster/{FSID}/osd/7/osd/op_r.wsp"]
 
@@ -76,8 +77,8 @@ def test_pools_and_hosts_go_the_same_way_and_all_that_exists_stays(store: Store)
     ]
     store.make(f"ceph.cluster.{FSID}.pool.9.num_read", 30)
     store.make("servers.gone_demo.loadavg.01", 30)
-    assert store.look() == []
-    assert store.look(days=7.1) == ["pool 9", "host gone_demo"]
+    assert store.sweep() == []
+    assert store.sweep(days=7.1) == ["pool 9", "host gone_demo"]
     assert all(path.exists() for path in kept)
 
 
@@ -88,41 +89,41 @@ def test_removed_monitors_managers_and_gateways_go_the_same_way(store: Store) ->
     ]
     for daemon in ("mon.c", "mgr.x", "rgw.z"):
         store.make(f"ceph.cluster.{FSID}.{daemon}.daemon.up", 30)
-    assert store.look() == []
-    assert store.look(days=7.1) == ["mon c", "mgr x", "rgw z"]
+    assert store.sweep() == []
+    assert store.sweep(days=7.1) == ["mon c", "mgr x", "rgw z"]
     assert all(path.exists() for path in kept)
 
 
 def test_what_still_tells_something_is_not_gone(store: Store) -> None:
     path = store.make("servers.other_demo.loadavg.01", 30)
-    store.look()
+    store.sweep()
     os.utime(path, (NOW + 5 * DAY, NOW + 5 * DAY))
-    assert store.look(days=8) == []
-    assert store.look(days=12.5) == ["host other_demo"]
+    assert store.sweep(days=8) == []
+    assert store.sweep(days=12.5) == ["host other_demo"]
 
 
 def test_a_cluster_that_is_silent_or_unknown_keeps_everything(store: Store) -> None:
     path = store.make(f"ceph.cluster.{FSID}.osd.7.osd.op_r", 300)
     silent = Present()
     for days in (0, 8, 300):
-        assert store.look(silent, days) == []
+        assert store.sweep(silent, days) == []
     assert path.exists()
 
 
 def test_silence_of_the_cluster_does_not_forget_since_when_a_thing_is_gone(store: Store) -> None:
     store.make(f"ceph.cluster.{FSID}.osd.7.osd.op_r", 30)
-    store.look()
-    store.look(Present(), days=3)
-    assert store.look(days=7.1) == ["osd 7"]
+    store.sweep()
+    store.sweep(Present(), days=3)
+    assert store.sweep(days=7.1) == ["osd 7"]
 
 
 def test_an_osd_that_comes_back_in_time_begins_anew(store: Store) -> None:
     store.make(f"ceph.cluster.{FSID}.osd.7.osd.op_r", 30)
     back = Present({FSID: frozenset({0, 1, 7})}, HERE.pools, HERE.hosts)
-    store.look()
-    assert store.look(back, days=5) == []
-    assert store.look(days=8) == []
-    assert store.look(days=15.1) == ["osd 7"]
+    store.sweep()
+    assert store.sweep(back, days=5) == []
+    assert store.sweep(days=8) == []
+    assert store.sweep(days=15.1) == ["osd 7"]
 
 
 def test_an_id_that_comes_back_later_gets_a_fresh_file_and_both_are_kept_apart(
@@ -130,14 +131,14 @@ def test_an_id_that_comes_back_later_gets_a_fresh_file_and_both_are_kept_apart(
 ) -> None:
     series = f"ceph.cluster.{FSID}.osd.7.osd.op_r"
     store.make(series, 30, value=1.0)
-    store.look()
-    store.look(days=8)
+    store.sweep()
+    store.sweep(days=8)
     fresh = store.make(series, -8, value=2.0)
     assert whisper.fetch(str(fresh), 0)[1].count(1.0) == 0
-    store.look(days=8)
+    store.sweep(days=8)
     # the clock is set back, or the days are very short: the same day once more
-    once_more = Retirement(store.whisper, store.archive, 0.00001, 90)
-    once_more.look(HERE, NOW + 8.1 * DAY)
+    once_more = Archiver(store.whisper, store.archive, 0.00001, 90)
+    once_more.sweep(HERE, NOW + 8.1 * DAY)
     assert store.archived() == [
         f"2027-01-23.2/ceph/cluster/{FSID}/osd/7/osd/op_r.wsp",
         f"2027-01-23/ceph/cluster/{FSID}/osd/7/osd/op_r.wsp",
@@ -148,14 +149,14 @@ def test_the_archive_is_deleted_after_ninety_days_and_other_files_in_it_are_not(
     store: Store,
 ) -> None:
     store.make(f"ceph.cluster.{FSID}.osd.7.osd.op_r", 30)
-    store.look()
-    store.look(days=8)
+    store.sweep()
+    store.sweep(days=8)
     mine = store.archive / "my-own" / "a.wsp"
     mine.parent.mkdir()
     mine.touch()
-    store.look(days=8 + 89)
+    store.sweep(days=8 + 89)
     assert len(store.archived()) == 2
-    store.look(days=8 + 92)
+    store.sweep(days=8 + 92)
     assert store.archived() == ["my-own/a.wsp"]
 
 
@@ -163,47 +164,47 @@ def test_nothing_is_deleted_or_archived_where_the_days_are_zero(tmp_path: Path) 
     store = Store(tmp_path, archive_days=0, delete_days=0)
     store.make(f"ceph.cluster.{FSID}.osd.7.osd.op_r", 300)
     (store.archive / "2020-01-01").mkdir(parents=True)
-    store.look()
-    assert store.look(days=1000) == []
+    store.sweep()
+    assert store.sweep(days=1000) == []
     assert (store.archive / "2020-01-01").exists()
 
 
 @pytest.mark.parametrize("content", ["", "[1]", '{"a": "b"}', "\0\0"])
 def test_a_memory_that_cannot_be_read_only_makes_it_wait_anew(store: Store, content: str) -> None:
     store.make(f"ceph.cluster.{FSID}.osd.7.osd.op_r", 30)
-    store.look()
+    store.sweep()
     (store.archive / "gone.json").write_text(content)
-    assert store.look(days=8) == []
-    assert store.look(days=15.1) == ["osd 7"]
+    assert store.sweep(days=8) == []
+    assert store.sweep(days=15.1) == ["osd 7"]
 
 
 def test_a_memory_from_the_future_does_not_keep_things_for_ever(store: Store) -> None:
     store.make(f"ceph.cluster.{FSID}.osd.7.osd.op_r", 30)
-    store.look(days=1000)
-    store.look()
-    assert store.look(days=7.1) == ["osd 7"]
+    store.sweep(days=1000)
+    store.sweep()
+    assert store.sweep(days=7.1) == ["osd 7"]
 
 
 def test_what_cannot_be_moved_is_tried_again_and_keeps_nothing_else_from_it(store: Store) -> None:
     store.make(f"ceph.cluster.{FSID}.osd.7.osd.op_r", 30)
     store.make("servers.gone_demo.loadavg.01", 30)
-    store.look()
+    store.sweep()
     obstacle = store.archive / "2027-01-23" / "ceph"
     obstacle.parent.mkdir(parents=True)
     obstacle.touch()
-    assert store.look(days=8) == ["host gone_demo"]
+    assert store.sweep(days=8) == ["host gone_demo"]
     obstacle.unlink()
-    assert store.look(days=8) == ["osd 7"]
+    assert store.sweep(days=8) == ["osd 7"]
 
 
 def test_a_store_that_does_not_exist_yet_is_no_error(store: Store) -> None:
-    assert store.look() == []
+    assert store.sweep() == []
 
 
 def test_the_last_of_its_kind_leaves_no_empty_directories(store: Store) -> None:
     store.make("servers.gone_demo.loadavg.01", 30)
-    store.look()
-    store.look(days=8)
+    store.sweep()
+    store.sweep(days=8)
     assert list(store.whisper.iterdir()) == []
 
 
@@ -224,5 +225,5 @@ def test_the_daemons_that_exist_are_those_of_hosts_and_of_the_map(calls: Service
 
 
 def test_a_host_s_name_is_written_as_diamond_writes_it() -> None:
-    assert host_component("node1.calamari.demo") == "node1_calamari_demo"
-    assert host_component("a b/ü") == "a_b__"
+    assert component("node1.calamari.demo") == "node1_calamari_demo"
+    assert component("a b/ü") == "a_b__"

@@ -1,4 +1,4 @@
-"""Alerts in words."""
+"""The texts of alert events."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def name_of(scope: str, identifier: str, view: ClusterView) -> str:
 
 
 def phrase(scope: str, identifier: str, view: ClusterView) -> str:
-    """The same in a sentence, as other events have it."""
+    """The name as event messages write it."""
     if scope == Scope.OSD:
         return f"OSD {view.name}.{identifier}"
     name = name_of(scope, identifier, view)
@@ -41,11 +41,11 @@ def began(rule: Rule, alert: Alert, name: str) -> str:
 def ended(rule: Rule, alert: Alert, name: str) -> str:
     measure = measure_of(rule)
     value = quantity(alert.value, measure.unit)
-    return f"Over: {rule.name}: {name}, {measure.title.lower()} {value}"
+    return f"Resolved: {rule.name}: {name}, {measure.title.lower()} {value}"
 
 
 def gone(rule: Rule, alert: Alert, name: str) -> str:
-    return f"Over: {rule.name}: {name} is gone"
+    return f"Resolved: {rule.name}: {name} no longer exists"
 
 
 def quantity(value: float, unit: str) -> str:

@@ -9,7 +9,7 @@ import pytest
 
 from cthulhu.cluster.osd_map import OsdMap
 from cthulhu.errors import Invalid
-from cthulhu.osds.moving import Changes, Fullest, Sums, changes_of, judged
+from cthulhu.osds.moving import Changes, Fullest, Sums, build_preview, changes_of
 
 from .world import as_osd_map, osd_map
 
@@ -70,14 +70,14 @@ def test_osds_are_named_that_get_beyond_a_limit_by_the_change(cluster: OsdMap) -
     """Not those that are there already, nor those that lose something."""
     fill = {0: (60, 75), 1: (80, 95), 2: (91, 90), 3: (75, 75), 4: (10, 20)}
     osds = [[osd, 100 * MIB, was * MIB, will * MIB] for osd, (was, will) in fill.items()]
-    found = judged(cluster, Changes(), msgspec.convert({"pgs": 8, "osds": osds}, Sums))
+    found = build_preview(cluster, Changes(), msgspec.convert({"pgs": 8, "osds": osds}, Sums))
     assert (found.nearfull_after, found.too_full_after) == ([0], [1])
     assert found.fullest_after == Fullest(1, 80.0, 95.0)
 
 
 def test_the_pools_sums_are_added_up(cluster: OsdMap) -> None:
     pool = {"remapped": 3, "bytes": 5, "undersized": 2, "below_min_size": 1}
-    found = judged(
+    found = build_preview(
         cluster, Changes(), msgspec.convert({"pools": [{"id": 1} | pool, {"id": 9} | pool]}, Sums)
     )
     assert (found.pgs_remapped, found.bytes_to_move) == (6, 10)

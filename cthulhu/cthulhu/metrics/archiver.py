@@ -1,11 +1,7 @@
-"""Series of daemons, pools and hosts that are gone: archived after some days, deleted after more.
-
-Nothing here knows of greenlets: the housekeeper calls it in a thread. What is there is said by
-`Present`; a cluster whose maps are old or not held is not in it, and none of its series is touched.
-
-A thing counts as gone since we first missed it, or since its last point when that is later: what
-still tells something is not gone, whatever the maps say.
-"""
+"""Archiver: archives the series of removed daemons, pools and hosts, and later deletes them. Runs
+in a thread. A cluster with stale or unknown maps is not in `Present`, so its series are left alone.
+An object counts as gone since it was first missed or since its last point, whichever is later: what
+still reports is not gone, whatever the maps say."""
 
 from __future__ import annotations
 
@@ -25,7 +21,7 @@ from .whisper_files import SUFFIX, remove_empty_parents
 log = logging.getLogger(__name__)
 
 DAY = 86400.0
-NOTES = "gone.json"
+STATE_FILE = "gone.json"
 _DATE = re.compile(r"(\d{4}-\d{2}-\d{2})(\.\d+)?")
 
 
@@ -37,17 +33,17 @@ class Present:
     """What exists for certain now."""
 
     osds: Mapping[str, frozenset[int]] = field(default_factory=dict)
-    """Of each cluster (fsid) whose OSD map is current."""
+    """By fsid, for clusters whose OSD map is current."""
     pools: Mapping[str, frozenset[int]] = field(default_factory=dict)
     hosts: frozenset[str] | None = None
-    """As they are written in names of series; None: not known."""
+    """As spelled in series names; None: unknown."""
     daemons: Mapping[str, Mapping[str, frozenset[str]]] = field(default_factory=dict)
-    """Of each of those clusters its other daemons by their type (DAEMONS), written likewise."""
+    """By fsid and type (DAEMONS), spelled likewise."""
 
 
 @dataclass(frozen=True)
-class Thing:
-    """An OSD, another daemon, a pool or host that has series. `fsid` is None for a host."""
+class SeriesOwner:
+    """A daemon, pool or host that has series. `fsid` is None for a host."""
 
     kind: str
     name: str
@@ -58,43 +54,33 @@ class Thing:
 
 @dataclass(frozen=True)
 class Archived:
-    """What became of a thing's series."""
-
-    thing: Thing
+    owner: SeriesOwner
     since: float
-    """When it was gone, in epoch seconds."""
+    """Gone since, in epoch seconds."""
     where: Path
 
 
-def host_component(fqdn: str) -> str:
-    """A host's name in names of series (docs/metrics.md, section 2)."""
-    return re.sub(r"[^A-Za-z0-9_-]", "_", fqdn)
-
-
 def daemon_component(identifier: str) -> str:
-    """The same of a daemon's id."""
+    """A daemon's id as spelled in series names."""
     return re.sub(r"[^A-Za-z0-9_-]+", "_", identifier) or "_"
 
 
-def missing(whisper: Path, present: Present) -> Iterator[Thing]:
-    """Things that have series and do not exist."""
-    for fsid, osds in present.osds.items():
-        for number, path in _numbered(whisper, fsid, "osd"):
-            if number not in osds:
-                yield Thing("osd", str(number), fsid, path)
-    for fsid, pools in present.pools.items():
-        for number, path in _numbered(whisper, fsid, "pool"):
-            if number not in pools:
-                yield Thing("pool", str(number), fsid, path)
+def missing(whisper: Path, present: Present) -> Iterator[SeriesOwner]:
+    """Objects that have series but no longer exist."""
+    for kind, clusters in (("osd", present.osds), ("pool", present.pools)):
+        for fsid, ids in clusters.items():
+            for number, path in _numbered(whisper, fsid, kind):
+                if number not in ids:
+                    yield SeriesOwner(kind, str(number), fsid, path)
     for fsid, types in present.daemons.items():
         for kind, names in types.items():
             for directory in _directories(whisper / "ceph" / "cluster" / fsid / kind):
                 if directory.name not in names:
-                    yield Thing(kind, directory.name, fsid, directory.relative_to(whisper))
+                    yield SeriesOwner(kind, directory.name, fsid, directory.relative_to(whisper))
     if present.hosts is not None:
         for directory in _directories(whisper / "servers"):
             if directory.name not in present.hosts:
-                yield Thing("host", directory.name, None, directory.relative_to(whisper))
+                yield SeriesOwner("host", directory.name, None, directory.relative_to(whisper))
 
 
 def _numbered(whisper: Path, fsid: str, kind: str) -> Iterator[tuple[int, Path]]:
@@ -111,21 +97,21 @@ def _directories(path: Path) -> list[Path]:
 
 
 def newest_point(directory: Path) -> float:
-    """When a file below was written to last; 0: there is none."""
+    """The latest mtime of the whisper files below; 0 if there are none."""
     newest = 0.0
-    for place, _, names in os.walk(directory):
+    for parent, _, names in os.walk(directory):
         for name in names:
             if name.endswith(SUFFIX):
                 try:
-                    newest = max(newest, Path(place, name).stat().st_mtime)
+                    newest = max(newest, Path(parent, name).stat().st_mtime)
                 except FileNotFoundError:
                     continue
     return newest
 
 
-class Retirement:
-    """Works on `whisper` and `archive`, which are on one file system; remembers in `archive` what it
-    has missed since when. A memory that got lost only makes it wait anew."""
+class Archiver:
+    """`whisper` and `archive` must be on one file system. Records in `archive` since when each
+    object is missing; losing that record only restarts the wait."""
 
     def __init__(
         self, whisper: Path, archive: Path, archive_after_days: float, delete_after_days: float
@@ -135,12 +121,10 @@ class Retirement:
         self._archive_after = archive_after_days * DAY
         self._delete_after = delete_after_days * DAY
 
-    def look(self, present: Present, now: float | None = None) -> list[Archived]:
-        """Archive what has been gone for long enough, delete what was archived long ago.
-
-        What cannot be moved is logged and tried again the next time. Raises OSError when the memory
-        of what is missed cannot be written, or old archives cannot be deleted.
-        """
+    def sweep(self, present: Present, now: float | None = None) -> list[Archived]:
+        """Archive what has been gone long enough, and delete old archives. A failed move is logged
+        and retried next time. Raises OSError if the record cannot be written or an archive not
+        deleted."""
         now = time.time() if now is None else now
         done = self._archive_gone(present, now) if self._archive_after else []
         if self._delete_after:
@@ -148,31 +132,33 @@ class Retirement:
         return done
 
     def _archive_gone(self, present: Present, now: float) -> list[Archived]:
-        noted = self._noted()
-        notes: dict[str, float] = {}
+        previous = self._load_state()
+        gone_since: dict[str, float] = {}
         done = []
-        for thing in missing(self._whisper, present):
-            key = str(thing.path)
-            since = max(min(noted.get(key, now), now), newest_point(self._whisper / thing.path))
+        for owner in missing(self._whisper, present):
+            key = str(owner.path)
+            since = max(min(previous.get(key, now), now), newest_point(self._whisper / owner.path))
             if now - since < self._archive_after:
-                notes[key] = since
+                gone_since[key] = since
                 continue
             try:
-                done.append(Archived(thing, since, self._move(thing.path, now)))
+                done.append(Archived(owner, since, self._move(owner.path, now)))
             except OSError as error:
-                log.error("The series %s cannot be archived: %s", thing.path, error)
-                notes[key] = since
-        # What cannot be judged now stays noted; what is there again begins anew when it goes again
-        notes |= {key: since for key, since in noted.items() if not _judged(key, present)}
-        if notes != noted:
-            self._note(notes)
+                log.error("The series %s cannot be archived: %s", owner.path, error)
+                gone_since[key] = since
+        # Keep entries that cannot be checked now; drop those of objects that are back.
+        gone_since |= {
+            key: since for key, since in previous.items() if not _is_covered(key, present)
+        }
+        if gone_since != previous:
+            self._save_state(gone_since)
         return done
 
     def _move(self, path: Path, now: float) -> Path:
         day = datetime.fromtimestamp(now, UTC).strftime("%Y-%m-%d")
         number = 1
         target = self._archive / day / path
-        while target.exists():  # it was archived today before, and came back
+        while target.exists():  # already archived today, then came back
             number += 1
             target = self._archive / f"{day}.{number}" / path
         target.parent.mkdir(parents=True, exist_ok=True)
@@ -185,31 +171,33 @@ class Retirement:
             found = _DATE.fullmatch(directory.name)
             if found is None:
                 continue
-            # of the day's end: never too early
+            # Count from the end of the day, so that nothing is deleted early.
             ended = datetime.fromisoformat(found[1]).replace(tzinfo=UTC).timestamp() + DAY
             if now - ended >= self._delete_after:
                 shutil.rmtree(directory)
                 log.info("Deleted the series that were archived on %s", directory.name)
 
-    def _noted(self) -> dict[str, float]:
+    def _load_state(self) -> dict[str, float]:
         try:
-            content = json.loads((self._archive / NOTES).read_text())
+            content = json.loads((self._archive / STATE_FILE).read_text())
             return {str(key): float(since) for key, since in content.items()}
         except FileNotFoundError:
             return {}
         except (ValueError, TypeError, AttributeError) as error:
-            log.warning("%s cannot be read and is made anew: %s", self._archive / NOTES, error)
+            log.warning(
+                "%s cannot be read and will be recreated: %s", self._archive / STATE_FILE, error
+            )
             return {}
 
-    def _note(self, notes: dict[str, float]) -> None:
+    def _save_state(self, gone_since: dict[str, float]) -> None:
         self._archive.mkdir(parents=True, exist_ok=True)
-        new = self._archive / f"{NOTES}.new"
-        new.write_text(json.dumps(notes, indent=0))
-        new.replace(self._archive / NOTES)
+        new = self._archive / f"{STATE_FILE}.new"
+        new.write_text(json.dumps(gone_since, indent=0))
+        new.replace(self._archive / STATE_FILE)
 
 
-def _judged(key: str, present: Present) -> bool:
-    """Whether `present` says something about the thing of that path."""
+def _is_covered(key: str, present: Present) -> bool:
+    """Whether `present` covers the object at that path."""
     parts = Path(key).parts
     if parts[:1] == ("servers",):
         return present.hosts is not None

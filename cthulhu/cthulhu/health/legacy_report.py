@@ -1,4 +1,4 @@
-"""The health report as Ceph gave it before Luminous, beside today's: programs of that time read it."""
+"""Adds the pre-Luminous fields to the health report, for clients of that time."""
 
 from __future__ import annotations
 
@@ -11,9 +11,9 @@ from ..cluster.view import ClusterView
 _decode = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 
 
-def with_old_form(view: ClusterView, raw: bytes, health: Health) -> bytes:
-    """The report with `summary`, `detail` and `timechecks`. Muted checks are left out: they do not
-    count towards `overall_status` either. `timechecks` has the epoch of the monitors' last election."""
+def with_legacy_fields(view: ClusterView, raw: bytes, health: Health) -> bytes:
+    """Adds `summary`, `detail` and `timechecks` (the last election epoch). Muted checks are left
+    out, as they are from `overall_status`."""
     muted = {mute.code for mute in health.mutes}
     checks = [c for code, c in health.checks.items() if code not in muted and not c.muted]
     epoch = view.version(SyncType.QUORUM_STATUS)

@@ -1,4 +1,4 @@
-"""For how many copies of a placement group a CRUSH rule finds a place now, and why not for more."""
+"""How many replicas a CRUSH rule can place now, and why not more."""
 
 from __future__ import annotations
 
@@ -12,8 +12,8 @@ OSD = "osd"
 
 
 @dataclass(frozen=True)
-class Places:
-    """`empty` are buckets of the kind that keeps copies apart in which no OSD takes data now."""
+class FailureDomains:
+    """`count` failure domains of type `kind` are usable; the `empty` ones have no usable OSD."""
 
     rule: str
     kind: str
@@ -21,18 +21,18 @@ class Places:
     empty: tuple[str, ...]
 
     def too_few(self, size: int) -> str:
-        """Why a pool with so many copies has groups without a place for each."""
-        said = (
-            f"the rule {self.rule} puts each copy on another {self.kind}, and finds {self.count} "
-            f"for {size} copies"
+        """Why a pool of that size has undersized placement groups."""
+        reason = (
+            f"the rule {self.rule} puts each replica on a different {self.kind}, and finds"
+            f" {self.count} for {size} replicas"
         )
         if not self.empty:
-            return said
-        return f"{said}: there is no OSD that is up and in on {', '.join(self.empty)}"
+            return reason
+        return f"{reason}: there is no OSD that is up and in on {', '.join(self.empty)}"
 
 
-def places_of(osd_map: OsdMap, rule: CrushRule | None) -> Places | None:
-    """None for a rule that cannot be judged so: one that chooses more than once."""
+def failure_domains(osd_map: OsdMap, rule: CrushRule | None) -> FailureDomains | None:
+    """None for a rule with several take or choose steps."""
     chooses = (
         [step for step in rule.steps if str(step.get("op")).startswith("choose")] if rule else []
     )
@@ -43,7 +43,7 @@ def places_of(osd_map: OsdMap, rule: CrushRule | None) -> Places | None:
     buckets = osd_map.crush.bucket_by_id
 
     def below(identifier: int) -> Iterator[int]:
-        """The item and all in it that has a weight."""
+        """The item and its descendants with a weight above 0."""
         yield identifier
         for item in buckets[identifier].items if identifier in buckets else ():
             if item.weight > 0:
@@ -52,8 +52,8 @@ def places_of(osd_map: OsdMap, rule: CrushRule | None) -> Places | None:
     inside = list(below(rule.takes[0]))
     if kind == OSD:
         without = tuple(f"osd.{one}" for one in inside if one >= 0 and one not in usable)
-        return Places(rule.rule_name, kind, len(usable.intersection(inside)), without)
-    apart = [one for one in inside if one in buckets and buckets[one].type_name == kind]
-    empty = [one for one in apart if usable.isdisjoint(below(one))]
+        return FailureDomains(rule.rule_name, kind, len(usable.intersection(inside)), without)
+    domains = [one for one in inside if one in buckets and buckets[one].type_name == kind]
+    empty = [one for one in domains if usable.isdisjoint(below(one))]
     names = tuple(buckets[one].name.partition("~")[0] for one in empty)
-    return Places(rule.rule_name, kind, len(apart) - len(empty), names)
+    return FailureDomains(rule.rule_name, kind, len(domains) - len(empty), names)

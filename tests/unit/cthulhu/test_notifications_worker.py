@@ -11,9 +11,9 @@ import pytest
 
 from cthulhu.events.event import Severity
 from cthulhu.notifications import worker as module
-from cthulhu.notifications.incidents import MOST_PATIENCE, PEERING, QUIET
+from cthulhu.notifications.incidents import MAX_DELAY, PEERING, QUIET
 from cthulhu.notifications.notifier import Notifier
-from cthulhu.notifications.worker import PAUSES, DeliveryWorker
+from cthulhu.notifications.worker import BACKOFF, DeliveryWorker
 from cthulhu.persistence import events as events_table
 from cthulhu.persistence import notifications as table
 from cthulhu.persistence.events import NewEvent
@@ -42,7 +42,7 @@ class Told:
         given = {"name": "chat", "kind": "webhook", "webhook_url": url, "enabled": False}
         self.target: Target = notifier.create(given | attributes)
         self.now = START
-        self.courier = DeliveryWorker(store, self.target, lambda: self.now)
+        self.worker = DeliveryWorker(store, self.target, lambda: self.now)
 
     def happens(
         self,
@@ -59,12 +59,12 @@ class Told:
 
     def step(self, at: float) -> float | None:
         self.now = START + timedelta(seconds=at)
-        return self.courier.step()
+        return self.worker.step()
 
     def after_a_crash(self) -> None:
         """As the next process finds it."""
         (self.target,) = self._store.run(table.load)
-        self.courier = DeliveryWorker(self._store, self.target, lambda: self.now)
+        self.worker = DeliveryWorker(self._store, self.target, lambda: self.now)
 
     @property
     def posts(self) -> list[dict[str, Any]]:
@@ -92,9 +92,9 @@ def test_a_burst_is_one_message_once_it_is_over(store: Store, web: WebServer) ->
 
 def test_a_burst_without_an_end_is_told_all_the_same(store: Store, web: WebServer) -> None:
     told = Told(store, web)
-    for second in range(int(MOST_PATIENCE) + 1):
+    for second in range(int(MAX_DELAY) + 1):
         told.happens(second, "Flapping")
-    assert told.step(MOST_PATIENCE) == 0
+    assert told.step(MAX_DELAY) == 0
     assert len(told.posts) == 1
 
 
@@ -104,19 +104,19 @@ def test_what_fails_is_tried_again_with_growing_pauses_as_the_same_message(
     told = Told(store, web)
     web.status = 500
     told.happens(0, "first")
-    assert told.step(10) == PAUSES[0]
+    assert told.step(10) == BACKOFF[0]
     told.happens(11, "second")
-    assert told.step(12) == PAUSES[0] - 2  # not before its time
+    assert told.step(12) == BACKOFF[0] - 2  # not before its time
     told.after_a_crash()
     assert told.target.failing_since == START + timedelta(seconds=10)
     assert told.target.error == "The address answers 500 Internal Server Error"
-    assert told.step(20) == PAUSES[1]
+    assert told.step(20) == BACKOFF[1]
     web.status = 200
     told.after_a_crash()
-    assert told.step(20 + PAUSES[1]) == 0
+    assert told.step(20 + BACKOFF[1]) == 0
     assert told.target.failing_since is None
     assert told.target.last_sent is not None
-    assert told.step(20 + PAUSES[1]) == 0
+    assert told.step(20 + BACKOFF[1]) == 0
     assert told.messages == [["first"], ["first"], ["first"], ["second"]]
     identifiers = [post["id"] for post in told.posts]
     assert len(set(identifiers[:3])) == 1

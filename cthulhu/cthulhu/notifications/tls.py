@@ -1,4 +1,4 @@
-"""Whose certificates are trusted."""
+"""The TLS context for deliveries."""
 
 from __future__ import annotations
 
@@ -8,5 +8,5 @@ from functools import cache
 
 @cache
 def tls() -> ssl.SSLContext:
-    """With the authorities that this host trusts; reading them takes a while."""
+    """Uses the system's CA certificates; cached because loading them is slow."""
     return ssl.create_default_context()
