@@ -1,4 +1,4 @@
-"""Carbon's configuration files for this server's settings (conf/carbon has them for the defaults)."""
+"""Generates carbon's configuration files (conf/carbon has them for the default settings)."""
 
 from __future__ import annotations
 

@@ -22,8 +22,8 @@ DISCORD_CHARACTERS: Final = 2000
 
 
 def teams(message: Message) -> Body:
-    """A card for the workflow "Post to a channel when a webhook request is received". TextRun, unlike
-    TextBlock, does not read Markdown."""
+    """A card for the workflow "Post to a channel when a webhook request is received". TextRun,
+    unlike TextBlock, does not interpret Markdown."""
     lines = _lines(message)
     shown = [line[:TEAMS_LINE] for line in lines[:TEAMS_LINES]]
     if len(lines) > len(shown):

@@ -10,8 +10,8 @@ from .settings import allows
 
 OPTION = "mon_allow_pool_delete"
 DISABLED = (
-    f"Pool deletion is disabled on this cluster ({OPTION} is false). To allow it: "
-    f"`ceph config set mon {OPTION} true`, delete the pool, then `ceph config set mon {OPTION} false`"
+    f"Pool deletion is disabled on this cluster ({OPTION} is false). To allow it: `ceph config set"
+    f" mon {OPTION} true`, delete the pool, then `ceph config set mon {OPTION} false`"
 )
 
 

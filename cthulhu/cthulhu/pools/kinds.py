@@ -13,7 +13,7 @@ from ..requests.kind import Done, Failed, OsdMapModifying, Verdict, Waiting
 from ..requests.pool_expectations import PoolExists, PoolIs
 from ..requests.user_request import UserRequest
 from .cache_runner import CacheRunner
-from .domains import failure_domains
+from .failure_domains import failure_domains
 
 EXPLAIN_AFTER = 10.0
 """Seconds after which the status of a new pool names a missing placement group."""
@@ -97,7 +97,8 @@ def _placed(pool: Pool) -> Verdict:
 
 def _autoscaled(pool: Pool, requested: int) -> Done:
     return Done(
-        f"the autoscaler of pool '{pool.name}' has chosen {pool.pg_num_goal} PGs instead of {requested}"
+        f"the autoscaler of pool '{pool.name}' has chosen {pool.pg_num_goal} PGs instead of"
+        f" {requested}"
     )
 
 

@@ -28,7 +28,7 @@ def can_merge(view: ClusterView, pool: Pool) -> bool:
 def check_size(
     view: ClusterView, attributes: dict[str, Any], pool: Pool | None, errors: Errors
 ) -> None:
-    """Adds why the monitors would refuse the `size` of a replicated pool, or its rule for that size."""
+    """Adds why the monitors would refuse a replicated pool's `size`, or its rule for that size."""
     if errors.keys() & {"size", "crush_rule", "crush_ruleset"}:
         return
     size, rule = size_of(view, attributes, pool), rule_of(view.osd_map, attributes, pool)

@@ -7,7 +7,7 @@ from typing import Any
 from ..cluster.osd_map import ERASURE, Pool
 from ..cluster.view import ClusterView
 from ..requests.plan import Warned
-from .domains import failure_domains
+from .failure_domains import failure_domains
 from .sizes import default_rule, min_size, rule_of, size_of
 
 

@@ -1,1 +1,1 @@
-"""One module per resource: its typed rows and its RequestFactory. Found by `cthulhu.rpc.discovery`."""
+"""One module per resource, with its rows and RequestFactory; found by `cthulhu.rpc.discovery`."""

@@ -66,7 +66,7 @@ class ErasureProfileRequestFactory(RequestFactory):
             errors["name"] = ["Must be a non-empty string without control characters"]
         if errors:
             raise Invalid.fields(errors)
-        assert isinstance(name, str)
+        assert is_name(name)
         exists = name in self.view.osd_map.erasure_code_profiles
         if exists:
             self._check_overwriting(name, force)

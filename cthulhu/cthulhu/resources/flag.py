@@ -12,7 +12,7 @@ from cthulhu.clock import iso, now
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Invalid, MethodNotAllowed
-from cthulhu.flags.in_map import Place, flags_in, validated_flag
+from cthulhu.flags.places import Place, flags_in, validated_flag
 from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
 from cthulhu.persistence.flags import FlagHold

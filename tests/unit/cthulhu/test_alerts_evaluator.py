@@ -71,7 +71,7 @@ def test_an_alert_goes_with_its_object_and_is_not_that_of_another_cluster() -> N
     assert names(evaluator.forget(rule=1)) == ["1"]
 
 
-def test_a_restart_does_not_begin_it_anew() -> None:
+def test_a_restart_does_not_fire_it_again() -> None:
     evaluator = Evaluator([])
     for minute in (0, 2):
         look(evaluator, minute, {"0": 0.2})

@@ -66,10 +66,10 @@ def test_a_full_osd_is_an_event_an_alert_and_its_end_an_event_again(service: Ser
     measured(service, 1, 0.7)
     service.manager.alerts.evaluate_all()
     assert service.get("alert") == []
-    assert told(service) == ["Over: Full: OSD ceph.1, space used 70 %", began]
+    assert told(service) == ["Resolved: Full: OSD ceph.1, space used 70 %", began]
 
 
-def test_without_a_metrics_store_nothing_is_known_and_nothing_told(service: Service) -> None:
+def test_without_a_metrics_store_nothing_fires(service: Service) -> None:
     create(service, condition="below", threshold=1.0)
     service.manager.alerts.evaluate_all()
     assert told(service) == []
@@ -105,10 +105,12 @@ def test_a_rule_that_is_switched_off_ends_its_alerts(service: Service) -> None:
     service.write("PATCH", f"alert_rule/{rule['id']}", enabled=False)
     service.manager.alerts.evaluate_all()
     assert service.get("alert") == []
-    assert told(service)[0] == "Over: Full: osd 1 is not watched any more"
+    assert told(service)[0] == "Resolved: Full: osd 1 is no longer monitored"
 
 
-def test_a_muted_alert_is_told_when_its_mute_is_over_and_it_still_fires(service: Service) -> None:
+def test_a_muted_alert_is_reported_when_its_mute_is_over_and_it_still_fires(
+    service: Service,
+) -> None:
     rule = create(service)
     identifier = f"{rule['id']}.{FSID}.1"
     service.write("POST", "alert_mute", id=identifier, ttl=3600, reason="a new disk comes")
@@ -130,7 +132,7 @@ def test_a_muted_alert_is_told_when_its_mute_is_over_and_it_still_fires(service:
     assert told(service) == ["Full: OSD ceph.1, space used 90 % (above 80 %)"]
 
 
-def test_the_mute_of_a_rule_ends_by_itself_and_is_no_event_for_what_ended_before(
+def test_the_mute_of_a_rule_expires_without_events_for_resolved_alerts(
     service: Service, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     rule = create(service)

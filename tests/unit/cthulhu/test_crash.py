@@ -38,7 +38,7 @@ class Answering(ClusterView):
         return [next(crash for crash in (OLD, NEW) if crash["crash_id"] == given["id"])]
 
 
-def test_all_moments_are_told_in_one_form() -> None:
+def test_all_times_have_one_format() -> None:
     old, new = RESOURCE.rows(Answering())
     assert (old.timestamp, old.archived) == (
         "2019-05-29T10:01:00.123456+00:00",
@@ -47,7 +47,7 @@ def test_all_moments_are_told_in_one_form() -> None:
     assert (new.timestamp, new.archived) == ("2026-11-21T17:20:22.230570+00:00", None)
 
 
-def test_one_is_told_with_its_backtrace() -> None:
+def test_one_is_reported_with_its_backtrace() -> None:
     _, row = RESOURCE.rows(Answering())
     assert RESOURCE.one(Answering(), row).backtrace == ["(one()+0x1) [0x55]"]
 

@@ -75,7 +75,7 @@ def test_the_last_reading_of_several_counts() -> None:
         (SCSI, {"grown_defect_list": "2", "read.total_uncorrected_errors": "1"}),
     ],
 )
-def test_disks_without_ratings_tell_plain_values(told: Any, attributes: dict[str, str]) -> None:
+def test_disks_without_ratings_report_plain_values(told: Any, attributes: dict[str, str]) -> None:
     health = last_reading({"20261121-101530": told})
     assert health.passed is True
     assert {one.name: one.value for one in health.attributes} == attributes
@@ -116,7 +116,7 @@ DEVICE = {
 }
 
 
-def test_a_disk_is_told_with_its_daemons_and_how_long_it_may_last() -> None:
+def test_a_disk_is_reported_with_its_daemons_and_how_long_it_may_last() -> None:
     plain = {"devid": "A_1", "location": [], "daemons": []}
     other, disk = RESOURCE.rows(Answering(device_ls=[DEVICE, plain]))
     assert (disk.location[0].host, disk.location[0].dev) == ("node1", "sdb")

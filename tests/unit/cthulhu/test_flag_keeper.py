@@ -125,7 +125,7 @@ def test_an_expired_flag_is_unset_once(setting: Setting) -> None:
     assert setting.world.store.run(table.load) == []
 
 
-def test_a_look_while_the_request_is_being_written_keeps_the_end_of_a_flag(
+def test_a_check_while_the_request_is_being_written_keeps_the_expiry(
     setting: Setting,
 ) -> None:
     setting.requests.meanwhile = setting.check
@@ -134,7 +134,7 @@ def test_a_look_while_the_request_is_being_written_keeps_the_end_of_a_flag(
     assert setting.unsetting in setting.requests.phases
 
 
-def test_such_a_look_does_not_make_our_unsetting_one_by_hand(setting: Setting) -> None:
+def test_such_a_check_does_not_report_our_unsetting_as_manual(setting: Setting) -> None:
     setting.end(setting.set(), "complete", "noout")
     setting.requests.meanwhile = setting.check
     setting.end(setting.keeper.unset(FSID, NOOUT, ADMIN))

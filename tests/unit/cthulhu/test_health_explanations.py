@@ -32,6 +32,6 @@ def test_commands_stand_between_pairs_of_backticks_in_translations_too() -> None
     assert odd == []
 
 
-def test_an_unknown_check_has_no_words_but_a_place_in_the_manual() -> None:
+def test_an_unknown_check_has_a_link_but_no_explanation() -> None:
     assert explain("OSD_ON_FIRE") is None
     assert documentation("OSD_ON_FIRE").endswith("#osd-on-fire")

@@ -94,7 +94,7 @@ def test_removed_monitors_managers_and_gateways_go_the_same_way(store: Store) ->
     assert all(path.exists() for path in kept)
 
 
-def test_what_still_tells_something_is_not_gone(store: Store) -> None:
+def test_what_still_reports_is_not_gone(store: Store) -> None:
     path = store.make("servers.other_demo.loadavg.01", 30)
     store.sweep()
     os.utime(path, (NOW + 5 * DAY, NOW + 5 * DAY))
@@ -117,7 +117,7 @@ def test_silence_of_the_cluster_does_not_forget_since_when_a_thing_is_gone(store
     assert store.sweep(days=7.1) == ["osd 7"]
 
 
-def test_an_osd_that_comes_back_in_time_begins_anew(store: Store) -> None:
+def test_an_osd_that_comes_back_in_time_restarts_the_wait(store: Store) -> None:
     store.make(f"ceph.cluster.{FSID}.osd.7.osd.op_r", 30)
     back = Present({FSID: frozenset({0, 1, 7})}, HERE.pools, HERE.hosts)
     store.sweep()
@@ -170,7 +170,7 @@ def test_nothing_is_deleted_or_archived_where_the_days_are_zero(tmp_path: Path) 
 
 
 @pytest.mark.parametrize("content", ["", "[1]", '{"a": "b"}', "\0\0"])
-def test_a_memory_that_cannot_be_read_only_makes_it_wait_anew(store: Store, content: str) -> None:
+def test_an_unreadable_state_file_only_restarts_the_wait(store: Store, content: str) -> None:
     store.make(f"ceph.cluster.{FSID}.osd.7.osd.op_r", 30)
     store.sweep()
     (store.archive / "gone.json").write_text(content)

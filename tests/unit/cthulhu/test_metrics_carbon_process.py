@@ -16,5 +16,5 @@ def test_a_flood_of_messages_is_cut_and_counted() -> None:
     assert target.getvalue() == "0\n1\n2\n"
     seconds = 61.0
     output.write("later\n")
-    assert target.getvalue().endswith("2\n(7 messages of the last time were left out)\nlater\n")
+    assert target.getvalue().endswith("2\n(7 messages were suppressed)\nlater\n")
     output.flush()

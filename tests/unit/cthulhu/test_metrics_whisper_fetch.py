@@ -55,14 +55,14 @@ def test_it_reads_what_whisper_reads(
 
 
 @pytest.mark.parametrize("content", [b"", b"x" * 10, b"\xff" * 400, b"\0" * 16])
-def test_what_is_no_whisper_file_is_told(tmp_path: Path, content: bytes) -> None:
+def test_what_is_no_whisper_file_is_reported(tmp_path: Path, content: bytes) -> None:
     path = tmp_path / "bad.wsp"
     path.write_bytes(content)
     with suppress(Corrupt):
         assert fetch(str(path), NOW - 60, NOW, NOW) is None
 
 
-def test_a_file_that_was_cut_off_is_told(tmp_path: Path) -> None:
+def test_a_file_that_was_cut_off_is_reported(tmp_path: Path) -> None:
     path = tmp_path / "cut.wsp"
     whisper.create(str(path), ARCHIVES)
     whisper.update_many(str(path), [(NOW - 10 * n, 1.0) for n in range(50)], now=NOW)

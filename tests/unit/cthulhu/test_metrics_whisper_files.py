@@ -46,7 +46,7 @@ def resize(path: Path, series: str) -> list[str]:
     return list(whisper_files.resize([(path, series)], CLASSES, preallocate=True))
 
 
-def test_a_file_as_its_class_wants_it_is_right(tmp_path: Path) -> None:
+def test_a_file_that_matches_its_class_has_no_finding(tmp_path: Path) -> None:
     path = make(tmp_path, DAEMON)
     fill(path, [(int(time.time()) - 60, 1.0)])
     assert problem(tmp_path, path) is None

@@ -42,7 +42,7 @@ def entry(section: str, name: str, value: str, mask: str = "") -> dict[str, str]
     return {"section": section, "mask": mask, "name": name, "value": value}
 
 
-def test_a_module_is_told_with_why_it_runs_or_cannot() -> None:
+def test_a_module_is_reported_with_why_it_runs_or_cannot() -> None:
     rows = {row.id: row for row in rows_of(LISTED, DUMP, [])}
     assert list(rows) == ["balancer", "gone", "influx", "zabbix"]
     assert (rows["balancer"].enabled, rows["balancer"].always_on) == (True, True)
@@ -55,7 +55,7 @@ def test_a_module_is_told_with_why_it_runs_or_cannot() -> None:
     assert (rows["gone"].enabled, rows["gone"].can_run) == (True, None)
 
 
-def test_newer_managers_tell_of_modules_that_were_switched_off_by_force() -> None:
+def test_newer_managers_report_force_disabled_modules() -> None:
     """And of errors of modules that run."""
     told = {"name": "balancer", "can_run": True, "error_string": "no attribute 'NOTIFY_TYPES'"}
     listed = LISTED | {"force_disabled_modules": ["balancer"]}
@@ -89,7 +89,7 @@ class Answering(ClusterView):
         return [LISTED, DUMP]
 
 
-def test_a_module_is_disabled_once_and_the_map_tells_whether_it_was() -> None:
+def test_a_module_is_disabled_once_and_confirmed_by_the_map() -> None:
     factory = MgrModuleRequestFactory(Answering())
     plan = factory.update("zabbix", {"enabled": False})
     assert plan is not None

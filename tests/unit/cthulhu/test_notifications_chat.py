@@ -82,9 +82,7 @@ def web() -> Iterator[WebServer]:
 
 
 @pytest.mark.parametrize("name", SHOWN)
-def test_a_target_is_told_in_the_format_that_it_names(
-    calls: Service, web: WebServer, name: str
-) -> None:
+def test_a_target_is_sent_its_configured_format(calls: Service, web: WebServer, name: str) -> None:
     row = json.loads(
         calls.write(
             "POST",
@@ -120,5 +118,5 @@ def test_a_target_is_told_in_the_format_that_it_names(
         ("https://chat.example.com/hooks/1", "json"),
     ],
 )
-def test_an_address_tells_which_format_it_wants(url: str, expected: str) -> None:
+def test_the_format_is_guessed_from_the_url(url: str, expected: str) -> None:
     assert format_of(url) == expected

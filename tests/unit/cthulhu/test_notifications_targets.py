@@ -66,11 +66,11 @@ def test_a_recipient_that_the_server_refuses_is_named(calls: Service, mail: Mail
         calls.write("POST", f"notification_target/{row['id']}/command/test")
 
 
-def test_a_server_that_is_not_there_is_told_in_words(calls: Service) -> None:
+def test_an_unreachable_server_gives_a_readable_error(calls: Service) -> None:
     with socket.socket() as taken:
         taken.bind(("127.0.0.1", 0))  # bound, and nobody listens
         row = created(calls, **by_mail(taken.getsockname()[1]))
-        with pytest.raises(NotDelivered, match="It cannot be reached: Connection refused"):
+        with pytest.raises(NotDelivered, match="Connection failed: Connection refused"):
             calls.write("POST", f"notification_target/{row['id']}/command/test")
 
 
@@ -106,7 +106,7 @@ def test_a_redirect_is_an_error_because_the_message_would_get_lost(
 ) -> None:
     web.status = 302
     row = created(calls, name="chat", kind="webhook", webhook_url=f"{web.url}/hook")
-    with pytest.raises(NotDelivered, match="The address answers 302"):
+    with pytest.raises(NotDelivered, match="The webhook returned 302"):
         calls.write("POST", f"notification_target/{row['id']}/command/test")
     assert len(web.posts) == 1
 

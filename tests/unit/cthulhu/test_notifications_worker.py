@@ -1,4 +1,4 @@
-"""Couriers: events are told in order, once, in groups, and again when that fails."""
+"""DeliveryWorker: events are sent in order, once, in groups, and again after a failure."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def web() -> Iterator[WebServer]:
 
 
 class Told:
-    """A courier whose clock is ours: `at` is seconds after START."""
+    """A worker whose clock is ours: `at` is seconds after START."""
 
     def __init__(self, store: Store, web: WebServer, **attributes: Any) -> None:
         self._store, self._web = store, web
@@ -90,7 +90,7 @@ def test_a_burst_is_one_message_once_it_is_over(store: Store, web: WebServer) ->
     assert "and 50 more" in post["text"]
 
 
-def test_a_burst_without_an_end_is_told_all_the_same(store: Store, web: WebServer) -> None:
+def test_an_endless_burst_is_still_sent(store: Store, web: WebServer) -> None:
     told = Told(store, web)
     for second in range(int(MAX_DELAY) + 1):
         told.happens(second, "Flapping")
@@ -109,7 +109,7 @@ def test_what_fails_is_tried_again_with_growing_pauses_as_the_same_message(
     assert told.step(12) == BACKOFF[0] - 2  # not before its time
     told.after_a_crash()
     assert told.target.failing_since == START + timedelta(seconds=10)
-    assert told.target.error == "The address answers 500 Internal Server Error"
+    assert told.target.error == "The webhook returned 500 Internal Server Error"
     assert told.step(20) == BACKOFF[1]
     web.status = 200
     told.after_a_crash()
@@ -157,7 +157,7 @@ def test_a_crash_after_sending_sends_the_same_id_again_and_a_later_one_nothing(
         ("INFO", ["error", "end of error", "warning", "end of warning", "info"]),
     ],
 )
-def test_the_end_of_what_was_severe_enough_is_told_too(
+def test_the_end_of_what_was_severe_enough_is_sent_too(
     store: Store, web: WebServer, severity: str, expected: list[str]
 ) -> None:
     told = Told(store, web, severity=severity)
@@ -170,7 +170,9 @@ def test_the_end_of_what_was_severe_enough_is_told_too(
     assert told.messages == [expected]
 
 
-def test_other_clusters_are_not_told_and_hosts_are(store: Store, web: WebServer) -> None:
+def test_events_of_other_clusters_are_not_sent_but_those_of_hosts_are(
+    store: Store, web: WebServer
+) -> None:
     told = Told(store, web, clusters=[FSID])
     told.happens(0, "theirs", fsid=OTHER_FSID)
     told.happens(0, "ours")
@@ -179,7 +181,7 @@ def test_other_clusters_are_not_told_and_hosts_are(store: Store, web: WebServer)
     assert told.messages == [["ours", "of a host"]]
 
 
-def test_what_ends_before_it_has_lasted_is_not_told(store: Store, web: WebServer) -> None:
+def test_what_ends_before_it_has_lasted_is_not_sent(store: Store, web: WebServer) -> None:
     told = Told(store, web, lasting=120)
     for at in range(0, 300, 100):
         told.happens(at, "OSD ceph.3 went down", matter="osd.3")
@@ -216,7 +218,7 @@ def test_an_incident_is_one_message_and_its_end_another(store: Store, web: WebSe
     ]
 
 
-def test_health_checks_of_peering_are_not_told(store: Store, web: WebServer) -> None:
+def test_health_checks_of_peering_are_not_sent(store: Store, web: WebServer) -> None:
     """They last for seconds after each change of a pool."""
     told = Told(store, web)
     told.happens(0, "degraded", matter="health")
@@ -232,7 +234,7 @@ def test_health_checks_of_peering_are_not_told(store: Store, web: WebServer) -> 
 @pytest.mark.parametrize(
     ("severity", "expected"), [("WARNING", [["full"], ["full is over"]]), ("ERROR", [])]
 )
-def test_the_end_of_what_became_worse_for_a_moment_is_told_to_whom_its_beginning_was(
+def test_the_recovery_after_a_brief_escalation_goes_to_who_got_the_problem(
     store: Store, web: WebServer, severity: str, expected: list[list[str]]
 ) -> None:
     told = Told(store, web, severity=severity, lasting=60)

@@ -104,7 +104,7 @@ def test_a_reweight_is_compared_as_the_mons_round_it(cluster: Maps) -> None:
     assert OsdRequestFactory(cluster.view).update(0, {"reweight": 0.3}) is None
 
 
-def test_an_osd_cannot_be_told_to_be_up(factory: OsdRequestFactory) -> None:
+def test_an_osd_cannot_be_marked_up(factory: OsdRequestFactory) -> None:
     with pytest.raises(Invalid) as caught:
         factory.update(1, {"up": True})
     assert (caught.value.status, caught.value.field) == (400, "up")
@@ -187,7 +187,7 @@ def test_a_destroyed_osd_is_purged_or_keeps_its_id_for_another_place(cluster: Ma
     assert factory.valid_commands([0]) == {0: ["purge", "move"]}
 
 
-def test_an_osd_is_only_declared_lost_by_who_says_so_twice(factory: OsdRequestFactory) -> None:
+def test_declaring_an_osd_lost_needs_confirmation(factory: OsdRequestFactory) -> None:
     for arguments in ({}, {"confirm": False}, {"confirm": "yes"}):
         with pytest.raises(Invalid) as caught:
             factory.apply(1, "lost", arguments)

@@ -61,7 +61,7 @@ def test_reweighting_a_bucket_is_reweighting_the_osds_below_it(cluster: OsdMap) 
     assert sorted(found.crush_weights) == [(0, 3.0), (1, 3.0)]
 
 
-def test_what_nobody_can_tell_beforehand_is_refused(cluster: OsdMap) -> None:
+def test_unpredictable_commands_are_refused(cluster: OsdMap) -> None:
     with pytest.raises(Invalid, match="calamari crush edit"):
         changes_of(cluster, [("calamari crush edit", {"bucket_type": {"id": -2, "type": 3}})])
 

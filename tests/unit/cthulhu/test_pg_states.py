@@ -57,7 +57,7 @@ def test_each_pool_is_one_row_of_a_few_runs(maps: Maps) -> None:
     ]
 
 
-def test_one_pool_is_told_alone_and_one_that_is_not_there_is_not_found(maps: Maps) -> None:
+def test_one_pool_is_reported_alone_and_one_that_is_not_there_is_not_found(maps: Maps) -> None:
     assert RESOURCE.fetch_one(maps.view, 9).value.name == "new"
     with pytest.raises(NotFound):
         RESOURCE.fetch_one(maps.view, 8)

@@ -160,7 +160,7 @@ def test_a_profile_shows_its_numbers_and_its_pools(factory: ErasureProfileReques
 
 
 @pytest.mark.parametrize(("given", "field"), [({"m": 1}, "m"), ({"m": 2, "d": 4}, "d")])
-def test_ceph_20_wants_more_helpers_of_clay_than_it_has_data_chunks(given, field, factory) -> None:
+def test_ceph_20_requires_clay_to_have_d_above_k(given, field, factory) -> None:
     profile = {"name": "new", "plugin": "clay", "k": 4, **given}
     assert factory.create(profile)
     cluster = Maps()

@@ -221,7 +221,7 @@ def test_a_pool_has_its_size_before_it_gets_a_rule_that_takes_no_other(
         assert plan is not None
         assert [arguments["var"] for _, arguments in plan.commands] == order
     for refused in ({"size": 3}, {}):
-        with pytest.raises(Invalid, match="on-flash is for 1 to 2 copies, not 3"):
+        with pytest.raises(Invalid, match="on-flash is for 1 to 2 replicas, not 3"):
             create(factory, crush_rule="on-flash", **refused)
 
 
@@ -239,14 +239,14 @@ def test_what_ceph_refuses_of_sizes_is_refused_before_anything_is_made(
     assert create(factory, size=1).commands[0][1]["yes_i_really_mean_it"] is True
 
 
-def test_one_copy_is_taken_where_it_is_the_clusters_default(cluster, factory) -> None:
+def test_size_one_is_accepted_where_it_is_the_default(cluster, factory) -> None:
     cluster.receive(
         SyncType.CONFIG, {"mon_allow_pool_size_one": "false", "osd_pool_default_size": "1"}
     )
     assert "size" not in create(factory).commands[0][1]
 
 
-def test_a_single_copy_is_confirmed_to_the_mons(factory: PoolRequestFactory) -> None:
+def test_size_one_is_confirmed_to_the_mons(factory: PoolRequestFactory) -> None:
     plan = factory.update(1, {"size": 1})
     assert plan is not None
     assert plan.commands[0][1] == {
@@ -364,7 +364,7 @@ def test_every_wrong_field_is_named_at_once(factory: PoolRequestFactory) -> None
     assert set(caught.value.errors or {}) == {"size", "crush_ruleset", "colour"}
 
 
-def test_without_the_mons_configuration_pg_num_cannot_be_judged(cluster: Maps) -> None:
+def test_without_the_mons_configuration_pg_num_cannot_be_validated(cluster: Maps) -> None:
     cluster.receive(SyncType.OSD_MAP, a_map(POOL))
     factory = PoolRequestFactory(cluster.view)
     with pytest.raises(NotReady) as caught:

@@ -72,7 +72,7 @@ def growing(pg_num: int, goal: int = 64, pgp_num: int | None = None) -> dict[str
         (growing(64, pgp_num=48), {"active": 64}, "Waiting for PG placement (48/64)"),
     ],
 )
-def test_the_progress_of_growing_is_told(
+def test_the_progress_of_growing_is_reported(
     pool: dict[str, Any], states: dict[str, int] | None, status: str
 ) -> None:
     done, total = (int(text) for text in re.findall(r"\((\d+)/(\d+)\)", status)[0])
@@ -102,7 +102,7 @@ def test_a_pool_that_is_gone_interrupts() -> None:
 
 def test_merging_waits_for_the_last_placement_group() -> None:
     merging = growing(12, goal=8, pgp_num=8)
-    waiting = Waiting("Waiting for PG merging (12 PGs, 8 wanted)")
+    waiting = Waiting("Waiting for PG merging (12 PGs, target 8)")
     assert verdict(PgMerging(), to(8), {"active": 12}, **merging) == waiting
     assert verdict(PgMerging(), to(8), {"active": 8}, **growing(8, goal=8)) == Done()
 
@@ -126,11 +126,14 @@ def test_a_created_pool_that_the_autoscaler_has_changed_says_so() -> None:
 @pytest.mark.parametrize(
     ("up", "why"),
     [
-        ([], "CRUSH finds no OSD for 1.3: the rule one puts each copy on another osd, and finds 0"),
+        (
+            [],
+            "CRUSH finds no OSD for 1.3: the rule one puts each replica on a different osd, and finds 0",
+        ),
         ([2, 0], "1.3 is creating+peering on osd.2, osd.0"),
     ],
 )
-def test_a_pool_that_takes_long_tells_which_group_is_missing_and_why(
+def test_a_slow_pool_creation_names_the_missing_pg_and_why(
     up: list[int], why: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     cluster = Maps()

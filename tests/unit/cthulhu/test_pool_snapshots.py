@@ -25,7 +25,7 @@ def factory_for(*pools: dict[str, Any]) -> SnapshotRequestFactory:
     return SnapshotRequestFactory(cluster.view)
 
 
-def test_a_snapshot_is_made() -> None:
+def test_a_snapshot_is_created() -> None:
     plan = factory_for(POOL).create({"pool": 1, "name": "monday"})
     assert plan is not None
     assert plan.commands == [("osd pool mksnap", {"pool": "data", "snap": "monday"})]

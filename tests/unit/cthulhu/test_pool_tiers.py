@@ -80,7 +80,7 @@ def test_pools_that_cannot_be_tiers_are_refused(
     assert caught.value.field == field
 
 
-def test_readonly_wants_force() -> None:
+def test_readonly_requires_force() -> None:
     factory = factory_for(BASE, CACHE)
     wanted = {"pool": "base", "cache_pool": "cache", "mode": "readonly"}
     with pytest.raises(Invalid) as caught:
@@ -115,7 +115,7 @@ def test_a_tier_half_removed_is_removed_the_rest_of_the_way() -> None:
     assert plan.commands == [FLUSH, REMOVE]
 
 
-def test_a_readonly_cache_holds_only_copies() -> None:
+def test_a_readonly_cache_is_not_flushed() -> None:
     plan = factory_for(TIERED[0], TIERED[1] | {"cache_mode": "readonly"}).delete(2)
     assert plan is not None
     assert plan.commands == [mode("none"), REMOVE_OVERLAY, REMOVE]

@@ -223,7 +223,7 @@ def test_a_pool_that_must_stay_is_not_deleted(pool: dict[str, Any], word: str) -
     assert word in caught.value.detail
 
 
-def test_where_pools_cannot_be_deleted_the_way_to_it_is_told() -> None:
+def test_a_refused_deletion_says_how_to_allow_it() -> None:
     factory = factory_for(POOL, mon_allow_pool_delete="false")
     with pytest.raises(Conflict) as caught:
         factory.delete(1)

@@ -1,4 +1,4 @@
-"""What Ceph takes of a pool without a word is told before: missing copies, lost ones, uneven groups."""
+"""Warnings about risky pool settings: missing replicas, too few replicas, uneven PGs."""
 
 from __future__ import annotations
 
@@ -60,25 +60,23 @@ def warned(
 @pytest.mark.parametrize(
     ("given", "field", "words"),
     [
-        ({"size": 1}, "size", "the first disk that fails"),
-        ({"size": 2}, "min_size", "single copy"),
-        ({"size": 3, "min_size": 1}, "min_size", "single copy"),
-        ({"pg_num": 33}, "pg_num", "32 and 64 are"),
-        ({"size": 4}, "size", "finds 3 for 4 copies"),
+        ({"size": 1}, "size", "a single disk failure"),
+        ({"size": 2}, "min_size", "single replica"),
+        ({"size": 3, "min_size": 1}, "min_size", "single replica"),
+        ({"pg_num": 33}, "pg_num", "Use 32 or 64"),
+        ({"size": 4}, "size", "finds 3 for 4 replicas"),
     ],
 )
-def test_what_operators_regret_is_told_at_its_field(
-    given: dict[str, Any], field: str, words: str
-) -> None:
+def test_warnings_name_their_field(given: dict[str, Any], field: str, words: str) -> None:
     assert warned() == []
     (told,) = warned(**given)
     assert told.startswith(f"{field}: ")
     assert words in told
 
 
-def test_a_host_that_takes_no_data_is_named_when_copies_lack_a_place() -> None:
+def test_a_host_without_usable_osds_is_named_when_replicas_cannot_be_placed() -> None:
     (told,) = warned(out=(1,))
-    assert "rule by-host puts each copy on another host, and finds 2 for 3 copies" in told
+    assert "rule by-host puts each replica on a different host, and finds 2 for 3 replicas" in told
     assert told.endswith("no OSD that is up and in on node1")
     assert "on osd.1" in warned(out=(1,), crush_rule="by-osd")[0]
 

@@ -124,7 +124,7 @@ def test_a_key_with_another_fingerprint_is_a_conflict(calls: Service, keys: Keys
         (GatewayUnavailable("nobody there"), GatewayUnavailable),
     ],
 )
-def test_what_the_gateway_refuses_is_told(
+def test_what_the_gateway_refuses_is_reported(
     calls: Service, keys: Keys, refusal: Exception, expected: type[Exception]
 ) -> None:
     keys.refusal = refusal

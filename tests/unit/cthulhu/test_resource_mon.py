@@ -53,7 +53,7 @@ def test_a_mon_that_stops_is_out_of_quorum_with_the_next_word_of_its_host(calls:
     assert calls.get("mon/c", FSID)["in_quorum"] is False
 
 
-def test_an_election_that_only_a_mons_own_agent_tells_of_is_shown(calls: Service) -> None:
+def test_an_election_that_only_a_mons_own_agent_reports_is_shown(calls: Service) -> None:
     _three_mons(calls)
     assert calls.get("mon/c", FSID)["in_quorum"] is True
     status = mon_status("b", 1, 6, [0, 1], MONS)
