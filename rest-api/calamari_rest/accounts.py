@@ -70,7 +70,7 @@ def set_password(user: User, password: str) -> None:
 def end_logins(user: User) -> None:
     """End every session and token of a user. A session's data names its user, so all are read."""
     ApiToken.objects.filter(user=user).delete()
-    living = Session.objects.filter(expire_date__gt=timezone.now())
-    for session in living.iterator():
+    active = Session.objects.filter(expire_date__gt=timezone.now())
+    for session in active.iterator():
         if session.get_decoded().get(SESSION_KEY) == str(user.pk):
             session.delete()

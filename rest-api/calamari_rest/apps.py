@@ -9,6 +9,6 @@ class RestConfig(AppConfig):
 
     def ready(self) -> None:
         # Models can be imported only now.
-        from .auth_cache import follow_changes
+        from .auth_cache import connect_signals
 
-        follow_changes()
+        connect_signals()

@@ -67,7 +67,7 @@ def changed(**_: Any) -> None:
     transaction.on_commit(_touch)
 
 
-def follow_changes() -> None:
+def connect_signals() -> None:
     """Connect the signals (AppConfig.ready)."""
     for model in (User, Group, CustomRole, ApiToken):
         post_save.connect(changed, sender=model)

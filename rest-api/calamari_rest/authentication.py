@@ -25,7 +25,7 @@ from .models import KEY_LENGTH, ApiToken, digest_of
 
 logger = logging.getLogger(__name__)
 
-USE_NOTED_EACH = timedelta(minutes=1)
+LAST_USED_RESOLUTION = timedelta(minutes=1)
 
 
 class CalamariAuthentication(SessionAuthentication):
@@ -55,15 +55,15 @@ def _read_token(text: str, digest: str) -> ApiToken | None:
     candidates = ApiToken.objects.filter(token_key=key).select_related("user")
     for candidate in candidates.prefetch_related("user__groups__custom_role"):
         if compare_digest(digest, candidate.digest):
-            _note_use(candidate)
+            _record_use(candidate)
             return candidate
     return None
 
 
-def _note_use(token: ApiToken) -> None:
+def _record_use(token: ApiToken) -> None:
     """Seldom, and never at the expense of the call that comes with the token."""
     now = timezone.now()
-    if token.last_used is not None and token.last_used > now - USE_NOTED_EACH:
+    if token.last_used is not None and token.last_used > now - LAST_USED_RESOLUTION:
         return
     try:
         # No signal: nothing changes that the cache of logins would have to forget.

@@ -10,7 +10,7 @@ from rest_framework.permissions import SAFE_METHODS
 from rest_framework.request import Request
 from rest_framework.views import APIView
 
-from .metadata import FaceMetadata
+from .metadata import EndpointMetadata
 from .permissions import permits
 from .roles import GrantedRole, Role
 
@@ -20,7 +20,7 @@ READONLY_ALLOW = "GET, HEAD, OPTIONS"
 class CalamariView(APIView):
     """The Allow header tells what this user may do here; the original's UI hides controls by it."""
 
-    metadata_class = FaceMetadata
+    metadata_class = EndpointMetadata
 
     @property
     def resource(self) -> str:

@@ -16,21 +16,12 @@ from rest_framework.request import Request
 
 from cthulhu.rpc.wire import MAX_BULK
 
-from .inputs import InputSerializer
+from .faces import NUMBER, ResourceFace
+from .inputs import InputSerializer, WholeNumber
 from .problems import ProblemError
 
 BULK_TIMEOUT = 120.0
 """Each object is written to the journal by itself."""
-NUMBER_PATTERN = r"[0-9]{1,10}"
-
-
-class NumberId(serializers.IntegerField):
-    """The id of an object that is numbered; the text of the number is as good."""
-
-    def to_internal_value(self, data: Any) -> int:
-        if isinstance(data, bool | float):
-            self.fail("invalid")
-        return super().to_internal_value(data)
 
 
 class TextId(serializers.RegexField):
@@ -44,21 +35,20 @@ class TextId(serializers.RegexField):
 
 @cache
 def bulk_serializer(
-    name: str, id_pattern: str, update: type[InputSerializer] | None
+    endpoint: ResourceFace, update: type[InputSerializer] | None
 ) -> type[InputSerializer]:
     """One object of the list: what a PATCH of one takes, and `id`; for DELETE only `id`."""
     identifier: serializers.Field[Any, Any, Any, Any]
-    if id_pattern == NUMBER_PATTERN:
-        identifier = NumberId(min_value=0, max_value=9_999_999_999)
+    if endpoint.id_pattern == NUMBER:
+        identifier = WholeNumber(max_value=9_999_999_999)
     else:
-        identifier = TextId(rf"\A(?:{id_pattern})\Z")
+        identifier = TextId(rf"\A(?:{endpoint.id_pattern})\Z")
     base = update or InputSerializer
-    stem = "".join(part.title() for part in name.split("_"))
-    title = f"{stem}Bulk{'Update' if update else 'Delete'}"
+    title = f"{endpoint.title}Bulk{'Update' if update else 'Delete'}"
     return type(title, (base,), {"id": identifier, "__doc__": base.__doc__ if update else ""})
 
 
-def checked_objects(
+def validated_objects(
     request: Request, serializer: type[InputSerializer], context: Mapping[str, Any]
 ) -> list[dict[str, Any]]:
     """The objects of the body. Raises ProblemError or ValidationError, which name indices."""
@@ -77,7 +67,7 @@ def checked_objects(
             continue
         found = dict(one.validated_data)
         if "id" not in found:
-            errors[str(index)] = {"id": [_required(request)]}
+            errors[str(index)] = {"id": [f"Required during {request.method}"]}
             continue
         first = places.setdefault(str(found["id"]), index)
         if first != index:
@@ -88,7 +78,3 @@ def checked_objects(
     if errors:
         raise ValidationError(errors)
     return objects
-
-
-def _required(request: Request) -> str:
-    return f"Required during {request.method}"

@@ -12,15 +12,17 @@ from typing import TYPE_CHECKING, Any
 
 import msgspec
 from django.conf import settings
+from rest_framework.request import Request
 
 from cthulhu.rpc import discovery
 
 from .inputs import InputSerializer, Parameter
-from .listing import list_parameters
+from .listing import Pairs, list_parameters, read_list_query
 from .scopes import Scope as Scope  # for the faces, which import it from here
 
 if TYPE_CHECKING:
-    from .viewsets import ResourceViewSet
+    # rest_framework.views imports this module, through the permission class in the settings.
+    from rest_framework.viewsets import ViewSet
 
 NUMBER = r"[0-9]{1,10}"
 HOST = r"[a-zA-Z0-9_.-]{1,255}"
@@ -110,7 +112,8 @@ class ResourceFace:
     bulk: bool = True
     """What can be changed and deleted one by one can be so by the list, too: PATCH and DELETE on
     the collection. False when its ViewSet has a rule for one object that a list would pass by."""
-    view: type[ResourceViewSet] | None = None
+    view: type[ViewSet] | None = None
+    """A subclass of `viewsets.ResourceViewSet`."""
 
     def __post_init__(self) -> None:
         if isinstance(self.row, type) and issubclass(self.row, msgspec.Struct):
@@ -120,7 +123,19 @@ class ResourceFace:
     @property
     def parameters(self) -> tuple[Parameter, ...]:
         """Of the list: those of its own, and those of every list."""
-        return self.query + list_parameters(self)
+        if self.singleton:
+            return self.query
+        return self.query + list_parameters(self.listed or self.row, self.query)
+
+    @property
+    def title(self) -> str:
+        return "".join(part.title() for part in self.name.split("_"))
+
+    def list_query(self, request: Request) -> Pairs:
+        """The filters, sorting and paging in a request for the list. Raises ValidationError."""
+        if self.singleton or not request.query_params:
+            return []
+        return read_list_query(request, self.listed or self.row, self.query)
 
     def prefixes(self) -> Iterator[str]:
         if self.urls:
@@ -190,12 +205,12 @@ class ResourceFace:
 @cache
 def all_faces() -> tuple[ResourceFace, ...]:
     """Every face in the tree and on `resource_path`. Raises DiscoveryError."""
-    faces = []
+    endpoints = []
     loaded = discovery.load(discovery.REST, settings.CALAMARI_RESOURCE_PATH)
-    for name, face in loaded.items():
-        if not isinstance(face, ResourceFace) or face.name != name:
+    for name, endpoint in loaded.items():
+        if not isinstance(endpoint, ResourceFace) or endpoint.name != name:
             raise discovery.DiscoveryError(
                 f"FACE of the module {name!r} must be a ResourceFace of that name"
             )
-        faces.append(face)
-    return tuple(faces)
+        endpoints.append(endpoint)
+    return tuple(endpoints)

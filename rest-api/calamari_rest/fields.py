@@ -7,7 +7,11 @@ from typing import Any
 from drf_spectacular.utils import extend_schema_field
 from rest_framework import serializers
 
-GRAVITIES = ("CRITICAL", "ERROR", "WARNING", "INFO")
+from .inputs import InputSerializer
+
+CRUSH_NAME = r"\A[A-Za-z0-9_.-]+\Z"
+SEVERITIES = ("CRITICAL", "ERROR", "WARNING", "RECOVERY", "INFO")
+ALERT_SEVERITIES = ("CRITICAL", "ERROR", "WARNING", "INFO")
 """Severities of what begins; RECOVERY is that of an end."""
 
 
@@ -36,3 +40,8 @@ class SpecField(serializers.Field[Any, Any, Any, Any]):
 
     def to_representation(self, value: Any) -> Any:
         return value
+
+
+class Place(InputSerializer):
+    type = serializers.CharField(max_length=255)
+    name = serializers.CharField(max_length=255)

@@ -147,3 +147,12 @@ def read_parameters(request: Request, parameters: Iterable[Parameter]) -> list[t
     if errors:
         raise ValidationError(errors)
     return pairs
+
+
+def read_body(
+    request: Request, kind: type[InputSerializer], *, partial: bool = False, **context: Any
+) -> dict[str, Any]:
+    """The validated body. Raises ValidationError."""
+    serializer = kind(data=request.data, partial=partial, context={"request": request, **context})
+    serializer.is_valid(raise_exception=True)
+    return dict(serializer.validated_data)

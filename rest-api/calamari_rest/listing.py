@@ -9,7 +9,7 @@ in an operator such as `__gt`; junk is ignored, as it always was.
 from __future__ import annotations
 
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import urlencode
 
 from rest_framework import serializers
@@ -20,9 +20,6 @@ from cthulhu.rpc.wire import LIST_OPERATORS, LIST_WORDS, MAX_PAGE_SIZE
 
 from .inputs import Parameter, WholeNumber, read_parameters
 from .rows import described
-
-if TYPE_CHECKING:
-    from .faces import ResourceFace
 
 Pairs = list[tuple[str, str]]
 
@@ -62,7 +59,7 @@ CHOICES = (
         "Only these fields of each row, separated by commas",
     ),
 )
-_EVERYWHERE = PAGES + CURSORS + CHOICES
+_COMMON = PAGES + CURSORS + CHOICES
 
 _KINDS = (
     serializers.BooleanField,
@@ -81,37 +78,29 @@ _ORDERED = ", `{0}__lt`, `{0}__lte`, `{0}__gt`, `{0}__gte`"
 _TEXT = ", `{0}__contains`, `{0}__startswith` (in any case)"
 
 
-def fields_of(face: ResourceFace) -> dict[str, serializers.Field[Any, Any, Any, Any]] | None:
-    """The fields of a row in the list; None when the rows are no objects, or not described."""
-    return _fields_of(face.listed or face.row)
-
-
 @cache
 def _fields_of(row: Any) -> dict[str, serializers.Field[Any, Any, Any, Any]] | None:
+    """None if rows are not objects, or are undocumented."""
     found = described(row)
     return dict(found.fields) if isinstance(found, serializers.Serializer) else None
 
 
-def list_parameters(face: ResourceFace) -> tuple[Parameter, ...]:
+def list_parameters(row: Any, declared: tuple[Parameter, ...]) -> tuple[Parameter, ...]:
     """What the list takes besides the parameters of the face itself, for the schema."""
-    if face.singleton:
-        return ()
-    own = {parameter.name for parameter in face.query}
+    own = {parameter.name for parameter in declared}
     filters = tuple(
         Parameter(name, _plain(field), _help(name, field))
-        for name, field in (fields_of(face) or {}).items()
+        for name, field in (_fields_of(row) or {}).items()
         if isinstance(field, _KINDS) and name not in LIST_WORDS
     )
-    return tuple(each for each in (*filters, *_EVERYWHERE) if each.name not in own)
+    return tuple(each for each in (*filters, *_COMMON) if each.name not in own)
 
 
-def read_list_words(request: Request, face: ResourceFace) -> Pairs:
+def read_list_query(request: Request, row: Any, declared: tuple[Parameter, ...]) -> Pairs:
     """Name-value pairs for the RPC. Raises ValidationError, with the parameter as the field."""
-    if face.singleton or not request.query_params:
-        return []
-    own = {parameter.name for parameter in face.query}
-    pairs = read_parameters(request, [word for word in _EVERYWHERE if word.name not in own])
-    fields = fields_of(face)
+    own = {parameter.name for parameter in declared}
+    pairs = read_parameters(request, [word for word in _COMMON if word.name not in own])
+    fields = _fields_of(row)
     errors: dict[str, list[str]] = {}
     for word, text in pairs:
         if word in ("sort", "fields") and fields is not None:

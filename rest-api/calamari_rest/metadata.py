@@ -13,7 +13,7 @@ from .permissions import permits
 from .roles import GrantedRole, role_of_request
 
 
-class FaceMetadata(SimpleMetadata):
+class EndpointMetadata(SimpleMetadata):
     def determine_actions(self, request: Request, view: APIView) -> dict[str, Any]:
         actions: dict[str, Any] = {}
         inputs = getattr(view, "input_serializers", None)

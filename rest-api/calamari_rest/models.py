@@ -8,13 +8,12 @@ import secrets
 from datetime import timedelta
 from typing import Any, Final
 
-from django.contrib.auth.models import User
+from django.conf import settings
+from django.contrib.auth.models import Group, User
 from django.db import models
 from django.utils import timezone
 
 from .audit_models import AuditRecord
-from .metrics.board_models import MetricsBoard
-from .role_models import CustomRole
 
 __all__ = ["ApiToken", "AuditRecord", "CustomRole", "MetricsBoard"]
 
@@ -34,7 +33,7 @@ class ApiToken(models.Model):
     name = models.CharField(max_length=100, blank=True, default="")
     read_only = models.BooleanField(default=False)
     last_used = models.DateTimeField(null=True)
-    """Within a minute (authentication.USE_NOTED_EACH)."""
+    """Within a minute (authentication.LAST_USED_RESOLUTION)."""
 
     class Meta:
         app_label = "calamari_rest"
@@ -71,3 +70,38 @@ class ApiToken(models.Model):
 def digest_of(token: str) -> str:
     """A token is long and random, so that a fast digest is safe."""
     return hashlib.sha512(token.encode()).hexdigest()
+
+
+class CustomRole(models.Model):
+    """What the members of a group may do. The group has the role's name, as those of the built-in
+    roles have; a group without a row here, and that is not theirs, means nothing."""
+
+    group = models.OneToOneField(
+        Group, on_delete=models.CASCADE, primary_key=True, related_name="custom_role"
+    )
+    description = models.CharField(max_length=500, blank=True, default="")
+    grants = models.JSONField(default=dict)
+    """Scope to a list of rights (scopes.py)."""
+
+    class Meta:
+        app_label = "calamari_rest"
+        db_table = "calamari_custom_role"
+
+
+class MetricsBoard(models.Model):
+    """Graphs that somebody wants to see together. It goes with its owner."""
+
+    owner = models.ForeignKey(settings.AUTH_USER_MODEL, on_delete=models.CASCADE)
+    name = models.CharField(max_length=100)
+    shared = models.BooleanField(default=False)
+    content = models.JSONField()
+    """`graphs`, `from`, `until`, `compare` and `variables`, as the API shows them."""
+    created = models.DateTimeField(auto_now_add=True)
+    changed = models.DateTimeField(auto_now=True)
+
+    class Meta:
+        app_label = "calamari_rest"
+        db_table = "calamari_metrics_board"
+        constraints = [
+            models.UniqueConstraint(fields=["owner", "name"], name="metrics_board_name"),
+        ]

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from django.conf import settings
 from drf_spectacular.extensions import OpenApiAuthenticationExtension
@@ -14,11 +14,9 @@ from rest_framework import serializers
 from rest_framework.fields import Field
 
 from .bulk import bulk_serializer
+from .faces import ResourceFace
+from .inputs import Parameter
 from .rows import described
-
-if TYPE_CHECKING:
-    from .faces import ResourceFace
-    from .inputs import Parameter
 
 
 class ProblemSerializer(serializers.Serializer[Any]):
@@ -106,13 +104,13 @@ _TITLES = {
 _READS = ("list", "retrieve", "named_view", "commands", "valid_commands", "command_is_valid")
 
 
-class FaceSchema(AutoSchema):
+class EndpointSchema(AutoSchema):
     """Reads everything from `view.face` and `view.action`."""
 
     @property
-    def _face(self) -> ResourceFace:
-        face: ResourceFace = self.view.face  # type: ignore[attr-defined]
-        return face
+    def _endpoint(self) -> ResourceFace:
+        endpoint: ResourceFace = self.view.endpoint  # type: ignore[attr-defined]
+        return endpoint
 
     @property
     def _action(self) -> str:
@@ -120,7 +118,7 @@ class FaceSchema(AutoSchema):
         return action
 
     def get_tags(self) -> list[str]:
-        return [self._face.name]
+        return [self._endpoint.name]
 
     @property
     def _tail(self) -> str:
@@ -129,7 +127,7 @@ class FaceSchema(AutoSchema):
         return self._action if self._is_own and tail.startswith("{") else tail
 
     def get_summary(self) -> str:
-        if self._action == "named_view" or self._tail in self._face.posts or self._is_own:
+        if self._action == "named_view" or self._tail in self._endpoint.posts or self._is_own:
             return self._tail.replace("_", " ").capitalize()
         return _TITLES[self._action]
 
@@ -139,37 +137,36 @@ class FaceSchema(AutoSchema):
         return self._action not in _TITLES
 
     def get_description(self) -> str:  # type: ignore[override]
-        return self._face.help
+        return self._endpoint.help
 
     def get_operation_id(self) -> str:
         scope = ["cluster"] if "{fsid}" in self.path else []
         if "{parent}" in self.path:
             scope = [self.path.split("/")[-3]]
         action = self._action
-        if action == "named_view" or self._tail in self._face.posts or self._is_own:
+        if action == "named_view" or self._tail in self._endpoint.posts or self._is_own:
             action = self._tail
             if self._is_own and "{id}" not in self.path:
                 action = f"list_{action}"
-        return "_".join([*scope, self._face.name, action])
+        return "_".join([*scope, self._endpoint.name, action])
 
     def get_override_parameters(self) -> list[Any]:
         parameters: list[Any] = []
-        if self._action in ("list", "retrieve", "named_view") and not self._face.paginated:
+        if self._action in ("list", "retrieve", "named_view") and not self._endpoint.paginated:
             parameters.append(IF_NONE_MATCH)
         if self._action not in _READS and self.method != "GET":
             parameters.append(IDEMPOTENCY_KEY)
         if self._action == "list":
             parameters += [
                 self._query_parameter(parameter)
-                for parameter in self._face.parameters
+                for parameter in self._endpoint.parameters
                 if not parameter.flag
             ]
-        if self._is_own:
-            told = self._face.detail_query.get(self._action, ())
-            parameters += [self._query_parameter(parameter) for parameter in told]
-        if self._action == "named_view":
-            told = self._face.detail_query.get(self._tail, ())
-            parameters += [self._query_parameter(parameter) for parameter in told]
+        if self._is_own or self._action == "named_view":
+            declared = self._endpoint.detail_query.get(
+                self._action if self._is_own else self._tail, ()
+            )
+            parameters += [self._query_parameter(parameter) for parameter in declared]
         return parameters
 
     def _query_parameter(self, parameter: Parameter) -> OpenApiParameter:
@@ -188,19 +185,17 @@ class FaceSchema(AutoSchema):
 
     def get_request_serializer(self) -> Any:
         if self._action == "create":
-            return self._face.create
+            return self._endpoint.create
         if self._action == "apply":
-            return self._face.arguments.get(self._tail)
+            return self._endpoint.arguments.get(self._tail)
         if self._action in ("partial_update", "update_singleton"):
-            return self._face.update
+            return self._endpoint.update
         if self._action == "replace":
-            return self._face.replace
-        if self._action == "bulk_update" and self._face.update:
-            return bulk_serializer(self._face.name, self._face.id_pattern, self._face.update)(
-                many=True
-            )
+            return self._endpoint.replace
+        if self._action == "bulk_update" and self._endpoint.update:
+            return bulk_serializer(self._endpoint, self._endpoint.update)(many=True)
         if self._action == "bulk_destroy":
-            return bulk_serializer(self._face.name, self._face.id_pattern, None)(many=True)
+            return bulk_serializer(self._endpoint, None)(many=True)
         return None
 
     def _get_request_body(self, direction: Any = "request") -> Any:
@@ -225,29 +220,31 @@ class FaceSchema(AutoSchema):
         return field if isinstance(field, serializers.Serializer) else self._schema_of(field)
 
     def _success(self) -> dict[str, Any]:
-        row = self._face.row
+        row = self._endpoint.row
         accepted = {"202": RequestAcceptedSerializer}
-        told = self._face.replies.get(self._tail) or self._face.replies.get(self._action)
-        if told is not None:
-            return dict(told)
+        declared = self._endpoint.replies.get(self._tail) or self._endpoint.replies.get(
+            self._action
+        )
+        if declared is not None:
+            return dict(declared)
         match self._action:
-            case "list" if self._face.singleton:
+            case "list" if self._endpoint.singleton:
                 return {"200": row, "304": NOT_MODIFIED}
-            case "list" if self._face.paginated:
-                return {"200": page_of(self._face)}
+            case "list" if self._endpoint.paginated:
+                return {"200": page_of(self._endpoint)}
             case "list":
-                return {"200": self._list_or_page(), "304": NOT_MODIFIED}
+                return {"200": list_or_page(self, self._endpoint), "304": NOT_MODIFIED}
             case "retrieve":
                 return {"200": row, "304": NOT_MODIFIED}
             case "named_view":
-                return {"200": self._face.details[self._tail], "304": NOT_MODIFIED}
+                return {"200": self._endpoint.details[self._tail], "304": NOT_MODIFIED}
             case "commands":
                 return {"200": list[str]}
             case "valid_commands":
                 return {"200": serializers.DictField(child=CommandsSerializer())}
             case "command_is_valid":
                 return {"200": CommandValiditySerializer}
-            case "apply" if self._face.posts:
+            case "apply" if self._endpoint.posts:
                 return {"200": row}
             case "create" | "apply":
                 return dict(accepted)
@@ -257,26 +254,25 @@ class FaceSchema(AutoSchema):
                 return {**accepted, "204": EMPTY, "304": UNCHANGED}
         return {**accepted, "204": EMPTY}
 
-    def _list_or_page(self) -> dict[str, Any]:
-        """A list, or an object with a page of it for whoever asks for a page."""
-        page = self.resolve_serializer(page_of(self._face), "response")
-        return {"oneOf": [dict(page.schema["properties"]["results"]), page.ref]}
-
     def _is_list_view(self, serializer: Any = None) -> bool:
         # Lists are told apart by _success(); the superclass would wrap them once more.
         return False
 
 
+def list_or_page(schema: AutoSchema, endpoint: ResourceFace) -> dict[str, Any]:
+    page = schema.resolve_serializer(page_of(endpoint), "response")
+    return {"oneOf": [dict(page.schema["properties"]["results"]), page.ref]}
+
+
 @cache
-def page_of(face: ResourceFace) -> Any:
-    title = "".join(part.title() for part in face.name.split("_"))
+def page_of(endpoint: ResourceFace) -> Any:
     return inline_serializer(
-        f"{title}Page",
+        f"{endpoint.title}Page",
         {
             "count": serializers.IntegerField(help_text="Rows on all pages"),
             "next": serializers.URLField(allow_null=True),
             "previous": serializers.URLField(allow_null=True),
-            "results": described(face.listed or face.row, many=True),
+            "results": described(endpoint.listed or endpoint.row, many=True),
         },
     )
 
@@ -321,3 +317,13 @@ def add_problems(result: dict[str, Any], **_: Any) -> dict[str, Any]:
                 "content": {"application/json": {"schema": problem}},
             }
     return result
+
+
+def tagged(tag: str) -> AutoSchema:
+    """A class for each: `extend_schema` makes new instances, without arguments."""
+
+    class Tagged(AutoSchema):
+        def get_tags(self) -> list[str]:
+            return [tag]
+
+    return Tagged()

@@ -22,20 +22,20 @@ from cthulhu.listing.words import Listing, parse
 from cthulhu.persistence.listing import Table, query_table
 
 from .faces import ResourceFace
-from .listing import Pairs, page_url, read_list_words
-from .openapi import page_of
+from .listing import Pairs, page_url
+from .openapi import list_or_page, page_of
 from .problems import ProblemError
 
 
 def listed(
     request: Request,
-    face: ResourceFace,
+    endpoint: ResourceFace,
     rows: Sequence[msgspec.Struct],
     row_type: type[msgspec.Struct],
     id_of: Callable[[Any], Any],
 ) -> Any:
     """Rows that are in memory, in the order of `id_of`: a list, or a page of it."""
-    listing = _listing(read_list_words(request, face))
+    listing = _listing(endpoint.list_query(request))
     if listing is None:
         return msgspec.to_builtins(rows)
     try:
@@ -49,16 +49,16 @@ def listed(
 
 def listed_of_table(
     request: Request,
-    face: ResourceFace,
+    endpoint: ResourceFace,
     table: Table,
     records: QuerySet[Any],
     rows_of: Callable[[Sequence[Any]], Sequence[Any]],
 ) -> Any:
     """A page of a table: numbered, unless a cursor or a limit is given."""
-    words = read_list_words(request, face)
-    if not any(name in ("limit", "cursor", "page") for name, _ in words):
-        words.append(("page", "1"))
-    listing = _listing(words)
+    options = endpoint.list_query(request)
+    if not any(name in ("limit", "cursor", "page") for name, _ in options):
+        options.append(("page", "1"))
+    listing = _listing(options)
     assert listing is not None
     try:
         page = query_table(listing, table, records)
@@ -70,9 +70,9 @@ def listed_of_table(
     return _linked(request, listing, found)
 
 
-def _listing(words: Pairs) -> Listing | None:
+def _listing(options: Pairs) -> Listing | None:
     query: dict[str, list[str]] = {}
-    for name, text in words:
+    for name, text in options:
         query.setdefault(name, []).append(text)
     try:
         return parse(query)
@@ -112,7 +112,7 @@ class OwnListSchema(AutoSchema):
 
     def get_operation_id(self) -> str:
         made: str = super().get_operation_id()
-        if self._is_own_list and not self._face.paginated:
+        if self._is_own_list and not self._endpoint.paginated:
             return made.removesuffix("_retrieve") + "_list"
         return made
 
@@ -121,21 +121,20 @@ class OwnListSchema(AutoSchema):
             return super().get_override_parameters()
         return [
             OpenApiParameter(each.name, _kind(each.field), description=each.help)
-            for each in self._face.parameters
+            for each in self._endpoint.parameters
         ]
 
     def get_response_serializers(self) -> Any:
         if not self._is_own_list:
             return super().get_response_serializers()
-        page = self.resolve_serializer(page_of(self._face), "response")
-        if self._face.paginated:
-            return {"200": page_of(self._face)}
-        return {"200": {"oneOf": [dict(page.schema["properties"]["results"]), page.ref]}}
+        if self._endpoint.paginated:
+            return {"200": page_of(self._endpoint)}
+        return {"200": list_or_page(self, self._endpoint)}
 
     @property
-    def _face(self) -> ResourceFace:
-        face: ResourceFace = getattr(self.view, "own_list")  # noqa: B009 - of our views only
-        return face
+    def _endpoint(self) -> ResourceFace:
+        endpoint: ResourceFace = getattr(self.view, "own_list")  # noqa: B009 - of our views only
+        return endpoint
 
     @property
     def _is_own_list(self) -> bool:

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 from rest_framework.permissions import SAFE_METHODS, BasePermission
 from rest_framework.request import Request
 
+from .grants import allows, required_permissions
 from .roles import AnyRole, GrantedRole, Role, role_of_request
-from .scopes import allows, rights_for
 
 if TYPE_CHECKING:
     # Imported while rest_framework.views is: it reads the settings that name this module.
@@ -27,8 +27,8 @@ def permits(role: AnyRole, view: APIView, method: str) -> bool:
         resource = getattr(view, "resource", "")
         action = getattr(view, "action_map", {}).get(method.lower(), "")
         command = getattr(view, "kwargs", {}).get("command", "")
-        rights = rights_for(method, resource, action, command)
-        return all(allows(role.grants, right, resource) for right in rights)
+        permissions = required_permissions(method, resource, action, command)
+        return all(allows(role.grants, permission, resource) for permission in permissions)
     return role.may_read if method in SAFE_METHODS else role.may_write
 
 

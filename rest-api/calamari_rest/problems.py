@@ -27,7 +27,7 @@ from cthulhu.rpc.client import LostRemote, RpcError
 logger = logging.getLogger(__name__)
 
 JSON_TYPE = "application/json; charset=UTF-8"
-DATABASE_FAILS = "The database does not answer; see the log"
+DATABASE_UNAVAILABLE = "The database does not answer; see the log"
 
 _CODES = {
     exceptions.ParseError: "invalid_json",
@@ -63,6 +63,10 @@ class ProblemError(exceptions.APIException):
         self.errors = dict(errors) if errors else None
         self.extra = extra or {}
         self.headers = headers or {}
+
+
+def conflict(field: str, message: str) -> ProblemError:
+    return ProblemError(409, "conflict", message, errors={field: [message]})
 
 
 def problem(
@@ -134,7 +138,7 @@ def _describe(error: Exception, context: dict[str, Any]) -> tuple[dict[str, Any]
             return problem(413, "too_large", "The body is too large"), {}
         case DatabaseError():
             logger.error("The database fails: %s", error)
-            return problem(503, "database_unavailable", DATABASE_FAILS), {"Retry-After": "5"}
+            return problem(503, "database_unavailable", DATABASE_UNAVAILABLE), {"Retry-After": "5"}
         case SuspiciousOperation():
             return problem(400, "bad_request", "The request cannot be understood"), {}
     request = context.get("request")
@@ -213,7 +217,7 @@ def permission_denied(request: HttpRequest, exception: Exception | None = None) 
 def server_error(request: HttpRequest) -> HttpResponse:
     """Django's handler500, called while the exception is handled; Django has logged it."""
     if isinstance(sys.exc_info()[1], DatabaseError):
-        return problem_response(503, "database_unavailable", DATABASE_FAILS)
+        return problem_response(503, "database_unavailable", DATABASE_UNAVAILABLE)
     return problem_response(500, "internal", "An internal error has been logged")
 
 

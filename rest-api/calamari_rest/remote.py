@@ -3,13 +3,18 @@
 from __future__ import annotations
 
 import ipaddress
+from collections import OrderedDict
+from collections.abc import Callable, Hashable
 from functools import cache
+from typing import Any
 
+import msgspec
 from django.conf import settings
 from django.http import HttpRequest
 from rest_framework.request import Request
 
-from cthulhu.rpc.client import RpcClient, Sender
+from cthulhu.rpc import wire
+from cthulhu.rpc.client import Reply, RpcClient, Sender
 
 from .problems import ProblemError
 
@@ -19,6 +24,39 @@ MAX_IDEMPOTENCY_KEY = 255
 @cache
 def rpc() -> RpcClient:
     return RpcClient(settings.CALAMARI_RPC_SOCKET)
+
+
+class DecodedReplies:
+    """The latest decoded replies, revalidated by ETag: maps of a large cluster decode slowly."""
+
+    def __init__(self, size: int) -> None:
+        self._size = size
+        self.entries: OrderedDict[Hashable, tuple[str, Any]] = OrderedDict()
+
+    def get(
+        self, key: Hashable, fetch: Callable[[str | None], Reply], decode: Callable[[bytes], Any]
+    ) -> Any:
+        etag, cached = self.entries.get(key, (None, None))
+        reply = fetch(etag)
+        if reply.status == 304:
+            return cached
+        found = decode(reply.body)
+        if etag := reply.headers.get(wire.ETAG):
+            self.entries[key] = (etag, found)
+            self.entries.move_to_end(key)
+        while len(self.entries) > self._size:
+            self.entries.popitem(last=False)
+        return found
+
+    def raw_map(self, fsid: str, name: str, kind: Any, caller: Sender) -> Any:
+        """A cluster map decoded as `kind`; None until it has been received."""
+        return self.get(
+            (fsid, name, kind),
+            lambda etag: rpc().get(
+                "sync_object", name, fsid=fsid, caller=caller, if_none_match=etag
+            ),
+            lambda body: msgspec.json.decode(body, type=kind | None),
+        )
 
 
 def remote_address(request: HttpRequest) -> str:
@@ -48,5 +86,5 @@ def caller_of(request: Request) -> Sender:
             "invalid_idempotency_key",
             f"Idempotency-Key must be 1 to {MAX_IDEMPOTENCY_KEY} printable ASCII characters",
         )
-    only_asks = getattr(request, "only_asks", False)
-    return Sender(request.user.get_username(), remote_address(request._request), key, only_asks)
+    dry_run = getattr(request, "dry_run", False)
+    return Sender(request.user.get_username(), remote_address(request._request), key, dry_run)

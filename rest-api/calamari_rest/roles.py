@@ -11,8 +11,9 @@ from enum import StrEnum
 from django.contrib.auth.models import AbstractBaseUser, AnonymousUser, Group, User
 from rest_framework.request import Request
 
+from .grants import all_permissions, parse_grants
 from .models import ApiToken, CustomRole
-from .scopes import Grants, all_rights, only_reading, read_grants
+from .scopes import Grants, only_reading
 
 
 class Role(StrEnum):
@@ -52,7 +53,7 @@ ASSIGNABLE = (Role.READONLY, Role.READ_WRITE, Role.SUPERUSER)
 
 def grants_of(role: Role) -> Grants:
     """What a copy of a built-in role gets. What only superusers may do is in no scope."""
-    return only_reading(all_rights()) if role is Role.READONLY else all_rights()
+    return only_reading(all_permissions()) if role is Role.READONLY else all_permissions()
 
 
 def role_of_user(user: AbstractBaseUser | AnonymousUser) -> AnyRole:
@@ -77,7 +78,7 @@ def assigned_role(user: User) -> AnyRole:
 
 
 def granted_role(record: CustomRole) -> GrantedRole:
-    return GrantedRole(record.group.name, read_grants(record.grants))
+    return GrantedRole(record.group.name, parse_grants(record.grants))
 
 
 def role_named(name: str) -> AnyRole | None:

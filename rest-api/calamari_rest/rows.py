@@ -46,7 +46,7 @@ def described(kind: Any, many: bool = False) -> Any:
 
 
 @cache
-def _made_of(row: type[msgspec.Struct]) -> type[serializers.Serializer[Any]]:
+def _serializer_of(row: type[msgspec.Struct]) -> type[serializers.Serializer[Any]]:
     """`PoolRow` becomes the component `Pool` of the schema."""
     info = types.type_info(row)
     assert isinstance(info, types.StructType)
@@ -79,9 +79,9 @@ def _field(kind: types.Type, **options: Any) -> Any:
                 return _FORMATS[extra["format"]](**options)
             return _field(inner, **options)
         case types.StructType(cls=row):
-            return _made_of(row)(**options)
+            return _serializer_of(row)(**options)
         case types.ListType(item_type=types.StructType(cls=row)):
-            return _made_of(row)(many=True, **options)
+            return _serializer_of(row)(many=True, **options)
         case types.ListType(item_type=item) | types.VarTupleType(item_type=item):
             return serializers.ListField(child=_field(item), **options)
         case types.TupleType(item_types=items):

@@ -34,7 +34,7 @@ MAX_AGE = 900.0
 RECONNECT_DELAY = 1.0
 
 
-Shown = Callable[[bytes], bytes | None]
+MessageFilter = Callable[[bytes], bytes | None]
 """An encoded message as a browser gets it; None: it does not."""
 Permitted = Callable[[], bool]
 """Whether whoever reads may go on. Asked before anything is handed over."""
@@ -86,7 +86,7 @@ class StreamHub:
     def subscribe(
         self,
         after: str | None = None,
-        shown: Shown | None = None,
+        transform: MessageFilter | None = None,
         permitted: Permitted = lambda: True,
     ) -> Subscription:
         """Raises TooManyStreams."""
@@ -94,7 +94,7 @@ class StreamHub:
         with self._lock:
             if self._closed or len(self._subscriptions) >= self._max_streams:
                 raise TooManyStreams("This server has as many open streams as it can serve")
-            subscription = Subscription(self, shown, permitted)
+            subscription = Subscription(self, transform, permitted)
             instance = self._last_id.rpartition("-")[0]
             data = {"instance": instance, "version": __version__}
             backlog = self._backlog(after)
@@ -143,7 +143,7 @@ class StreamHub:
             try:
                 for message in self._client.stream(self._last_id or None):
                     connected = True
-                    self._tell_outage(None)
+                    self._report_outage(None)
                     if message is not None:
                         self.publish(message)
                     if self._closed:
@@ -152,10 +152,10 @@ class StreamHub:
                 if connected and not self._closed:
                     logger.warning("%s; trying again each %.0f s", error, RECONNECT_DELAY)
                 connected = False
-                self._tell_outage(str(error))
+                self._report_outage(str(error))
             time.sleep(RECONNECT_DELAY)
 
-    def _tell_outage(self, error: str | None) -> None:
+    def _report_outage(self, error: str | None) -> None:
         """Tell browsers, once, that cthulhu does not answer, or (None) that it does again.
 
         The message has no id: it is about now, and is never replayed.
@@ -173,9 +173,11 @@ class StreamHub:
 class Subscription:
     """The messages of one browser: an endless iterator of bytes, with keep-alive comments."""
 
-    def __init__(self, hub: StreamHub, shown: Shown | None, permitted: Permitted) -> None:
+    def __init__(
+        self, hub: StreamHub, transform: MessageFilter | None, permitted: Permitted
+    ) -> None:
         self._hub = hub
-        self._shown = shown
+        self._transform = transform
         self._permitted = permitted
         self._queue: deque[bytes] = deque()
         self._wakeup = threading.Condition()
@@ -185,7 +187,7 @@ class Subscription:
 
     def put(self, encoded: bytes) -> None:
         """Never blocks. Whoever reads too slowly loses the queue and has to resync."""
-        for_us = self._shown(encoded) if self._shown else encoded
+        for_us = self._transform(encoded) if self._transform else encoded
         if for_us is None:
             return
         with self._wakeup:

@@ -20,35 +20,36 @@ from .views.users import USER, USERS, UserViewSet
 from .viewsets import ResourceViewSet
 
 
-def _face_patterns(faces: tuple[ResourceFace, ...]) -> Iterator[URLPattern]:
-    by_name = {face.name: face for face in faces}
-    for face in faces:
-        view = _view_of(face)
-        for prefix in face.prefixes():
-            for route in face.routes():
-                if face.read_only_in_cluster and prefix.startswith("cluster/"):
+def _endpoint_patterns(endpoints: tuple[ResourceFace, ...]) -> Iterator[URLPattern]:
+    by_name = {endpoint.name: endpoint for endpoint in endpoints}
+    for endpoint in endpoints:
+        view = _view_of(endpoint)
+        for prefix in endpoint.prefixes():
+            for route in endpoint.routes():
+                if endpoint.read_only_in_cluster and prefix.startswith("cluster/"):
                     if "get" not in route.actions:
                         continue
                     route = route.only_reading()
-                if face.listed_globally and prefix == face.name:
+                if endpoint.listed_globally and prefix == endpoint.name:
                     if route.suffix:
                         continue
                     route = route.only_reading()
                 yield _pattern(prefix, route, view)
-        for parent, parameter in face.below.items():
-            prefix = f"{parent}/(?P<parent>{by_name[parent].id_pattern})/{face.name}"
+        for parent, parameter in endpoint.below.items():
+            prefix = f"{parent}/(?P<parent>{by_name[parent].id_pattern})/{endpoint.name}"
             routes = [Route("", {"get": "list"})]
             if not by_name[parent].is_global:
                 prefix = f"cluster/(?P<fsid>{FSID})/{prefix}"
-                routes = list(face.routes())
+                routes = list(endpoint.routes())
             for route in routes:
                 yield _pattern(prefix, route, view, parent_parameter=parameter)
 
 
-def _view_of(face: ResourceFace) -> type[ResourceViewSet]:
-    base = face.view or ResourceViewSet
-    title = "".join(part.title() for part in face.name.split("_"))
-    return type(f"{title}ViewSet", (base,), {"face": face, "__doc__": face.help})
+def _view_of(endpoint: ResourceFace) -> type[ResourceViewSet]:
+    base = endpoint.view or ResourceViewSet
+    return type(
+        f"{endpoint.title}ViewSet", (base,), {"endpoint": endpoint, "__doc__": endpoint.help}
+    )
 
 
 def _pattern(
@@ -81,5 +82,5 @@ urlpatterns = [
     re_path(r"^schema\Z", SchemaView.as_view()),
     re_path(r"^docs\Z", DocsView.as_view()),
     *metrics_patterns,
-    *_face_patterns(all_faces()),
+    *_endpoint_patterns(all_faces()),
 ]

@@ -15,11 +15,11 @@ from cthulhu.rpc import wire
 from cthulhu.rpc.client import Options, Reply
 
 from .base import CalamariView, json_response
-from .bulk import BULK_TIMEOUT, bulk_serializer, checked_objects
+from .bulk import BULK_TIMEOUT, bulk_serializer, validated_objects
 from .faces import ResourceFace
-from .inputs import InputSerializer, read_parameters
-from .listing import Pairs, page_url, read_list_words
-from .openapi import FaceSchema
+from .inputs import InputSerializer, read_body, read_parameters
+from .listing import Pairs, page_url
+from .openapi import EndpointSchema
 from .problems import ProblemError
 from .remote import caller_of, rpc
 
@@ -47,29 +47,33 @@ class _LinkedPage(msgspec.Struct):
 class ResourceViewSet(CalamariView, ViewSet):
     """Everything that a ResourceFace can declare. A resource with a rule of its own subclasses it."""
 
-    face: ClassVar[ResourceFace]
+    endpoint: ClassVar[ResourceFace]
     parent_parameter: str | None = None
     """Set on routes below another resource: the query parameter its id becomes."""
-    schema = FaceSchema()
+    schema = EndpointSchema()
 
     @property
     def resource(self) -> str:
-        return self.face.name
+        return self.endpoint.name
 
     def input_serializers(self) -> dict[str, type[InputSerializer]]:
         """Method to the serializer of its body."""
-        found = {"POST": self.face.create, "PATCH": self.face.update, "PUT": self.face.replace}
+        found = {
+            "POST": self.endpoint.create,
+            "PATCH": self.endpoint.update,
+            "PUT": self.endpoint.replace,
+        }
         return {method: serializer for method, serializer in found.items() if serializer}
 
     def list(self, request: Request, fsid: str | None = None, **kwargs: Any) -> HttpResponseBase:
-        query = read_parameters(request, self.face.query)
+        query = read_parameters(request, self.endpoint.query)
         if self.parent_parameter:
             query = [pair for pair in query if pair[0] != self.parent_parameter]
             query.append((self.parent_parameter, kwargs["parent"]))
-        words = read_list_words(request, self.face)
-        if self.face.paginated or any(name in PAGING for name, _ in words):
-            return self._page(request, fsid, query, words)
-        return self.passed(request, self._listed(request, fsid, query + words))
+        options = self.endpoint.list_query(request)
+        if self.endpoint.paginated or any(name in PAGING for name, _ in options):
+            return self._page(request, fsid, query, options)
+        return self.passed(request, self._listed(request, fsid, query + options))
 
     def retrieve(
         self, request: Request, id: str, fsid: str | None = None, **kwargs: Any
@@ -82,41 +86,41 @@ class ResourceViewSet(CalamariView, ViewSet):
         return self._get(request, id, fsid, detail)
 
     def create(self, request: Request, fsid: str | None = None, **kwargs: Any) -> HttpResponseBase:
-        body = self.validated(request, self.face.create)
+        body = self.validated(request, self.endpoint.create)
         if self.parent_parameter:
             body[self.parent_parameter] = kwargs["parent"]
-        reply = rpc().create(self.face.name, body, **self._options(request, fsid))
+        reply = rpc().create(self.endpoint.name, body, **self._options(request, fsid))
         return self.passed(request, reply)
 
     def partial_update(
         self, request: Request, id: str, fsid: str | None = None, **kwargs: Any
     ) -> HttpResponseBase:
-        body = self.validated(request, self.face.update)
-        reply = rpc().update(self.face.name, id, body, **self._options(request, fsid))
+        body = self.validated(request, self.endpoint.update)
+        reply = rpc().update(self.endpoint.name, id, body, **self._options(request, fsid))
         return self.passed(request, reply)
 
     def replace(
         self, request: Request, id: str, fsid: str | None = None, **kwargs: Any
     ) -> HttpResponseBase:
-        body = self.validated(request, self.face.replace)
-        reply = rpc().replace(self.face.name, id, body, **self._options(request, fsid))
+        body = self.validated(request, self.endpoint.replace)
+        reply = rpc().replace(self.endpoint.name, id, body, **self._options(request, fsid))
         return self.passed(request, reply)
 
     def update_singleton(self, request: Request, fsid: str | None = None) -> HttpResponseBase:
-        body = self.validated(request, self.face.update)
-        reply = rpc().update(self.face.name, None, body, **self._options(request, fsid))
+        body = self.validated(request, self.endpoint.update)
+        reply = rpc().update(self.endpoint.name, None, body, **self._options(request, fsid))
         return self.passed(request, reply)
 
     def destroy(
         self, request: Request, id: str, fsid: str | None = None, **kwargs: Any
     ) -> HttpResponseBase:
-        reply = rpc().delete(self.face.name, id, **self._options(request, fsid))
+        reply = rpc().delete(self.endpoint.name, id, **self._options(request, fsid))
         return self.passed(request, reply)
 
     def bulk_update(
         self, request: Request, fsid: str | None = None, **kwargs: Any
     ) -> HttpResponseBase:
-        return self._bulk(request, fsid, self.face.update)
+        return self._bulk(request, fsid, self.endpoint.update)
 
     def bulk_destroy(
         self, request: Request, fsid: str | None = None, **kwargs: Any
@@ -126,53 +130,50 @@ class ResourceViewSet(CalamariView, ViewSet):
     def _bulk(
         self, request: Request, fsid: str | None, update: type[InputSerializer] | None
     ) -> HttpResponseBase:
-        serializer = bulk_serializer(self.face.name, self.face.id_pattern, update)
-        objects = checked_objects(request, serializer, {"kwargs": self.kwargs})
+        serializer = bulk_serializer(self.endpoint, update)
+        objects = validated_objects(request, serializer, {"kwargs": self.kwargs})
         options = self._options(request, fsid) | {"timeout": BULK_TIMEOUT}
-        reply = rpc().bulk(self.face.name, request.method or "", objects, **options)
+        reply = rpc().bulk(self.endpoint.name, request.method or "", objects, **options)
         return self.passed(request, reply)
 
     def commands(
         self, request: Request, fsid: str | None = None, **kwargs: Any
     ) -> HttpResponseBase:
-        reply = rpc().commands(self.face.name, **self._options(request, fsid))
+        reply = rpc().commands(self.endpoint.name, **self._options(request, fsid))
         return self.passed(request, reply)
 
     def valid_commands(
         self, request: Request, id: str, fsid: str | None = None, **kwargs: Any
     ) -> HttpResponseBase:
-        reply = rpc().valid_commands(self.face.name, id, **self._options(request, fsid))
+        reply = rpc().valid_commands(self.endpoint.name, id, **self._options(request, fsid))
         return self.passed(request, reply)
 
     def command_is_valid(
         self, request: Request, id: str, command: str, fsid: str | None = None, **kwargs: Any
     ) -> HttpResponseBase:
-        reply = rpc().valid_commands(self.face.name, id, **self._options(request, fsid))
+        reply = rpc().valid_commands(self.endpoint.name, id, **self._options(request, fsid))
         valid = any(
-            command in commands for told in reply.decode().values() for commands in told.values()
+            command in commands for entry in reply.decode().values() for commands in entry.values()
         )
         return Response({"valid": valid})
 
     def apply(
         self, request: Request, id: str, command: str, fsid: str | None = None, **kwargs: Any
     ) -> HttpResponseBase:
-        serializer = self.face.arguments.get(command)
+        serializer = self.endpoint.arguments.get(command)
         body = self.validated(request, serializer) if serializer else None
-        reply = rpc().apply(self.face.name, id, command, body, **self._options(request, fsid))
+        reply = rpc().apply(self.endpoint.name, id, command, body, **self._options(request, fsid))
         return self.passed(request, reply)
 
     def validated(
         self, request: Request, serializer_class: type[InputSerializer] | None
     ) -> dict[str, Any]:
         """The body, checked. Raises ValidationError."""
-        assert serializer_class is not None, f"{self.face.name} routes a verb without a serializer"
-        serializer = serializer_class(
-            data=request.data,
-            partial=request.method == "PATCH",
-            context={"request": request, "kwargs": self.kwargs},
+        assert serializer_class is not None, (
+            f"{self.endpoint.name} routes a verb without a serializer"
         )
-        serializer.is_valid(raise_exception=True)
-        return dict(serializer.validated_data)
+        partial = request.method == "PATCH"
+        return read_body(request, serializer_class, partial=partial, kwargs=self.kwargs)
 
     def passed(self, request: Request, reply: Reply) -> HttpResponseBase:
         """cthulhu's reply as ours: the same bytes, except for a person with a browser."""
@@ -190,34 +191,36 @@ class ResourceViewSet(CalamariView, ViewSet):
     def _get(
         self, request: Request, id: str, fsid: str | None, detail: str | None
     ) -> HttpResponseBase:
-        query = read_parameters(request, self.face.detail_query.get(detail or "", ()))
+        query = read_parameters(request, self.endpoint.detail_query.get(detail or "", ()))
         if self.parent_parameter:
             query.append((self.parent_parameter, self.kwargs["parent"]))
-        reply = rpc().get(self.face.name, id, detail=detail, **self._options(request, fsid, query))
+        reply = rpc().get(
+            self.endpoint.name, id, detail=detail, **self._options(request, fsid, query)
+        )
         return self.passed(request, reply)
 
     def _listed(self, request: Request, fsid: str | None, query: Pairs) -> Reply:
-        return rpc().list(self.face.name, **self._options(request, fsid, query))
+        return rpc().list(self.endpoint.name, **self._options(request, fsid, query))
 
     def _options(self, request: Request, fsid: str | None, query: Pairs | None = None) -> Options:
         """What each call says besides; `query` is for those that read."""
-        options = Options(fsid=fsid, caller=caller_of(request), timeout=self.face.timeout)
+        options = Options(fsid=fsid, caller=caller_of(request), timeout=self.endpoint.timeout)
         if query is not None:
             options |= {"query": query, "if_none_match": _if_none_match(request)}
         return options
 
     def _page(
-        self, request: Request, fsid: str | None, query: Pairs, words: Pairs
+        self, request: Request, fsid: str | None, query: Pairs, options: Pairs
     ) -> HttpResponseBase:
         """A numbered page, or one around a cursor; cthulhu's reply with links in it."""
-        given = dict(words)
+        given = dict(options)
         by_cursor = "limit" in given or "cursor" in given
         number = int(given.get("page", "1"))
         size = int(given.get("page_size", DEFAULT_PAGE_SIZE))
         if not by_cursor:
-            words = [pair for pair in words if pair[0] not in ("page", "page_size")]
-            words += [("page", str(number)), ("page_size", str(size))]
-        reply = self._listed(request, fsid, query + words)
+            options = [pair for pair in options if pair[0] not in ("page", "page_size")]
+            options += [("page", str(number)), ("page_size", str(size))]
+        reply = self._listed(request, fsid, query + options)
         if reply.status == 304:
             return self.passed(request, reply)
         page = msgspec.json.decode(reply.body, type=_Page)

@@ -14,7 +14,7 @@ from calamari_rest import remote
 from calamari_rest.auth_cache import auth_cache
 from calamari_rest.models import CustomRole
 from calamari_rest.roles import AnyRole, GrantedRole, Role, assign_role
-from calamari_rest.scopes import Grants, written_grants
+from calamari_rest.scopes import Grants, dump_grants
 from calamari_rest.stream import StreamHub
 
 from .fake_cthulhu import FSID, FakeCthulhu
@@ -57,7 +57,7 @@ def _no_stream(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def make_role(name: str, grants: Grants) -> GrantedRole:
     group = Group.objects.create(name=name)
-    CustomRole.objects.create(group=group, grants=written_grants(grants))
+    CustomRole.objects.create(group=group, grants=dump_grants(grants))
     return GrantedRole(name, grants)
 
 

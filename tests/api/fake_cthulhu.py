@@ -155,8 +155,12 @@ class FakeCthulhu:
         if call.method != "GET":
             return Scripted(202, {"request_id": REQUEST_ID})
         tail = call.path.rpartition("/")[2]
-        faces = {face.name: face for face in all_faces()}
-        if tail in faces and not faces[tail].singleton and "defaults" not in dict(call.query):
+        endpoints = {endpoint.name: endpoint for endpoint in all_faces()}
+        if (
+            tail in endpoints
+            and not endpoints[tail].singleton
+            and "defaults" not in dict(call.query)
+        ):
             paged = {"page", "limit", "cursor"} & {name for name, _ in call.query}
             return Scripted(200, {"count": 0, "results": []} if paged else [], dict(FRESH))
         if tail == "command":

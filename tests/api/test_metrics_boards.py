@@ -113,7 +113,7 @@ def test_a_change_is_checked_against_what_the_board_has(operator: Client) -> Non
 
 
 def test_a_user_has_only_so_many_boards(operator: Client, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("calamari_rest.metrics.boards.MOST_BOARDS", 2)
+    monkeypatch.setattr("calamari_rest.metrics.boards.MAX_BOARDS", 2)
     for name in ("a", "b"):
         send(operator, "POST", BOARDS, BOARD | {"name": name}, 201)
     assert send(operator, "POST", BOARDS, BOARD | {"name": "c"}, 409)["code"] == "too_many"

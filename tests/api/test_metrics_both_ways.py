@@ -12,7 +12,7 @@ import msgspec
 import pytest
 import whisper
 
-from calamari_rest.metrics import source, straight
+from calamari_rest.metrics import direct, source
 from calamari_rest.metrics.catalogue import GRAPHS
 from calamari_rest.metrics.graph_data import filled, graph_data
 from calamari_rest.metrics.graphs.graph import Graph
@@ -59,7 +59,7 @@ def engines(tmp_path_factory: pytest.TempPathFactory) -> Iterator[EngineSettings
     names: set[str] = set()
     for graph in GRAPHS:
         for target in graph.targets:
-            names |= set(straight._SERIES.findall(filled(target.expression, OBJECT)))
+            names |= set(direct._SERIES.findall(filled(target.expression, OBJECT)))
     # One that nobody has written, and one that something is divided by.
     names -= {name for name in names if name.endswith((".pg.total", ".osd.stat_bytes"))}
     for name in sorted(names):
@@ -88,7 +88,7 @@ def test_each_graph_is_the_same_byte_for_byte(
     span, most = RANGES[name]
     ours = {graph.id: answer(graph, span, most) for graph in GRAPHS}
     assert sum(b'"state":"ok"' in each for each in ours.values()) > len(GRAPHS) / 2
-    monkeypatch.setattr(straight, "lines", lambda *_: None)
+    monkeypatch.setattr(direct, "lines", lambda *_: None)
     other = [graph.id for graph in GRAPHS if answer(graph, span, most) != ours[graph.id]]
     assert not other
 
@@ -104,7 +104,7 @@ def test_very_many_points_are_left_to_graphite_web(
 ) -> None:
     graph = GRAPHS[0]
     ours = answer(graph, 3600, 1000)
-    monkeypatch.setattr(straight, "MOST_POINTS", 100)
+    monkeypatch.setattr(direct, "MAX_POINTS", 100)
     asked: list[Any] = []
     real = source.through_graphite
     monkeypatch.setattr(source, "through_graphite", lambda *a: asked.append(a) or real(*a))

@@ -8,7 +8,7 @@ import pytest
 from django.test import Client
 
 from calamari_rest.models import AuditRecord
-from calamari_rest.scopes import Right, Scope
+from calamari_rest.scopes import Permission, Scope
 
 from .conftest import client_of, make_role
 from .fake_cthulhu import FSID, FakeCthulhu
@@ -62,7 +62,7 @@ def test_what_is_wrong_is_named_with_its_place_and_cthulhu_is_not_asked(
 def test_a_role_learns_the_commands_of_what_it_may_do(db: None, cthulhu: FakeCthulhu) -> None:
     cthulhu.script("DELETE", f"/v1/{POOL}/3", {"commands": ["ceph osd pool delete"]})
     change = {"method": "DELETE", "path": f"{POOL}/3"}
-    may = client_of(make_role("may", {Scope.POOL: frozenset({Right.DELETE})}))
-    may_not = client_of(make_role("may-not", {Scope.POOL: frozenset({Right.UPDATE})}))
+    may = client_of(make_role("may", {Scope.POOL: frozenset({Permission.DELETE})}))
+    may_not = client_of(make_role("may-not", {Scope.POOL: frozenset({Permission.UPDATE})}))
     assert ask(may, change).json() == {"commands": ["ceph osd pool delete"]}
     assert ask(may_not, change).status_code == 403

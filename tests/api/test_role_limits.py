@@ -5,19 +5,23 @@ from __future__ import annotations
 import pytest
 from django.test import Client
 
+from calamari_rest.grants import all_permissions
 from calamari_rest.roles import Role
-from calamari_rest.scopes import Right, Scope, all_rights, only_reading
+from calamari_rest.scopes import Permission, Scope, only_reading
 
 from .conftest import CLUSTER, PASSWORD, client_of, make_role, make_user
 from .fake_cthulhu import FakeCthulhu
 
-OSDS = {Scope.OSD: frozenset({Right.READ, Right.UPDATE}), Scope.POOL: frozenset({Right.UPDATE})}
+OSDS = {
+    Scope.OSD: frozenset({Permission.READ, Permission.UPDATE}),
+    Scope.POOL: frozenset({Permission.UPDATE}),
+}
 
 
 @pytest.fixture
 def most(db: None, cthulhu: FakeCthulhu) -> Client:
     """With every right that there is."""
-    return client_of(make_role("most", all_rights()))
+    return client_of(make_role("most", all_permissions()))
 
 
 def post(client: Client, url: str, **body: object) -> int:

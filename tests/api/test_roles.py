@@ -9,8 +9,9 @@ import pytest
 from django.contrib.auth.models import Group, User
 from django.test import Client
 
+from calamari_rest.grants import all_permissions
 from calamari_rest.roles import Role
-from calamari_rest.scopes import Right, Scope, all_rights
+from calamari_rest.scopes import Permission, Scope
 
 from .conftest import CLUSTER, client_of, make_role, make_user
 from .fake_cthulhu import FakeCthulhu
@@ -70,7 +71,7 @@ def test_a_given_role_can_be_used_and_its_change_holds_from_the_next_call_on(
 
 
 def test_a_role_in_use_is_deleted_only_when_its_users_have_another(admin: Client) -> None:
-    role = make_role("pools", {Scope.POOL: frozenset({Right.READ})})
+    role = make_role("pools", {Scope.POOL: frozenset({Permission.READ})})
     users = [make_user(name, role) for name in ("ada", "grace")]
     refused = admin.delete(f"{URL}/pools")
     assert refused.status_code == 409
@@ -127,7 +128,7 @@ def test_a_name_that_is_taken_is_409_also_for_a_group_that_is_no_role(admin: Cli
 def test_everybody_with_a_role_reads_them_and_only_superusers_write(
     reader: Client, operator: Client
 ) -> None:
-    made = client_of(make_role("all but the superusers' rights", all_rights()))
+    made = client_of(make_role("all but the superusers' rights", all_permissions()))
     for client in (reader, operator, made):
         assert len(client.get(URL).json()) == 4
         assert send(client, "POST", URL, **POOLS).status_code == 403

@@ -12,15 +12,8 @@ from django.test import Client
 from django.urls import URLPattern, URLResolver, get_resolver
 from rest_framework.permissions import AllowAny
 
-from calamari_rest.scopes import (
-    FOR_EVERYBODY,
-    Grants,
-    Right,
-    Scope,
-    all_rights,
-    rights_for,
-    scopes,
-)
+from calamari_rest.grants import FOR_EVERYBODY, all_permissions, required_permissions, scopes
+from calamari_rest.scopes import Grants, Permission, Scope
 
 from .conftest import CLUSTER, client_of, make_role
 from .fake_cthulhu import REQUEST_ID, FakeCthulhu
@@ -127,7 +120,7 @@ def test_every_route_belongs_to_exactly_one_scope() -> None:
 
 
 def test_a_scope_has_the_rights_that_some_call_of_it_needs() -> None:
-    needed: dict[Scope, set[Right]] = {}
+    needed: dict[Scope, set[Permission]] = {}
     for view, methods in _views():
         scope = scopes().get(view.resource)
         # Asking graphite by POST reads, too.
@@ -136,29 +129,36 @@ def test_a_scope_has_the_rights_that_some_call_of_it_needs() -> None:
         for method in methods - set(getattr(view, "superuser_methods", ())):
             action = view.action_map.get(method.lower(), "")
             for command in COMMANDS_OF.get(view.resource, ("",)) if action == "apply" else ("",):
-                rights = rights_for(method, view.resource, action, command)
-                needed.setdefault(scope, set()).update(rights)
-    assert needed == all_rights()
+                permissions = required_permissions(method, view.resource, action, command)
+                needed.setdefault(scope, set()).update(permissions)
+    assert needed == all_permissions()
 
 
 def test_the_browser_has_a_name_for_each_scope_and_right() -> None:
     for catalogue in (ROOT / "webapp/ui/src/i18n").glob("*/admin.json"):
         roles = json.loads(catalogue.read_text())["roles"]
         assert list(roles["scope"]) == list(Scope)
-        assert list(roles["right"]) == list(Right)
+        assert list(roles["right"]) == list(Permission)
 
 
 def test_every_right_is_proved_by_a_call() -> None:
-    proved = {(scope, right) for scope, right, _, _ in CALLS}
-    assert proved == {(scope, right) for scope, rights in all_rights().items() for right in rights}
+    proved = {(scope, permission) for scope, permission, _, _ in CALLS}
+    assert proved == {
+        (scope, permission)
+        for scope, permissions in all_permissions().items()
+        for permission in permissions
+    }
 
 
-@pytest.mark.parametrize(("scope", "right", "method", "url"), CALLS)
+@pytest.mark.parametrize(("scope", "permission", "method", "url"), CALLS)
 def test_a_right_opens_its_calls_and_all_others_together_do_not(
-    scope: str, right: str, method: str, url: str, db: None, cthulhu: FakeCthulhu
+    scope: str, permission: str, method: str, url: str, db: None, cthulhu: FakeCthulhu
 ) -> None:
-    only: Grants = {Scope(scope): frozenset({Right(right)})}
-    others = {**all_rights(), Scope(scope): all_rights()[Scope(scope)] - {Right(right)}}
+    only: Grants = {Scope(scope): frozenset({Permission(permission)})}
+    others = {
+        **all_permissions(),
+        Scope(scope): all_permissions()[Scope(scope)] - {Permission(permission)},
+    }
 
     def status(client: Client) -> int:
         return client.generic(method, url, b"{}", content_type="application/json").status_code
@@ -168,13 +168,13 @@ def test_a_right_opens_its_calls_and_all_others_together_do_not(
 
 
 def test_what_creates_or_replaces_needs_the_right_to_both(db: None, cthulhu: FakeCthulhu) -> None:
-    def status(*rights: Right) -> int:
-        client = client_of(make_role("-".join(rights), {Scope.CONFIG: frozenset(rights)}))
+    def status(*permissions: Permission) -> int:
+        client = client_of(make_role("-".join(permissions), {Scope.CONFIG: frozenset(permissions)}))
         url = f"{CLUSTER}/config_option/osd:osd_max_backfills"
         return client.put(url, {"value": "2"}, content_type="application/json").status_code
 
-    assert status(Right.CREATE) == status(Right.UPDATE) == 403
+    assert status(Permission.CREATE) == status(Permission.UPDATE) == 403
     assert not cthulhu.calls
-    assert status(Right.CREATE, Right.UPDATE) == 202
+    assert status(Permission.CREATE, Permission.UPDATE) == 202
     (call,) = cthulhu.calls
     assert (call.method, call.body) == ("PUT", {"value": "2"})

@@ -6,7 +6,8 @@ from collections.abc import Mapping
 
 from rest_framework.permissions import AllowAny
 
-from calamari_rest.scopes import all_rights, scopes, written_grants
+from calamari_rest.grants import all_permissions, scopes
+from calamari_rest.scopes import dump_grants
 from tests.api.routes import api_routes
 from tools.api_reference.schema import PREFIX
 
@@ -39,6 +40,6 @@ def roles() -> dict[tuple[str, str], str]:
 def scope_table() -> dict[str, tuple[list[str], list[str]]]:
     """Scope to its rights and resources."""
     return {
-        scope: (rights, sorted(name for name, own in scopes().items() if own == scope))
-        for scope, rights in written_grants(all_rights()).items()
+        scope: (permissions, sorted(name for name, own in scopes().items() if own == scope))
+        for scope, permissions in dump_grants(all_permissions()).items()
     }

@@ -21,7 +21,7 @@ from tools.api_reference.examples import (
 from tools.api_reference.schema import Operation
 
 LONGEST_LIST = 1
-MOST_MEMBERS = 40
+MAX_MEMBERS = 40
 SHOWN_MEMBERS = 12
 DEEPEST = 5
 LONGEST_TEXT = 12
@@ -240,7 +240,7 @@ def cut(value: Any, depth: int = 0) -> Any:
         return "…"
     if isinstance(value, dict):
         members = list(value.items())
-        more = len(members) > MOST_MEMBERS
+        more = len(members) > MAX_MEMBERS
         shown = {
             key: cut(item, depth + 1) for key, item in members[: SHOWN_MEMBERS if more else None]
         }

@@ -37,8 +37,8 @@ opened from elsewhere anew in another process, 0.1 s later. It would hide this w
 that opened it, which can learn nothing there: we have no frames and listen to no messages."""
 
 COMPRESS_FROM = 1024
-COMPRESSED_KEPT = 32
-COMPRESSED_KEPT_BYTES = 64 * 1024 * 1024
+CACHE_ENTRIES = 32
+CACHE_BYTES = 64 * 1024 * 1024
 _ACCEPTS_GZIP = re.compile(r"\bgzip\b(?!\s*;\s*q=0(?:\.0*)?(?:,|\s|$))")
 
 
@@ -54,7 +54,7 @@ def count_requests(get_response: GetResponse) -> GetResponse:
     return handle
 
 
-def is_part_of_a_page(request: HttpRequest) -> bool:
+def is_page_asset(request: HttpRequest) -> bool:
     """A script or style for a page, whose own policy is what counts. A page loads dozens of them; a
     worker's script is something else, and has a policy of its own."""
     return request.headers.get("Sec-Fetch-Dest") in ("script", "style")
@@ -64,7 +64,7 @@ def security_headers(get_response: GetResponse) -> GetResponse:
     def handle(request: HttpRequest) -> HttpResponseBase:
         response = get_response(request)
         for name, value in SECURITY_HEADERS.items():
-            if name != CSP or not is_part_of_a_page(request):
+            if name != CSP or not is_page_asset(request):
                 response.headers.setdefault(name, value)
         if request.is_secure():
             response.headers.setdefault("Strict-Transport-Security", "max-age=31536000")
@@ -122,7 +122,7 @@ class CompressedBodies:
         made = compress(body)
         self._kept[key] = made
         self._size += len(made)
-        while len(self._kept) > COMPRESSED_KEPT or self._size > COMPRESSED_KEPT_BYTES:
+        while len(self._kept) > CACHE_ENTRIES or self._size > CACHE_BYTES:
             _, dropped = self._kept.popitem(last=False)
             self._size -= len(dropped)
         return made
@@ -132,6 +132,10 @@ def compress(body: bytes) -> bytes:
     """gzip at its fastest level; the header holds no time, so equal bodies stay equal."""
     compressor = zlib.compressobj(level=1, wbits=31)
     return compressor.compress(body) + compressor.flush()
+
+
+def accepts_gzip(request: HttpRequest) -> bool:
+    return bool(_ACCEPTS_GZIP.search(request.META.get("HTTP_ACCEPT_ENCODING", "")))
 
 
 def compression(get_response: GetResponse) -> GetResponse:
@@ -144,9 +148,7 @@ def compression(get_response: GetResponse) -> GetResponse:
         assert isinstance(response, HttpResponse)
         response.headers.setdefault("Content-Length", str(len(response.content)))
         patch_vary_headers(response, ("Accept-Encoding",))
-        if len(response.content) < COMPRESS_FROM or not _ACCEPTS_GZIP.search(
-            request.META.get("HTTP_ACCEPT_ENCODING", "")
-        ):
+        if len(response.content) < COMPRESS_FROM or not accepts_gzip(request):
             return response
         etag = response.headers.get("ETag")
         response.content = bodies.get(request.get_full_path(), etag, response.content)

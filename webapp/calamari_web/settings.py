@@ -187,7 +187,7 @@ SPECTACULAR_SETTINGS = {
 }
 
 
-def _is_worth_a_line(record: logging.LogRecord) -> bool:
+def _should_log(record: logging.LogRecord) -> bool:
     # "Come again" is an ordinary answer too: while cthulhu starts, everybody gets it.
     return getattr(record, "status_code", None) != 503
 
@@ -195,15 +195,13 @@ def _is_worth_a_line(record: logging.LogRecord) -> bool:
 LOGGING = {
     "version": 1,
     "disable_existing_loggers": False,
-    "filters": {
-        "worth_a_line": {"()": "django.utils.log.CallbackFilter", "callback": _is_worth_a_line}
-    },
+    "filters": {"should_log": {"()": "django.utils.log.CallbackFilter", "callback": _should_log}},
     "formatters": {"line": {"format": "%(asctime)s %(levelname)s %(name)s: %(message)s"}},
     "handlers": {"stderr": {"class": "logging.StreamHandler", "formatter": "line"}},
     "root": {"handlers": ["stderr"], "level": CONFIG.log_level},
     "loggers": {
         # 4xx are ordinary answers, and their URLs would only fill the log.
-        "django.request": {"level": "ERROR", "filters": ["worth_a_line"]},
+        "django.request": {"level": "ERROR", "filters": ["should_log"]},
         "django.db.backends": {"level": "INFO"},
         "axes": {"level": "WARNING"},
     },

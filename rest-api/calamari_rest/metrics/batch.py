@@ -18,12 +18,12 @@ from calamari_rest.problems import ProblemError, exception_handler
 from cthulhu.metrics.readings import StoreUnavailable
 from cthulhu.rpc.client import LostRemote, RpcError
 
-from . import documents, forecast
+from . import forecast, schemas
 from .objects import Objects
 from .times import RANGE_PARAMETERS, read_range
 from .views import LIMIT, MetricsView, described, graph_of, points_of, top_of, unavailable
 
-MOST_PARTS: Final = 60
+MAX_PARTS: Final = 60
 _TEXT: Final = 8000
 
 _graphs = Parameter(
@@ -50,45 +50,45 @@ class BatchView(MetricsView):
     @extend_schema(
         operation_id="cluster_metrics_batch",
         parameters=described(_graphs, *RANGE_PARAMETERS, _lists, LIMIT, _forecast),
-        responses=documents.BatchSerializer,
+        responses=schemas.BatchSerializer,
         summary="Several in one answer",
     )
     def get(self, request: Request, fsid: str) -> HttpResponseBase:
-        wanted = (_graphs, _lists, _forecast, LIMIT, *RANGE_PARAMETERS)
-        asked = dict(read_parameters(request, wanted))
+        parameters = (_graphs, _lists, _forecast, LIMIT, *RANGE_PARAMETERS)
+        params = dict(read_parameters(request, parameters))
         now = time.time()
-        start, until = read_range(asked, now)
-        graphs = _names(asked, "graphs")
-        lists = _names(asked, "lists")
-        if len(graphs) + len(lists) > MOST_PARTS:
-            raise ValidationError({"graphs": [f"More than {MOST_PARTS} parts in one request"]})
+        start, until = read_range(params, now)
+        graphs = _names(params, "graphs")
+        lists = _names(params, "lists")
+        if len(graphs) + len(lists) > MAX_PARTS:
+            raise ValidationError({"graphs": [f"More than {MAX_PARTS} parts in one request"]})
         objects = Objects(request, fsid)
         objects.check_cluster()
 
         def graph(text: str) -> dict[str, Any]:
             id, colon, object_id = text.partition(":")
             given = object_id if colon else None
-            points = points_of(asked)
+            points = points_of(params)
             work = partial(graph_of, objects, id, given, start, until, points, now)
             return {"graph": id, "object": given, **_part(request, work)}
 
         found: dict[str, Any] = {
             "graphs": [graph(text) for text in graphs],
             "lists": [
-                {"list": id, **_part(request, partial(top_of, objects, id, asked))} for id in lists
+                {"list": id, **_part(request, partial(top_of, objects, id, params))} for id in lists
             ],
             "forecast": None,
         }
-        if asked.get("forecast") == str(True):
+        if params.get("forecast") == str(True):
             found["forecast"] = _part(request, partial(forecast.forecast, objects))
-        return self.answer(request, found)
+        return self.respond(request, found)
 
 
-def _names(asked: dict[str, Any], name: str) -> Sequence[str]:
+def _names(params: dict[str, Any], name: str) -> Sequence[str]:
     """Each once, in order. Raises ValidationError for an empty one."""
-    if name not in asked:
+    if name not in params:
         return ()
-    found = [each.strip() for each in asked[name].split(",")]
+    found = [each.strip() for each in params[name].split(",")]
     if not all(found):
         raise ValidationError({name: ["Has an empty name: ids are separated by commas"]})
     return list(dict.fromkeys(found))
@@ -98,7 +98,7 @@ def _part(request: Request, work: Callable[[], dict[str, Any]]) -> dict[str, Any
     try:
         return {"data": work(), "problem": None}
     except StoreUnavailable as error:
-        told: Exception = unavailable(error)
+        failure: Exception = unavailable(error)
     except (ProblemError, ValidationError, RpcError, LostRemote) as error:
-        told = error
-    return {"data": None, "problem": exception_handler(told, {"request": request}).data}
+        failure = error
+    return {"data": None, "problem": exception_handler(failure, {"request": request}).data}

@@ -19,19 +19,19 @@ from rest_framework.viewsets import ViewSet
 
 from calamari_rest.base import CalamariView
 from calamari_rest.faces import ResourceFace
-from calamari_rest.inputs import InputSerializer
+from calamari_rest.inputs import InputSerializer, read_body
 from calamari_rest.models import MetricsBoard
 from calamari_rest.openapi import EMPTY
 from calamari_rest.own_lists import OwnListSchema, listed
-from calamari_rest.problems import ProblemError
+from calamari_rest.problems import ProblemError, conflict
 from calamari_rest.roles import Role, role_of_request
 
 from .catalogue import GRAPH
 from .times import read_range
 
-MOST_BOARDS: Final = 100
-MOST_GRAPHS: Final = 48
-MOST_VARIABLES: Final = 20
+MAX_BOARDS: Final = 100
+MAX_GRAPHS: Final = 48
+MAX_VARIABLES: Final = 20
 DEFAULTS: Final = {"from": "-24h", "until": "now", "compare": False, "variables": {}}
 
 
@@ -86,7 +86,7 @@ class BoardCreate(_Board, InputSerializer):
     name = serializers.CharField(max_length=100)
     shared = serializers.BooleanField(required=False)
     graphs = serializers.ListField(
-        child=BoardGraph(), max_length=MOST_GRAPHS, help_text="In the order in which they are shown"
+        child=BoardGraph(), max_length=MAX_GRAPHS, help_text="In the order in which they are shown"
     )
     compare = serializers.BooleanField(required=False)
     variables = serializers.DictField(
@@ -94,18 +94,18 @@ class BoardCreate(_Board, InputSerializer):
     )
 
     def validate_variables(self, value: dict[str, str]) -> dict[str, str]:
-        if len(value) > MOST_VARIABLES or any(not 0 < len(name) <= 64 for name in value):
+        if len(value) > MAX_VARIABLES or any(not 0 < len(name) <= 64 for name in value):
             raise serializers.ValidationError(
-                f"At most {MOST_VARIABLES}, with names of 1 to 64 characters"
+                f"At most {MAX_VARIABLES}, with names of 1 to 64 characters"
             )
         return value
 
     def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
         known: dict[str, Any] = self.context.get("known", {})
-        asked = {
+        params = {
             name: attrs.get(name, known.get(name, DEFAULTS[name])) for name in ("from", "until")
         }
-        read_range(asked, time.time())
+        read_range(params, time.time())
         return attrs
 
 
@@ -175,10 +175,10 @@ class BoardViewSet(CalamariView, ViewSet):
         return Response(listed(request, BOARD_LIST, rows, BoardRow, lambda row: row.id))
 
     def create(self, request: Request) -> Response:
-        values = self._validated(request, BoardCreate, {})
+        values = read_body(request, BoardCreate)
         owner = _user(request)
-        if MetricsBoard.objects.filter(owner=owner).count() >= MOST_BOARDS:
-            raise ProblemError(409, "too_many", f"A user may have {MOST_BOARDS} boards at most")
+        if MetricsBoard.objects.filter(owner=owner).count() >= MAX_BOARDS:
+            raise ProblemError(409, "too_many", f"A user may have {MAX_BOARDS} boards at most")
         board = MetricsBoard(owner=owner, content=dict(DEFAULTS))
         _take(board, values)
         return Response(_row(board, request), status=201)
@@ -188,23 +188,12 @@ class BoardViewSet(CalamariView, ViewSet):
 
     def partial_update(self, request: Request, id: str) -> Response:
         board = _changeable(request, id)
-        _take(board, self._validated(request, BoardUpdate, board.content))
+        _take(board, read_body(request, BoardUpdate, partial=True, known=board.content))
         return Response(_row(board, request))
 
     def destroy(self, request: Request, id: str) -> HttpResponse:
         _changeable(request, id).delete()
         return HttpResponse(status=204)
-
-    def _validated(
-        self, request: Request, kind: type[InputSerializer], known: dict[str, Any]
-    ) -> dict[str, Any]:
-        serializer = kind(
-            data=request.data,
-            partial=request.method == "PATCH",
-            context={"request": request, "known": known},
-        )
-        serializer.is_valid(raise_exception=True)
-        return dict(serializer.validated_data)
 
 
 def _user(request: Request) -> User:
@@ -244,8 +233,7 @@ def _take(board: MetricsBoard, values: dict[str, Any]) -> None:
         with transaction.atomic():
             board.save()
     except IntegrityError as error:
-        message = "You have a board with that name already"
-        raise ProblemError(409, "conflict", message, errors={"name": [message]}) from error
+        raise conflict("name", "You have a board with that name already") from error
 
 
 def _row(board: MetricsBoard, request: Request) -> dict[str, Any]:

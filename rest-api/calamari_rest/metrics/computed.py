@@ -14,13 +14,13 @@ from cthulhu.metrics.readings import StoreUnavailable
 
 T = TypeVar("T")
 
-MOST = 512
+MAX_ENTRIES = 512
 GRACE = 3
 """A result is shown for so many times its life while a newer one is made."""
 
 
 @dataclass(frozen=True)
-class Kept(Generic[T]):
+class Cached(Generic[T]):
     value: T
     made: float
     """Seconds since 1970."""
@@ -31,35 +31,35 @@ class Computed:
     back of who gets it, so that the answer comes at once."""
 
     def __init__(self) -> None:
-        self._kept: OrderedDict[Hashable, Kept[Any]] = OrderedDict()
-        self._making: dict[Hashable, gevent.Greenlet[..., Kept[Any] | StoreUnavailable]] = {}
+        self._cache: OrderedDict[Hashable, Cached[Any]] = OrderedDict()
+        self._pending: dict[Hashable, gevent.Greenlet[..., Cached[Any] | StoreUnavailable]] = {}
 
-    def get(self, key: Hashable, life: float, make: Callable[[], T]) -> Kept[T]:
+    def get(self, key: Hashable, ttl: float, compute: Callable[[], T]) -> Cached[T]:
         """`make` runs in a thread: gevent's hub goes on meanwhile. Raises StoreUnavailable, when it
         does, to those who wait for it."""
-        kept = self._kept.get(key)
+        cached = self._cache.get(key)
         now = time.time()
-        if kept is not None:
-            self._kept.move_to_end(key)
-            if 0 <= now - kept.made < life:
-                return kept
-        making = self._making.get(key)
-        if making is None:
-            making = self._making[key] = gevent.spawn(self._make, key, make)
-        if kept is not None and 0 <= now - kept.made < GRACE * life:
-            return kept
-        made = making.get()
+        if cached is not None:
+            self._cache.move_to_end(key)
+            if 0 <= now - cached.made < ttl:
+                return cached
+        pending = self._pending.get(key)
+        if pending is None:
+            pending = self._pending[key] = gevent.spawn(self._compute, key, compute)
+        if cached is not None and 0 <= now - cached.made < GRACE * ttl:
+            return cached
+        made = pending.get()
         if isinstance(made, StoreUnavailable):
             raise made
         return made
 
     def clear(self) -> None:
-        self._kept.clear()
+        self._cache.clear()
 
-    def _make(self, key: Hashable, make: Callable[[], Any]) -> Kept[Any] | StoreUnavailable:
+    def _compute(self, key: Hashable, compute: Callable[[], Any]) -> Cached[Any] | StoreUnavailable:
         def run() -> Any:
             try:
-                return make()
+                return compute()
             except StoreUnavailable as error:
                 # Returned, not raised: what fails in a thread or greenlet is logged by gevent.
                 return error
@@ -67,13 +67,13 @@ class Computed:
         try:
             made = gevent.get_hub().threadpool.apply(run)
         finally:
-            self._making.pop(key, None)
+            self._pending.pop(key, None)
         if isinstance(made, StoreUnavailable):
             return made
-        kept = self._kept[key] = Kept(made, time.time())
-        while len(self._kept) > MOST:
-            self._kept.popitem(last=False)
-        return kept
+        cached = self._cache[key] = Cached(made, time.time())
+        while len(self._cache) > MAX_ENTRIES:
+            self._cache.popitem(last=False)
+        return cached
 
 
 computed = Computed()

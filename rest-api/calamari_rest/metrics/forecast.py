@@ -26,7 +26,7 @@ SPANS: Final = (LONGEST, 7 * 86400, 86400)
 """Whisper answers from one archive; a coarse one may be empty while a finer one has points."""
 SAME_REACH: Final = 0.9
 DAY: Final = 86400
-MOST_DAYS: Final = 3650
+MAX_DAYS: Final = 3650
 """What lies further ahead is as good as never."""
 
 
@@ -70,7 +70,7 @@ def days_until(target: float, line: Line) -> float | None:
     if line.slope <= 0:
         return None
     days = (target - line.at_end) / line.slope / DAY
-    return round(days, 1) if days <= MOST_DAYS else None
+    return round(days, 1) if days <= MAX_DAYS else None
 
 
 def forecast(objects: Objects) -> dict[str, Any]:

@@ -38,7 +38,7 @@ def graph_data(
     newest = max((line["newest"] for line in lines if line["newest"] is not None), default=None)
     interval: int = settings.CALAMARI_METRICS_INTERVAL
     step = max((line["step"] for line in lines), default=interval)
-    state, message = judged(newest, min(until, now), max(interval, step), graph.sparse)
+    state, message = freshness_state(newest, min(until, now), max(interval, step), graph.sparse)
     if state == "no_data" and graph.needs:
         message += f" It needs {graph.needs}."
     return {
@@ -64,7 +64,9 @@ def filled(expression: str, names: Mapping[str, str]) -> str:
     return expression
 
 
-def judged(newest: int | None, until: float, step: int, sparse: bool = False) -> tuple[str, str]:
+def freshness_state(
+    newest: int | None, until: float, step: int, sparse: bool = False
+) -> tuple[str, str]:
     """`ok`, `late` or `no_data`, and why. A point stands for the `step` seconds that follow it."""
     if newest is None:
         if sparse:

@@ -14,8 +14,8 @@ from django.conf import settings
 from cthulhu.metrics.measures import Measure, Scope, TopList
 from cthulhu.metrics.readings import Readings, check_store, read_measure
 
-from .computed import Kept, computed
-from .graph_data import judged
+from .computed import Cached, computed
+from .graph_data import freshness_state
 from .objects import Objects
 
 WINDOWS: Final = (0, 300, 900, 3600, 21600)
@@ -33,12 +33,12 @@ def table(
     ids = list(objects.ids(scope))
     shown = {}
     for measure in measures:
-        kept = readings(objects.fsid, measure, ids, window)
-        values = kept.value.values
+        cached = readings(objects.fsid, measure, ids, window)
+        values = cached.value.values
         shown[measure.name] = {
             "unit": measure.unit,
             "title": measure.title,
-            **_freshness(kept.value),
+            **_freshness(cached.value),
             "values": [values.get(each) for each in ids],
         }
     return {
@@ -50,26 +50,26 @@ def table(
     }
 
 
-def top(objects: Objects, wanted: TopList, window: int, limit: int) -> dict[str, Any]:
+def top(objects: Objects, top_list: TopList, window: int, limit: int) -> dict[str, Any]:
     """Raises StoreUnavailable."""
-    measure = wanted.measure
+    measure = top_list.measure
     ids = objects.ids(measure.scope)
     found = readings(objects.fsid, measure, ids, window).value
     # What was removed since the values were computed is not shown.
-    there = found.values.keys() & set(ids)
-    highest = list(islice((each for each in found.ranked if each in there), limit))
+    existing = found.values.keys() & set(ids)
+    highest = list(islice((each for each in found.ranked if each in existing), limit))
     names, servers = _names(objects, measure.scope, highest)
     freshness = _freshness(found)
     return {
-        "list": wanted.id,
-        "title": wanted.title,
+        "list": top_list.id,
+        "title": top_list.title,
         "scope": measure.scope,
         "measure": measure.name,
         "unit": measure.unit,
         "window": window,
         "state": freshness["state"],
         "age": freshness["age"],
-        "count": len(there),
+        "count": len(existing),
         "total": len(ids),
         "results": [
             {
@@ -83,7 +83,7 @@ def top(objects: Objects, wanted: TopList, window: int, limit: int) -> dict[str,
     }
 
 
-def readings(fsid: str, measure: Measure, ids: Sequence[str], window: int) -> Kept[Readings]:
+def readings(fsid: str, measure: Measure, ids: Sequence[str], window: int) -> Cached[Readings]:
     """Of all objects, at most an interval old. Raises StoreUnavailable."""
     root = Path(settings.CALAMARI_WHISPER_PATH)
     check_store(root)
@@ -95,7 +95,7 @@ def readings(fsid: str, measure: Measure, ids: Sequence[str], window: int) -> Ke
 
 def _freshness(found: Readings) -> dict[str, Any]:
     now = time.time()
-    state, _ = judged(found.newest, now, settings.CALAMARI_METRICS_INTERVAL)
+    state, _ = freshness_state(found.newest, now, settings.CALAMARI_METRICS_INTERVAL)
     age = None if found.newest is None else max(0.0, round(now - found.newest, 1))
     return {"state": state, "newest": found.newest, "age": age}
 

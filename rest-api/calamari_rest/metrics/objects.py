@@ -2,19 +2,16 @@
 
 from __future__ import annotations
 
-from collections import OrderedDict
 from collections.abc import Callable, Sequence
 from typing import Any
 
 import msgspec
 from rest_framework.request import Request
 
-from calamari_rest.remote import caller_of, rpc
+from calamari_rest.remote import DecodedReplies, caller_of, rpc
 from cthulhu.metrics.measures import Scope
 from cthulhu.rpc import wire
-from cthulhu.rpc.client import Reply, RpcError
-
-KEPT = 64
+from cthulhu.rpc.client import RpcError
 
 
 class Osd(msgspec.Struct):
@@ -69,8 +66,7 @@ class _OsdRatios(msgspec.Struct):
 class Objects:
     """Of one cluster, as the caller may see it. RpcError (404) for a cluster that there is not."""
 
-    _decoded: OrderedDict[tuple[str, str], tuple[str, Any]] = OrderedDict()
-    """The latest decoded lists by ETag."""
+    _decoded = DecodedReplies(64)
 
     def __init__(self, request: Request, fsid: str) -> None:
         self.fsid = fsid
@@ -79,7 +75,7 @@ class Objects:
     @classmethod
     def forget(cls) -> None:
         """Everything that was decoded."""
-        cls._decoded.clear()
+        cls._decoded.entries.clear()
 
     def check_cluster(self) -> None:
         rpc().get("cluster", self.fsid, caller=self._caller)
@@ -157,42 +153,16 @@ class Objects:
     ) -> Any:
         """`shape` makes of the rows what is kept."""
         query = [("fields", fields)]
-        return self._decode(
-            (resource, fields),
-            lambda body: shape(msgspec.json.decode(body, type=kind)),
+        return self._decoded.get(
+            (self.fsid, resource, fields),
             lambda etag: rpc().list(
                 resource, fsid=self.fsid, query=query, caller=self._caller, if_none_match=etag
             ),
+            lambda body: shape(msgspec.json.decode(body, type=kind)),
         )
 
     def _map(self, name: str, kind: Any) -> Any:
-        return self._decode(
-            (name, "map"),
-            lambda body: msgspec.json.decode(body, type=kind | None),
-            lambda etag: rpc().get(
-                "sync_object", name, fsid=self.fsid, caller=self._caller, if_none_match=etag
-            ),
-        )
-
-    def _decode(
-        self,
-        what: tuple[str, str],
-        decode: Callable[[bytes], Any],
-        ask: Callable[[str | None], Reply],
-    ) -> Any:
-        key = (self.fsid, "/".join(what))
-        etag, known = self._decoded.get(key, (None, None))
-        reply = ask(etag)
-        if reply.status == 304:
-            return known
-        found = decode(reply.body)
-        etag = reply.headers.get(wire.ETAG)
-        if etag:
-            self._decoded[key] = (etag, found)
-            self._decoded.move_to_end(key)
-        while len(self._decoded) > KEPT:
-            self._decoded.popitem(last=False)
-        return found
+        return self._decoded.raw_map(self.fsid, name, kind, self._caller)
 
 
 def _counted(osds: list[_OsdState]) -> dict[str, int]:

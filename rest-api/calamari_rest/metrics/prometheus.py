@@ -1,8 +1,8 @@
 """`/metrics/prometheus`: our own processes and the main figures of the clusters, for Prometheus.
 
 A scrape asks no cluster: it shows what cthulhu holds and what the metrics store has. What is not known is
-left out. The number of samples is bounded: pools beyond MOST_POOLS and states of placement groups
-beyond MOST_STATES are not shown.
+left out. The number of samples is bounded: pools beyond MAX_POOLS and states of placement groups
+beyond MAX_STATES are not shown.
 """
 
 from __future__ import annotations
@@ -33,9 +33,9 @@ from .exposition import CONTENT_TYPE, Exposition
 from .objects import Objects
 from .web_counters import BUCKETS, counters
 
-MOST_CLUSTERS: Final = 50
-MOST_POOLS: Final = 1000
-MOST_STATES: Final = 100
+MAX_CLUSTERS: Final = 50
+MAX_POOLS: Final = 1000
+MAX_STATES: Final = 100
 HEALTH: Final = {"HEALTH_OK": 0, "HEALTH_WARN": 1, "HEALTH_ERR": 2}
 
 OF_CLUSTER: Final = {
@@ -113,45 +113,45 @@ class PrometheusView(CalamariView):
     content_negotiation_class = JsonForErrors
 
     def get(self, request: Request) -> HttpResponse:
-        shown = Exposition()
-        shown.gauge("calamari_info", "Version of Calamari", 1, {"version": __version__})
-        _web(shown)
-        clusters = _service(shown, request)
-        _from_store(shown, request, clusters)
+        out = Exposition()
+        out.gauge("calamari_info", "Version of Calamari", 1, {"version": __version__})
+        _web(out)
+        clusters = _service(out, request)
+        _from_store(out, request, clusters)
         self.headers["Cache-Control"] = "no-store"
-        return HttpResponse(shown.text(), content_type=CONTENT_TYPE)
+        return HttpResponse(out.text(), content_type=CONTENT_TYPE)
 
 
-def _web(shown: Exposition) -> None:
+def _web(out: Exposition) -> None:
     """Of all worker processes together."""
     name = "calamari_web_requests_total"
-    shown.family(name, "counter", "Requests answered by the web process")
+    out.family(name, "counter", "Requests answered by the web process")
     for (method, status), count in counters.requests().items():
-        shown.add(name, count, {"method": method, "status": status})
+        out.add(name, count, {"method": method, "status": status})
     name = "calamari_web_request_duration_seconds"
-    shown.family(name, "histogram", "How long answers took (of a stream: until it began)")
+    out.family(name, "histogram", "How long answers took (of a stream: until it began)")
     counts, seconds = counters.durations()
     for bound, count in zip((*map(str, BUCKETS), "+Inf"), counts, strict=True):
-        shown.add(name, count, {"le": bound}, "_bucket")
-    shown.add(name, seconds, suffix="_sum")
-    shown.add(name, counts[-1], suffix="_count")
+        out.add(name, count, {"le": bound}, "_bucket")
+    out.add(name, seconds, suffix="_sum")
+    out.add(name, counts[-1], suffix="_count")
 
 
-def _service(shown: Exposition, request: Request) -> list[dict[str, Any]]:
+def _service(out: Exposition, request: Request) -> list[dict[str, Any]]:
     """What cthulhu tells of itself and of what it holds of the clusters; their rows."""
     try:
         status = rpc().status()
-        clusters = rpc().list("cluster", caller=caller_of(request)).decode()[:MOST_CLUSTERS]
+        clusters = rpc().list("cluster", caller=caller_of(request)).decode()[:MAX_CLUSTERS]
     except (LostRemote, RpcError):
-        shown.gauge("calamari_cthulhu_up", "The service answers", 0)
+        out.gauge("calamari_cthulhu_up", "The service answers", 0)
         return []
-    shown.gauge("calamari_cthulhu_up", "The service answers", 1)
-    shown.gauge(
+    out.gauge("calamari_cthulhu_up", "The service answers", 1)
+    out.gauge(
         "calamari_cthulhu_start_time_seconds",
         "When the service was started, seconds since 1970",
         datetime.fromisoformat(status.started).timestamp(),
     )
-    shown.gauge(
+    out.gauge(
         "calamari_gateway_connected", "The Salt gateway is there", int(status.gateway.connected)
     )
     if status.hub is not None:
@@ -160,21 +160,21 @@ def _service(shown: Exposition, request: Request) -> list[dict[str, Any]]:
             ("longest", status.hub.longest, "Longest wait for a turn since the start"),
             ("recent_cpu", status.hub.recent_cpu, "Longest own computing in the last minute"),
         ):
-            shown.gauge(f"calamari_cthulhu_stall_{name}_seconds", what, value)
+            out.gauge(f"calamari_cthulhu_stall_{name}_seconds", what, value)
     for row in clusters:
-        _cluster(shown, request, row)
+        _cluster(out, request, row)
     return list(clusters)
 
 
-def _cluster(shown: Exposition, request: Request, row: dict[str, Any]) -> None:
+def _cluster(out: Exposition, request: Request, row: dict[str, Any]) -> None:
     """Out of the maps that cthulhu holds."""
     fsid = row["id"]
     labels = {"cluster": fsid}
-    shown.gauge("ceph_cluster_info", "Clusters", 1, {**labels, "name": row["name"]})
-    shown.gauge("ceph_state_age_seconds", "Age of what is known of the cluster", row["age"], labels)
-    shown.gauge("ceph_state_stale", "The cluster is out of contact", int(row["stale"]), labels)
+    out.gauge("ceph_cluster_info", "Clusters", 1, {**labels, "name": row["name"]})
+    out.gauge("ceph_state_age_seconds", "Age of what is known of the cluster", row["age"], labels)
+    out.gauge("ceph_state_stale", "The cluster is out of contact", int(row["stale"]), labels)
     health = HEALTH.get(row["health"] or "")
-    shown.gauge("ceph_health_status", "0: HEALTH_OK, 1: HEALTH_WARN, 2: HEALTH_ERR", health, labels)
+    out.gauge("ceph_health_status", "0: HEALTH_OK, 1: HEALTH_WARN, 2: HEALTH_ERR", health, labels)
     objects = Objects(request, fsid)
     try:
         osds = objects.osd_counts()
@@ -182,40 +182,40 @@ def _cluster(shown: Exposition, request: Request, row: dict[str, Any]) -> None:
     except (LostRemote, RpcError):
         return  # Not held yet, or gone meanwhile: what is not known is not shown.
     for state, count in osds.items():
-        shown.gauge("ceph_osds", "OSDs: all, up, in", count, {**labels, "state": state})
-    for state, count in sorted(states.items(), key=lambda item: -item[1])[:MOST_STATES]:
-        shown.gauge("ceph_pgs", "Placement groups by state", count, {**labels, "state": state})
+        out.gauge("ceph_osds", "OSDs: all, up, in", count, {**labels, "state": state})
+    for state, count in sorted(states.items(), key=lambda item: -item[1])[:MAX_STATES]:
+        out.gauge("ceph_pgs", "Placement groups by state", count, {**labels, "state": state})
 
 
-def _from_store(shown: Exposition, request: Request, clusters: list[dict[str, Any]]) -> None:
+def _from_store(out: Exposition, request: Request, clusters: list[dict[str, Any]]) -> None:
     """The newest points, read once an interval."""
     pools: dict[str, dict[str, str]] = {}
     for row in clusters:
         try:
-            found = Objects(request, row["id"]).pools()[:MOST_POOLS]
+            found = Objects(request, row["id"]).pools()[:MAX_POOLS]
         except (LostRemote, RpcError):
             found = []
         pools[row["id"]] = {str(pool.id): pool.name for pool in found}
     root = Path(settings.CALAMARI_WHISPER_PATH)
     interval: int = settings.CALAMARI_METRICS_INTERVAL
-    wanted = tuple((fsid, tuple(sorted(ids))) for fsid, ids in pools.items())
-    key = (str(root), "prometheus", wanted)
+    pool_ids = tuple((fsid, tuple(sorted(ids))) for fsid, ids in pools.items())
+    key = (str(root), "prometheus", pool_ids)
     up = "calamari_metrics_store_up"
     try:
-        points = computed.get(key, interval, partial(_read, root, wanted, interval)).value
+        points = computed.get(key, interval, partial(_read, root, pool_ids, interval)).value
     except StoreUnavailable:
-        shown.gauge(up, "The metrics store can be read", 0)
+        out.gauge(up, "The metrics store can be read", 0)
         return
-    shown.gauge(up, "The metrics store can be read", 1)
-    _shown_table(shown, points, SERVICE, OF_SERVICE, {}, "calamari_")
+    out.gauge(up, "The metrics store can be read", 1)
+    _add_gauges(out, points, SERVICE, OF_SERVICE, {}, "calamari_")
     for prefix in _resources(points):
         labels: dict[str, object] = {"resource": prefix.rpartition(".")[2]}
-        _shown_table(shown, points, prefix, OF_CALLS, labels, "calamari_")
+        _add_gauges(out, points, prefix, OF_CALLS, labels, "calamari_")
     for fsid, names in pools.items():
         prefix = f"ceph.cluster.{component(fsid)}"
-        _shown_table(shown, points, prefix, OF_CLUSTER, {"cluster": fsid})
+        _add_gauges(out, points, prefix, OF_CLUSTER, {"cluster": fsid})
         newest = max((at for name, (at, _) in points.items() if name.startswith(prefix)), default=0)
-        shown.gauge(
+        out.gauge(
             "ceph_metrics_age_seconds",
             "Seconds since the newest point of the cluster in the metrics store",
             max(0.0, time.time() - newest) if newest else None,
@@ -223,16 +223,16 @@ def _from_store(shown: Exposition, request: Request, clusters: list[dict[str, An
         )
         for pool, name in names.items():
             labels = {"cluster": fsid, "pool_id": pool, "pool": name}
-            _shown_table(shown, points, f"{prefix}.pool.{pool}", OF_POOL, labels)
+            _add_gauges(out, points, f"{prefix}.pool.{pool}", OF_POOL, labels)
 
 
 def _read(
-    root: Path, wanted: Iterable[tuple[str, tuple[str, ...]]], interval: int
+    root: Path, pool_ids: Iterable[tuple[str, tuple[str, ...]]], interval: int
 ) -> dict[str, Point]:
     names = [f"{SERVICE}.{name}" for name in OF_SERVICE]
     for resource in names_below(root, f"{SERVICE}.rpc"):
         names += [f"{resource}.{name}" for name in OF_CALLS]
-    for fsid, pools in wanted:
+    for fsid, pools in pool_ids:
         prefix = f"ceph.cluster.{component(fsid)}"
         names += [f"{prefix}.{name}" for name in OF_CLUSTER]
         names += [f"{prefix}.pool.{pool}.{name}" for pool in pools for name in OF_POOL]
@@ -246,8 +246,8 @@ def _resources(points: dict[str, Point]) -> list[str]:
     return sorted(found - {prefix[:-1]})
 
 
-def _shown_table(
-    shown: Exposition,
+def _add_gauges(
+    out: Exposition,
     points: dict[str, Point],
     prefix: str,
     table: dict[str, tuple[str, str]],
@@ -256,4 +256,4 @@ def _shown_table(
 ) -> None:
     for series, (name, what) in table.items():
         point = points.get(f"{prefix}.{series}")
-        shown.gauge(f"{begin}{name}", what, point[1] if point else None, labels)
+        out.gauge(f"{begin}{name}", what, point[1] if point else None, labels)

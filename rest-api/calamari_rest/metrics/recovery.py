@@ -19,7 +19,7 @@ from .computed import computed
 
 SPANS: Final = (900, 6 * 3600, 7 * 86400, 90 * 86400)
 """How far back a recovery is looked for, the nearest first; seconds."""
-MOST_TIMES: Final = 100
+MAX_EXTRAPOLATION: Final = 100
 """A recovery says something about movements of up to so many times its size: one of a few objects is
 over before it has got up to speed."""
 
@@ -43,7 +43,7 @@ def estimate(fsid: str, size: int) -> dict[str, Any] | None:
         found = computed.get(key, interval, lambda: _recoveries(root, fsid, interval)).value
     except StoreUnavailable:
         return None
-    basis = next((each for each in found if each.amount * MOST_TIMES >= size), None)
+    basis = next((each for each in found if each.amount * MAX_EXTRAPOLATION >= size), None)
     if basis is None or size <= 0:
         return None
     return {

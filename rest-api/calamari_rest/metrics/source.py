@@ -15,7 +15,7 @@ from django.conf import settings
 
 from calamari_rest.problems import ProblemError
 
-from . import straight
+from . import direct
 
 
 class Series(Protocol):
@@ -39,7 +39,7 @@ def series(
     store = settings.CALAMARI_GRAPHITE
     if not store.cluster_servers:
         root = Path(settings.CALAMARI_WHISPER_PATH)
-        found = straight.lines(root, store.carbon_query, expressions, start, end, max_points)
+        found = direct.lines(root, store.carbon_query, expressions, start, end, max_points)
         if found is not None:
             return [(place, line.name, line) for place, line in found]
     return through_graphite(expressions, start, end, max_points)
@@ -61,8 +61,8 @@ def through_graphite(
         raise ProblemError(
             error.status, error.code, str(error), errors=errors, headers=headers
         ) from error
-    told = []
+    result = []
     for each in found:
         place, _, name = each.name.partition(":")
-        told.append((int(place), name, each))
-    return told
+        result.append((int(place), name, each))
+    return result

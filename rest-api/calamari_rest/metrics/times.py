@@ -15,7 +15,7 @@ from calamari_rest.inputs import Parameter, WholeNumber
 DEFAULT_SPAN: Final = 24 * 3600
 LONGEST_SPAN: Final = 5 * 366 * 24 * 3600
 DEFAULT_POINTS: Final = 1000
-MOST_POINTS: Final = 10_000
+MAX_POINTS: Final = 10_000
 LATEST: Final = 2**32 - 1
 """whisper keeps times in 32 bits."""
 
@@ -38,16 +38,16 @@ RANGE_PARAMETERS: Final = (
     Parameter("until", _text, "End, in the same forms; now by default"),
     Parameter(
         "max_points",
-        WholeNumber(min_value=1, max_value=MOST_POINTS),
+        WholeNumber(min_value=1, max_value=MAX_POINTS),
         f"Points of each series at most; means are taken of more. {DEFAULT_POINTS} by default",
     ),
 )
 
 
-def read_range(asked: dict[str, str], now: float) -> tuple[int, int]:
+def read_range(params: dict[str, str], now: float) -> tuple[int, int]:
     """`(from, until)` in seconds since 1970. Raises ValidationError with the parameter's name."""
-    until = _moment(asked["until"], "until", now) if "until" in asked else now
-    start = _moment(asked["from"], "from", now) if "from" in asked else until - DEFAULT_SPAN
+    until = _moment(params["until"], "until", now) if "until" in params else now
+    start = _moment(params["from"], "from", now) if "from" in params else until - DEFAULT_SPAN
     if start >= until:
         raise ValidationError({"from": ["Must be before `until`"]})
     if until - start > LONGEST_SPAN:

@@ -16,6 +16,7 @@ from rest_framework.response import Response
 
 from calamari_rest.base import CalamariView, json_response
 from calamari_rest.inputs import Parameter, WholeNumber, read_parameters
+from calamari_rest.openapi import tagged
 from calamari_rest.problems import ProblemError
 from calamari_rest.remote import caller_of, rpc
 from cthulhu.metrics.measures import (
@@ -30,15 +31,14 @@ from cthulhu.metrics.measures import (
 from cthulhu.metrics.names import component
 from cthulhu.metrics.readings import StoreUnavailable
 
-from ..tagged import tagged
-from . import documents, forecast, latest
+from . import forecast, latest, schemas
 from .catalogue import GRAPH, GRAPHS
 from .graph_data import filled, graph_data
 from .graphs.graph import Graph
 from .objects import Objects
 from .times import RANGE_PARAMETERS, read_range
 
-MOST_ROWS: Final = 1000
+MAX_ROWS: Final = 1000
 DEFAULT_ROWS: Final = 10
 
 _object = Parameter(
@@ -55,7 +55,7 @@ _window = Parameter(
 )
 LIMIT: Final = Parameter(
     "limit",
-    WholeNumber(min_value=1, max_value=MOST_ROWS),
+    WholeNumber(min_value=1, max_value=MAX_ROWS),
     f"Rows at most, {DEFAULT_ROWS} by default",
 )
 _scope = Parameter(
@@ -100,7 +100,7 @@ class MetricsView(CalamariView):
             exc = unavailable(exc)
         return super().handle_exception(exc)
 
-    def answer(self, request: Request, data: Any) -> HttpResponseBase:
+    def respond(self, request: Request, data: Any) -> HttpResponseBase:
         if request.accepted_renderer.format == "api":
             return Response(msgspec.to_builtins(data))
         return json_response(msgspec.json.encode(data))
@@ -110,12 +110,12 @@ class CatalogueView(MetricsView):
     """Every graph that there is of this cluster and its objects, and the objects themselves."""
 
     @extend_schema(
-        operation_id="cluster_metrics", responses=documents.CatalogueSerializer, summary="Catalogue"
+        operation_id="cluster_metrics", responses=schemas.CatalogueSerializer, summary="Catalogue"
     )
     def get(self, request: Request, fsid: str) -> HttpResponseBase:
         objects = Objects(request, fsid)
         objects.check_cluster()
-        return self.answer(
+        return self.respond(
             request,
             {
                 "interval": settings.CALAMARI_METRICS_INTERVAL,
@@ -146,18 +146,18 @@ class GraphView(MetricsView):
     @extend_schema(
         operation_id="cluster_metrics_graph",
         parameters=described(_object, *RANGE_PARAMETERS),
-        responses=documents.GraphDataSerializer,
+        responses=schemas.GraphDataSerializer,
         summary="Data of a graph",
     )
     def get(self, request: Request, fsid: str, id: str) -> HttpResponseBase:
-        asked = dict(read_parameters(request, (_object, *RANGE_PARAMETERS)))
+        params = dict(read_parameters(request, (_object, *RANGE_PARAMETERS)))
         now = time.time()
-        start, until = read_range(asked, now)
+        start, until = read_range(params, now)
         objects = Objects(request, fsid)
         objects.check_cluster()
-        given = asked.get("object")
-        data = graph_of(objects, id, given, start, until, points_of(asked), now)
-        return self.answer(request, data)
+        given = params.get("object")
+        data = graph_of(objects, id, given, start, until, points_of(params), now)
+        return self.respond(request, data)
 
 
 class HostCatalogueView(MetricsView):
@@ -165,13 +165,13 @@ class HostCatalogueView(MetricsView):
 
     @extend_schema(
         operation_id="server_metrics",
-        responses=documents.HostCatalogueSerializer,
+        responses=schemas.HostCatalogueSerializer,
         summary="Catalogue",
     )
     def get(self, request: Request, parent: str) -> HttpResponseBase:
         rpc().get("server", parent, caller=caller_of(request))
         graphs = [graph for graph in GRAPHS if graph.scope is Scope.HOST]
-        return self.answer(
+        return self.respond(
             request,
             {
                 "interval": settings.CALAMARI_METRICS_INTERVAL,
@@ -186,20 +186,20 @@ class HostGraphView(MetricsView):
     @extend_schema(
         operation_id="server_metrics_graph",
         parameters=described(*RANGE_PARAMETERS),
-        responses=documents.GraphDataSerializer,
+        responses=schemas.GraphDataSerializer,
         summary="Data of a graph",
     )
     def get(self, request: Request, parent: str, id: str) -> HttpResponseBase:
-        asked = dict(read_parameters(request, RANGE_PARAMETERS))
+        params = dict(read_parameters(request, RANGE_PARAMETERS))
         now = time.time()
-        start, until = read_range(asked, now)
+        start, until = read_range(params, now)
         rpc().get("server", parent, caller=caller_of(request))
         graph = _graph(id)
         if graph.scope is not Scope.HOST:
             raise _no_graph(id)
         names = {"host": component(parent)}
-        data = graph_data(graph, names, parent, start, until, points_of(asked), now)
-        return self.answer(request, data)
+        data = graph_data(graph, names, parent, start, until, points_of(params), now)
+        return self.respond(request, data)
 
 
 class LatestView(MetricsView):
@@ -208,14 +208,14 @@ class LatestView(MetricsView):
     @extend_schema(
         operation_id="cluster_metrics_latest",
         parameters=described(_scope, _names, _window),
-        responses=documents.LatestSerializer,
+        responses=schemas.LatestSerializer,
         summary="Latest values",
     )
     def get(self, request: Request, fsid: str) -> HttpResponseBase:
-        asked = dict(read_parameters(request, (_scope, _names, _window)))
-        scope = Scope(asked.get("scope", str(Scope.CLUSTER)))
+        params = dict(read_parameters(request, (_scope, _names, _window)))
+        scope = Scope(params.get("scope", str(Scope.CLUSTER)))
         known = {measure.name: measure for measure in measures_of(scope)}
-        names = asked["measures"].split(",") if "measures" in asked else list(known)
+        names = params["measures"].split(",") if "measures" in params else list(known)
         unknown = [name for name in names if name not in known]
         if unknown:
             raise ValidationError(
@@ -223,9 +223,9 @@ class LatestView(MetricsView):
             )
         objects = Objects(request, fsid)
         objects.check_cluster()
-        window = latest.rounded(int(asked.get("window", "0")))
+        window = latest.rounded(int(params.get("window", "0")))
         measures = [known[name] for name in dict.fromkeys(names)]
-        return self.answer(request, latest.table(objects, scope, measures, window))
+        return self.respond(request, latest.table(objects, scope, measures, window))
 
 
 class TopListsView(MetricsView):
@@ -233,12 +233,12 @@ class TopListsView(MetricsView):
 
     @extend_schema(
         operation_id="cluster_metrics_top_lists",
-        responses=documents.TopListSerializer(many=True),
+        responses=schemas.TopListSerializer(many=True),
         summary="Lists of what stands out",
     )
     def get(self, request: Request, fsid: str) -> HttpResponseBase:
         Objects(request, fsid).check_cluster()
-        return self.answer(request, [_top_row(each) for each in TOP_LISTS])
+        return self.respond(request, [_top_row(each) for each in TOP_LISTS])
 
 
 class TopView(MetricsView):
@@ -247,14 +247,14 @@ class TopView(MetricsView):
     @extend_schema(
         operation_id="cluster_metrics_top",
         parameters=described(LIMIT, _window),
-        responses=documents.TopSerializer,
+        responses=schemas.TopSerializer,
         summary="What stands out",
     )
     def get(self, request: Request, fsid: str, id: str) -> HttpResponseBase:
-        asked = dict(read_parameters(request, (LIMIT, _window)))
+        params = dict(read_parameters(request, (LIMIT, _window)))
         objects = Objects(request, fsid)
         objects.check_cluster()
-        return self.answer(request, top_of(objects, id, asked))
+        return self.respond(request, top_of(objects, id, params))
 
 
 class ForecastView(MetricsView):
@@ -262,13 +262,13 @@ class ForecastView(MetricsView):
 
     @extend_schema(
         operation_id="cluster_metrics_forecast",
-        responses=documents.ForecastSerializer,
+        responses=schemas.ForecastSerializer,
         summary="When space runs out",
     )
     def get(self, request: Request, fsid: str) -> HttpResponseBase:
         objects = Objects(request, fsid)
         objects.check_cluster()
-        return self.answer(request, forecast.forecast(objects))
+        return self.respond(request, forecast.forecast(objects))
 
 
 def unavailable(error: StoreUnavailable) -> ProblemError:
@@ -297,13 +297,13 @@ def graph_of(
     return graph_data(graph, names, identifier, start, until, points, now)
 
 
-def top_of(objects: Objects, id: str, asked: dict[str, str]) -> dict[str, Any]:
+def top_of(objects: Objects, id: str, params: dict[str, str]) -> dict[str, Any]:
     """A list of what stands out. Raises ProblemError (404), StoreUnavailable."""
     found = TOP_LIST.get(id)
     if found is None:
         raise ProblemError(404, "not_found", f"There is no list {id}")
-    window = latest.rounded(int(asked["window"])) if "window" in asked else found.window
-    limit = int(asked.get("limit", str(DEFAULT_ROWS)))
+    window = latest.rounded(int(params["window"])) if "window" in params else found.window
+    limit = int(params.get("limit", str(DEFAULT_ROWS)))
     return latest.top(objects, found, window, limit)
 
 
@@ -359,5 +359,5 @@ def _identifier(graph: Graph, given: str | None) -> str | None:
     return given
 
 
-def points_of(asked: dict[str, str]) -> int | None:
-    return int(asked["max_points"]) if "max_points" in asked else None
+def points_of(params: dict[str, str]) -> int | None:
+    return int(params["max_points"]) if "max_points" in params else None

@@ -5,7 +5,7 @@ from __future__ import annotations
 from rest_framework import serializers
 
 from calamari_rest.faces import FSID, ResourceFace, Scope
-from calamari_rest.fields import GRAVITIES
+from calamari_rest.fields import ALERT_SEVERITIES
 from calamari_rest.inputs import FiniteNumber, InputSerializer, WholeNumber
 from cthulhu.metrics.measures import SCOPES
 from cthulhu.resources.alert_rule import AlertRuleRow
@@ -23,7 +23,9 @@ class AlertRuleUpdate(InputSerializer):
         required=False,
         help_text="Seconds for which it must be so; 300 by default",
     )
-    severity = serializers.ChoiceField(GRAVITIES, required=False, help_text="WARNING by default")
+    severity = serializers.ChoiceField(
+        ALERT_SEVERITIES, required=False, help_text="WARNING by default"
+    )
     fsid = serializers.RegexField(rf"^{FSID}\Z", max_length=36, required=False, allow_null=True)
 
 

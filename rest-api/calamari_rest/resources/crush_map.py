@@ -13,7 +13,7 @@ from rest_framework.request import Request
 
 from calamari_rest.faces import ResourceFace, Scope
 from calamari_rest.inputs import Parameter, WholeNumber, read_parameters
-from calamari_rest.openapi import FaceSchema, RequestAcceptedSerializer
+from calamari_rest.openapi import EndpointSchema, RequestAcceptedSerializer
 from calamari_rest.remote import caller_of, rpc
 from calamari_rest.viewsets import ResourceViewSet
 from cthulhu.rpc.client import Reply
@@ -50,7 +50,7 @@ class CrushText(serializers.CharField):
         super().__init__(trim_whitespace=False, **kwargs)
 
 
-class CrushMapSchema(FaceSchema):
+class CrushMapSchema(EndpointSchema):
     """The body is text, and the version stands in the URL."""
 
     def get_request_serializer(self) -> Any:
@@ -75,7 +75,7 @@ class CrushMapViewSet(ResourceViewSet):
         for name, value in read_parameters(request, (PRIOR_VERSION,)):
             body[name] = int(value)
         reply = rpc().create(
-            self.face.name, body, fsid=fsid, caller=caller_of(request), timeout=TIMEOUT
+            self.endpoint.name, body, fsid=fsid, caller=caller_of(request), timeout=TIMEOUT
         )
         return self.passed(request, Reply(200, reply.body, reply.headers))
 

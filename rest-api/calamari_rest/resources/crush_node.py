@@ -4,29 +4,28 @@ from __future__ import annotations
 
 from rest_framework import serializers
 
-from calamari_rest.crush_place import Place
 from calamari_rest.faces import ResourceFace, Scope
+from calamari_rest.fields import CRUSH_NAME, Place
 from calamari_rest.inputs import FiniteNumber, InputSerializer, WholeNumber
 from cthulhu.resources.crush_node import CrushNodeRow
 
-NAME = r"\A[A-Za-z0-9_.-]+\Z"
-BIGGEST = 2**31 - 1
-HEAVIEST = 65535.0
+MAX_INT32 = 2**31 - 1
+MAX_WEIGHT = 65535.0
 
 
 class CrushItemInput(InputSerializer):
-    id = WholeNumber(min_value=-BIGGEST, max_value=BIGGEST)
+    id = WholeNumber(min_value=-MAX_INT32, max_value=MAX_INT32)
     weight = FiniteNumber(
         min_value=0.0,
-        max_value=HEAVIEST,
+        max_value=MAX_WEIGHT,
         required=False,
         help_text="Of an OSD; without it, it keeps its own. A bucket's follows from what it holds",
     )
-    pos = WholeNumber(max_value=BIGGEST, required=False, help_text="Without effect")
+    pos = WholeNumber(max_value=MAX_INT32, required=False, help_text="Without effect")
 
 
 class CrushNodeUpdate(InputSerializer):
-    name = serializers.RegexField(NAME, max_length=255, required=False)
+    name = serializers.RegexField(CRUSH_NAME, max_length=255, required=False)
     bucket_type = serializers.CharField(max_length=255, required=False)
     items = CrushItemInput(
         many=True,
@@ -36,16 +35,16 @@ class CrushNodeUpdate(InputSerializer):
         "is removed when it is empty",
     )
     id = WholeNumber(
-        min_value=-BIGGEST, max_value=BIGGEST, required=False, help_text="Ceph chooses it"
+        min_value=-MAX_INT32, max_value=MAX_INT32, required=False, help_text="Ceph chooses it"
     )
 
 
 class CrushNodeCreate(CrushNodeUpdate):
-    name = serializers.RegexField(NAME, max_length=255)
+    name = serializers.RegexField(CRUSH_NAME, max_length=255)
     bucket_type = serializers.CharField(max_length=255)
     items = CrushItemInput(many=True, help_text="Moved here from where they are")
     parent = WholeNumber(  # type: ignore[assignment]
-        min_value=-BIGGEST,
+        min_value=-MAX_INT32,
         max_value=-1,
         required=False,
         help_text="Id of the bucket to put it into; without it, it is a root of its own",
@@ -57,12 +56,12 @@ class MoveSerializer(InputSerializer):
 
 
 class RenameSerializer(InputSerializer):
-    name = serializers.RegexField(NAME, max_length=255)
+    name = serializers.RegexField(CRUSH_NAME, max_length=255)
 
 
 class ReweightSerializer(InputSerializer):
     weight = FiniteNumber(
-        min_value=0.0, max_value=HEAVIEST, help_text="CRUSH weight of each OSD below it"
+        min_value=0.0, max_value=MAX_WEIGHT, help_text="CRUSH weight of each OSD below it"
     )
 
 

@@ -8,11 +8,11 @@ from rest_framework import serializers
 from rest_framework.exceptions import ErrorDetail
 
 from calamari_rest.faces import ResourceFace, Scope
+from calamari_rest.fields import CRUSH_NAME
 from calamari_rest.inputs import InputSerializer, WholeNumber
 from cthulhu.resources.crush_rule import CrushRuleRow
 
-NAME = r"\A[A-Za-z0-9_.-]+\Z"
-BIGGEST = 2**31 - 1
+MAX_INT32 = 2**31 - 1
 TYPES = ("replicated", "erasure")
 OPS = (
     "noop",
@@ -34,7 +34,10 @@ OPS = (
 class StepInput(InputSerializer):
     op = serializers.ChoiceField(OPS)
     item = WholeNumber(
-        min_value=-BIGGEST, max_value=BIGGEST, required=False, help_text="take: id of the bucket"
+        min_value=-MAX_INT32,
+        max_value=MAX_INT32,
+        required=False,
+        help_text="take: id of the bucket",
     )
     item_name = serializers.CharField(
         max_length=255,
@@ -43,8 +46,8 @@ class StepInput(InputSerializer):
         help_text="take: the bucket's name; `default~ssd` limits it to a device class",
     )
     num = WholeNumber(
-        min_value=-BIGGEST,
-        max_value=BIGGEST,
+        min_value=-MAX_INT32,
+        max_value=MAX_INT32,
         required=False,
         help_text="choose: how many, 0 for the pool's size, -1 for one less; set: the value",
     )
@@ -54,7 +57,7 @@ class StepInput(InputSerializer):
 
 
 class CrushRuleUpdate(InputSerializer):
-    name = serializers.RegexField(NAME, max_length=255, required=False)
+    name = serializers.RegexField(CRUSH_NAME, max_length=255, required=False)
     ruleset = WholeNumber(
         max_value=255, required=False, help_text="The rule's id: cannot be changed"
     )
@@ -66,7 +69,7 @@ class CrushRuleUpdate(InputSerializer):
 class CrushRuleCreate(CrushRuleUpdate):
     """By its steps, by root and failure domain, or by an erasure code profile."""
 
-    name = serializers.RegexField(NAME, max_length=255)
+    name = serializers.RegexField(CRUSH_NAME, max_length=255)
     type = serializers.ChoiceField(TYPES, required=False)
     ruleset = WholeNumber(
         max_value=255,

@@ -5,18 +5,17 @@ from __future__ import annotations
 from rest_framework import serializers
 
 from calamari_rest.faces import ResourceFace, Scope
+from calamari_rest.fields import CRUSH_NAME
 from calamari_rest.inputs import InputSerializer
 from cthulhu.resources.device_class import DeviceClassRow
 
-NAME = r"\A[A-Za-z0-9_.-]+\Z"
-
 
 class DeviceClassUpdate(InputSerializer):
-    name = serializers.RegexField(NAME, max_length=64, required=False)
+    name = serializers.RegexField(CRUSH_NAME, max_length=64, required=False)
 
 
 class DeviceClassCreate(InputSerializer):
-    name = serializers.RegexField(NAME, max_length=64)
+    name = serializers.RegexField(CRUSH_NAME, max_length=64)
 
 
 FACE = ResourceFace(

@@ -5,11 +5,9 @@ from __future__ import annotations
 from rest_framework import serializers
 
 from calamari_rest.faces import ResourceFace, Scope
+from calamari_rest.fields import SEVERITIES
 from calamari_rest.inputs import Parameter
 from cthulhu.resources.event import EventRow
-
-SEVERITIES = ("CRITICAL", "ERROR", "WARNING", "RECOVERY", "INFO")
-
 
 FACE = ResourceFace(
     name="event",

@@ -8,7 +8,7 @@ from rest_framework import serializers
 from rest_framework.request import Request
 
 from calamari_rest.faces import FSID, ResourceFace, Scope
-from calamari_rest.fields import GRAVITIES
+from calamari_rest.fields import ALERT_SEVERITIES
 from calamari_rest.inputs import InputSerializer, WholeNumber
 from calamari_rest.viewsets import ResourceViewSet
 from cthulhu.resources.notification_target import NotificationTargetRow
@@ -23,7 +23,7 @@ class NotificationTargetUpdate(InputSerializer):
 
     name = serializers.CharField(max_length=100, required=False)
     enabled = serializers.BooleanField(required=False)
-    severity = serializers.ChoiceField(GRAVITIES, required=False)
+    severity = serializers.ChoiceField(ALERT_SEVERITIES, required=False)
     lasting = WholeNumber(
         max_value=86400,
         required=False,

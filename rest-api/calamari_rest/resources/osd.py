@@ -9,8 +9,8 @@ from rest_framework import serializers
 from rest_framework.exceptions import ValidationError
 from rest_framework.request import Request
 
-from calamari_rest.crush_place import Place
 from calamari_rest.faces import ResourceFace, Route, Scope
+from calamari_rest.fields import Place
 from calamari_rest.inputs import (
     FiniteNumber,
     InputSerializer,
@@ -21,7 +21,7 @@ from calamari_rest.inputs import (
 from calamari_rest.viewsets import ResourceViewSet
 from cthulhu.resources.osd import CountersRow, OkToStopRow, OsdRow, SafeToDestroyRow
 
-MOST_IDS = 1000
+MAX_IDS = 1000
 
 
 class OsdUpdate(InputSerializer):
@@ -70,8 +70,8 @@ class OsdViewSet(ResourceViewSet):
         if "ids" not in query:
             raise ValidationError({"ids": ["Required"]})
         ids = query["ids"].split(",")
-        if len(ids) > MOST_IDS:
-            raise ValidationError({"ids": [f"At most {MOST_IDS} at once"]})
+        if len(ids) > MAX_IDS:
+            raise ValidationError({"ids": [f"At most {MAX_IDS} at once"]})
         return self.named_view(request, ",".join(dict.fromkeys(ids)), question, fsid)
 
 

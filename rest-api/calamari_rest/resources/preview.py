@@ -22,7 +22,7 @@ from cthulhu.rpc.client import Reply
 _COMMAND = r"(?:/command/[a-z_]{1,64})?"
 PATH = rf"\A(?:(?:osd|crush_node)/-?[0-9]{{1,10}}{_COMMAND}|pool(?:/[0-9]{{1,10}})?)\Z"
 """Of the calls that move data in a way that can be told, or of which people are warned."""
-MOST = 1000
+MAX_ITEMS = 1000
 
 
 class Estimate(msgspec.Struct):
@@ -55,7 +55,7 @@ class PreviewInput(InputSerializer):
     changes = ChangeInput(  # type: ignore[call-arg]
         many=True,
         allow_empty=False,
-        max_length=MOST,
+        max_length=MAX_ITEMS,
         help_text="The calls that would make the changes; what they do is told for all together",
     )
 
@@ -65,9 +65,9 @@ class PreviewViewSet(ResourceViewSet):
     store, which cthulhu does not read, says of the time that it takes."""
 
     def passed(self, request: Request, reply: Reply) -> HttpResponseBase:
-        told = reply.decode()
-        told["estimate"] = estimate(self.kwargs["fsid"], told["bytes_to_move"])
-        return super().passed(request, replace(reply, body=msgspec.json.encode(told)))
+        result = reply.decode()
+        result["estimate"] = estimate(self.kwargs["fsid"], result["bytes_to_move"])
+        return super().passed(request, replace(reply, body=msgspec.json.encode(result)))
 
     def validated(
         self, request: Request, serializer_class: type[InputSerializer] | None
@@ -93,13 +93,13 @@ class PreviewViewSet(ResourceViewSet):
 def _serializer_of(change: dict[str, Any]) -> type[InputSerializer] | None:
     """Of the call's body; None when there is no such call."""
     name, *rest = change["path"].split("/")
-    face = next(face for face in all_faces() if face.name == name)
+    endpoint = next(endpoint for endpoint in all_faces() if endpoint.name == name)
     command = rest[1:]
     if not rest:
-        return face.create if change["method"] == "POST" else None
+        return endpoint.create if change["method"] == "POST" else None
     if change["method"] == "PATCH":
-        return None if command else face.update
-    return face.arguments.get(command[-1], InputSerializer) if command else None
+        return None if command else endpoint.update
+    return endpoint.arguments.get(command[-1], InputSerializer) if command else None
 
 
 FACE = ResourceFace(

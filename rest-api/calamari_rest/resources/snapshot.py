@@ -52,7 +52,7 @@ class SnapshotViewSet(ResourceViewSet):
         if re.fullmatch(r"[0-9]{1,10}", id):
             return f"{pool}.{id}"
         reply = rpc().list(
-            self.face.name, fsid=fsid, query=[("pool", pool)], caller=caller_of(request)
+            self.endpoint.name, fsid=fsid, query=[("pool", pool)], caller=caller_of(request)
         )
         for row in reply.decode():
             if id in (row["name"], row["id"]):

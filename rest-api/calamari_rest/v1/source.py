@@ -2,21 +2,18 @@
 
 from __future__ import annotations
 
-from collections import OrderedDict
 from datetime import datetime
 from typing import Any, TypeVar
 
 import msgspec
 from rest_framework.request import Request
 
-from calamari_rest.remote import caller_of, rpc
-from cthulhu.rpc import wire
+from calamari_rest.remote import DecodedReplies, caller_of, rpc
 from cthulhu.rpc.client import RpcError
 
 T = TypeVar("T")
 
 UNAVAILABLE = 503
-MAPS_KEPT = 16
 
 
 class OsdEntry(msgspec.Struct):
@@ -73,8 +70,7 @@ class FsMap(msgspec.Struct):
 class Cluster:
     """One cluster as its caller may see it. RpcError (404) comes with the first question."""
 
-    _maps: OrderedDict[tuple[str, str, type], tuple[str, Any]] = OrderedDict()
-    """The latest decoded maps by ETag: that of a big cluster takes long to decode."""
+    _maps = DecodedReplies(16)
 
     def __init__(self, request: Request, fsid: str) -> None:
         self.fsid = fsid
@@ -99,20 +95,8 @@ class Cluster:
 
     def map(self, name: str, kind: type[T], keep: bool = True) -> T | None:
         """A raw map; None while it has not been received. `keep` its decoded form for the next."""
-        key = (self.fsid, name, kind)
-        etag, known = self._maps.get(key, (None, None))
-        reply = rpc().get(
-            "sync_object", name, fsid=self.fsid, caller=self._caller, if_none_match=etag
-        )
-        if reply.status == 304:
-            return known
-        found: T | None = msgspec.json.decode(reply.body, type=kind | None)
-        etag = reply.headers.get(wire.ETAG)
-        if keep and etag:
-            self._maps[key] = (etag, found)
-            self._maps.move_to_end(key)
-        while len(self._maps) > MAPS_KEPT:
-            self._maps.popitem(last=False)
+        maps = self._maps if keep else DecodedReplies(0)
+        found: T | None = maps.raw_map(self.fsid, name, kind, self._caller)
         return found
 
 

@@ -136,9 +136,9 @@ class OsdsView(V1View):
                     "pools": [pools[pool] for pool in row.get("pools", ()) if pool in pools],
                 }
             )
-        wanted = _wanted_states(request)
-        if wanted:
-            osds = [osd for osd in osds if wanted & osd["pg_states"].keys()]
+        requested = _requested_states(request)
+        if requested:
+            osds = [osd for osd in osds if requested & osd["pg_states"].keys()]
         return Response({"osds": osds, "pg_state_counts": counts})
 
 
@@ -225,7 +225,7 @@ def _single_states(states: dict[str, int]) -> dict[str, int]:
     return counts
 
 
-def _wanted_states(request: Request) -> set[str]:
+def _requested_states(request: Request) -> set[str]:
     given = request.query_params.get("pg_states", "")[:MAX_STATES].lower()
     return {state.strip() for state in given.split(",") if state.strip()}
 

@@ -20,17 +20,15 @@ from rest_framework.response import Response
 
 from calamari_rest.base import CalamariView
 from calamari_rest.faces import NUMBER, ResourceFace
-from calamari_rest.inputs import InputSerializer, Parameter, WholeNumber, read_parameters
+from calamari_rest.inputs import InputSerializer, Parameter, WholeNumber, read_body, read_parameters
 from calamari_rest.models import ApiToken
-from calamari_rest.openapi import EMPTY
+from calamari_rest.openapi import EMPTY, tagged
 from calamari_rest.own_lists import OwnListSchema, listed
 from calamari_rest.permissions import HasRole
 from calamari_rest.problems import ProblemError
 from calamari_rest.roles import Role, role_of_request, role_of_user
 from calamari_rest.rows import described
 from cthulhu.formats import Time
-
-from ..tagged import tagged
 
 DEFAULT_TOKEN_HOURS = 24 * 30
 MAX_TOKEN_HOURS = 24 * 365 * 5
@@ -110,7 +108,7 @@ class NewTokenRow(TokenRow):
     """A token that was just made."""
 
     token: str
-    """Shown this once"""
+    """Shown only once"""
 
 
 class LogoutReplySerializer(serializers.Serializer[Any]):
@@ -195,20 +193,20 @@ class TokensView(CalamariView):
     )
     def post(self, request: Request) -> Response:
         refuse_cross_site(request)
-        user, asked = checked_user(request, TokenRequestSerializer)
+        user, body = checked_user(request, TokenRequestSerializer)
         if role_of_user(user) is Role.NONE:
             raise ProblemError(403, "permission_denied", "This user has no role")
         if ApiToken.objects.filter(user=user).count() >= MAX_TOKENS_PER_USER:
             raise ProblemError(
                 409, "too_many_tokens", f"A user can have {MAX_TOKENS_PER_USER} tokens: revoke some"
             )
-        made, token = ApiToken.issue(
+        record, token = ApiToken.issue(
             user,
-            lasting=timedelta(hours=asked.get("expiry_hours", DEFAULT_TOKEN_HOURS)),
-            name=asked.get("name", ""),
-            read_only=asked.get("read_only", False),
+            lasting=timedelta(hours=body.get("expiry_hours", DEFAULT_TOKEN_HOURS)),
+            name=body.get("name", ""),
+            read_only=body.get("read_only", False),
         )
-        return Response({**made.row(), "token": token}, status=201)
+        return Response({**record.row(), "token": token}, status=201)
 
 
 class RevokesTokens(HasRole):
@@ -252,10 +250,8 @@ def checked_user(
     request: Request, serializer_class: type[CredentialsSerializer]
 ) -> tuple[User, dict[str, Any]]:
     """The user whose credentials are in the body, and the body. 401 or 429 otherwise."""
-    serializer = serializer_class(data=request.data, context={"request": request})
-    serializer.is_valid(raise_exception=True)
-    asked: dict[str, Any] = dict(serializer.validated_data)
-    user = _authenticated(request, asked["username"], asked["password"])
+    body = read_body(request, serializer_class)
+    user = _authenticated(request, body["username"], body["password"])
     if not isinstance(user, User):
         raise ProblemError(
             401,
@@ -263,7 +259,7 @@ def checked_user(
             "User authentication failed",
             extra={"message": "User authentication failed"},
         )
-    return user, asked
+    return user, body
 
 
 @sensitive_variables()

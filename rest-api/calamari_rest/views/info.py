@@ -11,10 +11,9 @@ from rest_framework import serializers
 from rest_framework.request import Request
 from rest_framework.response import Response
 
+from calamari_rest.openapi import tagged
 from calamari_rest.views.auth import OpenView
 from cthulhu import __version__
-
-from ..tagged import tagged
 
 NOT_AVAILABLE = "N/A"
 

@@ -17,14 +17,13 @@ from rest_framework.response import Response
 
 from calamari_rest.base import CalamariView
 from calamari_rest.fields import Strings
-from calamari_rest.inputs import InputSerializer
+from calamari_rest.inputs import InputSerializer, read_body
+from calamari_rest.openapi import tagged
 from calamari_rest.permissions import permits
 from calamari_rest.roles import role_of_request
 from calamari_rest.viewsets import ResourceViewSet
 
-from ..tagged import tagged
-
-MOST = 1000
+MAX_ITEMS = 1000
 
 
 class CallInput(InputSerializer):
@@ -37,7 +36,7 @@ class CallInput(InputSerializer):
 
 class CallsInput(InputSerializer):
     changes = CallInput(  # type: ignore[call-arg]
-        many=True, allow_empty=False, max_length=MOST, help_text="The calls, in their order"
+        many=True, allow_empty=False, max_length=MAX_ITEMS, help_text="The calls, in their order"
     )
 
 
@@ -50,11 +49,8 @@ class CommandsToldSerializer(serializers.Serializer[Any]):
 class PreviewCommandsView(CalamariView):
     """Each call is checked, and allowed, as it would be by itself; nothing is changed."""
 
+    resource = "preview_commands"
     schema = tagged("preview")
-
-    @property
-    def resource(self) -> str:
-        return "preview_commands"
 
     @extend_schema(
         request=CallsInput,
@@ -62,10 +58,8 @@ class PreviewCommandsView(CalamariView):
         summary="The commands that calls would run",
     )
     def post(self, request: Request) -> Response:
-        calls = CallsInput(data=request.data, context={"request": request})
-        calls.is_valid(raise_exception=True)
         commands: list[str] = []
-        for number, call in enumerate(calls.validated_data["changes"]):
+        for number, call in enumerate(read_body(request, CallsInput)["changes"]):
             try:
                 commands += _commands_of(request, call)
             except ValidationError as error:
@@ -91,15 +85,15 @@ def _commands_of(request: Request, call: dict[str, Any]) -> list[str]:
     view.action, view.action_map = action, route.actions
     if not permits(role_of_request(request), view, call["method"]):
         raise PermissionDenied
-    reply = getattr(view, action)(_Question(request, call), **found.kwargs)
+    reply = getattr(view, action)(_DryRun(request, call), **found.kwargs)
     commands: list[str] = json.loads(reply.content)["commands"]
     return commands
 
 
-class _Question(Request):
-    """A call as its view would get it; `only_asks` goes along to cthulhu, which then changes nothing."""
+class _DryRun(Request):
+    """A call as its view would get it; `dry_run` goes along to cthulhu, which then changes nothing."""
 
-    only_asks = True
+    dry_run = True
 
     def __init__(self, request: Request, call: dict[str, Any]) -> None:
         made = copy(request._request)

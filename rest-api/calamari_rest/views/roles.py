@@ -19,14 +19,15 @@ from rest_framework.viewsets import ViewSet
 
 from calamari_rest.base import CalamariView
 from calamari_rest.faces import ResourceFace
-from calamari_rest.inputs import InputSerializer
+from calamari_rest.grants import all_permissions, parse_grants
+from calamari_rest.inputs import InputSerializer, read_body
 from calamari_rest.models import CustomRole
 from calamari_rest.openapi import EMPTY
 from calamari_rest.own_lists import OwnListSchema, listed
-from calamari_rest.problems import ProblemError
+from calamari_rest.problems import ProblemError, conflict
 from calamari_rest.roles import ASSIGNABLE, Role, grants_of
 from calamari_rest.rows import described
-from calamari_rest.scopes import Right, Scope, all_rights, read_grants, written_grants
+from calamari_rest.scopes import Permission, Scope, dump_grants
 from cthulhu.formats import one_of
 
 MAX_NAME = 100
@@ -41,7 +42,7 @@ DESCRIPTIONS = {
     Role.SUPERUSER: "Everything, and reads the audit trail",
 }
 GRANTS_HELP = (
-    f"Scope ({', '.join(Scope)}) to a list of rights ({', '.join(Right)}). Built-in roles show what "
+    f"Scope ({', '.join(Scope)}) to a list of rights ({', '.join(Permission)}). Built-in roles show what "
     "a copy of them would get"
 )
 
@@ -49,19 +50,25 @@ GRANTS_HELP = (
 class GrantsField(serializers.DictField):
     """`{"osd": ["read", "update"]}`: scopes that are not named are closed."""
 
-    child = serializers.ListField(child=serializers.ChoiceField([str(right) for right in Right]))
+    child = serializers.ListField(
+        child=serializers.ChoiceField([str(permission) for permission in Permission])
+    )
 
     def to_internal_value(self, data: Any) -> Any:
         found: dict[str, list[str]] = super().to_internal_value(data)
         errors: dict[str, list[str]] = {}
-        for name, rights in found.items():
-            if name not in all_rights():
+        for name, permissions in found.items():
+            if name not in all_permissions():
                 errors[name] = ["There is no such scope"]
-            elif missing := [right for right in rights if right not in all_rights()[Scope(name)]]:
+            elif missing := [
+                permission
+                for permission in permissions
+                if permission not in all_permissions()[Scope(name)]
+            ]:
                 errors[name] = [f"There is nothing to {missing[0]} here"]
         if errors:
             raise serializers.ValidationError(errors)
-        return read_grants(found)
+        return parse_grants(found)
 
 
 class RoleUpdate(InputSerializer):
@@ -93,7 +100,7 @@ class RoleRow(msgspec.Struct):
     description: str
     built_in: bool
     """Can neither be changed nor deleted"""
-    grants: dict[str, list[Annotated[str, one_of(*Right)]]]
+    grants: dict[str, list[Annotated[str, one_of(*Permission)]]]
     """Scope to a list of rights. Built-in roles show what a copy of them would get"""
     users: int
     """How many users have it"""
@@ -132,31 +139,31 @@ class RoleViewSet(CalamariView, ViewSet):
         return Response(found)
 
     def create(self, request: Request) -> Response:
-        values = _validated(request, RoleCreate)
+        values = read_body(request, RoleCreate)
         with _free_name(), transaction.atomic():
             group = Group.objects.create(name=values["name"])
             CustomRole.objects.create(
                 group=group,
                 description=values.get("description", ""),
-                grants=written_grants(values["grants"]),
+                grants=dump_grants(values["grants"]),
             )
-        return _told(values["name"], status=201)
+        return _response(values["name"], status=201)
 
     def retrieve(self, request: Request, id: str) -> Response:
-        return _told(id)
+        return _response(id)
 
     def partial_update(self, request: Request, id: str) -> Response:
         _refuse_built_in(id)
-        values = _validated(request, RoleUpdate)
+        values = read_body(request, RoleUpdate)
         with _free_name(), transaction.atomic():
             record = _locked(id)
             record.group.name = values.get("name", record.group.name)
             record.group.save(update_fields=["name"])
             record.description = values.get("description", record.description)
             if "grants" in values:
-                record.grants = written_grants(values["grants"])
+                record.grants = dump_grants(values["grants"])
             record.save()
-        return _told(record.group.name)
+        return _response(record.group.name)
 
     def destroy(self, request: Request, id: str) -> HttpResponse:
         _refuse_built_in(id)
@@ -175,7 +182,7 @@ def _records() -> QuerySet[CustomRole]:
 
 
 def _row(record: Any) -> RoleRow:
-    grants = written_grants(read_grants(record.grants))
+    grants = dump_grants(parse_grants(record.grants))
     return RoleRow(record.group.name, record.description, False, grants, record.users)
 
 
@@ -188,14 +195,14 @@ def _built_in_rows() -> Sequence[RoleRow]:
             role.value,
             DESCRIPTIONS[role],
             True,
-            written_grants(grants_of(role)),
+            dump_grants(grants_of(role)),
             users.get(role, 0),
         )
         for role in ASSIGNABLE
     ]
 
 
-def _told(name: str, status: int = 200) -> Response:
+def _response(name: str, status: int = 200) -> Response:
     """Raises a 404 problem when there is no such role."""
     if name in ASSIGNABLE:
         row = next(row for row in _built_in_rows() if row.name == name)
@@ -225,19 +232,12 @@ def _refuse_built_in(name: str) -> None:
         raise ProblemError(409, "built_in", f"{name} is a built-in role: copy it to change it")
 
 
-def _validated(request: Request, serializer_class: type[InputSerializer]) -> dict[str, Any]:
-    serializer = serializer_class(data=request.data, context={"request": request})
-    serializer.is_valid(raise_exception=True)
-    return dict(serializer.validated_data)
-
-
 @contextmanager
 def _free_name() -> Iterator[None]:
     try:
         yield
     except IntegrityError as error:
-        message = "A role with that name already exists"
-        raise ProblemError(409, "conflict", message, errors={"name": [message]}) from error
+        raise conflict("name", "A role with that name already exists") from error
 
 
 ROLES: dict[str, Any] = {"get": "list", "post": "create"}

@@ -70,7 +70,7 @@ class RootView(CalamariView):
     @extend_schema(exclude=True)
     def get(self, request: Request) -> Response:
         here = request.build_absolute_uri("/api/v2/")
-        names = [face.name for face in all_faces() if face.is_global]
+        names = [endpoint.name for endpoint in all_faces() if endpoint.is_global]
         others = ["user", "info", "auth/login", "auth/logout", "auth/token", "audit", "role"]
         return Response(
             {name: here + name for name in sorted([*names, *others, "stream", "schema", "docs"])}
@@ -92,7 +92,7 @@ def _groups(document: dict[str, Any]) -> list[dict[str, Any]]:
                     "summary": operation.get("summary", ""),
                     "description": operation.get("description", ""),
                     "parameters": operation.get("parameters", []),
-                    "fields": _fields(document, _body_schema(operation)),
+                    "fields": _fields(document, _content_schema(operation.get("requestBody", {}))),
                     "replies": [
                         {
                             "status": status,
@@ -109,10 +109,6 @@ def _groups(document: dict[str, Any]) -> list[dict[str, Any]]:
 def _content_schema(reply: dict[str, Any]) -> dict[str, Any]:
     schema: dict[str, Any] = reply.get("content", {}).get("application/json", {}).get("schema", {})
     return schema
-
-
-def _body_schema(operation: dict[str, Any]) -> dict[str, Any]:
-    return _content_schema(operation.get("requestBody", {}))
 
 
 def _fields(document: dict[str, Any], schema: dict[str, Any]) -> list[dict[str, Any]]:

@@ -10,12 +10,11 @@ from rest_framework.request import Request
 
 from calamari_rest.base import CalamariView
 from calamari_rest.negotiation import JsonForErrors
+from calamari_rest.openapi import tagged
 from calamari_rest.problems import ProblemError
 from calamari_rest.roles import role_of_request
 from calamari_rest.stream import TooManyStreams, hub
-from calamari_rest.stream_rights import same_role, shown_to
-
-from ..tagged import tagged
+from calamari_rest.stream_permissions import filter_for, same_role
 
 EVENT_STREAM = "text/event-stream; charset=UTF-8"
 
@@ -47,8 +46,8 @@ class StreamView(CalamariView):
     def get(self, request: Request) -> StreamingHttpResponse:
         after = request.headers.get("Last-Event-ID") or request.query_params.get("last_event_id")
         try:
-            shown = shown_to(role_of_request(request))
-            subscription = hub().subscribe(after, shown, same_role(request))
+            transform = filter_for(role_of_request(request))
+            subscription = hub().subscribe(after, transform, same_role(request))
         except TooManyStreams as error:
             raise ProblemError(
                 503, "too_many_streams", str(error), headers={"Retry-After": "10"}

@@ -5,6 +5,8 @@ With `read/write` one may also change the own name and address, as in the origin
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Any
 
 import msgspec
@@ -24,12 +26,12 @@ from rest_framework.viewsets import ViewSet
 from calamari_rest import accounts
 from calamari_rest.base import CalamariView
 from calamari_rest.faces import ResourceFace
-from calamari_rest.inputs import InputSerializer
+from calamari_rest.inputs import InputSerializer, read_body
 from calamari_rest.models import ApiToken
 from calamari_rest.openapi import EMPTY
 from calamari_rest.own_lists import OwnListSchema, listed
 from calamari_rest.permissions import HasRole
-from calamari_rest.problems import ProblemError
+from calamari_rest.problems import ProblemError, conflict
 from calamari_rest.roles import (
     AnyRole,
     GrantedRole,
@@ -169,7 +171,7 @@ class UserViewSet(CalamariView, ViewSet):
         return Response(listed(request, USER_LIST, rows, UserRow, lambda row: row.id))
 
     def create(self, request: Request, **kwargs: Any) -> Response:
-        values = self._validated(request, UserCreate)
+        values = read_body(request, UserCreate)
         role = values.pop("role", Role.NONE)
         password = values.pop("password")
         user = User(**values)
@@ -187,11 +189,11 @@ class UserViewSet(CalamariView, ViewSet):
 
     def partial_update(self, request: Request, id: str, **kwargs: Any) -> Response:
         user = self._user(request, id)
-        given = self._validated(request, OwnUpdate if id == "me" else UserUpdate, user)
+        given = read_body(request, OwnUpdate if id == "me" else UserUpdate, subject=user)
         held = row_of(user)
         # Whoever sends back what they got changes nothing by it, and needs no right to.
         values = {n: v for n, v in given.items() if n not in held or str(v) != str(held[n])}
-        self._check_rights(request, user, values)
+        self._check_permissions(request, user, values)
         self._check_current_password(request, user, values)
         role, active, password = (values.pop(name, None) for name in ("role", "active", "password"))
         for name, value in values.items():
@@ -231,10 +233,10 @@ class UserViewSet(CalamariView, ViewSet):
             )
         return user
 
-    def _check_rights(self, request: Request, user: User, values: dict[str, Any]) -> None:
+    def _check_permissions(self, request: Request, user: User, values: dict[str, Any]) -> None:
         """Raises a 403 or 409 problem for what this caller may not change of this user."""
         role = role_of_request(request)
-        if not _writes_oneself(role) and not values.keys() <= {"password", "current_password"}:
+        if not _may_edit_self(role) and not values.keys() <= {"password", "current_password"}:
             raise ProblemError(403, "permission_denied", "You may change your password only")
         changes_role = "role" in values
         if not (changes_role or "active" in values):
@@ -254,7 +256,7 @@ class UserViewSet(CalamariView, ViewSet):
         given = values.pop("current_password", None)
         by_token = request.auth is not None and user == request.user and "password" in values
         if given is None:
-            if not _writes_oneself(role_of_request(request)) or by_token:
+            if not _may_edit_self(role_of_request(request)) or by_token:
                 message = f"Required during {request.method}"
                 raise serializers.ValidationError(
                     {"current_password": serializers.ErrorDetail(message, "required")}
@@ -268,37 +270,22 @@ class UserViewSet(CalamariView, ViewSet):
             message = "This is not your password"
         raise serializers.ValidationError({"current_password": [message]})
 
-    def _validated(
-        self, request: Request, serializer_class: type[InputSerializer], user: User | None = None
-    ) -> dict[str, Any]:
-        serializer = serializer_class(
-            data=request.data, context={"request": request, "subject": user}
-        )
-        serializer.is_valid(raise_exception=True)
-        return dict(serializer.validated_data)
 
-
-def _writes_oneself(role: AnyRole) -> bool:
+def _may_edit_self(role: AnyRole) -> bool:
     """May change more of the own user than the password."""
     return not isinstance(role, GrantedRole) and role.may_write
 
 
-class _conflicts:
-    """Turns what others stand against into a 409: a name taken, the last superuser, a role that
-    somebody deletes just now."""
-
-    def __enter__(self) -> None:
-        return None
-
-    def __exit__(self, kind: object, error: BaseException | None, trace: object) -> None:
-        if isinstance(error, IntegrityError):
-            message = "A user with that name already exists"
-            raise ProblemError(409, "conflict", message, errors={"username": [message]}) from error
-        if isinstance(error, accounts.LastSuperuser):
-            raise ProblemError(409, "last_superuser", f"{error} is the last superuser") from error
-        if isinstance(error, Group.DoesNotExist):
-            message = "This role has just been deleted"
-            raise ProblemError(409, "conflict", message, errors={"role": [message]}) from error
+@contextmanager
+def _conflicts() -> Iterator[None]:
+    try:
+        yield
+    except IntegrityError as error:
+        raise conflict("username", "A user with that name already exists") from error
+    except accounts.LastSuperuser as error:
+        raise ProblemError(409, "last_superuser", f"{error} is the last superuser") from error
+    except Group.DoesNotExist as error:
+        raise conflict("role", "This role has just been deleted") from error
 
 
 def row_of(user: User) -> dict[str, Any]:

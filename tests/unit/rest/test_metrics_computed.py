@@ -82,7 +82,7 @@ def test_what_goes_wrong_is_told_to_who_waits_and_is_not_kept(
 
 
 def test_only_so_many_results_are_kept(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(module, "MOST", 2)
+    monkeypatch.setattr(module, "MAX_ENTRIES", 2)
     computed = Computed()
     for key in ("a", "b", "c"):
         computed.get(key, 60, lambda: "first")

@@ -115,7 +115,7 @@ class Host:
         os.replace(target + ".new", target)
         print("wrote " + path)
 
-    def move_away(self, path: str) -> None:
+    def back_up(self, path: str) -> None:
         if self.dry:
             print("would move " + path + " away")
         else:
@@ -148,15 +148,15 @@ class Host:
         # A pipe may feed us our own text: nobody else shall read from it.
         return subprocess.call(argv, env=environment, stdin=subprocess.DEVNULL)
 
-    def ask(self, *words: str) -> str:
+    def output(self, *words: str) -> str:
         """What a command says that changes nothing; empty when it fails, or is not there."""
         try:
-            said = subprocess.check_output(
+            stdout = subprocess.check_output(
                 self.argv(words), stdin=subprocess.DEVNULL, stderr=subprocess.DEVNULL
             )
         except (OSError, subprocess.CalledProcessError):
             return ""
-        return said.decode(errors="replace").strip()
+        return stdout.decode(errors="replace").strip()
 
     def argv(self, words: "tuple[str, ...]") -> "list[str]":
         return list(words) if self.root == "/" else ["chroot", self.root, *words]
@@ -165,7 +165,7 @@ class Host:
 def main(arguments: "list[str] | None" = None) -> int:
     options = parser().parse_args(arguments)
     try:
-        carry_out(options, Host(options.root, options.dry_run))
+        bootstrap(options, Host(options.root, options.dry_run))
     except Failed as error:
         print("bootstrap: " + str(error), file=sys.stderr)
         return error.status
@@ -176,24 +176,24 @@ def main(arguments: "list[str] | None" = None) -> int:
 
 
 def parser() -> argparse.ArgumentParser:
-    made = argparse.ArgumentParser(
+    cli = argparse.ArgumentParser(
         prog="bootstrap",
         description="Make this host report to the Calamari server " + SETTINGS["master"],
     )
-    made.add_argument("--dry-run", action="store_true", help="only say what would be done")
-    made.add_argument("--id", help="the minion's name; the host's full name by default")
-    made.add_argument("--master", default=SETTINGS["master"], help="where the salt-master is")
-    made.add_argument(
+    cli.add_argument("--dry-run", action="store_true", help="only say what would be done")
+    cli.add_argument("--id", help="the minion's name; the host's full name by default")
+    cli.add_argument("--master", default=SETTINGS["master"], help="where the salt-master is")
+    cli.add_argument(
         "--manage",
         action="store_true",
         help="let Calamari run Ceph's daemons here and use the disks; without it, it only looks",
     )
-    made.add_argument("--replace", action="store_true", help="leave another master for this one")
-    made.add_argument("--root", default="/", help="work on the system in this directory (chroot)")
-    return made
+    cli.add_argument("--replace", action="store_true", help="leave another master for this one")
+    cli.add_argument("--root", default="/", help="work on the system in this directory (chroot)")
+    return cli
 
 
-def carry_out(options: argparse.Namespace, host: Host) -> None:
+def bootstrap(options: argparse.Namespace, host: Host) -> None:
     if os.geteuid() != 0 and not options.dry_run:
         raise Failed(1, "run it as root: curl -fsS URL | sudo python3 -")
     packages = package_manager(host)
@@ -209,7 +209,7 @@ def carry_out(options: argparse.Namespace, host: Host) -> None:
         host.write(MANAGE_FILE, MANAGE)
     install_minion(host, packages)
     start(host)
-    tell(host, name)
+    print_fingerprint(host, name)
 
 
 def full_name() -> str:
@@ -241,8 +241,8 @@ def apt(host: Host, *names: str) -> int:
 def dnf(host: Host, *names: str) -> int:
     program = "dnf" if host.has("dnf") else "yum"
     # Debian's python3-venv is a part of Python there
-    wanted = ["python3-pip" if name == "python3-venv" else name for name in names]
-    return host.run(program, "-y", "--setopt=gpgcheck=1", "install", *wanted)
+    required = ["python3-pip" if name == "python3-venv" else name for name in names]
+    return host.run(program, "-y", "--setopt=gpgcheck=1", "install", *required)
 
 
 def install_minion(host: Host, packages: "Callable[..., int]") -> None:
@@ -250,13 +250,13 @@ def install_minion(host: Host, packages: "Callable[..., int]") -> None:
     if os.path.exists(host.path("/opt/calamari-agent/bin/salt-minion")):
         return  # the package calamari-agent
     if host.has("salt-minion"):
-        refuse_old_minion(host.ask("salt-minion", "--version"))
+        refuse_old_minion(host.output("salt-minion", "--version"))
         print(
             "note: the salt-minion that is here already is kept. If `salt-call ceph.diagnose` says "
             "later that its Python has no librados, remove it and run this again"
         )
         return
-    version = host.ask(PYTHON, "-c", "import sys; print('%d.%d' % sys.version_info[:2])")
+    version = host.output(PYTHON, "-c", "import sys; print('%d.%d' % sys.version_info[:2])")
     number = tuple(int(part) for part in version.split(".")) if version else OLDEST_FOR_VERSIONS
     if number < OLDEST_FOR_SALT:
         print("note: Python " + version + " is too old for Salt; a package must bring its own")
@@ -270,25 +270,25 @@ def install_minion(host: Host, packages: "Callable[..., int]") -> None:
     environment = HOME + "/salt-" + SETTINGS["salt"] + "-python" + (version or "3")
     # Written last: an environment without it is a half one
     complete = environment + "/calamari-packages"
-    wanted = SETTINGS["packages"] + "\n"
-    if host.read(complete) != wanted:
-        if not host.ask(PYTHON, "-c", "import ensurepip, rados; print('both')"):
+    required = SETTINGS["packages"] + "\n"
+    if host.read(complete) != required:
+        if not host.output(PYTHON, "-c", "import ensurepip, rados; print('both')"):
             install_bindings(host, packages)
-        fill(host, environment, number)
-        host.write(complete, wanted)
+        create_environment(host, environment, number)
+        host.write(complete, required)
     host.write(environment + "/bin/salt-minion-lean", SETTINGS["program"])
     host.write("/etc/systemd/system/salt-minion.service", UNIT.format(environment=environment))
     host.link("/usr/local/bin/salt-call", environment + "/bin/salt-call")
 
 
-def refuse_old_minion(said: str) -> None:
+def refuse_old_minion(stdout: str) -> None:
     """Failed for one whose login the master's version refuses, with a word in the master's log only."""
-    found = re.search(r"(\d+)\.(\d+)", said)
+    found = re.search(r"(\d+)\.(\d+)", stdout)
     version = tuple(int(part) for part in found.groups()) if found else NEWEST_OLD_LOGIN
     if version < (3006, 12) or (3007, 0) <= version < NEWEST_OLD_LOGIN:
         raise Failed(
             3,
-            "the salt-minion that is here already (" + said + ") is too old: its key would never "
+            "the salt-minion that is here already (" + stdout + ") is too old: its key would never "
             "appear in Calamari. Upgrade it to 3006.12, 3007.4 or later, or remove it, and run "
             "this again",
         )
@@ -305,11 +305,11 @@ def install_bindings(host: Host, packages: "Callable[..., int]") -> None:
     )
 
 
-def fill(host: Host, environment: str, python: "tuple[int, ...]") -> None:
+def create_environment(host: Host, environment: str, python: "tuple[int, ...]") -> None:
     """Make the environment and install Salt there. Failed when pip cannot."""
     # It sees the distribution's librados; what pip installs comes first
-    made = host.run(PYTHON, "-m", "venv", "--clear", "--system-site-packages", environment)
-    if made != 0:
+    status = host.run(PYTHON, "-m", "venv", "--clear", "--system-site-packages", environment)
+    if status != 0:
         raise Failed(3, "the Python environment " + environment + " could not be made")
     pip = [environment + "/bin/python", "-m", "pip", "install", "-q", "--ignore-installed"]
     pip += ["--disable-pip-version-check", "--no-warn-conflicts", "--no-warn-script-location"]
@@ -345,7 +345,7 @@ def leave_other_master(host: Host, options: argparse.Namespace) -> None:
     if others and not options.replace:
         raise Failed(4, "; ".join(others) + ". With --replace this host changes over")
     if differs:
-        host.move_away(known)
+        host.back_up(known)
     if others:
         print("note: the settings in minion.d/calamari.conf count only if no later file has others")
 
@@ -385,7 +385,7 @@ def start(host: Host) -> None:
         raise Failed(1, "salt-minion was not started: see systemctl status salt-minion")
 
 
-def tell(host: Host, name: str) -> None:
+def print_fingerprint(host: Host, name: str) -> None:
     """The fingerprint that a person compares before the host is let in."""
     if host.dry or host.root != "/":
         return

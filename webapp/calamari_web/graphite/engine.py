@@ -69,22 +69,22 @@ def _start_django() -> None:
 
 def _dispatcher() -> Callable[[wire.Job], wire.Reply]:
     """Imported here: graphite can be only when Django has started."""
-    from . import answers, render
+    from . import handlers, render
     from .problems import Refused
 
-    handlers: dict[type, Callable[[Any], wire.Reply]] = {
+    by_type: dict[type, Callable[[Any], wire.Reply]] = {
         wire.Render: render.render,
-        wire.Find: answers.find,
-        wire.Expand: answers.expand,
-        wire.Index: answers.index,
-        wire.Functions: answers.functions,
-        wire.SeriesOf: answers.series,
-        wire.NodesOf: answers.nodes_of,
+        wire.Find: handlers.find,
+        wire.Expand: handlers.expand,
+        wire.Index: handlers.index,
+        wire.Functions: handlers.functions,
+        wire.SeriesOf: handlers.series,
+        wire.NodesOf: handlers.nodes_of,
     }
 
     def answer(job: wire.Job) -> wire.Reply:
         try:
-            return handlers[type(job)](job)
+            return by_type[type(job)](job)
         except Refused as refused:
             return refused.refusal
         except MemoryError:

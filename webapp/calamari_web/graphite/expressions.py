@@ -25,7 +25,7 @@ _PLAIN_FIRST = frozenset("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_"
 _PLAIN = _PLAIN_FIRST | frozenset("0123456789-:*?.")
 
 # What a function of graphite raises when its arguments make no sense to it.
-_FAULTS_OF_THE_EXPRESSION = (
+_EXPRESSION_ERRORS = (
     ArithmeticError,
     AssertionError,
     AttributeError,
@@ -65,7 +65,7 @@ def evaluate(targets: list[str], context: dict[str, Any]) -> list[Any]:
     parsed = [_parse(target) for target in targets if target.strip()]
     try:
         found: list[Any] = evaluateTarget(context, parsed)
-    except _FAULTS_OF_THE_EXPRESSION as error:
+    except _EXPRESSION_ERRORS as error:
         budget.check()
         raise invalid("target", f"Cannot be evaluated: {_words(error)}") from error
     except Refused:
@@ -87,7 +87,7 @@ def _parse(target: str) -> Any:
     if target[0] in _PLAIN_FIRST and _is_plain(target):
         return _plain(target)
     # graphite takes piped calls out of what was parsed, so that it serves once only.
-    parse = _parsed if "|" in target else _parsed_and_kept
+    parse = _parsed if "|" in target else _parsed_cached
     try:
         return parse(target)
     except (pyparsing.ParseBaseException, RecursionError) as error:
@@ -111,9 +111,7 @@ def _parsed(target: str) -> Any:
     return grammar.parseString(target, parseAll=True)
 
 
-@lru_cache(maxsize=1000)
-def _parsed_and_kept(target: str) -> Any:
-    return _parsed(target)
+_parsed_cached = lru_cache(maxsize=1000)(_parsed)
 
 
 def _words(error: Exception) -> str:

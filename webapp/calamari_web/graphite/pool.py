@@ -36,7 +36,7 @@ _BUSY = Refusal(503, "metrics_busy", "Too many graphs are being drawn; try again
 _FAILED = Refusal(503, "metrics_unavailable", "The metrics cannot be read now; see the log")
 
 
-class _Ended(Exception):
+class _EngineExited(Exception):
     """An engine ended before it had answered; the log has the reason."""
 
 
@@ -56,7 +56,7 @@ class _Engine:
         self._seconds = settings.seconds
 
     @property
-    def lives(self) -> bool:
+    def alive(self) -> bool:
         return self._process.poll() is None
 
     def ask(self, job: Job) -> Reply:
@@ -69,7 +69,7 @@ class _Engine:
             raise ConnectionResetError("it ended")
         return reply_decoder.decode(frame)
 
-    def end(self) -> int:
+    def stop(self) -> int:
         """Its exit status; the negative number of the signal that ended it."""
         self._channel.close()
         try:
@@ -94,10 +94,10 @@ class Pool:
         try:
             if (idle := self._idle_engine()) is not None:
                 # It may have ended since it was asked last, for whatever reason; a new one tells more.
-                with suppress(_Ended):
+                with suppress(_EngineExited):
                     return self._ask(idle, job)
             return self._ask(_Engine(self.settings), job)
-        except _Ended:
+        except _EngineExited:
             return _FAILED
         except OSError as error:
             log.error("No engine for metrics can be started: %s", error)
@@ -106,24 +106,24 @@ class Pool:
             self._free.release()
 
     def _ask(self, engine: _Engine, job: Job) -> Reply:
-        """Raises _Ended when the engine did instead of answering."""
+        """Raises _EngineExited when the engine did instead of answering."""
         try:
             reply = engine.ask(job)
         except TimeoutError:
-            engine.end()
+            engine.stop()
             return self._too_slow()
         except (OSError, msgspec.DecodeError) as error:
-            status = engine.end()
+            status = engine.stop()
             if status == -signal.SIGALRM:
                 return self._too_slow()
             log.error("An engine for metrics ended with status %s: %s", status, error)
-            raise _Ended from error
+            raise _EngineExited from error
         except BaseException:
             # Whoever asked has gone; the answer must not become the next one's.
-            engine.end()
+            engine.stop()
             raise
         if isinstance(reply, Refusal) and reply.last:
-            engine.end()
+            engine.stop()
         else:
             self._idle.append(engine)
         return reply
@@ -131,9 +131,9 @@ class Pool:
     def _idle_engine(self) -> _Engine | None:
         while self._idle:
             engine = self._idle.pop()
-            if engine.lives:
+            if engine.alive:
                 return engine
-            log.warning("An engine for metrics ended by itself with status %s", engine.end())
+            log.warning("An engine for metrics ended by itself with status %s", engine.stop())
         return None
 
     def _too_slow(self) -> Refusal:
@@ -155,7 +155,7 @@ class Pool:
     def close(self) -> None:
         """End the engines that do nothing now."""
         while self._idle:
-            self._idle.pop().end()
+            self._idle.pop().stop()
 
 
 _pool: Pool | None = None

@@ -13,14 +13,14 @@ from .views import (
     FindView,
     FunctionsView,
     IndexView,
-    NothingView,
+    NotFoundView,
     RenderView,
     TagsView,
     VersionView,
 )
 
 
-def _drawing_and_searching(prefix: str) -> list[URLPattern]:
+def _render_and_find(prefix: str) -> list[URLPattern]:
     return [
         re_path(rf"^{prefix}render/?\Z", RenderView.as_view()),
         re_path(rf"^{prefix}metrics/find/?\Z", FindView.as_view()),
@@ -30,7 +30,7 @@ def _drawing_and_searching(prefix: str) -> list[URLPattern]:
 
 
 urlpatterns = [
-    *_drawing_and_searching("graphite/"),
+    *_render_and_find("graphite/"),
     re_path(r"^graphite/functions/?\Z", FunctionsView.as_view()),
     re_path(r"^graphite/functions/(?P<name>[A-Za-z0-9_]{1,100})/?\Z", FunctionsView.as_view()),
     re_path(r"^graphite/tags/?\Z", TagsView.as_view()),
@@ -38,6 +38,6 @@ urlpatterns = [
     re_path(r"^graphite/tags/findSeries/?\Z", TagsView.as_view()),
     re_path(r"^graphite/tags/(?P<tag>[A-Za-z0-9_.-]{1,100})/?\Z", TagsView.as_view()),
     re_path(r"^graphite/version/?\Z", VersionView.as_view()),
-    *_drawing_and_searching(""),
-    re_path(r"^(?:graphite|render|metrics)(?:/.*)?\Z", NothingView.as_view()),
+    *_render_and_find(""),
+    re_path(r"^(?:graphite|render|metrics)(?:/.*)?\Z", NotFoundView.as_view()),
 ]

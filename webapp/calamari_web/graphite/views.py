@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from typing import Any
 
 from django.http import HttpResponse, QueryDict
@@ -17,12 +16,12 @@ from calamari_rest.negotiation import JsonForErrors
 from calamari_rest.permissions import permits
 from calamari_rest.problems import ProblemError
 from calamari_rest.roles import role_of_request
+from calamari_web.middleware import accepts_gzip
 
 from .evaluate import MetricsError, ask
 from .wire import Answer, Expand, Find, Functions, Index, Job, Render
 
 GRAPHITE_VERSION = "1.1.10"
-_ACCEPTS_GZIP = re.compile(r"\bgzip\b(?!\s*;\s*q=0(?:\.0*)?(?:,|\s|$))")
 
 
 class MayRead(BasePermission):
@@ -45,7 +44,7 @@ class _AlwaysJson(JsonForErrors):
         return next((parser for parser in parsers if parser.media_type == kind), None)
 
 
-class GateView(CalamariView):
+class GraphiteView(CalamariView):
     """A page of graphite-web for whoever may read."""
 
     resource = "metrics"
@@ -72,7 +71,7 @@ class GateView(CalamariView):
         return response
 
 
-class FormView(GateView):
+class FormView(GraphiteView):
     """Takes the same parameters in the body of a POST."""
 
     def post(self, request: Request, **names: str) -> HttpResponse:
@@ -83,8 +82,7 @@ class RenderView(FormView):
     """`/render`."""
 
     def job(self, request: Request, **names: str) -> Job:
-        accepts = request.META.get("HTTP_ACCEPT_ENCODING", "")
-        return Render(_pairs(request), gzip=bool(_ACCEPTS_GZIP.search(accepts)))
+        return Render(_pairs(request), gzip=accepts_gzip(request))
 
 
 class FindView(FormView):
@@ -108,7 +106,7 @@ class IndexView(FormView):
         return Index()
 
 
-class FunctionsView(GateView):
+class FunctionsView(GraphiteView):
     """`/functions` and `/functions/<name>`."""
 
     def job(self, request: Request, **names: str) -> Job:
@@ -124,14 +122,14 @@ class TagsView(FormView):
         return HttpResponse(body, content_type="application/json")
 
 
-class VersionView(GateView):
+class VersionView(GraphiteView):
     """`/version`: which graphite-web's functions these are."""
 
     def get(self, request: Request, **names: str) -> HttpResponse:
         return HttpResponse(GRAPHITE_VERSION, content_type="text/plain; charset=UTF-8")
 
 
-class NothingView(FormView):
+class NotFoundView(FormView):
     """Every other page of graphite-web: not here, which only who may read is told."""
 
 

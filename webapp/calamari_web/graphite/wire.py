@@ -65,8 +65,6 @@ class Expand(Pairs, frozen=True, tag=True):
 class Index(msgspec.Struct, frozen=True, tag=True):
     """`/metrics/index.json`."""
 
-    gzip: bool = False
-
 
 class Functions(Pairs, frozen=True, tag=True):
     """`/functions`, or `/functions/<name>`."""

@@ -10,6 +10,18 @@ _OSD = "ceph.cluster.{fsid}.osd.{osd}"
 _MON = "ceph.cluster.{fsid}.mon.{mon}"
 _MDS = "ceph.cluster.{fsid}.mds.{mds}"
 
+
+def _daemon_up(scope: Scope, prefix: str) -> Graph:
+    return Graph(
+        id=f"{scope}_daemon",
+        scope=scope,
+        title="Daemon answers",
+        unit="0 or 1",
+        targets=pairs(("answers", f"{prefix}.daemon.up")),
+        help="1 while its admin socket answers.",
+    )
+
+
 OF_OSD = (
     Graph(
         id="osd_latency",
@@ -82,14 +94,7 @@ OF_OSD = (
         sparse=True,
         needs="BlueStore",
     ),
-    Graph(
-        id="osd_daemon",
-        scope=Scope.OSD,
-        title="Daemon answers",
-        unit="0 or 1",
-        targets=pairs(("answers", f"{_OSD}.daemon.up")),
-        help="1 while its admin socket answers.",
-    ),
+    _daemon_up(Scope.OSD, _OSD),
 )
 
 OF_MON = (
@@ -112,14 +117,7 @@ OF_MON = (
         help="How long it takes to agree on a change of the maps.",
         sparse=True,
     ),
-    Graph(
-        id="mon_daemon",
-        scope=Scope.MON,
-        title="Daemon answers",
-        unit="0 or 1",
-        targets=pairs(("answers", f"{_MON}.daemon.up")),
-        help="1 while its admin socket answers.",
-    ),
+    _daemon_up(Scope.MON, _MON),
 )
 
 OF_MDS = (
@@ -145,12 +143,5 @@ OF_MDS = (
         unit="inodes",
         targets=pairs(("inodes", f"{_MDS}.mds.inodes"), ("capabilities", f"{_MDS}.mds.caps")),
     ),
-    Graph(
-        id="mds_daemon",
-        scope=Scope.MDS,
-        title="Daemon answers",
-        unit="0 or 1",
-        targets=pairs(("answers", f"{_MDS}.daemon.up")),
-        help="1 while its admin socket answers.",
-    ),
+    _daemon_up(Scope.MDS, _MDS),
 )

@@ -124,14 +124,14 @@ def functions(job: Functions) -> Answer:
         except KeyError as error:
             raise Refused(404, "not_found", f"There is no function {job.name[:100]}") from error
         return _json(functionInfo(job.name, one), query, jsonInfinityEncoder)
-    told: dict[str, Any] = {}
+    result: dict[str, Any] = {}
     grouped = query.get("grouped", "").lower() in ("1", "true")
     for name, function in (PieFunctions() if is_pie else SeriesFunctions()).items():
         info = functionInfo(name, function)
         if query.get("group", info["group"]) != info["group"]:
             continue
-        (told.setdefault(info["group"], {}) if grouped else told)[name] = info
-    return _json(told, query, jsonInfinityEncoder)
+        (result.setdefault(info["group"], {}) if grouped else result)[name] = info
+    return _json(result, query, jsonInfinityEncoder)
 
 
 def series(job: SeriesOf) -> SeriesAnswer:

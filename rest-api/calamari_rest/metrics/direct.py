@@ -22,7 +22,7 @@ from cthulhu.metrics.carbon_cache import CarbonLink, Points, merged
 from cthulhu.metrics.consolidation import Values, consolidated, thinned
 from cthulhu.metrics.whisper_fetch import try_fetch
 
-MOST_POINTS: Final = 500_000
+MAX_POINTS: Final = 500_000
 """More than these would hold up others too long, and need too much memory, in a web process."""
 MOMENT: Final = 30
 """Seconds that a request may take until its files are read."""
@@ -48,7 +48,7 @@ class Line:
         return replace(self, values=[None if v is None else change(v) for v in self.values])
 
 
-class _NotAlike(Exception):
+class _Misaligned(Exception):
     """Series with other steps or times are to be divided."""
 
 
@@ -126,7 +126,7 @@ def _computed(
             if fetched is None:
                 continue
             points += len(fetched.values)
-            if points > MOST_POINTS:
+            if points > MAX_POINTS:
                 return None
             values = merged(fetched, fresh.get(name))
             known[pattern].append(Line(name, name, fetched.start, fetched.step, values))
@@ -134,7 +134,7 @@ def _computed(
         found = [
             (place, line) for place, each in enumerate(expressions) for line in _value(each, known)
         ]
-    except _NotAlike:
+    except _Misaligned:
         return None
     if not found:
         return []
@@ -157,7 +157,7 @@ def _divided(line: Line, by: Sequence[Line]) -> Line:
     if not by:
         return replace(line, values=[None] * len(line.values))
     if (line.start, line.step, line.end) != (by[0].start, by[0].step, by[0].end):
-        raise _NotAlike
+        raise _Misaligned
     pairs = zip(line.values, by[0].values, strict=True)
     return replace(line, values=[None if a is None or not b else a / b for a, b in pairs])
 

@@ -17,13 +17,14 @@ from cthulhu.rpc.wire import StreamMessage
 
 from .auth_cache import auth_stamp
 from .authentication import CalamariAuthentication
+from .grants import allows
 from .roles import AnyRole, GrantedRole, Role, role_of_request
-from .scopes import Grants, Right, allows
-from .stream import Permitted, Shown, frame
+from .scopes import Grants, Permission
+from .stream import MessageFilter, Permitted, frame
 
 logger = logging.getLogger(__name__)
 
-ABOUT_THE_STREAM: Final = frozenset({"hello", "resync", "service"})
+CONTROL_MESSAGES: Final = frozenset({"hello", "resync", "service"})
 RESOURCE_OF: Final = {
     "event": "event",
     "request": "request",
@@ -39,20 +40,20 @@ SUMMARY_OF: Final = {"osd_map": "osd", "health": "health", "pg_summary": "pg"}
 """The same for the summary in a message about a new map."""
 
 
-def shown_to(role: AnyRole) -> Shown | None:
+def filter_for(role: AnyRole) -> MessageFilter | None:
     """How a stream is cut down for this role; None: not at all."""
     if not isinstance(role, GrantedRole):
         return None
     grants = role.grants
 
-    def shown(encoded: bytes) -> bytes | None:
+    def transform(encoded: bytes) -> bytes | None:
         message = msgspec.json.decode(encoded.partition(b"\ndata: ")[2], type=StreamMessage)
         if message.type == "map":
             return _map(message, grants)
-        known = message.type in ABOUT_THE_STREAM or _reads(grants, RESOURCE_OF.get(message.type))
+        known = message.type in CONTROL_MESSAGES or _reads(grants, RESOURCE_OF.get(message.type))
         return encoded if known else None
 
-    return shown
+    return transform
 
 
 def _map(message: StreamMessage, grants: Grants) -> bytes | None:
@@ -63,12 +64,12 @@ def _map(message: StreamMessage, grants: Grants) -> bytes | None:
     # Readers of the cluster are told of every map: `status` is a digest of them all.
     if not resources and not summary and not _reads(grants, "cluster"):
         return None
-    told = {**data, "resources": resources, "summary": summary}
-    return frame(StreamMessage(message.id, message.type, message.fsid, told))
+    result = {**data, "resources": resources, "summary": summary}
+    return frame(StreamMessage(message.id, message.type, message.fsid, result))
 
 
 def _reads(grants: Grants, resource: str | None) -> bool:
-    return resource is not None and allows(grants, Right.READ, resource)
+    return resource is not None and allows(grants, Permission.READ, resource)
 
 
 def same_role(request: Request) -> Permitted:

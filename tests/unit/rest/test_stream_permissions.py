@@ -8,9 +8,9 @@ import msgspec
 import pytest
 
 from calamari_rest.roles import GrantedRole, Role
-from calamari_rest.scopes import Right, Scope
+from calamari_rest.scopes import Permission, Scope
 from calamari_rest.stream import StreamHub, frame
-from calamari_rest.stream_rights import shown_to
+from calamari_rest.stream_permissions import filter_for
 from cthulhu.rpc.wire import StreamMessage
 
 KINDS = ("event", "request", "output", "contact", "status", "server", "key", "log", "something_new")
@@ -23,11 +23,11 @@ NEW_MAP = {
 
 
 def reader_of(*scopes: Scope) -> GrantedRole:
-    return GrantedRole("made", {scope: frozenset({Right.READ}) for scope in scopes})
+    return GrantedRole("made", {scope: frozenset({Permission.READ}) for scope in scopes})
 
 
 def seen(role: Any, kind: str, data: dict[str, Any]) -> dict[str, Any] | None:
-    shown = shown_to(role)
+    shown = filter_for(role)
     assert shown is not None
     encoded = shown(frame(StreamMessage("inst-1", kind, "fsid", data)))
     return encoded and msgspec.json.decode(encoded.partition(b"\ndata: ")[2])["data"]
@@ -59,12 +59,12 @@ def test_a_new_map_is_told_without_what_the_role_may_not_read() -> None:
 
 
 def test_a_right_to_change_is_none_to_be_told() -> None:
-    role = GrantedRole("made", {Scope.TASK: frozenset({Right.UPDATE})})
+    role = GrantedRole("made", {Scope.TASK: frozenset({Permission.UPDATE})})
     assert seen(role, "request", {}) is None
 
 
 def test_the_built_in_roles_get_everything() -> None:
-    assert shown_to(Role.READONLY) is None
+    assert filter_for(Role.READONLY) is None
 
 
 def test_what_was_missed_is_cut_down_too(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -73,7 +73,7 @@ def test_what_was_missed_is_cut_down_too(monkeypatch: pytest.MonkeyPatch) -> Non
     hub = StreamHub(client)
     for number, kind in enumerate(("event", "key", "event", "key")):
         hub.publish(StreamMessage(f"inst-{number}", kind, None, {}))
-    subscription = hub.subscribe("inst-0", shown_to(reader_of(Scope.KEY)))
+    subscription = hub.subscribe("inst-0", filter_for(reader_of(Scope.KEY)))
     hub.publish(StreamMessage("inst-4", "event", None, {}))
     chunks = iter(subscription)
     next(chunks)
