@@ -1,4 +1,4 @@
-"""What happens to users, whoever asks for it: the API and calamari-ctl."""
+"""Changes to user accounts, shared by the API and calamari-ctl."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from .roles import AnyRole, Role, assign_role
 
 
 class LastSuperuser(Exception):
-    """Without this user nobody could manage users any more."""
+    """No other active superuser would remain."""
 
 
 def require_another_superuser(user: User) -> None:
@@ -34,10 +34,7 @@ def change_role(user: User, role: AnyRole) -> None:
 
 
 def disable(user: User) -> None:
-    """Keep a user out, from now on; sessions and tokens do not come back with `enable`.
-
-    Raises LastSuperuser.
-    """
+    """Block a user; `enable` does not restore sessions and tokens. Raises LastSuperuser."""
     with transaction.atomic():
         require_another_superuser(user)
         user.is_active = False
@@ -59,8 +56,8 @@ def delete(user: User) -> None:
 
 
 def set_password(user: User, password: str) -> None:
-    """A new password ends all sessions (they are bound to the old one) and all tokens: whoever
-    knew the old password may have made some."""
+    """Ends all sessions (they are bound to the old password) and revokes all tokens: anyone who
+    knew the old password may have created some."""
     with transaction.atomic():
         user.set_password(password)
         user.save(update_fields=["password"])
@@ -68,7 +65,7 @@ def set_password(user: User, password: str) -> None:
 
 
 def end_logins(user: User) -> None:
-    """End every session and token of a user. A session's data names its user, so all are read."""
+    """End a user's sessions and tokens. Only its data names a session's user: all are read."""
     ApiToken.objects.filter(user=user).delete()
     active = Session.objects.filter(expire_date__gt=timezone.now())
     for session in active.iterator():

@@ -1,8 +1,8 @@
-"""Remembers who a session or token belongs to, so that a request costs no database query.
+"""Caches the owner of each session and token, so that an API call costs no database query.
 
-A change of a user, role, token or session must hold at once, in every worker process: whoever
-makes one touches a file, and each process looks at the file's stamp before it believes what it
-remembers. Between several hosts, which share no file, an entry is believed for MAX_AGE seconds.
+A change to a user, role, token or session must take effect at once in every worker: the writer
+touches a file, and each process checks its mtime before using the cache. Hosts that do not share
+the file trust an entry for MAX_AGE seconds.
 """
 
 from __future__ import annotations
@@ -30,14 +30,14 @@ MAX_ENTRIES: Final = 10_000
 
 
 class AuthCache:
-    """Keys to what they stood for; everything is forgotten when the file's stamp changes."""
+    """Cleared whenever the stamp file changes."""
 
     def __init__(self) -> None:
         self._entries: OrderedDict[tuple[str, Any], tuple[float, Any]] = OrderedDict()
         self._stamp: int | None = None
 
     def get(self, kind: str, key: Any, load: Callable[[], Any]) -> Any:
-        """What `load` found for the key at most MAX_AGE seconds ago; None is not remembered."""
+        """The result of `load`, at most MAX_AGE seconds old. None is not cached."""
         stamp = auth_stamp()
         if stamp != self._stamp:
             self._entries.clear()
@@ -47,7 +47,7 @@ class AuthCache:
         if entry is not None and entry[0] > now:
             return entry[1]
         value = load()
-        # What was read while somebody changed it is used, but not kept.
+        # A value loaded during a change is used but not cached.
         if value is not None and auth_stamp() == stamp:
             self._entries[kind, key] = (now + MAX_AGE, value)
             if len(self._entries) > MAX_ENTRIES:
@@ -62,13 +62,12 @@ auth_cache = AuthCache()
 
 
 def changed(**_: Any) -> None:
-    """Signal receiver: something that the cache may hold is different now."""
+    """Signal receiver: invalidate the cache in all processes."""
     auth_cache.clear()
     transaction.on_commit(_touch)
 
 
 def connect_signals() -> None:
-    """Connect the signals (AppConfig.ready)."""
     for model in (User, Group, CustomRole, ApiToken):
         post_save.connect(changed, sender=model)
         post_delete.connect(changed, sender=model)
@@ -77,7 +76,7 @@ def connect_signals() -> None:
 
 
 def auth_stamp() -> int | None:
-    """Another one after each change of a user, role, token or session on this host."""
+    """Changes whenever a user, role, token or session changes on this host."""
     try:
         return Path(settings.CALAMARI_AUTH_STAMP).stat().st_mtime_ns
     except OSError:
@@ -94,4 +93,4 @@ def _touch() -> None:
             owner = path.parent.stat()
             os.chown(path, owner.st_uid, owner.st_gid)
     except OSError as error:
-        logger.warning("Other processes notice a change of users late: %s", error)
+        logger.warning("Other processes will see changes to users late: %s", error)

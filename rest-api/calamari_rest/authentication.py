@@ -1,7 +1,7 @@
-"""Session or token: both are looked at by one class, so that a failure is always a 403.
+"""One class authenticates both sessions and tokens, so that a failure is always a 403.
 
-The original API answers 403, never 401, to whoever is not logged in; Django REST framework
-does that as long as the (first) authenticator names no challenge.
+The original API returns 403, never 401, to anonymous clients; Django REST framework does that as
+long as the first authenticator has no challenge.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ class CalamariAuthentication(SessionAuthentication):
 
 
 def find_token(text: str) -> ApiToken:
-    """The living token of an active user, or AuthenticationFailed."""
+    """The unexpired token of an active user. Raises AuthenticationFailed."""
     if text and text.isascii():
         digest = digest_of(text)
         found: ApiToken | None = auth_cache.get("token", digest, lambda: _read_token(text, digest))
@@ -61,19 +61,19 @@ def _read_token(text: str, digest: str) -> ApiToken | None:
 
 
 def _record_use(token: ApiToken) -> None:
-    """Seldom, and never at the expense of the call that comes with the token."""
+    """Rate-limited, and a failure never fails the API call."""
     now = timezone.now()
     if token.last_used is not None and token.last_used > now - LAST_USED_RESOLUTION:
         return
     try:
-        # No signal: nothing changes that the cache of logins would have to forget.
+        # Sends no signal: the authentication cache stays valid.
         ApiToken.objects.filter(pk=token.pk).update(last_used=now)
     except DatabaseError as error:
-        logger.warning("The use of a token was not noted: %s", error)
+        logger.warning("Could not record the use of a token: %s", error)
 
 
 class UserBackend(ModelBackend):
-    """Brings a session's user together with the groups, which every request asks for."""
+    """Loads a session's user with its groups, which every API call needs."""
 
     def get_user(self, user_id: int) -> User | None:
         found: User | None = auth_cache.get("user", user_id, lambda: _read_user(user_id))

@@ -1,4 +1,4 @@
-"""What all views of the API share: the Allow header, and replies that are not cached blindly."""
+"""The base of all API views: the Allow and caching headers."""
 
 from __future__ import annotations
 
@@ -18,17 +18,17 @@ READONLY_ALLOW = "GET, HEAD, OPTIONS"
 
 
 class CalamariView(APIView):
-    """The Allow header tells what this user may do here; the original's UI hides controls by it."""
+    """`Allow` lists what this user may do; the original's UI hides controls by it."""
 
     metadata_class = EndpointMetadata
 
     @property
     def resource(self) -> str:
-        """Its name in scopes.py. Without one it is for the built-in roles only."""
+        """The name in `grants.scopes`. Without one, only built-in roles have access."""
         return ""
 
     def finalize_response(self, request: Request, response: Any, *args: Any, **kwargs: Any) -> Any:
-        # A request whose authentication failed has no role to ask for.
+        # Unset if authentication failed.
         role = getattr(request, "_calamari_role", None)
         if role is Role.READONLY:
             self.headers["Allow"] = READONLY_ALLOW

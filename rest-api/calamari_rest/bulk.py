@@ -1,7 +1,7 @@
-"""PATCH and DELETE of several objects of a collection in one call.
+"""Bulk PATCH and DELETE on a collection.
 
-The body is a list of objects that each name an `id`. All of it is checked before anything is
-done; then each object has its own outcome, which the summary tells.
+The body is a list of objects, each with an `id`. All are validated before any is applied; the
+summary reports each object's outcome.
 """
 
 from __future__ import annotations
@@ -21,11 +21,11 @@ from .inputs import InputSerializer, WholeNumber
 from .problems import ProblemError
 
 BULK_TIMEOUT = 120.0
-"""Each object is written to the journal by itself."""
+"""Each object is journaled separately."""
 
 
 class TextId(serializers.RegexField):
-    """An id that is a text. Numbers are taken, too: `1` and `"1"` are one id in a URL."""
+    """A string id. Numbers are accepted too: `1` and `"1"` are the same id in a URL."""
 
     def to_internal_value(self, data: Any) -> str:
         if isinstance(data, bool):
@@ -37,7 +37,7 @@ class TextId(serializers.RegexField):
 def bulk_serializer(
     endpoint: ResourceFace, update: type[InputSerializer] | None
 ) -> type[InputSerializer]:
-    """One object of the list: what a PATCH of one takes, and `id`; for DELETE only `id`."""
+    """One list element: `id`, plus the fields of `update` for a PATCH."""
     identifier: serializers.Field[Any, Any, Any, Any]
     if endpoint.id_pattern == NUMBER:
         identifier = WholeNumber(max_value=9_999_999_999)
@@ -51,7 +51,7 @@ def bulk_serializer(
 def validated_objects(
     request: Request, serializer: type[InputSerializer], context: Mapping[str, Any]
 ) -> list[dict[str, Any]]:
-    """The objects of the body. Raises ProblemError or ValidationError, which name indices."""
+    """Raises ProblemError, or ValidationError keyed by list index."""
     given = request.data
     if not isinstance(given, list):
         raise ProblemError(400, "invalid", "Bulk changes must be given as a list")
@@ -71,9 +71,9 @@ def validated_objects(
             continue
         first = places.setdefault(str(found["id"]), index)
         if first != index:
-            errors[str(index)] = {"id": [f"The same as that of object {first}"]}
+            errors[str(index)] = {"id": [f"Duplicate of object {first}"]}
         if isinstance(each["id"], int):
-            found["id"] = each["id"]  # the summary names it as it was given
+            found["id"] = each["id"]  # the summary echoes the id as given
         objects.append(found)
     if errors:
         raise ValidationError(errors)

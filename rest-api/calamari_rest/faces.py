@@ -1,6 +1,6 @@
-"""ResourceFace: what a module in `calamari_rest.resources` declares about its resource.
+"""ResourceFace: the endpoint that a module in `calamari_rest.resources` declares as `FACE`.
 
-URL patterns, verbs, RPC calls, headers and the OpenAPI schema all follow from it.
+URL patterns, methods, RPC calls, headers and the OpenAPI schema are derived from it.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from cthulhu.rpc import discovery
 
 from .inputs import InputSerializer, Parameter
 from .listing import Pairs, list_parameters, read_list_query
-from .scopes import Scope as Scope  # for the faces, which import it from here
+from .scopes import Scope as Scope  # endpoints import it from here
 
 if TYPE_CHECKING:
     # rest_framework.views imports this module, through the permission class in the settings.
@@ -41,25 +41,24 @@ class Route:
     """Fixed arguments of the ViewSet's method."""
 
     def only_reading(self) -> Route:
-        """The same route with nothing but its GET."""
         actions = {"get": self.actions["get"]}
         return Route(self.suffix, actions, self.kwargs)
 
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class ResourceFace:
-    """How one resource looks in the API.
+    """The REST endpoint of one resource.
 
-    A resource always has `list` (or, for a singleton, `get`); everything else is declared.
+    It always has `list` (a singleton: `get`); everything else is declared.
     """
 
     name: str
     help: str
     """One sentence for the API's documentation."""
     scope: Scope | None = None
-    """What a role that an administrator made must have a grant for; None: it never reaches this."""
+    """The scope that a custom role needs a grant for; None: built-in roles only."""
     row: Any
-    """The type of an object: the row of the service half (`calamari_rest.rows`)."""
+    """The type of an object: the backend's row (see `calamari_rest.rows`)."""
     listed: Any = None
     """The type of an element of the list where that is not `row`."""
     is_global: bool = False
@@ -68,16 +67,16 @@ class ResourceFace:
     create: type[InputSerializer] | None = None
     update: type[InputSerializer] | None = None
     replace: type[InputSerializer] | None = None
-    """PUT makes the object of that id what the body declares, whether or not there is one."""
+    """PUT creates or replaces the object with that id."""
     delete: bool = False
     read_only_in_cluster: bool = False
-    """The form below `cluster/<fsid>` can only be read."""
+    """The routes below `cluster/<fsid>` are read-only."""
     listed_globally: bool = False
-    """Of the global form there is the list alone."""
+    """Outside `cluster/<fsid>` there is only the list."""
     query: tuple[Parameter, ...] = ()
     singleton: bool = False
     paginated: bool = False
-    """The list always comes in pages; others only when they are asked to."""
+    """The list is always paginated; other lists only on request."""
     commands: bool = False
     """Has `command`, `<id>/command` and `<id>/command/<command>`."""
     posts: tuple[str, ...] = ()
@@ -89,29 +88,29 @@ class ResourceFace:
     arguments: Mapping[str, type[InputSerializer]] = field(default_factory=dict)
     """Command to the serializer of its body, for the commands that have one."""
     below: Mapping[str, str] = field(default_factory=dict)
-    """Resources under whose objects this one appears too, to the name of the parent's id.
+    """Parent resources that this one is also nested under, to the name of the parent's id.
 
-    `{"server": "fqdn"}` of a global resource makes the list `server/<fqdn>/event`, filtered by
-    `fqdn`. `{"pool": "pool"}` of a resource in a cluster makes `cluster/<fsid>/pool/<pool>/pg`
-    with all routes: the parent's id is the query parameter, or the attribute of what is
-    created, of that name."""
+    `{"server": "fqdn"}` on a global resource adds the list `server/<fqdn>/event`, filtered by
+    `fqdn`. `{"pool": "pool"}` on a cluster resource adds `cluster/<fsid>/pool/<pool>/pg` with all
+    routes; the parent's id becomes the query parameter, or the new object's field, of that name.
+    """
     replies: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
-    """Action of the ViewSet, or name of a post or detail, to its successful replies where the
-    usual ones are not right: `{"create": {"200": CliReply}}`. Only documents."""
+    """Overrides the documented success replies of a ViewSet action, post or detail: `{"create":
+    {"200": CliReply}}`. Affects only the schema."""
     timeout: float | None = None
-    """Seconds that cthulhu may take to answer, where 30 are not enough."""
+    """RPC timeout in seconds, if 30 is too short."""
     more_routes: tuple[Route, ...] = ()
-    """Routes for the methods of a ViewSet of its own."""
+    """Extra routes for the methods of a custom ViewSet."""
     urls: tuple[Route, ...] = ()
-    """All its URLs below `cluster/<fsid>`, for a resource whose URLs are not made of its name:
-    `(Route("/pool/stats", {"get": "list"}),)`. Nothing else is routed then."""
+    """Replaces all generated routes with these, below `cluster/<fsid>`: `(Route("/pool/stats",
+    {"get": "list"}),)`."""
     format_suffix: bool = False
-    """Also answers at `<url>.json`, as the original does for clusters and users."""
+    """Also served at `<url>.json`, as the original does for clusters and users."""
     collection_actions: Mapping[str, str] = field(default_factory=dict)
-    """More methods on the collection, for a ViewSet of its own."""
+    """Extra methods on the collection, for a custom ViewSet."""
     bulk: bool = True
-    """What can be changed and deleted one by one can be so by the list, too: PATCH and DELETE on
-    the collection. False when its ViewSet has a rule for one object that a list would pass by."""
+    """Offer PATCH and DELETE on the collection too. False if the ViewSet has a per-object rule that
+    a bulk call would bypass."""
     view: type[ViewSet] | None = None
     """A subclass of `viewsets.ResourceViewSet`."""
 
@@ -122,7 +121,7 @@ class ResourceFace:
 
     @property
     def parameters(self) -> tuple[Parameter, ...]:
-        """Of the list: those of its own, and those of every list."""
+        """Query parameters of the list: the declared ones and the common ones."""
         if self.singleton:
             return self.query
         return self.query + list_parameters(self.listed or self.row, self.query)
@@ -204,7 +203,7 @@ class ResourceFace:
 
 @cache
 def all_faces() -> tuple[ResourceFace, ...]:
-    """Every face in the tree and on `resource_path`. Raises DiscoveryError."""
+    """Every endpoint in the tree and on `resource_path`. Raises DiscoveryError."""
     endpoints = []
     loaded = discovery.load(discovery.REST, settings.CALAMARI_RESOURCE_PATH)
     for name, endpoint in loaded.items():

@@ -1,4 +1,4 @@
-"""Small fields that several resources document."""
+"""Serializer fields and constants that several endpoints share."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from .inputs import InputSerializer
 CRUSH_NAME = r"\A[A-Za-z0-9_.-]+\Z"
 SEVERITIES = ("CRITICAL", "ERROR", "WARNING", "RECOVERY", "INFO")
 ALERT_SEVERITIES = ("CRITICAL", "ERROR", "WARNING", "INFO")
-"""Severities of what begins; RECOVERY is that of an end."""
+"""Without RECOVERY, which marks the end of a problem."""
 
 
 class Strings(serializers.ListField):
@@ -29,9 +29,9 @@ class Integers(serializers.ListField):
     {"oneOf": [{"type": "object", "additionalProperties": {}}, {"type": "string"}]}
 )
 class SpecField(serializers.Field[Any, Any, Any, Any]):
-    """A specification as `ceph orch` takes it: its members, or a text in YAML."""
+    """A spec as `ceph orch` takes it: an object, or a YAML string."""
 
-    default_error_messages = {"invalid": "Expected an object, or a text in YAML"}
+    default_error_messages = {"invalid": "Expected an object or a YAML string"}
 
     def to_internal_value(self, data: Any) -> dict[str, Any] | str:
         if not isinstance(data, dict | str):

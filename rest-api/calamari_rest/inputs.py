@@ -1,4 +1,4 @@
-"""Bases for what clients send: serializers that speak the original API's error messages."""
+"""Base serializers and fields for input, with the original API's error messages."""
 
 from __future__ import annotations
 
@@ -20,19 +20,17 @@ MAX_INTEGER = 2**63 - 1
 
 
 class InputSerializer(serializers.Serializer[Any]):
-    """The fields that one verb accepts.
+    """The fields that one HTTP method accepts.
 
-    A field that is not declared is `Not allowed during POST`, a missing required one
-    `Required during POST` (PATCH and PUT likewise). The method is taken from the request in the
-    context.
+    An undeclared field is `Not allowed during POST`, a missing required one `Required during POST`
+    (likewise PATCH and PUT). The method comes from the request in the context.
     """
 
     ignores_unknown = False
-    """As the original did: its clients send more than is needed to a few calls."""
+    """The original's clients send extra fields to a few calls."""
 
     row: ClassVar[Any] = None
-    """The type of the object that is made or changed, set by its ResourceFace: what a field without a
-    `help_text` means, is said there."""
+    """Set by the ResourceFace. A field without `help_text` takes its description from this row."""
 
     @cached_property
     def fields(self) -> BindingDict:
@@ -68,7 +66,7 @@ class InputSerializer(serializers.Serializer[Any]):
 
 
 class WholeNumber(serializers.IntegerField):
-    """An integer that fits everything behind us; booleans and strings are refused."""
+    """A non-negative 64-bit integer by default; booleans and floats are rejected."""
 
     def __init__(self, **kwargs: Any) -> None:
         kwargs.setdefault("min_value", 0)
@@ -105,9 +103,9 @@ class FiniteNumber(serializers.FloatField):
     }
 )
 class CommandLine(serializers.Field[Any, Any, Any, Any]):
-    """A command as a text or as a list of words. What it says is cthulhu's to judge."""
+    """A command as a string or a list of words. cthulhu validates its content."""
 
-    default_error_messages = {"invalid": "Must be a text or a list of texts"}
+    default_error_messages = {"invalid": "Must be a string or a list of strings"}
 
     def to_internal_value(self, data: Any) -> Any:
         words = data if isinstance(data, list) else [data]
@@ -125,8 +123,8 @@ class Parameter:
     help: str
     many: bool = False
     flag: bool = False
-    """Present or not; its value does not matter. It changes the form of the reply, so the OpenAPI
-    document leaves it to the description."""
+    """Only its presence matters. It changes the shape of the reply, so OpenAPI mentions it only in
+    the description."""
 
 
 def read_parameters(request: Request, parameters: Iterable[Parameter]) -> list[tuple[str, str]]:

@@ -1,9 +1,8 @@
-"""The words that every list understands: filters by field, sort, fields, and pages.
+"""The query parameters of every list: field filters, sort, fields and pagination.
 
-cthulhu carries them out (`cthulhu.listing`). Here they are told apart from the parameters that a
-resource understands by itself, which always win, and from junk: old clients send `format=json`,
-or `_=123` to pass by caches. A name is junk when it is no field of the resource and does not end
-in an operator such as `__gt`; junk is ignored, as it always was.
+`cthulhu.listing` applies them. This module separates them from a resource's own parameters, which
+take precedence, and from noise such as the `format=json` or `_=123` of old clients. A name that is
+not a field and does not end in an operator such as `__gt` is ignored.
 """
 
 from __future__ import annotations
@@ -27,36 +26,36 @@ MAX_NAME = 200
 _COUNT = {"min_value": 1, "max_value": 10**9 - 1}
 
 PAGES = (
-    Parameter("page", WholeNumber(**_COUNT), "Number of the page, from 1"),
+    Parameter("page", WholeNumber(**_COUNT), "Page number, starting at 1"),
     Parameter(
         "page_size",
         WholeNumber(min_value=1, max_value=MAX_PAGE_SIZE),
-        "Rows on a page, 10 by default",
+        "Rows per page, 10 by default",
     ),
 )
 CURSORS = (
     Parameter(
         "limit",
         WholeNumber(**_COUNT),
-        "At most so many rows (1000 at most), and links to those before and after them. "
-        "Unlike pages they stay right when rows come and go",
+        "Maximum number of rows (up to 1000), with cursor links to the next and previous ones. "
+        "Unlike page numbers, cursors stay valid when rows are added or removed",
     ),
     Parameter(
         "cursor",
         serializers.CharField(max_length=4000),
-        "Where to go on: take it from `next` or `previous` of a reply",
+        "Cursor from `next` or `previous` of a reply",
     ),
 )
 CHOICES = (
     Parameter(
         "sort",
         serializers.CharField(max_length=2000),
-        "Names of fields, separated by commas; `-` before a name turns its order round",
+        "Comma-separated fields to sort by; prefix `-` for descending order",
     ),
     Parameter(
         "fields",
         serializers.CharField(max_length=2000),
-        "Only these fields of each row, separated by commas",
+        "Comma-separated fields to return",
     ),
 )
 _COMMON = PAGES + CURSORS + CHOICES
@@ -71,11 +70,11 @@ _KINDS = (
     serializers.ListField,
 )
 _FILTER = (
-    "Only rows in which this field is so (`null`: has no value). Other conditions: "
-    "`{0}__ne`, `{0}__in` (several, separated by commas){1}"
+    "Only rows in which this field has this value (`null`: unset). Other operators: `{0}__ne`, "
+    "`{0}__in` (comma-separated){1}"
 )
 _ORDERED = ", `{0}__lt`, `{0}__lte`, `{0}__gt`, `{0}__gte`"
-_TEXT = ", `{0}__contains`, `{0}__startswith` (in any case)"
+_TEXT = ", `{0}__contains`, `{0}__startswith` (case-insensitive)"
 
 
 @cache
@@ -86,7 +85,7 @@ def _fields_of(row: Any) -> dict[str, serializers.Field[Any, Any, Any, Any]] | N
 
 
 def list_parameters(row: Any, declared: tuple[Parameter, ...]) -> tuple[Parameter, ...]:
-    """What the list takes besides the parameters of the face itself, for the schema."""
+    """The list's parameters other than the `declared` ones, for the schema."""
     own = {parameter.name for parameter in declared}
     filters = tuple(
         Parameter(name, _plain(field), _help(name, field))
@@ -123,7 +122,7 @@ def read_list_query(request: Request, row: Any, declared: tuple[Parameter, ...])
 
 
 def page_url(request: Request, word: str, value: str | None) -> str | None:
-    """This request's URL with another page or cursor."""
+    """The request's URL with a different page or cursor."""
     if value is None:
         return None
     query = [
@@ -137,11 +136,11 @@ def page_url(request: Request, word: str, value: str | None) -> str | None:
 
 
 class _NoSuchFilter(Exception):
-    """Looks like a filter, but is none; the text says why."""
+    """The name looks like a filter but is not a valid one."""
 
 
 def _filter(name: str, fields: dict[str, Any] | None) -> str | None:
-    """The filter as the RPC has it, `<field>__<operator>`; None for junk."""
+    """The filter in RPC form, `<field>__<operator>`; None if the name is to be ignored."""
     plain = name.removesuffix("[]")
     field, separator, operator = plain.rpartition("__")
     if separator and operator in LIST_OPERATORS and field:
@@ -164,7 +163,7 @@ def _top(name: str) -> str:
 
 
 def _plain(field: Any) -> serializers.Field[Any, Any, Any, Any]:
-    """The type of one value of the field, as a query parameter has it."""
+    """The query parameter type for one value of the field."""
     if isinstance(field, serializers.ListField):
         child = field.child
         return _plain(child) if isinstance(child, _KINDS) else serializers.CharField()
@@ -180,7 +179,7 @@ def _plain(field: Any) -> serializers.Field[Any, Any, Any, Any]:
 
 def _help(name: str, field: Any) -> str:
     if isinstance(field, serializers.ListField):
-        return "Only rows in which one of the values of this field is so"
+        return "Only rows in which this list contains the value"
     if isinstance(field, serializers.BooleanField):
         return _FILTER.format(name, "")
     if isinstance(field, serializers.IntegerField | serializers.FloatField):

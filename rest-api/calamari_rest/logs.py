@@ -1,4 +1,4 @@
-"""What the views of logs have in common."""
+"""Query parameters of the log endpoints."""
 
 from __future__ import annotations
 
@@ -10,22 +10,20 @@ LEVELS = ("debug", "info", "sec", "warn", "error")
 
 
 LINES = Parameter(
-    "lines", WholeNumber(max_value=10**9 - 1), "How many lines, 40 by default, 1000 at most"
+    "lines", WholeNumber(max_value=10**9 - 1), "Number of lines, 40 by default, 1000 at most"
 )
 CLUSTER_LOG = (
     LINES,
     Parameter(
         "channel",
         serializers.ChoiceField(("cluster", "audit", "*")),
-        "cluster (the default), audit (who commanded what), or * for all",
+        "cluster (the default), audit (who ran which command), or * for all",
     ),
-    Parameter(
-        "level", serializers.ChoiceField(LEVELS), "Lines of this level or worse, info by default"
-    ),
+    Parameter("level", serializers.ChoiceField(LEVELS), "Minimum level, info by default"),
     Parameter(
         "since",
         serializers.DateTimeField(),
-        "Not before this time (ISO 8601); a monitor's file is read for it, its last 10,000 lines",
+        "Start time (ISO 8601); searches the last 10,000 lines of a monitor's log file",
     ),
-    Parameter("until", serializers.DateTimeField(), "Before this time"),
+    Parameter("until", serializers.DateTimeField(), "End time (ISO 8601, exclusive)"),
 )

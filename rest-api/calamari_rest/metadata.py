@@ -1,4 +1,4 @@
-"""The reply to OPTIONS: the fields that each verb accepts, for whoever may use it."""
+"""The reply to OPTIONS: the fields of each method that the user may call."""
 
 from __future__ import annotations
 

@@ -1,5 +1,4 @@
-"""What the REST API itself keeps: API tokens, the audit trail (audit_models.py), roles
-(role_models.py), and boards of graphs (metrics/board_models.py)."""
+"""The REST API's own tables: tokens, custom roles, boards and the audit trail."""
 
 from __future__ import annotations
 
@@ -19,11 +18,11 @@ __all__ = ["ApiToken", "AuditRecord", "CustomRole", "MetricsBoard"]
 
 TOKEN_BYTES: Final = 32
 KEY_LENGTH: Final = 15
-"""So many of a token's first characters are its name, which opens nothing."""
+"""Length of the prefix that identifies a token; it cannot authenticate."""
 
 
 class ApiToken(models.Model):
-    """A token that stands for its user in `Authorization: Token ...`. Only its digest is kept."""
+    """Authenticates its user in `Authorization: Token ...`. Only its digest is stored."""
 
     digest = models.CharField(max_length=128, primary_key=True)
     token_key = models.CharField(max_length=25, db_index=True)
@@ -33,7 +32,7 @@ class ApiToken(models.Model):
     name = models.CharField(max_length=100, blank=True, default="")
     read_only = models.BooleanField(default=False)
     last_used = models.DateTimeField(null=True)
-    """Within a minute (authentication.LAST_USED_RESOLUTION)."""
+    """Accurate to authentication.LAST_USED_RESOLUTION."""
 
     class Meta:
         app_label = "calamari_rest"
@@ -43,7 +42,7 @@ class ApiToken(models.Model):
     def issue(
         cls, user: User, name: str = "", read_only: bool = False, lasting: timedelta | None = None
     ) -> tuple[ApiToken, str]:
-        """A new one, and the text that its owner must keep: nobody can tell it again."""
+        """A new record, and the token itself, which cannot be recovered later."""
         text = secrets.token_hex(TOKEN_BYTES)
         made = cls.objects.create(
             digest=digest_of(text),
@@ -68,20 +67,20 @@ class ApiToken(models.Model):
 
 
 def digest_of(token: str) -> str:
-    """A token is long and random, so that a fast digest is safe."""
+    """Tokens are long and random, so a fast digest is safe."""
     return hashlib.sha512(token.encode()).hexdigest()
 
 
 class CustomRole(models.Model):
-    """What the members of a group may do. The group has the role's name, as those of the built-in
-    roles have; a group without a row here, and that is not theirs, means nothing."""
+    """The permissions of a group's members. The group has the role's name; a group that has no row
+    here and is not a built-in role grants nothing."""
 
     group = models.OneToOneField(
         Group, on_delete=models.CASCADE, primary_key=True, related_name="custom_role"
     )
     description = models.CharField(max_length=500, blank=True, default="")
     grants = models.JSONField(default=dict)
-    """Scope to a list of rights (scopes.py)."""
+    """Scope to a list of permissions (scopes.py)."""
 
     class Meta:
         app_label = "calamari_rest"
@@ -89,7 +88,7 @@ class CustomRole(models.Model):
 
 
 class MetricsBoard(models.Model):
-    """Graphs that somebody wants to see together. It goes with its owner."""
+    """A user's saved set of graphs."""
 
     owner = models.ForeignKey(settings.AUTH_USER_MODEL, on_delete=models.CASCADE)
     name = models.CharField(max_length=100)

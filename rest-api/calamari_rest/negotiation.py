@@ -1,4 +1,4 @@
-"""For views that do not answer in JSON, whatever the client says that it accepts."""
+"""Content negotiation for views that do not reply in JSON."""
 
 from __future__ import annotations
 
@@ -13,9 +13,9 @@ from .parsers import CalamariJSONRenderer
 
 
 class JsonForErrors(BaseContentNegotiation):
-    """The view writes its own reply; what DRF renders is problems, in JSON.
+    """The view writes its own reply; DRF renders only errors, as JSON.
 
-    DRF would otherwise answer 406 to an EventSource or a scraper, or take `?format=` for itself.
+    DRF would otherwise return 406 to an EventSource or a scraper, or consume `?format=`.
     """
 
     def select_parser(self, request: Request, parsers: Any) -> BaseParser | None:

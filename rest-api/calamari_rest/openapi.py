@@ -1,4 +1,4 @@
-"""The OpenAPI schema of the resources follows from their faces."""
+"""Derives the OpenAPI schema from the endpoints."""
 
 from __future__ import annotations
 
@@ -20,42 +20,44 @@ from .rows import described
 
 
 class ProblemSerializer(serializers.Serializer[Any]):
-    """What went wrong (RFC 9457). The names of offending fields are also keys at the top level."""
+    """An error (RFC 9457). The names of invalid fields are also top-level keys."""
 
     type = serializers.CharField()
     title = serializers.CharField()
     status = serializers.IntegerField()
-    code = serializers.CharField(help_text="Stable, for programs")
-    detail = serializers.CharField(help_text="For people")
-    field = serializers.CharField(allow_null=True, help_text="The first offending field")
+    code = serializers.CharField(help_text="Stable, machine-readable error code")
+    detail = serializers.CharField(help_text="Human-readable message")
+    field = serializers.CharField(allow_null=True, help_text="The first invalid field")
     errors = serializers.DictField(  # type: ignore[assignment]
         child=serializers.ListField(child=serializers.CharField()),
         allow_null=True,
-        help_text="Every offending field to its messages",
+        help_text="The messages for each invalid field",
     )
 
 
 class RequestAcceptedSerializer(serializers.Serializer[Any]):
-    """The change has been written down and will be carried out; watch `request/<request_id>`."""
+    """The change is saved and will be applied; follow it at `request/<request_id>`."""
 
     request_id = serializers.UUIDField()
 
 
 class BulkResultSerializer(serializers.Serializer[Any]):
-    id = serializers.JSONField(help_text="As it was given")
-    status = serializers.IntegerField(help_text="What the same call on this one object answers")
+    id = serializers.JSONField(help_text="As submitted")
+    status = serializers.IntegerField(
+        help_text="HTTP status that the call would return for this object alone"
+    )
     request_id = serializers.UUIDField(required=False, help_text="With 202")
     error = ProblemSerializer(required=False, help_text="With 4xx and 5xx")
 
 
 class BulkSummarySerializer(serializers.Serializer[Any]):
-    """What became of each object of a bulk call."""
+    """The outcome for each object of a bulk call."""
 
-    count = serializers.IntegerField(help_text="Objects that were given")
-    accepted = serializers.IntegerField(help_text="Status 2xx: done, or a request was made of it")
-    unchanged = serializers.IntegerField(help_text="Status 304: it is so already")
+    count = serializers.IntegerField(help_text="Objects submitted")
+    accepted = serializers.IntegerField(help_text="Status 2xx: applied, or a request was created")
+    unchanged = serializers.IntegerField(help_text="Status 304: nothing to change")
     failed = serializers.IntegerField(help_text="Status 4xx and 5xx")
-    results = BulkResultSerializer(many=True, help_text="In the order in which they were given")
+    results = BulkResultSerializer(many=True, help_text="In the order submitted")
 
 
 class CommandsSerializer(serializers.Serializer[Any]):
@@ -63,7 +65,7 @@ class CommandsSerializer(serializers.Serializer[Any]):
     more_commands = serializers.ListField(
         child=serializers.CharField(),
         required=False,
-        help_text="Of an OSD: those that the original did not have",
+        help_text="For an OSD: commands that the original Calamari did not have",
     )
 
 
@@ -76,13 +78,13 @@ UNCHANGED = OpenApiResponse(description="Nothing would change; no body")
 NOT_MODIFIED = OpenApiResponse(description="The client's ETag is still current; no body")
 
 IF_NONE_MATCH = OpenApiParameter(
-    "If-None-Match", str, OpenApiParameter.HEADER, description="ETag of what the client has"
+    "If-None-Match", str, OpenApiParameter.HEADER, description="ETag of the client's cached reply"
 )
 IDEMPOTENCY_KEY = OpenApiParameter(
     "Idempotency-Key",
     str,
     OpenApiParameter.HEADER,
-    description="A retry with the same key and body returns the first request",
+    description="A retry with the same idempotency key and body returns the first request",
 )
 
 _TITLES = {
@@ -90,22 +92,22 @@ _TITLES = {
     "retrieve": "Get one",
     "named_view": "Get",
     "create": "Create",
-    "partial_update": "Change",
+    "partial_update": "Update",
     "replace": "Create or replace",
-    "update_singleton": "Change",
+    "update_singleton": "Update",
     "destroy": "Delete",
-    "commands": "Names of all commands",
-    "valid_commands": "Commands that can be applied now",
-    "command_is_valid": "Whether the command can be applied now",
-    "apply": "Apply a command",
-    "bulk_update": "Change several",
-    "bulk_destroy": "Delete several",
+    "commands": "List commands",
+    "valid_commands": "List the commands that are valid now",
+    "command_is_valid": "Check whether a command is valid now",
+    "apply": "Run a command",
+    "bulk_update": "Bulk update",
+    "bulk_destroy": "Bulk delete",
 }
 _READS = ("list", "retrieve", "named_view", "commands", "valid_commands", "command_is_valid")
 
 
 class EndpointSchema(AutoSchema):
-    """Reads everything from `view.face` and `view.action`."""
+    """Derived from `view.endpoint` and `view.action`."""
 
     @property
     def _endpoint(self) -> ResourceFace:
@@ -122,7 +124,7 @@ class EndpointSchema(AutoSchema):
 
     @property
     def _tail(self) -> str:
-        """The last word of the path; of a method of its own that ends in an argument, its name."""
+        """The last path segment, or the name of a custom action whose path ends in an argument."""
         tail = self.path.rpartition("/")[2]
         return self._action if self._is_own and tail.startswith("{") else tail
 
@@ -133,7 +135,7 @@ class EndpointSchema(AutoSchema):
 
     @property
     def _is_own(self) -> bool:
-        """Is this a method of the resource's own ViewSet (`more_routes`)?"""
+        """Whether the action belongs to a custom ViewSet (`more_routes`)."""
         return self._action not in _TITLES
 
     def get_description(self) -> str:  # type: ignore[override]
@@ -199,7 +201,7 @@ class EndpointSchema(AutoSchema):
         return None
 
     def _get_request_body(self, direction: Any = "request") -> Any:
-        # The superclass knows of no DELETE with a body.
+        # The superclass does not support DELETE with a body.
         method, self.method = (
             self.method,
             "PATCH" if self._action == "bulk_destroy" else self.method,
@@ -255,7 +257,7 @@ class EndpointSchema(AutoSchema):
         return {**accepted, "204": EMPTY}
 
     def _is_list_view(self, serializer: Any = None) -> bool:
-        # Lists are told apart by _success(); the superclass would wrap them once more.
+        # _success() handles lists; the superclass would wrap them again.
         return False
 
 
@@ -278,8 +280,6 @@ def page_of(endpoint: ResourceFace) -> Any:
 
 
 class AuthenticationScheme(OpenApiAuthenticationExtension):  # type: ignore[no-untyped-call]
-    """The two ways to say who one is."""
-
     target_class = "calamari_rest.authentication.CalamariAuthentication"
     name = ["session", "token"]
 
@@ -289,8 +289,8 @@ class AuthenticationScheme(OpenApiAuthenticationExtension):  # type: ignore[no-u
                 "type": "apiKey",
                 "in": "cookie",
                 "name": settings.SESSION_COOKIE_NAME,
-                "description": "Cookie from auth/login. Writing also needs the header "
-                "X-XSRF-TOKEN with the value of the cookie XSRF-TOKEN.",
+                "description": "Cookie from auth/login. Writes also need the header X-XSRF-TOKEN, set to the "
+                "value of the cookie XSRF-TOKEN.",
             },
             {
                 "type": "apiKey",
@@ -308,19 +308,19 @@ def drop_suffixed(endpoints: list[tuple[str, str, str, Any]], **_: Any) -> list[
 
 def add_problems(result: dict[str, Any], **_: Any) -> dict[str, Any]:
     """POSTPROCESSING_HOOKS: any operation can end with a problem."""
-    # The faces' operations have brought the component into the document.
+    # The endpoints' operations have already registered this component.
     problem = {"$ref": "#/components/schemas/Problem"}
     for item in result["paths"].values():
         for operation in item.values():
             operation["responses"]["default"] = {
-                "description": "A problem",
+                "description": "An error",
                 "content": {"application/json": {"schema": problem}},
             }
     return result
 
 
 def tagged(tag: str) -> AutoSchema:
-    """A class for each: `extend_schema` makes new instances, without arguments."""
+    """One class per tag: `extend_schema` instantiates it again without arguments."""
 
     class Tagged(AutoSchema):
         def get_tags(self) -> list[str]:

@@ -1,8 +1,5 @@
-"""Lists of what the REST API itself keeps: users, API tokens, the audit trail.
-
-They take the words that every list takes (`listing.py`), carried out by the same rules as cthulhu's
-own lists.
-"""
+"""Lists of the REST API's own objects (users, tokens, the audit trail), with the same filters,
+sorting and pagination as cthulhu's lists."""
 
 from __future__ import annotations
 
@@ -34,7 +31,7 @@ def listed(
     row_type: type[msgspec.Struct],
     id_of: Callable[[Any], Any],
 ) -> Any:
-    """Rows that are in memory, in the order of `id_of`: a list, or a page of it."""
+    """In-memory rows, ordered by `id_of`: a list, or a page of it."""
     listing = _listing(endpoint.list_query(request))
     if listing is None:
         return msgspec.to_builtins(rows)
@@ -81,7 +78,7 @@ def _listing(options: Pairs) -> Listing | None:
 
 
 def _linked(request: Request, listing: Listing, page: dict[str, Any]) -> dict[str, Any]:
-    """The page with the URLs of those before and after it."""
+    """The page with its `next` and `previous` URLs."""
     following, preceding = page.get("next"), page.get("previous")
     word = "cursor"
     if listing.page is not None:
@@ -103,7 +100,7 @@ def _problem(error: Invalid) -> ProblemError:
 
 
 class OwnListSchema(AutoSchema):
-    """Documents the list of a view whose `own_list` is a face."""
+    """Documents the list of a view that has a ResourceFace as `own_list`."""
 
     tag: ClassVar[str]
 

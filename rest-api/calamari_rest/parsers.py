@@ -12,7 +12,7 @@ from rest_framework.renderers import JSONRenderer
 
 
 class StrictJSONParser(BaseParser):
-    """JSON as RFC 8259 has it: UTF-8 only, no NaN, and deep nesting is an error, not a crash."""
+    """Strict RFC 8259: UTF-8 only, no NaN, and deep nesting is an error, not a crash."""
 
     media_type = "application/json"
     renderer_class = JSONRenderer

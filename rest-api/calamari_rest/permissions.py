@@ -1,4 +1,4 @@
-"""The rule of every endpoint that is not explicitly open: what a role may do there."""
+"""The default permission check of every view."""
 
 from __future__ import annotations
 
@@ -11,15 +11,15 @@ from .grants import allows, required_permissions
 from .roles import AnyRole, GrantedRole, Role, role_of_request
 
 if TYPE_CHECKING:
-    # Imported while rest_framework.views is: it reads the settings that name this module.
+    # rest_framework.views imports this module, through the settings.
     from rest_framework.views import APIView
 
 
 def permits(role: AnyRole, view: APIView, method: str) -> bool:
-    """`readonly` may use the safe methods, `read/write` and superusers all of them; a role that an
-    administrator made those that its grants cover, by the view's `resource` (scopes.py).
+    """`readonly` may use the safe methods, `read/write` and superusers all methods, and a custom
+    role those that its grants cover for the view's `resource` (grants.py).
 
-    A view may name `superuser_methods`, which need a superuser.
+    A view's `superuser_methods` need a superuser.
     """
     if method in getattr(view, "superuser_methods", ()):
         return role is Role.SUPERUSER
@@ -33,8 +33,6 @@ def permits(role: AnyRole, view: APIView, method: str) -> bool:
 
 
 class HasRole(BasePermission):
-    """Whoever is logged in and has a role that permits the call."""
-
     def has_permission(self, request: Request, view: APIView) -> bool:
         if not request.user.is_authenticated:
             return False

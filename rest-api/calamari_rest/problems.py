@@ -1,9 +1,9 @@
-"""Errors as the API shows them: problem details (RFC 9457) that also carry the original's keys.
+"""API errors: problem details (RFC 9457) that also carry the original Calamari's keys.
 
-The original Calamari answered `{"detail": ...}`, or `{field: message}` for bad input. Both are
-still there at the top level, beside `type`, `title`, `status`, `code`, `field` and `errors`;
-where an input field has the name of one of those, look into `errors`. The content type stays
-`application/json`: old clients choose their decoder by it.
+The original returned `{"detail": ...}`, or `{field: message}` for invalid input. Both remain at the
+top level, beside `type`, `title`, `status`, `code`, `field` and `errors`; an input field with one
+of those names appears only in `errors`. The content type stays `application/json`: old clients
+choose their decoder by it.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ from cthulhu.rpc.client import LostRemote, RpcError
 logger = logging.getLogger(__name__)
 
 JSON_TYPE = "application/json; charset=UTF-8"
-DATABASE_UNAVAILABLE = "The database does not answer; see the log"
+DATABASE_UNAVAILABLE = "The database is unavailable; see the log"
 
 _CODES = {
     exceptions.ParseError: "invalid_json",
@@ -45,7 +45,7 @@ _PLAIN = frozenset({"not_allowed", "required"})
 
 
 class ProblemError(exceptions.APIException):
-    """Raise to answer with a problem of this status and code."""
+    """An error reply with this status and code."""
 
     def __init__(
         self,
@@ -93,7 +93,7 @@ def problem(
 
 
 def problem_response(status: int, code: str, detail: str) -> HttpResponse:
-    """For errors that are met outside of Django REST framework."""
+    """For errors outside Django REST framework."""
     body = msgspec.json.encode(problem(status, code, detail))
     return HttpResponse(body, status=status, content_type=JSON_TYPE)
 
@@ -137,10 +137,10 @@ def _describe(error: Exception, context: dict[str, Any]) -> tuple[dict[str, Any]
         case RequestDataTooBig():
             return problem(413, "too_large", "The body is too large"), {}
         case DatabaseError():
-            logger.error("The database fails: %s", error)
+            logger.error("Database error: %s", error)
             return problem(503, "database_unavailable", DATABASE_UNAVAILABLE), {"Retry-After": "5"}
         case SuspiciousOperation():
-            return problem(400, "bad_request", "The request cannot be understood"), {}
+            return problem(400, "bad_request", "Malformed HTTP request"), {}
     request = context.get("request")
     logger.error(
         "Unexpected error in %s %s",
@@ -206,7 +206,7 @@ def not_found(request: HttpRequest, exception: Exception | None = None) -> HttpR
 
 def bad_request(request: HttpRequest, exception: Exception | None = None) -> HttpResponse:
     """Django's handler400: a host that is not allowed, a malformed URL."""
-    return problem_response(400, "bad_request", "The request cannot be understood")
+    return problem_response(400, "bad_request", "Malformed HTTP request")
 
 
 def permission_denied(request: HttpRequest, exception: Exception | None = None) -> HttpResponse:

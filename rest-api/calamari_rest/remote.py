@@ -1,4 +1,4 @@
-"""The web process's one RPC client, and what it says about who is asking."""
+"""The web process's RPC client, and the caller's identity that it passes on."""
 
 from __future__ import annotations
 
@@ -60,9 +60,9 @@ class DecodedReplies:
 
 
 def remote_address(request: HttpRequest) -> str:
-    """The client's address. A proxy is believed only when it runs on this host.
+    """The client's address. Only a proxy on this host is trusted.
 
-    Our nginx configuration overwrites X-Forwarded-For, so its last entry is the proxy's word.
+    Our nginx configuration overwrites X-Forwarded-For, so its last entry comes from the proxy.
     """
     peer = str(request.META.get("REMOTE_ADDR", ""))
     forwarded = request.META.get("HTTP_X_FORWARDED_FOR", "").rpartition(",")[2].strip()
@@ -76,7 +76,7 @@ def remote_address(request: HttpRequest) -> str:
 
 
 def caller_of(request: Request) -> Sender:
-    """Raises ProblemError for an Idempotency-Key that cannot be one."""
+    """Raises ProblemError for an invalid Idempotency-Key."""
     key = request.headers.get("Idempotency-Key")
     if key is not None and not (
         key.isascii() and key.isprintable() and 0 < len(key) <= MAX_IDEMPOTENCY_KEY

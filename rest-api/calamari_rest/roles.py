@@ -1,6 +1,6 @@
-"""Who may do what: Calamari's three roles, and those that administrators make.
+"""The three built-in roles, and custom roles.
 
-All are kept as Django groups, but for the superuser, which is a flag of the user.
+All are Django groups except superuser, which is a flag of the user.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from .scopes import Grants, only_reading
 
 
 class Role(StrEnum):
-    """The built-in ones. `NONE` is a user who is in no group: such a user may see nothing."""
+    """The built-in roles. `NONE` is a user in no group, who has no access."""
 
     NONE = "none"
     READONLY = "readonly"
@@ -35,7 +35,7 @@ class Role(StrEnum):
 
 @dataclass(frozen=True)
 class GrantedRole:
-    """A role that an administrator made: it may do what it has been granted."""
+    """A custom role."""
 
     name: str
     grants: Grants
@@ -52,12 +52,12 @@ ASSIGNABLE = (Role.READONLY, Role.READ_WRITE, Role.SUPERUSER)
 
 
 def grants_of(role: Role) -> Grants:
-    """What a copy of a built-in role gets. What only superusers may do is in no scope."""
+    """The grants of a copy of a built-in role. Superuser-only calls are in no scope."""
     return only_reading(all_permissions()) if role is Role.READONLY else all_permissions()
 
 
 def role_of_user(user: AbstractBaseUser | AnonymousUser) -> AnyRole:
-    """What a user may do; a disabled one may nothing."""
+    """The effective role: none for a disabled user."""
     if not isinstance(user, User) or not user.is_active:
         return Role.NONE
     return assigned_role(user)
@@ -82,7 +82,7 @@ def granted_role(record: CustomRole) -> GrantedRole:
 
 
 def role_named(name: str) -> AnyRole | None:
-    """The role that can be given to a user by this name."""
+    """The assignable role with this name."""
     if name in ASSIGNABLE:
         return Role(name)
     found = CustomRole.objects.select_related("group").filter(group__name=name).first()
@@ -90,7 +90,7 @@ def role_named(name: str) -> AnyRole | None:
 
 
 def role_of_request(request: Request) -> AnyRole:
-    """The role of whoever asks; a read-only token never gives more than reading."""
+    """The caller's role; a read-only token limits it to reading."""
     known: AnyRole | None = getattr(request, "_calamari_role", None)
     if known is None:
         known = role_of_user(request.user)
@@ -107,9 +107,9 @@ def _only_reading(role: AnyRole) -> AnyRole:
 
 
 def assign_role(user: User, role: AnyRole) -> None:
-    """Give `user` exactly this role. Raises Group.DoesNotExist when it has just been deleted.
+    """Give `user` exactly this role. Raises Group.DoesNotExist if it has just been deleted.
 
-    A role that an administrator made is given in a transaction: nobody deletes it meanwhile.
+    Assign a custom role inside a transaction: that locks it against deletion.
     """
     user.is_superuser = role is Role.SUPERUSER
     user.is_staff = False

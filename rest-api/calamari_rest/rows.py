@@ -1,8 +1,8 @@
-"""Rows of cthulhu as Django REST framework describes objects.
+"""Describes cthulhu's rows as Django REST framework serializers.
 
-A row is declared once, in `cthulhu.resources`: the API's schema, the filters of its lists and their
-documentation are made of its types, and of the text below each member. Rows themselves are never
-walked through a serializer.
+A row is declared once, in `cthulhu.resources`. The API schema, the list filters and their
+documentation are derived from its types and field docstrings. Row data never passes through a
+serializer.
 """
 
 from __future__ import annotations
@@ -34,10 +34,8 @@ _FORMATS = {
 
 
 def described(kind: Any, many: bool = False) -> Any:
-    """The field that documents a type such as `PoolRow` or `dict[str, Any] | None`, or a list of them.
-
-    A serializer or field of its own is as good.
-    """
+    """The field that documents a type such as `PoolRow` or `dict[str, Any] | None`, or a list of
+    it. Serializer and field classes are accepted too."""
     if isinstance(kind, type) and issubclass(kind, serializers.BaseSerializer):
         return kind(many=True) if many else kind()
     if isinstance(kind, type) and issubclass(kind, serializers.Field):
@@ -105,7 +103,7 @@ def _without_null(kind: types.Type) -> types.Type:
 
 @cache
 def texts_of(row: type[msgspec.Struct]) -> dict[str, str]:
-    """Name in the JSON of each member to the text below it in the source."""
+    """The docstring of each field, by its JSON name."""
     texts: dict[str, str] = {}
     for base in reversed(row.__mro__):
         if issubclass(base, msgspec.Struct) and base is not msgspec.Struct:

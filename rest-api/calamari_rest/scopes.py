@@ -1,8 +1,5 @@
-"""What rights are given for: each resource of the API belongs to at most one scope.
-
-Its ResourceFace names it. A resource without a scope is for the built-in roles alone: no role that
-an administrator made reaches it.
-"""
+"""Scopes and permissions. Each API resource belongs to at most one scope, named in its
+ResourceFace; a resource without one is accessible only to the built-in roles."""
 
 from __future__ import annotations
 
@@ -19,7 +16,7 @@ class Permission(StrEnum):
 
 
 class Scope(StrEnum):
-    """In the order in which people are shown them."""
+    """In display order."""
 
     CLUSTER = "cluster"
     HEALTH = "health"
@@ -28,16 +25,16 @@ class Scope(StrEnum):
     TASK = "task"
     HOST = "host"
     KEY = "key"
-    """Whose key is accepted reports to us, and is sent commands."""
+    """A host whose minion key is accepted reports to Calamari and receives commands."""
     OSD = "osd"
     POOL = "pool"
     PG = "pg"
     CRUSH = "crush"
     CONFIG = "config"
     MAP = "map"
-    """Cluster maps hold what all other scopes tell, and more."""
+    """Cluster maps contain the data of all other scopes, and more."""
     COMMAND = "command"
-    """Whoever may type commands may do everything that Ceph can."""
+    """Running arbitrary commands allows everything that Ceph can do."""
     ORCHESTRATOR = "orchestrator"
     """Which daemons run on which hosts and disks."""
 
@@ -50,7 +47,7 @@ def only_reading(grants: Grants) -> Grants:
 
 
 def dump_grants(grants: Grants) -> dict[str, Any]:
-    """In the order of scopes and rights, without scopes that have none."""
+    """The stored form: in declaration order, without empty scopes."""
     return {
         scope.value: [permission.value for permission in Permission if permission in grants[scope]]
         for scope in Scope

@@ -1,8 +1,8 @@
-"""The fan-out of cthulhu's stream to browsers: one subscription per worker process.
+"""Fans cthulhu's stream out to browsers, with one subscription per worker process.
 
-A StreamHub reads cthulhu's stream in one thread (a greenlet under gunicorn), keeps the latest
-messages, and hands each to every browser, encoded once. A browser that comes back with the id
-of its last message gets what it missed, or `resync` when that is not known any more.
+A StreamHub reads the stream in one thread (a greenlet under gunicorn), buffers the latest messages,
+and encodes each once for all browsers. A browser that reconnects with its last message id gets what
+it missed, or `resync` if that is no longer buffered.
 """
 
 from __future__ import annotations
@@ -30,18 +30,18 @@ QUEUE_SIZE = 500
 MAX_STREAMS = 2000
 KEEP_ALIVE = 15.0
 MAX_AGE = 900.0
-"""Seconds after which a stream ends; the browser reconnects, and is asked who it is again."""
+"""Seconds until a stream ends; the browser reconnects and is authenticated again."""
 RECONNECT_DELAY = 1.0
 
 
 MessageFilter = Callable[[bytes], bytes | None]
-"""An encoded message as a browser gets it; None: it does not."""
+"""Rewrites an encoded message for one browser; None drops it."""
 Permitted = Callable[[], bool]
-"""Whether whoever reads may go on. Asked before anything is handed over."""
+"""Whether the client is still authorized. Checked before each delivery."""
 
 
 class TooManyStreams(Exception):
-    """This worker process serves as many streams as it may."""
+    """This worker process has reached its limit of streams."""
 
 
 def frame(message: StreamMessage) -> bytes:
@@ -66,14 +66,14 @@ class StreamHub:
         self._closed = False
 
     def start(self) -> None:
-        """Begin to read; a second call does nothing."""
+        """Idempotent."""
         with self._lock:
             if self._thread is None:
                 self._thread = threading.Thread(target=self._read, name="stream", daemon=True)
                 self._thread.start()
 
     def position(self) -> str:
-        """Id of the latest message: what is read from now on has seen it. Empty: not known yet."""
+        """Id of the latest message, which later reads reflect. Empty if not known yet."""
         self.start()
         return self._last_id
 
@@ -93,12 +93,12 @@ class StreamHub:
         self.start()
         with self._lock:
             if self._closed or len(self._subscriptions) >= self._max_streams:
-                raise TooManyStreams("This server has as many open streams as it can serve")
+                raise TooManyStreams("This server has reached its limit of open streams")
             subscription = Subscription(self, transform, permitted)
             instance = self._last_id.rpartition("-")[0]
             data = {"instance": instance, "version": __version__}
             backlog = self._backlog(after)
-            # hello tells where the stream stands, but may not overtake what was missed.
+            # hello carries the stream's position, but must not overtake the backlog.
             position = "" if backlog else self._last_id
             subscription.put(frame(StreamMessage(position, "hello", None, data)))
             if self._outage is not None:
@@ -109,7 +109,7 @@ class StreamHub:
         return subscription
 
     def publish(self, message: StreamMessage) -> None:
-        """Hand a message to all. `resync` empties the ring: what is before it cannot be joined."""
+        """Send a message to all. `resync` clears the ring: earlier messages cannot be replayed."""
         encoded = frame(message)
         with self._lock:
             if message.type == "resync":
@@ -150,15 +150,15 @@ class StreamHub:
                         return
             except (LostRemote, RpcError) as error:
                 if connected and not self._closed:
-                    logger.warning("%s; trying again each %.0f s", error, RECONNECT_DELAY)
+                    logger.warning("%s; retrying every %.0f s", error, RECONNECT_DELAY)
                 connected = False
                 self._report_outage(str(error))
             time.sleep(RECONNECT_DELAY)
 
     def _report_outage(self, error: str | None) -> None:
-        """Tell browsers, once, that cthulhu does not answer, or (None) that it does again.
+        """Report once that cthulhu is unavailable or, with None, available again.
 
-        The message has no id: it is about now, and is never replayed.
+        The message has no id and is never replayed.
         """
         with self._lock:
             if (error is not None) == (self._outage is not None):
@@ -182,11 +182,11 @@ class Subscription:
         self._queue: deque[bytes] = deque()
         self._wakeup = threading.Condition()
         self._ended = False
-        # Spread out, so that many browsers do not come back at the same moment.
+        # Jitter, so that browsers do not all reconnect at once.
         self._deadline = time.monotonic() + MAX_AGE * random.uniform(0.8, 1.0)
 
     def put(self, encoded: bytes) -> None:
-        """Never blocks. Whoever reads too slowly loses the queue and has to resync."""
+        """Never blocks. A slow reader loses its queue and has to resync."""
         for_us = self._transform(encoded) if self._transform else encoded
         if for_us is None:
             return

@@ -1,5 +1,5 @@
-"""Who sees what of the stream: a role that an administrator made sees messages about what it may
-read, and whoever gets another role, or none, has to ask again."""
+"""Permissions on the stream: a custom role gets only messages about resources that it may read, and
+a client whose role changes has to reconnect."""
 
 from __future__ import annotations
 
@@ -35,13 +35,13 @@ RESOURCE_OF: Final = {
     "key": "key",
     "log": "log_entry",
 }
-"""Type of a message to the resource whose readers see it; others are shown to nobody."""
+"""The resource that a role must be able to read for each message type; others are dropped."""
 SUMMARY_OF: Final = {"osd_map": "osd", "health": "health", "pg_summary": "pg"}
 """The same for the summary in a message about a new map."""
 
 
 def filter_for(role: AnyRole) -> MessageFilter | None:
-    """How a stream is cut down for this role; None: not at all."""
+    """The filter for this role; None if it sees everything."""
     if not isinstance(role, GrantedRole):
         return None
     grants = role.grants
@@ -57,11 +57,11 @@ def filter_for(role: AnyRole) -> MessageFilter | None:
 
 
 def _map(message: StreamMessage, grants: Grants) -> bytes | None:
-    """Without the names of resources, and the summary, that are not for this role."""
+    """The message without the resources and the summary that this role may not read."""
     data = message.data
     resources = [name for name in data["resources"] if _reads(grants, name)]
     summary = data["summary"] if _reads(grants, SUMMARY_OF.get(data["map"])) else {}
-    # Readers of the cluster are told of every map: `status` is a digest of them all.
+    # Readers of `cluster` get every map update: `status` summarizes all maps.
     if not resources and not summary and not _reads(grants, "cluster"):
         return None
     result = {**data, "resources": resources, "summary": summary}
@@ -73,9 +73,9 @@ def _reads(grants: Grants, resource: str | None) -> bool:
 
 
 def same_role(request: Request) -> Permitted:
-    """Tells, as often as it is asked, whether `request` would still be answered to the same role.
+    """A check that `request` still authenticates with the same role.
 
-    It looks again only when something about users has changed; then it may read the database.
+    It reads the database only after users have changed.
     """
     role = role_of_request(request)
     seen: list[int | None] = []
@@ -88,7 +88,7 @@ def same_role(request: Request) -> Permitted:
         try:
             return _role_now(request) == role
         except DatabaseError as error:
-            logger.warning("A stream ends, since its reader's role cannot be read: %s", error)
+            logger.warning("Closing a stream because its user's role cannot be read: %s", error)
             return False
         finally:
             connections.close_all()

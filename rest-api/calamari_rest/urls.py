@@ -1,4 +1,4 @@
-"""URL patterns of `/api/v2`: those of the faces, and the few endpoints that are no resources."""
+"""URL patterns of `/api/v2`: the resources' endpoints and the other views."""
 
 from __future__ import annotations
 

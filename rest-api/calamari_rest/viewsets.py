@@ -1,4 +1,4 @@
-"""The ViewSet behind every resource: checks input, calls cthulhu, passes its bytes on."""
+"""The ViewSet behind every endpoint: validates input, calls cthulhu and forwards its reply."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ PAGING = frozenset({"page", "page_size", "limit", "cursor"})
 
 
 class _Page(msgspec.Struct):
-    """A page as cthulhu sends it, with cursors if one was asked for; the rows stay bytes."""
+    """A page from cthulhu, with cursors if requested; the rows are not decoded."""
 
     count: int
     results: msgspec.Raw
@@ -45,7 +45,7 @@ class _LinkedPage(msgspec.Struct):
 
 
 class ResourceViewSet(CalamariView, ViewSet):
-    """Everything that a ResourceFace can declare. A resource with a rule of its own subclasses it."""
+    """Implements all that a ResourceFace can declare. Subclass it for custom behaviour."""
 
     endpoint: ClassVar[ResourceFace]
     parent_parameter: str | None = None
@@ -57,7 +57,6 @@ class ResourceViewSet(CalamariView, ViewSet):
         return self.endpoint.name
 
     def input_serializers(self) -> dict[str, type[InputSerializer]]:
-        """Method to the serializer of its body."""
         found = {
             "POST": self.endpoint.create,
             "PATCH": self.endpoint.update,
@@ -168,7 +167,6 @@ class ResourceViewSet(CalamariView, ViewSet):
     def validated(
         self, request: Request, serializer_class: type[InputSerializer] | None
     ) -> dict[str, Any]:
-        """The body, checked. Raises ValidationError."""
         assert serializer_class is not None, (
             f"{self.endpoint.name} routes a verb without a serializer"
         )
@@ -176,7 +174,7 @@ class ResourceViewSet(CalamariView, ViewSet):
         return read_body(request, serializer_class, partial=partial, kwargs=self.kwargs)
 
     def passed(self, request: Request, reply: Reply) -> HttpResponseBase:
-        """cthulhu's reply as ours: the same bytes, except for a person with a browser."""
+        """Forward cthulhu's reply byte for byte, except to the browsable API."""
         headers = dict(reply.headers)
         if reply.status == 304:
             return HttpResponseNotModified(headers=headers)
@@ -203,7 +201,7 @@ class ResourceViewSet(CalamariView, ViewSet):
         return rpc().list(self.endpoint.name, **self._options(request, fsid, query))
 
     def _options(self, request: Request, fsid: str | None, query: Pairs | None = None) -> Options:
-        """What each call says besides; `query` is for those that read."""
+        """RPC options; `query` is for reads."""
         options = Options(fsid=fsid, caller=caller_of(request), timeout=self.endpoint.timeout)
         if query is not None:
             options |= {"query": query, "if_none_match": _if_none_match(request)}
@@ -212,7 +210,7 @@ class ResourceViewSet(CalamariView, ViewSet):
     def _page(
         self, request: Request, fsid: str | None, query: Pairs, options: Pairs
     ) -> HttpResponseBase:
-        """A numbered page, or one around a cursor; cthulhu's reply with links in it."""
+        """A numbered or cursor page: cthulhu's reply with links added."""
         given = dict(options)
         by_cursor = "limit" in given or "cursor" in given
         number = int(given.get("page", "1"))
@@ -257,7 +255,7 @@ def _wants_html(request: Request) -> bool:
 
 
 def _if_none_match(request: Request) -> str | None:
-    """The client's validators as cthulhu made them: compressed replies carry weak ones."""
+    """If-None-Match with cthulhu's ETags: compressed replies carry weak ones."""
     given = request.META.get("HTTP_IF_NONE_MATCH")
     if not given or _wants_html(request):
         return None

@@ -38,7 +38,7 @@ def roles() -> dict[tuple[str, str], str]:
 
 
 def scope_table() -> dict[str, tuple[list[str], list[str]]]:
-    """Scope to its rights and resources."""
+    """Scope to its permissions and resources."""
     return {
         scope: (permissions, sorted(name for name, own in scopes().items() if own == scope))
         for scope, permissions in dump_grants(all_permissions()).items()

@@ -89,7 +89,7 @@ NEVER_CALLED = frozenset(
         "stream",  # endless
         "auth/login",
         "auth/logout",
-        # What a machine is made of is nobody else's business
+        # These would expose details of the machine that generates the pages
         "grains",
         "server/{id}/grains",
         f"{CLUSTER}/server/{{id}}/grains",
@@ -125,4 +125,4 @@ ALWAYS_NEW = frozenset(
         "server/{parent}/metrics/{id}",
     }
 )
-"""Replies that are so different each time that a page is the same whatever they say."""
+"""Replies that vary too much between runs to be compared."""

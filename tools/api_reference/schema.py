@@ -1,4 +1,4 @@
-"""An OpenAPI document, told by resource."""
+"""An OpenAPI document, grouped by resource."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ PREFIX = "/api/v2/"
 METHODS = ("get", "post", "put", "patch", "delete")
 LIST_WORDS = ("page", "page_size", "limit", "cursor", "sort", "fields")
 HEADERS = ("If-None-Match", "Idempotency-Key")
-"""Every reading call that can be answered 304 takes the one, every change the other."""
+"""Cacheable reads accept the first, all writes the second."""
 _FILTER = "Only rows in which"
 Schema = Mapping[str, Any]
 
@@ -81,10 +81,10 @@ class Document:
 
     def _operation(self, method: str, path: str, described: Schema) -> Operation:
         parameters = described.get("parameters", [])
-        told = [item for item in parameters if item["in"] in ("query", "header")]
-        filters = [item["name"] for item in told if _is_filter(item)]
+        accepted = [item for item in parameters if item["in"] in ("query", "header")]
+        filters = [item["name"] for item in accepted if _is_filter(item)]
         everywhere = (*LIST_WORDS, *HEADERS)
-        own = [item for item in told if not _is_filter(item) and item["name"] not in everywhere]
+        own = [item for item in accepted if not _is_filter(item) and item["name"] not in everywhere]
         body = _content(described.get("requestBody", {}))
         return Operation(
             method.upper(),
@@ -101,7 +101,7 @@ class Document:
                 for item in own
             ),
             tuple(filters),
-            any(item["name"] == "page" for item in told),
+            any(item["name"] == "page" for item in accepted),
             self.fields(body),
             body.get("type") == "array",
             tuple(self._replies(described["responses"])),

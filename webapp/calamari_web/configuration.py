@@ -1,4 +1,4 @@
-"""Which configuration file is ours, and the secret key that lives beside the database."""
+"""Locates the configuration file and reads Django's secret key."""
 
 from __future__ import annotations
 

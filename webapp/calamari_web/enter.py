@@ -1,4 +1,4 @@
-"""`/enter`: the address that `ceph calamari login` prints lets a browser in, once."""
+"""`/enter`: the one-time login URL that `ceph calamari login` prints."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from calamari_rest.roles import Role, assign_role
 from cthulhu.rpc.client import LostRemote, RpcError
 
 USER = "ceph-mgr"
-"""Whom such a browser is. It may read, until an administrator gives it another role or disables it."""
+"""The user of such a login: read-only, unless an administrator changes its role or disables it."""
 
 
 @require_GET
@@ -26,7 +26,7 @@ def enter(request: HttpRequest) -> HttpResponse:
     except RpcError as error:
         return _refusal(403, error.problem.detail)
     except LostRemote:
-        return _refusal(503, "cthulhu does not answer")
+        return _refusal(503, "cthulhu is not responding")
     if not request.user.is_authenticated:
         user, is_new = User.objects.get_or_create(
             username=USER, defaults={"password": make_password(None)}

@@ -44,8 +44,8 @@ def post_fork(server: Arbiter, worker: Worker) -> None:
 
 
 def post_worker_init(worker: Worker) -> None:
-    """Begin to follow cthulhu's stream, and end the browsers' streams when the worker stops.
-    Once an hour, drop what is too old from the audit trail; several workers do not hurt."""
+    """Subscribe to cthulhu's stream, and close the browsers' streams when the worker stops. Rotate
+    the audit trail hourly; several workers may do so safely."""
     import gevent
     from django.db import DatabaseError, connections
 

@@ -1,5 +1,3 @@
-"""What happens to every request and reply, whoever answers it."""
-
 from __future__ import annotations
 
 import re
@@ -32,9 +30,9 @@ SECURITY_HEADERS = {
     "X-Frame-Options": "DENY",
     "Referrer-Policy": "same-origin",
 }
-"""Cross-Origin-Opener-Policy is left out on purpose: it makes the browser begin each page that is
-opened from elsewhere anew in another process, 0.1 s later. It would hide this window from the one
-that opened it, which can learn nothing there: we have no frames and listen to no messages."""
+"""Cross-Origin-Opener-Policy is omitted on purpose: it makes the browser load a page opened from
+another site in a new process, 0.1 s later. The opener can learn nothing from our window: there are
+no frames and no message listeners."""
 
 COMPRESS_FROM = 1024
 CACHE_ENTRIES = 32
@@ -55,8 +53,7 @@ def count_requests(get_response: GetResponse) -> GetResponse:
 
 
 def is_page_asset(request: HttpRequest) -> bool:
-    """A script or style for a page, whose own policy is what counts. A page loads dozens of them; a
-    worker's script is something else, and has a policy of its own."""
+    """Scripts and styles are governed by their page's policy; a worker's script needs its own."""
     return request.headers.get("Sec-Fetch-Dest") in ("script", "style")
 
 
@@ -80,8 +77,8 @@ def security_headers(get_response: GetResponse) -> GetResponse:
 
 
 def limits(get_response: GetResponse) -> GetResponse:
-    """Bodies that are too large, or whose size nobody knows, are refused unread; so are hosts that
-    are not ours (DisallowedHost, a 400): a foreign name may have been rebound to our address."""
+    """Refuse, unread, bodies that are too large or of unknown size, and unknown Host headers
+    (DisallowedHost, a 400), which may come from DNS rebinding."""
 
     def handle(request: HttpRequest) -> HttpResponseBase:
         request.get_host()
@@ -105,7 +102,7 @@ def _closing(response: HttpResponse) -> HttpResponse:
 
 
 class CompressedBodies:
-    """The latest compressed bodies, by ETag: a list of 10,000 OSDs is compressed once a version."""
+    """The latest compressed bodies, by ETag: each version of a large list is compressed once."""
 
     def __init__(self) -> None:
         self._kept: OrderedDict[tuple[str, str], bytes] = OrderedDict()

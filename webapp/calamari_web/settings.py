@@ -18,7 +18,7 @@ CONFIG = load_config()
 
 CALAMARI_RPC_SOCKET = CONFIG.rpc_socket
 CALAMARI_RESOURCE_PATH = CONFIG.resource_path
-# Another build of the browser UI than the one in this tree: several people can work on it side by side.
+# The environment can select a build of the browser UI other than the one in this tree.
 CALAMARI_UI = Path(
     os.environ.get("CALAMARI_UI") or Path(__file__).resolve().parents[1] / "ui" / "dist"
 )
@@ -56,7 +56,7 @@ MIDDLEWARE = [
     "django.contrib.sessions.middleware.SessionMiddleware",
     "django.middleware.csrf.CsrfViewMiddleware",
     "django.contrib.auth.middleware.AuthenticationMiddleware",
-    # These three only prepare: nothing is read before the trail and the limits have had their say.
+    # The three above are lazy: nothing is read before the audit trail and the limits have run.
     "calamari_rest.audit.audit_trail",
     "calamari_web.middleware.limits",
 ]
@@ -112,7 +112,7 @@ AXES_CLIENT_IP_CALLABLE = "calamari_rest.remote.remote_address"
 AXES_VERBOSE = False
 # Failures are kept for the lockout; who logged in when is in the audit trail.
 AXES_DISABLE_ACCESS_LOG = True
-# The login view itself answers a lockout, so axes' middleware has nothing to do.
+# The login view handles lockouts itself, so axes' middleware is not needed.
 SILENCED_SYSTEM_CHECKS = ["axes.W002"]
 
 STATIC_URL = "/static/"
@@ -188,7 +188,7 @@ SPECTACULAR_SETTINGS = {
 
 
 def _should_log(record: logging.LogRecord) -> bool:
-    # "Come again" is an ordinary answer too: while cthulhu starts, everybody gets it.
+    # A 503 is routine: every call gets one while cthulhu starts.
     return getattr(record, "status_code", None) != 503
 
 

@@ -17,16 +17,16 @@ LOGIN = "/login"
 
 
 class UiView(View):
-    """Every path that is nobody else's is a page of the single-page UI, or the one to sign in."""
+    """Serves the single-page UI, or the login page, on every path that no other view has."""
 
     http_method_names = ["get", "head", "options"]
 
     def get(self, request: HttpRequest) -> HttpResponse:
         if request.path == "/" and not request.accepts("text/html"):
-            # The original's root sent everybody to the API: programs still are.
+            # The original's root redirected to the API; non-browser clients still are.
             return redirect("/api/v2/")
-        # A missing image or script must not be answered with a page. Below a cluster there are none:
-        # there, names with dots are those of hosts and placement groups.
+        # A missing image or script must not be answered with a page. Below a cluster there are
+        # none: there, names with dots are those of hosts and placement groups.
         in_cluster = request.path.startswith("/cluster/")
         is_file = "." in request.path.rpartition("/")[2] and not in_cluster
         if is_file or not request.accepts("text/html"):
@@ -37,7 +37,7 @@ class UiView(View):
         except OSError:
             return render(request, "calamari_web/no_ui.html", status=503)
         if not login and settings.SESSION_COOKIE_NAME not in request.COOKIES:
-            # Nobody who never signed in is signed in: spare them a bundle that could show nothing.
+            # No session cookie: skip the bundle, which could show nothing.
             return redirect(f"{LOGIN}?{urlencode({'next': request.get_full_path()})}")
         if not login:
             page = page.replace(b"</head>", _stream_position() + b"</head>", 1)
@@ -52,7 +52,7 @@ class UiView(View):
 
 
 def _stream_position() -> bytes:
-    """Where the stream stands, so that the page joins it from there instead of reading all twice."""
+    """The stream's position, so that the page resumes from it and does not load data twice."""
     return b'<meta name="calamari-stream" content="%s" />' % escape(hub().position()).encode()
 
 

@@ -21,7 +21,7 @@ urlpatterns = [
     re_path(r"^enter\Z", csrf_exempt(enter)),
     re_path(r"^bootstrap\Z", csrf_exempt(BootstrapView.as_view())),
     re_path(r"^(?:login|manage|dashboard|admin)/\Z", csrf_exempt(require_safe(old_page))),
-    # Neither changes anything: a stray POST gets their 404 or 405, not a word about CSRF.
+    # Both are read-only: a stray POST gets their 404 or 405, not a CSRF error.
     re_path(r"^api(?:/.*)?\Z", csrf_exempt(problems.not_found)),
     re_path(r"^(?!static/).*\Z", csrf_exempt(UiView.as_view())),
 ]

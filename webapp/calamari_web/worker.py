@@ -1,4 +1,4 @@
-"""gunicorn's worker, with our form of errors for what is no proper HTTP request."""
+"""gunicorn's worker, with JSON problems as the reply to malformed HTTP requests."""
 
 from __future__ import annotations
 
@@ -20,10 +20,10 @@ STATUSES: tuple[tuple[type[Exception], int, str], ...] = (
     (errors.ForbiddenProxyRequest, 403, "permission_denied"),
     (errors.ParseException, 400, "bad_request"),
 )
-"""The first that fits counts. gunicorn answers a page of HTML."""
+"""The first match wins. gunicorn itself would reply with HTML."""
 
 LINGER = 2.0
-"""Seconds for which the rest of what the client sends is still read, in all."""
+"""Total seconds spent draining the rest of the client's request."""
 OURS = (
     errors.ConfigurationProblem,
     errors.InvalidResponseHeader,
@@ -32,14 +32,12 @@ OURS = (
 
 
 class Worker(GeventWorker):  # type: ignore[misc] # gunicorn is not typed
-    """What goes wrong before or after Django is answered with a problem, too."""
-
     def handle_error(self, req: Any, client: socket.socket, addr: Any, exc: BaseException) -> None:
         for kind, status, code in STATUSES:
             if isinstance(exc, kind) and not isinstance(exc, OURS):
-                # Not its words: they may hold the header that is wrong, and that a secret.
+                # Do not log its message: that may quote a header with a secret.
                 who = (addr or ("",))[0]
-                self.log.warning("Not a proper request, from %s: %s", who, type(exc).__name__)
+                self.log.warning("Malformed HTTP request from %s: %s", who, type(exc).__name__)
                 _answer(client, status, code, str(exc))
                 return
         self.log.error("Error handling a request", exc_info=exc)
@@ -62,8 +60,8 @@ def _answer(client: socket.socket, status: int, code: str, detail: str) -> None:
 
 
 def _read_rest(client: socket.socket) -> None:
-    """A socket that is closed while there is something to read resets the connection, and the client
-    may lose the answer. Raises OSError."""
+    """Closing a socket with unread data resets the connection, and the client may lose the reply.
+    Raises OSError."""
     client.shutdown(socket.SHUT_WR)
     deadline = time.monotonic() + LINGER
     while (left := deadline - time.monotonic()) > 0:

@@ -1,6 +1,5 @@
-"""The metrics as the API shows them: curated graphs, latest values, "top" lists, forecasts.
+"""The metrics API: curated graphs, latest values, top lists and forecasts.
 
-The names of series are those of docs/metrics.md, section 2. Data come from the metrics store: ranges
-through graphite-web's functions (`source.py`), the newest points of many series out of their
-whisper files (`readings.py`).
+docs/metrics.md defines the series names. Time ranges are read through `source.py`, the latest
+points of many series directly from their whisper files (`cthulhu.metrics.readings`).
 """

@@ -1,4 +1,4 @@
-"""`cluster/<fsid>/metrics/batch`: what a page shows, in one answer."""
+"""`cluster/<fsid>/metrics/batch`: all metrics of a page in one reply."""
 
 from __future__ import annotations
 
@@ -29,29 +29,25 @@ _TEXT: Final = 8000
 _graphs = Parameter(
     "graphs",
     serializers.CharField(max_length=_TEXT),
-    "Ids of graphs, separated by commas; of a graph that has an object `<id>:<object>`, such as"
-    " `osd_ops:3`",
+    "Comma-separated graph ids; `<id>:<object>` for a graph of an object, such as `osd_ops:3`",
 )
 _lists = Parameter(
     "lists",
     serializers.CharField(max_length=_TEXT),
-    "Ids of lists of what stands out, separated by commas",
+    "Comma-separated ids of top lists",
 )
-_forecast = Parameter(
-    "forecast", serializers.BooleanField(), "Whether to tell when space runs out, too"
-)
+_forecast = Parameter("forecast", serializers.BooleanField(), "Include the capacity forecast")
 
 
 class BatchView(MetricsView):
-    """Several graphs of one range, several lists and the forecast, so that a page that shows many
-    of them asks once. Each part fails alone: it has `data`, or the `problem` that it would be
-    answered with by itself."""
+    """Several graphs over one time range, top lists and the forecast in one call. Each part has
+    either `data` or its own `problem`."""
 
     @extend_schema(
         operation_id="cluster_metrics_batch",
         parameters=described(_graphs, *RANGE_PARAMETERS, _lists, LIMIT, _forecast),
         responses=schemas.BatchSerializer,
-        summary="Several in one answer",
+        summary="Batch query",
     )
     def get(self, request: Request, fsid: str) -> HttpResponseBase:
         parameters = (_graphs, _lists, _forecast, LIMIT, *RANGE_PARAMETERS)
@@ -85,12 +81,12 @@ class BatchView(MetricsView):
 
 
 def _names(params: dict[str, Any], name: str) -> Sequence[str]:
-    """Each once, in order. Raises ValidationError for an empty one."""
+    """Unique ids, in order. Raises ValidationError for an empty one."""
     if name not in params:
         return ()
     found = [each.strip() for each in params[name].split(",")]
     if not all(found):
-        raise ValidationError({name: ["Has an empty name: ids are separated by commas"]})
+        raise ValidationError({name: ["Contains an empty id; separate ids with single commas"]})
     return list(dict.fromkeys(found))
 
 

@@ -1,4 +1,4 @@
-"""`metrics/board`: boards of graphs, one's own and those that others share."""
+"""`metrics/board`: saved sets of graphs."""
 
 from __future__ import annotations
 
@@ -40,13 +40,13 @@ class BoardGraph(InputSerializer):
 
     graph = serializers.CharField(max_length=64, help_text="Its id in the catalogue")
     fsid = serializers.CharField(
-        max_length=64, required=False, allow_null=True, help_text="null: the cluster that is shown"
+        max_length=64, required=False, allow_null=True, help_text="null: the selected cluster"
     )
     object = serializers.CharField(
         max_length=255,
         required=False,
         allow_null=True,
-        help_text="As for its data; null: what the board's variables say",
+        help_text="The graph's `object`; null: taken from the board's variables",
     )
 
     def validate_graph(self, value: str) -> str:
@@ -59,7 +59,9 @@ class _Board(serializers.Serializer[Any]):
     def get_fields(self) -> dict[str, Any]:
         return super().get_fields() | {
             "from": serializers.CharField(
-                max_length=40, required=False, help_text="As for a graph's data; -24h by default"
+                max_length=40,
+                required=False,
+                help_text="Start of the time range, as for a graph; -24h by default",
             ),
             "until": serializers.CharField(
                 max_length=40, required=False, help_text="now by default"
@@ -70,13 +72,14 @@ class _Board(serializers.Serializer[Any]):
 class BoardSerializer(_Board):
     id = serializers.IntegerField()
     name = serializers.CharField()
-    owner = serializers.CharField(help_text="Name of the user whose it is")
+    owner = serializers.CharField(help_text="Username of the owner")
     mine = serializers.BooleanField()
-    shared = serializers.BooleanField(help_text="Everybody who is logged in sees it")
+    shared = serializers.BooleanField(help_text="Visible to all users")
     graphs = BoardGraph(many=True)
-    compare = serializers.BooleanField(help_text="Shows the period before beside this one")
+    compare = serializers.BooleanField(help_text="Overlay the previous period")
     variables = serializers.DictField(
-        child=serializers.CharField(), help_text="Such as host, pool, osd: to the chosen object"
+        child=serializers.CharField(),
+        help_text="The selected object for each variable, such as host, pool or osd",
     )
     created = serializers.DateTimeField()
     changed = serializers.DateTimeField()
@@ -86,7 +89,7 @@ class BoardCreate(_Board, InputSerializer):
     name = serializers.CharField(max_length=100)
     shared = serializers.BooleanField(required=False)
     graphs = serializers.ListField(
-        child=BoardGraph(), max_length=MAX_GRAPHS, help_text="In the order in which they are shown"
+        child=BoardGraph(), max_length=MAX_GRAPHS, help_text="In display order"
     )
     compare = serializers.BooleanField(required=False)
     variables = serializers.DictField(
@@ -110,12 +113,10 @@ class BoardCreate(_Board, InputSerializer):
 
 
 class BoardUpdate(BoardCreate):
-    """Only what is given changes."""
+    """Omitted fields are unchanged."""
 
 
 class BoardRow(msgspec.Struct):
-    """What the API shows of a board."""
-
     id: int
     name: str
     owner: str
@@ -138,7 +139,7 @@ class BoardSchema(OwnListSchema):
 
 
 @extend_schema_view(
-    list=extend_schema(operation_id="metrics_board_list", summary="List of boards"),
+    list=extend_schema(operation_id="metrics_board_list", summary="List boards"),
     create=extend_schema(
         operation_id="metrics_board_create",
         request=BoardCreate,
@@ -152,15 +153,15 @@ class BoardSchema(OwnListSchema):
         operation_id="metrics_board_update",
         request=BoardUpdate,
         responses=BoardSerializer,
-        summary="Change a board",
+        summary="Update a board",
     ),
     destroy=extend_schema(
         operation_id="metrics_board_destroy", responses={204: EMPTY}, summary="Delete a board"
     ),
 )
 class BoardViewSet(CalamariView, ViewSet):
-    """Boards of graphs: one's own, and those that others share. Only the owner (or a superuser)
-    changes one."""
+    """Boards of graphs: your own and shared ones. Only the owner or a superuser can change a
+    board."""
 
     resource = "metrics_board"
     schema = BoardSchema()
@@ -180,7 +181,7 @@ class BoardViewSet(CalamariView, ViewSet):
         if MetricsBoard.objects.filter(owner=owner).count() >= MAX_BOARDS:
             raise ProblemError(409, "too_many", f"A user may have {MAX_BOARDS} boards at most")
         board = MetricsBoard(owner=owner, content=dict(DEFAULTS))
-        _take(board, values)
+        _save(board, values)
         return Response(_row(board, request), status=201)
 
     def retrieve(self, request: Request, id: str) -> Response:
@@ -188,7 +189,7 @@ class BoardViewSet(CalamariView, ViewSet):
 
     def partial_update(self, request: Request, id: str) -> Response:
         board = _changeable(request, id)
-        _take(board, read_body(request, BoardUpdate, partial=True, known=board.content))
+        _save(board, read_body(request, BoardUpdate, partial=True, known=board.content))
         return Response(_row(board, request))
 
     def destroy(self, request: Request, id: str) -> HttpResponse:
@@ -222,7 +223,7 @@ def _changeable(request: Request, identifier: str) -> MetricsBoard:
     return board
 
 
-def _take(board: MetricsBoard, values: dict[str, Any]) -> None:
+def _save(board: MetricsBoard, values: dict[str, Any]) -> None:
     """Raises a 409 problem when the owner has another board of that name."""
     board.name = values.pop("name", board.name)
     board.shared = values.pop("shared", board.shared)

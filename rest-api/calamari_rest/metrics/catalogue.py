@@ -1,8 +1,8 @@
-"""The curated graphs: what there is to see of a cluster, pool, OSD, host or daemon, and how.
+"""The curated graphs of clusters, pools, OSDs, hosts and daemons.
 
-Everything in graphs/ is data. A target is a template of a Graphite expression; `{fsid}` and the name
-of its scope (`{pool}`, `{osd}`, `{host}`, `{mon}`, `{mds}`) stand for the object, already cleaned to
-one component of a series name. tests/unit/rest/test_metrics_catalogue.py parses every one of them.
+graphs/ holds only data. A target is a Graphite expression template: `{fsid}` and the scope's name
+(`{pool}`, `{osd}`, `{host}`, `{mon}`, `{mds}`) stand for the object, sanitized to one component of
+a series name. tests/unit/rest/test_metrics_catalogue.py parses them all.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Results that take long to compute: made in a thread, once for all who ask, and kept a while."""
+"""A cache of expensive results, each computed once, in a thread, for all concurrent callers."""
 
 from __future__ import annotations
 
@@ -16,42 +16,41 @@ T = TypeVar("T")
 
 MAX_ENTRIES = 512
 GRACE = 3
-"""A result is shown for so many times its life while a newer one is made."""
+"""A stale result is served for this many TTLs while it is refreshed."""
 
 
 @dataclass(frozen=True)
 class Cached(Generic[T]):
     value: T
-    made: float
+    computed_at: float
     """Seconds since 1970."""
 
 
 class Computed:
-    """Results by key. Whoever asks first pays for a missing one; an old one is replaced behind the
-    back of who gets it, so that the answer comes at once."""
+    """A missing result is computed while the caller waits, a stale one in the background."""
 
     def __init__(self) -> None:
         self._cache: OrderedDict[Hashable, Cached[Any]] = OrderedDict()
         self._pending: dict[Hashable, gevent.Greenlet[..., Cached[Any] | StoreUnavailable]] = {}
 
     def get(self, key: Hashable, ttl: float, compute: Callable[[], T]) -> Cached[T]:
-        """`make` runs in a thread: gevent's hub goes on meanwhile. Raises StoreUnavailable, when it
-        does, to those who wait for it."""
+        """`compute` runs in a thread, so that gevent's hub is not blocked. Its StoreUnavailable is
+        raised to the callers that wait for it."""
         cached = self._cache.get(key)
         now = time.time()
         if cached is not None:
             self._cache.move_to_end(key)
-            if 0 <= now - cached.made < ttl:
+            if 0 <= now - cached.computed_at < ttl:
                 return cached
         pending = self._pending.get(key)
         if pending is None:
             pending = self._pending[key] = gevent.spawn(self._compute, key, compute)
-        if cached is not None and 0 <= now - cached.made < GRACE * ttl:
+        if cached is not None and 0 <= now - cached.computed_at < GRACE * ttl:
             return cached
-        made = pending.get()
-        if isinstance(made, StoreUnavailable):
-            raise made
-        return made
+        result = pending.get()
+        if isinstance(result, StoreUnavailable):
+            raise result
+        return result
 
     def clear(self) -> None:
         self._cache.clear()
@@ -61,16 +60,16 @@ class Computed:
             try:
                 return compute()
             except StoreUnavailable as error:
-                # Returned, not raised: what fails in a thread or greenlet is logged by gevent.
+                # Returned, not raised: gevent logs exceptions in threads and greenlets.
                 return error
 
         try:
-            made = gevent.get_hub().threadpool.apply(run)
+            result = gevent.get_hub().threadpool.apply(run)
         finally:
             self._pending.pop(key, None)
-        if isinstance(made, StoreUnavailable):
-            return made
-        cached = self._cache[key] = Cached(made, time.time())
+        if isinstance(result, StoreUnavailable):
+            return result
+        cached = self._cache[key] = Cached(result, time.time())
         while len(self._cache) > MAX_ENTRIES:
             self._cache.popitem(last=False)
         return cached

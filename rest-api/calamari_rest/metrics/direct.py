@@ -1,8 +1,7 @@
-"""The catalogue's expressions, computed here: whisper files, what carbon-cache has of them besides,
-and the five functions of Graphite that the catalogue uses.
+"""Evaluates the catalogue's expressions in this process, from whisper files and carbon-cache.
 
-The values are those of graphite-web (tests/api/test_metrics_both_ways.py), without the way through an
-engine of /graphite.
+It implements the five Graphite functions that the catalogue uses, with the same results as
+graphite-web (tests/api/test_metrics_both_ways.py).
 """
 
 from __future__ import annotations
@@ -23,9 +22,9 @@ from cthulhu.metrics.consolidation import Values, consolidated, thinned
 from cthulhu.metrics.whisper_fetch import try_fetch
 
 MAX_POINTS: Final = 500_000
-"""More than these would hold up others too long, and need too much memory, in a web process."""
+"""More would block a web process for too long and need too much memory."""
 MOMENT: Final = 30
-"""Seconds that a request may take until its files are read."""
+"""Seconds that may pass between computing a range and reading its files."""
 _SERIES: Final = re.compile(r"[a-z][\w*-]*(?:\.[\w*-]+)+", re.ASCII)
 
 
@@ -34,7 +33,7 @@ class Line:
     """`values` are `step` seconds apart from `start` on; None where there is no point."""
 
     name: str
-    """Of the series, or what aliasByNode has made of it."""
+    """The series name, or its aliasByNode alias."""
     path: str
     start: int
     step: int
@@ -49,7 +48,7 @@ class Line:
 
 
 class _Misaligned(Exception):
-    """Series with other steps or times are to be divided."""
+    """The operands of a division differ in step or range."""
 
 
 _FUNCTIONS: Final[Mapping[str, Callable[[Line, float], Line]]] = {
@@ -70,17 +69,17 @@ def lines(
     end: int,
     most: int,
 ) -> list[tuple[int, Line]] | None:
-    """What each expression stands for, with its place in `expressions`, at most `most` values each.
+    """The lines of each expression with its index, at most `most` values each.
 
-    None for what is better left to graphite-web: too many points, or series that are not alike.
+    None if graphite-web should do it: too many points, or misaligned series.
     """
-    # Files may be slow, and long series take a while to compute: others have their turn meanwhile.
+    # File reads and long series are slow: use a thread, so that other greenlets run.
     threads = gevent.get_hub().threadpool
     patterns = {name for each in expressions for name in _SERIES.findall(each)}
     names: dict[str, list[str]] = {name: [name] for name in patterns if "*" not in name}
     if len(names) < len(patterns):
         names |= threads.apply(_matching, (root, patterns - names.keys()))
-    # The cache first: what it has just written by the time a file is read, the file has.
+    # The cache first: points that it flushes meanwhile are then in the file.
     fresh = _carbon_link(carbon_query).query({each for found in names.values() for each in found})
     found: list[tuple[int, Line]] | None = threads.apply(
         _computed, (root, names, fresh, expressions, start, end, most)
@@ -115,7 +114,7 @@ def _computed(
     """In a thread."""
     now = int(time.time())
     if now - end < MOMENT:
-        # Else the last day, asked for a moment ago, would begin before a file of a day does.
+        # Otherwise "the last day", computed a moment ago, would start before a one-day archive.
         now = min(now, end - 1)
     known: dict[str, list[Line]] = {}
     points = 0

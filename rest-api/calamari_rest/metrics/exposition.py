@@ -15,7 +15,7 @@ Type = Literal["gauge", "counter", "histogram"]
 
 
 class Exposition:
-    """Families in the order in which they were begun; all samples of one stand together."""
+    """Metric families in insertion order, each with its samples together."""
 
     def __init__(self) -> None:
         self._families: dict[str, list[str]] = {}
@@ -43,7 +43,7 @@ class Exposition:
     def gauge(
         self, name: str, help: str, value: float | None, labels: Mapping[str, object] | None = None
     ) -> None:
-        """A sample of a family that is begun with its first one."""
+        """Add a sample, creating its family if needed."""
         if name not in self._families:
             self.family(name, "gauge", help)
         self.add(name, value, labels)
@@ -55,7 +55,7 @@ class Exposition:
 
 
 def number(value: float) -> str:
-    """As the format wants it: `NaN`, `+Inf`, `-Inf`, or as Go's ParseFloat reads it."""
+    """`NaN`, `+Inf`, `-Inf`, or a form that Go's ParseFloat accepts."""
     if math.isnan(value):
         return "NaN"
     if math.isinf(value):

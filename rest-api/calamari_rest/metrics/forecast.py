@@ -1,4 +1,4 @@
-"""When space runs out: a straight line through what was used in the past."""
+"""Capacity forecast: a linear fit of past usage."""
 
 from __future__ import annotations
 
@@ -19,15 +19,15 @@ from .computed import computed
 from .latest import readings
 from .objects import Objects
 
-LONGEST: Final = 90 * 86400
-LEAST: Final = 3600
+MAX_HISTORY: Final = 90 * 86400
+MIN_HISTORY: Final = 3600
 """With less history a forecast would be noise."""
-SPANS: Final = (LONGEST, 7 * 86400, 86400)
+SPANS: Final = (MAX_HISTORY, 7 * 86400, 86400)
 """Whisper answers from one archive; a coarse one may be empty while a finer one has points."""
 SAME_REACH: Final = 0.9
 DAY: Final = 86400
 MAX_DAYS: Final = 3650
-"""What lies further ahead is as good as never."""
+"""Anything later is reported as never."""
 
 
 @dataclass(frozen=True)
@@ -40,7 +40,7 @@ class Line:
 
 
 @dataclass(frozen=True)
-class _Past:
+class _History:
     points: list[Point]
     line: Line | None
     total: float | None
@@ -79,11 +79,11 @@ def forecast(objects: Objects) -> dict[str, Any]:
     check_store(root)
     interval: int = settings.CALAMARI_METRICS_INTERVAL
     key = (str(root), objects.fsid, "forecast")
-    past = computed.get(key, interval, lambda: _past(root, objects.fsid)).value
+    past = computed.get(key, interval, lambda: _history(root, objects.fsid)).value
     nearfull, full = objects.ratios()
     found: dict[str, Any] = {
         "state": "no_data",
-        "message": "There are no data of the cluster's space yet.",
+        "message": "There is no capacity data for this cluster yet.",
         "used_bytes": None,
         "total_bytes": None if past.total is None else int(past.total),
         "age": None,
@@ -107,9 +107,9 @@ def forecast(objects: Objects) -> dict[str, Any]:
     fullest = _fullest(objects)
     if fullest is not None:
         found["fullest_osd"] = {"id": int(fullest[0]), "fill": fullest[1]}
-    if line is None or history < LEAST or not past.total or not nearfull:
+    if line is None or history < MIN_HISTORY or not past.total or not nearfull:
         found["state"] = "too_little_history"
-        found["message"] = "A forecast needs the cluster's space over an hour at least."
+        found["message"] = "A forecast needs at least an hour of capacity data."
         return found
     found["state"] = "ok"
     found["bytes_per_day"] = round(line.slope * DAY, 1)
@@ -118,26 +118,26 @@ def forecast(objects: Objects) -> dict[str, Any]:
     found["days_to_full"] = days_until(full * past.total, line)
     fill = past.points[-1][1] / past.total
     if fullest is not None and fill > 0:
-        # It will be nearfull when the average is so much lower as it is now.
+        # Assumes that its ratio to the average utilization stays constant.
         target = nearfull * past.total * min(1.0, fill / fullest[1]) if fullest[1] else None
         found["days_to_first_nearfull_osd"] = None if target is None else days_until(target, line)
-    found["message"] = _sentence(found["days_to_nearfull"], line)
+    found["message"] = _summary(found["days_to_nearfull"], line)
     return found
 
 
-def _past(root: Path, fsid: str) -> _Past:
-    """What was used, as far back as there are points, and the newest total."""
+def _history(root: Path, fsid: str) -> _History:
+    """The usage history, as far back as there are points, and the latest total."""
     prefix = f"ceph.cluster.{component(fsid)}.df"
     now = int(time.time())
     best: list[Point] = []
     for span in SPANS:
         points = read_points(root, f"{prefix}.total_used_raw_bytes", now - span, now)
-        # Of those that reach about as far back the finest: the last point of a coarse archive is the
-        # mean of what is not over yet, and bends a short line.
+        # Prefer the finest archive with a similar reach: the last point of a coarse one averages an
+        # unfinished interval, which skews a short fit.
         if not best or (len(points) >= 3 and _reach(points) >= SAME_REACH * _reach(best)):
             best = points
     totals = read_points(root, f"{prefix}.total_bytes", now - DAY, now)
-    return _Past(best, fitted(best), totals[-1][1] if totals else None)
+    return _History(best, fitted(best), totals[-1][1] if totals else None)
 
 
 def _reach(points: Sequence[Point]) -> int:
@@ -152,9 +152,9 @@ def _fullest(objects: Objects) -> tuple[str, float] | None:
     return None if fullest is None else (fullest, found.values[fullest])
 
 
-def _sentence(days: float | None, line: Line) -> str:
+def _summary(days: float | None, line: Line) -> str:
     if days == 0:
         return "The cluster is nearfull."
     if days is None:
-        return "At the pace of the past it will not be nearfull in the next ten years."
-    return f"At the pace of the past it will be nearfull in {days:g} days."
+        return "At the current growth rate, the cluster will not be nearfull in the next ten years."
+    return f"At the current growth rate, the cluster will be nearfull in {days:g} days."

@@ -1,4 +1,4 @@
-"""The data of one graph, with what there is to say about missing ones."""
+"""The data of one graph, and the reason if points are missing."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ def graph_data(
 
 
 def filled(expression: str, names: Mapping[str, str]) -> str:
-    """With the names in place of their braces; others stay open."""
+    """Substitute the given placeholders and leave the others."""
     for name, value in names.items():
         expression = expression.replace(f"{{{name}}}", value)
     return expression
@@ -70,11 +70,11 @@ def freshness_state(
     """`ok`, `late` or `no_data`, and why. A point stands for the `step` seconds that follow it."""
     if newest is None:
         if sparse:
-            return "no_data", "Nothing happened in this range, or there are no data yet."
-        return "no_data", "There are no data in this range (yet)."
+            return "no_data", "No activity in this range, or no data yet."
+        return "no_data", "No data in this range."
     age = until - newest - step
     if age > LATE * step and not sparse:
-        return "late", f"The newest point is {round(age)} seconds older than it should be."
+        return "late", f"The newest point is {round(age)} seconds overdue."
     return "ok", ""
 
 
@@ -86,6 +86,6 @@ def _line(legend: str, found: Series, until: int) -> dict[str, Any]:
         "start": int(found.start),
         "step": int(found.step),
         "values": values,
-        # Points that were drawn together bear the time of the last one that there could be.
+        # A consolidated point is stamped with the end of its interval.
         "newest": None if last is None else min(until, int(found.start + last * found.step)),
     }

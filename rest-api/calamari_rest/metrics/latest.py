@@ -1,4 +1,4 @@
-"""The newest values of all objects of a scope, and lists of those that stand out."""
+"""The latest values of all objects of a scope, and top lists."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from .graph_data import freshness_state
 from .objects import Objects
 
 WINDOWS: Final = (0, 300, 900, 3600, 21600)
-"""Seconds; a few, so that few results are kept."""
+"""In seconds. A fixed set keeps the cache small."""
 
 
 def rounded(window: int) -> int:
@@ -55,7 +55,7 @@ def top(objects: Objects, top_list: TopList, window: int, limit: int) -> dict[st
     measure = top_list.measure
     ids = objects.ids(measure.scope)
     found = readings(objects.fsid, measure, ids, window).value
-    # What was removed since the values were computed is not shown.
+    # Skip objects removed since the values were computed.
     existing = found.values.keys() & set(ids)
     highest = list(islice((each for each in found.ranked if each in existing), limit))
     names, servers = _names(objects, measure.scope, highest)
@@ -84,7 +84,7 @@ def top(objects: Objects, top_list: TopList, window: int, limit: int) -> dict[st
 
 
 def readings(fsid: str, measure: Measure, ids: Sequence[str], window: int) -> Cached[Readings]:
-    """Of all objects, at most an interval old. Raises StoreUnavailable."""
+    """The values of all objects, at most one interval old. Raises StoreUnavailable."""
     root = Path(settings.CALAMARI_WHISPER_PATH)
     check_store(root)
     interval: int = settings.CALAMARI_METRICS_INTERVAL
@@ -103,7 +103,7 @@ def _freshness(found: Readings) -> dict[str, Any]:
 def _names(
     objects: Objects, scope: Scope, ids: Sequence[str]
 ) -> tuple[dict[str, str], dict[str, str | None]]:
-    """What people call these objects where that is not the id, and the hosts of OSDs."""
+    """Display names that differ from the ids, and the hosts of OSDs."""
     if scope is Scope.OSD:
         osds = objects.osds()
         servers = {each: osds[each].server for each in ids if each in osds}

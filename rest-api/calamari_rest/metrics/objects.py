@@ -1,4 +1,4 @@
-"""The objects that graphs are about, as cthulhu knows them now."""
+"""The objects that graphs can show, as cthulhu currently knows them."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ class _OsdRatios(msgspec.Struct):
 
 
 class Objects:
-    """Of one cluster, as the caller may see it. RpcError (404) for a cluster that there is not."""
+    """The objects of one cluster, as the caller may see them. RpcError (404) if it is unknown."""
 
     _decoded = DecodedReplies(64)
 
@@ -74,14 +74,13 @@ class Objects:
 
     @classmethod
     def forget(cls) -> None:
-        """Everything that was decoded."""
         cls._decoded.entries.clear()
 
     def check_cluster(self) -> None:
         rpc().get("cluster", self.fsid, caller=self._caller)
 
     def checked(self, scope: Scope, identifier: str) -> str:
-        """The id as it is in names of series. Raises RpcError, 404 for an object that there is not."""
+        """The id as used in series names. Raises RpcError (404) for an unknown object."""
         if scope is Scope.MDS:
             if identifier not in self.mdss():
                 raise _not_found("mds", identifier)
@@ -110,7 +109,7 @@ class Objects:
         return found
 
     def osds(self) -> dict[str, Osd]:
-        """By id as text, in the order of the ids. What is answered is kept: do not change it."""
+        """By id as a string, in id order. The result is cached: do not modify it."""
         found: dict[str, Osd] = self._list(
             "osd", "id,server", list[Osd], lambda osds: {str(osd.id): osd for osd in osds}
         )
@@ -134,7 +133,6 @@ class Objects:
         return sorted({*active, *(mds.name for mds in found.standbys)} - {""})
 
     def osd_counts(self) -> dict[str, int]:
-        """How many there are: `total`, `up`, `in`."""
         found: dict[str, int] = self._list("osd", "up,in", list[_OsdState], _counted)
         return found
 
@@ -144,14 +142,14 @@ class Objects:
         return found.all
 
     def ratios(self) -> tuple[float, float]:
-        """Shares of an OSD's space from which on it is nearfull, and full; 0: not known yet."""
+        """The nearfull and full ratios; 0 if not known yet."""
         found = self._map("osd_map", _OsdRatios) or _OsdRatios()
         return found.nearfull_ratio, found.full_ratio
 
     def _list(
         self, resource: str, fields: str, kind: Any, shape: Callable[[Any], Any] = lambda rows: rows
     ) -> Any:
-        """`shape` makes of the rows what is kept."""
+        """`shape` transforms the rows before they are cached."""
         query = [("fields", fields)]
         return self._decoded.get(
             (self.fsid, resource, fields),

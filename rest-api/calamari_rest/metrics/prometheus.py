@@ -1,8 +1,7 @@
-"""`/metrics/prometheus`: our own processes and the main figures of the clusters, for Prometheus.
+"""`/metrics/prometheus`: metrics of Calamari's processes and the main cluster metrics.
 
-A scrape asks no cluster: it shows what cthulhu holds and what the metrics store has. What is not known is
-left out. The number of samples is bounded: pools beyond MAX_POOLS and states of placement groups
-beyond MAX_STATES are not shown.
+A scrape queries no cluster: it exports cthulhu's cache and the metrics store, and omits unknown
+values. MAX_POOLS and MAX_STATES bound the number of samples.
 """
 
 from __future__ import annotations
@@ -39,49 +38,49 @@ MAX_STATES: Final = 100
 HEALTH: Final = {"HEALTH_OK": 0, "HEALTH_WARN": 1, "HEALTH_ERR": 2}
 
 OF_CLUSTER: Final = {
-    "df.total_bytes": ("ceph_space_total_bytes", "Raw space"),
-    "df.total_used_raw_bytes": ("ceph_space_used_bytes", "Raw space used"),
-    "df.total_avail_bytes": ("ceph_space_free_bytes", "Raw space free"),
-    "client_io.read_op_per_sec": ("ceph_client_read_ops", "Reads of clients a second"),
-    "client_io.write_op_per_sec": ("ceph_client_write_ops", "Writes of clients a second"),
-    "client_io.read_bytes_sec": ("ceph_client_read_bytes", "Bytes that clients read a second"),
-    "client_io.write_bytes_sec": ("ceph_client_write_bytes", "Bytes that clients write a second"),
-    "recovery.bytes_sec": ("ceph_recovery_bytes", "Bytes recovered a second"),
-    "recovery.objects_sec": ("ceph_recovery_objects", "Objects recovered a second"),
-    "pg.objects_degraded": ("ceph_objects_degraded", "Missing copies of objects"),
-    "pg.objects_misplaced": ("ceph_objects_misplaced", "Objects that must move"),
-    "pg.objects_unfound": ("ceph_objects_unfound", "Objects of which no copy is found"),
+    "df.total_bytes": ("ceph_space_total_bytes", "Raw capacity"),
+    "df.total_used_raw_bytes": ("ceph_space_used_bytes", "Raw capacity used"),
+    "df.total_avail_bytes": ("ceph_space_free_bytes", "Raw capacity available"),
+    "client_io.read_op_per_sec": ("ceph_client_read_ops", "Client reads per second"),
+    "client_io.write_op_per_sec": ("ceph_client_write_ops", "Client writes per second"),
+    "client_io.read_bytes_sec": ("ceph_client_read_bytes", "Client bytes read per second"),
+    "client_io.write_bytes_sec": ("ceph_client_write_bytes", "Client bytes written per second"),
+    "recovery.bytes_sec": ("ceph_recovery_bytes", "Bytes recovered per second"),
+    "recovery.objects_sec": ("ceph_recovery_objects", "Objects recovered per second"),
+    "pg.objects_degraded": ("ceph_objects_degraded", "Degraded object replicas"),
+    "pg.objects_misplaced": ("ceph_objects_misplaced", "Misplaced objects"),
+    "pg.objects_unfound": ("ceph_objects_unfound", "Unfound objects"),
     "health.checks": ("ceph_health_checks", "Health checks raised"),
     "mons.total": ("ceph_mons", "Monitors"),
     "mons.in_quorum": ("ceph_mons_in_quorum", "Monitors in quorum"),
 }
-"""Series below `ceph.cluster.<fsid>` to names and what they are."""
+"""Series below `ceph.cluster.<fsid>`, to metric name and help."""
 OF_POOL: Final = {
-    "stored": ("ceph_pool_stored_bytes", "Stored, without copies"),
-    "bytes_used": ("ceph_pool_used_bytes", "Stored, with all copies"),
-    "max_avail": ("ceph_pool_free_bytes", "Can still be written"),
+    "stored": ("ceph_pool_stored_bytes", "Bytes stored, before replication"),
+    "bytes_used": ("ceph_pool_used_bytes", "Raw bytes used, including replicas"),
+    "max_avail": ("ceph_pool_free_bytes", "Bytes available (MAX AVAIL)"),
     "objects": ("ceph_pool_objects", "Objects"),
-    "num_read": ("ceph_pool_read_ops", "Reads a second"),
-    "num_write": ("ceph_pool_write_ops", "Writes a second"),
+    "num_read": ("ceph_pool_read_ops", "Reads per second"),
+    "num_write": ("ceph_pool_write_ops", "Writes per second"),
 }
 OF_SERVICE: Final = {
-    "rss_bytes": ("cthulhu_resident_bytes", "Memory of the service"),
+    "rss_bytes": ("cthulhu_resident_bytes", "Resident memory of cthulhu"),
     "rpc.requests": (
         "cthulhu_calls",
-        "Calls of the web process to the service in the last interval",
+        "RPC calls to cthulhu in the last interval",
     ),
     "rpc.seconds": ("cthulhu_call_seconds", "Seconds that those calls took"),
-    "requests.new": ("cthulhu_requests_new", "Requests that wait"),
-    "requests.submitted": ("cthulhu_requests_submitted", "Requests handed to a host"),
-    "requests.running": ("cthulhu_requests_running", "Requests under way"),
-    "requests.complete": ("cthulhu_requests_complete", "Requests that have ended well"),
-    "requests.failed": ("cthulhu_requests_failed", "Requests that have failed"),
-    "hub.longest_stall_ms": ("cthulhu_stall_ms", "Longest wait for a turn in the last interval"),
-    "gateway.connected": ("cthulhu_gateway_connected", "The service reaches the Salt gateway"),
+    "requests.new": ("cthulhu_requests_new", "Queued requests"),
+    "requests.submitted": ("cthulhu_requests_submitted", "Requests submitted to a host"),
+    "requests.running": ("cthulhu_requests_running", "Requests in progress"),
+    "requests.complete": ("cthulhu_requests_complete", "Requests that succeeded"),
+    "requests.failed": ("cthulhu_requests_failed", "Requests that failed"),
+    "hub.longest_stall_ms": ("cthulhu_stall_ms", "Longest event loop stall in the last interval"),
+    "gateway.connected": ("cthulhu_gateway_connected", "cthulhu is connected to salt-gateway"),
     "carbon.dropped": ("cthulhu_points_dropped", "Points that could not be sent to the store"),
-    "streams": ("cthulhu_streams", "Streams of changes that the service serves"),
-    "journal.queue": ("cthulhu_journal_queue", "Entries that wait for the database"),
-    "gateway.queue": ("cthulhu_gateway_queue", "Calls that wait for the Salt gateway"),
+    "streams": ("cthulhu_streams", "Open streams of cthulhu"),
+    "journal.queue": ("cthulhu_journal_queue", "Journal entries queued for the database"),
+    "gateway.queue": ("cthulhu_gateway_queue", "Calls queued for salt-gateway"),
     "events.count": ("cthulhu_events", "Events in the last interval"),
 }
 OF_CALLS: Final = {
@@ -91,11 +90,11 @@ OF_CALLS: Final = {
 }
 SERVICE: Final = "calamari.cthulhu"
 FRESH: Final = 3
-"""Intervals after which a point is too old to be shown as the present."""
+"""Points older than this many intervals are not exported."""
 
 
 class BearerAuthentication(CalamariAuthentication):
-    """`Authorization: Bearer <token>` too: Prometheus says it so."""
+    """Also accepts `Authorization: Bearer <token>`, which Prometheus sends."""
 
     def authenticate(self, request: Request) -> tuple[User, Any] | None:
         scheme, _, token = request.META.get("HTTP_AUTHORIZATION", "").partition(" ")
@@ -105,7 +104,7 @@ class BearerAuthentication(CalamariAuthentication):
 
 
 class PrometheusView(CalamariView):
-    """For Prometheus' own scrapes: see docs/metrics.md, section 6."""
+    """The Prometheus scrape target; see docs/metrics.md."""
 
     resource = "metrics"
     schema = None
@@ -125,11 +124,11 @@ class PrometheusView(CalamariView):
 def _web(out: Exposition) -> None:
     """Of all worker processes together."""
     name = "calamari_web_requests_total"
-    out.family(name, "counter", "Requests answered by the web process")
+    out.family(name, "counter", "HTTP requests served by the web process")
     for (method, status), count in counters.requests().items():
         out.add(name, count, {"method": method, "status": status})
     name = "calamari_web_request_duration_seconds"
-    out.family(name, "histogram", "How long answers took (of a stream: until it began)")
+    out.family(name, "histogram", "Response time (for a stream: until it started)")
     counts, seconds = counters.durations()
     for bound, count in zip((*map(str, BUCKETS), "+Inf"), counts, strict=True):
         out.add(name, count, {"le": bound}, "_bucket")
@@ -138,27 +137,27 @@ def _web(out: Exposition) -> None:
 
 
 def _service(out: Exposition, request: Request) -> list[dict[str, Any]]:
-    """What cthulhu tells of itself and of what it holds of the clusters; their rows."""
+    """Export cthulhu's status and its cached cluster state; return the cluster rows."""
     try:
         status = rpc().status()
         clusters = rpc().list("cluster", caller=caller_of(request)).decode()[:MAX_CLUSTERS]
     except (LostRemote, RpcError):
-        out.gauge("calamari_cthulhu_up", "The service answers", 0)
+        out.gauge("calamari_cthulhu_up", "cthulhu responds", 0)
         return []
-    out.gauge("calamari_cthulhu_up", "The service answers", 1)
+    out.gauge("calamari_cthulhu_up", "cthulhu responds", 1)
     out.gauge(
         "calamari_cthulhu_start_time_seconds",
-        "When the service was started, seconds since 1970",
+        "Start time of cthulhu, seconds since 1970",
         datetime.fromisoformat(status.started).timestamp(),
     )
     out.gauge(
-        "calamari_gateway_connected", "The Salt gateway is there", int(status.gateway.connected)
+        "calamari_gateway_connected", "salt-gateway is connected", int(status.gateway.connected)
     )
     if status.hub is not None:
         for name, value, what in (
-            ("recent", status.hub.recent, "Longest wait for a turn in the last minute"),
-            ("longest", status.hub.longest, "Longest wait for a turn since the start"),
-            ("recent_cpu", status.hub.recent_cpu, "Longest own computing in the last minute"),
+            ("recent", status.hub.recent, "Longest event loop stall in the last minute"),
+            ("longest", status.hub.longest, "Longest event loop stall since startup"),
+            ("recent_cpu", status.hub.recent_cpu, "Longest CPU-bound stall in the last minute"),
         ):
             out.gauge(f"calamari_cthulhu_stall_{name}_seconds", what, value)
     for row in clusters:
@@ -167,11 +166,10 @@ def _service(out: Exposition, request: Request) -> list[dict[str, Any]]:
 
 
 def _cluster(out: Exposition, request: Request, row: dict[str, Any]) -> None:
-    """Out of the maps that cthulhu holds."""
     fsid = row["id"]
     labels = {"cluster": fsid}
     out.gauge("ceph_cluster_info", "Clusters", 1, {**labels, "name": row["name"]})
-    out.gauge("ceph_state_age_seconds", "Age of what is known of the cluster", row["age"], labels)
+    out.gauge("ceph_state_age_seconds", "Age of the cached cluster state", row["age"], labels)
     out.gauge("ceph_state_stale", "The cluster is out of contact", int(row["stale"]), labels)
     health = HEALTH.get(row["health"] or "")
     out.gauge("ceph_health_status", "0: HEALTH_OK, 1: HEALTH_WARN, 2: HEALTH_ERR", health, labels)
@@ -180,7 +178,7 @@ def _cluster(out: Exposition, request: Request, row: dict[str, Any]) -> None:
         osds = objects.osd_counts()
         states = objects.pg_states()
     except (LostRemote, RpcError):
-        return  # Not held yet, or gone meanwhile: what is not known is not shown.
+        return  # Not cached yet, or just deleted.
     for state, count in osds.items():
         out.gauge("ceph_osds", "OSDs: all, up, in", count, {**labels, "state": state})
     for state, count in sorted(states.items(), key=lambda item: -item[1])[:MAX_STATES]:

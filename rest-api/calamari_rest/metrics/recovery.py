@@ -1,4 +1,4 @@
-"""How long a movement of data takes, by the rate of the latest recovery that the store knows."""
+"""Estimates the duration of a data movement from the rate of the latest recovery."""
 
 from __future__ import annotations
 
@@ -18,16 +18,16 @@ from cthulhu.metrics.readings import Point, StoreUnavailable, check_store, read_
 from .computed import computed
 
 SPANS: Final = (900, 6 * 3600, 7 * 86400, 90 * 86400)
-"""How far back a recovery is looked for, the nearest first; seconds."""
+"""Look-back spans in seconds, shortest first."""
 MAX_EXTRAPOLATION: Final = 100
-"""A recovery says something about movements of up to so many times its size: one of a few objects is
-over before it has got up to speed."""
+"""A recovery predicts movements of up to this many times its size: a small one ends before it
+reaches full speed."""
 
 
 @dataclass(frozen=True)
 class Recovery:
-    """What was recovered in one of the spans: the bytes a second at which a mean byte was (the trickle
-    at the end of a recovery says little), bytes in all, and when it was last seen (seconds since 1970)."""
+    """The recovery in one span: its byte-weighted mean rate (which discounts the slow tail), its
+    total bytes, and when it was last seen (seconds since 1970)."""
 
     rate: float
     amount: float
@@ -63,7 +63,7 @@ def _recoveries(root: Path, fsid: str, interval: int) -> list[Recovery]:
 
 
 def recovered(points: Sequence[Point], interval: int) -> Recovery | None:
-    """`interval`: seconds for which a point stands that is the only one."""
+    """`interval` is the duration of a point if there is only one."""
     busy = [(at, value) for at, value in points if value > 0]
     if not busy:
         return None

@@ -1,4 +1,4 @@
-"""What the metrics' replies look like, for the API's description."""
+"""OpenAPI schemas of the metrics replies."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from cthulhu.metrics.measures import Scope
 
 STATES = ("ok", "late", "no_data")
 _AGE = "Seconds since the newest point; null without one"
-_STATE = "`late`: the newest point is old; `no_data`: there is none in this range (yet)"
+_STATE = "`late`: the newest point is overdue; `no_data`: this range has no points"
 
 
 class Value(serializers.FloatField):
@@ -28,9 +28,9 @@ class Values(serializers.ListField):
 
 
 class GraphTargetSerializer(serializers.Serializer[Any]):
-    legend = serializers.CharField(help_text="`{}` is what a wildcard stands for, such as a disk")
+    legend = serializers.CharField(help_text="`{}` stands for a wildcard's match, such as a disk")
     target = serializers.CharField(
-        help_text="Graphite's expression, for /graphite/render; `{osd}` and the like are still open"
+        help_text="Graphite expression for /graphite/render, with placeholders such as `{osd}`"
     )
 
 
@@ -42,11 +42,9 @@ class GraphSerializer(serializers.Serializer[Any]):
     kind = serializers.ChoiceField(("line", "stacked"))
     targets = GraphTargetSerializer(many=True)
     help = serializers.CharField(allow_blank=True)
-    sparse = serializers.BooleanField(
-        help_text="Has no point for an interval in which nothing happened"
-    )
+    sparse = serializers.BooleanField(help_text="Has no points for idle intervals")
     needs = serializers.CharField(
-        allow_blank=True, help_text="What not every cluster or host has, and without which no data"
+        allow_blank=True, help_text="A prerequisite without which the graph has no data"
     )
 
 
@@ -56,7 +54,7 @@ class MetricsPoolSerializer(serializers.Serializer[Any]):
 
 
 class MetricsObjectsSerializer(serializers.Serializer[Any]):
-    """By scope: what `object` can be."""
+    """The valid values of `object`, by scope."""
 
     pool = MetricsPoolSerializer(many=True)
     osd = Integers()
@@ -75,7 +73,7 @@ class MeasureSerializer(serializers.Serializer[Any]):
 class CatalogueSerializer(serializers.Serializer[Any]):
     interval = serializers.IntegerField(help_text="Seconds between two points")
     graphs = GraphSerializer(many=True)
-    measures = MeasureSerializer(many=True, help_text="What `latest` can show")
+    measures = MeasureSerializer(many=True, help_text="The measures available from `latest`")
     objects = MetricsObjectsSerializer()
 
 
@@ -107,7 +105,9 @@ class GraphDataSerializer(serializers.Serializer[Any]):
             "until": serializers.IntegerField(),
             "interval": serializers.IntegerField(help_text="Seconds between two points as stored"),
             "state": serializers.ChoiceField(STATES, help_text=_STATE),
-            "message": serializers.CharField(allow_blank=True, help_text="Why, when not `ok`"),
+            "message": serializers.CharField(
+                allow_blank=True, help_text="The reason, if `state` is not `ok`"
+            ),
             "age": serializers.FloatField(allow_null=True, help_text=_AGE),
             "series": GraphSeriesSerializer(many=True),
         }
@@ -124,7 +124,7 @@ class LatestMeasureSerializer(serializers.Serializer[Any]):
 
 class LatestSerializer(serializers.Serializer[Any]):
     scope = serializers.CharField()
-    window = serializers.IntegerField(help_text="Seconds of the means; 0: newest points")
+    window = serializers.IntegerField(help_text="Averaging window in seconds; 0: newest points")
     interval = serializers.IntegerField(help_text="Seconds between two points")
     ids = Strings()
     measures = serializers.DictField(child=LatestMeasureSerializer())
@@ -136,7 +136,9 @@ class TopListSerializer(serializers.Serializer[Any]):
     scope = serializers.CharField()
     measure = serializers.CharField()
     unit = serializers.CharField()
-    window = serializers.IntegerField(help_text="Seconds of the mean by default; 0: newest point")
+    window = serializers.IntegerField(
+        help_text="Default averaging window in seconds; 0: newest point"
+    )
 
 
 class TopRowSerializer(serializers.Serializer[Any]):
@@ -152,11 +154,11 @@ class TopSerializer(serializers.Serializer[Any]):
     scope = serializers.CharField()
     measure = serializers.CharField()
     unit = serializers.CharField()
-    window = serializers.IntegerField(help_text="Seconds of the means; 0: newest points")
+    window = serializers.IntegerField(help_text="Averaging window in seconds; 0: newest points")
     state = serializers.ChoiceField(STATES, help_text=_STATE)
     age = serializers.FloatField(allow_null=True, help_text=_AGE)
     count = serializers.IntegerField(help_text="Objects that have a value")
-    total = serializers.IntegerField(help_text="Objects that there are")
+    total = serializers.IntegerField(help_text="Number of objects")
     results = TopRowSerializer(many=True, help_text="The highest first")
 
 
@@ -167,40 +169,39 @@ class FullestOsdSerializer(serializers.Serializer[Any]):
 
 class ForecastSerializer(serializers.Serializer[Any]):
     state = serializers.ChoiceField(("ok", "too_little_history", "no_data"))
-    message = serializers.CharField(help_text="In a sentence, for people")
+    message = serializers.CharField(help_text="Human-readable summary")
     used_bytes = serializers.IntegerField(allow_null=True)
     total_bytes = serializers.IntegerField(allow_null=True)
     age = serializers.FloatField(allow_null=True, help_text=_AGE)
     bytes_per_day = serializers.FloatField(
-        allow_null=True, help_text="Slope of the straight line; negative: it becomes emptier"
+        allow_null=True, help_text="Slope of the linear fit; negative if usage is falling"
     )
-    fit = serializers.FloatField(
-        allow_null=True, help_text="How well the line describes the past, 0 to 1 (R squared)"
-    )
-    history_seconds = serializers.IntegerField(help_text="How much of the past was looked at")
-    nearfull_ratio = serializers.FloatField(help_text="Of the OSD map")
-    full_ratio = serializers.FloatField(help_text="Of the OSD map")
+    fit = serializers.FloatField(allow_null=True, help_text="Goodness of fit (R squared), 0 to 1")
+    history_seconds = serializers.IntegerField(help_text="Length of the history used")
+    nearfull_ratio = serializers.FloatField(help_text="From the OSD map")
+    full_ratio = serializers.FloatField(help_text="From the OSD map")
     days_to_nearfull = serializers.FloatField(
         allow_null=True,
-        help_text="Until the cluster as a whole is nearfull; null: never at this pace, or not known",
+        help_text="Days until the cluster is nearfull; null: never at this rate, or unknown",
     )
     days_to_full = serializers.FloatField(allow_null=True)
     fullest_osd = FullestOsdSerializer(allow_null=True)
     days_to_first_nearfull_osd = serializers.FloatField(
         allow_null=True,
-        help_text="The same for the fullest OSD, if it stays as much fuller than the average as it is",
+        help_text="The same for the fullest OSD, assuming a constant ratio to the average "
+        "utilization",
     )
 
 
 class _PartSerializer(serializers.Serializer[Any]):
     problem = ProblemSerializer(
-        allow_null=True, help_text="Why this part alone has no data; null where there are `data`"
+        allow_null=True, help_text="This part's error; null if it has `data`"
     )
 
 
 class GraphPartSerializer(_PartSerializer):
     graph = serializers.CharField()
-    object = serializers.CharField(allow_null=True, help_text="As it was asked for")
+    object = serializers.CharField(allow_null=True, help_text="As requested")
 
     def get_fields(self) -> dict[str, Any]:
         return super().get_fields() | {"data": GraphDataSerializer(allow_null=True)}
@@ -219,8 +220,8 @@ class ForecastPartSerializer(_PartSerializer):
 
 
 class BatchSerializer(serializers.Serializer[Any]):
-    """Parts in the order in which they were asked for, each once."""
+    """The parts in the order requested, without duplicates."""
 
     graphs = GraphPartSerializer(many=True)
     lists = ListPartSerializer(many=True)
-    forecast = ForecastPartSerializer(allow_null=True, help_text="null: was not asked for")
+    forecast = ForecastPartSerializer(allow_null=True, help_text="null if not requested")

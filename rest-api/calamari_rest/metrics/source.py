@@ -1,7 +1,7 @@
-"""Where ranges of series come from: straight out of the store, or (other stores, very many points)
-through graphite-web, by a module of the Django project.
+"""Reads time ranges of series: directly from the store or, for remote stores and very many points,
+through graphite-web.
 
-The project names it (`CALAMARI_METRICS_EVALUATE`): this package may not import it.
+The Django project names that module in `CALAMARI_METRICS_EVALUATE`; this package may not import it.
 """
 
 from __future__ import annotations
@@ -32,9 +32,9 @@ class Series(Protocol):
 def series(
     expressions: Sequence[str], start: int, end: int, max_points: int
 ) -> list[tuple[int, str, Series]]:
-    """What each expression stands for: its place in `expressions`, a name, and the series.
+    """The series of each expression, as (index in `expressions`, name, series).
 
-    An expression that matches nothing adds nothing. Raises ProblemError when there is no answer.
+    An expression that matches nothing adds nothing. Raises ProblemError.
     """
     store = settings.CALAMARI_GRAPHITE
     if not store.cluster_servers:
@@ -48,9 +48,9 @@ def series(
 def through_graphite(
     expressions: Sequence[str], start: int, end: int, max_points: int
 ) -> list[tuple[int, str, Series]]:
-    """The same by graphite-web's functions, which also know other servers' stores."""
+    """The same through graphite-web, which can also read remote stores."""
     module: Any = import_module(settings.CALAMARI_METRICS_EVALUATE)
-    # One question for all; the names tell which series belongs to which expression.
+    # One query for all; a name prefix maps each series to its expression.
     marked = [f'aliasSub({each},"^","{place}:")' for place, each in enumerate(expressions)]
     try:
         found = module.series(marked, start, end, max_points)

@@ -1,4 +1,4 @@
-"""A cluster's space as the metrics store has it, for when the cluster itself does not answer."""
+"""A cluster's capacity from the metrics store, for when the cluster is unreachable."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ SERIES: Final = {
     "free_bytes": "total_avail_bytes",
 }
 SPANS: Final = (600, 3600, 86400, 7 * 86400)
-"""How far back it is looked for points, in seconds; the original went as far."""
+"""Look-back spans in seconds, as in the original."""
 
 
 def stored_space(fsid: str) -> tuple[dict[str, int], float] | None:

@@ -1,4 +1,4 @@
-"""Ranges of time as callers write them."""
+"""Parses time ranges."""
 
 from __future__ import annotations
 
@@ -34,12 +34,12 @@ _text = serializers.CharField(max_length=40)
 _FORMS = "`-24h` (s, min, h, d, w, mon, y), `now`, seconds since 1970, or ISO 8601"
 
 RANGE_PARAMETERS: Final = (
-    Parameter("from", _text, f"Begin: {_FORMS}. 24 hours before `until` by default"),
+    Parameter("from", _text, f"Start: {_FORMS}. 24 hours before `until` by default"),
     Parameter("until", _text, "End, in the same forms; now by default"),
     Parameter(
         "max_points",
         WholeNumber(min_value=1, max_value=MAX_POINTS),
-        f"Points of each series at most; means are taken of more. {DEFAULT_POINTS} by default",
+        f"Maximum points per series; more are averaged. {DEFAULT_POINTS} by default",
     ),
 )
 
@@ -58,9 +58,9 @@ def read_range(params: dict[str, str], now: float) -> tuple[int, int]:
 def _moment(text: str, name: str, now: float) -> float:
     found = _seconds(text.strip(), now)
     if found is None:
-        raise ValidationError({name: [f"Is not a time: {_FORMS}"]})
+        raise ValidationError({name: [f"Invalid time: {_FORMS}"]})
     if not 0 <= found <= LATEST:
-        raise ValidationError({name: ["Is too far away"]})
+        raise ValidationError({name: ["Out of range"]})
     return found
 
 

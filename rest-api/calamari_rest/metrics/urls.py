@@ -29,4 +29,4 @@ patterns: Final[list[URLPattern]] = [
     re_path(r"^metrics/board\Z", BoardViewSet.as_view(BOARDS)),
     re_path(rf"^metrics/board/(?P<id>{NUMBER})\Z", BoardViewSet.as_view(BOARD)),
 ]
-"""The face `server` has no detail of that name: these may stand before or after the faces'."""
+"""`server` has no detail named `metrics`, so the order of the patterns does not matter."""

@@ -50,28 +50,28 @@ _object = Parameter(
 _window = Parameter(
     "window",
     WholeNumber(max_value=latest.WINDOWS[-1]),
-    "Mean over so many seconds, rounded up to one of "
+    "Averaging window in seconds, rounded up to one of "
     f"{', '.join(map(str, latest.WINDOWS[1:]))}; 0: the newest point",
 )
 LIMIT: Final = Parameter(
     "limit",
     WholeNumber(min_value=1, max_value=MAX_ROWS),
-    f"Rows at most, {DEFAULT_ROWS} by default",
+    f"Maximum number of rows, {DEFAULT_ROWS} by default",
 )
 _scope = Parameter(
     "scope",
     serializers.ChoiceField([str(scope) for scope in SCOPES]),
-    "Of which objects: cluster (by default), pool, osd or host",
+    "Object type: cluster (the default), pool, osd or host",
 )
 _names = Parameter(
     "measures",
     serializers.CharField(max_length=500),
-    "Names of measures of that scope, separated by commas; all by default",
+    "Comma-separated measures of that scope; all by default",
 )
 
 
 def described(*parameters: Parameter) -> list[OpenApiParameter]:
-    """Query parameters for the API's description."""
+    """The query parameters, for OpenAPI."""
     return [
         OpenApiParameter(each.name, _schema_of(each), OpenApiParameter.QUERY, description=each.help)
         for each in parameters
@@ -90,7 +90,7 @@ def _schema_of(parameter: Parameter) -> dict[str, Any]:
 
 
 class MetricsView(CalamariView):
-    """Encodes fast what has many numbers, and says when the store cannot be read."""
+    """Encodes replies with msgspec, and returns 503 if the store cannot be read."""
 
     resource = "metrics"
     schema = tagged("metrics")
@@ -107,7 +107,7 @@ class MetricsView(CalamariView):
 
 
 class CatalogueView(MetricsView):
-    """Every graph that there is of this cluster and its objects, and the objects themselves."""
+    """All graphs of this cluster and its objects, and the list of those objects."""
 
     @extend_schema(
         operation_id="cluster_metrics", responses=schemas.CatalogueSerializer, summary="Catalogue"
@@ -141,13 +141,13 @@ class CatalogueView(MetricsView):
 
 
 class GraphView(MetricsView):
-    """The data of one graph. What is missing is said: `state` and `message`."""
+    """The data of one graph. `state` and `message` explain missing data."""
 
     @extend_schema(
         operation_id="cluster_metrics_graph",
         parameters=described(_object, *RANGE_PARAMETERS),
         responses=schemas.GraphDataSerializer,
-        summary="Data of a graph",
+        summary="Graph data",
     )
     def get(self, request: Request, fsid: str, id: str) -> HttpResponseBase:
         params = dict(read_parameters(request, (_object, *RANGE_PARAMETERS)))
@@ -161,7 +161,7 @@ class GraphView(MetricsView):
 
 
 class HostCatalogueView(MetricsView):
-    """Every graph that there is of a host."""
+    """All graphs of a host."""
 
     @extend_schema(
         operation_id="server_metrics",
@@ -187,7 +187,7 @@ class HostGraphView(MetricsView):
         operation_id="server_metrics_graph",
         parameters=described(*RANGE_PARAMETERS),
         responses=schemas.GraphDataSerializer,
-        summary="Data of a graph",
+        summary="Graph data",
     )
     def get(self, request: Request, parent: str, id: str) -> HttpResponseBase:
         params = dict(read_parameters(request, RANGE_PARAMETERS))
@@ -203,7 +203,8 @@ class HostGraphView(MetricsView):
 
 
 class LatestView(MetricsView):
-    """The newest values of all objects of a kind, a list a measure: for maps of 10,000 OSDs."""
+    """The latest values of all objects of a scope, as one list per measure, compact enough for
+    10,000 OSDs."""
 
     @extend_schema(
         operation_id="cluster_metrics_latest",
@@ -229,12 +230,12 @@ class LatestView(MetricsView):
 
 
 class TopListsView(MetricsView):
-    """The lists of objects that stand out."""
+    """The available top lists."""
 
     @extend_schema(
         operation_id="cluster_metrics_top_lists",
         responses=schemas.TopListSerializer(many=True),
-        summary="Lists of what stands out",
+        summary="Top lists",
     )
     def get(self, request: Request, fsid: str) -> HttpResponseBase:
         Objects(request, fsid).check_cluster()
@@ -242,13 +243,13 @@ class TopListsView(MetricsView):
 
 
 class TopView(MetricsView):
-    """The objects with the highest values, such as the slowest OSDs: computed once an interval."""
+    """The objects with the highest values, such as the slowest OSDs; computed once per interval."""
 
     @extend_schema(
         operation_id="cluster_metrics_top",
         parameters=described(LIMIT, _window),
         responses=schemas.TopSerializer,
-        summary="What stands out",
+        summary="Top list",
     )
     def get(self, request: Request, fsid: str, id: str) -> HttpResponseBase:
         params = dict(read_parameters(request, (LIMIT, _window)))
@@ -258,12 +259,12 @@ class TopView(MetricsView):
 
 
 class ForecastView(MetricsView):
-    """When the cluster will be nearfull, if it goes on as it did: a straight line through the past."""
+    """When the cluster will be nearfull, from a linear fit of past usage."""
 
     @extend_schema(
         operation_id="cluster_metrics_forecast",
         responses=schemas.ForecastSerializer,
-        summary="When space runs out",
+        summary="Capacity forecast",
     )
     def get(self, request: Request, fsid: str) -> HttpResponseBase:
         objects = Objects(request, fsid)
@@ -298,7 +299,7 @@ def graph_of(
 
 
 def top_of(objects: Objects, id: str, params: dict[str, str]) -> dict[str, Any]:
-    """A list of what stands out. Raises ProblemError (404), StoreUnavailable."""
+    """One top list. Raises ProblemError (404), StoreUnavailable."""
     found = TOP_LIST.get(id)
     if found is None:
         raise ProblemError(404, "not_found", f"There is no list {id}")
@@ -308,7 +309,7 @@ def top_of(objects: Objects, id: str, params: dict[str, str]) -> dict[str, Any]:
 
 
 def _row(graph: Graph, names: dict[str, str]) -> dict[str, Any]:
-    """`names` are filled into the targets, other braces stay open."""
+    """Substitutes `names` in the targets and leaves other placeholders."""
     targets = [
         {"legend": target.legend, "target": filled(target.expression, names)}
         for target in graph.targets
@@ -349,13 +350,15 @@ def _no_graph(identifier: str) -> ProblemError:
 
 
 def _identifier(graph: Graph, given: str | None) -> str | None:
-    """Raises ValidationError for an object that is missing or makes no sense."""
+    """Raises ValidationError for a missing or unexpected object."""
     if not graph.scope.has_objects:
         if given is not None:
             raise ValidationError({"object": [f"{graph.id} has no object"]})
         return None
     if given is None:
-        raise ValidationError({"object": [f"{graph.id} is of one {graph.scope}: say which"]})
+        raise ValidationError(
+            {"object": [f"Required: the {graph.scope} that {graph.id} should show"]}
+        )
     return given
 
 

@@ -1,8 +1,8 @@
-"""Requests of all worker processes, counted in memory that they share.
+"""Counts the HTTP requests of all worker processes in shared memory.
 
-gunicorn's master calls `share` before it starts workers; each worker counts in a slot of its own, and
-any of them tells the sum. In a process without a master (tests, `runserver`) it is the only slot.
-This module imports nothing of Django: the master must not.
+gunicorn's master calls `share` before it forks. Each worker counts in its own slot, and any of them
+reports the sum. Without a master (tests, `runserver`) there is one slot. The master imports this
+module, so it must not import Django.
 """
 
 from __future__ import annotations
@@ -22,8 +22,8 @@ _BYTES: Final = 8
 
 
 class WebCounters:
-    """A row of numbers for each slot: requests by method and class of status, then how many took
-    how long (not cumulated; the last for longer ones), then the sum of seconds."""
+    """One row per slot: requests by method and status class, then the duration buckets (not
+    cumulative; the last is the overflow), then the total seconds."""
 
     def __init__(self) -> None:
         self._cells = memoryview(bytearray(_WIDTH * _BYTES)).cast("d")
@@ -35,7 +35,7 @@ class WebCounters:
         self._slots = SLOTS
 
     def take_slot(self, number: int) -> None:
-        """`number` is the worker's: those of living workers are less than SLOTS apart."""
+        """`number` is the worker's: those of running workers are less than SLOTS apart."""
         self._offset = number % self._slots * _WIDTH
 
     def count(self, method: str | None, status: int, seconds: float) -> None:

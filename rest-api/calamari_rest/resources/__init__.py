@@ -1,1 +1,1 @@
-"""One module per resource: its REST face. Found by `cthulhu.rpc.discovery`."""
+"""One module per resource, with its endpoint. Found by `cthulhu.rpc.discovery`."""

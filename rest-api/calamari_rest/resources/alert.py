@@ -1,5 +1,3 @@
-"""Alerts: what is beyond the threshold of a rule now."""
-
 from __future__ import annotations
 
 from calamari_rest.faces import ResourceFace, Scope
@@ -8,7 +6,7 @@ from cthulhu.resources.alert import AlertRow
 FACE = ResourceFace(
     name="alert",
     scope=Scope.HEALTH,
-    help="What is beyond the threshold of a rule now, the newest first.",
+    help="Active alerts (objects beyond the threshold of an alert rule), newest first.",
     row=AlertRow,
     is_global=True,
     in_cluster=True,

@@ -1,5 +1,3 @@
-"""Alert mutes: of which alerts nobody is told, why, and until when."""
-
 from __future__ import annotations
 
 from rest_framework import serializers
@@ -21,7 +19,7 @@ class AlertMuteCreate(InputSerializer):
         max_value=MAX_TTL,
         required=False,
         allow_null=True,
-        help_text="Seconds after which it is unmuted; null: never",
+        help_text="Seconds until the mute expires; null: never",
     )
     reason = serializers.CharField(required=False, allow_blank=True, max_length=1000)
 
@@ -29,8 +27,8 @@ class AlertMuteCreate(InputSerializer):
 FACE = ResourceFace(
     name="alert_mute",
     scope=Scope.HEALTH,
-    help="Of which alerts nobody is told, why, and until when: of one alert, whether it fires or "
-    "not, or of all by a rule. What still fires when its mute ends is told then.",
+    help="Mutes suppress notifications for one alert, active or not, or for all alerts of a rule. "
+    "An alert that is still active when its mute ends is notified then.",
     row=AlertMuteRow,
     is_global=True,
     id_pattern=ID,

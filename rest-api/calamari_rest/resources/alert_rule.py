@@ -1,5 +1,3 @@
-"""Alert rules: thresholds on what the metrics tell."""
-
 from __future__ import annotations
 
 from rest_framework import serializers
@@ -21,7 +19,7 @@ class AlertRuleUpdate(InputSerializer):
     lasting = WholeNumber(
         max_value=7 * 86400,
         required=False,
-        help_text="Seconds for which it must be so; 300 by default",
+        help_text="Seconds for which the condition must hold; 300 by default",
     )
     severity = serializers.ChoiceField(
         ALERT_SEVERITIES, required=False, help_text="WARNING by default"
@@ -39,8 +37,8 @@ class AlertRuleCreate(AlertRuleUpdate):
 FACE = ResourceFace(
     name="alert_rule",
     scope=Scope.HEALTH,
-    help="Thresholds on the metrics. When an object is beyond one for long enough, that is an "
-    "event, and so is its end. Missing values neither begin nor end anything.",
+    help="Thresholds on metrics. An event is raised when an object stays beyond one for long "
+    "enough, and another when it recovers. Missing values neither raise nor clear an alert.",
     row=AlertRuleRow,
     is_global=True,
     create=AlertRuleCreate,

@@ -1,5 +1,3 @@
-"""Cache tiers."""
-
 from __future__ import annotations
 
 from rest_framework import serializers
@@ -33,9 +31,9 @@ class CacheTierCreate(CacheTierUpdate):
 FACE = ResourceFace(
     name="cache_tier",
     scope=Scope.POOL,
-    help="Cache tiers. One POST adds the tier, sets its hit set (bloom, 4 of 1200 s, unless told), its "
-    "mode (writeback) and the overlay. DELETE sets the mode to proxy, flushes and evicts all that the "
-    "cache holds (that may take long), and only when that has worked takes overlay and tier away.",
+    help="Cache tiers. POST adds the tier and sets its hit set (by default bloom, 4 of 1200 s), "
+    "its mode (writeback) and the overlay. DELETE sets the mode to proxy, flushes and evicts the "
+    "cache (which may take long), and only then removes the overlay and the tier.",
     row=CacheTierRow,
     in_cluster=True,
     create=CacheTierCreate,

@@ -1,5 +1,3 @@
-"""`ceph`, `rbd` and `radosgw-admin` as one types them."""
-
 from __future__ import annotations
 
 from calamari_rest.faces import ResourceFace, Route, Scope
@@ -9,21 +7,21 @@ from cthulhu.resources.cli import CliReply
 
 class CliCommand(InputSerializer):
     command = CommandLine(
-        help_text='A text as one types it, or a list of words: "osd tree", ["rbd", "ls", "data"]. '
-        "Without a leading ceph, rbd or radosgw-admin, ceph is meant. No shell is involved. What "
-        "reads or writes files of the host, changes who we are there, or goes to its daemons' "
-        "sockets is refused with 403"
+        help_text='A string or a list of words: "osd tree", ["rbd", "ls", "data"]. Without a '
+        "leading ceph, rbd or radosgw-admin, ceph is assumed. No shell is involved. Arguments "
+        "that read or write host files, change the cephx user or use admin sockets are refused "
+        "with 403"
     )
     timeout = WholeNumber(
-        min_value=1, max_value=300, required=False, help_text="Seconds that it may run; 60"
+        min_value=1, max_value=300, required=False, help_text="Timeout in seconds; 60 by default"
     )
 
 
 FACE = ResourceFace(
     name="cli",
     scope=Scope.COMMAND,
-    help="Run a command of ceph, rbd or radosgw-admin now and wait for its end. "
-    "For what takes longer than five minutes there is async_command.",
+    help="Run a ceph, rbd or radosgw-admin command and wait for its result. Use async_command for "
+    "commands that take longer than five minutes.",
     row=CliReply,
     in_cluster=True,
     create=CliCommand,

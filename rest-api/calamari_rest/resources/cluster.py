@@ -1,5 +1,3 @@
-"""Clusters: known by their FSID."""
-
 from __future__ import annotations
 
 from rest_framework import serializers
@@ -11,7 +9,7 @@ from cthulhu.resources.cluster import ClusterRow
 
 class ClusterCreate(InputSerializer):
     host = serializers.RegexField(
-        rf"^{HOST}\Z", help_text="The `host` that gets the first monitor and manager"
+        rf"^{HOST}\Z", help_text="The bootstrap `host`, which gets the first monitor and manager"
     )
     address = serializers.IPAddressField(
         required=False, help_text="Which of the host's addresses the monitor listens on"
@@ -20,29 +18,28 @@ class ClusterCreate(InputSerializer):
         child=serializers.RegexField(rf"^{HOST}\Z"),
         required=False,
         max_length=1000,
-        help_text="Other `host`s on which the cluster may have daemons",
+        help_text="Other `host`s to add to the cluster",
     )
     services = serializers.ListField(
         child=serializers.DictField(),
         required=False,
         max_length=100,
-        help_text="Specifications of `service`s that are wanted from the start; without a word three "
-        "monitors and two managers",
+        help_text="Initial service specs; three monitors and two managers by default",
     )
     settings = serializers.DictField(
         child=serializers.DictField(child=serializers.CharField(max_length=1000, allow_blank=True)),
         required=False,
-        help_text="Ceph's options to begin with, by section, such as "
-        '`{"global": {"osd_pool_default_size": "2"}}`',
+        help_text='Initial Ceph options by section, such as `{"global": {"osd_pool_default_size": '
+        '"2"}}`',
     )
 
 
 FACE = ResourceFace(
     name="cluster",
     scope=Scope.CLUSTER,
-    help="Ceph clusters that have reported in. Deleting one forgets its maps; "
-    "it comes back when its monitors report again. A new one is made on a host that Calamari manages; "
-    "its `service`s and the other hosts follow.",
+    help="Ceph clusters that report to Calamari. DELETE discards a cluster's cached maps; it "
+    "reappears when its monitors report again. POST bootstraps a new cluster on a managed host, "
+    "then adds the other hosts and deploys its services.",
     row=ClusterRow,
     is_global=True,
     id_pattern=FSID,

@@ -1,5 +1,3 @@
-"""Clusters that a document declares."""
-
 from __future__ import annotations
 
 from rest_framework import serializers
@@ -12,23 +10,25 @@ from cthulhu.resources.cluster_spec import ClusterDraftRow, ClusterSpecRow
 
 
 class ClusterDocument(InputSerializer):
-    document = SpecField(help_text="Its members, or a text in YAML")
+    document = SpecField(help_text="The cluster spec: an object, or a YAML string")
 
 
 class ClusterDeclaration(ClusterDocument):
     version = WholeNumber(
         required=False,
         max_value=2**31 - 1,
-        help_text="Refused unless this is the present version; 0: unless there is none",
+        help_text="Apply only if this is the current version; 0: only if there is no spec yet",
     )
 
 
 class ClusterAdoption(InputSerializer):
-    fsid = serializers.RegexField(rf"^{FSID}\Z", help_text="Of a cluster that reports")
+    fsid = serializers.RegexField(
+        rf"^{FSID}\Z", help_text="fsid of a cluster that reports to Calamari"
+    )
 
 
 class ClusterReversion(InputSerializer):
-    version = WholeNumber(max_value=2**31 - 1, help_text="The one whose document shall hold again")
+    version = WholeNumber(max_value=2**31 - 1, help_text="The version to restore")
 
 
 class ClusterDestruction(InputSerializer):
@@ -38,9 +38,10 @@ class ClusterDestruction(InputSerializer):
 FACE = ResourceFace(
     name="cluster_spec",
     scope=Scope.ORCHESTRATOR,
-    help="Declared clusters: Calamari makes each as its document says, and keeps it so. `plan` says what "
-    "a document would do. DELETE ends a cluster without data, `purge` one with data; `release` only "
-    "forgets the document. `adopt` writes one for a cluster that is there.",
+    help="Declared clusters: Calamari creates each from its cluster spec and keeps it in that "
+    "state. `plan` shows what a spec would change. DELETE removes a cluster without data, `purge` "
+    "one with data; `release` only deletes the spec. `adopt` generates a spec for an existing "
+    "cluster.",
     row=ClusterSpecRow,
     is_global=True,
     id_pattern=r"[a-zA-Z0-9][a-zA-Z0-9_-]{0,63}",

@@ -1,5 +1,3 @@
-"""Settings with which a monitor of the cluster runs."""
-
 from __future__ import annotations
 
 from calamari_rest.faces import ResourceFace, Scope
@@ -8,7 +6,7 @@ from cthulhu.resources.config import ConfigRow
 FACE = ResourceFace(
     name="config",
     scope=Scope.CONFIG,
-    help="Settings with which a monitor of the cluster runs.",
+    help="The running configuration of one of the cluster's monitors.",
     row=ConfigRow,
     in_cluster=True,
     id_pattern=r"[a-zA-Z0-9_]{1,255}",

@@ -1,5 +1,3 @@
-"""The configuration database of the cluster."""
-
 from __future__ import annotations
 
 from rest_framework import serializers
@@ -38,8 +36,8 @@ class ConfigOptionUpdate(InputSerializer):
 FACE = ResourceFace(
     name="config_option",
     scope=Scope.CONFIG,
-    help="The configuration database: options that are set, for whom, with their defaults and what"
-    " they mean. Deleting one gives the default back.",
+    help="The monitors' configuration database: the options that are set, with their section, "
+    "default and description. DELETE restores the default.",
     row=ConfigOptionRow,
     in_cluster=True,
     id_pattern=r"[a-zA-Z0-9_.:~-]{1,600}",
@@ -52,27 +50,28 @@ FACE = ResourceFace(
         Parameter(
             "match",
             serializers.CharField(max_length=100),
-            "All options with this in their names, set or not; at most 100 that are not set",
+            "Options whose name contains this, set or not; at most 100 unset ones",
         ),
         Parameter(
             "all",
             serializers.BooleanField(),
-            "All options that there are; those that are not set have no section",
+            "Include unset options; they have no section",
         ),
         Parameter(
             "find",
             serializers.CharField(max_length=200),
-            "Only those with each of these words in their names or descriptions",
+            "Only options with all of these words in their name or description",
         ),
         Parameter(
             "service",
             serializers.RegexField(r"\A[a-z-]{1,32}\Z"),
-            "Only those for such daemons: osd, mon, ... Of an option that does not say, its name does",
+            "Only options for this daemon type (osd, mon, ...); inferred from the name if an "
+            "option declares none",
         ),
         Parameter(
             "daemon",
             serializers.RegexField(r"\A[a-z]{3,6}\.[A-Za-z0-9_.-]{1,128}\Z"),
-            "What this daemon says to use, and where it has it from",
+            "The values that this daemon is running with, and their sources",
         ),
     ),
 )

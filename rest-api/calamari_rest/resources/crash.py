@@ -1,5 +1,3 @@
-"""Crash reports of daemons."""
-
 from __future__ import annotations
 
 from calamari_rest.faces import ResourceFace, Scope
@@ -8,8 +6,8 @@ from cthulhu.resources.crash import CrashReportRow, CrashRow
 FACE = ResourceFace(
     name="crash",
     scope=Scope.HEALTH,
-    help="Crashes of daemons and of the manager's modules (`ceph crash ls`; with `archived=null` only"
-    " the new ones). Archiving one ends the warning about it.",
+    help="Crash reports of daemons and mgr modules (`ceph crash ls`; `archived=null` lists only "
+    "new ones). Archiving a report clears its health warning.",
     row=CrashReportRow,
     listed=CrashRow,
     in_cluster=True,

@@ -1,5 +1,3 @@
-"""The CRUSH map as JSON."""
-
 from __future__ import annotations
 
 from typing import Any
@@ -11,12 +9,13 @@ from calamari_rest.faces import ResourceFace, Scope
 
 class CrushDumpSerializer(serializers.Serializer[Any]):
     version = serializers.IntegerField(
-        help_text="Counts the CRUSH map's changes; `crush_map?prior_version=` takes it"
+        help_text="Version of the CRUSH map, for `crush_map?prior_version=`"
     )
     devices = serializers.ListField(child=serializers.DictField())
     types = serializers.ListField(child=serializers.DictField())
     buckets = serializers.ListField(
-        child=serializers.DictField(), help_text="Shadows for device classes (`default~ssd`) too"
+        child=serializers.DictField(),
+        help_text="Includes the shadow buckets of device classes (`default~ssd`)",
     )
     rules = serializers.ListField(child=serializers.DictField())
     tunables = serializers.DictField()
@@ -26,7 +25,7 @@ class CrushDumpSerializer(serializers.Serializer[Any]):
 FACE = ResourceFace(
     name="crush_dump",
     scope=Scope.CRUSH,
-    help="The CRUSH map as JSON, as `ceph osd crush dump` prints it: weights are in units of 1/65536.",
+    help="The CRUSH map as `ceph osd crush dump` prints it; weights are in units of 1/65536.",
     row=CrushDumpSerializer,
     in_cluster=True,
     singleton=True,

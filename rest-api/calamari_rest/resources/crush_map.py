@@ -1,5 +1,3 @@
-"""The CRUSH map as text."""
-
 from __future__ import annotations
 
 from collections.abc import Mapping
@@ -22,12 +20,12 @@ TIMEOUT = 90.0
 PRIOR_VERSION = Parameter(
     "prior_version",
     WholeNumber(max_value=2**31 - 1),
-    "Version of the map that was edited (`version` of `crush_dump`): 409 when there is a newer one",
+    "Version of the map that was edited (`version` of `crush_dump`); 409 if it is outdated",
 )
 
 
 class PlainTextParser(BaseParser):
-    """UTF-8 text, with or without the mark that some editors begin it with."""
+    """UTF-8 text, with or without a byte order mark."""
 
     media_type = "text/plain"
 
@@ -51,7 +49,7 @@ class CrushText(serializers.CharField):
 
 
 class CrushMapSchema(EndpointSchema):
-    """The body is text, and the version stands in the URL."""
+    """The body is text; the version is a query parameter."""
 
     def get_request_serializer(self) -> Any:
         return str if self.method == "POST" else None
@@ -81,16 +79,16 @@ class CrushMapViewSet(ResourceViewSet):
 
 
 def _text(data: Any) -> str:
-    """Without a body REST framework hands over an empty form."""
+    """Without a body, REST framework passes an empty form."""
     return data if isinstance(data, str) else ""
 
 
 FACE = ResourceFace(
     name="crush_map",
     scope=Scope.CRUSH,
-    help="The CRUSH map as text, as `crushtool -d` decompiles it. POST replaces the map by the text in "
-    "the body (text/plain): it is compiled first, and what crushtool says against it is a 400. "
-    "Weights that read as they did are not touched, though the text rounds them.",
+    help="The CRUSH map as `crushtool -d` decompiles it. POST replaces the map with the body "
+    "(text/plain); compile errors return 400. Weights that are unchanged in the text keep their "
+    "exact value, although the text rounds them.",
     row=CrushText,
     in_cluster=True,
     singleton=True,

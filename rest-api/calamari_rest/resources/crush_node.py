@@ -1,5 +1,3 @@
-"""CRUSH buckets."""
-
 from __future__ import annotations
 
 from rest_framework import serializers
@@ -19,9 +17,10 @@ class CrushItemInput(InputSerializer):
         min_value=0.0,
         max_value=MAX_WEIGHT,
         required=False,
-        help_text="Of an OSD; without it, it keeps its own. A bucket's follows from what it holds",
+        help_text="CRUSH weight of an OSD; unchanged if omitted. A bucket's weight is the sum of "
+        "its items",
     )
-    pos = WholeNumber(max_value=MAX_INT32, required=False, help_text="Without effect")
+    pos = WholeNumber(max_value=MAX_INT32, required=False, help_text="Ignored")
 
 
 class CrushNodeUpdate(InputSerializer):
@@ -30,29 +29,29 @@ class CrushNodeUpdate(InputSerializer):
     items = CrushItemInput(
         many=True,
         required=False,
-        help_text="All that it shall hold: others are moved here from where they are, and an OSD that "
-        "is not named leaves the CRUSH map. A bucket that is not named becomes a root of its own, or "
-        "is removed when it is empty",
+        help_text="The complete list of items. New items are moved here. An omitted OSD is "
+        "removed from the CRUSH map; an omitted bucket becomes a root, or is removed if it is "
+        "empty",
     )
     id = WholeNumber(
-        min_value=-MAX_INT32, max_value=MAX_INT32, required=False, help_text="Ceph chooses it"
+        min_value=-MAX_INT32, max_value=MAX_INT32, required=False, help_text="Assigned by Ceph"
     )
 
 
 class CrushNodeCreate(CrushNodeUpdate):
     name = serializers.RegexField(CRUSH_NAME, max_length=255)
     bucket_type = serializers.CharField(max_length=255)
-    items = CrushItemInput(many=True, help_text="Moved here from where they are")
+    items = CrushItemInput(many=True, help_text="Items to move into the bucket")
     parent = WholeNumber(  # type: ignore[assignment]
         min_value=-MAX_INT32,
         max_value=-1,
         required=False,
-        help_text="Id of the bucket to put it into; without it, it is a root of its own",
+        help_text="Id of the parent bucket; if omitted, the bucket is a root",
     )
 
 
 class MoveSerializer(InputSerializer):
-    to = Place(help_text="The bucket to put it into, with all that it holds")
+    to = Place(help_text="The new parent bucket")
 
 
 class RenameSerializer(InputSerializer):
@@ -68,8 +67,8 @@ class ReweightSerializer(InputSerializer):
 FACE = ResourceFace(
     name="crush_node",
     scope=Scope.CRUSH,
-    help="CRUSH buckets: racks, hosts and the like, and what they hold. OSDs that are moved stay where "
-    "they were put when they restart. Only an empty bucket that no rule takes can be deleted.",
+    help="CRUSH buckets (racks, hosts and so on) and their items. A moved OSD keeps its location "
+    "when it restarts. Only an empty bucket that no rule uses can be deleted.",
     row=CrushNodeRow,
     in_cluster=True,
     id_pattern=r"-?[0-9]{1,10}",

@@ -1,5 +1,3 @@
-"""CRUSH rules."""
-
 from __future__ import annotations
 
 from typing import Any
@@ -61,32 +59,38 @@ class CrushRuleUpdate(InputSerializer):
     ruleset = WholeNumber(
         max_value=255, required=False, help_text="The rule's id: cannot be changed"
     )
-    min_size = WholeNumber(max_value=255, required=False, help_text="Without effect since Quincy")
-    max_size = WholeNumber(max_value=255, required=False, help_text="Without effect since Quincy")
+    min_size = WholeNumber(max_value=255, required=False, help_text="Ignored since Quincy")
+    max_size = WholeNumber(max_value=255, required=False, help_text="Ignored since Quincy")
     steps = StepInput(many=True, required=False, allow_empty=False)
 
 
 class CrushRuleCreate(CrushRuleUpdate):
-    """By its steps, by root and failure domain, or by an erasure code profile."""
+    """Defined by steps, by root and failure domain, or by an erasure code profile."""
 
     name = serializers.RegexField(CRUSH_NAME, max_length=255)
     type = serializers.ChoiceField(TYPES, required=False)
     ruleset = WholeNumber(
         max_value=255,
         required=False,
-        help_text="The id to give it; one that is there is a conflict",
+        help_text="The rule's id; 409 if it is in use",
     )
     root = serializers.CharField(  # type: ignore[assignment]
-        max_length=255, required=False, help_text="Instead of steps: copies below this bucket"
+        max_length=255,
+        required=False,
+        help_text="Instead of steps: place replicas below this bucket",
     )
     failure_domain = serializers.CharField(
-        max_length=255, required=False, help_text="Type of bucket of which none holds two copies"
+        max_length=255,
+        required=False,
+        help_text="Failure domain: the bucket type across which replicas are separated",
     )
     device_class = serializers.CharField(
         max_length=255, required=False, help_text="Only on OSDs of this class"
     )
     erasure_code_profile = serializers.CharField(
-        max_length=255, required=False, help_text="Instead of steps: chunks as this profile has it"
+        max_length=255,
+        required=False,
+        help_text="Instead of steps: place chunks according to this profile",
     )
 
     def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
@@ -95,7 +99,9 @@ class CrushRuleCreate(CrushRuleUpdate):
             name: [ErrorDetail("Required during POST", "required")]
             for name in needed
             if name not in attrs
-        } | {name: ["Does not go with the other fields"] for name in refused if name in attrs}
+        } | {
+            name: ["Cannot be combined with the other fields"] for name in refused if name in attrs
+        }
         if errors:
             raise serializers.ValidationError(errors)
         return attrs
@@ -117,8 +123,9 @@ def _form_of(attrs: dict[str, Any]) -> tuple[tuple[str, ...], tuple[str, ...]]:
 FACE = ResourceFace(
     name="crush_rule",
     scope=Scope.CRUSH,
-    help="CRUSH rules. A new one is given by its steps, by `root` and `failure_domain` (and perhaps a "
-    "`device_class`), or by an `erasure_code_profile`. A rule that a pool uses cannot be deleted.",
+    help="CRUSH rules. Create one from `steps`, from `root` and `failure_domain` (optionally with "
+    "a `device_class`), or from an `erasure_code_profile`. A rule that a pool uses cannot be "
+    "deleted.",
     row=CrushRuleRow,
     in_cluster=True,
     create=CrushRuleCreate,

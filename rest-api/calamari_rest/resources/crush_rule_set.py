@@ -1,5 +1,3 @@
-"""CRUSH rule sets."""
-
 from __future__ import annotations
 
 from calamari_rest.faces import ResourceFace, Scope

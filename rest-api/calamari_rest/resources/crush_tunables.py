@@ -1,5 +1,3 @@
-"""CRUSH tunables."""
-
 from __future__ import annotations
 
 from rest_framework import serializers
@@ -13,7 +11,9 @@ PROFILES = ("legacy", "argonaut", "bobtail", "firefly", "hammer", "jewel", "opti
 
 class CrushTunablesUpdate(InputSerializer):
     profile = serializers.ChoiceField(
-        PROFILES, required=False, help_text="Sets all values; goes with no other field"
+        PROFILES,
+        required=False,
+        help_text="Sets all tunables; cannot be combined with other fields",
     )
     choose_local_tries = WholeNumber(max_value=10_000, required=False)
     choose_local_fallback_tries = WholeNumber(max_value=10_000, required=False)
@@ -28,7 +28,7 @@ class CrushTunablesUpdate(InputSerializer):
 FACE = ResourceFace(
     name="crush_tunables",
     scope=Scope.CRUSH,
-    help="How CRUSH chooses. A change moves data, often most of it.",
+    help="CRUSH tunables. Changing them moves data, often most of it.",
     row=CrushTunablesRow,
     in_cluster=True,
     singleton=True,

@@ -1,5 +1,3 @@
-"""Types of CRUSH buckets."""
-
 from __future__ import annotations
 
 from calamari_rest.faces import ResourceFace, Scope

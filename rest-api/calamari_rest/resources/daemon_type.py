@@ -1,5 +1,3 @@
-"""Types of daemons that Calamari can run."""
-
 from __future__ import annotations
 
 from calamari_rest.faces import ResourceFace, Scope
@@ -8,7 +6,7 @@ from cthulhu.resources.daemon_type import DaemonTypeRow
 FACE = ResourceFace(
     name="daemon_type",
     scope=Scope.ORCHESTRATOR,
-    help="The types of daemons that Calamari can run, and what a `service` of each may say.",
+    help="The daemon types that Calamari can deploy, and the service spec fields of each.",
     row=DaemonTypeRow,
     is_global=True,
     id_pattern=r"[a-z-]{1,32}",

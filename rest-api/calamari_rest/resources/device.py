@@ -1,5 +1,3 @@
-"""Devices: the disks behind the daemons."""
-
 from __future__ import annotations
 
 from calamari_rest.faces import ResourceFace, Scope
@@ -8,8 +6,8 @@ from cthulhu.resources.device import DeviceHealthRow, DeviceRow
 FACE = ResourceFace(
     name="device",
     scope=Scope.OSD,
-    help="Disks that the cluster's daemons use (`ceph device ls`), and what they tell of their health"
-    " (SMART). Virtual disks without a serial number are not among them.",
+    help="Devices that the cluster's daemons use (`ceph device ls`), and their health (SMART). "
+    "Virtual disks without a serial number are not listed.",
     row=DeviceRow,
     in_cluster=True,
     id_pattern=r"[A-Za-z0-9_.+:-]{1,255}",

@@ -1,5 +1,3 @@
-"""Device classes."""
-
 from __future__ import annotations
 
 from rest_framework import serializers
@@ -21,8 +19,8 @@ class DeviceClassCreate(InputSerializer):
 FACE = ResourceFace(
     name="device_class",
     scope=Scope.CRUSH,
-    help="Device classes, such as hdd and ssd, by which CRUSH rules choose among OSDs. One that an OSD "
-    "has, or a rule is limited to, cannot be deleted.",
+    help="Device classes, such as hdd and ssd, by which CRUSH rules select OSDs. A class that an "
+    "OSD or a rule uses cannot be deleted.",
     row=DeviceClassRow,
     in_cluster=True,
     id_pattern=r"[A-Za-z0-9_.-]{1,64}",

@@ -1,5 +1,3 @@
-"""Erasure-code profiles."""
-
 from __future__ import annotations
 
 from typing import Any
@@ -33,10 +31,10 @@ class ErasureProfileCreate(InputSerializer):
         max_length=4096, required=False, help_text="lrc, instead of k, m and l"
     )
     layers = serializers.CharField(
-        max_length=4096, required=False, help_text="lrc, instead of k, m and l: JSON as a text"
+        max_length=4096, required=False, help_text="lrc, instead of k, m and l: a JSON string"
     )
     crush_steps = serializers.CharField(
-        max_length=4096, required=False, help_text="lrc with layers: JSON as a text"
+        max_length=4096, required=False, help_text="lrc with layers: a JSON string"
     )
     crush_locality = serializers.CharField(
         max_length=255, required=False, help_text="lrc: CRUSH type that holds a locality group"
@@ -59,8 +57,9 @@ class ErasureProfileCreate(InputSerializer):
 FACE = ResourceFace(
     name="erasure_profile",
     scope=Scope.POOL,
-    help="Erasure-code profiles. The parameters are checked by the rules of the plugin before the "
-    "monitors see them. A profile does not change; one that a pool uses cannot be deleted.",
+    help="Erasure code profiles. Parameters are validated against the plugin's rules before they "
+    "are sent to the monitors. A profile cannot be updated; one that a pool uses cannot be "
+    "deleted.",
     row=ErasureProfileRow,
     in_cluster=True,
     id_pattern=r"[^/]{1,255}",

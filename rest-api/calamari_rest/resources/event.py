@@ -1,5 +1,3 @@
-"""Events: what happened, newest first."""
-
 from __future__ import annotations
 
 from rest_framework import serializers
@@ -12,17 +10,15 @@ from cthulhu.resources.event import EventRow
 FACE = ResourceFace(
     name="event",
     scope=Scope.LOG,
-    help="What happened, newest first.",
+    help="Events, newest first.",
     row=EventRow,
     is_global=True,
     in_cluster=True,
     paginated=True,
     below={"server": "fqdn"},
     query=(
-        Parameter(
-            "severity", serializers.ChoiceField(SEVERITIES), "Events of this severity or worse"
-        ),
-        Parameter("since", serializers.DateTimeField(), "Not before this time (ISO 8601)"),
-        Parameter("until", serializers.DateTimeField(), "Before this time (ISO 8601)"),
+        Parameter("severity", serializers.ChoiceField(SEVERITIES), "Minimum severity"),
+        Parameter("since", serializers.DateTimeField(), "Start time (ISO 8601)"),
+        Parameter("until", serializers.DateTimeField(), "End time (ISO 8601, exclusive)"),
     ),
 )

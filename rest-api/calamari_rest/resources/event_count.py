@@ -1,5 +1,3 @@
-"""How many events there were, over time."""
-
 from __future__ import annotations
 
 from rest_framework import serializers
@@ -12,7 +10,7 @@ from cthulhu.resources.event_count import EventCountRow
 FACE = ResourceFace(
     name="event_count",
     scope=Scope.LOG,
-    help="How many events there were, over time: what a timeline draws.",
+    help="Event counts per time slot, for timelines.",
     row=EventCountRow,
     is_global=True,
     in_cluster=True,
@@ -21,32 +19,32 @@ FACE = ResourceFace(
         Parameter(
             "since",
             serializers.DateTimeField(),
-            "Not before this time (ISO 8601); a day before `until`, unless given",
+            "Start time (ISO 8601); a day before `until` by default",
         ),
         Parameter(
             "until",
             serializers.DateTimeField(),
-            "Before this time (ISO 8601); now, unless given",
+            "End time (ISO 8601, exclusive); now by default",
         ),
         Parameter(
             "width",
             WholeNumber(min_value=1, max_value=10**9),
-            "Seconds of each slot; a 60th of the range, unless given. At most 1000 slots",
+            "Slot width in seconds; a 60th of the range by default. At most 1000 slots",
         ),
-        Parameter(
-            "severity", serializers.ChoiceField(SEVERITIES), "Events of this severity or worse"
-        ),
+        Parameter("severity", serializers.ChoiceField(SEVERITIES), "Minimum severity"),
         Parameter(
             "service_type",
             serializers.CharField(max_length=64),
-            "Only those about this kind of daemon: osd, mon, …; `null`: about none",
+            "Only events about this daemon type (osd, mon, …); `null`: about no daemon",
         ),
-        Parameter("service_id", serializers.CharField(max_length=255), "Only those about this one"),
-        Parameter("fqdn", serializers.CharField(max_length=255), "Only those of this host"),
+        Parameter(
+            "service_id", serializers.CharField(max_length=255), "Only events about this daemon id"
+        ),
+        Parameter("fqdn", serializers.CharField(max_length=255), "Only events of this host"),
         Parameter(
             "message__contains",
             serializers.CharField(max_length=1000),
-            "Only those with this text in their message (in any case)",
+            "Only events whose message contains this text (case-insensitive)",
         ),
     ),
 )

@@ -1,5 +1,3 @@
-"""Flags of OSDs, of a cluster or of its parts."""
-
 from __future__ import annotations
 
 from typing import Any
@@ -17,7 +15,8 @@ TEN_YEARS = 10 * 365 * 86400
 class FlagCreate(InputSerializer):
     flag = serializers.CharField(
         max_length=32,
-        help_text="Of a cluster any that `ceph osd set` knows; of its parts noup, nodown, noin, noout",
+        help_text="For the cluster, any flag of `ceph osd set`; for other scopes noup, nodown, "
+        "noin or noout",
     )
     scope = serializers.ChoiceField(SCOPES, required=False)
     target = serializers.CharField(
@@ -42,9 +41,9 @@ class FlagCreate(InputSerializer):
 FACE = ResourceFace(
     name="flag",
     scope=Scope.CONFIG,
-    help="Flags that keep OSDs from being marked up, down, in or out, or stop recovery or "
-    "scrubbing: who set them, why, and until when. Calamari unsets a flag when its time is over. "
-    "One that is set already is taken over, with the reason and the time given.",
+    help="OSD flags (noout, norecover, noscrub and so on), with who set them, why and until when. "
+    "Calamari unsets a flag automatically when it expires. POST on a flag that is already set "
+    "records the given reason and expiry.",
     row=FlagRow,
     in_cluster=True,
     id_pattern=r"[a-z-]{1,32}(?:\.(?:host|bucket|class|osd)\.[A-Za-z0-9_.-]{1,255})?",

@@ -1,5 +1,3 @@
-"""Salt's core grains of the server's own host."""
-
 from __future__ import annotations
 
 from typing import Any
@@ -9,7 +7,7 @@ from calamari_rest.faces import ResourceFace, Route, Scope
 FACE = ResourceFace(
     name="grains",
     scope=Scope.HOST,
-    help="What Salt knows of the host that Calamari runs on.",
+    help="Salt's core grains of the Calamari server.",
     row=dict[str, Any],
     is_global=True,
     singleton=True,

@@ -1,5 +1,3 @@
-"""Health of the cluster in one object."""
-
 from __future__ import annotations
 
 from calamari_rest.faces import ResourceFace, Scope
@@ -8,7 +6,7 @@ from cthulhu.resources.health import HealthRow
 FACE = ResourceFace(
     name="health",
     scope=Scope.HEALTH,
-    help="Health of the cluster: its level, and how many checks say so.",
+    help="Cluster health: the status and the number of health checks.",
     row=HealthRow,
     in_cluster=True,
     singleton=True,

@@ -1,5 +1,3 @@
-"""Health checks: what is wrong in the cluster, about what, since when, and what to do."""
-
 from __future__ import annotations
 
 from rest_framework import serializers
@@ -18,10 +16,10 @@ class MuteInput(InputSerializer):
         max_value=MAX_TTL,
         required=False,
         allow_null=True,
-        help_text="Seconds after which it is unmuted; null: never",
+        help_text="Seconds until the mute expires; null: never",
     )
     sticky = serializers.BooleanField(
-        required=False, help_text="Keep the mute when the check goes away, or becomes worse"
+        required=False, help_text="Keep the mute when the check clears or gets worse"
     )
     reason = serializers.CharField(required=False, allow_blank=True, max_length=1000)
 
@@ -35,14 +33,14 @@ class HealthCheckCreate(MuteInput):
 
 
 class UnmuteInput(InputSerializer):
-    """Nothing."""
+    """No arguments."""
 
 
 FACE = ResourceFace(
     name="health_check",
     scope=Scope.HEALTH,
-    help="Health checks that are raised or muted. Creating one mutes it, also before it is raised"
-    " (then only sticky).",
+    help="Raised and muted health checks. POST mutes a check; one that is not raised can only be "
+    "muted as sticky.",
     row=HealthCheckRow,
     in_cluster=True,
     id_pattern=CODE,

@@ -1,5 +1,3 @@
-"""Keys of Salt minions: which hosts may report to us."""
-
 from __future__ import annotations
 
 from typing import Any
@@ -24,7 +22,9 @@ TARGETS = ("accepted", "rejected")
 class KeyUpdate(InputSerializer):
     status = serializers.ChoiceField(TARGETS)
     fingerprint = serializers.CharField(
-        max_length=200, required=False, help_text="Refuse when the key has another one"
+        max_length=200,
+        required=False,
+        help_text="Refuse unless the minion key has this fingerprint",
     )
 
     def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
@@ -36,7 +36,7 @@ class KeyUpdate(InputSerializer):
 class KeyViewSet(ResourceViewSet):
     """The original's bulk forms: a list of `{id, status}` to PATCH, of `{id}` to DELETE.
 
-    All or nothing, and 204 without a body when it is done.
+    All or nothing; success is a 204.
     """
 
     def passed(self, request: Request, reply: Reply) -> HttpResponseBase:
@@ -52,7 +52,7 @@ class KeyViewSet(ResourceViewSet):
 FACE = ResourceFace(
     name="key",
     scope=Scope.KEY,
-    help="Keys of Salt minions. A host may report once its key is accepted.",
+    help="Salt minion keys. A host can report once its minion key is accepted.",
     row=KeyRow,
     is_global=True,
     id_pattern=HOST,

@@ -1,5 +1,3 @@
-"""The end of the cluster's log, as text."""
-
 from __future__ import annotations
 
 from calamari_rest.faces import ResourceFace, Scope
@@ -9,7 +7,7 @@ from cthulhu.resources.log import Lines
 FACE = ResourceFace(
     name="log",
     scope=Scope.LOG,
-    help="The end of the cluster's log, as text.",
+    help="The last lines of the cluster log, as text.",
     row=Lines,
     in_cluster=True,
     singleton=True,

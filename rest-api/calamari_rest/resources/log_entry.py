@@ -1,5 +1,3 @@
-"""The cluster's log, line by line."""
-
 from __future__ import annotations
 
 from calamari_rest.faces import ResourceFace, Scope
@@ -9,7 +7,7 @@ from cthulhu.resources.log_entry import LogEntryRow
 FACE = ResourceFace(
     name="log_entry",
     scope=Scope.LOG,
-    help="The last lines of the cluster's log, oldest first. New ones come on the stream.",
+    help="The latest cluster log entries, oldest first. New ones arrive on the stream.",
     row=LogEntryRow,
     in_cluster=True,
     id_pattern=r"[A-Za-z0-9_.:?-]{1,255}",

@@ -1,5 +1,3 @@
-"""Managers."""
-
 from __future__ import annotations
 
 from calamari_rest.faces import HOST, ResourceFace, Scope

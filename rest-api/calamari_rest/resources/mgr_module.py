@@ -1,5 +1,3 @@
-"""Modules of the managers."""
-
 from __future__ import annotations
 
 from rest_framework import serializers
@@ -11,15 +9,15 @@ from cthulhu.resources.mgr_module import MgrModuleRow
 
 class MgrModuleUpdate(InputSerializer):
     enabled = serializers.BooleanField(
-        help_text="The active manager starts anew with every change: for some seconds it does not"
-        " tell of usage and placement groups"
+        help_text="Every change restarts the active manager: usage and PG statistics are "
+        "unavailable for a few seconds"
     )
 
 
 FACE = ResourceFace(
     name="mgr_module",
     scope=Scope.CONFIG,
-    help="Modules of the managers, and their options, which are set by `config_option`.",
+    help="Manager (mgr) modules and their options. Set the options through `config_option`.",
     row=MgrModuleRow,
     in_cluster=True,
     id_pattern=WORD,

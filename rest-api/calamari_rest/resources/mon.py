@@ -1,5 +1,3 @@
-"""Monitors."""
-
 from __future__ import annotations
 
 from typing import Any

@@ -1,5 +1,3 @@
-"""Notification targets: who is told of events, and whether that works."""
-
 from __future__ import annotations
 
 from typing import Any
@@ -19,7 +17,7 @@ FORMATS = ("json", "teams", "google_chat", "discord")
 
 
 class NotificationTargetUpdate(InputSerializer):
-    """Secrets that are not given stay as they are; an empty one is removed."""
+    """An omitted secret is kept; an empty one is removed."""
 
     name = serializers.CharField(max_length=100, required=False)
     enabled = serializers.BooleanField(required=False)
@@ -27,7 +25,7 @@ class NotificationTargetUpdate(InputSerializer):
     lasting = WholeNumber(
         max_value=86400,
         required=False,
-        help_text="Seconds for which something must be so to be told; 0 by default",
+        help_text="Seconds for which a problem must persist before it is notified; 0 by default",
     )
     clusters = serializers.ListField(
         child=serializers.RegexField(rf"^{FSID}\Z"),
@@ -39,7 +37,7 @@ class NotificationTargetUpdate(InputSerializer):
         min_value=1,
         max_value=65535,
         required=False,
-        help_text="587 with starttls, 465 with tls, 25 without, unless given",
+        help_text="By default 587 with starttls, 465 with tls, otherwise 25",
     )
     security = serializers.ChoiceField(SECURITY, required=False, help_text="starttls by default")
     username = serializers.CharField(max_length=255, required=False, allow_blank=True)
@@ -51,16 +49,21 @@ class NotificationTargetUpdate(InputSerializer):
         child=serializers.EmailField(max_length=254), required=False, min_length=1, max_length=100
     )
     webhook_url = serializers.CharField(
-        max_length=2000, required=False, write_only=True, help_text="Gets each message as JSON"
+        max_length=2000,
+        required=False,
+        write_only=True,
+        help_text="Receives each notification as JSON",
     )
     format = serializers.ChoiceField(
-        FORMATS, required=False, help_text="What the webhook is sent; by default its address tells"
+        FORMATS,
+        required=False,
+        help_text="Payload format of the webhook; by default inferred from its URL",
     )
     calamari_url = serializers.CharField(
         max_length=500,
         required=False,
         allow_blank=True,
-        help_text="Where messages link to; by default the address at which this call came",
+        help_text="Base URL of links in notifications; by default the one used for this API call",
     )
     webhook_secret = serializers.CharField(
         max_length=1000,
@@ -68,7 +71,7 @@ class NotificationTargetUpdate(InputSerializer):
         allow_blank=True,
         trim_whitespace=False,
         write_only=True,
-        help_text="Signs what is sent: X-Calamari-Signature has the body's HMAC-SHA256",
+        help_text="Signing secret: X-Calamari-Signature carries the body's HMAC-SHA256",
     )
 
 
@@ -78,7 +81,7 @@ class NotificationTargetCreate(NotificationTargetUpdate):
 
 
 class NotificationTargetViewSet(ResourceViewSet):
-    """Whoever may say where events go to could have them, and mail, sent anywhere."""
+    """Superusers only: a target can send events and mail to any address."""
 
     superuser_methods = ("POST", "PATCH", "DELETE")
 
@@ -94,9 +97,9 @@ class NotificationTargetViewSet(ResourceViewSet):
 FACE = ResourceFace(
     name="notification_target",
     scope=Scope.HEALTH,
-    help="Who is told of events, by mail or a webhook, and whether that works. Only superusers "
-    "change them; passwords and the paths of webhooks are never shown again. `test` sends a "
-    "message now and answers with what went wrong, if it does.",
+    help="Email and webhook recipients of events, with their delivery status. Only superusers can "
+    "change them; passwords and webhook paths are never returned. `test` sends a test "
+    "notification and returns any error.",
     row=NotificationTargetRow,
     is_global=True,
     create=NotificationTargetCreate,

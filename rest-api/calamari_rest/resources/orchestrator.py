@@ -1,5 +1,3 @@
-"""What Calamari does with the daemons of each cluster."""
-
 from __future__ import annotations
 
 from rest_framework import serializers
@@ -15,7 +13,7 @@ class OrchestratorUpdate(InputSerializer):
 
 class InstallModule(InputSerializer):
     replace_backend = serializers.BooleanField(
-        required=False, help_text="Take the place of cephadm or Rook"
+        required=False, help_text="Replace cephadm or Rook as the orchestrator backend"
     )
 
 
@@ -26,12 +24,12 @@ def _names(text: str) -> serializers.ListField:
 
 
 class StartUpgrade(InputSerializer):
-    version = serializers.CharField(max_length=16, help_text="Of Ceph, such as 18.2.7")
+    version = serializers.CharField(max_length=16, help_text="Target Ceph version, such as 18.2.7")
     types = _names("Only daemons of these types")
     hosts = _names("Only on these hosts, or in these failure domains")
-    services = _names("Only of these services")
+    services = _names("Only daemons of these services")
     limit = WholeNumber(
-        required=False, min_value=1, max_value=10**6, help_text="Only so many daemons"
+        required=False, min_value=1, max_value=10**6, help_text="Upgrade at most this many daemons"
     )
 
 
@@ -45,10 +43,10 @@ POSTS = (
 FACE = ResourceFace(
     name="orchestrator",
     scope=Scope.ORCHESTRATOR,
-    help="The clusters whose daemons Calamari runs: what is under way, and why something that is wanted "
-    "is not done. `retry` tries again at once what has failed. `install_module` makes Calamari the "
-    "backend of `ceph orch`, and `remove_module` undoes that. `versions` asks the hosts which versions of "
-    "Ceph their package sources offer.",
+    help="Orchestrator status of each cluster that Calamari manages: operations in progress, and "
+    "what blocks the desired state. `retry` retries failed steps immediately. `install_module` "
+    "makes Calamari the backend of `ceph orch`, and `remove_module` undoes that. `versions` lists "
+    "the Ceph versions in the hosts' package repositories.",
     row=OrchestratorRow,
     is_global=True,
     id_pattern=FSID,

@@ -1,5 +1,3 @@
-"""OSDs."""
-
 from __future__ import annotations
 
 from typing import Any
@@ -26,7 +24,7 @@ MAX_IDS = 1000
 
 class OsdUpdate(InputSerializer):
     up = serializers.BooleanField(
-        required=False, help_text="false marks it down; it comes up by itself"
+        required=False, help_text="false marks it down; a running OSD comes back up automatically"
     )
     reweight = FiniteNumber(min_value=0.0, max_value=1.0, required=False)
     crush_weight = FiniteNumber(min_value=0.0, max_value=10_000.0, required=False)
@@ -34,7 +32,7 @@ class OsdUpdate(InputSerializer):
         r"\A[A-Za-z0-9_.-]{1,64}\Z",
         required=False,
         allow_null=True,
-        help_text="Another class than the disk's own; null takes it away",
+        help_text="Overrides the detected device class; null removes the class",
     )
     primary_affinity = FiniteNumber(min_value=0.0, max_value=1.0, required=False)
 
@@ -44,28 +42,27 @@ class OsdUpdate(InputSerializer):
 
 class OsdLostSerializer(InputSerializer):
     confirm = serializers.BooleanField(
-        help_text="Must be true: what only this OSD had will be given up"
+        help_text="Must be true: data stored only on this OSD is lost"
     )
 
 
 class OsdEndSerializer(InputSerializer):
     force = serializers.BooleanField(
-        required=False, help_text="Also when the cluster says that data would be lost"
+        required=False, help_text="Proceed even if Ceph reports that data would be lost"
     )
 
 
 class OsdMoveSerializer(InputSerializer):
     to = Place(
-        help_text="The CRUSH bucket to put it into, beside what that holds. It keeps its weight, and "
-        "stays there when it restarts"
+        help_text="The destination CRUSH bucket. The OSD keeps its weight, and stays there when "
+        "it restarts"
     )
 
 
 class OsdViewSet(ResourceViewSet):
-    """Beyond the usual: `safe_to_destroy` and `ok_to_stop` of several OSDs at once."""
+    """Adds `safe_to_destroy` and `ok_to_stop` for several OSDs at once."""
 
     def of_several(self, request: Request, fsid: str, question: str) -> HttpResponseBase:
-        """`?ids=1,2`: the question is about all of them together."""
         query = dict(read_parameters(request, (IDS,)))
         if "ids" not in query:
             raise ValidationError({"ids": ["Required"]})
@@ -78,7 +75,7 @@ class OsdViewSet(ResourceViewSet):
 IDS = Parameter(
     "ids",
     serializers.RegexField(r"\A[0-9]{1,10}(,[0-9]{1,10})*\Z"),
-    "Ids of the OSDs, such as 1,2: the question is about all of them together",
+    "Comma-separated OSD ids, such as 1,2; they are checked as a group",
 )
 
 FACE = ResourceFace(

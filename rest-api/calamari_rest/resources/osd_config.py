@@ -1,5 +1,3 @@
-"""Flags of the OSD map that apply to the whole cluster."""
-
 from __future__ import annotations
 
 from typing import Any
@@ -37,7 +35,7 @@ class OsdConfigViewSet(ResourceViewSet):
 FACE = ResourceFace(
     name="osd_config",
     scope=Scope.CONFIG,
-    help="Flags of the OSD map that apply to the whole cluster.",
+    help="Cluster-wide flags of the OSD map.",
     row=OsdConfigRow,
     in_cluster=True,
     singleton=True,

@@ -1,5 +1,3 @@
-"""Which OSDs hold placement groups in a state."""
-
 from __future__ import annotations
 
 from calamari_rest.faces import ResourceFace, Scope
@@ -8,8 +6,8 @@ from cthulhu.resources.osd_pg_state import OsdPgStateRow
 FACE = ResourceFace(
     name="osd_pg_state",
     scope=Scope.OSD,
-    help="Each word of the placement groups' states that occurs, with the OSDs that serve such "
-    "groups. Only the counts: ?fields=id,pgs,osd_count; the OSDs of some: ?id__in=degraded,stale.",
+    help="Each current PG state, with the OSDs that hold PGs in it. Counts only: "
+    "?fields=id,pgs,osd_count; selected states: ?id__in=degraded,stale.",
     row=OsdPgStateRow,
     in_cluster=True,
     id_pattern=r"[a-z_]{1,40}",

@@ -1,5 +1,3 @@
-"""OSDs that are being removed or replaced."""
-
 from __future__ import annotations
 
 from rest_framework import serializers
@@ -20,21 +18,22 @@ class OsdRemovalUpdate(InputSerializer):
     new_disk = serializers.RegexField(r"^/dev/[!-~]{1,250}\Z", required=False)
     force = serializers.BooleanField(required=False)
     zap = serializers.BooleanField(
-        required=False, help_text="Only false: give up wiping a disk that cannot be wiped"
+        required=False,
+        help_text="Only false is allowed: stop trying to zap a disk that cannot be wiped",
     )
 
     def validate_zap(self, value: bool) -> bool:
         if value:
-            raise serializers.ValidationError("A disk is wiped afterwards with its own `zap`")
+            raise serializers.ValidationError("To wipe the disk later, use the disk's `zap`")
         return value
 
 
 FACE = ResourceFace(
     name="osd_removal",
     scope=Scope.ORCHESTRATOR,
-    help="OSDs that are removed: emptied, stopped, and taken out of the cluster. With `replace` an OSD "
-    "keeps its id and comes back on the new disk of its host, however long that takes. Deleting a "
-    "removal keeps the OSD, as long as it is there.",
+    help="OSD removals: the OSD is drained, stopped and removed from the cluster. With `replace` "
+    "it keeps its id and is recreated when its host has a new disk, however long that takes. "
+    "DELETE cancels a removal and keeps the OSD, if it still exists.",
     row=OsdRemovalRow,
     in_cluster=True,
     create=OsdRemovalCreate,

@@ -1,5 +1,3 @@
-"""Placement groups."""
-
 from __future__ import annotations
 
 from typing import Any
@@ -27,8 +25,8 @@ class PgViewSet(ResourceViewSet):
 FACE = ResourceFace(
     name="pg",
     scope=Scope.PG,
-    help="Placement groups of the cluster or of one pool. "
-    "A whole cluster has many: ask for pages, which are fetched pool by pool.",
+    help="Placement groups of the cluster or of one pool. Paginate on large clusters: pages are "
+    "fetched pool by pool.",
     row=PgDetail,
     listed=PgListedRow,
     in_cluster=True,
@@ -37,27 +35,29 @@ FACE = ResourceFace(
     commands=True,
     details={"query": dict[str, Any]},
     query=(
-        Parameter("pool", WholeNumber(max_value=2**31 - 1), "Only those of the pool with this id"),
+        Parameter("pool", WholeNumber(max_value=2**31 - 1), "Only PGs of the pool with this id"),
         Parameter(
             "state",
             serializers.RegexField(r"^[a-z_+]{1,255}\Z"),
-            "Only those with this word in their state (degraded), "
-            "or with exactly this state (active+clean)",
+            "Only PGs whose state includes this one (degraded), or is exactly this combination "
+            "(active+clean)",
         ),
         Parameter(
-            "osd", WholeNumber(max_value=2**31 - 1), "Only those in whose up or acting set it is"
+            "osd",
+            WholeNumber(max_value=2**31 - 1),
+            "Only PGs with this OSD in their up or acting set",
         ),
         Parameter(
             "stuck",
             serializers.BooleanField(),
-            "Only those that are stuck (`ceph pg dump_stuck`): not active, not clean, stale, "
-            "undersized or degraded for `mon_pg_stuck_threshold` seconds",
+            "Only stuck PGs (`ceph pg dump_stuck`): inactive, unclean, stale, undersized or "
+            "degraded for `mon_pg_stuck_threshold` seconds",
         ),
         Parameter(
             "stats",
             serializers.BooleanField(),
-            "Also when they were scrubbed and what they hold, which costs the manager more. "
-            "Sorting or filtering by one of these fields, or choosing it, implies it",
+            "Include scrub times and usage, which is more expensive for the manager. Implied by "
+            "sorting by, filtering by or selecting one of those fields",
         ),
     ),
     timeout=90,

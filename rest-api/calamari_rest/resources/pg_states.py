@@ -1,5 +1,3 @@
-"""The states of all placement groups, pool by pool, in few bytes."""
-
 from __future__ import annotations
 
 from calamari_rest.faces import ResourceFace, Scope
@@ -8,8 +6,8 @@ from cthulhu.resources.pg_states import PgStatesRow
 FACE = ResourceFace(
     name="pg_states",
     scope=Scope.PG,
-    help="The states of all placement groups, pool by pool, in few bytes: for a map of them. "
-    "X-Calamari-Age says how old the oldest of them is.",
+    help="The states of all PGs by pool, in a compact form for drawing a map. X-Calamari-Age is "
+    "the age of the oldest data.",
     row=PgStatesRow,
     in_cluster=True,
     timeout=90,

@@ -1,5 +1,3 @@
-"""Plugins: checks of hosts that an operator has added."""
-
 from __future__ import annotations
 
 from calamari_rest.faces import ResourceFace, Scope
@@ -8,7 +6,7 @@ from cthulhu.resources.plugin import PluginRow
 FACE = ResourceFace(
     name="plugin",
     scope=Scope.HOST,
-    help="Plugins that check hosts; `server/<fqdn>/plugin` shows what they say of one.",
+    help="Plugins that check hosts; `server/<fqdn>/plugin` has their results for one host.",
     row=PluginRow,
     is_global=True,
     id_pattern=r"[a-z][a-z0-9_]{0,63}",

@@ -1,5 +1,3 @@
-"""Pools."""
-
 from __future__ import annotations
 
 from typing import Any
@@ -27,17 +25,17 @@ class PoolUpdate(InputSerializer):
         min_value=1,
         max_value=MAX_PG_NUM,
         required=False,
-        help_text="May grow, and since Nautilus shrink",
+        help_text="Can be increased and, since Nautilus, decreased",
     )
     pgp_num = WholeNumber(
-        min_value=1, max_value=MAX_PG_NUM, required=False, help_text="Follows pg_num by itself"
+        min_value=1, max_value=MAX_PG_NUM, required=False, help_text="Follows pg_num automatically"
     )
     size = WholeNumber(min_value=1, max_value=255, required=False)
     min_size = WholeNumber(
-        max_value=255, required=False, help_text="Never above size; 0: Ceph chooses"
+        max_value=255, required=False, help_text="At most size; 0: Ceph's default"
     )
     crash_replay_interval = WholeNumber(
-        max_value=2**31 - 1, required=False, help_text="Accepted, and without effect since Luminous"
+        max_value=2**31 - 1, required=False, help_text="Accepted, but ignored since Luminous"
     )
     crush_ruleset = WholeNumber(max_value=2**31 - 1, required=False)
     crush_rule = serializers.CharField(max_length=255, required=False)
@@ -46,7 +44,8 @@ class PoolUpdate(InputSerializer):
     pg_autoscale_mode = serializers.ChoiceField(
         AUTOSCALE_MODES,
         required=False,
-        help_text="`on`: the autoscaler chooses pg_num. A new pg_num without this field turns `on` into `warn`",
+        help_text="`on`: the autoscaler chooses pg_num. Setting pg_num without this field changes "
+        "`on` to `warn`",
     )
     target_size_ratio = FiniteNumber(min_value=0, required=False)
     target_size_bytes = WholeNumber(required=False)
@@ -56,7 +55,8 @@ class PoolUpdate(InputSerializer):
         child=serializers.CharField(max_length=128),
         max_length=64,
         required=False,
-        help_text="What uses the pool, such as rbd, cephfs or rgw. The whole list: what is missing in it is disabled",
+        help_text="Enabled applications, such as rbd, cephfs or rgw. The complete list: omitted "
+        "ones are disabled",
     )
     compression_mode = serializers.ChoiceField(COMPRESSION_MODES, required=False)
     compression_algorithm = serializers.ChoiceField(COMPRESSION_ALGORITHMS, required=False)
@@ -82,7 +82,7 @@ class PoolCreate(PoolUpdate):
         required=False,
         allow_blank=True,
         allow_null=True,
-        help_text="Of an erasure-coded pool; without it, `default`",
+        help_text="For an erasure-coded pool; `default` if omitted",
     )
 
     def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
@@ -97,8 +97,8 @@ class PoolCreate(PoolUpdate):
 FACE = ResourceFace(
     name="pool",
     scope=Scope.POOL,
-    help="Pools of the cluster. With `?defaults` the list answers one pool instead, with the values "
-    "that a new one would get.",
+    help="Pools of the cluster. With `?defaults` the list returns the default values of a new "
+    "pool instead.",
     row=PoolRow,
     in_cluster=True,
     create=PoolCreate,
@@ -108,7 +108,7 @@ FACE = ResourceFace(
         Parameter(
             "defaults",
             serializers.CharField(),
-            "Answer the template of a new pool instead of the list",
+            "Return the defaults of a new pool instead of the list",
             flag=True,
         ),
     ),

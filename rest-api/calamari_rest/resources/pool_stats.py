@@ -1,5 +1,3 @@
-"""What pools hold and how much was read and written."""
-
 from __future__ import annotations
 
 from calamari_rest.faces import NUMBER, ResourceFace, Route, Scope
@@ -8,7 +6,7 @@ from cthulhu.resources.pool_stats import PoolStatsRow
 FACE = ResourceFace(
     name="pool_stats",
     scope=Scope.POOL,
-    help="What the pools hold, and how much was read from and written to them, as librados counts.",
+    help="Usage and I/O counters of each pool, as librados reports them.",
     row=PoolStatsRow,
     in_cluster=True,
     urls=(

@@ -1,5 +1,3 @@
-"""What changes would do to the data, before they are made."""
-
 from __future__ import annotations
 
 from dataclasses import replace
@@ -21,26 +19,26 @@ from cthulhu.rpc.client import Reply
 
 _COMMAND = r"(?:/command/[a-z_]{1,64})?"
 PATH = rf"\A(?:(?:osd|crush_node)/-?[0-9]{{1,10}}{_COMMAND}|pool(?:/[0-9]{{1,10}})?)\Z"
-"""Of the calls that move data in a way that can be told, or of which people are warned."""
+"""The API calls whose data movement can be predicted, or that have warnings."""
 MAX_ITEMS = 1000
 
 
 class Estimate(msgspec.Struct):
-    """How long the copying takes."""
+    """Estimated duration of the data movement."""
 
     seconds: int
     bytes_per_second: int
-    """The mean of the latest recovery"""
+    """Mean rate of the latest recovery"""
     measured_at: Time
-    """When that recovery was last seen going on"""
+    """When that recovery was last observed"""
 
 
 class PreviewRow(Preview, kw_only=True):
-    """What the changes would do, all of them together."""
+    """The combined impact of the changes."""
 
     estimate: Estimate | None
-    """How long the copying takes at the rate of the latest recovery; null: nothing is to be copied,
-    or too little was recovered lately to tell"""
+    """Duration at the rate of the latest recovery; null if no data moves, or if there was too
+    little recent recovery for an estimate"""
 
 
 class ChangeInput(InputSerializer):
@@ -48,7 +46,7 @@ class ChangeInput(InputSerializer):
     path = serializers.RegexField(
         PATH, help_text="Below the cluster, such as osd/3, osd/3/command/purge or pool"
     )
-    body = serializers.JSONField(required=False, help_text="As that call takes it")
+    body = serializers.JSONField(required=False, help_text="Body of that call")
 
 
 class PreviewInput(InputSerializer):
@@ -56,13 +54,13 @@ class PreviewInput(InputSerializer):
         many=True,
         allow_empty=False,
         max_length=MAX_ITEMS,
-        help_text="The calls that would make the changes; what they do is told for all together",
+        help_text="The API calls to simulate; their impact is computed together",
     )
 
 
 class PreviewViewSet(ResourceViewSet):
-    """The body of each call is checked as that call would check it. The answer gets what the metrics
-    store, which cthulhu does not read, says of the time that it takes."""
+    """Validates each body as its own endpoint would, and adds the time estimate from the metrics
+    store, which cthulhu does not read."""
 
     def passed(self, request: Request, reply: Reply) -> HttpResponseBase:
         result = reply.decode()
@@ -77,7 +75,9 @@ class PreviewViewSet(ResourceViewSet):
         for number, change in enumerate(found["changes"]):
             serializer = _serializer_of(change)
             if serializer is None:
-                errors[str(number)] = {"method": [f"{change['method']} changes nothing there"]}
+                errors[str(number)] = {
+                    "method": [f"{change['method']} is not supported on this path"]
+                }
                 continue
             partial = change["method"] == "PATCH"
             body = serializer(data=change.get("body", {}), partial=partial)
@@ -91,7 +91,7 @@ class PreviewViewSet(ResourceViewSet):
 
 
 def _serializer_of(change: dict[str, Any]) -> type[InputSerializer] | None:
-    """Of the call's body; None when there is no such call."""
+    """The serializer of the call's body; None if there is no such call."""
     name, *rest = change["path"].split("/")
     endpoint = next(endpoint for endpoint in all_faces() if endpoint.name == name)
     command = rest[1:]
@@ -105,10 +105,10 @@ def _serializer_of(change: dict[str, Any]) -> type[InputSerializer] | None:
 FACE = ResourceFace(
     name="preview",
     scope=Scope.OSD,
-    help="What changes of OSDs and CRUSH buckets would do to the data, before they are made: they are "
-    "given as the calls that make them, and tried on a copy of the OSD map. Nothing is changed. Of pools "
-    "that are created or changed it tells what operators regret later (`warnings`). "
-    "400 when a change is of a kind that cannot be told beforehand, such as another type of a bucket.",
+    help="Previews the data movement that changes to OSDs and CRUSH buckets would cause. The "
+    "changes are given as API calls and simulated on a copy of the OSD map; nothing is changed. "
+    "For new or updated pools, `warnings` lists risky settings. Returns 400 for a change that "
+    "cannot be simulated, such as a new bucket type.",
     row=PreviewRow,
     in_cluster=True,
     create=PreviewInput,

@@ -1,5 +1,3 @@
-"""UserRequests: the operations that somebody asked for."""
-
 from __future__ import annotations
 
 from rest_framework import serializers
@@ -14,7 +12,7 @@ STATES = ("submitted", "complete")
 FACE = ResourceFace(
     name="request",
     scope=Scope.TASK,
-    help="Operations that were asked for, newest first.",
+    help="Requests (asynchronous operations), newest first.",
     row=RequestRow,
     listed=RequestListedRow,
     is_global=True,
@@ -26,15 +24,17 @@ FACE = ResourceFace(
     detail_query={
         "output": (
             Parameter(
-                "offset", WholeNumber(max_value=10**15 - 1), "Only what was said from this byte on"
+                "offset",
+                WholeNumber(max_value=10**15 - 1),
+                "Return the output from this byte offset",
             ),
         )
     },
     query=(
-        Parameter("state", serializers.ChoiceField(STATES), "Only those in this state"),
+        Parameter("state", serializers.ChoiceField(STATES), "Only requests in this state"),
         Parameter(
-            "since", serializers.DateTimeField(), "Asked for not before this time (ISO 8601)"
+            "since", serializers.DateTimeField(), "Submitted at or after this time (ISO 8601)"
         ),
-        Parameter("until", serializers.DateTimeField(), "Asked for before this time (ISO 8601)"),
+        Parameter("until", serializers.DateTimeField(), "Submitted before this time (ISO 8601)"),
     ),
 )

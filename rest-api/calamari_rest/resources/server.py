@@ -1,5 +1,3 @@
-"""Servers: the hosts on which Ceph's daemons run."""
-
 from __future__ import annotations
 
 from typing import Any
@@ -27,7 +25,7 @@ class DebugJob(InputSerializer):
 
 
 class ServerViewSet(ResourceViewSet):
-    """Log files of a host have paths, and a scope of their own."""
+    """Adds a host's log files, which belong to the `log` scope."""
 
     @property
     def resource(self) -> str:
@@ -44,8 +42,8 @@ class ServerViewSet(ResourceViewSet):
 FACE = ResourceFace(
     name="server",
     scope=Scope.HOST,
-    help="Hosts that run Ceph's daemons. Deleting one forgets it and its services; "
-    "it comes back when its agent reports again.",
+    help="Hosts that run Ceph daemons. DELETE removes a host and its services from Calamari's "
+    "records; it reappears when its agent reports again.",
     row=ServerRow,
     is_global=True,
     in_cluster=True,

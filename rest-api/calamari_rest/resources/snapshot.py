@@ -1,5 +1,3 @@
-"""Snapshots of pools."""
-
 from __future__ import annotations
 
 import re
@@ -22,12 +20,12 @@ class SnapshotCreate(InputSerializer):
     pool = WholeNumber(
         max_value=2**31 - 1,
         required=False,
-        help_text="Id of the pool; below `pool/<id>` it is that one",
+        help_text="Id of the pool; implied below `pool/<id>`",
     )
     force = serializers.BooleanField(
         required=False,
-        help_text="Also of a pool that RBD or CephFS is enabled for: they can make no snapshots of "
-        "their own in it any more",
+        help_text="Allow it on an RBD or CephFS pool, which then can no longer have self-managed "
+        "snapshots",
     )
 
 
@@ -63,8 +61,8 @@ class SnapshotViewSet(ResourceViewSet):
 FACE = ResourceFace(
     name="snapshot",
     scope=Scope.POOL,
-    help="Snapshots of whole pools. A pool has either these or those that its clients make (RBD, "
-    "CephFS), never both.",
+    help="Pool snapshots. A pool has either these or self-managed snapshots (RBD, CephFS), never "
+    "both.",
     row=SnapshotRow,
     in_cluster=True,
     below={"pool": "pool"},
@@ -73,7 +71,9 @@ FACE = ResourceFace(
     delete=True,
     bulk=False,
     query=(
-        Parameter("pool", WholeNumber(max_value=2**31 - 1), "Only those of the pool with this id"),
+        Parameter(
+            "pool", WholeNumber(max_value=2**31 - 1), "Only snapshots of the pool with this id"
+        ),
     ),
     view=SnapshotViewSet,
 )

@@ -1,5 +1,3 @@
-"""How full the cluster is, in the original's four numbers."""
-
 from __future__ import annotations
 
 from calamari_rest.faces import ResourceFace, Scope
@@ -8,7 +6,7 @@ from cthulhu.resources.stats import StatsRow
 FACE = ResourceFace(
     name="stats",
     scope=Scope.CLUSTER,
-    help="How full the cluster is; `df` tells more.",
+    help="Cluster usage totals; `df` has the details.",
     row=StatsRow,
     in_cluster=True,
     singleton=True,

@@ -1,5 +1,3 @@
-"""`ceph status`."""
-
 from __future__ import annotations
 
 from calamari_rest.faces import ResourceFace, Scope

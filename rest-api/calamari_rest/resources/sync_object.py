@@ -1,5 +1,3 @@
-"""Cluster maps as a monitor gave them."""
-
 from __future__ import annotations
 
 from typing import Any
@@ -9,8 +7,8 @@ from calamari_rest.faces import WORD, ResourceFace, Scope
 FACE = ResourceFace(
     name="sync_object",
     scope=Scope.MAP,
-    help="Cluster maps, raw, as the monitors gave them. `health` also has `overall_status`, `summary`,"
-    " `detail` and `timechecks`, as before Luminous.",
+    help="Raw cluster maps from the monitors. `health` also has the pre-Luminous fields "
+    "`overall_status`, `summary`, `detail` and `timechecks`.",
     row=dict[str, Any] | None,
     listed=str,
     in_cluster=True,

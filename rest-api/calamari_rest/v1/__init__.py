@@ -1,5 +1,5 @@
-"""`/api/v1`, as the dashboard of Calamari 1.x reads it: other forms of what `/api/v2` shows.
+"""`/api/v1`, for the dashboard of Calamari 1.x: the data of `/api/v2` in the old formats.
 
-New programs should use `/api/v2`; nothing new comes here. Where the original read Graphite, these
-views ask the cluster.
+It is frozen; new programs should use `/api/v2`. Where the original read Graphite, these views query
+the cluster.
 """

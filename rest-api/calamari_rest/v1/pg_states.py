@@ -1,8 +1,7 @@
-"""How the dashboard of 1.x sorts placement groups: fine, to be watched, or bad.
+"""The 1.x dashboard's classes of PG states: ok, warn and critical.
 
-A group is in several states at once ("active+clean"); the worst one counts. The original called
-bad whatever it did not know. States that Ceph has got since then are sorted here by what they
-mean, so that a backfill or a trimmed snapshot is no alarm; unknown words still are.
+A PG has several states at once ("active+clean"); the worst counts. Unknown states are critical, as
+in the original. Newer Ceph states are classified here, so that a backfill or a snaptrim is not.
 """
 
 from __future__ import annotations
@@ -37,7 +36,7 @@ def class_of(word: str) -> str:
 def counted(states: Mapping[str, int]) -> dict[str, dict[str, object]]:
     """`{"ok"|"warn"|"critical": {"count", "states": {state: n}}}` of combined states and counts.
 
-    A group counts in the class of its worst state, and there under the states of that class.
+    A PG counts in the class of its worst state, and there under the states of that class.
     """
     counts = dict.fromkeys(("ok", "warn", "critical"), 0)
     words: dict[str, dict[str, int]] = {name: {} for name in counts}

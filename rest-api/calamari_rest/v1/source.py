@@ -68,7 +68,7 @@ class FsMap(msgspec.Struct):
 
 
 class Cluster:
-    """One cluster as its caller may see it. RpcError (404) comes with the first question."""
+    """One cluster as the caller may see it. The first query raises RpcError (404) if unknown."""
 
     _maps = DecodedReplies(16)
 
@@ -85,7 +85,7 @@ class Cluster:
         return rpc().list(resource, fsid=self.fsid, caller=self._caller).decode()
 
     def rows_if_any(self, resource: str) -> Any:
-        """None when the cluster cannot tell now: it is not in contact, or has not answered."""
+        """None if the cluster is out of contact or has not replied."""
         try:
             return self.rows(resource)
         except RpcError as error:
@@ -94,7 +94,7 @@ class Cluster:
             return None
 
     def map(self, name: str, kind: type[T], keep: bool = True) -> T | None:
-        """A raw map; None while it has not been received. `keep` its decoded form for the next."""
+        """A raw map; None until it has been received. `keep` caches the decoded form."""
         maps = self._maps if keep else DecodedReplies(0)
         found: T | None = maps.raw_map(self.fsid, name, kind, self._caller)
         return found

@@ -1,4 +1,4 @@
-"""The views of `/api/v1` that are not those of v2 under another prefix. They only read."""
+"""The read-only views that exist only in `/api/v1`."""
 
 from __future__ import annotations
 
@@ -70,8 +70,8 @@ class HealthCountersView(V1View):
 
 
 class SpaceView(V1View):
-    """Raw space. While the cluster cannot be asked, what the metrics store has, with its age in the
-    headers; nulls when that has none either."""
+    """Raw capacity. While the cluster is unreachable it comes from the metrics store, with its age
+    in the headers; nulls if the store has none."""
 
     resource = "df"
 
@@ -263,7 +263,7 @@ def _mon_counter(cluster: Cluster) -> dict[str, Any]:
 
 
 def _mds_counter(fs_map: FsMap) -> dict[str, int]:
-    """Of the ranks that all file systems want: how many are held, and by whom."""
+    """MDS ranks of all file systems: `max_mds`, and how many are up and in."""
     maps = [filesystem.mdsmap for filesystem in fs_map.filesystems]
     total = sum(mds_map.max_mds for mds_map in maps)
     up = sum(len(mds_map.up) for mds_map in maps)

@@ -1,1 +1,1 @@
-"""Endpoints that are not resources of cthulhu: accounts, tokens, info, stream, schema."""
+"""Views that have no backend in cthulhu: users, roles, tokens, info, stream, schema."""

@@ -45,19 +45,19 @@ class CredentialsSerializer(InputSerializer):
         except serializers.ValidationError as error:
             for messages in cast("dict[str, Any]", error.detail).values():
                 if [getattr(message, "code", "") for message in messages] == ["required"]:
-                    # The original's words for this one form.
+                    # The original's message for this form.
                     messages[:] = [serializers.ErrorDetail("This field is required", "required")]
             raise
 
 
 class LoginSerializer(CredentialsSerializer):
-    """The original's pages send `next` along, the address to go to."""
+    """The original's login page also sends `next`, which is ignored."""
 
     ignores_unknown = True
 
 
 class TokenRequestSerializer(CredentialsSerializer):
-    name = serializers.CharField(max_length=100, required=False, help_text="What it is for")
+    name = serializers.CharField(max_length=100, required=False, help_text="Purpose of the token")
     expiry_hours = WholeNumber(
         min_value=1,
         max_value=MAX_TOKEN_HOURS,
@@ -65,14 +65,14 @@ class TokenRequestSerializer(CredentialsSerializer):
         help_text=f"{DEFAULT_TOKEN_HOURS} by default",
     )
     read_only = serializers.BooleanField(  # type: ignore[assignment]
-        required=False, help_text="May only read"
+        required=False, help_text="Allow only reads"
     )
 
 
 TOKEN_OWNER = Parameter(
     "user",
     serializers.RegexField(rf"^(all|me|{NUMBER})\Z"),
-    "For superusers: the tokens of the user with this id, or of `all`",
+    "Superusers only: list the tokens of the user with this id, or of `all`",
 )
 
 
@@ -80,15 +80,15 @@ class TokenRow(msgspec.Struct):
     """An API token."""
 
     id: str
-    """The token's first characters: names it, opens nothing"""
+    """The token's prefix, which identifies it but cannot authenticate"""
     name: str
     read_only: bool
     created: Time
     expiry: Time | None
     last_used: Time | None
-    """Within a minute"""
+    """Accurate to a minute"""
     user: str
-    """Whom it stands for"""
+    """The token's owner"""
 
     @classmethod
     def of(cls, token: ApiToken) -> TokenRow:
@@ -105,7 +105,7 @@ TOKEN_LIST = ResourceFace(name="token", help="API tokens.", row=TokenRow, query=
 
 
 class NewTokenRow(TokenRow):
-    """A token that was just made."""
+    """A newly created token."""
 
     token: str
     """Shown only once"""
@@ -120,7 +120,7 @@ class TokensSchema(OwnListSchema):
 
 
 class OpenView(CalamariView):
-    """Asks nobody who they are: a stale session or token must not keep anyone from logging in."""
+    """No authentication: a stale session or token must not prevent a login."""
 
     authentication_classes = ()
     permission_classes = (AllowAny,)
@@ -165,7 +165,7 @@ class TokensView(CalamariView):
     own_list = TOKEN_LIST
 
     def get_permissions(self) -> Any:
-        # Whoever asks for a token proves who they are by the password in the body.
+        # The password in the body authenticates a POST.
         return [AllowAny()] if self.request.method == "POST" else super().get_permissions()
 
     def get_authenticators(self) -> list[Any]:
@@ -179,7 +179,9 @@ class TokensView(CalamariView):
         if owner in ("me", str(request.user.pk)):
             tokens = tokens.filter(user__username=request.user.get_username())
         elif role_of_request(request) is not Role.SUPERUSER:
-            raise ProblemError(403, "permission_denied", "Only a superuser sees others' tokens")
+            raise ProblemError(
+                403, "permission_denied", "Only a superuser may list other users' tokens"
+            )
         elif owner != "all":
             tokens = tokens.filter(user=int(owner))
         rows = [TokenRow.of(token) for token in tokens]
@@ -189,7 +191,7 @@ class TokensView(CalamariView):
     @extend_schema(
         request=TokenRequestSerializer,
         responses={201: described(NewTokenRow)},
-        summary="Get a token",
+        summary="Create a token",
     )
     def post(self, request: Request) -> Response:
         refuse_cross_site(request)
@@ -210,7 +212,7 @@ class TokensView(CalamariView):
 
 
 class RevokesTokens(HasRole):
-    """Everybody revokes the own tokens, also whoever may only read."""
+    """Every role may revoke its own tokens, even a read-only one."""
 
     def has_permission(self, request: Request, view: Any) -> bool:
         if request.method == "DELETE":
@@ -219,7 +221,7 @@ class RevokesTokens(HasRole):
 
 
 class TokenView(CalamariView):
-    """One API token: one's own or, for superusers, anybody's."""
+    """An API token. Users revoke their own; superusers revoke any."""
 
     resource = "token"
     permission_classes = (RevokesTokens,)
@@ -231,7 +233,7 @@ class TokenView(CalamariView):
         if role_of_request(request) is not Role.SUPERUSER:
             tokens = tokens.filter(user__username=request.user.get_username())
         if isinstance(request.auth, ApiToken) and request.auth.read_only:
-            # It may take itself out of the world, but nothing else.
+            # A read-only token may revoke only itself.
             tokens = tokens.filter(pk=request.auth.pk)
         revoked, _ = tokens.delete()
         if not revoked:
@@ -240,7 +242,7 @@ class TokenView(CalamariView):
 
 
 def refuse_cross_site(request: Request) -> None:
-    """A form on a foreign page must not be able to log its visitor in as somebody else."""
+    """Login CSRF: a form on another site must not log its visitor in as someone else."""
     if request.headers.get("Sec-Fetch-Site") == "cross-site":
         raise ProblemError(403, "csrf_failed", "CSRF Failed: the request comes from another site")
 
@@ -249,7 +251,7 @@ def refuse_cross_site(request: Request) -> None:
 def checked_user(
     request: Request, serializer_class: type[CredentialsSerializer]
 ) -> tuple[User, dict[str, Any]]:
-    """The user whose credentials are in the body, and the body. 401 or 429 otherwise."""
+    """The user whose credentials are in the body, and the body. Raises a 401 or 429 problem."""
     body = read_body(request, serializer_class)
     user = _authenticated(request, body["username"], body["password"])
     if not isinstance(user, User):

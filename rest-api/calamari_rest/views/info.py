@@ -1,5 +1,3 @@
-"""What anybody may know about this server."""
-
 from __future__ import annotations
 
 import socket
@@ -41,7 +39,7 @@ def _names() -> tuple[str, str, str]:
 
 
 class InfoView(OpenView):
-    """The server's version and names, and how a host is made to report to it."""
+    """The server's version and host names, and the commands that connect a host to it."""
 
     schema = tagged("info")
 

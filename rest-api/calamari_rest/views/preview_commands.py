@@ -1,4 +1,4 @@
-"""The commands that calls would run, before they are made."""
+"""Dry run of API calls: the commands that they would run."""
 
 from __future__ import annotations
 
@@ -31,23 +31,24 @@ class CallInput(InputSerializer):
     path = serializers.CharField(
         max_length=1000, help_text="Below /api/v2/, such as cluster/<fsid>/pool/3"
     )
-    body = serializers.JSONField(required=False, help_text="As that call takes it")
+    body = serializers.JSONField(required=False, help_text="Body of that call")
 
 
 class CallsInput(InputSerializer):
     changes = CallInput(  # type: ignore[call-arg]
-        many=True, allow_empty=False, max_length=MAX_ITEMS, help_text="The calls, in their order"
+        many=True, allow_empty=False, max_length=MAX_ITEMS, help_text="The API calls, in order"
     )
 
 
 class CommandsToldSerializer(serializers.Serializer[Any]):
     commands = Strings(
-        help_text="For a shell on a host of the cluster; secrets are hidden. Empty: nothing would change"
+        help_text="Shell commands for a cluster host, with secrets redacted. Empty if nothing "
+        "would change"
     )
 
 
 class PreviewCommandsView(CalamariView):
-    """Each call is checked, and allowed, as it would be by itself; nothing is changed."""
+    """Dry run: each API call is validated and authorized as usual, but nothing is changed."""
 
     resource = "preview_commands"
     schema = tagged("preview")
@@ -55,7 +56,7 @@ class PreviewCommandsView(CalamariView):
     @extend_schema(
         request=CallsInput,
         responses=CommandsToldSerializer,
-        summary="The commands that calls would run",
+        summary="Preview the commands of API calls",
     )
     def post(self, request: Request) -> Response:
         commands: list[str] = []
@@ -68,18 +69,20 @@ class PreviewCommandsView(CalamariView):
 
 
 def _commands_of(request: Request, call: dict[str, Any]) -> list[str]:
-    """Raises ValidationError for what is no call, PermissionDenied, and what the call itself raises."""
+    """Raises ValidationError for an invalid call, PermissionDenied, or the call's own errors."""
     try:
         found = resolve(f"/api/v2/{unquote(call['path'])}")
     except Resolver404:
-        raise ValidationError({"path": ["There is no such address"]}) from None
+        raise ValidationError({"path": ["There is no such API path"]}) from None
     route: Any = found.func  # as_view gives it the class, its methods and their arguments
     kind = getattr(route, "cls", None)
     if kind is None or not issubclass(kind, ResourceViewSet):
-        raise ValidationError({"path": ["No command does the same"]})
+        raise ValidationError({"path": ["This call has no equivalent command"]})
     action = route.actions.get(call["method"].lower(), "")
     if not action or action.startswith("bulk_"):
-        raise ValidationError({"method": [f"{call['method']} is not possible on one object there"]})
+        raise ValidationError(
+            {"method": [f"{call['method']} is not supported for a single object here"]}
+        )
     view = kind(**route.initkwargs)
     view.request, view.kwargs = request, found.kwargs
     view.action, view.action_map = action, route.actions
@@ -91,7 +94,7 @@ def _commands_of(request: Request, call: dict[str, Any]) -> list[str]:
 
 
 class _DryRun(Request):
-    """A call as its view would get it; `dry_run` goes along to cthulhu, which then changes nothing."""
+    """The request of one call. `dry_run` is passed to cthulhu, which then changes nothing."""
 
     dry_run = True
 

@@ -1,5 +1,3 @@
-"""Roles: the built-in ones, and those that superusers make."""
-
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
@@ -37,18 +35,18 @@ NAME = rf"[^/]{{1,{MAX_NAME}}}|{Role.READ_WRITE}"
 """In URLs. Only a built-in role has a slash in its name."""
 
 DESCRIPTIONS = {
-    Role.READONLY: "Reads everything",
-    Role.READ_WRITE: "Changes everything except users and roles",
-    Role.SUPERUSER: "Everything, and reads the audit trail",
+    Role.READONLY: "Read-only access",
+    Role.READ_WRITE: "Full access, except to manage users and roles",
+    Role.SUPERUSER: "Full access, including users, roles and the audit trail",
 }
 GRANTS_HELP = (
-    f"Scope ({', '.join(Scope)}) to a list of rights ({', '.join(Permission)}). Built-in roles show what "
-    "a copy of them would get"
+    f"Scope ({', '.join(Scope)}) to a list of permissions ({', '.join(Permission)}). "
+    "For a built-in role: the grants that a copy would get"
 )
 
 
 class GrantsField(serializers.DictField):
-    """`{"osd": ["read", "update"]}`: scopes that are not named are closed."""
+    """`{"osd": ["read", "update"]}`: omitted scopes grant no access."""
 
     child = serializers.ListField(
         child=serializers.ChoiceField([str(permission) for permission in Permission])
@@ -65,14 +63,14 @@ class GrantsField(serializers.DictField):
                 for permission in permissions
                 if permission not in all_permissions()[Scope(name)]
             ]:
-                errors[name] = [f"There is nothing to {missing[0]} here"]
+                errors[name] = [f"This scope has no {missing[0]} permission"]
         if errors:
             raise serializers.ValidationError(errors)
         return parse_grants(found)
 
 
 class RoleUpdate(InputSerializer):
-    """What is given replaces what was there: all grants, too."""
+    """Each submitted field replaces the stored one; `grants` is replaced as a whole."""
 
     name = serializers.RegexField(NEW_NAME, max_length=MAX_NAME, required=False)
     description = serializers.CharField(
@@ -87,23 +85,23 @@ class RoleUpdate(InputSerializer):
 
 
 class RoleCreate(RoleUpdate):
-    """To copy a role, give the grants that it shows."""
+    """To copy a role, submit its grants."""
 
     name = serializers.RegexField(NEW_NAME, max_length=MAX_NAME)
     grants = GrantsField(help_text=GRANTS_HELP)
 
 
 class RoleRow(msgspec.Struct):
-    """What users may do."""
+    """A set of permissions."""
 
     name: str
     description: str
     built_in: bool
-    """Can neither be changed nor deleted"""
+    """A built-in role cannot be changed or deleted"""
     grants: dict[str, list[Annotated[str, one_of(*Permission)]]]
-    """Scope to a list of rights. Built-in roles show what a copy of them would get"""
+    """Scope to a list of permissions. For a built-in role: the grants that a copy would get"""
     users: int
-    """How many users have it"""
+    """Number of users with this role"""
 
 
 ROLE_FIELDS = described(RoleRow)
@@ -118,12 +116,12 @@ class RoleSchema(OwnListSchema):
     list=extend_schema(summary="List"),
     create=extend_schema(request=RoleCreate, responses={201: ROLE_FIELDS}, summary="Create"),
     retrieve=extend_schema(responses=ROLE_FIELDS, summary="Get one"),
-    partial_update=extend_schema(request=RoleUpdate, responses=ROLE_FIELDS, summary="Change"),
+    partial_update=extend_schema(request=RoleUpdate, responses=ROLE_FIELDS, summary="Update"),
     destroy=extend_schema(responses={204: EMPTY}, summary="Delete"),
 )
 class RoleViewSet(CalamariView, ViewSet):
-    """Roles, named by their names. Superusers make them; what a role may do holds from the next call
-    of its users on."""
+    """Built-in and custom roles, identified by name. Superusers manage custom roles; a change
+    applies from each user's next API call."""
 
     resource = "role"
     superuser_methods = ("POST", "PATCH", "DELETE")
@@ -215,7 +213,7 @@ def _response(name: str, status: int = 200) -> Response:
 
 
 def _locked(name: str) -> CustomRole:
-    """Nobody gives the role to a user until the transaction has ended. Raises a 404 problem."""
+    """Locks the role against assignment until the transaction ends. Raises a 404 problem."""
     records = CustomRole.objects.select_related("group").select_for_update()
     found = records.filter(group__name=name).first()
     if found is None:

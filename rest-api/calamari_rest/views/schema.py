@@ -1,4 +1,4 @@
-"""The API's description: for programs (`schema`), for people (`docs`), and its root."""
+"""The OpenAPI document (`schema`), its HTML rendering (`docs`), and the API root."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ class SchemaView(CalamariView):
 
 
 class DocsView(CalamariView):
-    """The same for people, as one page that needs no script."""
+    """The API documentation as one page without scripts."""
 
     resource = "schema"
 
@@ -63,7 +63,7 @@ class DocsView(CalamariView):
 
 
 class RootView(CalamariView):
-    """Where everything is."""
+    """Links to the top-level resources."""
 
     resource = "schema"
 

@@ -20,8 +20,8 @@ EVENT_STREAM = "text/event-stream; charset=UTF-8"
 
 
 class StreamView(CalamariView):
-    """What changes, as it changes. Messages are described in docs/wire.md, section 5. A role that was
-    made gets those about what it may read."""
+    """Live changes as server-sent events; docs/wire.md describes the messages. A custom role gets
+    only those about resources that it may read."""
 
     resource = "stream"
     content_negotiation_class = JsonForErrors
@@ -35,10 +35,12 @@ class StreamView(CalamariView):
                 "Last-Event-ID",
                 str,
                 OpenApiParameter.HEADER,
-                description="Go on after this message",
+                description="Resume after this message",
             ),
             OpenApiParameter(
-                "last_event_id", str, description="The same, for who sends no headers"
+                "last_event_id",
+                str,
+                description="Same as Last-Event-ID, for clients that cannot set headers",
             ),
         ],
         responses={(200, "text/event-stream"): OpenApiTypes.STR},

@@ -1,6 +1,6 @@
-"""Users. Superusers manage them; everybody may see the list, and change their own password.
+"""Users. Superusers manage them; every role may list them and change its own password.
 
-With `read/write` one may also change the own name and address, as in the original Calamari.
+`read/write` users may also change their own name and email, as in the original Calamari.
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ from calamari_rest.rows import described
 from calamari_rest.views.auth import is_password_of
 from cthulhu.formats import Email
 
-ROLE_HELP = "readonly, read/write, superuser or the name of a role that was made"
+ROLE_HELP = "readonly, read/write, superuser or the name of a custom role"
 
 
 class _UserInput(InputSerializer):
@@ -68,7 +68,7 @@ class _UserInput(InputSerializer):
         return found
 
     def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
-        """Passwords are checked against the user they are for: not too like the name."""
+        """A password must not resemble its user's name or email."""
         if "password" in attrs:
             known: User | None = self.context.get("subject")
             subject = User(
@@ -88,11 +88,13 @@ class UserUpdate(_UserInput):
         required=False,
         trim_whitespace=False,
         write_only=True,
-        help_text="One's own, to set a new one. Only with the roles read/write and superuser, and a "
-        "session, one can do without",
+        help_text="Required to change your own password, except in a session with the role "
+        "read/write or superuser",
     )
     active = serializers.BooleanField(
-        required=False, help_text="false ends all sessions and tokens. Set by superusers only"
+        required=False,
+        help_text="false disables the user and revokes all sessions and tokens. Set by "
+        "superusers only",
     )
 
 
@@ -103,14 +105,14 @@ class OwnUpdate(UserUpdate):
 
 
 class UserCreate(_UserInput):
-    """Without a role, as the original's clients make them, a user may see nothing."""
+    """A user created without a role, as the original's clients do, has no access."""
 
     username = serializers.CharField(max_length=150, validators=[UnicodeUsernameValidator()])
     password = serializers.CharField(max_length=1024, trim_whitespace=False, write_only=True)
 
 
 class ManagesUsers(HasRole):
-    """Everybody writes one thing: the own password. A read-only token does not even that."""
+    """Every role may change its own password, but not with a read-only token."""
 
     def has_permission(self, request: Request, view: Any) -> bool:
         if super().has_permission(request, view):
@@ -126,13 +128,13 @@ class ManagesUsers(HasRole):
 
 
 class UserRow(msgspec.Struct):
-    """Somebody who can log in."""
+    """A user account."""
 
     id: int
     username: str
     email: Email
     role: str
-    """readonly, read/write, superuser or the name of a role that was made; none: may see nothing"""
+    """readonly, read/write, superuser or the name of a custom role; none: no access"""
     active: bool
     """false: disabled, and cannot log in"""
 
@@ -148,9 +150,9 @@ class UserSchema(OwnListSchema):
 @extend_schema_view(
     list=extend_schema(summary="List"),
     create=extend_schema(request=UserCreate, responses={201: USER_FIELDS}, summary="Create"),
-    retrieve=extend_schema(responses=USER_FIELDS, summary="Get one (`me` is oneself)"),
-    update=extend_schema(request=UserUpdate, responses=USER_FIELDS, summary="Change"),
-    partial_update=extend_schema(request=UserUpdate, responses=USER_FIELDS, summary="Change"),
+    retrieve=extend_schema(responses=USER_FIELDS, summary="Get one (`me`: the current user)"),
+    update=extend_schema(request=UserUpdate, responses=USER_FIELDS, summary="Update"),
+    partial_update=extend_schema(request=UserUpdate, responses=USER_FIELDS, summary="Update"),
     destroy=extend_schema(responses={204: EMPTY}, summary="Delete"),
 )
 class UserViewSet(CalamariView, ViewSet):
@@ -191,7 +193,7 @@ class UserViewSet(CalamariView, ViewSet):
         user = self._user(request, id)
         given = read_body(request, OwnUpdate if id == "me" else UserUpdate, subject=user)
         held = row_of(user)
-        # Whoever sends back what they got changes nothing by it, and needs no right to.
+        # Unchanged values need no permission: clients send back what they received.
         values = {n: v for n, v in given.items() if n not in held or str(v) != str(held[n])}
         self._check_permissions(request, user, values)
         self._check_current_password(request, user, values)
@@ -219,7 +221,7 @@ class UserViewSet(CalamariView, ViewSet):
         return HttpResponse(status=204)
 
     def _user(self, request: Request, id: str) -> User:
-        """The user with that id (or `me`), if the one who asks may deal with it."""
+        """The user with that id (or `me`), if the caller may access it."""
         me = request.user
         assert isinstance(me, User)
         if id == "me" or id == str(me.pk):
@@ -228,13 +230,11 @@ class UserViewSet(CalamariView, ViewSet):
         if user is None:
             raise ProblemError(404, "not_found", f"There is no user {id}")
         if role_of_request(request) is not Role.SUPERUSER:
-            raise ProblemError(
-                403, "permission_denied", "Only a superuser may deal with other users"
-            )
+            raise ProblemError(403, "permission_denied", "Only a superuser may access other users")
         return user
 
     def _check_permissions(self, request: Request, user: User, values: dict[str, Any]) -> None:
-        """Raises a 403 or 409 problem for what this caller may not change of this user."""
+        """Raises a 403 or 409 problem for changes that the caller may not make."""
         role = role_of_request(request)
         if not _may_edit_self(role) and not values.keys() <= {"password", "current_password"}:
             raise ProblemError(403, "permission_denied", "You may change your password only")
@@ -245,13 +245,13 @@ class UserViewSet(CalamariView, ViewSet):
             what = "change roles" if changes_role else "disable users"
             raise ProblemError(403, "permission_denied", f"Only a superuser may {what}")
         if user == request.user:
-            what = "take your own role away" if changes_role else "disable yourself"
+            what = "change your own role" if changes_role else "disable yourself"
             raise ProblemError(409, "conflict", f"You cannot {what}")
 
     def _check_current_password(self, request: Request, user: User, values: dict[str, Any]) -> None:
-        """The original never asked for it, so its writing roles can do without, in a session.
+        """The original never required it, so its writing roles may omit it in a session.
 
-        A token is not enough: whoever found one must not be able to take the account over.
+        A token is not enough: a leaked token must not allow an account takeover.
         """
         given = values.pop("current_password", None)
         by_token = request.auth is not None and user == request.user and "password" in values
@@ -263,16 +263,16 @@ class UserViewSet(CalamariView, ViewSet):
                 )
             return
         if user != request.user:
-            message = "Only for one's own password"
+            message = "Only allowed when changing your own password"
         elif is_password_of(request, user, given):
             return
         else:
-            message = "This is not your password"
+            message = "Incorrect password"
         raise serializers.ValidationError({"current_password": [message]})
 
 
 def _may_edit_self(role: AnyRole) -> bool:
-    """May change more of the own user than the password."""
+    """Whether the role may change more of its own user than the password."""
     return not isinstance(role, GrantedRole) and role.may_write
 
 

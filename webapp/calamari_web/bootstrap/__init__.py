@@ -1,4 +1,4 @@
-"""`GET /bootstrap`: a script that makes a host report to this server (`minion.py`)."""
+"""`GET /bootstrap`: the script that connects a host to this server (`minion.py`)."""
 
 from __future__ import annotations
 
@@ -25,10 +25,10 @@ PLACEHOLDER = "SETTINGS = {}  # type: dict[str, str]\n"
 
 
 class BootstrapView(View):
-    """Anybody may read it: it holds nothing that a minion does not learn anyway.
+    """Public: it contains nothing that a minion does not learn anyway.
 
-    It is given out only with the fingerprint of the master's key, without which a host could be
-    made to trust a stranger: 503 while the master cannot be asked.
+    It needs the master key's fingerprint, without which a host could trust an impostor: 503 while
+    the master is unreachable.
     """
 
     http_method_names = ["get", "head", "options"]
@@ -36,10 +36,10 @@ class BootstrapView(View):
     def get(self, request: HttpRequest) -> HttpResponse:
         try:
             master = rpc().status().master
-        except (LostRemote, RpcError, msgspec.DecodeError):  # the last: one of another version
+        except (LostRemote, RpcError, msgspec.DecodeError):  # the last: a version mismatch
             master = None
         if master is None:
-            text = 'raise SystemExit("bootstrap: the server cannot reach its salt-master; try again")\n'
+            text = 'raise SystemExit("bootstrap: the salt-master is unreachable; try again")\n'
             return _text(text, status=503)
         return _text(script(request, master))
 
@@ -63,7 +63,7 @@ def script(request: HttpRequest, master: MasterStatus) -> str:
 
 
 def _host(request: HttpRequest) -> str:
-    """The name by which the host that asks knows us, without the port."""
+    """The host name that the client used to reach us, without the port."""
     host = request.get_host()
     name = host.rpartition(":")[0] if ":" in host.rpartition("]")[2] else host
     try:

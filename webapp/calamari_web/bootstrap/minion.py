@@ -1,16 +1,15 @@
 #!/usr/bin/env python3
-"""Make this host report to a Calamari server: install salt-minion, tell it where its master is.
+"""Connect this host to a Calamari server: install and configure salt-minion.
 
 Run it as root on each Ceph host:    curl -fsS URL/bootstrap | sudo python3 -
 See what it would do:                curl -fsS URL/bootstrap | python3 - --dry-run
 
-Debian has no package of Salt, and Salt's own packages bring a Python that cannot use librados. So
-salt-minion gets an environment of the host's own Python in /opt/calamari-minion, in the version that
-the server runs, from the package index that pip is set to (/etc/pip.conf). A salt-minion that is
-here already is kept. The minion talks only to a master whose key has the fingerprint that is written
-below. Python 3.6 is enough for this script; nothing but the standard library.
+Debian does not package Salt, and Salt's own packages bundle a Python that cannot use librados. So
+the server's version of Salt is installed from pip's index (/etc/pip.conf) into a virtual
+environment in /opt/calamari-minion. An existing salt-minion is kept. The minion trusts only the
+master key with the fingerprint below. This script needs only Python 3.6 and its standard library.
 
-Exit status: 0 done; 1 cannot be done here (the reason is on stderr); 2 an unknown distribution;
+Exit status: 0 success; 1 failure (the reason is on stderr); 2 unsupported distribution;
 3 salt-minion cannot be installed; 4 this host belongs to another master.
 """
 
@@ -28,27 +27,27 @@ import time
 from typing import Callable  # noqa: UP035 - Python 3.6 cannot subscript the newer one
 
 SETTINGS = {}  # type: dict[str, str]
-"""Filled in by the server: master, master_finger, publish_port, ret_port, minion_conf, program, url; `salt` is
-the server's version of Salt, `packages` what a minion needs beside it, as `name==version` words."""
+"""Filled in by the server: master, master_finger, publish_port, ret_port, minion_conf, program,
+url, salt (its version) and packages (the minion's dependencies, as `name==version` words)."""
 
 HOME = "/opt/calamari-minion"
 PYTHON = "/usr/bin/python3"
-"""The one for which the distribution's librados bindings are made."""
+"""The Python that the distribution's librados bindings are built for."""
 NEWEST_OLD_LOGIN = (3007, 4)
-"""From this Salt on, and from 3006.12, minions log in as today's masters demand."""
+"""Current masters accept the login of minions from this version on, and from 3006.12."""
 OLDEST_FOR_SALT = (3, 8)
 OLDEST_FOR_VERSIONS = (3, 11)
-"""The server's own. For an older Python pip chooses the versions."""
+"""The server's minimum. On an older Python, pip chooses the versions."""
 APPLY = """\
 # For `salt-call -c /etc/calamari-apply`, by which root applies the server's states here. The agent
-# itself may not be told to.
+# itself is not allowed to.
 pki_dir: /etc/salt/pki/minion
 cachedir: /var/cache/calamari-apply
 """
 MANAGE_FILE = "/etc/salt/minion.d/calamari-manage.conf"
 MANAGE = """\
-# Written by Calamari's bootstrap script: Calamari may run Ceph's daemons on this host and use its disks.
-# `devices: [/dev/sdb, /dev/sdc]` below would limit it to these disks.
+# Written by Calamari's bootstrap script: Calamari may run Ceph's daemons on this host and use its
+# disks. `devices: [/dev/sdb, /dev/sdc]` below would limit it to these disks.
 calamari:
   manage: true
 """
@@ -79,7 +78,7 @@ KEY_WAIT = 30
 
 
 class Failed(Exception):
-    """It cannot be done: exit status and reason."""
+    """An exit status and its reason."""
 
     def __init__(self, status: int, reason: str) -> None:
         super().__init__(reason)
@@ -87,7 +86,7 @@ class Failed(Exception):
 
 
 class Host:
-    """The host's files below `root`, and its commands; a dry run only says what it would do."""
+    """Files below `root`, and commands; a dry run only prints what it would do."""
 
     def __init__(self, root: str, dry: bool) -> None:
         self.root = root
@@ -145,11 +144,11 @@ class Host:
         if self.dry:
             return 0
         environment = dict(os.environ, DEBIAN_FRONTEND="noninteractive", LC_ALL="C")
-        # A pipe may feed us our own text: nobody else shall read from it.
+        # This script may be arriving on stdin: child processes must not read it.
         return subprocess.call(argv, env=environment, stdin=subprocess.DEVNULL)
 
     def output(self, *words: str) -> str:
-        """What a command says that changes nothing; empty when it fails, or is not there."""
+        """The output of a read-only command; empty if it fails or is missing."""
         try:
             stdout = subprocess.check_output(
                 self.argv(words), stdin=subprocess.DEVNULL, stderr=subprocess.DEVNULL
@@ -178,17 +177,19 @@ def main(arguments: "list[str] | None" = None) -> int:
 def parser() -> argparse.ArgumentParser:
     cli = argparse.ArgumentParser(
         prog="bootstrap",
-        description="Make this host report to the Calamari server " + SETTINGS["master"],
+        description="Connect this host to the Calamari server " + SETTINGS["master"],
     )
-    cli.add_argument("--dry-run", action="store_true", help="only say what would be done")
-    cli.add_argument("--id", help="the minion's name; the host's full name by default")
-    cli.add_argument("--master", default=SETTINGS["master"], help="where the salt-master is")
+    cli.add_argument("--dry-run", action="store_true", help="only print what would be done")
+    cli.add_argument("--id", help="the minion id; the host's FQDN by default")
+    cli.add_argument("--master", default=SETTINGS["master"], help="address of the salt-master")
     cli.add_argument(
         "--manage",
         action="store_true",
-        help="let Calamari run Ceph's daemons here and use the disks; without it, it only looks",
+        help="let Calamari deploy Ceph daemons here and use the disks (default: monitoring only)",
     )
-    cli.add_argument("--replace", action="store_true", help="leave another master for this one")
+    cli.add_argument(
+        "--replace", action="store_true", help="switch from another salt-master to this one"
+    )
     cli.add_argument("--root", default="/", help="work on the system in this directory (chroot)")
     return cli
 
@@ -199,7 +200,7 @@ def bootstrap(options: argparse.Namespace, host: Host) -> None:
     packages = package_manager(host)
     name = options.id or full_name()
     if not MINION_ID.match(name):
-        raise Failed(1, "the name " + repr(name) + " cannot be a minion's: give one with --id")
+        raise Failed(1, repr(name) + " is not a valid minion id: pass one with --id")
     leave_other_master(host, options)
     # First the settings: some packages start the minion while they are installed.
     own = connection(options.master, name)
@@ -215,12 +216,12 @@ def bootstrap(options: argparse.Namespace, host: Host) -> None:
 def full_name() -> str:
     name = socket.getfqdn()
     if name.split(".")[0] == "localhost":
-        raise Failed(1, "this host does not know its own name: give it with --id")
+        raise Failed(1, "cannot determine this host's FQDN: pass it with --id")
     return name
 
 
 def package_manager(host: Host) -> "Callable[..., int]":
-    """Installs packages here: `(host, *names)` to the exit status. Failed where we know none."""
+    """The installer, `(host, *names)` to exit status. Raises Failed on an unknown distribution."""
     text = host.read("/etc/os-release") or host.read("/usr/lib/os-release") or ""
     fields = dict(re.findall(r"^(\w+)=[\"']?([^\"'\n]*)", text, re.MULTILINE))
     names = [fields.get("ID", ""), *fields.get("ID_LIKE", "").split()]
@@ -228,7 +229,7 @@ def package_manager(host: Host) -> "Callable[..., int]":
         return apt
     if any(name in RED_HAT for name in names):
         return dnf
-    raise Failed(2, "this distribution (" + (names[0] or "no os-release") + ") is not known here")
+    raise Failed(2, "this distribution (" + (names[0] or "no os-release") + ") is not supported")
 
 
 def apt(host: Host, *names: str) -> int:
@@ -246,14 +247,14 @@ def dnf(host: Host, *names: str) -> int:
 
 
 def install_minion(host: Host, packages: "Callable[..., int]") -> None:
-    """An environment of our own, unless there is a salt-minion of somebody else's."""
+    """Install Salt in a virtual environment, unless the host already has a salt-minion."""
     if os.path.exists(host.path("/opt/calamari-agent/bin/salt-minion")):
         return  # the package calamari-agent
     if host.has("salt-minion"):
         refuse_old_minion(host.output("salt-minion", "--version"))
         print(
-            "note: the salt-minion that is here already is kept. If `salt-call ceph.diagnose` says "
-            "later that its Python has no librados, remove it and run this again"
+            "note: the existing salt-minion is kept. If `salt-call ceph.diagnose` later reports "
+            "that its Python has no librados, remove it and run this again"
         )
         return
     version = host.output(PYTHON, "-c", "import sys; print('%d.%d' % sys.version_info[:2])")
@@ -263,12 +264,12 @@ def install_minion(host: Host, packages: "Callable[..., int]") -> None:
         if packages(host, "salt-minion") != 0:
             raise Failed(
                 3,
-                "salt-minion was not installed. Add Salt's own package source as its documentation "
-                "says for your distribution, and run this again",
+                "salt-minion was not installed. Add Salt's package repository for your "
+                "distribution, and run this again",
             )
         return
     environment = HOME + "/salt-" + SETTINGS["salt"] + "-python" + (version or "3")
-    # Written last: an environment without it is a half one
+    # Written last: without it the environment is incomplete
     complete = environment + "/calamari-packages"
     required = SETTINGS["packages"] + "\n"
     if host.read(complete) != required:
@@ -282,13 +283,13 @@ def install_minion(host: Host, packages: "Callable[..., int]") -> None:
 
 
 def refuse_old_minion(stdout: str) -> None:
-    """Failed for one whose login the master's version refuses, with a word in the master's log only."""
+    """Raises Failed for a version that the master rejects with only a line in its own log."""
     found = re.search(r"(\d+)\.(\d+)", stdout)
     version = tuple(int(part) for part in found.groups()) if found else NEWEST_OLD_LOGIN
     if version < (3006, 12) or (3007, 0) <= version < NEWEST_OLD_LOGIN:
         raise Failed(
             3,
-            "the salt-minion that is here already (" + stdout + ") is too old: its key would never "
+            "the existing salt-minion (" + stdout + ") is too old: its minion key would never "
             "appear in Calamari. Upgrade it to 3006.12, 3007.4 or later, or remove it, and run "
             "this again",
         )
@@ -298,31 +299,31 @@ def install_bindings(host: Host, packages: "Callable[..., int]") -> None:
     if packages(host, "python3-venv", "python3-rados") == 0:
         return
     if packages(host, "python3-venv") != 0:
-        raise Failed(3, "the package manager could not install what makes Python environments")
+        raise Failed(3, "the package manager could not install Python's venv module")
     print(
-        "note: there is no package python3-rados here: the agent will use the program ceph, and "
-        "notice changes later. Add Ceph's package source, install it, and restart salt-minion"
+        "note: there is no package python3-rados here: the agent will use the ceph CLI and detect "
+        "changes more slowly. Add Ceph's repository, install it, and restart salt-minion"
     )
 
 
 def create_environment(host: Host, environment: str, python: "tuple[int, ...]") -> None:
-    """Make the environment and install Salt there. Failed when pip cannot."""
+    """Create the environment and install Salt in it. Raises Failed."""
     # It sees the distribution's librados; what pip installs comes first
     status = host.run(PYTHON, "-m", "venv", "--clear", "--system-site-packages", environment)
     if status != 0:
-        raise Failed(3, "the Python environment " + environment + " could not be made")
+        raise Failed(3, "the Python environment " + environment + " could not be created")
     pip = [environment + "/bin/python", "-m", "pip", "install", "-q", "--ignore-installed"]
     pip += ["--disable-pip-version-check", "--no-warn-conflicts", "--no-warn-script-location"]
     names = SETTINGS["packages"].split()
     if python < OLDEST_FOR_VERSIONS:
         names = [name.partition("==")[0] for name in names]
-    # Salt asks for much that only masters and clouds need, some of it to be compiled
+    # Salt declares many dependencies, some compiled, that only masters and clouds need
     status = host.run(*pip, *names) or host.run(*pip, "--no-deps", "salt==" + SETTINGS["salt"])
     if status != 0:
         raise Failed(
             3,
-            "pip could not install Salt: its own words are above. If this host reaches no package "
-            "index, name one that it reaches in /etc/pip.conf (index-url), and run this again",
+            "pip could not install Salt: see its output above. If this host cannot reach a "
+            "package index, set a reachable index-url in /etc/pip.conf, and run this again",
         )
 
 
@@ -343,11 +344,11 @@ def leave_other_master(host: Host, options: argparse.Namespace) -> None:
     if differs:
         others.append(known + " is the key of another master")
     if others and not options.replace:
-        raise Failed(4, "; ".join(others) + ". With --replace this host changes over")
+        raise Failed(4, "; ".join(others) + ". Use --replace to switch this host over")
     if differs:
         host.back_up(known)
     if others:
-        print("note: the settings in minion.d/calamari.conf count only if no later file has others")
+        print("note: a later file in minion.d can override the settings in calamari.conf")
 
 
 def fingerprint(public_key: str) -> str:
@@ -386,7 +387,7 @@ def start(host: Host) -> None:
 
 
 def print_fingerprint(host: Host, name: str) -> None:
-    """The fingerprint that a person compares before the host is let in."""
+    """Print the fingerprint to verify before the minion key is accepted."""
     if host.dry or host.root != "/":
         return
     deadline = time.monotonic() + KEY_WAIT
@@ -394,9 +395,9 @@ def print_fingerprint(host: Host, name: str) -> None:
     while key is None and time.monotonic() < deadline:
         key = host.read("/etc/salt/pki/minion/minion.pub")
         time.sleep(0 if key else 0.5)
-    print("\nThis host is " + name + ". Its key must now be accepted by somebody who compared it:")
+    print("\nThis host is " + name + ". Verify this fingerprint and accept its minion key:")
     print("    " + (fingerprint(key) if key else "salt-call --local key.finger"))
-    print("in Calamari (" + SETTINGS["url"].rpartition("/")[0] + ") or, on the server, by")
+    print("in Calamari (" + SETTINGS["url"].rpartition("/")[0] + ") or, on the server, with")
     print("    calamari-ctl key accept " + name)
 
 

@@ -1,4 +1,4 @@
-"""What a minion imports of all that Salt asks for. It gets the versions that this server runs."""
+"""The dependencies of Salt that a minion imports. It gets the versions that this server runs."""
 
 MINION_PACKAGES = (
     "Jinja2",

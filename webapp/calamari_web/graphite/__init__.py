@@ -1,11 +1,10 @@
-"""graphite-web behind our login: drawing and finding of metrics, and nothing else of it.
+"""graphite-web's render and find APIs behind Calamari's login.
 
-The web process holds the gate (`views`), and asks `pool` for answers. graphite-web itself runs in
-processes of its own (`engine`), started by the pool: whoever may read may send an expression that
-computes for minutes, or a regular expression that never ends. There it costs nobody else a moment, and
-it is ended by a timer and bounded in memory. It also keeps graphite's models, loggers and eighty
-settings out of our Django project, so that it needs no tables and no users here.
+The web process authorizes (`views`) and sends jobs to `pool`. graphite-web runs in separate
+processes (`engine`), because any reader can send an expression that computes for minutes. There it
+blocks nobody, and its time and memory are limited. This also keeps graphite's models, loggers and
+settings out of our Django project.
 
-In the web process: views, urls, pool, evaluate. In the engine: shims, engine_settings, engine, render,
-answers, expressions, store, encode. Both: wire.
+In the web process: views, urls, pool, evaluate. In the engine: shims, engine_settings, engine,
+render, handlers, expressions, store, encode. Both: wire.
 """

@@ -1,4 +1,4 @@
-"""Series as JSON: what graphite-web's own renderer says, without building it point by point."""
+"""Series as JSON: the output of graphite-web's renderer, without building it point by point."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _encode = msgspec.json.Encoder().encode
 
 
 def bounded(series: Any, first: int, last: int, most: int | None) -> tuple[int, int, Values]:
-    """Start, step and values of a TimeSeries, drawn together so that there are at most `most`.
+    """Start, step and values of a TimeSeries, consolidated to at most `most` values.
 
     `first` and `last` are the earliest start and the latest end of all that is shown with it.
     Raises ZeroDivisionError for `most` of zero.
@@ -41,7 +41,8 @@ def all_bounded(found: Sequence[Any], most: int | None) -> list[tuple[int, int, 
 def as_json(
     found: Sequence[Any], most: int | None = None, no_nulls: bool = False, pretty: bool = False
 ) -> bytes:
-    """`format=json`. As graphite-web does, nothing at all when no series has a point in its range."""
+    """`format=json`. As graphite-web does, nothing at all when no series has a point in its
+    range."""
     parts = []
     if any(found):
         first, last = min(each.start for each in found), max(each.end for each in found)
@@ -65,8 +66,9 @@ def _times(series: Any, start: int, step: int) -> range:
 
 
 def as_json_array(found: Sequence[Any], most: int | None = None) -> bytes:
-    """`format=json-array`, the original Calamari's: {"targets": [name], "datapoints": [[time, value of
-    each]]}, times in seconds. A series that has no value for a time that others have shows null."""
+    """`format=json-array`, the original Calamari's: {"targets": [name], "datapoints": [[time, value
+    of each]]}, times in seconds. A series that has no value for a time that others have shows
+    null."""
     shapes = all_bounded(found, most)
     head = _encode([each.name for each in found])
     columns = [values for _, _, values in shapes]
@@ -96,7 +98,7 @@ def _has_infinity(values: Sequence[Any]) -> bool:
     if values and isinstance(values[0], list):
         return any(_has_infinity(column) for column in values)
     try:
-        # A sum is finite only when all of it is, and takes a hundredth of looking at each.
+        # The sum is finite only if all values are, and is 100 times faster than checking each.
         if math.isfinite(sum(values)):
             return False
     except TypeError:

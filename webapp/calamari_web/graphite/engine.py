@@ -1,8 +1,7 @@
-"""An engine: a process in which graphite-web answers jobs of one web process, one after the other.
+"""An engine: a process in which graphite-web runs the jobs of one web process, one at a time.
 
-Started by the pool: `python -m calamari_web.graphite.engine <descriptor of a socket>`. It ends when
-the web process closes the socket or ends itself, and when a job takes longer than it may: the
-kernel ends it then, whatever it computes.
+The pool starts `python -m calamari_web.graphite.engine <socket descriptor>`. It exits when the
+socket closes, and SIGALRM kills it when a job exceeds its time limit.
 """
 
 from __future__ import annotations
@@ -22,7 +21,7 @@ from calamari_web.graphite import shims, wire
 log = logging.getLogger(__name__)
 
 GARBAGE = 20_000
-"""Objects made since the last look for garbage that are worth another."""
+"""Allocations since the last garbage collection that justify another."""
 
 
 def main() -> None:
@@ -37,7 +36,7 @@ def main() -> None:
 
     answer = _dispatcher()
     resource.setrlimit(resource.RLIMIT_DATA, (ENGINE.memory,) * 2)
-    # Looking for garbage among the points takes as long as encoding them: it is done between jobs.
+    # Garbage collection takes as long as encoding the points, so it runs between jobs.
     gc.freeze()
     gc.disable()
     while (frame := wire.receive(channel)) is not None:
@@ -68,7 +67,7 @@ def _start_django() -> None:
 
 
 def _dispatcher() -> Callable[[wire.Job], wire.Reply]:
-    """Imported here: graphite can be only when Django has started."""
+    """graphite can be imported only after Django has started."""
     from . import handlers, render
     from .problems import Refused
 
@@ -88,10 +87,10 @@ def _dispatcher() -> Callable[[wire.Job], wire.Reply]:
         except Refused as refused:
             return refused.refusal
         except MemoryError:
-            detail = "This needs more memory than one request may have: ask for less"
+            detail = "This query needs too much memory: shorten the range or select fewer series"
             return wire.Refusal(400, "too_much", detail, last=True)
         except Exception:  # the edge of the process: the client learns only that it is logged
-            log.exception("A job of the metrics failed: %s", type(job).__name__)
+            log.exception("A metrics job failed: %s", type(job).__name__)
             return wire.Refusal(500, "internal", "An internal error has been logged")
 
     return answer

@@ -1,7 +1,7 @@
 """graphite-web's local settings (GRAPHITE_SETTINGS_MODULE) in an engine.
 
-`graphite.settings`, which is an engine's DJANGO_SETTINGS_MODULE, takes every name of this module. No
-database, no sessions, no templates and no files but the whisper files: nothing of those is used.
+`graphite.settings` imports every name of this module. An engine uses no database, sessions or
+templates, and no files except the whisper files.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ MIDDLEWARE = ()
 AUTHENTICATION_BACKENDS: list[str] = []
 DATABASES: dict[str, object] = {}
 DEFAULT_AUTO_FIELD = "django.db.models.AutoField"
-# Only what other stores answered to a search is kept here.
+# Caches only the find results of remote stores.
 CACHES = {"default": {"BACKEND": "django.core.cache.backends.locmem.LocMemCache"}}
 TIME_ZONE = "UTC"
 USE_TZ = True
@@ -47,7 +47,7 @@ STORAGE_FINDERS = (
     "calamari_web.graphite.store.CalamariFinder",
 )
 CLUSTER_SERVERS = list(ENGINE.cluster_servers)
-# Ours asks the carbon-caches itself (cthulhu.metrics.carbon_cache).
+# Our finder queries carbon-cache itself (cthulhu.metrics.carbon_cache).
 CARBONLINK_HOSTS: list[str] = []
 USE_WORKER_POOL = bool(ENGINE.cluster_servers)
 TAGDB = "graphite.tags.base.DummyTagDB"

@@ -14,10 +14,11 @@ __all__ = ["MetricsError", "Node", "Series", "find", "series"]
 
 
 class MetricsError(Exception):
-    """There is no answer. `status` and `code` as in a problem; `field` names the parameter at fault
-    (`target`, `query`, `from`, `max_points`), if one is.
+    """A query failed. `field` names the invalid parameter, if any (`target`, `query`, `from`,
+    `max_points`).
 
-    Codes: `invalid`, `too_much` (400), `metrics_busy`, `metrics_too_slow`, `metrics_unavailable` (503).
+    Codes: `invalid`, `too_much` (400); `metrics_busy`, `metrics_too_slow`, `metrics_unavailable`
+    (503).
     """
 
     def __init__(self, refusal: Refusal) -> None:
@@ -31,11 +32,11 @@ class MetricsError(Exception):
 def series(
     targets: Sequence[str], start: int, end: int, max_points: int | None = None
 ) -> list[Series]:
-    """What the targets (paths, patterns or expressions) stand for, in their order.
+    """Evaluate the targets (paths, patterns or expressions), in order.
 
-    Times are in seconds since 1970; points lie after `start`, up to `end`. With `max_points`, longer
-    series are drawn together (by their `consolidateBy`, else averages). A target that matches
-    nothing adds nothing. Raises MetricsError.
+    Times are seconds since 1970; points lie after `start`, up to `end`. Series longer than
+    `max_points` are consolidated (by `consolidateBy`, else averaged). A target that matches nothing
+    adds nothing. Raises MetricsError.
     """
     reply = ask(SeriesOf(list(targets), int(start), int(end), max_points))
     assert isinstance(reply, SeriesAnswer)
@@ -51,7 +52,7 @@ def find(pattern: str) -> list[Node]:
 
 
 def ask(job: Job) -> Reply:
-    """Any answer but a refusal, which is raised as a MetricsError."""
+    """Run a job. Raises MetricsError if it is refused."""
     reply = pool().ask(job)
     if isinstance(reply, Refusal):
         raise MetricsError(reply)

@@ -24,7 +24,7 @@ MAX_SHOWN = 300
 _PLAIN_FIRST = frozenset("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_")
 _PLAIN = _PLAIN_FIRST | frozenset("0123456789-:*?.")
 
-# What a function of graphite raises when its arguments make no sense to it.
+# What graphite's functions raise for invalid arguments.
 _EXPRESSION_ERRORS = (
     ArithmeticError,
     AssertionError,
@@ -67,31 +67,31 @@ def evaluate(targets: list[str], context: dict[str, Any]) -> list[Any]:
         found: list[Any] = evaluateTarget(context, parsed)
     except _EXPRESSION_ERRORS as error:
         budget.check()
-        raise invalid("target", f"Cannot be evaluated: {_words(error)}") from error
+        raise invalid("target", f"Cannot be evaluated: {_message(error)}") from error
     except Refused:
         raise
     except Exception as error:
         budget.check()
-        # What is left is graphite's word for "no store answers".
+        # These messages are how graphite reports that no store responds.
         if not str(error).startswith(("All requests failed", "Timed out", "Error")):
-            raise invalid("target", f"Cannot be evaluated: {_words(error)}") from error
-        log.error("The stores of the metrics fail: %s", error)
-        raise Refused(503, "metrics_unavailable", "The stores of the metrics fail") from error
+            raise invalid("target", f"Cannot be evaluated: {_message(error)}") from error
+        log.error("The metrics stores are unavailable: %s", error)
+        raise Refused(503, "metrics_unavailable", "The metrics stores are unavailable") from error
     budget.check()
     if not all(isinstance(each, TimeSeries) for each in found):
-        raise invalid("target", "Stands for something that is no series")
+        raise invalid("target", "Does not evaluate to a series")
     return found
 
 
 def _parse(target: str) -> Any:
     if target[0] in _PLAIN_FIRST and _is_plain(target):
         return _plain(target)
-    # graphite takes piped calls out of what was parsed, so that it serves once only.
+    # graphite removes piped calls from the parse tree, so such a tree cannot be reused.
     parse = _parsed if "|" in target else _parsed_cached
     try:
         return parse(target)
     except (pyparsing.ParseBaseException, RecursionError) as error:
-        raise invalid("target", f"No expression: {target[:MAX_SHOWN]}") from error
+        raise invalid("target", f"Invalid expression: {target[:MAX_SHOWN]}") from error
 
 
 def _is_plain(target: str) -> bool:
@@ -114,7 +114,7 @@ def _parsed(target: str) -> Any:
 _parsed_cached = lru_cache(maxsize=1000)(_parsed)
 
 
-def _words(error: Exception) -> str:
+def _message(error: Exception) -> str:
     # An InputParameterError's text repeats all targets and arguments.
     text = str(error.args[0]) if isinstance(error, InputParameterError) and error.args else ""
     text = text or str(error) or type(error).__name__

@@ -1,4 +1,4 @@
-"""Parts of graphite-web's drawing that take most of its time, replaced by ones that compute the same."""
+"""Faster equivalents of the slowest parts of graphite-web's rendering."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ Pick = Callable[[list[Any]], Any]
 
 def install() -> None:
     """In an engine, once graphite has been imported."""
-    # A picture walks each series seven times, and draws its points together anew each time.
+    # Rendering iterates over each series seven times, consolidating it each time.
     datalib.TimeSeries.__iter__ = _values
     glyph.safeMin = _quick(min, glyph.safeMin)
     glyph.safeMax = _quick(max, glyph.safeMax)
@@ -30,7 +30,7 @@ def _values(series: Any) -> Iterator[float | None]:
 
 
 def _quick(pick: Pick, slow: Pick) -> Pick:
-    """Smallest or largest of what is a finite number; when a sum is finite, all of it is."""
+    """min or max of the finite values; if their sum is finite, all of them are."""
 
     def quick(values: Iterable[Any]) -> Any:
         found = list(values)

@@ -1,4 +1,4 @@
-"""What an engine answers to each job but `/render`: searches, the list of functions, and the API's own."""
+"""An engine's handlers for all jobs except `/render`."""
 
 from __future__ import annotations
 
@@ -48,14 +48,14 @@ MAX_PATTERN = 20_000
 
 
 def find(job: Find) -> Answer:
-    """`/metrics/find`: graphite-web's find_view, but for its profiles in the database."""
+    """`/metrics/find`: graphite-web's find_view without its database profiles."""
     query = query_of(job.pairs)
     chosen = query.get("format") or "treejson"
     if chosen not in FIND_FORMATS:
         raise invalid("format", f"One of {', '.join(FIND_FORMATS)}")
     pattern = query.get("query", "")
     if not pattern:
-        raise invalid("query", "Is needed")
+        raise invalid("query", "Required")
     _no_jsonp(query)
     wildcards, position = _number(query, "wildcards"), _number(query, "position", -1)
     start, end = _times(query)
@@ -140,11 +140,11 @@ def series(job: SeriesOf) -> SeriesAnswer:
     if job.start >= job.end:
         raise invalid("from", "Must be before `until`")
     if job.end - job.start > ENGINE.max_days * 86400:
-        raise too_much("from", f"At most {ENGINE.max_days} days can be asked for")
+        raise too_much("from", f"The range may span at most {ENGINE.max_days} days")
     try:
         start, end = (datetime.fromtimestamp(at, UTC) for at in (job.start, job.end))
     except (OverflowError, ValueError, OSError) as error:
-        raise invalid("from", "Not a time") from error
+        raise invalid("from", "Invalid time") from error
     context = {
         "startTime": start,
         "endTime": end,
@@ -175,7 +175,7 @@ def series(job: SeriesOf) -> SeriesAnswer:
 def nodes_of(job: NodesOf) -> NodesAnswer:
     """Names for the API, in their order."""
     if not job.pattern:
-        raise invalid("query", "Is needed")
+        raise invalid("query", "Required")
     found = {node.path: node for node in _nodes(job.pattern)}
     return NodesAnswer(
         [Node(path, node.name, bool(node.is_leaf)) for path, node in sorted(found.items())]
@@ -201,16 +201,16 @@ def _nodes(
             if len(found) > ENGINE.max_nodes:
                 raise too_much("query", f"More than {ENGINE.max_nodes} names match")
     except InputParameterError as error:
-        raise invalid("query", "Not a pattern, or `until` is before `from`") from error
+        raise invalid("query", "Invalid pattern, or `until` is before `from`") from error
     except Refused:
         raise
-    except Exception as error:  # graphite's word for "no store answers" is a bare Exception
-        raise Refused(503, "metrics_unavailable", "The stores of the metrics fail") from error
+    except Exception as error:  # graphite raises a bare Exception if no store responds
+        raise Refused(503, "metrics_unavailable", "The metrics stores are unavailable") from error
     return found
 
 
 def _times(query: QueryDict) -> tuple[int | None, int | None]:
-    """-1 and nothing mean: whenever."""
+    """The range; -1 or no value means unbounded."""
     present = datetime.now(zone_of(last_of(query)))
     given = {name: value for name, value in last_of(query).items() if value != "-1"}
     now = time_of(given, "now", present, present)
@@ -253,7 +253,7 @@ def _number(query: QueryDict, name: str, default: int = 0) -> int:
 
 def _no_jsonp(query: QueryDict) -> None:
     if "jsonp" in query:
-        raise invalid("jsonp", "Is not offered: other sites could read what yours may see")
+        raise invalid("jsonp", "Not supported: it would expose the data to other sites")
 
 
 def _json(content: Any, query: QueryDict, encoder: type[json.JSONEncoder] | None = None) -> Answer:

@@ -1,5 +1,3 @@
-"""The engines' settings, of this server's configuration."""
-
 from __future__ import annotations
 
 from cthulhu.config import Config

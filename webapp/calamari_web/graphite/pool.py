@@ -1,4 +1,4 @@
-"""The web process's engines: started when they are needed, asked one at a time, ended when they hang."""
+"""The pool of engines: started on demand, one job at a time each, killed if they hang."""
 
 from __future__ import annotations
 
@@ -28,16 +28,16 @@ from .wire import (
 log = logging.getLogger(__name__)
 
 QUEUE_SECONDS = 10.0
-"""Whoever finds all engines busy waits for one so long."""
+"""How long a job waits for a free engine."""
 START_SECONDS = 20.0
 GRACE = 2.0
 
 _BUSY = Refusal(503, "metrics_busy", "Too many graphs are being drawn; try again in a moment")
-_FAILED = Refusal(503, "metrics_unavailable", "The metrics cannot be read now; see the log")
+_FAILED = Refusal(503, "metrics_unavailable", "The metrics are unavailable; see the log")
 
 
 class _EngineExited(Exception):
-    """An engine ended before it had answered; the log has the reason."""
+    """An engine exited before replying; the log has the reason."""
 
 
 class _Engine:
@@ -60,13 +60,13 @@ class _Engine:
         return self._process.poll() is None
 
     def ask(self, job: Job) -> Reply:
-        """Raises OSError when it does not answer in time, or ends before it has."""
+        """Raises OSError if it times out or exits."""
         self._channel.settimeout(self._seconds + self._first + GRACE)
         self._first = 0.0
         send(self._channel, job)
         frame = receive(self._channel)
         if frame is None:
-            raise ConnectionResetError("it ended")
+            raise ConnectionResetError("the engine exited")
         return reply_decoder.decode(frame)
 
     def stop(self) -> int:
@@ -80,33 +80,29 @@ class _Engine:
 
 
 class Pool:
-    """Engines with the same settings."""
-
     def __init__(self, settings: EngineSettings) -> None:
         self.settings = settings
         self._free = threading.Semaphore(settings.processes)
         self._idle: list[_Engine] = []
 
     def ask(self, job: Job) -> Reply:
-        """An answer, or why there is none."""
         if not self._free.acquire(timeout=QUEUE_SECONDS):
             return _BUSY
         try:
             if (idle := self._idle_engine()) is not None:
-                # It may have ended since it was asked last, for whatever reason; a new one tells more.
+                # It may have died while idle; then retry with a new one.
                 with suppress(_EngineExited):
                     return self._ask(idle, job)
             return self._ask(_Engine(self.settings), job)
         except _EngineExited:
             return _FAILED
         except OSError as error:
-            log.error("No engine for metrics can be started: %s", error)
+            log.error("Cannot start a metrics engine: %s", error)
             return _FAILED
         finally:
             self._free.release()
 
     def _ask(self, engine: _Engine, job: Job) -> Reply:
-        """Raises _EngineExited when the engine did instead of answering."""
         try:
             reply = engine.ask(job)
         except TimeoutError:
@@ -116,10 +112,10 @@ class Pool:
             status = engine.stop()
             if status == -signal.SIGALRM:
                 return self._too_slow()
-            log.error("An engine for metrics ended with status %s: %s", status, error)
+            log.error("A metrics engine exited with status %s: %s", status, error)
             raise _EngineExited from error
         except BaseException:
-            # Whoever asked has gone; the answer must not become the next one's.
+            # The caller is gone; the next one must not receive its reply.
             engine.stop()
             raise
         if isinstance(reply, Refusal) and reply.last:
@@ -133,11 +129,11 @@ class Pool:
             engine = self._idle.pop()
             if engine.alive:
                 return engine
-            log.warning("An engine for metrics ended by itself with status %s", engine.stop())
+            log.warning("An idle metrics engine exited with status %s", engine.stop())
         return None
 
     def _too_slow(self) -> Refusal:
-        detail = f"This takes longer than {self.settings.seconds:g} s: ask for less"
+        detail = f"This query takes longer than {self.settings.seconds:g} s: narrow it down"
         return Refusal(503, "metrics_too_slow", detail)
 
     def warm(self) -> None:
@@ -148,12 +144,12 @@ class Pool:
             if not self._idle:
                 self._idle.append(_Engine(self.settings))
         except OSError as error:
-            log.error("No engine for metrics can be started: %s", error)
+            log.error("Cannot start a metrics engine: %s", error)
         finally:
             self._free.release()
 
     def close(self) -> None:
-        """End the engines that do nothing now."""
+        """Stop the idle engines."""
         while self._idle:
             self._idle.pop().stop()
 
@@ -163,7 +159,7 @@ _lock = threading.Lock()
 
 
 def pool() -> Pool:
-    """This process's own, for the present settings."""
+    """This process's pool, for the current settings."""
     global _pool
     with _lock:
         if _pool is None or _pool.settings is not settings.CALAMARI_GRAPHITE:

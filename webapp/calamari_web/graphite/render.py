@@ -1,6 +1,6 @@
-"""`/render`: graphite-web's options, evaluation and pictures; JSON is our own.
+"""`/render`: graphite-web's options, evaluation and images, with our own JSON encoder.
 
-Everything a client sends is looked at before graphite-web sees it, so that what is wrong has a name.
+Input is validated before graphite-web sees it, so that errors name the parameter.
 """
 
 from __future__ import annotations
@@ -62,7 +62,7 @@ def render(job: Render) -> Answer:
         answer = _picture(graph, request, chosen, _slices(request))
     else:
         found = evaluate(request["targets"], _context(request))
-        answer = _shown(graph, request, chosen, found)
+        answer = _formatted(graph, request, chosen, found)
     return _compressed(answer) if job.gzip else answer
 
 
@@ -77,12 +77,12 @@ def _format_of(query: QueryDict) -> str:
     if query.get("graphType") == "pie" and chosen not in PICTURES:
         raise invalid("format", f"A pie is one of {', '.join(PICTURES)}")
     if "jsonp" in query:
-        raise invalid("jsonp", "Is not offered: other sites could read what yours may see")
+        raise invalid("jsonp", "Not supported: it would expose the data to other sites")
     return chosen
 
 
 def _options(query: QueryDict, chosen: str) -> tuple[dict[str, Any], dict[str, Any]]:
-    """graphite-web's own two dictionaries, of a query that has nothing wrong in it."""
+    """Validate the query and return graphite-web's graph and request options."""
     query["format"] = chosen
     _whole_number(query, "cacheTimeout")
     _whole_number(query, "maxDataPoints", least=1, strict=False)
@@ -102,9 +102,9 @@ def _options(query: QueryDict, chosen: str) -> tuple[dict[str, Any], dict[str, A
     request = SimpleNamespace(GET=query, POST=QueryDict(), META={})
     try:
         graph_options, request_options = views.parseOptions(request)
-    except Exception as error:  # graphite-web, too, takes all that fails here for the sender's
-        raise Refused(400, "invalid", f"The request makes no sense: {error}"[:300]) from error
-    # With times that do not move between two looks at the clock.
+    except Exception as error:  # graphite-web also treats any failure here as a client error
+        raise Refused(400, "invalid", f"Invalid parameters: {error}"[:300]) from error
+    # Use times derived from a single reading of the clock.
     request_options.update(startTime=times.start, endTime=times.end, now=times.now)
     return graph_options, request_options
 
@@ -112,7 +112,7 @@ def _options(query: QueryDict, chosen: str) -> tuple[dict[str, Any], dict[str, A
 def _whole_number(
     query: QueryDict, name: str, least: int | None = None, strict: bool = True
 ) -> int | None:
-    """None when it is not given. What is no number is left to graphite-web unless `strict`."""
+    """None if absent. Unless `strict`, non-numbers are left to graphite-web."""
     text = query.get(name)
     if text is None or (not strict and not text.isdecimal()):
         return None
@@ -141,7 +141,7 @@ def _context(request: dict[str, Any]) -> dict[str, Any]:
 
 
 def _slices(request: dict[str, Any]) -> list[tuple[str, float]]:
-    """Of a pie: `name:value`, or series of which each becomes one number."""
+    """Pie slices: `name:value`, or series reduced to one number each."""
     slices: list[tuple[str, float]] = []
     for target in request["targets"]:
         name, colon, value = target.partition(":")
@@ -161,7 +161,9 @@ def _slices(request: dict[str, Any]) -> list[tuple[str, float]]:
     return slices
 
 
-def _shown(graph: dict[str, Any], request: dict[str, Any], chosen: str, found: list[Any]) -> Answer:
+def _formatted(
+    graph: dict[str, Any], request: dict[str, Any], chosen: str, found: list[Any]
+) -> Answer:
     if chosen in PICTURES:
         return _picture(graph, request, chosen, found)
     most = request.get("maxDataPoints")
@@ -173,7 +175,7 @@ def _shown(graph: dict[str, Any], request: dict[str, Any], chosen: str, found: l
             return Answer(_JSON, encode.as_json_array(found, most))
         response = _UPSTREAM[chosen](request, found)
     except (ArithmeticError, LookupError, TypeError, ValueError) as error:
-        # Series of a different length in one table, a step of nothing: the expression's making.
+        # Caused by the expression: series of different lengths in one table, or a zero step.
         raise invalid("target", f"Cannot be shown as {chosen}: {error}"[:300]) from error
     return Answer(response.headers["Content-Type"], response.content)
 
@@ -188,7 +190,7 @@ def _picture(graph: dict[str, Any], request: dict[str, Any], chosen: str, data: 
 
 
 def _compressed(answer: Answer) -> Answer:
-    """Here, where it holds up nobody: five megabytes of JSON take 50 ms."""
+    """Compress in the engine, where it blocks nobody: 5 MB of JSON take 50 ms."""
     if len(answer.body) < COMPRESS_FROM or answer.content_type.startswith("image/png"):
         return answer
     compressor = zlib.compressobj(level=1, wbits=31)

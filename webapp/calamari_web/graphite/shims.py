@@ -1,8 +1,8 @@
-"""What graphite-web 1.1.10 and django-tagging 0.5.0 miss in Django 5.2 and Python 3.11 to 3.13.
+"""Compatibility shims for graphite-web 1.1.10 and django-tagging 0.5.0 on Django 5.2 and Python
+3.11 to 3.13.
 
-All of it is here. `install` runs in an engine before anything of graphite is imported; nothing of
-this is ever done to the web process. Other incompatibilities lie in parts that we do not use: its URL
-modules (`django.conf.urls.url`), its profiles (rows of a user `default`), its own settings of Django.
+They apply only to engines, never to the web process. The remaining incompatibilities are in parts
+that we do not use: graphite's URL modules, profiles and Django settings.
 """
 
 from __future__ import annotations
@@ -44,7 +44,7 @@ def _formatargspec(
 
 
 def install() -> None:
-    """Mend what must be there when the modules are imported."""
+    """Patches needed before graphite is imported."""
     old_python.install()
     # tagging.models imports smart_text, which Django 4.0 dropped; smart_str is the same function.
     django.utils.encoding.smart_text = (  # type: ignore[attr-defined]
@@ -56,11 +56,11 @@ def install() -> None:
 
 
 def after_import() -> None:
-    """Mend what is only a matter of taste or safety, once graphite has been imported."""
+    """Patches applied after graphite is imported."""
     from graphite import functions
 
-    # `events` reads a table that we have not, and no part of Calamari writes to.
+    # `events` reads a table that does not exist here.
     functions.SeriesFunctions().pop("events", None)
-    # Its loggers have names of the root namespace; only its exceptions are worth a line.
+    # Its loggers have top-level names; keep them out of our log.
     for name in ("info", "cache", "rendering", "exception"):
         logging.getLogger(name).propagate = False

@@ -1,8 +1,8 @@
-"""The whisper files as graphite-web's finder: the same names and values, found and read faster.
+"""A faster graphite-web finder for the whisper files, with the same names and values.
 
-Differences to `graphite.finders.standard.StandardFinder`: a series whose whole name is given is opened
-without looking at the directories above it; all series of a request are asked of carbon-cache at once;
-no part of a pattern leads out of the directory; and a request reads only so much.
+Unlike `graphite.finders.standard.StandardFinder`, it opens an exact name without listing
+directories, queries carbon-cache in batches, keeps patterns inside the storage directory, and
+limits the points read per request.
 """
 
 from __future__ import annotations
@@ -31,15 +31,15 @@ BUDGET = "calamari_budget"
 """Its key in graphite's request context."""
 MAX_VARIANTS = 1000
 _BATCH = 1000
-"""Series of one question to carbon-cache."""
+"""Series per carbon-cache query."""
 _EXACT = re.compile(r"[^*?\[\]{}\\;/\0]+")
 _BRACES = re.compile(r"\{([^{}]*)\}")
 
 
 @dataclass
 class Budget:
-    """What one request may still read. `refusal` is set when it wanted more, and raised by whoever
-    evaluates: graphite runs finders where an exception would be taken for a failing disk."""
+    """The points that a request may still read. The evaluator raises `refusal` afterwards: graphite
+    would treat an exception in a finder as a disk failure."""
 
     points: int
     refusal: Refused | None = field(default=None)
@@ -48,7 +48,8 @@ class Budget:
         self.points -= points
         if self.points < 0 and self.refusal is None:
             self.refusal = too_much(
-                "target", "These targets have too many points: shorten the time, or name fewer"
+                "target",
+                "These targets have too many points: shorten the range or select fewer series",
             )
         return self.points >= 0
 
@@ -61,7 +62,7 @@ def check_pattern(pattern: str, name: str) -> None:
     """Braces multiply. Raises Refused."""
     variants = math.prod(match.count(",") + 1 for match in _BRACES.findall(pattern))
     if variants > MAX_VARIANTS:
-        raise too_much(name, "The braces stand for too many names")
+        raise too_much(name, "The braces expand to too many names")
 
 
 @cache
@@ -104,7 +105,7 @@ class CalamariFinder(StandardFinder):  # type: ignore[misc]
         results: list[dict[str, Any]] = []
         leaves = self._leaves(patterns, start_time, end_time)
         while batch := list(islice(leaves, _BATCH)):
-            # The cache first: what it has just written by the time a file is read, the file has.
+            # The cache first: points that it flushes meanwhile are then in the file.
             fresh = carbon_link().query(leaf.real_name for leaf in batch)
             for leaf in batch:
                 fetched = try_fetch(leaf.path, start_time, end_time, at)
@@ -128,7 +129,7 @@ class CalamariFinder(StandardFinder):  # type: ignore[misc]
                     yield _Leaf(pattern, node.path, reader.fs_path, reader.real_metric_path)
 
     def _exact(self, pattern: str, real_directories: dict[str, str]) -> _Leaf | None:
-        """The series of this very name, when it is there and no link leads to it."""
+        """The series with exactly this name, if it exists and its path has no symlink."""
         parts = pattern.split(".")
         if not _EXACT.fullmatch(pattern) or not all(parts):
             return None

@@ -22,7 +22,7 @@ class Range(NamedTuple):
 
 
 def zone_of(query: Mapping[str, str]) -> tzinfo:
-    """UTC for a zone that nobody knows, as graphite-web has it."""
+    """UTC for an unknown zone, as in graphite-web."""
     try:
         zone: tzinfo = pytz.timezone(query.get("tz", "UTC"))
     except (pytz.UnknownTimeZoneError, ValueError):
@@ -41,7 +41,7 @@ def time_of(query: Mapping[str, str], name: str, default: datetime, now: datetim
         found: datetime = parseATTime(text, now.tzinfo, now)
         epoch(found)
     except Exception as error:  # the parser raises what it meets, down to bare Exception
-        raise invalid(name, f"Not a time: {text[:MAX_TEXT]}") from error
+        raise invalid(name, f"Invalid time: {text[:MAX_TEXT]}") from error
     return found
 
 
@@ -56,5 +56,5 @@ def range_of(query: Mapping[str, str], max_days: int) -> Range:
     if start == end:
         raise invalid("from", "Must differ from `until`")
     if (end - start).days > max_days:
-        raise too_much("from", f"At most {max_days} days can be asked for")
+        raise too_much("from", f"The range may span at most {max_days} days")
     return Range(start, end, now)

@@ -1,7 +1,7 @@
-"""URLs of the metrics: below `/graphite/`, and the two of the original Calamari without it.
+"""URLs of the Graphite API: below `/graphite/`, and the original Calamari's unprefixed ones.
 
-What is not named here of graphite-web (its composer, dashboard, browser, accounts, events, admin, the
-pickled drawing orders of `render/local`) does not exist, and strangers are not even told that.
+The rest of graphite-web (composer, dashboard, browser, accounts, events, admin, and the pickle
+input of `render/local`) returns 404, and only to authorized users.
 """
 
 from __future__ import annotations

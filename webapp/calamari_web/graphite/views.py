@@ -1,4 +1,4 @@
-"""The gate: who may see metrics, and what a refusal looks like. graphite-web is behind it (engine.py)."""
+"""Authorization and error replies for the Graphite API. graphite-web runs in engine.py."""
 
 from __future__ import annotations
 
@@ -25,9 +25,9 @@ GRAPHITE_VERSION = "1.1.10"
 
 
 class MayRead(BasePermission):
-    """Whoever may read metrics; a POST reads, too: some clients send long targets in a form.
+    """Requires read permission on metrics, for POST too: clients send long targets in a form.
 
-    With a session a POST needs the CSRF token all the same, with a token it does not.
+    With a session, a POST still needs the CSRF token.
     """
 
     def has_permission(self, request: Request, view: APIView) -> bool:
@@ -45,7 +45,7 @@ class _AlwaysJson(JsonForErrors):
 
 
 class GraphiteView(CalamariView):
-    """A page of graphite-web for whoever may read."""
+    """One graphite-web URL."""
 
     resource = "metrics"
     permission_classes = [MayRead]
@@ -54,7 +54,7 @@ class GraphiteView(CalamariView):
     schema = None
 
     def job(self, request: Request, **names: str) -> Job:
-        """What an engine is asked. Unless it says otherwise: this page does not exist."""
+        """The engine's job for this request."""
         raise NotFound
 
     def get(self, request: Request, **names: str) -> HttpResponse:
@@ -114,7 +114,7 @@ class FunctionsView(GraphiteView):
 
 
 class TagsView(FormView):
-    """`/tags…`: there are no tagged series, and Grafana's editor asks for some at every turn."""
+    """`/tags…`: there are no tagged series, and Grafana's editor keeps asking for them."""
 
     def get(self, request: Request, **names: str) -> HttpResponse:
         tag = names.get("tag")
@@ -130,7 +130,7 @@ class VersionView(GraphiteView):
 
 
 class NotFoundView(FormView):
-    """Every other page of graphite-web: not here, which only who may read is told."""
+    """Every other graphite-web URL: 404 for authorized users."""
 
 
 def _pairs(request: Request) -> list[tuple[str, str]]:

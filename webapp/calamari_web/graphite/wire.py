@@ -1,7 +1,6 @@
-"""What the web process and its engines say to each other: frames of msgpack over a socket pair.
+"""The protocol between the web process and its engines: msgpack frames over a socket pair.
 
-A frame is its length (4 bytes, big endian) and the encoded Job or Reply. An engine answers one job
-after the other.
+A frame is its length (4 bytes, big endian) and the encoded Job or Reply.
 """
 
 from __future__ import annotations
@@ -15,11 +14,11 @@ _LENGTH = struct.Struct("!I")
 
 MAX_FRAME = 1 << 30
 SETTINGS_VARIABLE = "CALAMARI_GRAPHITE_ENGINE"
-"""Of the environment in which an engine finds its EngineSettings, as JSON."""
+"""The environment variable with an engine's EngineSettings, as JSON."""
 
 
 class EngineSettings(msgspec.Struct, frozen=True, kw_only=True):
-    """What graphite-web is told about this server, and what one request may cost."""
+    """graphite-web's view of this server, and the limits of one request."""
 
     whisper_path: str
     carbon_query: tuple[str, ...] = ()
@@ -126,7 +125,7 @@ class NodesAnswer(msgspec.Struct, frozen=True, tag=True):
 
 
 class Refusal(msgspec.Struct, frozen=True, tag=True):
-    """Why there is no answer. `last`: the engine ends after this one."""
+    """An error reply. `last`: the engine exits after it."""
 
     status: int
     code: str
@@ -143,7 +142,7 @@ reply_decoder: msgspec.msgpack.Decoder[Reply] = msgspec.msgpack.Decoder(Reply)
 
 
 def send(channel: socket.socket, message: Job | Reply) -> None:
-    """Raises OSError when nobody is at the other end."""
+    """Raises OSError if the peer is gone."""
     body = encoder.encode(message)
     channel.sendall(_LENGTH.pack(len(body)))
     channel.sendall(body)

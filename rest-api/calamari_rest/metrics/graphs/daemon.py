@@ -1,4 +1,4 @@
-"""Graphs of the daemons of Ceph: OSDs, monitors and metadata servers."""
+"""Graphs of OSDs, monitors and MDS daemons."""
 
 from __future__ import annotations
 
@@ -15,10 +15,10 @@ def _daemon_up(scope: Scope, prefix: str) -> Graph:
     return Graph(
         id=f"{scope}_daemon",
         scope=scope,
-        title="Daemon answers",
+        title="Daemon up",
         unit="0 or 1",
         targets=pairs(("answers", f"{prefix}.daemon.up")),
-        help="1 while its admin socket answers.",
+        help="1 while its admin socket responds.",
     )
 
 

@@ -1,5 +1,3 @@
-"""What a curated graph is made of."""
-
 from __future__ import annotations
 
 from dataclasses import dataclass
@@ -12,9 +10,9 @@ Kind = Literal["line", "stacked"]
 
 @dataclass(frozen=True)
 class Target:
-    """One line of a graph, or, when the expression has a wildcard, one for each match.
+    """One line of a graph, or one for each match of a wildcard.
 
-    Then `{}` in the legend is the name by which the expression ends (`aliasByNode`).
+    `{}` in the legend is then the match's name (`aliasByNode`).
     """
 
     legend: str
@@ -33,9 +31,9 @@ class Graph:
     targets: tuple[Target, ...]
     help: str = ""
     sparse: bool = False
-    """Has no point for an interval in which nothing happened: a gap is no fault."""
+    """Has no points for idle intervals: gaps are normal."""
     needs: str = ""
-    """What must be there for it to have points, where not every cluster or host has it."""
+    """A prerequisite that not every cluster or host has."""
 
 
 def pairs(*given: tuple[str, str]) -> tuple[Target, ...]:
