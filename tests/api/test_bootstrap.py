@@ -230,7 +230,7 @@ def test_packages_that_are_not_there_end_with_status_3_and_what_to_do(
     system.program("apt-get", 'case "$*" in *install*) exit 100;; esac')
     done = system.run(script)
     assert done.returncode == 3
-    assert "could not install what makes Python environments" in done.stderr
+    assert "could not install Python's venv module" in done.stderr
     assert not system.unit.exists()
 
 

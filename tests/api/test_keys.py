@@ -57,7 +57,7 @@ def test_several_keys_are_deleted_in_one_call(operator: Client, keys: FakeCthulh
         ([{"id": "one"}], "0.status: Required during PATCH"),
         (
             [{"id": "one", "status": "accepted"}, {"id": "one", "status": "rejected"}],
-            "1.id: The same as that of object 0",
+            "1.id: Duplicate of object 0",
         ),
         ([{"id": "one", "status": "pre"}], '0.status: "pre" is not a valid choice.'),
     ],

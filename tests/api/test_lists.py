@@ -141,7 +141,7 @@ def test_several_objects_are_deleted_in_one_call(operator: Client, cthulhu: Fake
     [
         ({"id": 1, "in": True}, None),
         ([{"in": True}], {"0.id": ["Required during PATCH"]}),
-        ([{"id": 1, "in": True}, {"id": "1"}], {"1.id": ["The same as that of object 0"]}),
+        ([{"id": 1, "in": True}, {"id": "1"}], {"1.id": ["Duplicate of object 0"]}),
         (
             [{"id": 1, "in": 7}, {"id": 2, "size": 3}],
             {"0.in": ["Must be a valid boolean."], "1.size": ["Not allowed during PATCH"]},

@@ -102,7 +102,7 @@ def test_what_a_wildcard_matches_is_named_in_the_legends(reader: Client, store: 
 def test_no_data_yet_is_said_and_is_no_error(reader: Client, store: Path) -> None:
     data = get(reader, f"{METRICS}/osd_space?object=2")
     assert (data["state"], data["age"], data["series"]) == ("no_data", None, [])
-    assert data["message"] == "There are no data in this range (yet)."
+    assert data["message"] == "No data in this range."
     assert "BlueStore" in get(reader, f"{METRICS}/osd_commit?object=2")["message"]
 
 

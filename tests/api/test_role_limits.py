@@ -1,4 +1,4 @@
-"""What no role that was made reaches, whatever it has been granted, and how its users are told."""
+"""What no custom role reaches, whatever it has been granted, and how its users are told."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ OSDS = {
 
 @pytest.fixture
 def most(db: None, cthulhu: FakeCthulhu) -> Client:
-    """With every right that there is."""
+    """With every permission."""
     return client_of(make_role("most", all_permissions()))
 
 
@@ -50,7 +50,9 @@ def test_one_changes_the_own_password_and_nothing_else_of_oneself(most: Client) 
     assert most.get("/api/v2/user/me").status_code == 200
 
 
-def test_a_read_only_token_leaves_only_the_rights_to_read(db: None, cthulhu: FakeCthulhu) -> None:
+def test_a_read_only_token_leaves_only_the_permissions_to_read(
+    db: None, cthulhu: FakeCthulhu
+) -> None:
     make_user("ada", make_role("osds", OSDS))
     asked = {"username": "ada", "password": PASSWORD, "read_only": True}
     made = Client().post("/api/v2/auth/token", asked, content_type="application/json").json()
@@ -71,7 +73,7 @@ def test_allow_and_options_name_what_the_role_may_do(db: None, cthulhu: FakeCthu
     assert "actions" not in reading.options(f"{CLUSTER}/osd/0").json()
 
 
-def test_a_right_of_another_version_gives_nothing(db: None, cthulhu: FakeCthulhu) -> None:
+def test_a_permission_of_another_version_gives_nothing(db: None, cthulhu: FakeCthulhu) -> None:
     role = make_role("old", {})
     user = make_user("ada", role)
     record = user.groups.get().custom_role

@@ -24,7 +24,7 @@ def send(client: Client, method: str, url: str, **body: Any) -> Any:
     return client.generic(method, url, json.dumps(body), content_type="application/json")
 
 
-def test_a_role_that_was_made_is_listed_after_the_built_in_ones(admin: Client) -> None:
+def test_a_custom_role_is_listed_after_the_built_in_ones(admin: Client) -> None:
     made = send(admin, "POST", URL, **POOLS, description="Look after pools")
     assert made.status_code == 201
     assert made.json() == {
@@ -137,7 +137,7 @@ def test_everybody_with_a_role_reads_them_and_only_superusers_write(
     assert client_of(Role.NONE).get(URL).status_code == 403
 
 
-def test_a_user_can_be_made_with_a_role_that_was_made(admin: Client) -> None:
+def test_a_user_can_be_made_with_a_custom_role(admin: Client) -> None:
     make_role("pools", {})
     body = {"username": "ada", "password": "correct horse 7 battery", "role": "pools"}
     assert send(admin, "POST", "/api/v2/user", **body).json()["role"] == "pools"

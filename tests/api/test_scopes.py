@@ -87,10 +87,10 @@ CALLS = (
     ("orchestrator", "update", "POST", f"{CLUSTER}/daemon/osd.0/restart"),
     ("orchestrator", "delete", "POST", f"{CLUSTER}/disk/n1:sdb/zap"),
 )
-"""Scope and right that each call needs, written down a second time."""
+"""Scope and permission that each call needs, written down a second time."""
 
 COMMANDS_OF = {"osd": ("scrub", "purge")}
-"""Of the resources whose commands need different rights, one for each right."""
+"""Of the resources whose commands need different permissions, one for each."""
 
 
 def _patterns(patterns: list[Any]) -> Iterator[URLPattern]:
@@ -119,7 +119,7 @@ def test_every_route_belongs_to_exactly_one_scope() -> None:
     assert {view.resource for view, _ in _views()} == {*scopes(), *FOR_EVERYBODY}
 
 
-def test_a_scope_has_the_rights_that_some_call_of_it_needs() -> None:
+def test_a_scope_has_the_permissions_that_some_call_of_it_needs() -> None:
     needed: dict[Scope, set[Permission]] = {}
     for view, methods in _views():
         scope = scopes().get(view.resource)
@@ -134,14 +134,14 @@ def test_a_scope_has_the_rights_that_some_call_of_it_needs() -> None:
     assert needed == all_permissions()
 
 
-def test_the_browser_has_a_name_for_each_scope_and_right() -> None:
+def test_the_browser_has_a_name_for_each_scope_and_permission() -> None:
     for catalogue in (ROOT / "webapp/ui/src/i18n").glob("*/admin.json"):
         roles = json.loads(catalogue.read_text())["roles"]
         assert list(roles["scope"]) == list(Scope)
         assert list(roles["right"]) == list(Permission)
 
 
-def test_every_right_is_proved_by_a_call() -> None:
+def test_every_permission_is_proved_by_a_call() -> None:
     proved = {(scope, permission) for scope, permission, _, _ in CALLS}
     assert proved == {
         (scope, permission)
@@ -151,7 +151,7 @@ def test_every_right_is_proved_by_a_call() -> None:
 
 
 @pytest.mark.parametrize(("scope", "permission", "method", "url"), CALLS)
-def test_a_right_opens_its_calls_and_all_others_together_do_not(
+def test_a_permission_opens_its_calls_and_all_others_together_do_not(
     scope: str, permission: str, method: str, url: str, db: None, cthulhu: FakeCthulhu
 ) -> None:
     only: Grants = {Scope(scope): frozenset({Permission(permission)})}
@@ -167,7 +167,7 @@ def test_a_right_opens_its_calls_and_all_others_together_do_not(
     assert status(client_of(make_role("others", others))) == 403
 
 
-def test_what_creates_or_replaces_needs_the_right_to_both(db: None, cthulhu: FakeCthulhu) -> None:
+def test_what_creates_or_replaces_needs_both_permissions(db: None, cthulhu: FakeCthulhu) -> None:
     def status(*permissions: Permission) -> int:
         client = client_of(make_role("-".join(permissions), {Scope.CONFIG: frozenset(permissions)}))
         url = f"{CLUSTER}/config_option/osd:osd_max_backfills"

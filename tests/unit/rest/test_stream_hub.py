@@ -136,7 +136,7 @@ def test_a_quiet_stream_is_kept_alive_by_comments(
     assert chunks[2:] == [b": keep-alive\n\n"] * 2
 
 
-def test_a_stream_ends_after_a_while_so_that_rights_are_asked_again(
+def test_a_stream_ends_after_a_while_so_that_permissions_are_asked_again(
     hub: StreamHub, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(stream, "MAX_AGE", 0.05)

@@ -1,4 +1,4 @@
-"""The stream tells a role that was made only of what it may read."""
+"""A custom role gets stream messages only about what it may read."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ def test_a_new_map_is_told_without_what_the_role_may_not_read() -> None:
     assert seen(reader_of(Scope.LOG), "map", NEW_MAP) is None
 
 
-def test_a_right_to_change_is_none_to_be_told() -> None:
+def test_a_permission_to_change_is_none_to_be_told() -> None:
     role = GrantedRole("made", {Scope.TASK: frozenset({Permission.UPDATE})})
     assert seen(role, "request", {}) is None
 

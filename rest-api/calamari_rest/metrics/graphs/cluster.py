@@ -51,7 +51,7 @@ OF_CLUSTER = (
     Graph(
         id="cluster_space",
         scope=Scope.CLUSTER,
-        title="Raw capacity",
+        title="Raw space",
         unit="bytes",
         kind="stacked",
         targets=pairs(
@@ -63,7 +63,7 @@ OF_CLUSTER = (
     Graph(
         id="cluster_fill",
         scope=Scope.CLUSTER,
-        title="Raw capacity used",
+        title="Raw space used",
         unit="ratio",
         targets=pairs(("used", f"{_CLUSTER}.df.percent_used")),
     ),
@@ -81,7 +81,7 @@ OF_CLUSTER = (
     Graph(
         id="cluster_objects_at_risk",
         scope=Scope.CLUSTER,
-        title="Degraded, misplaced and unfound objects",
+        title="Degraded and misplaced objects",
         unit="objects",
         targets=pairs(
             ("degraded", f"{_CLUSTER}.pg.objects_degraded"),
@@ -123,7 +123,7 @@ OF_CLUSTER = (
     Graph(
         id="cluster_health_checks",
         scope=Scope.CLUSTER,
-        title="Health checks raised",
+        title="Active health checks",
         unit="checks",
         targets=pairs(("raised", f"{_CLUSTER}.health.checks")),
     ),

@@ -12,7 +12,7 @@ OF_HOST = (
     Graph(
         id="host_cpu",
         scope=Scope.HOST,
-        title="CPU",
+        title="CPU usage",
         unit="percent",
         kind="stacked",
         targets=pairs(
@@ -25,7 +25,7 @@ OF_HOST = (
     Graph(
         id="host_cpus",
         scope=Scope.HOST,
-        title="CPU per core",
+        title="Usage per CPU",
         unit="percent",
         targets=pairs(
             ("{} busy", f"aliasByNode(offset(scale({_HOST}.cpu.cpu*.idle,-1),100),3)"),
@@ -148,7 +148,7 @@ OF_HOST = (
     Graph(
         id="host_collectors",
         scope=Scope.HOST,
-        title="Collector points queued and dropped",
+        title="Buffered and dropped data points",
         unit="points",
         targets=pairs(
             ("waiting", f"{_HOST}.diamond.spool_points"),

@@ -33,7 +33,7 @@ OF_POOL = (
         unit="bytes",
         targets=pairs(
             ("stored", f"{_POOL}.stored"),
-            ("raw used", f"{_POOL}.bytes_used"),
+            ("with all copies", f"{_POOL}.bytes_used"),
             ("can still be written", f"{_POOL}.max_avail"),
         ),
         help="`stored` and what can still be written (MAX AVAIL) exclude replication overhead.",
@@ -55,7 +55,7 @@ OF_POOL = (
     Graph(
         id="pool_objects_at_risk",
         scope=Scope.POOL,
-        title="Degraded, misplaced and unfound objects",
+        title="Degraded and misplaced objects",
         unit="objects",
         targets=pairs(
             ("degraded", f"{_POOL}.num_objects_degraded"),
