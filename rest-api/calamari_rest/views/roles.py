@@ -35,9 +35,9 @@ NAME = rf"[^/]{{1,{MAX_NAME}}}|{Role.READ_WRITE}"
 """In URLs. Only a built-in role has a slash in its name."""
 
 DESCRIPTIONS = {
-    Role.READONLY: "Read-only access",
-    Role.READ_WRITE: "Full access, except to manage users and roles",
-    Role.SUPERUSER: "Full access, including users, roles and the audit trail",
+    Role.READONLY: "Reads everything",
+    Role.READ_WRITE: "Changes everything except users and roles",
+    Role.SUPERUSER: "Everything, and reads the audit trail",
 }
 GRANTS_HELP = (
     f"Scope ({', '.join(Scope)}) to a list of permissions ({', '.join(Permission)}). "

@@ -12,7 +12,7 @@ OF_HOST = (
     Graph(
         id="host_cpu",
         scope=Scope.HOST,
-        title="CPU usage",
+        title="Processors",
         unit="percent",
         kind="stacked",
         targets=pairs(
@@ -25,7 +25,7 @@ OF_HOST = (
     Graph(
         id="host_cpus",
         scope=Scope.HOST,
-        title="Usage per CPU",
+        title="Each processor",
         unit="percent",
         targets=pairs(
             ("{} busy", f"aliasByNode(offset(scale({_HOST}.cpu.cpu*.idle,-1),100),3)"),
@@ -58,7 +58,7 @@ OF_HOST = (
     Graph(
         id="host_disk_bytes",
         scope=Scope.HOST,
-        title="Disk throughput",
+        title="Throughput of each disk",
         unit="bytes/s",
         targets=pairs(
             ("{} read", f"aliasByNode({_HOST}.iostat.*.read_byte_per_second,3)"),
@@ -69,7 +69,7 @@ OF_HOST = (
     Graph(
         id="host_disk_iops",
         scope=Scope.HOST,
-        title="Disk IOPS",
+        title="Operations of each disk",
         unit="ops/s",
         targets=pairs(("{}", f"aliasByNode({_HOST}.iostat.*.iops,3)")),
         needs="a block device",
@@ -77,7 +77,7 @@ OF_HOST = (
     Graph(
         id="host_disk_wait",
         scope=Scope.HOST,
-        title="Disk latency",
+        title="Wait for each disk",
         unit="milliseconds",
         targets=pairs(
             ("{} read", f"aliasByNode({_HOST}.iostat.*.read_await,3)"),
@@ -88,7 +88,7 @@ OF_HOST = (
     Graph(
         id="host_disk_busy",
         scope=Scope.HOST,
-        title="Disk utilization",
+        title="Time that each disk is busy",
         unit="percent",
         targets=pairs(("{}", f"aliasByNode({_HOST}.iostat.*.util_percentage,3)")),
         needs="a block device",
@@ -96,7 +96,7 @@ OF_HOST = (
     Graph(
         id="host_filesystem_space",
         scope=Scope.HOST,
-        title="File system space",
+        title="Space on each file system",
         unit="bytes",
         targets=pairs(
             ("{} used", f"aliasByNode({_HOST}.diskspace.*.byte_used,3)"),
@@ -106,7 +106,7 @@ OF_HOST = (
     Graph(
         id="host_filesystem_inodes",
         scope=Scope.HOST,
-        title="File system inodes",
+        title="Inodes of each file system",
         unit="inodes",
         targets=pairs(
             ("{} used", f"aliasByNode({_HOST}.diskspace.*.inodes_used,3)"),
@@ -148,7 +148,7 @@ OF_HOST = (
     Graph(
         id="host_collectors",
         scope=Scope.HOST,
-        title="Buffered and dropped data points",
+        title="Points that this host's collectors hold back, and lost",
         unit="points",
         targets=pairs(
             ("waiting", f"{_HOST}.diamond.spool_points"),
