@@ -1,5 +1,3 @@
-"""What happens to every request and reply, whoever answers it."""
-
 from __future__ import annotations
 
 import re
@@ -32,13 +30,13 @@ SECURITY_HEADERS = {
     "X-Frame-Options": "DENY",
     "Referrer-Policy": "same-origin",
 }
-"""Cross-Origin-Opener-Policy is left out on purpose: it makes the browser begin each page that is
-opened from elsewhere anew in another process, 0.1 s later. It would hide this window from the one
-that opened it, which can learn nothing there: we have no frames and listen to no messages."""
+"""Cross-Origin-Opener-Policy is omitted on purpose: it makes the browser load a page opened from
+another site in a new process, 0.1 s later. The opener can learn nothing from our window: there are
+no frames and no message listeners."""
 
 COMPRESS_FROM = 1024
-COMPRESSED_KEPT = 32
-COMPRESSED_KEPT_BYTES = 64 * 1024 * 1024
+CACHE_ENTRIES = 32
+CACHE_BYTES = 64 * 1024 * 1024
 _ACCEPTS_GZIP = re.compile(r"\bgzip\b(?!\s*;\s*q=0(?:\.0*)?(?:,|\s|$))")
 
 
@@ -54,9 +52,8 @@ def count_requests(get_response: GetResponse) -> GetResponse:
     return handle
 
 
-def is_part_of_a_page(request: HttpRequest) -> bool:
-    """A script or style for a page, whose own policy is what counts. A page loads dozens of them; a
-    worker's script is something else, and has a policy of its own."""
+def is_page_asset(request: HttpRequest) -> bool:
+    """Scripts and styles are governed by their page's policy; a worker's script needs its own."""
     return request.headers.get("Sec-Fetch-Dest") in ("script", "style")
 
 
@@ -64,7 +61,7 @@ def security_headers(get_response: GetResponse) -> GetResponse:
     def handle(request: HttpRequest) -> HttpResponseBase:
         response = get_response(request)
         for name, value in SECURITY_HEADERS.items():
-            if name != CSP or not is_part_of_a_page(request):
+            if name != CSP or not is_page_asset(request):
                 response.headers.setdefault(name, value)
         if request.is_secure():
             response.headers.setdefault("Strict-Transport-Security", "max-age=31536000")
@@ -80,8 +77,8 @@ def security_headers(get_response: GetResponse) -> GetResponse:
 
 
 def limits(get_response: GetResponse) -> GetResponse:
-    """Bodies that are too large, or whose size nobody knows, are refused unread; so are hosts that
-    are not ours (DisallowedHost, a 400): a foreign name may have been rebound to our address."""
+    """Refuse, unread, bodies that are too large or of unknown size, and unknown Host headers
+    (DisallowedHost, a 400), which may come from DNS rebinding."""
 
     def handle(request: HttpRequest) -> HttpResponseBase:
         request.get_host()
@@ -105,7 +102,7 @@ def _closing(response: HttpResponse) -> HttpResponse:
 
 
 class CompressedBodies:
-    """The latest compressed bodies, by ETag: a list of 10,000 OSDs is compressed once a version."""
+    """The latest compressed bodies, by ETag: each version of a large list is compressed once."""
 
     def __init__(self) -> None:
         self._kept: OrderedDict[tuple[str, str], bytes] = OrderedDict()
@@ -122,7 +119,7 @@ class CompressedBodies:
         made = compress(body)
         self._kept[key] = made
         self._size += len(made)
-        while len(self._kept) > COMPRESSED_KEPT or self._size > COMPRESSED_KEPT_BYTES:
+        while len(self._kept) > CACHE_ENTRIES or self._size > CACHE_BYTES:
             _, dropped = self._kept.popitem(last=False)
             self._size -= len(dropped)
         return made
@@ -132,6 +129,10 @@ def compress(body: bytes) -> bytes:
     """gzip at its fastest level; the header holds no time, so equal bodies stay equal."""
     compressor = zlib.compressobj(level=1, wbits=31)
     return compressor.compress(body) + compressor.flush()
+
+
+def accepts_gzip(request: HttpRequest) -> bool:
+    return bool(_ACCEPTS_GZIP.search(request.META.get("HTTP_ACCEPT_ENCODING", "")))
 
 
 def compression(get_response: GetResponse) -> GetResponse:
@@ -144,9 +145,7 @@ def compression(get_response: GetResponse) -> GetResponse:
         assert isinstance(response, HttpResponse)
         response.headers.setdefault("Content-Length", str(len(response.content)))
         patch_vary_headers(response, ("Accept-Encoding",))
-        if len(response.content) < COMPRESS_FROM or not _ACCEPTS_GZIP.search(
-            request.META.get("HTTP_ACCEPT_ENCODING", "")
-        ):
+        if len(response.content) < COMPRESS_FROM or not accepts_gzip(request):
             return response
         etag = response.headers.get("ETag")
         response.content = bodies.get(request.get_full_path(), etag, response.content)

@@ -1,4 +1,4 @@
-"""`metrics/board`: boards of graphs, one's own and those that others share."""
+"""`metrics/board`: saved sets of graphs."""
 
 from __future__ import annotations
 
@@ -19,19 +19,19 @@ from rest_framework.viewsets import ViewSet
 
 from calamari_rest.base import CalamariView
 from calamari_rest.faces import ResourceFace
-from calamari_rest.inputs import InputSerializer
+from calamari_rest.inputs import InputSerializer, read_body
 from calamari_rest.models import MetricsBoard
 from calamari_rest.openapi import EMPTY
 from calamari_rest.own_lists import OwnListSchema, listed
-from calamari_rest.problems import ProblemError
+from calamari_rest.problems import ProblemError, conflict
 from calamari_rest.roles import Role, role_of_request
 
 from .catalogue import GRAPH
 from .times import read_range
 
-MOST_BOARDS: Final = 100
-MOST_GRAPHS: Final = 48
-MOST_VARIABLES: Final = 20
+MAX_BOARDS: Final = 100
+MAX_GRAPHS: Final = 48
+MAX_VARIABLES: Final = 20
 DEFAULTS: Final = {"from": "-24h", "until": "now", "compare": False, "variables": {}}
 
 
@@ -40,13 +40,13 @@ class BoardGraph(InputSerializer):
 
     graph = serializers.CharField(max_length=64, help_text="Its id in the catalogue")
     fsid = serializers.CharField(
-        max_length=64, required=False, allow_null=True, help_text="null: the cluster that is shown"
+        max_length=64, required=False, allow_null=True, help_text="null: the selected cluster"
     )
     object = serializers.CharField(
         max_length=255,
         required=False,
         allow_null=True,
-        help_text="As for its data; null: what the board's variables say",
+        help_text="The graph's `object`; null: taken from the board's variables",
     )
 
     def validate_graph(self, value: str) -> str:
@@ -59,7 +59,9 @@ class _Board(serializers.Serializer[Any]):
     def get_fields(self) -> dict[str, Any]:
         return super().get_fields() | {
             "from": serializers.CharField(
-                max_length=40, required=False, help_text="As for a graph's data; -24h by default"
+                max_length=40,
+                required=False,
+                help_text="Start of the time range, as for a graph; -24h by default",
             ),
             "until": serializers.CharField(
                 max_length=40, required=False, help_text="now by default"
@@ -70,13 +72,14 @@ class _Board(serializers.Serializer[Any]):
 class BoardSerializer(_Board):
     id = serializers.IntegerField()
     name = serializers.CharField()
-    owner = serializers.CharField(help_text="Name of the user whose it is")
+    owner = serializers.CharField(help_text="Username of the owner")
     mine = serializers.BooleanField()
-    shared = serializers.BooleanField(help_text="Everybody who is logged in sees it")
+    shared = serializers.BooleanField(help_text="Visible to all users")
     graphs = BoardGraph(many=True)
-    compare = serializers.BooleanField(help_text="Shows the period before beside this one")
+    compare = serializers.BooleanField(help_text="Overlay the previous period")
     variables = serializers.DictField(
-        child=serializers.CharField(), help_text="Such as host, pool, osd: to the chosen object"
+        child=serializers.CharField(),
+        help_text="The selected object for each variable, such as host, pool or osd",
     )
     created = serializers.DateTimeField()
     changed = serializers.DateTimeField()
@@ -86,7 +89,7 @@ class BoardCreate(_Board, InputSerializer):
     name = serializers.CharField(max_length=100)
     shared = serializers.BooleanField(required=False)
     graphs = serializers.ListField(
-        child=BoardGraph(), max_length=MOST_GRAPHS, help_text="In the order in which they are shown"
+        child=BoardGraph(), max_length=MAX_GRAPHS, help_text="In display order"
     )
     compare = serializers.BooleanField(required=False)
     variables = serializers.DictField(
@@ -94,28 +97,26 @@ class BoardCreate(_Board, InputSerializer):
     )
 
     def validate_variables(self, value: dict[str, str]) -> dict[str, str]:
-        if len(value) > MOST_VARIABLES or any(not 0 < len(name) <= 64 for name in value):
+        if len(value) > MAX_VARIABLES or any(not 0 < len(name) <= 64 for name in value):
             raise serializers.ValidationError(
-                f"At most {MOST_VARIABLES}, with names of 1 to 64 characters"
+                f"At most {MAX_VARIABLES}, with names of 1 to 64 characters"
             )
         return value
 
     def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
         known: dict[str, Any] = self.context.get("known", {})
-        asked = {
+        params = {
             name: attrs.get(name, known.get(name, DEFAULTS[name])) for name in ("from", "until")
         }
-        read_range(asked, time.time())
+        read_range(params, time.time())
         return attrs
 
 
 class BoardUpdate(BoardCreate):
-    """Only what is given changes."""
+    """Omitted fields are unchanged."""
 
 
 class BoardRow(msgspec.Struct):
-    """What the API shows of a board."""
-
     id: int
     name: str
     owner: str
@@ -138,7 +139,7 @@ class BoardSchema(OwnListSchema):
 
 
 @extend_schema_view(
-    list=extend_schema(operation_id="metrics_board_list", summary="List of boards"),
+    list=extend_schema(operation_id="metrics_board_list", summary="List boards"),
     create=extend_schema(
         operation_id="metrics_board_create",
         request=BoardCreate,
@@ -152,15 +153,15 @@ class BoardSchema(OwnListSchema):
         operation_id="metrics_board_update",
         request=BoardUpdate,
         responses=BoardSerializer,
-        summary="Change a board",
+        summary="Update a board",
     ),
     destroy=extend_schema(
         operation_id="metrics_board_destroy", responses={204: EMPTY}, summary="Delete a board"
     ),
 )
 class BoardViewSet(CalamariView, ViewSet):
-    """Boards of graphs: one's own, and those that others share. Only the owner (or a superuser)
-    changes one."""
+    """Boards of graphs: your own and shared ones. Only the owner or a superuser can change a
+    board."""
 
     resource = "metrics_board"
     schema = BoardSchema()
@@ -175,12 +176,12 @@ class BoardViewSet(CalamariView, ViewSet):
         return Response(listed(request, BOARD_LIST, rows, BoardRow, lambda row: row.id))
 
     def create(self, request: Request) -> Response:
-        values = self._validated(request, BoardCreate, {})
+        values = read_body(request, BoardCreate)
         owner = _user(request)
-        if MetricsBoard.objects.filter(owner=owner).count() >= MOST_BOARDS:
-            raise ProblemError(409, "too_many", f"A user may have {MOST_BOARDS} boards at most")
+        if MetricsBoard.objects.filter(owner=owner).count() >= MAX_BOARDS:
+            raise ProblemError(409, "too_many", f"A user may have {MAX_BOARDS} boards at most")
         board = MetricsBoard(owner=owner, content=dict(DEFAULTS))
-        _take(board, values)
+        _save(board, values)
         return Response(_row(board, request), status=201)
 
     def retrieve(self, request: Request, id: str) -> Response:
@@ -188,23 +189,12 @@ class BoardViewSet(CalamariView, ViewSet):
 
     def partial_update(self, request: Request, id: str) -> Response:
         board = _changeable(request, id)
-        _take(board, self._validated(request, BoardUpdate, board.content))
+        _save(board, read_body(request, BoardUpdate, partial=True, known=board.content))
         return Response(_row(board, request))
 
     def destroy(self, request: Request, id: str) -> HttpResponse:
         _changeable(request, id).delete()
         return HttpResponse(status=204)
-
-    def _validated(
-        self, request: Request, kind: type[InputSerializer], known: dict[str, Any]
-    ) -> dict[str, Any]:
-        serializer = kind(
-            data=request.data,
-            partial=request.method == "PATCH",
-            context={"request": request, "known": known},
-        )
-        serializer.is_valid(raise_exception=True)
-        return dict(serializer.validated_data)
 
 
 def _user(request: Request) -> User:
@@ -233,7 +223,7 @@ def _changeable(request: Request, identifier: str) -> MetricsBoard:
     return board
 
 
-def _take(board: MetricsBoard, values: dict[str, Any]) -> None:
+def _save(board: MetricsBoard, values: dict[str, Any]) -> None:
     """Raises a 409 problem when the owner has another board of that name."""
     board.name = values.pop("name", board.name)
     board.shared = values.pop("shared", board.shared)
@@ -244,8 +234,7 @@ def _take(board: MetricsBoard, values: dict[str, Any]) -> None:
         with transaction.atomic():
             board.save()
     except IntegrityError as error:
-        message = "You have a board with that name already"
-        raise ProblemError(409, "conflict", message, errors={"name": [message]}) from error
+        raise conflict("name", "You have a board with that name already") from error
 
 
 def _row(board: MetricsBoard, request: Request) -> dict[str, Any]:

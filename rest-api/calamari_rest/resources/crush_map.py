@@ -1,5 +1,3 @@
-"""The CRUSH map as text."""
-
 from __future__ import annotations
 
 from collections.abc import Mapping
@@ -13,7 +11,7 @@ from rest_framework.request import Request
 
 from calamari_rest.faces import ResourceFace, Scope
 from calamari_rest.inputs import Parameter, WholeNumber, read_parameters
-from calamari_rest.openapi import FaceSchema, RequestAcceptedSerializer
+from calamari_rest.openapi import EndpointSchema, RequestAcceptedSerializer
 from calamari_rest.remote import caller_of, rpc
 from calamari_rest.viewsets import ResourceViewSet
 from cthulhu.rpc.client import Reply
@@ -22,12 +20,12 @@ TIMEOUT = 90.0
 PRIOR_VERSION = Parameter(
     "prior_version",
     WholeNumber(max_value=2**31 - 1),
-    "Version of the map that was edited (`version` of `crush_dump`): 409 when there is a newer one",
+    "Version of the map that was edited (`version` of `crush_dump`); 409 if it is outdated",
 )
 
 
 class PlainTextParser(BaseParser):
-    """UTF-8 text, with or without the mark that some editors begin it with."""
+    """UTF-8 text, with or without a byte order mark."""
 
     media_type = "text/plain"
 
@@ -50,8 +48,8 @@ class CrushText(serializers.CharField):
         super().__init__(trim_whitespace=False, **kwargs)
 
 
-class CrushMapSchema(FaceSchema):
-    """The body is text, and the version stands in the URL."""
+class CrushMapSchema(EndpointSchema):
+    """The body is text; the version is a query parameter."""
 
     def get_request_serializer(self) -> Any:
         return str if self.method == "POST" else None
@@ -75,22 +73,22 @@ class CrushMapViewSet(ResourceViewSet):
         for name, value in read_parameters(request, (PRIOR_VERSION,)):
             body[name] = int(value)
         reply = rpc().create(
-            self.face.name, body, fsid=fsid, caller=caller_of(request), timeout=TIMEOUT
+            self.endpoint.name, body, fsid=fsid, caller=caller_of(request), timeout=TIMEOUT
         )
         return self.passed(request, Reply(200, reply.body, reply.headers))
 
 
 def _text(data: Any) -> str:
-    """Without a body REST framework hands over an empty form."""
+    """Without a body, REST framework passes an empty form."""
     return data if isinstance(data, str) else ""
 
 
 FACE = ResourceFace(
     name="crush_map",
     scope=Scope.CRUSH,
-    help="The CRUSH map as text, as `crushtool -d` decompiles it. POST replaces the map by the text in "
-    "the body (text/plain): it is compiled first, and what crushtool says against it is a 400. "
-    "Weights that read as they did are not touched, though the text rounds them.",
+    help="The CRUSH map as `crushtool -d` decompiles it. POST replaces the map with the body "
+    "(text/plain); compile errors return 400. Weights that are unchanged in the text keep their "
+    "exact value, although the text rounds them.",
     row=CrushText,
     in_cluster=True,
     singleton=True,
