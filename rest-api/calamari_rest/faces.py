@@ -202,7 +202,7 @@ class ResourceFace:
 
 
 @cache
-def all_faces() -> tuple[ResourceFace, ...]:
+def all_endpoints() -> tuple[ResourceFace, ...]:
     """Every endpoint in the tree and on `resource_path`. Raises DiscoveryError."""
     endpoints = []
     loaded = discovery.load(discovery.REST, settings.CALAMARI_RESOURCE_PATH)

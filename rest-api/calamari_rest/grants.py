@@ -8,7 +8,7 @@ from typing import Final
 
 from rest_framework.permissions import SAFE_METHODS
 
-from .faces import all_faces
+from .faces import all_endpoints
 from .scopes import Grants, Permission, Scope
 
 VIEW_SCOPES: Final[Mapping[str, Scope]] = {
@@ -31,7 +31,7 @@ DESTRUCTIVE: Final = frozenset({"destroy", "give_up", "lost", "purge", "remove",
 def scopes() -> Mapping[str, Scope]:
     """The scope of each resource."""
     declared = {
-        endpoint.name: endpoint.scope for endpoint in all_faces() if endpoint.scope is not None
+        endpoint.name: endpoint.scope for endpoint in all_endpoints() if endpoint.scope is not None
     }
     return {**declared, **VIEW_SCOPES}
 
@@ -42,7 +42,7 @@ def all_permissions() -> Grants:
     found: dict[Scope, set[Permission]] = {scope: set() for scope in Scope}
     found[Scope.METRICS] |= set(Permission)
     found[Scope.LOG].add(Permission.READ)
-    for endpoint in all_faces():
+    for endpoint in all_endpoints():
         if endpoint.scope is not None:
             for method, action, command in endpoint.calls():
                 found[endpoint.scope].update(
@@ -53,7 +53,7 @@ def all_permissions() -> Grants:
 
 @cache
 def _without_list() -> frozenset[str]:
-    return frozenset(endpoint.name for endpoint in all_faces() if not endpoint.has_list)
+    return frozenset(endpoint.name for endpoint in all_endpoints() if not endpoint.has_list)
 
 
 def required_permissions(

@@ -7,7 +7,7 @@ from typing import Any
 
 from django.urls import URLPattern, re_path
 
-from .faces import FSID, NUMBER, ResourceFace, Route, all_faces
+from .faces import FSID, NUMBER, ResourceFace, Route, all_endpoints
 from .metrics.urls import patterns as metrics_patterns
 from .views.audit import AuditView
 from .views.auth import LoginView, LogoutView, TokensView, TokenView
@@ -82,5 +82,5 @@ urlpatterns = [
     re_path(r"^schema\Z", SchemaView.as_view()),
     re_path(r"^docs\Z", DocsView.as_view()),
     *metrics_patterns,
-    *_endpoint_patterns(all_faces()),
+    *_endpoint_patterns(all_endpoints()),
 ]

@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import parse_qsl, unquote, urlsplit
 
-from calamari_rest.faces import all_faces
+from calamari_rest.faces import all_endpoints
 
 FSID = "12345678-90ab-cdef-1234-567890abcdef"
 REQUEST_ID = "34b86742-0000-4000-8000-000000000000"
@@ -155,7 +155,7 @@ class FakeCthulhu:
         if call.method != "GET":
             return Scripted(202, {"request_id": REQUEST_ID})
         tail = call.path.rpartition("/")[2]
-        endpoints = {endpoint.name: endpoint for endpoint in all_faces()}
+        endpoints = {endpoint.name: endpoint for endpoint in all_endpoints()}
         if (
             tail in endpoints
             and not endpoints[tail].singleton

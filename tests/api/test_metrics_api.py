@@ -214,7 +214,7 @@ def test_the_latest_values_of_the_cluster_come_without_being_asked_for_by_name(
     assert found["measures"]["fill"]["values"] == [0.25]
     assert found["measures"]["unfound"] == {
         "unit": "objects",
-        "title": "Objects without a copy",
+        "title": "Unfound objects",
         "state": "no_data",
         "newest": None,
         "age": None,

@@ -114,7 +114,7 @@ class Server(Machine):
         )
         wait_for(lambda: self.get(f"key/{host.fqdn}"))
         # A slow host has no key yet when the script ends, which then prints the command to ask
-        finger = said.partition("compared it:")[2].split()[0]
+        finger = said.partition("accept its minion key:")[2].split()[0]
         if finger == "salt-call":
             finger = host.run("salt-call --local key.finger").split()[-1]
         self.ctl("key", "accept", host.fqdn, "--fingerprint", finger)

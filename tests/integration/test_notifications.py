@@ -69,7 +69,7 @@ def test_an_osd_that_goes_down_is_told_once_to_each_also_when_cthulhu_is_killed(
     failing = calamari.wait_for(
         lambda: row_of(calamari, by_web)["failing_since"] and row_of(calamari, by_web)
     )
-    assert failing["error"] == "The address answers 503 Service Unavailable"
+    assert failing["error"] == "The webhook returned 503 Service Unavailable"
     calamari.kill("cthulhu")
     web.status = 200
     calamari.start("cthulhu")
@@ -98,7 +98,7 @@ def test_what_is_secret_of_a_target_is_in_no_reply_log_or_audit_trail(
     web.status = 404
     refused = calamari.admin.post(f"notification_target/{row['id']}/test")
     assert refused.status_code == 502
-    assert refused.json()["detail"] == "The address answers 404 Not Found"
+    assert refused.json()["detail"] == "The webhook returned 404 Not Found"
     shown = [refused.text, calamari.admin.get("notification_target").text]
     shown.append(calamari.admin.get("audit?limit=50").text)
     assert "notification_target" in shown[-1]

@@ -15,7 +15,7 @@ from calamari_demo import ports
 from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.cluster_spec import ClusterSpec, PoolSpec
 from calamari_demo.processes import wait_until
-from cthulhu.osds.moving import Changes, Preview, Sums, changes_of, judged
+from cthulhu.osds.moving import Changes, Preview, Sums, build_preview, changes_of
 from cthulhu.requests.plan import Command
 from tests.fixtures.agent import LoadAgent
 from tests.fixtures.ceph import NewPath
@@ -44,7 +44,7 @@ class Bench:
         osd_map = as_osd_map(told["data"])
         changes: Changes = changes_of(osd_map, commands)
         answer = self.agent.preview(self.cluster.fsid, "ceph", msgspec.to_builtins(changes))
-        return judged(osd_map, changes, msgspec.convert(answer, Sums))
+        return build_preview(osd_map, changes, msgspec.convert(answer, Sums))
 
     def carry_out(self, *commands: Command) -> int:
         """Bytes that were copied by it."""

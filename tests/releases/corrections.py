@@ -5,6 +5,13 @@ Only results that were wrong stand here. What is merely old stays as it is.
 
 from __future__ import annotations
 
+import re
+
+CAPTION = re.compile(
+    r"""(cluster/\{fsid\}/metrics(/top)?): ((graphs|measures)\[[^ ]+\]\.)?(title|help) is ['"][^'"]"""
+)
+"""The caption of a built-in graph or measure may be reworded, but not emptied: programs use ids."""
+
 _NOT_STACKED = "Reads and writes are no parts of one whole: the upper line showed their sum."
 
 CORRECTIONS: dict[str, str] = {

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from .corrections import CORRECTIONS
+from .corrections import CAPTION, CORRECTIONS
 
 HERE = Path(__file__).resolve().parent
 REPOSITORY = HERE.parents[1]
@@ -49,7 +49,7 @@ def write_lines(path: Path, content: Mapping[str, Any]) -> None:
 
 
 def uncorrected(lost: Iterable[str]) -> list[str]:
-    return [line for line in lost if line not in CORRECTIONS]
+    return [line for line in lost if line not in CORRECTIONS and not CAPTION.match(line)]
 
 
 def require_nothing_lost(lost: Iterable[str], release: Path) -> None:

@@ -103,7 +103,7 @@ class Server:
         said = guest.shell(f"curl -fsS {URL}/bootstrap | python3 - --master {guest.address}")
         guest.wait_for(lambda: None if self.get(f"key/{guest.fqdn}") else "its key is not offered")
         # A slow host has no key yet when the script ends, which then prints the command to ask
-        finger = said.partition("compared it:")[2].split()[0]
+        finger = said.partition("accept its minion key:")[2].split()[0]
         if finger == "salt-call":
             finger = guest.run("salt-call", "--local", "key.finger").stdout.split()[-1]
         self.ctl("key", "accept", guest.fqdn, "--fingerprint", finger)

@@ -112,7 +112,7 @@ def test_a_check_is_explained_muted_for_a_while_and_unmuted(
     ui.open("")
     check = ui.page.get_by_test_id("check").filter(has_text="OSDMAP_FLAGS")
     expect(check).to_contain_text("noscrub", timeout=PATIENCE)
-    expect(check).to_contain_text("Flags are set for the whole cluster")
+    expect(check).to_contain_text("Cluster-wide flags are set")
     expect(ui.page.get_by_test_id("health")).to_contain_text("Warning")
 
     who_may_only_read_sees_it_and_no_controls(browser, calamari)

@@ -41,7 +41,7 @@ def test_a_webhook_is_added_tested_changed_disabled_and_deleted(ui: Ui) -> None:
 
         ui.menu(NAME, "Send a test")
         ui.dialog.get_by_role("button", name="Send", exact=True).click()
-        expect(ui.dialog).to_contain_text("The address answers 404", timeout=PATIENCE)
+        expect(ui.dialog).to_contain_text("The webhook returned 404", timeout=PATIENCE)
         web.status = 200
         ui.confirm("Send")
         assert [path for path, _, _ in web.posts] == ["/hooks/Tq81"] * 2

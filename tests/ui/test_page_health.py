@@ -84,7 +84,7 @@ def test_a_check_that_comes_is_explained_muted_and_unmuted(
     expect(ui.page.get_by_role("heading", name=FLAGS, level=1)).to_be_visible(timeout=PATIENCE)
     expect(ui.card("Check")).to_contain_text("This check is not active.", timeout=PATIENCE)
     # It still says what it would mean, and has been there before.
-    expect(ui.card("Check")).to_contain_text("Flags are set for the whole cluster.")
+    expect(ui.card("Check")).to_contain_text("Cluster-wide flags are set.")
     expect(ui.card("History").get_by_role("row").nth(1)).to_contain_text("noout", timeout=PATIENCE)
     assert violations(ui.page) == []
 

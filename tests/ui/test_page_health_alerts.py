@@ -33,7 +33,7 @@ def test_a_rule_is_made_changed_muted_switched_off_and_deleted(
     ui.field("What is watched").select_option("osd latency")
     ui.field("Threshold (ms)").fill("2500")
     ui.dialog.get_by_role("button", name="Create the rule").click()
-    taken = ui.dialog.get_by_text("There is a rule of that name already")
+    taken = ui.dialog.get_by_text("A rule with that name already exists")
     expect(taken).to_be_visible(timeout=PATIENCE)
     ui.field("Name").fill(NAME)
     ui.confirm("Create the rule")

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 import salt.config
 
-from calamari_rest.faces import all_faces
+from calamari_rest.faces import all_endpoints
 
 REPOSITORY = Path(__file__).resolve().parents[2]
 UNITS = REPOSITORY / "conf/systemd"
@@ -56,6 +56,6 @@ def test_nginx_waits_longer_than_the_longest_call() -> None:
     general = text[: text.index("location")]
     limit = re.search(r"proxy_read_timeout (\d+)s;", general)
     assert limit is not None
-    assert int(limit[1]) > max(face.timeout or 0 for face in all_faces())
+    assert int(limit[1]) > max(face.timeout or 0 for face in all_endpoints())
     stream = text[text.index("location = /api/v2/stream") :]
     assert "proxy_buffering off;" in stream

@@ -15,7 +15,7 @@ from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
 from cthulhu.persistence.alerts import Alert, Mute, Rule
 from cthulhu.resource import Query
-from cthulhu.resources._common import ListedResource
+from cthulhu.resource_bases import ListedResource
 from cthulhu.yielding import yielding
 
 

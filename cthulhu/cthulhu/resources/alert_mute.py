@@ -8,7 +8,7 @@ from cthulhu.alerts.mutes import AlertMuteRow, row_of
 from cthulhu.manager import Manager
 from cthulhu.persistence.alerts import Mute
 from cthulhu.resource import Caller, Query, Result
-from cthulhu.resources._common import ListedResource
+from cthulhu.resource_bases import ListedResource
 
 
 class AlertMuteResource(ListedResource):

@@ -10,7 +10,7 @@ from cthulhu.programs import checked, parse
 from cthulhu.requests.kind import AsyncCommand
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Caller, Result
-from cthulhu.resources._common import PostOnlyResource
+from cthulhu.resource_bases import PostOnlyResource
 from cthulhu.wire import RequestAccepted
 
 TIMEOUT = 3600

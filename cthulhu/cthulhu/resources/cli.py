@@ -12,7 +12,7 @@ from cthulhu.errors import Invalid
 from cthulhu.manager import Manager
 from cthulhu.programs import Program, checked, parse
 from cthulhu.resource import Caller, Result
-from cthulhu.resources._common import PostOnlyResource
+from cthulhu.resource_bases import PostOnlyResource
 
 TIMEOUT = 60
 MAX_TIMEOUT = 300

@@ -23,7 +23,7 @@ from cthulhu.errors import Invalid
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Query
-from cthulhu.resources._common import NamedResource
+from cthulhu.resource_bases import NamedResource
 
 MAX_MATCHES = 100
 

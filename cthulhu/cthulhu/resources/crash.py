@@ -15,7 +15,7 @@ from cthulhu.cluster.view import ClusterView
 from cthulhu.formats import Time
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
-from cthulhu.resources._common import NamedResource
+from cthulhu.resource_bases import NamedResource
 
 COMMANDS = ("archive",)
 

@@ -13,7 +13,7 @@ from cthulhu.errors import NotFound
 from cthulhu.formats import Time
 from cthulhu.osds.smart import DeviceHealthRow, last_reading
 from cthulhu.resource import Query
-from cthulhu.resources._common import NamedResource, ceph_time
+from cthulhu.resource_bases import NamedResource, ceph_time
 
 
 class PlaceRow(msgspec.Struct):

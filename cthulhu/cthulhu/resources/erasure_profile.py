@@ -16,7 +16,7 @@ from cthulhu.pools.validation import is_name
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.pool_expectations import ProfileIs
-from cthulhu.resources._common import NamedResource
+from cthulhu.resource_bases import NamedResource
 
 
 class ErasureProfileRow(msgspec.Struct):

@@ -19,7 +19,7 @@ from cthulhu.persistence.flags import FlagHold
 from cthulhu.persistence.listing import moment
 from cthulhu.requests.detail import command_lines
 from cthulhu.resource import Caller, Query, Result
-from cthulhu.resources._common import ListedResource
+from cthulhu.resource_bases import ListedResource
 from cthulhu.wire import RequestAccepted
 
 MAX_EXPIRY = 10 * 365 * 86400

@@ -19,7 +19,7 @@ from cthulhu.health.explanations import documentation, explain
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import ClusterResource, Query
-from cthulhu.resources._common import ceph_time
+from cthulhu.resource_bases import ceph_time
 
 _CODE = re.compile(r"[A-Z][A-Z0-9_]{0,63}")
 MAX_TTL = 10 * 365 * 86400

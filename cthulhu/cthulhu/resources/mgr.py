@@ -8,7 +8,7 @@ import msgspec
 
 from cthulhu.cluster.answers import typed
 from cthulhu.cluster.view import ClusterView
-from cthulhu.resources._common import NamedResource
+from cthulhu.resource_bases import NamedResource
 
 
 class MgrRow(msgspec.Struct):

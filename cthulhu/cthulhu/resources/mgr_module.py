@@ -14,7 +14,7 @@ from cthulhu.errors import Conflict, Invalid, NotFound
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.query_expectations import ModuleIs
-from cthulhu.resources._common import NamedResource
+from cthulhu.resource_bases import NamedResource
 
 QUERIES: list[tuple[str, dict[str, Any]]] = [("mgr module ls", {}), ("mgr dump", {})]
 

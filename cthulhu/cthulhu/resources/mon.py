@@ -13,7 +13,7 @@ from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
 from cthulhu.resource import Query
-from cthulhu.resources._common import NamedResource
+from cthulhu.resource_bases import NamedResource
 
 
 class MonRow(msgspec.Struct):

@@ -11,7 +11,7 @@ from cthulhu.cluster.answers import typed
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import CalamariError
 from cthulhu.osds.counters import counters_of
-from cthulhu.resources._common import NamedResource
+from cthulhu.resource_bases import NamedResource
 
 TIMEOUT = 5.0
 """Seconds for a monitor's host to return its counters."""

@@ -9,7 +9,7 @@ from cthulhu.formats import Time
 from cthulhu.manager import Manager
 from cthulhu.plugins.monitor import Plugin
 from cthulhu.resource import Query
-from cthulhu.resources._common import ListedResource
+from cthulhu.resource_bases import ListedResource
 
 
 class PluginRow(msgspec.Struct):

@@ -14,7 +14,7 @@ from cthulhu.manager import Manager
 from cthulhu.osds.moving import Preview, Sums, build_preview, changes_of, moves_pools
 from cthulhu.requests.plan import Command, Warned
 from cthulhu.resource import Caller, ClusterResource, Result, plan_call
-from cthulhu.resources._common import PostOnlyResource
+from cthulhu.resource_bases import PostOnlyResource
 
 TIMEOUT = 45.0
 REMOVALS = frozenset({"destroy", "purge"})

@@ -9,7 +9,7 @@ from rest_framework import serializers
 from rest_framework.exceptions import ValidationError
 from rest_framework.request import Request
 
-from calamari_rest.faces import ResourceFace, Route, Scope, all_faces
+from calamari_rest.faces import ResourceFace, Route, Scope, all_endpoints
 from calamari_rest.inputs import InputSerializer
 from calamari_rest.metrics.recovery import estimate
 from calamari_rest.viewsets import ResourceViewSet
@@ -93,7 +93,7 @@ class PreviewViewSet(ResourceViewSet):
 def _serializer_of(change: dict[str, Any]) -> type[InputSerializer] | None:
     """The serializer of the call's body; None if there is no such call."""
     name, *rest = change["path"].split("/")
-    endpoint = next(endpoint for endpoint in all_faces() if endpoint.name == name)
+    endpoint = next(endpoint for endpoint in all_endpoints() if endpoint.name == name)
     command = rest[1:]
     if not rest:
         return endpoint.create if change["method"] == "POST" else None

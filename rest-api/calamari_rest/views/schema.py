@@ -16,7 +16,7 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 
 from calamari_rest.base import CalamariView, json_response
-from calamari_rest.faces import all_faces
+from calamari_rest.faces import all_endpoints
 
 METHODS = ("get", "post", "put", "patch", "delete")
 
@@ -70,7 +70,7 @@ class RootView(CalamariView):
     @extend_schema(exclude=True)
     def get(self, request: Request) -> Response:
         here = request.build_absolute_uri("/api/v2/")
-        names = [endpoint.name for endpoint in all_faces() if endpoint.is_global]
+        names = [endpoint.name for endpoint in all_endpoints() if endpoint.is_global]
         others = ["user", "info", "auth/login", "auth/logout", "auth/token", "audit", "role"]
         return Response(
             {name: here + name for name in sorted([*names, *others, "stream", "schema", "docs"])}

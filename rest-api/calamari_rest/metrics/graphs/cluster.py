@@ -18,7 +18,7 @@ OF_CLUSTER = (
             ("read", f"{_CLUSTER}.client_io.read_op_per_sec"),
             ("write", f"{_CLUSTER}.client_io.write_op_per_sec"),
         ),
-        help="What clients read and wrote, as the manager counts it over all pools.",
+        help="Client reads and writes over all pools, as the manager counts them.",
     ),
     Graph(
         id="cluster_client_bytes",
@@ -36,7 +36,7 @@ OF_CLUSTER = (
         title="Recovery throughput",
         unit="bytes/s",
         targets=pairs(("recovered", f"{_CLUSTER}.recovery.bytes_sec")),
-        help="Data that is copied to where it belongs after OSDs came, went or were weighted anew.",
+        help="Recovery and backfill traffic after OSDs were added, removed or reweighted.",
     ),
     Graph(
         id="cluster_recovery_objects",
@@ -58,7 +58,7 @@ OF_CLUSTER = (
             ("used", f"{_CLUSTER}.df.total_used_raw_bytes"),
             ("free", f"{_CLUSTER}.df.total_avail_bytes"),
         ),
-        help="All copies, and what the object stores need themselves.",
+        help="Includes all replicas and the object stores' overhead.",
     ),
     Graph(
         id="cluster_fill",
@@ -81,15 +81,15 @@ OF_CLUSTER = (
     Graph(
         id="cluster_objects_at_risk",
         scope=Scope.CLUSTER,
-        title="Objects with too few copies, or in the wrong place",
+        title="Degraded and misplaced objects",
         unit="objects",
         targets=pairs(
             ("degraded", f"{_CLUSTER}.pg.objects_degraded"),
             ("misplaced", f"{_CLUSTER}.pg.objects_misplaced"),
             ("unfound", f"{_CLUSTER}.pg.objects_unfound"),
         ),
-        help="Copies that are missing (degraded), that must move (misplaced), and objects of which "
-        "no copy is found.",
+        help="Missing replicas (degraded), replicas that must move (misplaced), and objects "
+        "without an available replica (unfound).",
     ),
     Graph(
         id="cluster_osds",
@@ -123,7 +123,7 @@ OF_CLUSTER = (
     Graph(
         id="cluster_health_checks",
         scope=Scope.CLUSTER,
-        title="Health checks raised",
+        title="Active health checks",
         unit="checks",
         targets=pairs(("raised", f"{_CLUSTER}.health.checks")),
     ),

@@ -15,10 +15,10 @@ def _daemon_up(scope: Scope, prefix: str) -> Graph:
     return Graph(
         id=f"{scope}_daemon",
         scope=scope,
-        title="Daemon answers",
+        title="Daemon responding",
         unit="0 or 1",
         targets=pairs(("answers", f"{prefix}.daemon.up")),
-        help="1 while its admin socket answers.",
+        help="1 while its admin socket responds.",
     )
 
 
@@ -84,7 +84,7 @@ OF_OSD = (
     Graph(
         id="osd_commit",
         scope=Scope.OSD,
-        title="Commit latency of the object store",
+        title="Object store commit latency",
         unit="seconds",
         targets=pairs(
             ("commit", f"{_OSD}.bluestore.commit_lat.last_interval_avg"),

@@ -12,7 +12,7 @@ OF_HOST = (
     Graph(
         id="host_cpu",
         scope=Scope.HOST,
-        title="Processors",
+        title="CPU usage",
         unit="percent",
         kind="stacked",
         targets=pairs(
@@ -25,7 +25,7 @@ OF_HOST = (
     Graph(
         id="host_cpus",
         scope=Scope.HOST,
-        title="Each processor",
+        title="Usage per CPU",
         unit="percent",
         targets=pairs(
             ("{} busy", f"aliasByNode(offset(scale({_HOST}.cpu.cpu*.idle,-1),100),3)"),
@@ -58,7 +58,7 @@ OF_HOST = (
     Graph(
         id="host_disk_bytes",
         scope=Scope.HOST,
-        title="Throughput of each disk",
+        title="Disk throughput",
         unit="bytes/s",
         targets=pairs(
             ("{} read", f"aliasByNode({_HOST}.iostat.*.read_byte_per_second,3)"),
@@ -69,7 +69,7 @@ OF_HOST = (
     Graph(
         id="host_disk_iops",
         scope=Scope.HOST,
-        title="Operations of each disk",
+        title="Disk IOPS",
         unit="ops/s",
         targets=pairs(("{}", f"aliasByNode({_HOST}.iostat.*.iops,3)")),
         needs="a block device",
@@ -77,7 +77,7 @@ OF_HOST = (
     Graph(
         id="host_disk_wait",
         scope=Scope.HOST,
-        title="Wait for each disk",
+        title="Disk latency",
         unit="milliseconds",
         targets=pairs(
             ("{} read", f"aliasByNode({_HOST}.iostat.*.read_await,3)"),
@@ -88,7 +88,7 @@ OF_HOST = (
     Graph(
         id="host_disk_busy",
         scope=Scope.HOST,
-        title="Time that each disk is busy",
+        title="Disk utilization",
         unit="percent",
         targets=pairs(("{}", f"aliasByNode({_HOST}.iostat.*.util_percentage,3)")),
         needs="a block device",
@@ -96,7 +96,7 @@ OF_HOST = (
     Graph(
         id="host_filesystem_space",
         scope=Scope.HOST,
-        title="Space on each file system",
+        title="File system space",
         unit="bytes",
         targets=pairs(
             ("{} used", f"aliasByNode({_HOST}.diskspace.*.byte_used,3)"),
@@ -106,7 +106,7 @@ OF_HOST = (
     Graph(
         id="host_filesystem_inodes",
         scope=Scope.HOST,
-        title="Inodes of each file system",
+        title="File system inodes",
         unit="inodes",
         targets=pairs(
             ("{} used", f"aliasByNode({_HOST}.diskspace.*.inodes_used,3)"),
@@ -148,7 +148,7 @@ OF_HOST = (
     Graph(
         id="host_collectors",
         scope=Scope.HOST,
-        title="Points that this host's collectors hold back, and lost",
+        title="Buffered and dropped data points",
         unit="points",
         targets=pairs(
             ("waiting", f"{_HOST}.diamond.spool_points"),

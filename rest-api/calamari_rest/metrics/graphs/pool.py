@@ -36,7 +36,7 @@ OF_POOL = (
             ("with all copies", f"{_POOL}.bytes_used"),
             ("can still be written", f"{_POOL}.max_avail"),
         ),
-        help="`stored` and what can still be written are without copies.",
+        help="`stored` and what can still be written (MAX AVAIL) exclude replication overhead.",
     ),
     Graph(
         id="pool_fill",
@@ -55,7 +55,7 @@ OF_POOL = (
     Graph(
         id="pool_objects_at_risk",
         scope=Scope.POOL,
-        title="Objects with too few copies, or in the wrong place",
+        title="Degraded and misplaced objects",
         unit="objects",
         targets=pairs(
             ("degraded", f"{_POOL}.num_objects_degraded"),

@@ -12,21 +12,21 @@ OF_CALAMARI = (
     Graph(
         id="calamari_age",
         scope=Scope.CALAMARI,
-        title="Age of what Calamari knows of the cluster",
+        title="Age of the cluster state",
         unit="seconds",
         targets=pairs(("cluster", f"{_SERVICE}.cluster.{{fsid}}.age_seconds")),
     ),
     Graph(
         id="calamari_calls",
         scope=Scope.CALAMARI,
-        title="Calls of the REST API to the service",
+        title="RPC calls from the REST API",
         unit="calls/s",
         targets=pairs(("calls", f"scaleToSeconds({_SERVICE}.rpc.requests,1)")),
     ),
     Graph(
         id="calamari_stall",
         scope=Scope.CALAMARI,
-        title="Longest wait for a turn in the service",
+        title="Longest event loop stall",
         unit="milliseconds",
         targets=pairs(
             ("waited", f"{_SERVICE}.hub.longest_stall_ms"),
@@ -36,7 +36,7 @@ OF_CALAMARI = (
     Graph(
         id="calamari_requests",
         scope=Scope.CALAMARI,
-        title="Requests under way",
+        title="Requests in progress",
         unit="requests",
         targets=pairs(
             ("new", f"{_SERVICE}.requests.new"),
@@ -47,14 +47,14 @@ OF_CALAMARI = (
     Graph(
         id="calamari_memory",
         scope=Scope.CALAMARI,
-        title="Memory of the service",
+        title="Service memory",
         unit="bytes",
         targets=pairs(("resident", f"{_SERVICE}.rss_bytes")),
     ),
     Graph(
         id="calamari_queues",
         scope=Scope.CALAMARI,
-        title="Queues of the service",
+        title="Service queues",
         unit="entries",
         targets=pairs(
             ("gateway", f"{_SERVICE}.gateway.queue"), ("journal", f"{_SERVICE}.journal.queue")
@@ -63,7 +63,7 @@ OF_CALAMARI = (
     Graph(
         id="calamari_store",
         scope=Scope.CALAMARI,
-        title="Points received and written by the metrics store",
+        title="Data points received and written",
         unit="points",
         targets=pairs(
             ("{} received", "aliasByNode(carbon.agents.*.metricsReceived,2)"),

@@ -4,7 +4,7 @@ import { keys } from "@/api/keys";
 import { queries } from "@/api/queries";
 import { read } from "@/api/read";
 
-/** As in the server's `scopes.py`. */
+/** As in the server's `grants.py`. */
 export type Scope =
   | "cluster"
   | "health"
