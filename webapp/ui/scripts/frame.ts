@@ -1,12 +1,11 @@
 import { build, type HtmlTagDescriptor, type Plugin, type Rolldown, type UserConfig } from "vite";
 
 /**
- * Puts all that the first view needs into one file, and has the HTML page ask for it at once.
+ * Bundles everything that the first view needs into one file, preloaded by the HTML page.
  *
- * Left alone, whatever a page that is loaded later shares with the frame becomes a file of its own:
- * twenty small ones, found one after the other. Which modules the frame really uses (after unused
- * ones were dropped) only a build can tell, so it is built alone first. `start` is the script that
- * runs while the frame is on its way: what both use stays with it.
+ * By default, each module that a lazy page shares with the frame becomes its own chunk: twenty small files,
+ * discovered serially. Only a build can determine which modules the frame uses after tree shaking, so it is
+ * built alone first. `start` runs while the frame loads and keeps the shared modules.
  */
 export function frameInOneFile(start: string, frame: string): Plugin {
   return {

@@ -1,5 +1,5 @@
-// What each page loads when it is opened first, gzip: what its HTML names, its own code, its words.
-// Prints a line for each, and fails when one is above its limit. Reads the manifests of the builds.
+// Prints the gzipped size of each page's first load (HTML assets, code, translations) from the build
+// manifests, and fails when one exceeds its limit.
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -17,7 +17,7 @@ function size(file) {
   return sizes.get(file);
 }
 
-/** Files that an HTML page asks for at once. */
+/** Files that an HTML page loads immediately. */
 const named = (html) => [...read(html).matchAll(/(?:src|href)="\/(assets\/[^"]+\.(?:js|css))"/g)].map(([, file]) => file);
 
 /** Files that come with these entries: their code, what it imports, and the styles of all of it. */

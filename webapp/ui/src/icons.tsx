@@ -1,6 +1,6 @@
 import type { SVGProps } from "react";
 
-/** Line icons of one weight, drawn for this project; they are decoration, the text says the same. */
+/** Line icons drawn for this project; decorative, the text carries the meaning. */
 const PATHS = {
   ok: "M4 12.5l5 5L20 6.5",
   warning: "M12 3L2 20h20L12 3zM12 10v4M12 17.25v.1",

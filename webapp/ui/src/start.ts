@@ -1,7 +1,4 @@
-/**
- * The first script of every page but the sign-in page: small, so that it asks the server for the
- * data while the rest is still on its way.
- */
+/** The first script of every page except sign-in: small, so that it fetches data while the rest loads. */
 import "./app/ahead";
 import { applyDensityEarly, applySchemeEarly } from "./theme/early";
 import "./theme/base.css";

@@ -206,7 +206,7 @@ describe("a message of the stream", () => {
     expect(stale).toEqual([]);
     applier.message(said(20, "five"));
     expect(stale).toEqual([key]);
-    // The server's answer ends in the middle of what was said meanwhile.
+    // The response ends in the middle of the output that was streamed meanwhile.
     client.setQueryData(key, reply({ id: "r", offset: 0, text: "one two and three, fi", next: 22, total: 22, finished: false }));
     applier.message(said(24, "six"));
     expect(client.getQueryData<Reply<{ text: string; next: number }>>(key)!.data).toMatchObject({ text: "one two and three, fivesix", next: 27 });

@@ -15,14 +15,14 @@ class Port {
 
 let stream: ReadableStreamDefaultController<Uint8Array>;
 const scope = globalThis as unknown as { onconnect: (event: { ports: Port[] }) => void };
-/** The server says it, and this tab has heard it. */
+/** Sends a message from the server and waits until this tab has received it. */
 const say = async (type: string, data: object, to: { told: string[] }, id = "") => {
   const place = id && `id: ${id}\n`;
   stream.enqueue(new TextEncoder().encode(`${place}event: ${type}\ndata: ${JSON.stringify({ id, type, fsid: null, data })}\n\n`));
   await vi.waitFor(() => expect(to.told.at(-1)).toBe(type));
 };
 
-/** A tab of the browser, and what it was told. */
+/** A browser tab and the messages that it received. */
 function tab(after = "a-1") {
   const window = new EventTarget();
   vi.stubGlobal("window", window);

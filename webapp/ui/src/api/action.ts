@@ -5,16 +5,14 @@ import type { paths } from "./schema";
 export type Method = "post" | "patch" | "put" | "delete";
 
 /**
- * A change that the UI can ask for. The server tells the commands that it would run (`commands.ts`).
- *
- * `run` answers the id of the UserRequest, or null when there is none: done at once, or nothing
- * to change.
+ * A change that the UI can submit. The server reports the commands that it would run (`commands.ts`). `run`
+ * returns the UserRequest's id, or null if the change was synchronous or a no-op.
  */
 export interface Action {
   method: "POST" | "PATCH" | "PUT" | "DELETE";
   path: string;
   body?: unknown;
-  /** What to read again afterwards, where the stream does not say that it changed. */
+  /** Queries to refetch afterwards, where the stream does not report the change. */
   refresh?: QueryKey[];
   run: () => Promise<Outcome>;
 }
@@ -22,9 +20,9 @@ export interface Action {
 export interface Outcome {
   /** Of the UserRequest to follow; null when there is none. */
   requestId: string | null;
-  /** It was so already (304). */
+  /** Nothing changed (304). */
   unchanged: boolean;
-  /** The body of the reply, for what is answered only once (a token). */
+  /** The response body, for values that are returned only once (a token). */
   data: unknown;
 }
 
@@ -39,13 +37,13 @@ type BodyOf<P extends keyof paths, M extends Method> = paths[P][M] extends {
   : unknown;
 
 interface Options<B> {
-  /** What the braces of the path stand for. */
+  /** Path parameters. */
   params?: Record<string, string | number>;
   body?: B;
   refresh?: QueryKey[];
 }
 
-/** An action out of a call of the API; path and body are checked against its schema. */
+/** Builds an action from an API call; path and body are checked against the schema. */
 export function action<M extends Method, P extends PathsWith<M>>(
   method: M,
   path: P,
@@ -61,23 +59,23 @@ export function action<M extends Method, P extends PathsWith<M>>(
   };
 }
 
-/** A change as it goes to the API; `key`: the same one again makes no second request. */
+/** Sends a change; `key` is its idempotency key. */
 export async function send(method: string, path: string, body: unknown, key?: string): Promise<Outcome> {
-  // The path's type is a union here, of which the client wants one member.
+  // The path's type is a union here; the client needs a single member.
   const call = api.request as (method: string, path: string, init: object) => Promise<{ data?: unknown; response: Response }>;
   const { data, response } = await call(method, path, { body, headers: key && { "Idempotency-Key": key } });
   const answer = data as { request_id?: string } | undefined;
   return { requestId: answer?.request_id ?? null, unchanged: response.status === 304, data };
 }
 
-/** What is needed to type a call. */
+/** What is needed to show a call as a command. */
 export interface Typed {
   method: string;
   path: string;
   body?: unknown;
 }
 
-/** The call as one would type it, with a token in place of the browser's session. */
+/** The call as a curl command, with a token instead of the browser's session. */
 export function asCurl(one: Typed, origin: string): string {
   const verb = one.method;
   const parts = [

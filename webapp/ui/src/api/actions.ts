@@ -30,7 +30,7 @@ export function cancelRequest(id: string): Action {
   return action("post", "/api/v2/request/{id}/cancel", { params: { id } });
 }
 
-/** The fingerprint goes along, so that a key exchanged meanwhile is refused. */
+/** Sends the fingerprint, so that a minion key replaced in the meantime is refused. */
 export function acceptKey(minion: string, fingerprint: string | null): Action {
   return action("patch", "/api/v2/key/{id}", {
     params: { id: minion },

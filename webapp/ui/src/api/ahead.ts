@@ -1,20 +1,19 @@
 /**
- * Replies that were asked for before the code that wants them was here (app/ahead.ts).
- *
- * Each is handed out once, and none after the stream's greeting: changes before it may be missing.
+ * Responses prefetched before the code that needs them has loaded (app/ahead.ts). Each is used once, and none
+ * after the stream's greeting: it may miss earlier changes.
  */
 
 const asked = new Map<string, Promise<Response>>();
 const moments = new WeakMap<Response, number>();
 
-/** Ask for a path of the API, exactly as it will be wanted, query included. */
+/** Prefetch an API path; it must match the later call exactly, including the query. */
 export function askAhead(path: string): void {
   const now = Date.now();
   const reply = fetch(path, { credentials: "same-origin" }).then((response) => {
     moments.set(response, now);
     return response;
   });
-  // Whoever takes it learns of a failure.
+  // The consumer handles failures.
   reply.catch(() => undefined);
   asked.set(new URL(path, window.location.href).href, reply);
 }
@@ -26,7 +25,7 @@ export function takeAhead(request: Request): Promise<Response> | undefined {
   return reply;
 }
 
-/** Epoch milliseconds at which this was asked for, if it was ahead. */
+/** When this was prefetched, in epoch milliseconds. */
 export function askedAhead(response: Response): number | undefined {
   return moments.get(response);
 }

@@ -2,7 +2,7 @@ import i18next from "i18next";
 import type { Check } from "@/components/sheets";
 import { api } from "./client";
 
-/** Whether OSDs can be stopped together, as the manager judges it (`ceph osd ok-to-stop`). */
+/** Whether OSDs can be stopped together (`ceph osd ok-to-stop`). */
 export function okToStop(fsid: string, ids: number[]): (signal: AbortSignal) => Promise<Check[]> {
   return async (signal) => {
     const { data } = await api.GET("/api/v2/cluster/{fsid}/osd/ok_to_stop", {

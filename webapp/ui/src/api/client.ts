@@ -6,10 +6,10 @@ import { ApiProblem } from "./problem";
 import { recorder } from "./recorder";
 import type { paths } from "./schema";
 
-/** The body of a reply with what its headers say about it. */
+/** A response body with the metadata from its headers. */
 export interface Reply<T> {
   data: T;
-  /** Epoch milliseconds at which the request left. */
+  /** When the API call was sent, in epoch milliseconds. */
   askedAt: number;
   /** Epoch milliseconds at which a monitor last confirmed what is shown; null if not cluster state. */
   confirmedAt: number | null;
@@ -22,7 +22,7 @@ const SAFE = new Set(["GET", "HEAD", "OPTIONS"]);
 
 let signedOut: () => void = () => undefined;
 
-/** What to do when the server says that nobody is signed in. */
+/** Called when the server reports that the session has ended. */
 export function onSignedOut(handler: () => void): void {
   signedOut = handler;
 }
@@ -76,10 +76,7 @@ export async function reply<T>(
   };
 }
 
-/**
- * The same for a list that was asked for whole: the schema knows its pages too, which come only
- * to who asks for one.
- */
+/** The same for an unpaginated list: the schema's type also includes the paginated form. */
 export function wholeList<T>(
   call: Promise<{ data?: T[] | { results: T[] }; response: Response }>,
 ): Promise<Reply<T[]>> {

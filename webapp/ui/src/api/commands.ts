@@ -2,7 +2,7 @@ import { type UseQueryResult, keepPreviousData, queryOptions, useQuery } from "@
 import type { Action } from "./action";
 import { api } from "./client";
 
-/** Calls of these become commands, of Ceph, Salt or calamari-ctl; what others do is known to Calamari alone. */
+/** Calls to these resources map to Ceph, Salt or calamari-ctl commands; the others are internal to Calamari. */
 const RUNS = /^\/api\/v2\/(cluster(?:\/[^/]+\/.|$)|cluster_spec\b|key\b|host\b|orchestrator\b)/;
 
 interface Change {
@@ -11,7 +11,7 @@ interface Change {
   body?: unknown;
 }
 
-/** As the server is asked about them: below `/api/v2/`, and one by one. */
+/** In the form that the server expects: relative to `/api/v2/`, one call each. */
 export function changesOf(actions: readonly Action[]): Change[] {
   return actions
     .filter(({ path }) => RUNS.test(path))
@@ -31,7 +31,7 @@ export function useCommandsOf(actions: readonly Action[]): UseQueryResult<string
       queryFn: async ({ signal }) => (await api.POST("/api/v2/preview/commands", { body: { changes } as never, signal })).data!.commands,
       enabled: changes.length > 0,
       placeholderData: keepPreviousData,
-      // What is true now may be planned otherwise a minute later.
+      // The plan depends on the cluster's current state.
       gcTime: 0,
       retry: false,
       refetchInterval: false,

@@ -1,4 +1,4 @@
-/** The XSRF-TOKEN cookie, which Calamari wants back in a header with everything that changes something. */
+/** The XSRF-TOKEN cookie, which must be sent back in a header with every change. */
 export function xsrfToken(cookies: string = document.cookie): string {
   for (const pair of cookies.split("; ")) {
     const [name, ...value] = pair.split("=");

@@ -8,10 +8,10 @@ import { api } from "./client";
 import type { components } from "./schema";
 
 export type Preview = components["schemas"]["Preview"];
-/** As many OSDs are named. */
+/** Maximum number of OSDs to name. */
 const NAMED = 8;
 
-/** What actions would do to the data of a cluster, tried on a copy of its map. Nothing is changed. */
+/** Simulates the actions' effect on the cluster's data, on a copy of its map. */
 export async function impactOf(fsid: string, actions: readonly Action[], signal: AbortSignal): Promise<Check[]> {
   const below = `/api/v2/cluster/${fsid}/`;
   const changes = actions.map(({ method, path, body }) => ({ method, path: path.replace(below, ""), body }));
@@ -22,7 +22,7 @@ export async function impactOf(fsid: string, actions: readonly Action[], signal:
   return impactChecks(data!);
 }
 
-/** A preview in words: red is what stops I/O or cannot come to its end. */
+/** A preview as checks: red if I/O stops or the data movement cannot finish. */
 export function impactChecks(told: Preview): Check[] {
   const t = i18next.getFixedT(null, "impact");
   const locale = i18next.language;
@@ -47,7 +47,7 @@ export function impactChecks(told: Preview): Check[] {
   return checks;
 }
 
-/** How long the copying takes, and by what that is judged; or that nobody knows. */
+/** The estimated duration and its basis, or that there is no estimate. */
 function timeOf(estimate: Preview["estimate"]): string {
   const t = i18next.getFixedT(null, "impact");
   const locale = i18next.language;

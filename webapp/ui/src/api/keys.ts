@@ -1,7 +1,7 @@
 /** Keys of the query cache. All that belongs to one cluster begins with `["cluster", fsid]`. */
 export const keys = {
   me: () => ["user", "me"] as const,
-  /** What a role that was made may do. */
+  /** A custom role's permissions. */
   role: (name: string) => ["role", name] as const,
   declared: () => ["cluster_spec"] as const,
   clusters: () => ["clusters"] as const,
@@ -12,7 +12,7 @@ export const keys = {
   requests: (fsid: string) => ["cluster", fsid, "request"] as const,
   /** Those that have not ended, and those that failed. */
   tray: (fsid: string) => ["cluster", fsid, "request", "tray"] as const,
-  /** What the program of a request said. */
+  /** The output of a request's command. */
   output: (fsid: string, id: string) => ["cluster", fsid, "request", "output", id] as const,
   /** Without a cluster: those of all clusters and of none. */
   events: (fsid?: string) => (fsid ? (["cluster", fsid, "event"] as const) : (["events"] as const)),

@@ -1,7 +1,6 @@
 /**
- * Parts of a cluster's metrics: graphs, lists of what stands out, the forecast. Each is a query of
- * its own, that fails and ages alone, but what is asked in one moment goes out as one request; and
- * all are asked again in the same moments.
+ * Parts of a cluster's metrics: graphs, top lists, the forecast. Each is its own query with its own errors
+ * and age, but simultaneous queries are batched into one API call and refetched together.
  */
 
 import { type QueryKey, queryOptions } from "@tanstack/react-query";
@@ -26,9 +25,9 @@ export interface GraphSpan {
 
 /** Rows of each list. */
 const ROWS = 5;
-/** Milliseconds in which parts gather before they are asked for. */
+/** Batching window, in milliseconds. */
 const GATHER = 20;
-/** The server answers so many parts in one request. */
+/** The server's limit of parts per API call. */
 const MOST = 60;
 const MINUTE = 60_000;
 
@@ -75,7 +74,7 @@ function send(): void {
   }
 }
 
-/** What one request can ask for: one cluster, one range of time. */
+/** One API call covers one cluster and one time range. */
 export function bundles<P extends { fsid: string; kind: string; span?: GraphSpan }>(parts: readonly P[]): P[][] {
   const found = new Map<string, P[]>();
   const add = (key: string, part: P) => found.set(key, [...(found.get(key) ?? []), part]);
@@ -93,13 +92,13 @@ export function bundles<P extends { fsid: string; kind: string; span?: GraphSpan
   );
 }
 
-/** Where in a period this tab asks: not all browsers at the full minute. */
+/** This tab's random offset, so that browsers do not all poll on the full minute. */
 const PHASE = Math.random();
 
-/** Milliseconds until what is asked again each `every` is asked, the same moment for all of them. */
+/** Milliseconds until the next poll; queries with the same `every` poll together. */
 export function untilBeat(every: number, now = Date.now(), phase = PHASE): number {
   const rest = every - ((now + phase * every) % every);
-  // Timers may be a little early: not twice for one beat.
+  // Timers may fire slightly early: do not poll twice in one period.
   return rest < every / 10 ? rest + every : rest;
 }
 
@@ -130,7 +129,7 @@ function partOf<T>(key: QueryKey, wanted: Wanted, find: (batch: Batch) => Found<
 const named = (fsid: string, ...what: unknown[]) => [...keys.resource(fsid, "metrics"), ...what];
 
 export const metrics = {
-  /** `every`: milliseconds after which it is asked again; never, unless said. */
+  /** `every`: polling interval in milliseconds; no polling by default. */
   graph: (fsid: string, graph: string, object: string | null, span: GraphSpan, every?: number) =>
     partOf<GraphBody>(
       named(fsid, "graph", graph, object, span.from, span.until, span.points),

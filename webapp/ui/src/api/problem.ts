@@ -29,7 +29,7 @@ export class ApiProblem extends Error {
     );
   }
 
-  /** Another try may succeed without anybody changing the request. */
+  /** A retry of the same call may succeed. */
   get temporary(): boolean {
     return this.status === 0 || this.status >= 500;
   }

@@ -3,7 +3,7 @@ import { api, type Reply, reply } from "./client";
 import { ApiProblem } from "./problem";
 import type { paths } from "./schema";
 
-/** How often what could not be loaded is asked for again; ms. */
+/** Retry interval after a failed load; ms. */
 export const RETRY = 10_000;
 
 export type Readable = {
@@ -16,7 +16,7 @@ type Body<P extends Readable> = paths[P]["get"] extends {
   ? T
   : never;
 
-/** The schema knows a list's pages too, which come only to who asks for one. */
+/** The schema's type of a list also includes the paginated form. */
 export type Data<P extends Readable> = Extract<Body<P>, unknown[]> extends never
   ? Body<P>
   : Extract<Body<P>, unknown[]>;
@@ -28,19 +28,19 @@ interface Options {
   query?: Record<string, string | number | boolean | undefined>;
   key: QueryKey;
   /**
-   * Ask again after so many milliseconds, for what the stream says nothing about (space, statistics).
-   * Not below 60 s: an idle page asks at most twice a minute.
+   * Polling interval in milliseconds, for data that the stream does not cover (space, statistics). At least
+   * 60 s: an idle page makes at most two calls a minute.
    */
   every?: number;
 }
 
-/** How soon rows are asked for again that were not current when we asked; ms. */
+/** Refetch delay for rows that were outdated when fetched; ms. */
 const CATCH_UP = 15_000;
 
 /**
- * For what the server fetches for who asks, and does not fetch anew at every change when that is dear
- * (placement groups): what it had already when we asked may be older than the last message of the
- * stream, and no other message will follow. Asked again until it is younger than the question.
+ * For data that the server fetches on demand and caches because it is expensive (placement groups): the
+ * cached rows may predate the last stream message, and no other message will follow. Refetches until the data
+ * is newer than the call.
  */
 export function catchUp(known: Reply<unknown> | undefined, error: Error | null): number | false {
   if (error instanceof ApiProblem && error.temporary) return RETRY;

@@ -9,14 +9,14 @@ export interface Call {
 
 export interface Recording {
   on: boolean;
-  /** Calls that only read are kept, too. */
+  /** Record read-only calls too. */
   reads: boolean;
   calls: readonly Call[];
 }
 
 /** Longer recordings drop their beginning. */
 const KEEP = 500;
-/** What the pages ask for by themselves to show who is signed in says nothing about what was done. */
+/** The UI's own session checks are not user actions. */
 const SILENT = ["/api/v2/user/me", "/api/v2/auth/"];
 
 const current = new Store<Recording>({ on: false, reads: false, calls: [] });
@@ -25,7 +25,7 @@ function set(change: Partial<Recording>): void {
   current.set({ ...current.get(), ...change });
 }
 
-/** Keeps the calls that these pages make, so that they can be shown as a script. */
+/** Records the UI's API calls, so that they can be shown as a script. */
 export const recorder = {
   on: () => current.get().on,
   start: () => set({ on: true }),
@@ -33,7 +33,7 @@ export const recorder = {
   clear: () => set({ calls: [] }),
   setReads: (reads: boolean) => set({ reads }),
 
-  /** A call is on its way; passwords never come here. */
+  /** Called for each API call; passwords never get here. */
   note: async (request: Request): Promise<void> => {
     const { method } = request;
     const url = new URL(request.url);
@@ -45,7 +45,7 @@ export const recorder = {
   },
 };
 
-/** A preview is a question, though it is posted. */
+/** A preview is read-only, although it is a POST. */
 function onlyReads(method: string, path: string): boolean {
   return method === "GET" || /\/preview(\/|$)/.test(path);
 }

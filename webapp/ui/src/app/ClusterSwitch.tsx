@@ -7,7 +7,7 @@ import type { PageName } from "./page";
 import { pageHref, pageNamed } from "./pages";
 import classes from "./Shell.module.css";
 
-/** One cluster: its name. Several: a choice; those of one name are told apart by their fsid. */
+/** The cluster's name, or a selector if there are several; equal names are distinguished by fsid. */
 export function ClusterSwitch({ fsid }: { fsid: string | undefined }) {
   const { t } = useTranslation();
   const navigate = useNavigate();

@@ -23,10 +23,10 @@ interface Item {
   run: () => void;
 }
 
-/** So many are listed: who finds more types another letter. */
+/** Maximum number of results. */
 const SHOWN = 40;
 
-/** What can be done from anywhere, by the command that the page offers once it is open. */
+/** Actions available everywhere, by the id of the command that their page registers. */
 const ANYWHERE: readonly { id: "pool.create" | "profile.create" | "flag.part" | "host.add"; page: PageName; tab?: string; scope: Scope }[] = [
   { id: "pool.create", page: "pools", scope: "pool" },
   { id: "profile.create", page: "pools", scope: "pool" },
@@ -52,7 +52,7 @@ interface Props {
   onClose: () => void;
 }
 
-/** Ctrl-K: pages, clusters, objects of the cluster, and what can be done on this page. */
+/** Ctrl-K: pages, clusters, the cluster's objects, and this page's actions. */
 export default function CommandPalette({ fsid, opened, onClose }: Props) {
   const { t } = useTranslation();
   return (

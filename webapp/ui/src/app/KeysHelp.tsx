@@ -5,7 +5,7 @@ import { type Shortcut, type ShortcutGroup, useRegisteredShortcuts } from "./sho
 
 const ORDER: ShortcutGroup[] = ["everywhere", "go", "table", "page"];
 
-/** `?`: the keys that work here and now. */
+/** `?`: the active keyboard shortcuts. */
 export default function KeysHelp({ opened, onClose }: { opened: boolean; onClose: () => void }) {
   const { t } = useTranslation();
   const all = useRegisteredShortcuts().flat();

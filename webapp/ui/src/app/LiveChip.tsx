@@ -15,7 +15,7 @@ export function chipState({ link, contacts, outage }: LiveState, fsid: string | 
   return fsid && contacts[fsid]?.stale ? "stale" : "live";
 }
 
-/** Always visible: whether what the page shows is the present. */
+/** Always visible: whether the page shows live data. */
 export function LiveChip({ fsid }: { fsid: string | undefined }) {
   const { t } = useTranslation();
   const state = chipState(useLive(), fsid);
@@ -52,7 +52,7 @@ function StaleFor({ fsid }: { fsid: string }) {
   return t("live.stale", { age: age(useLive().contacts[fsid]!.confirmedAt) });
 }
 
-/** What the state means; rendered only while somebody reads it. */
+/** Explains the state; rendered only while it is open. */
 function Help({ fsid }: { fsid: string | undefined }) {
   const { t } = useTranslation();
   const live = useLive();

@@ -1,7 +1,7 @@
 import { Skeleton } from "@mantine/core";
 import { useTranslation } from "react-i18next";
 
-/** Stands where a page will be while its code is on the way. */
+/** Placeholder while a page's code loads. */
 export function PageSkeleton() {
   const { t } = useTranslation();
   return (

@@ -20,12 +20,12 @@ import { UserMenu } from "./UserMenu";
 const CommandPalette = lazy(() => import("./CommandPalette"));
 const KeysHelp = lazy(() => import("./KeysHelp"));
 
-/** As it stands on keyboards. */
+/** As labelled on keyboards. */
 const PALETTE_KEY = "Ctrl K";
 
 type Overlay = "palette" | "keys" | null;
 
-/** The frame of every page: what is always visible, and the way past it. */
+/** The frame of every page: header, navigation and skip link. */
 export function Shell() {
   const { t } = useTranslation();
   const { fsid: addressed } = useParams({ strict: false }) as { fsid?: string };
@@ -64,7 +64,7 @@ export function Shell() {
   useEffect(() => {
     const left = last.current;
     last.current = pathname;
-    // `/` only leads to the cluster: nobody has gone anywhere yet.
+    // `/` only redirects to the cluster: that is not a navigation.
     if (left !== pathname && left !== "/") main.current?.focus({ preventScroll: true });
   }, [pathname]);
 

@@ -1,22 +1,22 @@
 /**
- * What the overview shows, which everybody opens first, asked for while the code is on its way.
- * Each reply is taken by the query that wants it (api/ahead.ts), and the words by i18next.
+ * Prefetches the overview's data and translations while its code loads. Queries (api/ahead.ts) and i18next
+ * pick up the responses.
  */
 
 import { askAhead } from "@/api/ahead";
 import { catalogue, preferredLanguage } from "@/i18n/catalogues";
 
-/** Below the cluster, as the overview's tiles ask for it. */
+/** Cluster-relative paths, exactly as the overview's tiles fetch them. */
 const OVERVIEW = ["health_check", "osd", "mon", "server", "event?page_size=50", "status"];
 
 const fsid = /^\/cluster\/([\w-]+)\/?$/.exec(window.location.pathname)?.[1];
 
-// The words first: nothing is drawn without them, and a browser asks for six things at a time.
+// Translations first: nothing renders without them, and a browser has only six connections.
 for (const name of fsid ? ["common", "overview", "health"] : ["common"]) {
-  // Whoever wants it asks again, and learns of a failure.
+  // The consumer fetches it again and handles the failure.
   catalogue(preferredLanguage(), name).catch(() => undefined);
 }
-// Vite begins an import one microtask after it was asked for.
+// Vite starts an import one microtask after the call.
 queueMicrotask(() => {
   askAhead("/api/v2/user/me");
   askAhead("/api/v2/cluster");

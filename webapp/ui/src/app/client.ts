@@ -1,13 +1,10 @@
 import { QueryClient } from "@tanstack/react-query";
 import { ApiProblem } from "@/api/problem";
 
-/** How often what could not be loaded is asked for again, and everything while polling; ms. */
+/** Retry interval after a failed load, and polling interval without a stream; ms. */
 export const POLL = 10_000;
 
-/**
- * The stream says when something changed, so data is fresh until then. Only what could not be
- * loaded for a reason that passes is tried again by itself.
- */
+/** The stream reports changes, so data stays fresh until then. Only temporary errors are retried automatically. */
 export function makeQueryClient(): QueryClient {
   return new QueryClient({
     defaultOptions: {

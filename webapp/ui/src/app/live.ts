@@ -8,10 +8,10 @@ import { live } from "@/stream/live";
 import { POLL } from "./client";
 import { goToLogin } from "./session";
 
-/** Milliseconds for which changes are collected before the cards are told. */
+/** Milliseconds for which changes are coalesced before cards update. */
 const COALESCE = 50;
 
-/** Where the stream stood when the server made this page (webapp/calamari_web/ui.py). */
+/** The stream's position when the server rendered this page (webapp/calamari_web/ui.py). */
 function positionOfPage(): string {
   return document.querySelector<HTMLMetaElement>("meta[name=calamari-stream]")?.content ?? "";
 }
@@ -35,12 +35,12 @@ export function startLive(client: QueryClient): void {
   }, POLL);
 }
 
-/** How our requests went whose end the stream may have left out; a few at a time. */
+/** Fetch the outcome of our requests whose end the stream may have missed; a few at a time. */
 function askForEnds(): void {
   for (const id of toasts.waiting().slice(0, 10)) {
     api.GET("/api/v2/request/{id}", { params: { path: { id } } }).then(
       ({ data }) => data && toasts.follow(data),
-      // Asked again with the next poll; the tasks' page tells it in any case.
+      // Retried with the next poll; the requests page shows it in any case.
       () => undefined,
     );
   }

@@ -36,6 +36,6 @@ void Promise.all([startI18n(["common"]), page]).then(() => {
       </QueryClientProvider>
     </StrictMode>,
   );
-  // It goes on from where it stood when the page was made, so what is seen first may come first.
+  // The stream resumes from the page's position, so the first render can take priority.
   setTimeout(startLive, 50, queryClient);
 });

@@ -19,7 +19,7 @@ export interface PageObject {
   label: string;
   /** The end of its address: `/pools/<id>`. */
   id: string;
-  /** Said besides the label: a state, a host. */
+  /** Shown next to the label: a state, a host. */
   hint?: string;
 }
 
@@ -31,17 +31,17 @@ export interface PageDefinition {
   icon: IconName;
   /** `cluster`: below `/cluster/<fsid>/`; `server`: of the whole Calamari server. */
   scope: "cluster" | "server";
-  /** Segment of the address; the name, unless said otherwise. `""` is the cluster itself. */
+  /** URL segment; defaults to the name. `""` is the cluster itself. */
   path?: string;
   /** `g`, then this key, goes there. */
   goKey?: string;
   /** The page's code, a chunk of its own; its default export is the page. */
   load: Load;
-  /** What lies below, by path: `{"$id": …}` is `/pools/<id>`, and `useObjectId()` tells the id. */
+  /** Subpages by path: `{"$id": …}` is `/pools/<id>`, and `useObjectId()` returns the id. */
   below?: Record<string, Load>;
   /** Catalogues besides the page's own and `common`. */
   catalogues?: string[];
-  /** What its first view shows: asked for while its code comes, and waited for a moment. */
+  /** Queries of its first view: fetched while its code loads, and awaited briefly. */
   first?: (fsid: string) => readonly unknown[];
   /** Objects for the command palette, read when it opens. */
   objects?: (fsid: string) => {
@@ -50,7 +50,7 @@ export interface PageDefinition {
   };
 }
 
-/** Declares a page; `src/pages/<name>/route.ts` exports it as `page` and is found by itself. */
+/** Declares a page; `src/pages/<name>/route.ts` exports it as `page` and is discovered automatically. */
 export function definePage(page: PageDefinition): PageDefinition {
   return page;
 }

@@ -18,8 +18,8 @@ const registered = new Store<readonly (readonly Shortcut[])[]>([]);
 let pending: { key: string; at: number } | null = null;
 
 /**
- * Keys that work while the component is there. Memoize the list, or the function that makes it (after
- * the first paint): a new one is registered anew.
+ * Registers shortcuts while the component is mounted. Memoize the list, or the function that builds it (after
+ * the first paint): a new one is registered again.
  */
 export function useShortcuts(shortcuts: readonly Shortcut[] | (() => readonly Shortcut[])): void {
   useEffect(() => {
@@ -51,7 +51,7 @@ export function leaveField(): void {
   if (field instanceof HTMLElement && field.matches(TYPING)) field.blur();
 }
 
-/** A focused button or link answers Enter and Space itself; so does a widget, but not a row in one. */
+/** A focused button, link or widget handles Enter and Space itself; a row in a widget does not. */
 function answersByItself(target: EventTarget | null): boolean {
   return target instanceof Element && (target.closest("a, button, summary") !== null || target.matches("[tabindex='0']"));
 }

@@ -32,7 +32,7 @@ export function number(fallback: number): Codec<number> {
   };
 }
 
-/** So many words fit into an address; servers and mail programs cut long ones. */
+/** Maximum number of values in a URL; servers and mail programs truncate long ones. */
 const MOST = 200;
 /** Longer lists, by the mark that stands for them in the address. */
 const held = new Map<string, string[]>();
@@ -47,8 +47,8 @@ function hold(value: string[]): string {
 }
 
 /**
- * Several words, separated by commas. More than an address takes are only remembered here: they are
- * gone when the page is loaded anew, and for whom the address is sent to.
+ * A comma-separated list. Lists too long for a URL are kept only in memory: they do not survive a reload or a
+ * shared link.
  */
 export function list(): Codec<string[]> {
   return {

@@ -6,7 +6,7 @@ import { formatDuration, secondsSince } from "@/format/age";
 import { useNow } from "@/format/useNow";
 import { useLive } from "@/stream/live";
 
-/** Younger than this (seconds) is current: the pulse of the agents is slower than our clock. */
+/** Data younger than this (seconds) counts as current: agent heartbeats are slower than our clock. */
 const CURRENT = 30;
 
 /**

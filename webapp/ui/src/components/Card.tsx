@@ -12,7 +12,7 @@ import { isForbidden } from "./problemText";
 
 interface Frame {
   title: string;
-  /** The title is said to screen readers only: the page's own says enough. */
+  /** The title is for screen readers only. */
   titleHidden?: boolean;
   /** Beside the title: a count, a state. */
   summary?: ReactNode;
@@ -34,8 +34,8 @@ interface Plain extends Frame {
 }
 
 /**
- * One part of a page with its own data. It loads, fails and goes stale alone; a failed reload
- * keeps what was known and says how old that is. Without a query it is only the frame.
+ * A part of a page with its own data, errors and age. A failed reload keeps the last data and shows how old
+ * it is. Without a query it is only the frame.
  */
 export function Card<T>(props: Loaded<T> | Plain) {
   const { t } = useTranslation();

@@ -30,7 +30,7 @@ export interface Column<T> {
   field?: string;
 }
 
-/** Rows that come in pages from the server: it sorts and filters, the table asks for more. */
+/** Paginated rows: the server sorts and filters, the table fetches more. */
 export interface Remote {
   /** Rows that there are in all, when known. */
   total?: number;
@@ -59,7 +59,7 @@ export interface TableProps<T> {
   onOpen?: (row: T) => void;
   /** The menu at the end of a row. */
   actions?: (row: T) => RowAction[];
-  /** With it, rows can be selected: what can be done to several at once. */
+  /** Bulk actions; makes rows selectable. */
   bulk?: (rows: T[]) => RowAction[];
   /** More filters, beside the table's own. */
   toolbar?: ReactNode;

@@ -11,16 +11,16 @@ import { problemText } from "./problemText";
 
 type Way = "cli" | "curl" | "python";
 
-/** Milliseconds without a change before the server is asked about a form. */
+/** Debounce before a form's commands are fetched; ms. */
 const TYPING = 400;
 
 interface Props {
   actions: Action[];
-  /** What was run, where that is past; otherwise the server is asked what would be. */
+  /** Commands that already ran; without them, the server's plan is fetched. */
   ran?: readonly string[];
 }
 
-/** Actions as one would type them: in a shell on a Ceph host, and as calls of the API. */
+/** Actions as shell commands on a Ceph host, and as API calls. */
 export function Equivalent({ actions, ran }: Props) {
   const { t } = useTranslation();
   const [settled] = useDebouncedValue(actions, TYPING);

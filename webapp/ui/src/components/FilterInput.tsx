@@ -15,7 +15,7 @@ interface Props extends Omit<TextInputProps, "value" | "onChange"> {
  */
 export function FilterInput({ value, onValue, meant = String, ...rest }: Props) {
   const [typed, setTyped] = useState<string | null>(null);
-  /** What the address was told and has not answered with yet. */
+  /** Values sent to the URL that it does not reflect yet. */
   const told = useRef<string[]>([]);
   useEffect(() => {
     const at = told.current.indexOf(value);

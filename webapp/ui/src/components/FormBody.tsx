@@ -10,7 +10,7 @@ import { SheetEnd, useChecks } from "./SheetEnd";
 import type { FieldValue, Form, FormField } from "./sheets";
 import { useSend } from "./useSend";
 
-/** The fields of a form, with what is wrong at each: judged here at once, and by the server when it is sent. */
+/** A form's fields with their errors: validated here immediately, and by the server on submit. */
 export function FormBody({ form }: { form: Form }) {
   const { t } = useTranslation();
   const [values, setValues] = useState(form.initial);

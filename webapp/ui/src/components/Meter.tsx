@@ -3,9 +3,9 @@ import classes from "./Meter.module.css";
 interface Props {
   /** 0 to 1; more is drawn as full. */
   ratio: number;
-  /** Said to screen readers, and shown beside the bar. */
+  /** Read by screen readers, and shown beside the bar. */
   label: string;
-  /** Above these the bar warns; Ceph's own limits unless said otherwise. */
+  /** Warning thresholds; Ceph's by default. */
   warn?: number;
   full?: number;
 }

@@ -9,7 +9,7 @@ import { problemText } from "./problemText";
 
 interface Props<T> {
   page: PageName;
-  /** What was asked for, as the address names it. */
+  /** The object's name from the URL. */
   name: string;
   query: Pick<UseQueryResult<unknown>, "isPending" | "error">;
   found: T | undefined;

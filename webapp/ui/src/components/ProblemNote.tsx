@@ -12,7 +12,7 @@ interface Props {
   children?: ReactNode;
 }
 
-/** Why something is not there, with another try. What the user's role leaves out is no fault, and said quietly. */
+/** Why data is missing, with a retry button. A missing permission is not styled as an error. */
 export function ProblemNote({ error, title, refetch, children }: Props) {
   const { t } = useTranslation();
   const text = problemText(error, t);

@@ -12,7 +12,7 @@ export interface RowAction {
   run: (returnTo: HTMLElement | null) => void;
 }
 
-/** What can be done to one row or object, behind three dots. */
+/** The action menu of a row or object. */
 export function RowMenu({ name, actions }: { name: string; actions: RowAction[] }) {
   const { t } = useTranslation();
   const button = useRef<HTMLButtonElement>(null);

@@ -5,7 +5,7 @@ import { isRisky, SheetEnd, useChecks } from "./SheetEnd";
 import type { Sheet } from "./sheets";
 import { useSend } from "./useSend";
 
-/** An action, asked about before it is done. */
+/** A confirmation dialog for an action. */
 export function SheetBody({ sheet }: { sheet: Sheet }) {
   const { i18n } = useTranslation();
   const { title, text, facts, headline } = sheet;

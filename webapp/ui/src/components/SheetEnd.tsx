@@ -24,7 +24,7 @@ const TYPING = 500;
 
 interface Props {
   open: Sheet | Form;
-  /** What the cluster said of it. */
+  /** Results of the safety checks. */
   said: Said;
   send: Pick<Sending, "isPending" | "error" | "accepted">;
   /** What would be sent now. */
@@ -99,19 +99,19 @@ export function SheetEnd({ open, said, send, actions, ready, fields, children }:
   );
 }
 
-/** Something speaks against it, or nobody knows whether something does. */
+/** A check failed or is inconclusive. */
 export function isRisky(list: readonly Check[]): boolean {
   return list.some(({ tone }) => tone === "err" || tone === "unknown");
 }
 
 interface Said {
-  /** Is there anything to ask? */
+  /** Whether there are any checks. */
   asked: boolean;
   pending: boolean;
   list: Check[];
 }
 
-/** Asked anew each time a sheet opens, and when it is about something else: what was true a minute ago may be dangerous now. */
+/** Run each time a sheet opens or its subject changes: an old result may no longer be safe. */
 export function useChecks(ask: Sheet["checks"], about = ""): Said {
   const { t } = useTranslation();
   const id = useId();
@@ -135,7 +135,7 @@ export function useChecks(ask: Sheet["checks"], about = ""): Said {
   return { asked, pending: asked && isPending, list: data ?? [] };
 }
 
-/** What the actions do, to the data or otherwise; in a form, when nobody has typed for a moment. */
+/** The actions' impact; debounced in forms. */
 function useImpact({ moves: fsid, foresee }: Pick<Sheet, "moves" | "foresee">, actions: readonly Action[]): Said {
   const now = JSON.stringify(actions.map(({ path, body }) => [path, body]));
   const [about] = useDebouncedValue(now, TYPING);

@@ -5,14 +5,14 @@ import { useNow } from "@/format/useNow";
 import { Icon } from "@/icons";
 import { useLive } from "@/stream/live";
 
-/** Above everything on a page of a cluster with which there is no contact: this is the past. */
+/** Shown on every page of a cluster that is out of contact. */
 export function StaleBanner({ fsid }: { fsid: string }) {
   const { t } = useTranslation();
   const format = useFormat();
   const now = useNow();
   const contact = useLive().contacts[fsid];
   if (!contact?.stale) return null;
-  // No live region: the age would be read aloud each second. The chip tells the change.
+  // Not a live region: the age would be read aloud each second. The chip announces the change.
   return (
     <Alert role="note" color="orange" variant="light" mb="md" icon={<Icon name="clock" />} data-testid="stale-banner">
       {t("live.staleHelp", { age: format.age(contact.confirmedAt, now), error: contact.error ?? "" })}

@@ -34,7 +34,7 @@ export function ToastRegion() {
                   {t("toast.task")}
                 </PageLink>
               )}
-              {/* Before it is done there is nothing to take back: the server would say so, and do it all the same. */}
+              {/* No undo before the request ends: the server would treat it as a no-op, then apply the change anyway. */}
               {toast.undo && toast.tone === "ok" && (
                 <Button
                   size="compact-xs"

@@ -3,7 +3,7 @@ import { Icon } from "@/icons";
 import classes from "./DataTable.module.css";
 import type { Branch } from "./tree";
 
-/** The first cell of a row of a tree. The keys do the same as its button, and the row says how it stands. */
+/** The first cell of a tree row. The arrow keys do the same as its button; the row has the ARIA state. */
 export function TreeCell({ branch, onFold, children }: { branch: Branch; onFold: (fold: boolean) => void; children: ReactNode }) {
   return (
     <span className={classes.branch} style={{ paddingInlineStart: `${branch.depth * 1.25}rem` }}>

@@ -1,10 +1,10 @@
 import { parseBytes } from "@/format/bytes";
 import type { Form, FormField, FormValues, Parsed } from "./sheets";
 
-/** What the browser can judge by itself; a key below `field` of the catalogue. */
+/** Client-side validation errors; keys below `field` in the catalogue. */
 export type Fault = "required" | "wholeNumber" | "wholeOrZero" | "number" | "bytes";
 
-/** What the fields mean, or what makes no sense. Fields that are not shown, or left empty, are left out. */
+/** The parsed values, or validation errors. Hidden and empty fields are omitted. */
 export function readForm(
   fields: FormField[],
   values: FormValues,

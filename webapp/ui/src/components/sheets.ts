@@ -4,10 +4,10 @@ import { Store, useStore } from "@/store";
 
 export type CheckTone = "ok" | "warn" | "err" | "unknown";
 
-/** One thing that the cluster (or what we know of it) says about an action before it is done. */
+/** The result of a safety check before an action. */
 export interface Check {
   key: string;
-  /** `err`: it does harm; `unknown`: nobody can tell, which is not taken for harmless. */
+  /** `err`: harmful; `unknown`: inconclusive, and treated as unsafe. */
   tone: CheckTone;
   text: string;
   detail?: string;
@@ -26,14 +26,14 @@ interface Common {
   /** What it means, in plain words. */
   text?: ReactNode;
   button: string;
-  /** Says "no, leave it" when "Cancel" would be ambiguous. */
+  /** Replaces "Cancel" where that would be ambiguous. */
   keep?: string;
   danger?: boolean;
-  /** Asked while the sheet is open; a red answer demands that `typed` is typed. */
+  /** Run while the sheet is open; a failed check requires `typed` to be entered. */
   checks?: (signal: AbortSignal) => Promise<Check[]>;
-  /** Fsid of the cluster whose data the actions move: what that means is told beside the checks. */
+  /** Fsid of the cluster whose data the actions move; the impact is shown with the checks. */
   moves?: string;
-  /** What else the actions would do, asked whenever they change: nothing is done. */
+  /** A dry run of the actions, repeated whenever they change. */
   foresee?: (actions: readonly Action[], signal: AbortSignal) => Promise<Check[]>;
   /** The name to be typed when a check is red or not known. */
   typed?: string;
@@ -41,20 +41,20 @@ interface Common {
   always?: boolean;
   alternatives?: Alternative[];
   onSent?: (outcomes: Outcome[]) => void;
-  /** Only the wish is noted at once; the page shows how far it is. */
+  /** The call only stores desired state; the page shows the progress. */
   wish?: boolean;
   /** Where the focus goes afterwards, when what opened the sheet is gone by then (an item of a menu). */
   returnTo?: HTMLElement | null;
 }
 
-/** Asks before an action: what it means, what the cluster says, the same as one would type it. */
+/** Confirms an action: its explanation, safety checks and command-line equivalents. */
 export interface Sheet extends Common {
   kind?: "sheet";
   /** Several are sent one after the other. */
   actions: Action[];
   /** Sent instead when a check is red or not known and `typed` was typed all the same: without force the server refuses. */
   forced?: Action[];
-  /** What the toast says was requested; the title without its question mark, otherwise. */
+  /** Shown in the toast; by default the title without its question mark. */
   headline?: string;
   /** More to look at before deciding. */
   facts?: { label: string; value: string }[];

@@ -9,14 +9,14 @@ interface Said {
 
 export interface Toast extends Said {
   key: number;
-  /** The UserRequest that it tells the end of, and its cluster: the way to the task. */
+  /** The UserRequest whose outcome it shows, and its cluster, for the link. */
   request?: Pick<RequestRow, "id" | "fsid">;
   undo?: { label: string; run: () => void };
 }
 
-/** UserRequests that were asked for in one go, followed to their ends whatever becomes of the message. */
+/** UserRequests submitted together; tracked to their end even if the toast is closed. */
 export interface Errand {
-  /** In the operator's words: the server's own are English. */
+  /** Translated: the server's headlines are English. */
   headline: string;
   requestIds: readonly string[];
 }
@@ -28,18 +28,18 @@ interface Followed {
   failed: number;
 }
 
-/** Tells in the operator's language how a request ended, the last or the `failed`th of its errand. */
+/** Describes how a request ended: the last of its batch, or its `failed`th failure. */
 export type Describe = (row: RequestRow, errand: Errand, failed: number) => Said;
 
 const LINGER = { busy: 60_000, ok: 8_000, plain: 5_000, bad: 30_000 } as const;
 /** What can be taken back stays longer: it can from the moment it is done. */
 const LINGER_UNDO = 20_000;
-/** So many are shown at once; what went wrong does not make room for others. */
+/** Maximum shown at once; errors are never evicted. */
 const SHOWN = 4;
-/** So many ends are remembered that came before the reply with their id: the stream can be faster. */
+/** How many outcomes to keep that arrived before their id: the stream can beat the response. */
 const RECENT = 500;
 
-/** Short messages about what was just asked for; the requests card has the history. */
+/** Short messages about submitted changes; the requests page has the history. */
 export class ToastStore extends Store<readonly Toast[]> {
   private readonly timers = new Map<number, ReturnType<typeof setTimeout>>();
   private readonly followed = new Map<string, Followed>();
@@ -79,7 +79,7 @@ export class ToastStore extends Store<readonly Toast[]> {
     this.set(this.get().filter((toast) => toast.key !== key));
   };
 
-  /** A request changed: if it is one of ours and has ended, say how it went. */
+  /** Shows the outcome if this is one of our requests and it has ended. */
   follow = (row: RequestRow): void => {
     if (row.state !== "complete") return;
     this.recent.set(row.id, row);
@@ -89,7 +89,7 @@ export class ToastStore extends Store<readonly Toast[]> {
     this.followed.delete(row.id);
     one.waiting -= 1;
     if (row.error) one.failed += 1;
-    // A failure is told at once; what went well, when all of it has.
+    // A failure is shown immediately; success only when the whole batch has succeeded.
     else if (one.waiting > 0 || one.failed > 0) return;
     this.put({ ...one.toast, request: row, ...this.describe(row, one.errand, one.failed) });
   };

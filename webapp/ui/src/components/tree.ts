@@ -7,7 +7,7 @@ export interface Tree<T> {
   onFold: (key: string, fold: boolean) => void;
 }
 
-/** How a row stands in the tree. */
+/** A row's position in the tree. */
 export interface Branch {
   depth: number;
   holds: boolean;

@@ -26,7 +26,7 @@ export type Can = (scope: Scope, ...rights: Right[]) => boolean;
 
 const BUILT_IN = ["none", "readonly", "read/write", "superuser"];
 
-/** Tells whether the signed-in user has one of these rights to change something. Until that is known: no. */
+/** Whether the signed-in user has one of these write permissions; false until that is known. */
 export function useCan(): Can {
   const role = useQuery(queries.me()).data?.data.role ?? "none";
   const made = useQuery({ ...read("/api/v2/role/{id}", { params: { id: role }, key: keys.role(role) }), enabled: !BUILT_IN.includes(role) });

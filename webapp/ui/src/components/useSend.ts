@@ -21,7 +21,7 @@ export interface Sending {
   accepted: { done: number; total: number } | null;
 }
 
-/** Carries out what a sheet or form asks for, follows the requests that it makes, and closes it. */
+/** Submits a sheet or form, tracks the resulting requests, and closes it. */
 export function useSend(open: Pick<Sheet | Form, "onSent" | "wish">): Sending {
   const { t } = useTranslation();
   const client = useQueryClient();
@@ -63,7 +63,7 @@ export function useSend(open: Pick<Sheet | Form, "onSent" | "wish">): Sending {
   return { mutate, isPending, error, accepted: error && done > 0 ? { done, total: asked.length } : null };
 }
 
-/** Tells that these were accepted, and how they end. */
+/** Shows a toast for the accepted calls and tracks their outcome. */
 function follow(outcomes: Outcome[], headline: string, undo: Sheet["undo"], t: TFunction<"common">): void {
   const requestIds = outcomes.flatMap(({ requestId }) => requestId ?? []);
   if (requestIds.length === 0) return;

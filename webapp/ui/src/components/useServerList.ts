@@ -16,11 +16,10 @@ export interface ServerList<T> {
 }
 
 /**
- * A list that may be long, in pages from the server: filtered and sorted there by the words of the
- * API (`sort`, `<field>__contains`, …), which are given as `query`. Events and requests take no
- * `limit` with `sort`; see docs/api.md, "Lists". `behind`: rows that may be older than what the stream
- * said (`catchUp`). `every`: for what the stream says nothing about, milliseconds after which it is read
- * again; so it is whenever it is opened.
+ * A paginated list that the server filters and sorts by the API parameters in `query` (`sort`,
+ * `<field>__contains`, …). Events and requests take no `limit` with `sort`; see docs/api.md, "Lists".
+ * `behind`: rows may lag the stream (`catchUp`). `every`: polling interval in milliseconds for data that the
+ * stream does not cover; such a list is also refetched whenever it is opened.
  */
 export function useServerList<T>(
   queryKey: QueryKey,
@@ -52,7 +51,7 @@ export function useServerList<T>(
     query: { data: data?.pages[0], error, isPending, refetch: refetch as never },
     remote: {
       total: data?.pages[0]?.data.count,
-      // One that failed is asked for again by the card's "Try again", not by the table.
+      // A failed page is retried by the card's "Try again", not by the table.
       hasMore: hasNextPage && !isFetchNextPageError,
       loading: isFetchingNextPage,
       loadMore: () => void fetchNextPage(),

@@ -11,7 +11,7 @@ import { type DeviceHealth, deviceQueries } from "./data";
 
 type Attribute = DeviceHealth["attributes"][number];
 
-/** What a disk told of itself when it was read last. */
+/** A disk's latest SMART data. */
 export function DeviceHealthCard({ fsid, id }: { fsid: string; id: string }) {
   const { t } = useTranslation("devices");
   const query = useQuery(deviceQueries.health(fsid, id));

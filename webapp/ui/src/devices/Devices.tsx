@@ -22,7 +22,7 @@ interface Props {
   of: { daemon: string } | { server: string };
 }
 
-/** The disks behind a daemon or in a host, as Ceph knows them, and what one of them tells of its health. */
+/** The disks that Ceph knows for a daemon or host, and the health of the selected one. */
 export function Devices({ fsid, of }: Props) {
   const { t } = useTranslation("devices");
   const format = useFormat();
@@ -51,7 +51,7 @@ export function Devices({ fsid, of }: Props) {
   );
 }
 
-/** Without it Ceph knows the disks, but not how they are. */
+/** Without monitoring, Ceph knows the disks but not their health. */
 function Monitoring({ fsid }: { fsid: string }) {
   const { t } = useTranslation("devices");
   const canWrite = useCanWrite("config", "update");
@@ -138,7 +138,7 @@ function Daemon({ name }: { name: string }) {
   );
 }
 
-/** In days: nobody foretells the hour. */
+/** Predictions are only accurate to the day. */
 function Life({ row: { fails_after: after, fails_before: before } }: { row: DeviceRow }) {
   const { t, i18n } = useTranslation("devices");
   if (!after) return <span className="calamari-quiet">{t("notForetold")}</span>;

@@ -5,7 +5,7 @@ import { type Data, read, type Row } from "@/api/read";
 export type DeviceRow = Row<"/api/v2/cluster/{fsid}/device">;
 export type DeviceHealth = Data<"/api/v2/cluster/{fsid}/device/{id}/health">;
 
-/** Disks are changed rarely, and told of by no map. */
+/** Disks rarely change, and no map reports it. */
 const SLOW = 600_000;
 const MODULE = "devicehealth";
 const MONITORING = "enable_monitoring";
@@ -23,7 +23,7 @@ export const deviceQueries = {
     }),
 };
 
-/** Undefined while nobody has told. */
+/** Undefined while unknown. */
 export function isMonitored(module: Data<"/api/v2/cluster/{fsid}/mgr_module/{id}"> | undefined): boolean | undefined {
   const option = module?.options.find(({ name }) => name === MONITORING);
   return option && option.value === "true";

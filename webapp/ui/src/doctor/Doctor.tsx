@@ -49,11 +49,11 @@ interface Props {
   query: Query;
   /** Which host, for the names of buttons. */
   host: string;
-  /** Only what does not hold, until all is asked for. */
+  /** Hide passed checks by default. */
   brief?: boolean;
 }
 
-/** The chain from a host's key to its reports: what holds, what is broken, and how to mend it. */
+/** The checks from a host's minion key to its reports, with a fix for each failure. */
 export function Doctor({ query, host, brief = false }: Props) {
   const { t } = useTranslation(["doctor", "common"]);
   const [all, setAll] = useState(!brief);

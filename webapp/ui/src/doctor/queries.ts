@@ -5,8 +5,8 @@ export type Report = Data<"/api/v2/key/{id}/doctor">;
 export type Link = Report["links"][number];
 
 /**
- * The examination of a host, by the id of its minion. It is made when somebody looks, and again
- * when he asks: a silent host costs the server eight seconds.
+ * The doctor's report for a minion id. Fetched only on demand: an unresponsive host costs the server eight
+ * seconds.
  */
 export function keyDoctor(id: string) {
   return read("/api/v2/key/{id}/doctor", { params: { id }, key: ["doctor", "key", id] });
@@ -17,7 +17,7 @@ export function serverDoctor(fqdn: string) {
   return read("/api/v2/server/{id}/doctor", { params: { id: fqdn }, key: ["doctor", "server", fqdn] });
 }
 
-/** The same, made again whenever keys or agents changed: for whoever waits for a host to come. */
+/** The same, refetched whenever minion keys or agents change, for a host that is being added. */
 export function waitingDoctor(id: string) {
   return read("/api/v2/key/{id}/doctor", { params: { id }, key: [...keys.agents(), "doctor", id] });
 }

@@ -1,6 +1,6 @@
 /**
- * The browser's formatters, each made once: making one costs a thousand times what using it costs,
- * and a page with a clock uses hundreds a second.
+ * Cached formatters: creating one costs a thousand times more than using it, and a page with a clock uses
+ * hundreds a second.
  */
 const made = new Map<string, Intl.NumberFormat | Intl.DateTimeFormat>();
 

@@ -15,7 +15,7 @@ interface Props {
   data: GraphData;
   /** The same of the period before, moved to where this one is. */
   before?: readonly GraphLine[];
-  /** How a legend of the API is said in the operator's language. */
+  /** Translates a legend from the API. */
   name: (legend: string) => string;
   theme: MapTheme;
   marks: readonly Mark[];

@@ -1,4 +1,4 @@
-/** Series as the metrics API answers them, made into the columns that uPlot draws. */
+/** Converts the metrics API's series into uPlot's columns. */
 
 export interface GraphLine {
   legend: string;

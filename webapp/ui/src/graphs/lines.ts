@@ -1,6 +1,6 @@
 import { kindColor, type MapTheme } from "@/maps/colors";
 
-/** Dashes tell lines apart where colours do not. */
+/** Dashes distinguish lines where colours do not. */
 const DASHES = [[], [8, 4], [2, 3], [10, 3, 2, 3], [5, 2], [1, 4]];
 /** So many lines differ by their colour. */
 const COLORS = 8;

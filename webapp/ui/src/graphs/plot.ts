@@ -47,7 +47,7 @@ export class Plot {
   constructor(node: HTMLElement, columns: Columns, options: PlotOptions) {
     this.options = options;
     this.plot = new uPlot(this.config(columns), dataOf(columns), node);
-    // The canvas is a picture; the numbers beside it say the same.
+    // The canvas is an image; the table beside it has the same data.
     this.plot.root.setAttribute("aria-hidden", "true");
     this.plot.over.addEventListener("mouseenter", () => (this.pointed = true));
     this.plot.over.addEventListener("mouseleave", () => {

@@ -11,7 +11,7 @@ import { isLive, resolve, seconds, type TimeRange } from "./range";
 export type Catalogue = Data<"/api/v2/cluster/{fsid}/metrics">;
 export type CatalogueGraph = Catalogue["graphs"][number];
 
-/** What may be seen on a screen; more points could not be told apart. */
+/** More points than this cannot be distinguished on a screen. */
 const POINTS = 600;
 /** A live range is read again so often, or when it has a new point to show, if that is later; ms. */
 const REFRESH = 60_000;

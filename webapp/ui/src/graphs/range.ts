@@ -1,4 +1,4 @@
-/** The range of time that all graphs of a page share, as its address says it and the API reads it. */
+/** The time range that all graphs of a page share, in the format of the URL and the API. */
 
 export interface TimeRange {
   /** `-24h`, or seconds since 1970. */

@@ -80,7 +80,7 @@ export function readTyped(value: number, unit: string): number {
   return neat(value / typedIn(unit).factor);
 }
 
-/** Without the crumbs of binary fractions. */
+/** Without floating-point noise. */
 function neat(value: number): number {
   return Number(value.toPrecision(12));
 }

@@ -3,8 +3,8 @@ import { text, useUrlState } from "@/app/urlState";
 import { absolute, START, type TimeRange } from "./range";
 
 /**
- * The range of all graphs of a page, in its address: a link shows others the same. What the address
- * does not say is as `start` and `compared` have it: those of a saved board.
+ * The time range of a page's graphs, stored in the URL. `start` and `compared` are the defaults, from a saved
+ * board.
  */
 export function useGraphRange(start: TimeRange = START, compared = false) {
   const schema = useMemo(

@@ -4,10 +4,7 @@ import { useTranslation } from "react-i18next";
 /** `waiting for disks` is a key of the catalogue as `waiting_for_disks`. */
 const keyOf = (text: string) => text.replaceAll(/\W+/g, "_");
 
-/**
- * Titles and legends of the metrics' catalogue in the language of the page. The API says them in
- * English; what it says and we do not know is shown as it is.
- */
+/** Translated graph titles and legends. The API returns English; unknown texts are shown unchanged. */
 export function useGraphWords() {
   const { t } = useTranslation("graph");
   const say = useCallback(

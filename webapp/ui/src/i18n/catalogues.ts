@@ -1,4 +1,4 @@
-/** Which language is spoken here, and where its catalogues are; light, for the first script of a page. */
+/** The current language and its catalogues; kept small for a page's first script. */
 
 /** Languages with a complete catalogue in a directory of this name, by what they call themselves. */
 export const LANGUAGES = { en: "English", "zh-CN": "简体中文" } as const;
@@ -21,7 +21,7 @@ export function catalogue(language: string, name: string): Promise<Catalogue> {
   return files[`./${spoken}/${name}.json`]?.() ?? Promise.reject(new Error(`no catalogue ${language}/${name}`));
 }
 
-/** What was chosen here before, or the first of the browser's languages that we speak. */
+/** The stored choice, or the first supported browser language. */
 export function preferredLanguage(
   stored: string | null = localStorage.getItem(STORED),
   wanted: readonly string[] = navigator.languages,

@@ -24,7 +24,7 @@ export async function signIn(username: string, password: string): Promise<LoginR
   }
 }
 
-/** Where to go after signing in: only to a page of ours, whatever the address says. */
+/** Where to go after signing in: only to a page of ours, whatever the URL says. */
 export function nextPage(search: string, origin: string): string {
   const next = new URLSearchParams(search).get("next");
   if (!next) return "/";

@@ -13,7 +13,7 @@ interface Props {
   scene: Scene | null;
   look: Look | null;
   theme: MapTheme;
-  /** 1 for each cell that stands back. */
+  /** 1 for each dimmed cell. */
   dimmed?: Uint8Array | null;
   selected?: ReadonlySet<number>;
   /** What the map is of. */
@@ -22,7 +22,7 @@ interface Props {
   height: string;
   /** Written on a large cell. */
   text: (cell: number) => string;
-  /** Said of a cell: "osd.12, host ceph-1, down". */
+  /** A cell's description: "osd.12, host ceph-1, down". */
   describe: (cell: number) => string;
   onSize: (size: Size) => void;
   /** A click or Space; `more` when it is added to what is selected. */
@@ -30,7 +30,7 @@ interface Props {
   /** A double click or Enter. */
   onOpen?: (cell: number) => void;
   onClear?: () => void;
-  /** Without buttons: a glance, of which a larger map is elsewhere. The keys and the wheel still enlarge. */
+  /** A preview without buttons. The keys and the wheel still zoom. */
   small?: boolean;
 }
 

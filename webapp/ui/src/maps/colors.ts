@@ -53,7 +53,7 @@ export function ramp(t: number, theme: Pick<MapTheme, "dark" | "forced" | "backg
   return mix(CIVIDIS[low]!, CIVIDIS[low + 1]!, place - low);
 }
 
-/** Eight colours for kinds without an order, told apart by the colour-blind (after Okabe and Ito). */
+/** Eight categorical colours that the colour-blind can distinguish (after Okabe and Ito). */
 const KINDS_LIGHT = ["#0072b2", "#b35900", "#007a5a", "#a3478f", "#3b4cc0", "#7a6a00", "#c0392b", "#555c63"];
 const KINDS_DARK = ["#56b4e9", "#e69f00", "#2fc79a", "#dd8fc4", "#8fa3ff", "#e4d64b", "#ff8066", "#b4bcc4"];
 

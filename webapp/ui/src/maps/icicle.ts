@@ -105,7 +105,7 @@ export function icicleLayout(roots: readonly IcicleNode[], width: number, height
   };
 }
 
-/** Fills `sizes`; answers how many levels there are. */
+/** Fills `sizes`; returns the number of levels. */
 function measure(node: IcicleNode, sizes: Map<IcicleNode, number>): number {
   if (!node.children?.length) {
     sizes.set(node, Math.max(0, node.size));

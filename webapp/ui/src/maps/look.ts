@@ -1,4 +1,4 @@
-/** How cells look: a colour from a palette, a shape, and whether they stand back. */
+/** How cells look: a palette colour, a shape, and whether they are dimmed. */
 
 export const SHAPES = ["full", "hollow", "cross", "hollowCross", "dot"] as const;
 export type Shape = (typeof SHAPES)[number];

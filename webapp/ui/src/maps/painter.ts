@@ -56,7 +56,7 @@ export class MapPainter {
     this.text = text;
   }
 
-  /** `dimmed`: 1 for each cell that stands back, because a filter does not show it. */
+  /** `dimmed`: 1 for each cell that a filter excludes. */
   setLook(look: Look, dimmed: Uint8Array | null, theme: MapTheme): void {
     const changed = theme === this.theme && dimmed === this.dimmed ? changedCells(this.look, look) : null;
     [this.look, this.dimmed, this.theme] = [look, dimmed, theme];

@@ -11,7 +11,7 @@ export interface Picture {
   ratio: number;
   view: View;
   look: Look;
-  /** 1 for each cell that stands back, because a filter does not show it. */
+  /** 1 for each cell that a filter excludes. */
   dimmed: Uint8Array | null;
   theme: MapTheme;
   text: (cell: number) => string;
@@ -50,7 +50,7 @@ export function hexagon(path: Path2D | CanvasRenderingContext2D, x: number, y: n
   path.closePath();
 }
 
-/** Of the beginning of a text what fits, with a sign that it goes on; nothing at all if that is too little. */
+/** Truncates a text with an ellipsis; empty if too little of it fits. */
 export function shorten(text: string, most: number): string {
   if (text.length <= most) return text;
   return most < 3 ? "" : `${text.slice(0, most - 1)}…`;

@@ -7,7 +7,7 @@ import type { Shape } from "./look";
  */
 export type Stamp = Int16Array;
 
-/** Smaller than this (pixels) no shape can be told from another. */
+/** Below this size (pixels) shapes are indistinguishable. */
 const SMALLEST_SHAPE = 4;
 
 /** `pitch`: pixels from one cell to the next. */

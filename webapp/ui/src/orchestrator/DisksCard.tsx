@@ -21,7 +21,7 @@ interface Props {
   host?: string;
 }
 
-/** The disks of managed hosts: what each holds, and why it cannot be used. */
+/** The disks of managed hosts: their contents, or why they are unavailable. */
 export default function DisksCard({ fsid, host }: Props) {
   const { t } = useTranslation("orchestrator");
   const query = useQuery(orchestrator.disks(fsid));
@@ -96,7 +96,7 @@ function diskColumns(fsid: string, fqdns: ReadonlyMap<string, string>, t: TFunct
   ];
 }
 
-/** All that is on a disk; of an empty one, what it can be used for, or why not. */
+/** A disk's contents; for an empty one, whether it is available. */
 function Holds({ fsid, disk }: { fsid: string; disk: DiskRow }) {
   const { t } = useTranslation("orchestrator");
   if (disk.holds.length > 0) {

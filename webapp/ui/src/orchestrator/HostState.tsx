@@ -10,13 +10,13 @@ import { type HostRow, orchestrator } from "./data";
 interface Props {
   fsid: string;
   host: HostRow;
-  /** What can be done to it now: the way on, or back, is offered here too. */
+  /** The host's actions; the banner offers those that continue or cancel. */
   actions: RowAction[];
 }
 
 const WAYS = ["exit", "stopDraining", "remove", "giveUp"];
 
-/** Why a host gets no daemons, how far it is on its way out, and what comes next. */
+/** Why a host gets no daemons, its drain progress, and the next step. */
 export function HostState({ fsid, host, actions }: Props) {
   const { t } = useTranslation("orchestrator");
   const { status, why } = host;
@@ -44,7 +44,7 @@ export function HostState({ fsid, host, actions }: Props) {
   );
 }
 
-/** What is still on a host that is drained. */
+/** The daemons left on a draining host. */
 function Left({ fsid, host }: { fsid: string; host: HostRow }) {
   const { t } = useTranslation("orchestrator");
   const rows = useQuery(orchestrator.removals(fsid)).data?.data.filter((one) => one.host === host.name) ?? [];

@@ -15,7 +15,7 @@ import { useFormat } from "@/format/useFormat";
 import type { DiskRow } from "./data";
 import { newCluster } from "./newClusters";
 
-/** Somebody waits for the first monitor; there is no cluster yet whose messages would tell. */
+/** Polled during bootstrap: there is no cluster yet whose stream messages would report progress. */
 const WAITING = 3_000;
 const NOW = ["new-cluster"];
 
@@ -24,7 +24,7 @@ const bornQuery = () => ({
   refetchInterval: WAITING,
 });
 
-/** Where hosts let Calamari run daemons: a cluster can be made of them here. */
+/** Bootstraps a cluster on the hosts that Calamari may manage. */
 export default function NewCluster() {
   const { t } = useTranslation("orchestrator");
   const format = useFormat();
@@ -94,7 +94,7 @@ function ask(servers: readonly ServerRow[], rows: readonly DiskRow[], t: TFuncti
   });
 }
 
-/** Which hosts and disks become what. */
+/** The planned role of each host and disk. */
 function whatComes({ host, join, services }: ReturnType<typeof newCluster>, free: readonly DiskRow[], t: TFunction<"orchestrator">): Check[] {
   const hosts = [host, ...join];
   const paths = new Map(services.map(({ service_id: id, data_devices: data }) => [String(id), (data as { paths?: string[] }).paths]));

@@ -18,7 +18,7 @@ import { type Orchestrator, orchestrator, type ServiceRow } from "./data";
 import { ServiceMark } from "./marks";
 import { serviceSheets } from "./serviceSheets";
 
-/** Which daemons shall run where, how far that is, and what is waited for. */
+/** The services with their placement and status. */
 export default function ServicesTab({ fsid }: { fsid: string }) {
   const { t } = useTranslation("orchestrator");
   const query = useQuery(orchestrator.services(fsid));
@@ -81,7 +81,7 @@ function Services({ fsid, rows, paused }: { fsid: string; rows: ServiceRow[]; pa
   );
 }
 
-/** What concerns all services of a cluster. */
+/** Actions on all services of a cluster. */
 function stateActions(fsid: string, paused: boolean, t: TFunction<"orchestrator">): RowAction[] {
   const ask = (word: "pause" | "resume" | "retry", icon: IconName, action: Action): RowAction => ({
     key: word,
@@ -101,12 +101,12 @@ function stateActions(fsid: string, paused: boolean, t: TFunction<"orchestrator"
   return [ask("retry", "recovery", tryAgain(fsid)), ask("pause", "clock", pause(fsid, true))];
 }
 
-/** What holds up more than one service: a pause, and hosts that need something. */
+/** What blocks more than one service: a pause, or hosts that need attention. */
 function Waiting({ fsid, state: { paused, waiting } }: { fsid: string; state: Orchestrator }) {
   const { t } = useTranslation("orchestrator");
   const can = useCan();
   const services = useQuery(orchestrator.services(fsid)).data?.data;
-  // Each service says its own.
+  // Each service shows its own reason.
   const told = new Set(services?.flatMap(({ id, daemons }) => [id, ...daemons]));
   const waits = paused ? [] : waiting.filter(({ about }) => !told.has(about));
   if (!paused && waits.length === 0) return null;

@@ -3,10 +3,10 @@ import { keys } from "@/api/keys";
 import type { Parsed } from "@/components/sheets";
 import type { DaemonRow, DiskRow, HostRow } from "./data";
 
-/** A specification: its members, or the text that somebody wrote. */
+/** A service spec, parsed or as text. */
 export type Spec = Record<string, unknown> | string;
 
-// What is wanted is written down at once: nothing tells the one who asked but the stream, a moment later.
+// Desired state is saved synchronously, without a request: refetch instead of waiting for the stream.
 const changed = (fsid: string, ...resources: string[]) => resources.map((name) => keys.resource(fsid, name));
 
 export function addHost(fsid: string, name: string, { labels, location, addr }: Parsed): Action {
@@ -61,7 +61,7 @@ export function switchLight(fsid: string, disk: string, on: boolean, light: "ide
   return action("post", "/api/v2/cluster/{fsid}/disk/{id}/light", { params: { fsid, id: disk }, body: { light, on } });
 }
 
-/** `id`: of the service that is changed; without it the specification names one, new or not. */
+/** `id`: the service to update; without it, the spec names a new or existing service. */
 export function wantService(fsid: string, spec: Spec, id?: string): Action {
   const refresh = changed(fsid, "service");
   const body = { spec } as never;

@@ -10,10 +10,10 @@ import type { DaemonRow } from "./data";
 
 const VERBS: readonly DaemonVerb[] = ["start", "restart", "stop", "reconfigure", "redeploy"];
 const ICONS: Partial<Record<DaemonVerb, IconName>> = { start: "play", restart: "recovery", stop: "cancel" };
-/** While they are carried out the daemon does not serve: the server demands force where that does harm. */
+/** These interrupt the daemon: the server requires force where that is unsafe. */
 const INTERRUPTING: readonly DaemonVerb[] = ["restart", "stop", "redeploy"];
 
-/** What can be done with a daemon now, each as the sheet that asks for it. */
+/** The actions that are currently valid for a daemon. */
 export function daemonActions(fsid: string, daemon: DaemonRow, t: TFunction<"orchestrator">): RowAction[] {
   return VERBS.filter((verb) => daemon.commands.includes(verb)).map((verb) => ({
     key: verb,
@@ -40,7 +40,7 @@ export function daemonActions(fsid: string, daemon: DaemonRow, t: TFunction<"orc
   }));
 }
 
-/** What is missed while a daemon does not run. */
+/** Safety checks for stopping a daemon. */
 function stopChecks(fsid: string, { type, daemon_id: id, service }: DaemonRow) {
   if (type === "osd") return okToStop(fsid, [Number(id)]);
   return async (signal: AbortSignal): Promise<Check[]> => {

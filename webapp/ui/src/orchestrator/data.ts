@@ -3,7 +3,7 @@ import { keys } from "@/api/keys";
 import { type Data, read, type Row } from "@/api/read";
 import { useOrchestrated } from "./useOrchestrated";
 
-/** A host on which Calamari may run daemons; a `ServerRow` is one that reports. */
+/** A managed host; a `ServerRow` is any host that reports. */
 export type HostRow = Row<"/api/v2/host">;
 export type DiskRow = Row<"/api/v2/cluster/{fsid}/disk">;
 export type DaemonRow = Row<"/api/v2/cluster/{fsid}/daemon">;
@@ -12,7 +12,7 @@ export type Removal = Row<"/api/v2/cluster/{fsid}/osd_removal">;
 export type DaemonType = Row<"/api/v2/daemon_type">;
 export type Orchestrator = Data<"/api/v2/orchestrator/{id}">;
 
-/** What is wanted of a cluster, and what its hosts report. The stream names each that has changed. */
+/** A cluster's desired and reported state. The stream names each resource that changes. */
 export const orchestrator = {
   hosts: (fsid: string) => read("/api/v2/cluster/{fsid}/host", { params: { fsid }, key: keys.resource(fsid, "host") }),
   disks: (fsid: string) => read("/api/v2/cluster/{fsid}/disk", { params: { fsid }, key: keys.resource(fsid, "disk") }),
@@ -23,13 +23,13 @@ export const orchestrator = {
   types: () => read("/api/v2/daemon_type", { key: ["daemon_type"] }),
 };
 
-/** The host of that FQDN, if Calamari may run daemons there. */
+/** The managed host with this FQDN. */
 export function useManagedHost(fsid: string, fqdn: string | null | undefined): HostRow | undefined {
   const rows = useQuery({ ...orchestrator.hosts(fsid), enabled: useOrchestrated(fsid) }).data?.data;
   return rows?.find((host) => host.fqdn === fqdn);
 }
 
-/** Those that people gave it; `_no_schedule` is how Calamari drains a host. */
+/** User-defined labels; `_no_schedule` marks a draining host. */
 export function labelsOf({ labels }: HostRow): string[] {
   return labels.filter((label) => !label.startsWith("_"));
 }

@@ -9,13 +9,13 @@ import type { DiskRow } from "./data";
 
 type Focus = HTMLElement | null;
 
-/** An OSD can be made of it at once. */
+/** An OSD can be created on it now. */
 export const isFree = ({ available, kept_empty: kept }: DiskRow) => available && !kept;
 
-/** All that it holds is left of OSDs that their cluster no longer has. Nothing else is ever wiped. */
+/** It holds only remains of removed OSDs. Nothing else is ever zapped. */
 export const isWipeable = ({ holds }: DiskRow) => holds.length > 0 && holds.every(({ kind, in_map: inMap }) => kind === "osd_group" || inMap === false);
 
-/** What can be done with the disks of managed hosts. */
+/** Actions on the disks of managed hosts. */
 export function useDiskSheets(fsid: string) {
   const { t } = useTranslation("orchestrator");
   const format = useFormat();

@@ -21,7 +21,7 @@ import { foresee } from "./plans";
 type T = TFunction<"orchestrator">;
 type Focus = HTMLElement | null;
 
-/** What can be done to the hosts of a cluster whose daemons Calamari runs, or may run. */
+/** Actions on hosts that Calamari manages or may manage. */
 export function useManagedHostSheets(fsid: string) {
   const { t } = useTranslation("orchestrator");
   const can = useCan();
@@ -122,7 +122,7 @@ export function useManagedHostSheets(fsid: string) {
       });
     };
 
-    /** What can be done now, by who is signed in. `host`: undefined while nobody has added it. */
+    /** The actions that the signed-in user may run now. `host`: undefined until it is added. */
     const actionsOf = (server: ServerRow, host: HostRow | undefined): RowAction[] => {
       if (!host) {
         return can("orchestrator", "create") && server.managed
@@ -173,7 +173,7 @@ function hostFields(t: T): FormField[] {
   ];
 }
 
-/** Where its daemons go, and what the cluster has to copy. */
+/** Where its daemons move, and how much data moves. */
 function drainChecks(fsid: string, { name }: HostRow, osds: number[]) {
   return async (signal: AbortSignal): Promise<Check[]> => {
     const out = osds.map((id) => osdAction(fsid, { id }, "out"));
@@ -185,7 +185,7 @@ function drainChecks(fsid: string, { name }: HostRow, osds: number[]) {
   };
 }
 
-/** Its own configuration has to allow it: that is the host's decision, and nothing here can take it. */
+/** Only the host's own configuration can allow management. */
 function OnlyReports({ host }: { host: string }) {
   const { t } = useTranslation("orchestrator");
   const command = useQuery(adminQueries.info()).data?.data.bootstrap_rhel;

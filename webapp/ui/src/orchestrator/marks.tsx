@@ -33,7 +33,7 @@ const DAEMONS: Record<DaemonRow["state"], Look> = {
   unknown: { tone: "quiet", icon: "question" },
 };
 
-/** Whether Calamari runs daemons on a host that reports: as somebody who has added it wants, or not at all. */
+/** Whether a host is managed, and its status if so. */
 export function HostMark({ host, server }: { host: HostRow | undefined; server: ServerRow }) {
   const { t } = useTranslation("orchestrator");
   if (host) return <StateMark {...HOSTS[host.status]}>{t(`host.status.${host.status}`)}</StateMark>;

@@ -1,14 +1,14 @@
-/** A cluster that is to be made: out of what was ticked, what the API wants. */
+/** Builds the API body that bootstraps a cluster from the form's values. */
 
 import type { Parsed } from "@/components/sheets";
 import type { DiskRow } from "./data";
 import type { Members } from "./specs";
 
-/** So many copies are usual, each on another host. */
+/** Default number of replicas, each on a different host. */
 const COPIES = 3;
 
 export interface NewCluster {
-  /** Gets the first monitor and manager. */
+  /** The bootstrap host. */
   host: string;
   join: string[];
   services: Members[];

@@ -6,16 +6,16 @@ import type { Spec } from "./actions";
 
 export type Plan = components["schemas"]["ServicePlan"];
 
-/** So many hosts, or notes, are told one by one. */
+/** Maximum number of hosts or notes to list. */
 const TOLD = 12;
 
 interface Question {
   specs: readonly Spec[];
-  /** Hosts that are taken for drained. */
+  /** Hosts to treat as drained. */
   without?: string[];
 }
 
-/** What services would change if they were wanted so; without any, those that there are. Nothing is changed. */
+/** A dry run of these service specs; without any, of the existing services. */
 export async function foresee(fsid: string, question: Question, signal: AbortSignal): Promise<Check[]> {
   const [{ data }] = await Promise.all([
     api.POST("/api/v2/cluster/{fsid}/service_plan", { params: { path: { fsid } }, body: question as never, signal }),
@@ -24,7 +24,7 @@ export async function foresee(fsid: string, question: Question, signal: AbortSig
   return planChecks(data!);
 }
 
-/** Plans in words: exactly which daemon comes and goes, and which disk becomes what. */
+/** Plans as checks: the daemons to deploy and remove, and the OSDs to create. */
 export function planChecks(plans: readonly Plan[]): Check[] {
   const t = i18next.getFixedT(null, "orchestrator");
   const checks = plans.flatMap(({ service, adds, removes, osds, notes }): Check[] => [

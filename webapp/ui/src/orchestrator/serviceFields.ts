@@ -14,7 +14,7 @@ const isOsd = ({ service_type: type }: FormValues) => type === "osd";
 const placed = (where: string) => (values: FormValues) => values.where === where;
 const filtered = (values: FormValues) => isOsd(values) && values.disks === "filter";
 
-/** The fields of a service's specification; `type` of one that is there, which keeps its type and name. */
+/** The form fields of a service spec; `type` is that of an existing service, whose type and name are fixed. */
 export function serviceFields({ types, hosts, taken }: Choices, t: TFunction<"orchestrator">, type?: string): FormField[] {
   const named = new Set(types.filter((one) => one.needs_service_id).map(({ id }) => id).concat("osd"));
   const labels = [...new Set(hosts.flatMap(labelsOf))];

@@ -15,10 +15,9 @@ type Focus = HTMLElement | null;
 const ALWAYS = ["mon", "mgr"];
 const NEW = { service_type: "mds", service_id: "", where: "any", label: "", hosts: "", host_pattern: "", count: "", disks: "all", rotational: "", db: "" };
 
-/** How services are added, changed and removed. */
 export function serviceSheets(fsid: string, choices: Choices, t: TFunction<"orchestrator">, can: Can) {
   const headlineOf = (service: string) => t("service.headline", { service });
-  /** Which daemons come and go, told whenever the specification changes. */
+  /** The daemons to deploy and remove, updated whenever the spec changes. */
   const preview = (actions: readonly Action[], signal: AbortSignal) =>
     foresee(fsid, { specs: actions.map(({ body }) => (body as { spec: Spec }).spec) }, signal);
 
@@ -72,7 +71,7 @@ export function serviceSheets(fsid: string, choices: Choices, t: TFunction<"orch
   const edit = (service: ServiceRow, returnTo: Focus) => {
     const fields = serviceFields(choices, t, service.type);
     const fixed = { service_type: service.type, service_id: service.service_id ?? "" };
-    // What the form cannot say it would take away.
+    // The form would drop whatever it cannot express.
     (fits(service.spec as Members, fields, fixed) ? form : text)(service, returnTo);
   };
 

@@ -1,11 +1,11 @@
-/** Specifications of services, as `ceph orch` writes them, out of the fields of a form, and back. */
+/** Converts between form values and `ceph orch` service specs. */
 
 import { readForm } from "@/components/forms";
 import type { FormField, FormValues, Parsed } from "@/components/sheets";
 
 export type Members = Record<string, unknown>;
 
-/** What a specification says by itself when nobody does. */
+/** A spec's default values. */
 const USUAL: Members = { filter_logic: "AND", objectstore: "bluestore", unmanaged: false, encrypted: false, ssl: false };
 /** OSDs belong to a placement that is written out. */
 const EVERYWHERE = "*";
@@ -20,7 +20,7 @@ export function specOf(parsed: Parsed): Members {
   const { label, hosts, count, where } = parsed;
   const isOsd = parsed.service_type === "osd";
   const placement = filled({ label, hosts, host_pattern: isOsd && where === "any" ? EVERYWHERE : parsed.host_pattern, count });
-  // A switch that is off says nothing.
+  // A switch that is off is omitted.
   const options = Object.entries(parsed).filter(([name, value]) => !KNOWN.has(name) && value !== false);
   return filled({ ...Object.fromEntries(options), placement, ...(isOsd ? disksOf(parsed) : {}) });
 }
@@ -30,7 +30,7 @@ function disksOf({ disks, db, rotational, size, model, vendor, limit }: Parsed):
   return { data_devices: filled({ ...data, limit }), db_devices: db === "ssd" ? { rotational: false } : undefined };
 }
 
-/** The values of the form for a specification; what it cannot say is missing (see `fits`). */
+/** The form values for a spec, without what the form cannot express (see `fitsForm`). */
 export function valuesOf(spec: Members): FormValues {
   const { placement, data_devices: data, db_devices: db, ...rest } = tidy(spec);
   const { label = "", hosts = [], host_pattern: pattern = "", count = "" } = (placement ?? {}) as Members;
@@ -50,13 +50,13 @@ export function valuesOf(spec: Members): FormValues {
   };
 }
 
-/** Whether the form says all that a specification does: others are changed as text. */
+/** Whether the form can express the whole spec; otherwise it is edited as text. */
 export function fits(spec: Members, fields: FormField[], fixed: Members): boolean {
   const { parsed, faults } = readForm(fields, valuesOf(spec));
   return Object.keys(faults).length === 0 && inOrder(tidy(specOf({ ...parsed, ...fixed } as Parsed))) === inOrder(tidy(spec));
 }
 
-/** Without what goes without saying, and with the members of its `spec` beside the others. */
+/** Without default values, and with the members of its `spec` flattened. */
 function tidy({ spec, service_name: _derived, ...rest }: Members): Members {
   const all = { ...rest, ...((spec ?? {}) as Members) };
   return filled(Object.fromEntries(Object.entries(all).filter(([name, value]) => USUAL[name] !== value)));

@@ -15,9 +15,9 @@ const KEEP_REQUESTS = 50;
 /** Parts of a program's output that wait for what comes before them. */
 const MOST_WAITING = 100;
 
-/** What is asked for again while space changes, and when it has changed; nothing else tells of it. */
+/** Refetched while and after space changes; nothing else reports them. */
 const OF_SPACE = ["df", "osd_df"];
-/** How old it may get meanwhile; ms, and so much more for each row: 10,000 OSDs are dear. */
+/** Maximum age meanwhile, in ms, plus an amount per row: 10,000 OSDs are expensive. */
 const SPACE_AGE = 8_000;
 const ROW_AGE = 5;
 
@@ -28,7 +28,7 @@ export function upsertRow<T extends { id: string | number }>(rows: T[], row: T, 
   return [row, ...rows].slice(0, keep);
 }
 
-/** Tasks that have not ended, and those that failed: the others leave. */
+/** Keeps only unfinished and failed requests. */
 export function openRows(rows: RequestRow[], row: RequestRow): RequestRow[] {
   const others = rows.filter(({ id }) => id !== row.id);
   return row.phase === "complete" || row.phase === "cancelled" ? others : [row, ...others];
@@ -61,7 +61,7 @@ export class StreamApplier {
     private readonly stale: Coalescer<QueryKey>,
     private readonly onRequest: (row: RequestRow) => void,
     private readonly onSignedOut: () => void,
-    /** The stream goes on from where it stood when the page was made: nothing falls in between. */
+    /** The stream resumes from the page's position, so nothing is missed. */
     private greeted = false,
   ) {}
 
@@ -76,7 +76,7 @@ export class StreamApplier {
     const before = this.live.get().link.state;
     this.live.setLink(signal.status);
     if (signal.status.state === "signed-out") this.onSignedOut();
-    // The stream resumes without loss, but what failed meanwhile must be asked for again.
+    // The stream resumes without loss, but failed queries must be refetched.
     if (signal.status.state === "live" && before !== "live") this.refetchFailed();
   };
 
@@ -88,7 +88,7 @@ export class StreamApplier {
         forgetAhead();
         if (!this.greeted) this.refetchOlderThan(Date.now());
         this.greeted = true;
-        // If the service is away, the web server says so right after its greeting.
+        // If the service is down, the web server reports that right after its greeting.
         this.live.setOutage(null);
         break;
       case "resync":
@@ -102,7 +102,7 @@ export class StreamApplier {
         if (fsid) this.event(keys.events(), message.data);
         // Lists that the server filters know best whether it belongs to them.
         if (fsid) this.stale.add([...keys.events(fsid), "list"]);
-        // What belongs to no cluster is about hosts: their keys may have changed.
+        // Events without a cluster are about hosts: their minion keys may have changed.
         else this.stale.add(keys.agents());
         // Of all clusters and of none: a host's.
         this.stale.add([...keys.events(), "list"]);
@@ -156,7 +156,7 @@ export class StreamApplier {
     if (health) {
       patch<ClusterRow[]>(this.client, keys.clusters(), (rows) => rows.map((row) => (row.id === fsid ? { ...row, health } : row)));
     }
-    // Its first managed host makes a cluster one whose daemons Calamari runs.
+    // A cluster becomes `orchestrated` with its first managed host.
     if (data.map === "orchestrator") {
       this.stale.add(keys.declared());
       const clusters = this.client.getQueryData<Reply<ClusterRow[]>>(keys.clusters())?.data;
@@ -181,7 +181,7 @@ export class StreamApplier {
       const known = (query.state.data as Reply<ServerRow[]> | undefined)?.data;
       const old = known?.find((server) => server.fqdn === row.fqdn);
       if ("removed" in row || !old) {
-        // To which clusters a new server belongs is the service's knowledge: ask, do not guess.
+        // Only the service knows which clusters a new server belongs to: refetch.
         this.stale.add(query.queryKey);
         this.stale.add(keys.agents());
         continue;
@@ -193,8 +193,8 @@ export class StreamApplier {
   }
 
   /**
-   * What follows what is known is put to it. Before a gap, it waits until the server has told the rest:
-   * on a busy machine that takes longer than the next words.
+   * Appends contiguous output. After a gap, chunks wait until the missing part is fetched: on a busy machine
+   * that takes longer than the next chunk.
    */
   private output(fsid: string, said: ProgramOutput): void {
     const key = keys.output(fsid, said.id);

@@ -38,7 +38,7 @@ export function connectStream(
   const open = () => send({ kind: "open", url, after: seen });
   const close = () => send({ kind: "close" });
   const nudge = () => send({ kind: "nudge" });
-  // It said "close" when it went into the back-forward cache; what changed meanwhile it gets now.
+  // It sent "close" on entering the back-forward cache; now it gets the changes that it missed.
   const restored = ({ persisted }: PageTransitionEvent) => {
     if (persisted) open();
   };

@@ -12,7 +12,7 @@ export interface Contact {
 export interface LiveState {
   link: LinkStatus;
   contacts: Readonly<Record<string, Contact>>;
-  /** Why the web server gets no answer from Calamari's service; null when it does. */
+  /** Why the web server cannot reach the Calamari service; null when it can. */
   outage: { since: number; error: string } | null;
 }
 
@@ -42,8 +42,8 @@ export class LiveStore extends Store<LiveState> {
   }
 
   /**
-   * What a reply says of its age. That is the age of the maps it was made of, which may be older than
-   * the contact (a cluster that has just come back): with the stream up, only that one tells.
+   * The age from a response. That is the age of its maps, which may be older than the last contact (a cluster
+   * that has just come back): while the stream is up, only the stream counts.
    */
   hearReply(fsid: string, age: number, stale: boolean): void {
     const { link, contacts } = this.get();

@@ -13,7 +13,7 @@ export interface MapSummary {
   checks?: number;
 }
 
-/** What the program of a request says; offsets count bytes. */
+/** A request's command output; offsets count bytes. */
 export interface ProgramOutput {
   id: string;
   offset: number;
@@ -63,7 +63,7 @@ export interface LinkStatus {
   error: string | null;
 }
 
-/** What a stream source tells its tabs. */
+/** What a stream source sends to its tabs. */
 export type StreamSignal =
   | { kind: "status"; status: LinkStatus }
   | { kind: "message"; message: StreamMessage };

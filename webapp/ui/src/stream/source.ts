@@ -11,15 +11,15 @@ export interface SourceOptions {
   silenceLimit?: number;
   /** Milliseconds between attempts; the last is repeated. */
   backoff?: number[];
-  /** Failed attempts in a row after which pages are told to poll. */
+  /** Consecutive failures after which pages fall back to polling. */
   pollAfter?: number;
 }
 
 /**
- * The one connection of this browser to `/api/v2/stream`.
+ * This browser's single connection to `/api/v2/stream`.
  *
- * It resumes with `Last-Event-ID`, notices a half-open connection by silence, and reconnects
- * for ever with a growing pause. 401 and 403 end it: the session is over.
+ * It resumes with `Last-Event-ID`, detects a half-open connection by silence, and reconnects forever with
+ * backoff. 401 and 403 end it: the session is over.
  */
 export class StreamSource {
   status: LinkStatus = { state: "connecting", since: Date.now(), error: null };
@@ -80,7 +80,7 @@ export class StreamSource {
       if (!response.ok || !response.body) throw new Error(`HTTP ${response.status}`);
       const heard = await this.read(response.body, controller, current);
       if (!current()) return;
-      // The server ends each stream now and then, to ask again who we are: no reason to worry anybody.
+      // The server periodically ends each stream to reauthenticate: that is not an error.
       if (heard) void this.connect();
       else this.failed("closed");
     } catch (error) {

@@ -17,7 +17,7 @@ const ports = new Set<MessagePort>();
 let source: StreamSource | null = null;
 let recent = new RecentMessages();
 
-/** That the web server gets no answer from Calamari's service: said once, and true for tabs that come later. */
+/** The service outage message: sent once, and replayed to tabs that join later. */
 let outage: StreamSignal | null = null;
 
 function broadcast(signal: StreamSignal): void {
@@ -25,7 +25,7 @@ function broadcast(signal: StreamSignal): void {
     recent.add(signal.message);
     const { type, data } = signal.message;
     if (type === "service") outage = data.up ? null : signal;
-    // If it is still away, that is said right after the greeting.
+    // If the outage continues, it is reported right after the greeting.
     else if (type === "hello") outage = null;
   }
   for (const port of ports) port.postMessage(signal);

@@ -9,7 +9,7 @@ import classes from "./TaskTray.module.css";
 
 const TrayPanel = lazy(() => import("./TrayPanel"));
 
-/** In the header of every page: how many tasks run, whether one failed, and on demand which. */
+/** In every page's header: the number of running and failed requests, and on demand the list. */
 export function TaskTray({ fsid }: { fsid: string }) {
   const { t } = useTranslation();
   const button = useRef<HTMLButtonElement>(null);

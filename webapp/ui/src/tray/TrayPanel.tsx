@@ -16,18 +16,18 @@ import { Progress } from "@/pages/tasks/Steps";
 import { clusterProgress, openRequests, sorted } from "./data";
 import classes from "./TaskTray.module.css";
 
-/** So many that ended are shown, besides failures that are news. */
+/** How many finished requests are shown, besides unseen failures. */
 const ENDED = 5;
 
 interface Props {
   fsid: string;
-  /** Failures that ended later are news. */
+  /** Failures after this time are unseen. */
   seen: string;
   returnTo: RefObject<HTMLElement | null>;
   onClose: () => void;
 }
 
-/** What runs, whoever does it, and what ended last; failures first until somebody has seen them. */
+/** Running requests, Ceph's own operations, and the latest finished requests; unseen failures first. */
 export default function TrayPanel({ fsid, seen, returnTo, onClose }: Props) {
   const { t } = useTranslation("tasks");
   const canWrite = useCanWrite("task", "update");

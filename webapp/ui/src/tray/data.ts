@@ -2,7 +2,7 @@ import { keys } from "@/api/keys";
 import { read } from "@/api/read";
 import type { RequestRow } from "@/api/types";
 
-/** Failures that this browser has never been open to see are news for so long; ms. */
+/** How far back failures count as unseen in a browser that has seen none; ms. */
 const NEWS = 24 * 3_600_000;
 const STORED = "calamari-failures-seen";
 
@@ -34,7 +34,7 @@ export function rememberSeen(fsid: string, time: string): void {
   localStorage.setItem(STORED, JSON.stringify({ ...stored(), [fsid]: time }));
 }
 
-/** Unfinished tasks, and failures that ended after `seen`; each with the newest first. */
+/** Unfinished requests, and failures that ended after `seen`; each with the newest first. */
 export function sorted(rows: readonly RequestRow[], seen: string): { running: RequestRow[]; failed: RequestRow[] } {
   const newest = rows.toSorted((a, b) => Date.parse(b.requested_at ?? "") - Date.parse(a.requested_at ?? ""));
   return {
@@ -50,7 +50,7 @@ export interface ClusterProgress {
   progress: number;
 }
 
-/** What the manager tells of its own long work. Behind the first line it draws a bar of characters. */
+/** The manager's progress events. After the first line they contain a text progress bar. */
 export function clusterProgress(events: Record<string, { message: string; progress: number }>): ClusterProgress[] {
   return Object.entries(events).map(([id, { message, progress }]) => ({
     id,

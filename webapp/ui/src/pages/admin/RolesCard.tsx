@@ -74,7 +74,7 @@ export function roleName(name: string, t: T): string {
 }
 
 function fields(roles: RoleRow[], t: T): FormField[] {
-  // A superuser has all rights that there are: they are the cells of the matrix.
+  // A superuser has every permission: those are the cells of the matrix.
   const all = roles.find(({ name }) => name === "superuser")?.grants ?? {};
   return [
     { name: "name", label: t("roles.name"), required: true },
@@ -103,7 +103,7 @@ function written(grants: Grants): string {
     .join(" ");
 }
 
-/** The body of a call: the API wants the rights of each scope together. */
+/** The API expects permissions grouped by scope. */
 function body(parsed: Parsed): object {
   if (!Array.isArray(parsed.grants)) return parsed;
   const grants: Record<string, string[]> = {};

@@ -12,7 +12,7 @@ import { Icon } from "@/icons";
 import { adminQueries, type TargetRow } from "./data";
 import { createTarget, targetActions } from "./targetSheets";
 
-/** Who is told of events, and whether that works. */
+/** Notification targets and their delivery status. */
 export function TargetsCard({ superuser }: { superuser: boolean }) {
   const { t } = useTranslation("admin");
   const query = useQuery(adminQueries.targets());

@@ -141,7 +141,7 @@ function userActions(row: UserRow, roles: RoleRow[], t: T, own: boolean): RowAct
         returnTo,
       }),
   };
-  // Nobody locks the door from outside with the own key inside.
+  // Users cannot lock themselves out.
   if (own) return [edit];
   const verb = row.active ? "disable" : "enable";
   return [

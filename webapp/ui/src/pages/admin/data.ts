@@ -14,7 +14,7 @@ export const adminKeys = {
   me: keys.me(),
 };
 
-/** What others do here the stream does not say: it is read when it is opened, and each minute; ms. */
+/** The stream does not cover these: they are fetched on opening and every minute; ms. */
 export const EVERY = 60_000;
 const always = { staleTime: 0 };
 
@@ -31,7 +31,7 @@ export const adminQueries = {
 
 const BUILT_IN = ["readonly", "read/write", "superuser", "none"] as const;
 
-/** Their names and what they are for are in the catalogues; administrators made the others. */
+/** Their names and descriptions are in the catalogues; the other roles are custom. */
 export function isBuiltIn(role: string): role is (typeof BUILT_IN)[number] {
   return (BUILT_IN as readonly string[]).includes(role);
 }

@@ -10,6 +10,6 @@ export const page = definePage({
   path: "administration",
   goKey: "a",
   load: () => import("./AdminPage"),
-  // Keys are accepted here as on the hosts' page.
+  // Minion keys are accepted here as on the hosts page.
   catalogues: ["hosts"],
 });

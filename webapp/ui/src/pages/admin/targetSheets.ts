@@ -12,7 +12,7 @@ type Kind = TargetRow["kind"];
 const SEVERITIES = ["CRITICAL", "ERROR", "WARNING", "INFO"] as const;
 const SECURITIES = ["starttls", "tls", "none"] as const;
 const FORMATS = ["json", "teams", "google_chat", "discord"] as const;
-/** Of a new webhook: its address tells. */
+/** For a new webhook: detect the format from the URL. */
 const BY_ADDRESS = "auto";
 /** Minutes: peering, restarts and reboots are over by then. */
 const USUAL_LASTING = "2";
@@ -39,7 +39,7 @@ function bodyOf({ lasting, format, ...others }: Parsed): object {
   };
 }
 
-/** Secrets are never told: their fields are empty, and what is left empty stays. */
+/** The API never returns secrets: their fields start empty, and an empty field keeps the value. */
 function fields(kind: Kind, clusters: ClusterRow[], t: T, known: boolean): FormField[] {
   const keep = known ? t("targets.keep") : undefined;
   const own: FormField[] =

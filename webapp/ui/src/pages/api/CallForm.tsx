@@ -9,7 +9,7 @@ import { CodeBlock } from "@/components/Equivalent";
 import { useFormat } from "@/format/useFormat";
 import type { Operation } from "./schema";
 
-/** Longer answers are cut: a browser is slow with megabytes of text. */
+/** Longer responses are truncated: a browser is slow with megabytes of text. */
 const SHOWN = 100_000;
 
 interface Answer {
@@ -18,7 +18,7 @@ interface Answer {
   size: number;
 }
 
-/** One call: its parameters, how it is typed, and, if it only reads, what it answers. */
+/** One API call: its parameters, command line and, if it is read-only, its response. */
 export function CallForm({ operation }: { operation: Operation }) {
   const { t } = useTranslation("api");
   const format = useFormat();

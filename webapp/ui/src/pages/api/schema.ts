@@ -45,7 +45,7 @@ interface RawSchema {
 
 const METHODS = ["get", "post", "put", "patch", "delete"];
 
-/** The schema that this server serves: what is shown is what it answers. */
+/** The OpenAPI schema of this server. */
 export const schemaQuery = {
   queryKey: [...keys.me(), "schema"],
   queryFn: async ({ signal }: { signal: AbortSignal }): Promise<Reply<Operation[]>> => {

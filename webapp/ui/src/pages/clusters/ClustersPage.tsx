@@ -22,12 +22,12 @@ import { useNow } from "@/format/useNow";
 import { useLive } from "@/stream/live";
 import { Activity, HealthMark, readStatus, type Status } from "./status";
 
-/** One row for each cluster; what cannot be asked of one of them leaves the others alone. */
+/** One row per cluster; an error in one does not affect the others. */
 interface Row {
   cluster: ClusterRow;
   status: Status | null;
   error: string | null;
-  /** There is no contact: what is shown of it is the last that was known. */
+  /** No contact: the last known state is shown. */
   stale: boolean;
   servers: ServerRow[] | null;
 }
@@ -55,7 +55,7 @@ function Clusters({ clusters }: { clusters: ClusterRow[] }) {
       read("/api/v2/cluster/{fsid}/status", {
         params: { fsid: id },
         key: keys.resource(id, "status"),
-        // One question for each cluster: two of them, and an idle page still asks but twice a minute.
+        // One call per cluster: with two clusters an idle page still makes only two calls a minute.
         every: Math.max(60_000, clusters.length * 30_000),
       }),
     ),
@@ -125,7 +125,7 @@ function Clusters({ clusters }: { clusters: ClusterRow[] }) {
       {
         key: "activity",
         title: t("column.activity"),
-        // What it does now, nobody knows.
+        // Its current activity is unknown.
         cell: ({ status, stale }) => (stale ? <span className="calamari-quiet">{common("unknown")}</span> : status && <Activity status={status} />),
         optional: true,
       },
@@ -181,13 +181,13 @@ function Clusters({ clusters }: { clusters: ClusterRow[] }) {
   );
 }
 
-/** What was so when the cluster was last heard of. */
+/** The last known value. */
 function Last({ children }: { children: string }) {
   const { t } = useTranslation("clusters");
   return <span className="calamari-quiet">{t("last", { state: children })}</span>;
 }
 
-/** What is on its way, or why it is not here. */
+/** A skeleton while loading, or the error. */
 function NotYet({ error }: { error: string | null }) {
   const { t } = useTranslation();
   if (error) return <span className="calamari-quiet">{error}</span>;
@@ -198,7 +198,7 @@ function NotYet({ error }: { error: string | null }) {
   );
 }
 
-/** How old our knowledge is: told by the stream, by the reply before its first word. */
+/** The age of the data: from the stream, or from the response until its first message. */
 function Confirmed({ cluster }: { cluster: ClusterRow }) {
   const { t } = useTranslation("clusters");
   const format = useFormat();

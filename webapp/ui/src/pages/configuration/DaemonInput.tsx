@@ -7,7 +7,7 @@ import { queries } from "@/api/queries";
 const NAME = /^[a-z]{3,6}\.[A-Za-z0-9_.-]{1,128}$/;
 const MOST = 500;
 
-/** Which daemon is asked for what it uses: asked as soon as the name is one. */
+/** Selects the daemon whose configuration is shown, as soon as the name is valid. */
 export function DaemonInput({ fsid, daemon, onDaemon }: { fsid: string; daemon: string; onDaemon: (name: string) => void }) {
   const { t } = useTranslation("configuration");
   const id = useId();

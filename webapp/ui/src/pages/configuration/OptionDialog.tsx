@@ -14,7 +14,7 @@ import { rangeText, useOptionSheets } from "./optionSheets";
 
 const SEARCH = { option: text() };
 
-/** What Ceph says of an option, where it is set, and what can be done about it. */
+/** An option's documentation, where it is set, and its actions. */
 export function OptionDialog({ fsid, name, onClose }: { fsid: string; name: string; onClose: () => void }) {
   const { t } = useTranslation("configuration");
   const query = useQuery(configurationQueries.option(fsid, name));

@@ -15,7 +15,7 @@ import { OptionDialog } from "./OptionDialog";
 import { useOptionSheets } from "./optionSheets";
 
 const LEVELS = { basic: "basic", advanced: "basic,advanced", dev: undefined } as const;
-/** What `config help` calls them; most options are for all daemons, or say nothing. */
+/** As `config help` names them; most options apply to all daemons or name no service. */
 const SERVICES = ["common", "mon", "mgr", "osd", "mds", "rgw", "rbd", "rbd-mirror"] as const;
 
 /** `find` and `sort` are the table's own. */

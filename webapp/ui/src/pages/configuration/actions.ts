@@ -34,7 +34,7 @@ export type Place = Pick<FlagRow, "flag" | "scope" | "target">;
 
 export interface Terms {
   reason?: string;
-  /** Seconds until Calamari unsets it, or the moment; without: until somebody does. */
+  /** Seconds until Calamari unsets it, or the time; if absent, it never expires. */
   expires_in?: number;
   expires_at?: string;
 }
@@ -42,7 +42,7 @@ export interface Terms {
 /** In a form: the end that the flag has already. */
 export const SAME_END = "same";
 
-/** What a form says of a flag; `known`: as it is set now. */
+/** The form's values for a flag; `known`: its current settings. */
 export function termsOf({ reason, expires_in: end }: Parsed, known?: FlagRow): Terms {
   return {
     ...(reason ? { reason: String(reason) } : {}),
@@ -63,7 +63,7 @@ export function setFlag(fsid: string, place: Place, terms: Terms = {}): Action {
       ...(place.scope === "cluster" ? {} : { scope: place.scope, target: place.target }),
       ...terms,
     },
-    // One that is taken over with another reason makes no new map, so the stream is silent.
+    // Changing only the reason creates no new map, so the stream does not report it.
     refresh: [keys.resource(fsid, "flag")],
   });
 }

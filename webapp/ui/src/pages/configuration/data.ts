@@ -10,7 +10,7 @@ export const configurationQueries = {
   modules: (fsid: string) =>
     read("/api/v2/cluster/{fsid}/mgr_module", {
       params: { fsid },
-      // In no map that is followed: the stream reads again what begins so whenever a request changes.
+      // Not in any synced map: the stream refetches these keys whenever a request changes.
       key: [...keys.requests(fsid), "list", "mgr_module"],
       every: 60_000,
     }),

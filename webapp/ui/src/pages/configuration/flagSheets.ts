@@ -14,7 +14,6 @@ type T = TFunction<"configuration">;
 type Focus = HTMLElement | null;
 type Scope = FlagRow["scope"];
 
-/** Setting and unsetting flags, each as the form or sheet that asks for it. */
 export function useFlagSheets(fsid: string) {
   const { t } = useTranslation("configuration");
   const format = useFormat();
@@ -141,7 +140,7 @@ export function useFlagSheets(fsid: string) {
   }, [fsid, t, format, client]);
 }
 
-/** `noout`, or `noout of host node1`. */
+/** `noout`, or `noout on host node1`. */
 export function wordsOf({ flag, scope, target }: Place, t: T): string {
   return scope === "cluster" ? flag : t("flag.ofPart", { flag, scope: t(`flag.scope.${scope}`), target });
 }
@@ -195,7 +194,7 @@ async function targetsOf(client: QueryClient, fsid: string): Promise<Record<Excl
   };
 }
 
-/** What the cluster's present state makes of a flag. */
+/** Safety checks for a flag, given the cluster's current state. */
 function checksOf(fsid: string, flag: Flag, t: T) {
   if (flag === "pause") return async (): Promise<Check[]> => [{ key: "pause", tone: "err", text: t("flag.check.pause") }];
   if (!HOLDING.has(flag)) return undefined;

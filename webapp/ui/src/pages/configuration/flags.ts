@@ -8,7 +8,7 @@ export type Flag = (typeof CLUSTER_FLAGS)[number];
 /** What a host, another CRUSH bucket, a device class or an OSD can have. */
 export const PART_FLAGS = ["noout", "noin", "noup", "nodown"] as const;
 
-/** Those that keep copies from being restored or moved. */
+/** Flags that block recovery or backfill. */
 export const HOLDING: ReadonlySet<string> = new Set(["noout", "noin", "noup", "nobackfill", "norebalance", "norecover"]);
 
 export function isFlag(name: string): name is Flag {

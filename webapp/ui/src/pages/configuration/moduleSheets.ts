@@ -7,7 +7,7 @@ import type { ModuleRow } from "./data";
 
 type Focus = HTMLElement | null;
 
-/** Those by which a cluster's daemons are deployed and kept. */
+/** Orchestrator modules. */
 const KEEPERS: ReadonlySet<string> = new Set(["cephadm", "rook"]);
 
 /** Enabling and disabling modules, with what the cluster loses without them. */

@@ -13,7 +13,6 @@ type Focus = HTMLElement | null;
 /** Sections, and what narrows them; a form of any daemon may be typed. */
 const SECTIONS = ["global", "mon", "mgr", "osd", "mds", "client"] as const;
 
-/** Setting and removing options, each as the form or sheet that asks for it. */
 export function useOptionSheets(fsid: string) {
   const { t } = useTranslation("configuration");
   const client = useQueryClient();
@@ -41,7 +40,7 @@ export function useOptionSheets(fsid: string) {
         headline: ({ who: whom }) => t("option.setHeadline", { name, who: String(whom) }),
         checks: async () => checksOf(row, t),
         undo: ({ who: whom }) => {
-          // Not known: what was there. Then there is no way back to offer.
+          // The previous value is unknown, so there is no undo.
           if (!places) return undefined;
           return undoOf(fsid, name, String(whom), places.find((one) => whoOf(one) === whom), t);
         },
@@ -67,7 +66,6 @@ export function useOptionSheets(fsid: string) {
       });
     };
 
-    /** What can be done to a row now, for its menu. */
     const actionsOf = (row: OptionRow): RowAction[] => {
       if (row.settable === false) return [];
       const who = whoOf(row);
@@ -92,7 +90,7 @@ export function useOptionSheets(fsid: string) {
   }, [fsid, t, client]);
 }
 
-/** Where the option is set now; null when nobody could tell. */
+/** Where the option is set now; null if unknown. */
 async function placesOf(client: QueryClient, fsid: string, name: string): Promise<OptionRow[] | null> {
   try {
     const { data } = await client.fetchQuery(configurationQueries.option(fsid, name));
@@ -157,7 +155,7 @@ function defaultText(row: OptionRow, t: T): string {
   return row.default && !row.secret ? t("option.defaultIs", { value: row.default }) : "";
 }
 
-/** What the change means, as far as the cluster tells of the option. */
+/** The effect of the change, according to the option's metadata. */
 function checksOf(row: OptionRow, t: T): Check[] {
   const checks: Check[] = [];
   if (row.needs_restart === null) checks.push({ key: "effect", tone: "warn", text: t("option.impact.unknown") });

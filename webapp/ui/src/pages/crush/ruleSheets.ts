@@ -24,7 +24,7 @@ export function writeStep({ op, item_name: item, num, type }: RuleStep): string 
   return [op, item, num, type].filter((one) => one !== undefined && one !== "").join(" ");
 }
 
-/** Lines as `writeStep` writes them. What makes no sense is left to the server, which says so. */
+/** Parses lines as `writeStep` writes them. The server validates them. */
 export function readSteps(text: string): RuleStep[] {
   return text
     .split("\n")
@@ -45,7 +45,6 @@ interface Choices {
 
 const same = (names: string[]) => names.map((value) => ({ value, label: value }));
 
-/** What can be done to rules. */
 export function useRuleSheets(fsid: string) {
   const { t } = useTranslation("crush");
   return useMemo(() => {
@@ -115,7 +114,7 @@ export function useRuleSheets(fsid: string) {
 const PROFILES = ["optimal", "default", "jewel", "hammer", "firefly", "bobtail", "argonaut", "legacy"];
 const VALUES = ["choose_local_tries", "choose_local_fallback_tries", "choose_total_tries", "chooseleaf_descend_once", "chooseleaf_vary_r", "chooseleaf_stable", "straw_calc_version", "allowed_bucket_algs"] as const;
 
-/** What can be done to the tunables; all of it moves data. */
+/** Every change of the tunables moves data. */
 export function useTunableSheets(fsid: string) {
   const { t } = useTranslation("crush");
   return useMemo(() => {

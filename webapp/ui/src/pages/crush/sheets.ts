@@ -8,7 +8,6 @@ import { commonWeight, type TreeRow } from "./data";
 
 type Focus = HTMLElement | null;
 
-/** What can be done to buckets. */
 export function useCrushSheets(fsid: string) {
   const { t } = useTranslation("crush");
   return useMemo(() => {
@@ -21,7 +20,7 @@ export function useCrushSheets(fsid: string) {
       command(row, "move", { to: { type: target?.bucket_type ?? "", name: target?.name ?? "" } });
     const reweighted = (row: TreeRow, weight: unknown) => command(row, "reweight", { weight });
     const renamed = (row: TreeRow, name: string) => command(row, "rename", { name });
-    /** What a form that moves a row asks: into which of these buckets; it begins with its own. */
+    /** The form field for a row's new parent; it starts with the current one. */
     const whereTo = (row: TreeRow, tree: CrushTree, targets: readonly CrushBucket[]) => ({
       fields: [
         {

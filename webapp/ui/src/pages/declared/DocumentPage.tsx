@@ -15,7 +15,7 @@ import { ConditionMark, DeclaredMark, isWanted } from "./marks";
 import { edit, end, revert, steer } from "./sheets";
 import { Versions } from "./Versions";
 
-/** One declared cluster: how it stands, what is left to do, and who has wanted what. */
+/** One declared cluster: its status, plan and history. */
 export default function DocumentPage() {
   const { t } = useTranslation("declared");
   const name = useObjectId();

@@ -7,7 +7,7 @@ import { StateMark } from "@/components/StateMark";
 import { useFormat } from "@/format/useFormat";
 import { declared, type Offered } from "./data";
 
-/** What `ceph_version` can be raised to. Asked for only on demand: every host reads its package sources for it. */
+/** The versions that `ceph_version` can be raised to. Fetched only on demand: every host queries its repositories. */
 export function Versions({ fsid }: { fsid: string }) {
   const { t } = useTranslation("declared");
   const [asked, setAsked] = useState(false);

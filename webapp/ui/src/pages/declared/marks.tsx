@@ -12,7 +12,7 @@ const MARKS = {
   unknown: { tone: "quiet", icon: "question" },
 } as const;
 
-/** Those that should hold. */
+/** Conditions that should be true. */
 export function isWanted(type: string): boolean {
   return type.endsWith("Ready") || type === "Connected";
 }

@@ -12,7 +12,7 @@ type Focus = HTMLElement | null;
 const refresh = [keys.declared()];
 const EXAMPLE = "hosts: [n1, n2, n3]\nmon:\n  count: 3\nosds:\n  - data_devices:\n      all: true\n";
 
-/** What a document would do, step by step. */
+/** The plan for a cluster spec. */
 async function planOf(id: string, document: string, t: T, signal: AbortSignal): Promise<Check[]> {
   const { data } = await api.POST("/api/v2/cluster_spec/{id}/plan", { params: { path: { id } }, body: { document } as never, signal });
   if (data!.plan.length === 0) return [{ key: "nothing", tone: "ok", text: t("plan.empty") }];
@@ -23,7 +23,7 @@ function nameField(t: T): FormField {
   return { name: "name", label: t("name"), help: t("nameHelp"), required: true };
 }
 
-/** A new document, or the next version of one. */
+/** A new cluster spec, or the next version of one. */
 export function edit(row: Declared | undefined, t: T, returnTo: Focus): void {
   let id = row?.id ?? "";
   openForm({

@@ -44,7 +44,7 @@ export function LogView({ rows, follow, onFollow, withChannel }: Props) {
   };
   return (
     <div className={classes.logFrame}>
-      {/* It answers to what scrolls it, to learn whether somebody reads or follows. */}
+      {/* The scroll handler detects whether the user reads or follows. */}
       {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions */}
       <div
         ref={box}

@@ -7,7 +7,7 @@ import { SEVERITIES, type Severity } from "@/components/eventLook";
 const WIDTHS = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 10_800, 21_600, 43_200, 86_400, 172_800, 604_800];
 const SLOTS = 60;
 
-/** What the server is asked about: seconds since 1970, whole slots of `width` seconds. */
+/** The range to query: seconds since 1970, in whole slots of `width` seconds. */
 export interface Bounds {
   from: number;
   until: number;
@@ -19,7 +19,7 @@ export function widthOf(length: number): number {
   return WIDTHS.find((width) => length / width <= SLOTS) ?? Math.ceil(length / SLOTS / 604_800) * 604_800;
 }
 
-/** A range in whole slots; null when the address says nonsense. One that goes on with the clock ends with the slot that runs now. */
+/** A range in whole slots; null if the URL is invalid. A live range ends with the current slot. */
 export function boundsOf(range: TimeRange, now: number): Bounds | null {
   const known = resolve(range, now);
   if (!known) return null;

@@ -25,7 +25,7 @@ const TYPE = { all: undefined, osd: "osd", mon: "mon", other: "null" } as const;
 
 type Words = Record<string, string | undefined>;
 
-/** What of the events is shown: range and filters, which are in the address, and as the server is told. */
+/** The range and filters, from the URL and as API parameters. */
 export function useEventState() {
   const [state, set] = useUrlState(SEARCH);
   const { from, until, show, kind, object, host, find } = state;
@@ -51,7 +51,7 @@ export function useEventState() {
 
 export type EventState = ReturnType<typeof useEventState>;
 
-/** A range that goes on with the clock moves by a slot at a time, so that nothing is asked again meanwhile. */
+/** A live range moves one slot at a time, so that nothing is refetched in between. */
 function useBounds(range: TimeRange): Bounds {
   const [now, setNow] = useState(seconds);
   useEffect(() => {

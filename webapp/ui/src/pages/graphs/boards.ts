@@ -31,7 +31,7 @@ export function deleteBoard(id: number): Action {
   return action("delete", "/api/v2/metrics/board/{id}", { params: { id }, refresh: [BOARDS] });
 }
 
-/** Scopes of which a wall shows all graphs; those with an object need it chosen. */
+/** Scopes that have a built-in board; those with objects need one selected. */
 export const SCOPES = ["cluster", "pool", "osd", "host", "mon", "mds", "calamari"] as const;
 export type Scope = (typeof SCOPES)[number];
 

@@ -9,7 +9,6 @@ type Focus = HTMLElement | null;
 /** What is shown now, besides the graphs. */
 export type Shown = Pick<BoardInput, "from" | "until" | "compare" | "variables">;
 
-/** Saving, changing and deleting boards. */
 export function useBoardSheets() {
   const { t } = useTranslation("graphs");
   const { title } = useGraphWords();

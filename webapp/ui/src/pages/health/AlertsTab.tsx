@@ -16,11 +16,11 @@ import { Muted } from "./MutedCard";
 import { muteAction, muted, unmute } from "./muteSheets";
 import { RulesCard } from "./RulesCard";
 
-/** Seconds after which a value is not the present: several looks have found nothing. */
+/** Seconds after which a value is stale: several evaluations have found no data. */
 const OLD = 180;
 const PAGE = { osd: "osds", pool: "pools", host: "hosts" } as const;
 
-/** What is beyond a threshold now, what of that nobody is told, and the thresholds. */
+/** Firing alerts, mutes and alert rules. */
 export function AlertsTab() {
   return (
     <div className="calamari-stack">

@@ -33,7 +33,7 @@ interface Props {
   onOpen: (open: boolean) => void;
 }
 
-/** One check that speaks: what it says, what that means, what to do, and what it is about. */
+/** One active check: its message, explanation, advice and affected objects. */
 export function Check({ check, consequences, open, onOpen }: Props) {
   const { t } = useTranslation("health");
   const { meaning, advice } = useExplanation()(check);

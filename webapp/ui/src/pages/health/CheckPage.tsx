@@ -14,7 +14,7 @@ import { Muted } from "./MutedCard";
 import { Objects } from "./Objects";
 import { useExplanation, WithCode } from "./words";
 
-/** One check: everything it says, everything it is about, and when it was there before. */
+/** One check: its messages, affected objects and history. */
 export default function CheckPage() {
   const { t } = useTranslation("health");
   const code = useObjectId();

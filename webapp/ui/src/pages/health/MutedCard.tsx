@@ -8,7 +8,7 @@ import { look, MuteButton } from "./Check";
 import type { CheckRow } from "./data";
 import classes from "./Health.module.css";
 
-/** Checks that somebody silenced: until when, who, and why. */
+/** Muted checks: until when, by whom, and why. */
 export function MutedCard({ checks }: { checks: CheckRow[] }) {
   const { t } = useTranslation("health");
   return (

@@ -29,7 +29,7 @@ export function Objects({ code, objects, most }: { code: string; objects: Affect
   );
 }
 
-/** How each object is called and where it is found. Pools and daemons are asked for only when one is named. */
+/** Each object's name and link. Pools and daemons are fetched only if one is named. */
 export function useObjectLinks(objects: readonly AffectedRow[]): (object: AffectedRow) => ReactNode {
   const { t } = useTranslation("health");
   const fsid = useFsid();
@@ -84,7 +84,7 @@ export function useObjectLinks(objects: readonly AffectedRow[]): (object: Affect
   };
 }
 
-/** CRUSH and daemons name hosts in short; the page of a host wants its FQDN. */
+/** CRUSH and daemons use short host names; the host page needs the FQDN. */
 function hostOf(servers: readonly ServerRow[] | undefined, kind: string, id: string): string | undefined {
   return servers?.find(({ fqdn, hostname, services }) =>
     kind === "host" ? fqdn === id || hostname === id : services.some((one) => one.type === kind && one.id === id),

@@ -10,7 +10,7 @@ import { useNow } from "@/format/useNow";
 import { useLive } from "@/stream/live";
 import classes from "./Health.module.css";
 
-/** What keeps Calamari itself from knowing the cluster: lost contact, and agents that cannot do their work. */
+/** Calamari's own problems: lost contact, and agents with errors. */
 export function WorriesCard() {
   const { t } = useTranslation("health");
   const fsid = useFsid();

@@ -5,7 +5,7 @@ export type AlertRow = Row<"/api/v2/cluster/{fsid}/alert">;
 export type RuleRow = Row<"/api/v2/alert_rule">;
 export type MuteRow = Row<"/api/v2/alert_mute">;
 
-/** They are looked at once a minute; ms. */
+/** Rules are evaluated once a minute; ms. */
 const every = 60_000;
 const RULES = ["alert_rule"];
 const ALERTS = ["alert"];

@@ -8,7 +8,7 @@ export type HistoryRow = Data<"/api/v2/cluster/{fsid}/health_history"> extends {
 export const checksQuery = (fsid: string) =>
   read("/api/v2/cluster/{fsid}/health_check", { params: { fsid }, key: keys.resource(fsid, "health_check") });
 
-/** What the server says of any check, also of one that is not raised. It never changes. */
+/** The server's explanation of any check, active or not. It never changes. */
 export const explanationQuery = (fsid: string, code: string) =>
   read("/api/v2/cluster/{fsid}/health_check/{id}/explanation", { params: { fsid, id: code }, key: ["explanation", code] });
 
@@ -58,7 +58,7 @@ export interface Incident {
   consequences: CheckRow[];
 }
 
-/** A host that fails takes its OSDs and the copies on them with it: that is one incident, not three. */
+/** A failed host takes down its OSDs and their replicas: that is one incident, not three. */
 export function incidents(speaking: readonly CheckRow[]): Incident[] {
   const cause = CAUSES.map((code) => speaking.find(({ id }) => id === code)).find(Boolean);
   if (!cause) return speaking.map((check) => ({ check, consequences: [] }));
@@ -69,10 +69,7 @@ export function incidents(speaking: readonly CheckRow[]): Incident[] {
   });
 }
 
-/**
- * What the server's filter is told of the text somebody typed: a code such as `OSD_DOWN` is looked
- * for among the codes, anything else in the messages.
- */
+/** The server-side filter for a search text: a code such as `OSD_DOWN` matches codes, anything else messages. */
 export function historyWords(find: string, show: "all" | "now" | "errors", code?: string) {
   const isCode = /^[A-Z][A-Z0-9_]+$/.test(find);
   return {

@@ -21,7 +21,7 @@ function useMaintained(check: CheckRow): FlagRow[] {
   return check.id === "OSD_FLAGS" && parts.every(({ scope, flag }) => scope === "host" && flag === "noout") ? parts : NONE;
 }
 
-/** What a check says; of maintenance in an operator's words, not as a list of flags. */
+/** A check's message; for maintenance a plain description instead of a list of flags. */
 export function Summary({ check }: { check: CheckRow }) {
   const { t } = useTranslation("health");
   const format = useFormat();

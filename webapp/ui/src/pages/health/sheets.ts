@@ -10,7 +10,7 @@ const HOUR = 3600;
 const TIMES = { "1h": HOUR, "4h": 4 * HOUR, "1d": 24 * HOUR, "1w": 7 * 24 * HOUR } as const;
 type Time = keyof typeof TIMES;
 
-/** For how long something is muted, and why; 4 hours unless somebody says otherwise. */
+/** Duration and reason of a mute; 4 hours by default. */
 export function muteFields(t: TFunction<"health">): FormField[] {
   return [
     {

@@ -155,7 +155,7 @@ function KeyButtons({ row }: { row: KeyRow }) {
   ));
 }
 
-/** What maintenance means for this host now, and how it ends. */
+/** The maintenance banner. */
 function Maintenance({ fsid, row, flag }: { fsid: string; row: ServerRow; flag: FlagRow }) {
   const { t } = useTranslation("hosts");
   const format = useFormat();
@@ -185,7 +185,7 @@ function Maintenance({ fsid, row, flag }: { fsid: string; row: ServerRow; flag: 
   );
 }
 
-/** What its OSDs still hold, and the way back. */
+/** The drain progress, and how to cancel it. */
 function Draining({ fsid, row, drain }: { fsid: string; row: ServerRow; drain: Drain }) {
   const { t } = useTranslation("hosts");
   const canWrite = useCanWrite("osd", "update");
@@ -204,7 +204,7 @@ function Draining({ fsid, row, drain }: { fsid: string; row: ServerRow; drain: D
   );
 }
 
-/** Why Calamari puts nothing there now, with the way on. */
+/** Why Calamari deploys nothing there now, and the next step. */
 function ManagedState({ fsid, host, managed }: { fsid: string; host: HostNow; managed: HostRow }) {
   const actionsOf = useHostActions(fsid);
   return <HostState fsid={fsid} host={managed} actions={actionsOf(host)} />;
@@ -271,7 +271,7 @@ function ServerDoctor({ fqdn }: { fqdn: string }) {
   );
 }
 
-/** A host of which there is only a key: it never reported, so it is no server. */
+/** A host with only a minion key: it has never reported, so it has no `server` row. */
 function OnlyKey({ row }: { row: KeyRow }) {
   const { t } = useTranslation(["hosts", "doctor"]);
   const query = useQuery(keyDoctor(row.id));

@@ -25,12 +25,11 @@ import { AgentMark, Contact, DaemonLink, HostClock } from "./marks";
 interface Props {
   fsid: string;
   row: ServerRow;
-  /** Where Calamari runs its daemons. */
+  /** Set for a managed host. */
   managed: HostRow | undefined;
   askedAt: number;
 }
 
-/** What a host is, what runs on it, and how it fares. */
 export function HostSummary({ fsid, row, managed, askedAt }: Props) {
   const { t } = useTranslation("hosts");
   return (
@@ -64,7 +63,7 @@ export function HostSummary({ fsid, row, managed, askedAt }: Props) {
 
 interface DaemonView {
   service: Service;
-  /** Of a managed host: what it says of the daemon, and what can be done with it. */
+  /** On a managed host: the daemon's reported state and valid actions. */
   told: DaemonRow | undefined;
   /** Of an OSD of this cluster. */
   inside: boolean | null;
@@ -236,7 +235,7 @@ function words(grains: Grains, name: string): string[] {
   return Array.isArray(value) ? value.map(String) : [];
 }
 
-/** What Salt knows of the machine. The host is asked now, so a silent one shows why there is nothing. */
+/** Salt grains. They are queried live, so an unresponsive host shows an error. */
 function Machine({ fqdn }: { fqdn: string }) {
   const { t } = useTranslation("hosts");
   const format = useFormat();
@@ -271,7 +270,7 @@ function Machine({ fqdn }: { fqdn: string }) {
   );
 }
 
-/** What checks that the operator added say of this host. */
+/** Results of the operator's check plugins for this host. */
 function Plugins({ fqdn }: { fqdn: string }) {
   const { t } = useTranslation("hosts");
   const format = useFormat();

@@ -19,7 +19,7 @@ import { hostQueries, type MgrRow, type MonMetadataRow } from "./data";
 
 type Format = ReturnType<typeof useFormat>;
 
-/** A monitor with what it says of itself. */
+/** A monitor with its metadata. */
 interface MonView {
   row: MonRow;
   told: MonMetadataRow | undefined;
@@ -29,7 +29,7 @@ export function MonsTab() {
   const { t } = useTranslation("hosts");
   const fsid = useFsid();
   const mons = useQuery(queries.mons(fsid));
-  // Asked of the monitors themselves: without a quorum there is no answer, and the table is there without it.
+  // Queried from the monitors: without quorum it fails, and the table is shown without it.
   const metadata = useQuery(hostQueries.monMetadata(fsid)).data?.data;
   const mgrs = useQuery(hostQueries.mgrs(fsid));
   const actions = useDaemonMenus(fsid);
@@ -45,7 +45,7 @@ export function MonsTab() {
   );
 }
 
-/** What can be done with a daemon by its name, where Calamari runs any of this cluster. */
+/** A daemon's actions by its name, in a cluster with managed hosts. */
 function useDaemonMenus(fsid: string): ((name: string) => RowAction[]) | undefined {
   const { t } = useTranslation("orchestrator");
   const orchestrated = useOrchestrated(fsid);

@@ -28,7 +28,7 @@ export function forgetHost(fqdn: string) {
   return action("delete", "/api/v2/server/{id}", { params: { id: fqdn }, refresh: [[...keys.servers()]] });
 }
 
-/** Several at once: all of them, or none when one of their keys was exchanged meanwhile. */
+/** Atomic: none is accepted if one of the minion keys has changed in the meantime. */
 export function acceptKeys(list: readonly KeyRow[]) {
   return action("patch", "/api/v2/key", {
     body: list.map(({ id, fingerprint }) => ({ id, status: "accepted" as const, fingerprint: fingerprint ?? "" })),

@@ -20,7 +20,7 @@ export function leavingChecks(fsid: string, row: ServerRow, t: T) {
   };
 }
 
-/** Whether the monitors are a majority without these. */
+/** Whether the monitors keep quorum without these. */
 export async function quorumCheck(fsid: string, here: readonly string[], t: T, signal: AbortSignal): Promise<Check[]> {
   if (here.length === 0) return [];
   const { data } = await api.GET("/api/v2/cluster/{fsid}/mon", { params: { path: { fsid } }, signal });

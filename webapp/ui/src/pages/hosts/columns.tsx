@@ -12,7 +12,7 @@ import { AgentMark, Contact, Daemons, DrainMark, HostClock, MaintenanceMark } fr
 
 type Format = ReturnType<typeof useFormat>;
 
-/** Of a cluster whose daemons Calamari runs. */
+/** Only in a cluster with managed hosts. */
 export function managedColumns(t: TFunction<"orchestrator">): Column<HostView>[] {
   return [
     {
@@ -36,7 +36,7 @@ export function managedColumns(t: TFunction<"orchestrator">): Column<HostView>[]
   ];
 }
 
-/** `askedAt`: when the rows were asked for, epoch milliseconds. */
+/** `askedAt`: when the rows were fetched, in epoch milliseconds. */
 export function hostColumns(t: TFunction<"hosts">, format: Format, askedAt: number): Column<HostView>[] {
   return [
     {

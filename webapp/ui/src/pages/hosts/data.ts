@@ -10,9 +10,9 @@ export type MgrRow = Row<"/api/v2/cluster/{fsid}/mgr">;
 export type MonMetadataRow = Row<"/api/v2/cluster/{fsid}/mon_metadata">;
 export type Service = ServerRow["services"][number];
 
-/** The stream tells when a host falls silent, not each of its reports: how long ago the last one came is asked. */
+/** The stream reports when a host stops responding, not each heartbeat: the last contact is polled. */
 const CONTACTS = 60_000;
-/** While a host is drained somebody may wait for it. */
+/** Polled faster while a host is drained. */
 const DRAINING = 30_000;
 /** Space, load, plugins; together with the contacts two calls a minute. */
 const SLOW = 180_000;
@@ -45,7 +45,7 @@ export const hostQueries = {
       key: [...keys.resource(fsid, "metrics"), "latest", "host"],
       every: SLOW,
     }),
-  // The keys begin with the monitors': who is in the quorum decides what these answer.
+  // These keys start with the monitors' key: the results depend on the quorum.
   mgrs: (fsid: string) =>
     read("/api/v2/cluster/{fsid}/mgr", { params: { fsid }, key: [...keys.resource(fsid, "mon"), "mgr"], every: CONTACTS }),
   monMetadata: (fsid: string) =>
@@ -73,7 +73,7 @@ export interface HostView {
   traffic: Traffic | null;
   maintenance: FlagRow | undefined;
   drain: Drain | undefined;
-  /** What is wanted of it, where Calamari runs daemons: that says by itself whether it rests or is drained. */
+  /** The desired state of a managed host, which includes maintenance and draining. */
   managed: HostRow | undefined;
 }
 
@@ -167,7 +167,7 @@ export function hostsOf(rows: readonly ServerRow[], fsid: string): ServerRow[] {
   return rows.filter(({ services }) => services.length === 0 || services.some((one) => one.fsid === fsid));
 }
 
-/** Something on the host, or between it and this server, is not as it should be. */
+/** Whether the host, or its connection to this server, has a problem. */
 export function inTrouble({ row, maintenance, drain, managed }: HostView): boolean {
   const rests = (maintenance ?? drain) !== undefined || (managed !== undefined && managed.status !== "ok");
   return row.agent.state !== "ok" || row.services.some(({ running }) => !running) || rests;

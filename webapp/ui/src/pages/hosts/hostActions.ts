@@ -8,10 +8,10 @@ import { useHostSheets } from "./sheets";
 /** What its actions depend on. */
 export type HostNow = Pick<HostView, "row" | "maintenance" | "drain" | "managed">;
 
-/** Of a managed host: an end to what somebody has set by hand. */
+/** Kept for a managed host: ending what was set manually. */
 const LEFT = ["end", "forget"];
 
-/** What can be done to a host: by flags and OSDs alone, or with its daemons where Calamari runs them. */
+/** A host's actions: by flags and OSD commands, or through the orchestrator if it is managed. */
 export function useHostActions(fsid: string): (host: HostNow, onGone?: () => void) => RowAction[] {
   const sheets = useHostSheets(fsid);
   const managing = useManagedHostSheets(fsid);

@@ -10,7 +10,7 @@ import { acceptKeys, deleteKey, rejectKey } from "./actions";
 type T = TFunction<"hosts">;
 type Focus = HTMLElement | null;
 
-/** Prints the fingerprint on the host itself, without asking the server that may be a wrong one. */
+/** Prints the fingerprint locally, without trusting the master. */
 const FINGER = "salt-call --local key.finger";
 
 /** What is to be compared before a host is let in. */
@@ -30,7 +30,7 @@ export function acceptWaiting(rows: readonly KeyRow[], t: T, returnTo: Focus): v
   const count = rows.length;
   const host = count === 1 ? first!.id : t("keys.several", { count });
   openSheet({
-    // The fingerprints go along: a key that was exchanged meanwhile is refused.
+    // Sends the fingerprints, so that a minion key replaced in the meantime is refused.
     actions: [count === 1 ? acceptKey(first!.id, first!.fingerprint) : acceptKeys(rows)],
     title: t("keys.acceptTitle", { host }),
     text: compare(t, count),

@@ -61,8 +61,8 @@ export function KeyAgentMark({ agent }: { agent: KeyRow["agent"] }) {
 }
 
 /**
- * How long ago the host last reported. While its agent is well, the stream would say when it falls
- * silent: then the age is the one at the moment of asking, which does not grow for want of news.
+ * How long ago the host last reported. For a healthy agent this is the age when fetched, and does not grow:
+ * the stream would report if it stopped responding.
  */
 export function Contact({ row, askedAt }: { row: ServerRow; askedAt: number }) {
   const { t } = useTranslation(["hosts", "common"]);

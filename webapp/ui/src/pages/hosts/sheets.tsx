@@ -21,7 +21,6 @@ const TIMES = [HOUR / 2, HOUR, 2 * HOUR, 4 * HOUR, 8 * HOUR, 24 * HOUR, 0];
 /** Stops all of Ceph's daemons on a host, and starts them. */
 const STOP = "systemctl stop ceph.target";
 
-/** Everything that can be done to a host, each as the sheet or form that asks for it. */
 export function useHostSheets(fsid: string) {
   const { t } = useTranslation("hosts");
   const can = useCan();
@@ -132,7 +131,7 @@ export function useHostSheets(fsid: string) {
         returnTo: from,
       });
 
-    /** What can be done to a host now, by who is signed in. */
+    /** The actions that the signed-in user may run now. */
     const actionsOf = (
       row: ServerRow,
       flag: FlagRow | undefined,

@@ -11,7 +11,7 @@ import classes from "./Osds.module.css";
 
 type Format = ReturnType<typeof useFormat>;
 
-/** What the daemon counts: read once a minute, and whenever somebody asks. */
+/** The daemon's perf counters, fetched once a minute and on demand. */
 export function OsdCounters({ fsid, id }: { fsid: string; id: number }) {
   const { t } = useTranslation("osds");
   const query = useQuery(countersQuery(fsid, id));

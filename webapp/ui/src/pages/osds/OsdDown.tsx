@@ -28,7 +28,7 @@ interface Props {
   daemon: DaemonRow | undefined;
 }
 
-/** Why an OSD is down, since when, what its log says last, and what brings it back. */
+/** Why an OSD is down, since when, its last log lines, and how to fix it. */
 export function OsdDown({ fsid, osd, daemon }: Props) {
   const { t } = useTranslation("osds");
   const { t: common } = useTranslation();
@@ -90,7 +90,7 @@ export function OsdDown({ fsid, osd, daemon }: Props) {
   );
 }
 
-/** The first thing that can be done with the daemon: start it, or start it anew. */
+/** The daemon's first valid action: start or restart. */
 function Start({ fsid, daemon }: Pick<Props, "fsid"> & { daemon: DaemonRow }) {
   const { t } = useTranslation("orchestrator");
   const canWrite = useCanWrite("orchestrator", "update");

@@ -29,7 +29,7 @@ import { removalSheets } from "./removalSheets";
 import { type ManagedOsd, stageOf, useManagedOsd } from "./removing";
 import { useOsdSheets } from "./sheets";
 
-// Only where Calamari runs the daemon.
+// Only on a managed host.
 const OsdReplacement = lazy(() => import("./OsdReplacement"));
 
 export default function OsdPage() {
@@ -67,7 +67,7 @@ export default function OsdPage() {
   );
 }
 
-/** That it is on its way out, or that a new disk is waited for, whichever part of the page is open. */
+/** The removal or replacement status, shown on every tab. */
 function Leaving({ removal }: { removal: NonNullable<ManagedOsd["removal"]> }) {
   const { t } = useTranslation("orchestrator");
   return (
@@ -79,7 +79,7 @@ function Leaving({ removal }: { removal: NonNullable<ManagedOsd["removal"]> }) {
   );
 }
 
-/** What would leave the daemon of a managed host behind; there an OSD is removed as a whole. */
+/** These would orphan the daemon on a managed host, where the orchestrator removes OSDs. */
 const BY_HAND = ["destroy", "purge"];
 
 function useActions(fsid: string, osd: OsdRow, managed: ManagedOsd | undefined): RowAction[] {

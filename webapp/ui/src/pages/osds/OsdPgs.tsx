@@ -10,7 +10,7 @@ import { useServerList } from "@/components/useServerList";
 
 type PgRow = Row<"/api/v2/cluster/{fsid}/pg">;
 
-/** Placement groups of which this OSD holds a copy. */
+/** Placement groups with a replica on this OSD. */
 export function OsdPgs({ fsid, id }: { fsid: string; id: number }) {
   const { t } = useTranslation("osds");
   const words = useMemo(() => ({ acting: String(id) }), [id]);

@@ -25,7 +25,7 @@ interface Props {
   sheets: ReturnType<typeof useOsdSheets>;
 }
 
-/** The way from a disk that is to go to the one that takes its place, one step at a time. */
+/** Guides through a manual disk replacement. */
 export function OsdReplace({ fsid, osd, sheets }: Props) {
   const { t } = useTranslation("osds");
   const { t: common } = useTranslation();
@@ -106,7 +106,7 @@ export function OsdReplace({ fsid, osd, sheets }: Props) {
   );
 }
 
-/** The line that makes an OSD of the new disk, with the number of the old one. */
+/** The command that recreates the OSD on the new disk, with the same id. */
 function Create({ fsid, osd }: { fsid: string; osd: OsdRow }) {
   const { t } = useTranslation("osds");
   const id = osd.id ?? 0;

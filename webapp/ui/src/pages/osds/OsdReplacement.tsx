@@ -24,7 +24,7 @@ interface Props {
 
 type Sheets = ReturnType<typeof removalSheets>;
 
-/** From a dying disk to the one that takes its place: Calamari does it, and says what it waits for. */
+/** Disk replacement on a managed host, with its progress. */
 export default function OsdReplacement({ fsid, osd, managed: { host, removal } }: Props) {
   const { t } = useTranslation("orchestrator");
   const sheets = useMemo(() => removalSheets(fsid, osd, t), [fsid, osd, t]);

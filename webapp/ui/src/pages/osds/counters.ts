@@ -6,7 +6,7 @@ import type { Data } from "@/api/read";
 export type Reading = Data<"/api/v2/cluster/{fsid}/osd/{id}/counters">;
 export type Counter = Reading["counters"][number];
 
-/** A counter with what became of it since the reading before; null: there is none, or it began anew. */
+/** A counter with its change since the previous sample; null if there is none or it was reset. */
 export interface CounterView extends Counter {
   /** Seconds (bytes, things) that are added in a second. */
   perSecond: number | null;
@@ -48,7 +48,7 @@ export function compared(readings: Readings): CounterView[] {
 
 function change(one: Counter, former: Counter | undefined, seconds: number): Omit<CounterView, keyof Counter> {
   const mean = one.kind === "average" && one.count ? one.value / one.count : null;
-  // What has become less was begun anew, with the daemon.
+  // A counter that decreased was reset by a daemon restart.
   if (!former || one.kind === "gauge" || one.value < former.value) return { perSecond: null, mean, lately: null };
   if (one.kind === "counter") return { perSecond: (one.value - former.value) / seconds, mean, lately: null };
   const came = (one.count ?? 0) - (former.count ?? 0);

@@ -5,7 +5,7 @@ import type { OsdCell } from "@/maps/osdLook";
 
 export type OsdDfRow = Row<"/api/v2/cluster/{fsid}/osd_df">;
 
-/** Asked of the cluster or of the metrics store; nothing says when it changes. */
+/** Polled: the stream does not report changes. */
 const EVERY = 60_000;
 
 export const osdQueries = {

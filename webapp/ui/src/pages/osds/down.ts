@@ -25,7 +25,7 @@ export function logOf(paths: readonly string[] | undefined, fsid: string, id: nu
   return found.find((path) => path.includes(fsid)) ?? found[0];
 }
 
-/** What the log's end says of the daemon's last run, the surest sign first. */
+/** Log patterns that explain why the daemon ended, the most reliable first. */
 const SIGNS = [
   ["disk", /Input\/output error|\bEIO\b|[Mm]edium error|unable to read osd superblock/],
   ["full", /No space left on device|\bENOSPC\b/],
@@ -36,7 +36,7 @@ const START = /ceph version .* process ceph-osd/;
 
 export interface Told {
   sign?: (typeof SIGNS)[number][0];
-  /** The line that says so. */
+  /** The matching line. */
   line?: string;
   /** The last lines, without those that Ceph writes about its own log. */
   end: string;
@@ -58,7 +58,7 @@ export function readLog(text: string): Told {
 
 export type Cause = "noAgent" | "hostSilent" | "notYet" | "unreachable" | "ended" | NonNullable<Told["sign"]>;
 
-/** Why an OSD is down: by what its host says, then by its log. */
+/** Why an OSD is down: from its host's report, then from its log. */
 export function causeOf(server: ServerRow | undefined, fsid: string, id: number, told: Told | undefined): Cause {
   if (!server?.managed) return "noAgent";
   if (server.agent.state === "late") return "hostSilent";

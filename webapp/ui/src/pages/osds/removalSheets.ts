@@ -10,7 +10,7 @@ import { osdCommand } from "./actions";
 
 type Focus = HTMLElement | null;
 
-/** How the disk of an OSD is replaced, and an OSD removed, where Calamari runs its daemon. */
+/** Disk replacement and OSD removal on a managed host. */
 export function removalSheets(fsid: string, osd: Pick<OsdRow, "id" | "destroyed">, t: TFunction<"orchestrator">) {
   const id = osd.id ?? 0;
   const name = `osd.${id}`;
@@ -47,7 +47,7 @@ export function removalSheets(fsid: string, osd: Pick<OsdRow, "id" | "destroyed"
         returnTo,
       }),
 
-    /** Its data will not move, or cannot be read: go on without them. */
+    /** Its data cannot be moved or read: continue without it. */
     hurry: (returnTo: Focus) =>
       openSheet({
         actions: [changeRemoval(fsid, id, { force: true })],
@@ -73,7 +73,7 @@ export function removalSheets(fsid: string, osd: Pick<OsdRow, "id" | "destroyed"
         returnTo,
       }),
 
-    /** No new disk will come: its number is given up as well. */
+    /** No new disk will come: purge the OSD id too. */
     giveUp: (returnTo: Focus) =>
       openSheet({
         actions: [keepOsd(fsid, id), osdCommand(fsid, id, "purge")],

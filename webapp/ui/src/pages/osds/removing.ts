@@ -4,16 +4,16 @@ import { read } from "@/api/read";
 import type { OsdRow } from "@/api/types";
 import { type DaemonRow, type HostRow, orchestrator, type Removal, useManagedHost } from "@/orchestrator/data";
 
-/** An OSD on a host where Calamari runs the daemons. */
+/** An OSD on a managed host. */
 export interface ManagedOsd {
   host: HostRow;
   /** Undefined when nothing of it is left on the host. */
   daemon: DaemonRow | undefined;
-  /** While it is on its way out, or waits for a new disk. */
+  /** Set while it is being removed or waits for a new disk. */
   removal: Removal | undefined;
 }
 
-/** Undefined for an OSD that Calamari only watches; then nothing is asked for. */
+/** Undefined for an OSD on an unmanaged host; then nothing is fetched. */
 export function useManagedOsd(fsid: string, osd: OsdRow | undefined): ManagedOsd | undefined {
   const host = useManagedHost(fsid, osd?.server);
   const id = `osd.${osd?.id}`;
@@ -33,7 +33,7 @@ export function useManagedOsd(fsid: string, osd: OsdRow | undefined): ManagedOsd
 export const STAGES = ["empty", "stop", "swap", "make"] as const;
 export type Stage = (typeof STAGES)[number];
 
-/** Where an operator sees a removal stand; the server's phases are finer. */
+/** The stages that the UI shows; the server's phases are finer. */
 export function stageOf({ phase, new_disk: chosen, new_disks: come }: Pick<Removal, "phase" | "new_disk" | "new_disks">): Stage {
   switch (phase) {
     case "draining":

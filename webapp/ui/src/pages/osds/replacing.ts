@@ -8,7 +8,7 @@ export type Step = (typeof STEPS)[number];
 /** Somebody waits for the data to have moved. */
 const WAITING = 10_000;
 const HOUR = 3_600_000;
-/** For so long a disk that has been replaced is told as such. */
+/** How long a finished replacement is shown. */
 const RECENT = 7 * 24 * HOUR;
 
 export const replaceQueries = {
@@ -32,7 +32,7 @@ export const replaceQueries = {
     }),
 };
 
-/** The task that destroyed this OSD to make room for another disk, unless that one is to go as well. */
+/** The request that destroyed this OSD for a replacement, unless the new disk is being replaced too. */
 export function lastDestroyed(rows: readonly RequestRow[] | undefined, id: number): RequestRow | undefined {
   const last = rows?.find(
     (row) => row.object_type === "osd" && row.object_id === String(id) && /^(Destroying |Marking .* out)/.test(row.headline),
@@ -41,8 +41,8 @@ export function lastDestroyed(rows: readonly RequestRow[] | undefined, id: numbe
 }
 
 /**
- * Where the replacement of a disk stands, out of what the cluster says: whoever comes back later, or
- * did a part of it in a shell, finds the same. `safe`: undefined while nobody knows.
+ * The current step, derived from the cluster's state so that it survives a reload or steps done in a shell.
+ * `safe`: undefined while unknown.
  */
 export function stepOf(
   osd: Pick<OsdRow, "in" | "up" | "destroyed">,
@@ -56,7 +56,7 @@ export function stepOf(
   return osd.up ? "stop" : "destroy";
 }
 
-/** `/dev/sdb` of what the old OSD told of its disk; of several, or none, something to fill in. */
+/** The old OSD's device from its metadata; a placeholder if it had several or none. */
 export function deviceOf(metadata: unknown): string {
   const devices = (metadata as { devices?: unknown } | undefined)?.devices;
   return typeof devices === "string" && /^\w+$/.test(devices) ? `/dev/${devices}` : "";

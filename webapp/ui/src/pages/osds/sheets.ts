@@ -14,13 +14,12 @@ type Focus = HTMLElement | null;
 
 const UNDO: Partial<Record<OsdVerb, OsdVerb>> = { in: "out", out: "in" };
 
-/** Those that the signed-in user may carry out: the ones that end an OSD need the right to delete. */
+/** Those that the signed-in user may run: removing an OSD needs the delete permission. */
 function permitted(actions: RowAction[], can: Can): RowAction[] {
   const ending = ({ key }: RowAction) => ENDINGS.some((command) => command === key);
   return actions.filter((one) => can("osd", ending(one) ? "delete" : "update"));
 }
 
-/** Everything that can be done to OSDs, each as the sheet or form that asks for it. */
 export function useOsdSheets(fsid: string) {
   const { t } = useTranslation("osds");
   const can = useCan();
@@ -162,11 +161,9 @@ export function useOsdSheets(fsid: string) {
           }))),
     ];
 
-    /** What can be done to one OSD now, for its menu. */
     const actionsOf = (one: Osd, onGone?: () => void): RowAction[] =>
       permitted(allOf(one, onGone), can);
 
-    /** What can be done to several at once. */
     const bulk = (osds: readonly Osd[]): RowAction[] => {
       const up = osds.filter((one) => one.up);
       const inside = osds.filter((one) => one.in);

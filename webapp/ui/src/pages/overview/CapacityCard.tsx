@@ -31,7 +31,7 @@ export function CapacityCard({ fsid }: { fsid: string }) {
   return (
     <Card title={t("space.title")} query={query} lines={4} actions={<PageLink page="pools">{t("space.all")}</PageLink>}>
       {({ stats, stats_by_class: classesOf }) => {
-        // The same figures as the tile's: space comes with the status at each moment, the rest a little later.
+        // The same values as the tile: the status arrives live, the rest slightly later.
         const { bytes_total: total = stats.total_bytes, bytes_used: used = stats.total_used_raw_bytes } = status?.pgmap ?? {};
         const ratio = total ? used / total : 0;
         const tone: Tone = ratio >= full ? "err" : ratio >= nearfull ? "warn" : "ok";
@@ -105,7 +105,7 @@ function Forecast({ forecast }: { forecast: ForecastBody }) {
     );
   }
   const soonest = Math.min(days ?? Number.POSITIVE_INFINITY, first ?? Number.POSITIVE_INFINITY);
-  // Of some hours one cannot tell what the days will be like: no alarm for that.
+  // A few hours of data do not predict days: no warning.
   const short = forecast.history_seconds < DAY;
   const tone: Tone = short ? "quiet" : soonest <= NOW ? "err" : soonest <= SOON ? "warn" : "ok";
   return (

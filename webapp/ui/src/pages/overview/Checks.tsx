@@ -16,7 +16,7 @@ import classes from "./Overview.module.css";
 const DETAILS = 10;
 const OBJECTS = 8;
 
-/** What is wrong, and what that means: with its words, loaded when there is something wrong. */
+/** Active checks with their explanations, whose catalogue loads only when there is a check. */
 export default function Checks({ fsid, incidents }: { fsid: string; incidents: readonly Incident[] }) {
   const { t } = useTranslation("overview");
   return (
@@ -30,7 +30,7 @@ export default function Checks({ fsid, incidents }: { fsid: string; incidents: r
 
 function Check({ fsid, check, consequences }: { fsid: string } & Incident) {
   const { t } = useTranslation(["overview", "health"]);
-  // Read when there is a check to explain; until then the server's own words, which are the English ones.
+  // Until the catalogue has loaded, the server's English texts are shown.
   const { t: explain, i18n } = useTranslation("healthCodes", { useSuspense: false });
   const format = useFormat();
   const now = useNow();

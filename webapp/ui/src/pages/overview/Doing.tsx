@@ -7,7 +7,6 @@ import { TasksCard } from "./TasksCard";
 
 const OsdMapCard = lazy(() => import("./OsdMapCard"));
 
-/** What is it doing? */
 export default function Doing({ fsid }: { fsid: string }) {
   return (
     <div className={classes.cells}>

@@ -4,7 +4,7 @@ import { queries } from "@/api/queries";
 
 const WaitingKeys = lazy(() => import("./WaitingKeys"));
 
-/** Hosts whose key waits; the card is there (and loaded) only when somebody has to decide. */
+/** Pending minion keys; loaded and shown only when there are any. */
 export function KeysCard() {
   const query = useQuery(queries.agents());
   const waiting = query.data?.data.filter((key) => key.status === "pre") ?? [];

@@ -3,7 +3,6 @@ import { FlappingCard } from "./FlappingCard";
 import classes from "./Overview.module.css";
 import { FullestCard, TopCard } from "./TopCard";
 
-/** Will it last? */
 export default function Lasting({ fsid }: { fsid: string }) {
   return (
     <div className={classes.cells}>

@@ -12,7 +12,7 @@ import type { IconName } from "@/icons";
 import classes from "./Overview.module.css";
 import { Problems } from "./Problems";
 
-/** So many hosts are named; those with something to say come first. */
+/** Maximum number of hosts to list; those with problems come first. */
 const SHOWN = 12;
 
 /** Hosts with their agents, and the monitors. */

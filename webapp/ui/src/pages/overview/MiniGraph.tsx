@@ -21,7 +21,7 @@ interface Props {
   from: number;
   until: number;
   times: readonly number[];
-  /** Two at most: a glance, not a study. The page of graphs has the rest. */
+  /** At most two; the graphs page has the rest. */
   series: readonly Line[];
 }
 

@@ -15,10 +15,10 @@ import { Problems } from "./Problems";
 
 const NewCluster = lazy(() => import("@/orchestrator/NewCluster"));
 
-/** So many hosts are examined without being asked to: each costs the server a call, a silent one eight seconds. */
+/** How many hosts are checked automatically: each costs the server a call, an unresponsive one eight seconds. */
 const EXAMINED = 8;
 
-/** There is no cluster: say how far each host has come, and what to do. */
+/** Shown while there is no cluster: each host's status, and what to do. */
 export function NoClusterPage({ clusters }: { clusters: UseQueryResult<Reply<ClusterRow[]>> }) {
   const { t } = useTranslation("overview");
   const agents = useQuery(queries.agents());
@@ -87,7 +87,7 @@ function Agents({ rows }: { rows: KeyRow[] }) {
   );
 }
 
-/** How far a host has come whose key is accepted: what the doctor found, with the exact error and the fix. */
+/** The doctor's result for a host with an accepted minion key, with the exact error and the fix. */
 function Examined({ agent, atOnce }: { agent: KeyRow; atOnce: boolean }) {
   const { t } = useTranslation("overview");
   const query = useQuery({ ...waitingDoctor(agent.id), enabled: atOnce });

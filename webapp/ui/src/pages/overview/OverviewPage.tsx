@@ -13,7 +13,7 @@ const Doing = lazy(() => import("./Doing"));
 const Lasting = lazy(() => import("./Lasting"));
 const Machines = lazy(() => import("./Machines"));
 
-/** Is it OK? What is wrong? What is it doing? Will it last? In this order. */
+/** Status, problems, activity, capacity, in this order. */
 export default function OverviewPage() {
   const { t } = useTranslation("overview");
   const fsid = useFsid();
@@ -48,7 +48,7 @@ export default function OverviewPage() {
   );
 }
 
-/** A question and what answers it. `room`: it lies below the fold, and that much is kept free for it. */
+/** A section. `room`: the height reserved for one that loads below the fold. */
 function Part({ title, room, children }: { title: string; room?: string; children: ReactNode }) {
   const id = useId();
   return (

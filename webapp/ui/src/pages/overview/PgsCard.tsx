@@ -12,7 +12,7 @@ import { RecoveryLine, recoveryOf } from "./recovery";
 /** So many states have a line; the others are counted. */
 const SHOWN = 6;
 
-/** All placement groups as one strip, the worst first, and what is being mended. */
+/** All placement groups as one strip, the worst first, and the recovery progress. */
 export function PgsCard({ fsid }: { fsid: string }) {
   const { t } = useTranslation("overview");
   const format = useFormat();

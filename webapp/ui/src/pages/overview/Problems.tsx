@@ -3,7 +3,7 @@ import { useTranslation } from "react-i18next";
 import type { AgentProblem } from "@/api/types";
 import classes from "./Overview.module.css";
 
-/** What keeps the agent of one host from its work, each with its remedy. */
+/** One agent's problems, each with its fix. */
 export function Problems({ host, problems }: { host?: string; problems: AgentProblem[] }) {
   const { t } = useTranslation("overview");
   return (

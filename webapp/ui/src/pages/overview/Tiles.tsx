@@ -18,7 +18,7 @@ import { countOsds, fullOsds, overview, type Status } from "./data";
 import classes from "./Overview.module.css";
 import { pgCounts } from "./pgs";
 
-/** Eight numbers that one reads from across the room. */
+/** The eight status tiles. */
 export function Tiles({ fsid }: { fsid: string }) {
   const { t } = useTranslation("overview");
   const format = useFormat();
@@ -195,7 +195,7 @@ function Big({ value, testId }: { value: string; testId?: string }) {
   );
 }
 
-/** What there is to say about the number: quiet when all is well. */
+/** A tile's status line; dimmed when all is well. */
 function Said({ tone = "quiet", children }: { tone?: Tone; children: ReactNode }) {
   if (tone === "warn" || tone === "err") {
     return (

@@ -14,7 +14,7 @@ interface Props {
   waiting: KeyRow[];
 }
 
-/** Each host that asks to be managed with its fingerprint; one or several can be accepted. */
+/** Pending minion keys with their fingerprints; one or several can be accepted. */
 export default function WaitingKeys({ query, waiting }: Props) {
   const { t } = useTranslation("overview");
   const { t: ofHosts } = useTranslation("hosts");

@@ -28,10 +28,10 @@ export interface Status {
   progress_events: Record<string, { message: string; progress: number }>;
 }
 
-/** What the stream says nothing about, such as space, is read again so often; ms. */
+/** Polling interval for data that the stream does not cover, such as space; ms. */
 const SELDOM = 300_000;
 const HOUR = 3_600_000;
-/** So often an OSD goes down in a day before it is said to flap. */
+/** An OSD that goes down this often in a day is flapping. */
 const FLAPS = 3;
 
 export const overview = {

@@ -4,11 +4,11 @@ import type { Status } from "./data";
 import classes from "./Overview.module.css";
 
 export interface Recovery {
-  /** Copies of objects that are missing, or not yet where they belong. */
+  /** Object replicas that are degraded or misplaced. */
   left: number;
-  /** 0 to 1: copies that are in their place. */
+  /** 0 to 1: the share of replicas that are in place. */
   share: number;
-  /** At the pace of this moment; null: nothing is copied now. */
+  /** At the current rate; null if no recovery is in progress. */
   seconds: number | null;
 }
 

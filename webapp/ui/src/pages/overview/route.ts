@@ -12,9 +12,9 @@ export const page = definePage({
   path: "",
   goKey: "v",
   catalogues: ["health"],
-  // It comes with the frame: everybody opens it first, and a file of its own would cost another round.
-  // Also in app/ahead.ts, which asks for them before this code has come. Not the status: a monitor is
-  // asked for it, which may take longer than the page should wait.
+  // Bundled with the frame: it is opened first, and a separate chunk would cost a round trip. Also listed in
+  // app/ahead.ts, which prefetches them. Not the status: it queries a monitor, which may take longer than the
+  // page should wait.
   first: (fsid) => [
     checksQuery(fsid),
     queries.osds(fsid),

@@ -16,7 +16,7 @@ import type { PgPeer, PgView } from "./query";
 interface Props {
   fsid: string;
   pg: PgDetail;
-  /** Null: the primary is silent, and only what the manager knows can be shown. */
+  /** Null if the primary does not respond: only the manager's data is shown. */
   view: PgView | null;
   query: PgQuery;
 }

@@ -110,7 +110,7 @@ function TablePart({ fsid, cells }: { fsid: string; cells: PgCells | undefined }
           rowKey={({ id }) => id}
           rowName={({ id }) => id}
           onOpen={({ id }) => open(id)}
-          // A group that nobody leads takes no command.
+          // A PG without a primary accepts no command.
           actions={canWrite ? (pg) => sheets.actionsOf(pg, pg.acting_primary < 0 ? [] : PG_COMMANDS) : undefined}
           bulk={(found) => (canWrite ? sheets.bulk(found) : [])}
           remote={remote}

@@ -14,7 +14,7 @@ interface Behind {
   state: { data: Reply<unknown> | undefined; error: Error | null };
 }
 
-/** Groups that the manager has not told of yet come without a message of the stream; ms. */
+/** PGs that the manager has not reported yet appear without a stream message; ms. */
 const AGAIN = 15_000;
 
 function someUnknown(pools: PgStatesRow[] | undefined): boolean {

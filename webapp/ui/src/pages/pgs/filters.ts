@@ -20,7 +20,7 @@ const SEARCH = {
   sel: list(),
 };
 
-/** So many can be asked for by name; the address of a call has its end. */
+/** Maximum number of pgids in a query, to limit the URL's length. */
 export const MOST_NAMED = 500;
 
 export function useFilters() {
@@ -77,7 +77,7 @@ export function useListWords(filters: Filters, cells: PgCells | undefined): Reco
 export function useBright(fsid: string, filters: Filters, cells: PgCells, look: Look): ((cell: number) => boolean) | null {
   const { pool, osd, state, show, find } = filters;
   const asked = isOsd(osd) || state === "stuck";
-  // Which these are is not in the states: the server says it.
+  // The states do not show which these are: the server is queried.
   const ids = useQuery({
     ...pgQueries.ids(fsid, { pool: pool || undefined, osd: isOsd(osd) ? osd : undefined, stuck: state === "stuck" ? "true" : undefined }),
     enabled: asked,

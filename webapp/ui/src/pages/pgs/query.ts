@@ -1,4 +1,4 @@
-/** What a primary OSD tells of its placement group (`ceph pg <id> query`), as far as one reads it. */
+/** The parts of `ceph pg <id> query` that the UI shows. */
 
 export interface PgPeer {
   /** Number of the OSD; in an erasure-coded pool also which shard it holds. */
@@ -8,7 +8,7 @@ export interface PgPeer {
   /** The primary's own last update is another: it has not caught up. */
   behind: boolean;
   missing: number;
-  /** Null: it is not being filled; otherwise the place that was reached. */
+  /** The backfill position; null if it is not being backfilled. */
   backfill: string | null;
   incomplete: boolean;
 }
@@ -62,7 +62,7 @@ export function cephTime(value: unknown): string | null {
   return found ? `${found[1]}T${found[2]}Z` : null;
 }
 
-/** Parts that this release of Ceph does not tell are empty. */
+/** Parts that this Ceph release does not report are empty. */
 export function readQuery(raw: unknown): PgView {
   const query = object(raw);
   const info = object(query.info);

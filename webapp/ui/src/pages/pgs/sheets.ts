@@ -13,14 +13,13 @@ interface Pg {
   acting: readonly number[];
 }
 
-/** Whether the server takes this command for this group now: it does not when no OSD leads it. */
+/** Whether the server accepts this command now; not for a PG without a primary. */
 async function isValid(fsid: string, id: string, command: PgCommand, signal: AbortSignal): Promise<boolean> {
   const path = { fsid, id, command };
   const { data } = await api.GET("/api/v2/cluster/{fsid}/pg/{id}/command/{command}", { params: { path }, signal });
   return data?.valid ?? false;
 }
 
-/** Everything that can be done to placement groups, each as the sheet that asks for it. */
 export function usePgSheets(fsid: string) {
   const { t } = useTranslation("pgs");
   return useMemo(() => {
@@ -28,7 +27,7 @@ export function usePgSheets(fsid: string) {
 
     const checks = (pgs: readonly Pg[], command: PgCommand) => async (signal: AbortSignal) => {
       const found: Check[] = [];
-      // Of many, the server refuses single ones by itself.
+      // In a bulk action, the server refuses individual PGs itself.
       const [first] = pgs;
       if (first && pgs.length === 1 && !(await isValid(fsid, first.id, command, signal))) {
         found.push({ key: "valid", tone: "err", text: t("check.notValid") });
@@ -84,7 +83,7 @@ export function usePgSheets(fsid: string) {
         run: (from) => ask([pg], command, from),
       }));
 
-    /** What can be done to several at once; repairs are decided one by one. */
+    /** Bulk actions; repairs are confirmed one by one. */
     const bulk = (pgs: readonly Pg[]): RowAction[] =>
       (["scrub", "deep_scrub"] as const).map((command) => ({
         key: command,

@@ -27,7 +27,7 @@ export default function PoolPage() {
   const { t } = useTranslation("pools");
   const fsid = useFsid();
   const id = useObjectId();
-  // Out of the list that the stream keeps fresh: a pool of its own would be asked for once more.
+  // From the list that the stream keeps fresh, which saves an API call.
   const query = useQuery(queries.pools(fsid));
   const pool = query.data?.data.find((one) => String(one.id) === id);
   const checked = useCheckedPools(fsid, query.data?.data);

@@ -83,7 +83,7 @@ function Pools({ fsid, rows }: { fsid: string; rows: PoolRow[] }) {
   const navigate = useNavigate();
   const canWrite = useCanWrite("pool");
   const sheets = usePoolSheets(fsid);
-  // Space comes from another call: the table is there without it, and those cells say so.
+  // Space comes from another call: the table renders without it.
   const df = useQuery(poolQueries.df(fsid)).data?.data;
   const space = useMemo(() => new Map(df?.pools.map((pool) => [pool.id, pool.stats])), [df]);
   const checked = useCheckedPools(fsid, rows);

@@ -10,10 +10,10 @@ export type ProfileRow = Row<"/api/v2/cluster/{fsid}/erasure_profile">;
 export type SnapshotRow = Row<"/api/v2/cluster/{fsid}/snapshot">;
 export type RuleRow = Row<"/api/v2/cluster/{fsid}/crush_rule">;
 
-/** Space is asked of the cluster; nothing says when it changes. */
+/** Polled: the stream does not report changes. */
 const SPACE = 60_000;
 
-/** From this share of its quota on a pool is said to be near it, as OSDs are nearly full. */
+/** The share of its quota at which a pool is flagged, like an OSD's nearfull ratio. */
 const NEAR = 0.85;
 
 /** How much of its quota a pool has used, of bytes or objects, whichever is nearer; null without a quota. */

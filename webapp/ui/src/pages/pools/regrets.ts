@@ -3,8 +3,8 @@ import { api } from "@/api/client";
 import { ApiProblem } from "@/api/problem";
 
 /**
- * The same change, which first tells at its fields what Ceph takes and operators regret. Asked for once more,
- * it is made. `told`: what this form has said already; `again`: how to go on, in words.
+ * Wraps a change so that risky settings first show a warning at their field; a second submit applies it.
+ * `shown`: the warnings that this form has already shown; `again`: how to proceed.
  */
 export function withWarnings(fsid: string, change: Action, told: Set<string>, again: string): Action {
   const run = async () => {
@@ -28,6 +28,6 @@ async function warningsOf(fsid: string, { method, path, body }: Action) {
     const { data } = await api.POST("/api/v2/cluster/{fsid}/preview", { params: { path: { fsid } }, body: { changes } as never });
     return data?.warnings ?? [];
   } catch {
-    return []; // what is wrong, the change itself will tell
+    return []; // the change itself will report the error
   }
 }

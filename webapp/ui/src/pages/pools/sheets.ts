@@ -15,7 +15,6 @@ import { withWarnings } from "./regrets";
 type Pool = Pick<PoolRow, "id" | "name">;
 type Focus = HTMLElement | null;
 
-/** Everything that can be done to pools, each as the sheet or form that asks for it. */
 export function usePoolSheets(fsid: string) {
   const { t, i18n } = useTranslation("pools");
   const client = useQueryClient();

@@ -13,7 +13,6 @@ import { addTier, cacheCandidates, changeTier, formerTier, reachable, removeTier
 type Focus = HTMLElement | null;
 type T = TFunction<"pools">;
 
-/** Everything that can be done to cache tiers, each as the sheet or form that says what it means. */
 export function useTierSheets(fsid: string) {
   const { t } = useTranslation("pools");
   const client = useQueryClient();
@@ -139,7 +138,7 @@ function Order({ t, tier }: { t: T; tier: TierRow }) {
   );
 }
 
-/** What the cache holds. To send clients past it (`bypass`) does harm while something was not written back. */
+/** The cache's contents. Removing the overlay (`bypass`) is unsafe while it has dirty objects. */
 function held(fsid: string, tier: TierRow, t: T, bypass: boolean) {
   return async (signal: AbortSignal): Promise<Check[]> => {
     const { data } = await api.GET("/api/v2/cluster/{fsid}/df", { params: { path: { fsid } }, signal });

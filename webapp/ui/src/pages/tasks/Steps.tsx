@@ -8,7 +8,7 @@ import classes from "./Tasks.module.css";
 
 type Step = "requested" | "submitted" | "verifying";
 const STEPS = ["requested", "submitted", "verifying"] as const;
-/** In which of the steps an unfinished task is. */
+/** The current step of an unfinished request. */
 const AT: Partial<Record<RequestRow["phase"], Step>> = {
   new: "requested",
   submitted: "submitted",
@@ -16,7 +16,7 @@ const AT: Partial<Record<RequestRow["phase"], Step>> = {
   verifying: "verifying",
 };
 
-/** The way of a task from being written down to its end, and where on it the task is now. */
+/** A request's steps from queued to finished, with the current one marked. */
 export function Steps({ row }: { row: RequestRow }) {
   const { t } = useTranslation("tasks");
   const format = useFormat();
@@ -52,12 +52,12 @@ export function Steps({ row }: { row: RequestRow }) {
   );
 }
 
-/** Where each task was when this browser first saw it count: what its pace is judged by. */
+/** Each request's progress when this browser first saw it, to estimate its rate. */
 const first = new Map<string, { at: number; done: number }>();
-/** Seconds before a pace is worth telling. */
+/** Seconds of progress needed for an estimate. */
 const PATIENCE = 5;
 
-/** How far it is, and how long it may take still: only where both were really seen. */
+/** Progress and estimated time left, where they have been observed. */
 export function Progress({ row: { id, progress } }: { row: RequestRow }) {
   const { t } = useTranslation("tasks");
   const format = useFormat();

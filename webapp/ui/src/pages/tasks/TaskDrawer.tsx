@@ -17,11 +17,11 @@ import { askCancel } from "./phases";
 import { Progress, Steps } from "./Steps";
 import { TaskObject } from "./TaskObject";
 
-/** One task: its steps with their times, what went wrong, and what its program said. */
+/** One request: its steps with their times, its error and its output. */
 export function TaskDrawer({ id, onClose }: { id: string; onClose: () => void }) {
   const { t } = useTranslation("tasks");
   const fsid = useFsid();
-  // Below the cluster's requests: each change of one that the stream tells reads this again.
+  // Under the cluster's requests key, so that each request change on the stream refetches it.
   const query = useQuery(
     read("/api/v2/request/{id}", { params: { id }, key: [...keys.requests(fsid), "one", id] }),
   );
@@ -88,7 +88,7 @@ function Task({ row, onClose }: { row: TaskRow; onClose: () => void }) {
   );
 }
 
-/** The same, as one would type it. */
+/** The request's command-line equivalents. */
 function AskedFor({ row }: { row: TaskRow }) {
   const { t } = useTranslation("tasks");
   const action = asked(row);
@@ -105,7 +105,7 @@ function AskedFor({ row }: { row: TaskRow }) {
   );
 }
 
-/** What the program of an `async_command` said, and says; other tasks have none. */
+/** The live output of an `async_command`; other requests have none. */
 function Output({ row: { id, state } }: { row: RequestRow }) {
   const { t } = useTranslation("tasks");
   const fsid = useFsid();
@@ -114,7 +114,7 @@ function Output({ row: { id, state } }: { row: RequestRow }) {
     retry: false,
     refetchInterval: false,
   });
-  // The last words come with the end.
+  // The last output arrives when the request ends.
   useEffect(() => {
     if (state === "complete") void refetch();
   }, [state, refetch]);

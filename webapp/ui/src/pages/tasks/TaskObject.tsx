@@ -35,7 +35,7 @@ const PAGES: Record<string, Place> = {
   service: { page: "hosts", search: (id) => ({ tab: "services", find: id }) },
 };
 
-/** The way to what a task is about. */
+/** A link to a request's object. */
 export function TaskObject({ row: { object_type: type, object_id: id, fsid } }: { row: RequestRow }) {
   if (!type) return null;
   const name = id === null ? type : `${type} ${id.replaceAll("~", "/")}`;

@@ -5,15 +5,15 @@ import { openSheet } from "@/components/sheets";
 
 export type TaskRow = Data<"/api/v2/request/{id}">;
 
-/** What gives up data, or cannot be taken back: asked for as strictly as the first time. */
+/** Destructive or irreversible calls need the same confirmation as the first time. */
 const ENDINGS = /\/command\/(lost|destroy|purge)$/;
 
-/** The call that made a task; carried out, it makes a new one. None where that call is not known. */
+/** The API call that created a request, to repeat it; null if it is unknown. */
 export function asked({ id, call }: Pick<TaskRow, "id" | "call">): Action | null {
   if (!call) return null;
   const path = `/api/v2/${call.path}`;
   const body = (call.body as unknown) ?? undefined;
-  // Of this moment: when the reply is lost and it is sent once more, it is still one task.
+  // A new idempotency key: resending after a lost response still creates only one request.
   const key = `${id}-again-${Date.now()}`;
   return {
     method: call.method as Action["method"],
