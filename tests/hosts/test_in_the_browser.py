@@ -29,7 +29,7 @@ def ui(grown: Grown) -> Iterator[Ui]:
 def test_a_service_is_previewed_added_and_removed(ui: Ui, grown: Grown) -> None:
     ui.open("hosts?tab=services")
     ui.button("Add from YAML").click()
-    ui.field("Specification").fill("service_type: crash\nplacement: {host_pattern: '*2'}")
+    ui.field("Service spec").fill("service_type: crash\nplacement: {host_pattern: '*2'}")
     expect(ui.dialog).to_contain_text("n2", timeout=PATIENCE)
     ui.confirm("Add a service")
     expect(ui.row("crash")).to_contain_text("1 of 1", timeout=LONG)

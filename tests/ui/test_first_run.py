@@ -86,23 +86,23 @@ def test_a_new_operator_is_told_what_is_missing_and_accepts_the_first_host(
     assert violations(page) == []
 
     page.get_by_role("button", name=f"Accept {host.fqdn}").click()
-    dialog = page.get_by_role("dialog", name=f"Accept the key of {host.fqdn}?")
+    dialog = page.get_by_role("dialog", name=f"Accept the minion key of {host.fqdn}?")
     expect(dialog).to_contain_text(shown)
     assert violations(page) == []
     # "Accepted, but no cluster": the page says which link is broken, and how to mend it.
     with stopped(salt, minion_name(host)):
-        dialog.get_by_role("button", name="It is the same: accept").click()
+        dialog.get_by_role("button", name="Fingerprint matches: accept").click()
         expect(dialog).to_be_hidden(timeout=PATIENCE)
-        links = page.get_by_role("list", name=f"Links of {host.fqdn}")
+        links = page.get_by_role("list", name=f"Checks of {host.fqdn}")
         broken = links.get_by_role("listitem").filter(has_text="Contact")
         expect(broken).to_contain_text("it has never reported", timeout=60_000)
-        expect(broken).to_contain_text("broken")
+        expect(broken).to_contain_text("failed")
         fix = broken.get_by_role("group", name="What to do about: Contact")
         expect(fix).to_contain_text("systemctl restart salt-minion")
         # What holds is shown to who wants to see it.
         accepted = links.get_by_role("listitem").filter(has_text="The key is accepted")
         expect(accepted).to_have_count(0)
-        page.get_by_role("button", name="Show every link").click()
+        page.get_by_role("button", name="Show all checks").click()
         expect(accepted).to_contain_text("ok")
         assert violations(page) == []
 

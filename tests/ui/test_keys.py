@@ -30,13 +30,15 @@ def moving(ui: Ui) -> Ui:
 
 def test_after_a_dialog(moving: Ui) -> None:
     moving.page.keyboard.press("?")
-    wait_for_focus(moving.page.get_by_role("dialog", name="Keys"))
+    wait_for_focus(moving.page.get_by_role("dialog", name="Keyboard shortcuts"))
     go_to_pools_at_once(moving)
 
 
 def test_after_the_palette(moving: Ui) -> None:
     moving.page.keyboard.press("Control+k")
-    expect(moving.page.get_by_role("combobox", name="Find and do")).to_be_focused(timeout=PATIENCE)
+    expect(moving.page.get_by_role("combobox", name="Command palette")).to_be_focused(
+        timeout=PATIENCE
+    )
     go_to_pools_at_once(moving)
 
 

@@ -107,7 +107,7 @@ def test_a_page_opened_without_the_service_says_why_in_each_card_and_recovers(
     try:
         overview.reload()
         expect(chip(overview)).to_have_text("disconnected", timeout=PATIENCE)
-        told = overview.get_by_text("Calamari's service does not answer")
+        told = overview.get_by_text("The Calamari service is not responding")
         expect(told.first).to_be_visible(timeout=PATIENCE)
     finally:
         calamari.start("cthulhu")

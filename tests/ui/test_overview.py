@@ -101,7 +101,7 @@ def test_what_metrics_say_is_drawn_and_each_card_fails_alone(
     expect(card(overview, "Client operations")).to_contain_text("the disk is gone", timeout=DONE)
     recovery = card(overview, "Recovery throughput")
     expect(recovery).to_contain_text("MiB/s", timeout=PATIENCE)
-    expect(recovery.get_by_role("img", name="The last hour")).to_be_visible()
+    expect(recovery.get_by_role("img", name="Last hour")).to_be_visible()
     overview.unroute("**/metrics/batch?*")
 
 

@@ -41,7 +41,7 @@ def test_a_user_is_created_changed_disabled_and_deleted(ui: Ui, calamari: Calama
         expect(ui.dialog).to_contain_text(NAME)
         expect(ui.dialog).not_to_contain_text(PASSWORD)
     ui.confirm("Create")
-    expect(ui.row(NAME)).to_contain_text("read only", timeout=PATIENCE)
+    expect(ui.row(NAME)).to_contain_text("read-only", timeout=PATIENCE)
 
     ui.menu(NAME, "Edit")
     ui.field("Role").select_option("read/write")
@@ -91,7 +91,7 @@ def test_a_token_is_shown_once_works_and_is_revoked(ui: Ui, calamari: Calamari) 
     asked = client.get("cluster", headers={"Authorization": f"Token {token}"})
     assert asked.status_code == 200
     ui.button("I have copied it").click()
-    expect(ui.row(TOKEN)).to_contain_text("read only", timeout=PATIENCE)
+    expect(ui.row(TOKEN)).to_contain_text("read-only", timeout=PATIENCE)
     ui.menu(TOKEN, "Revoke")
     ui.confirm("Revoke the token")
     expect(ui.row(TOKEN)).to_have_count(0, timeout=PATIENCE)
@@ -99,7 +99,7 @@ def test_a_token_is_shown_once_works_and_is_revoked(ui: Ui, calamari: Calamari) 
     assert refused.status_code == 403
 
 
-def test_the_audit_trail_tells_who_did_what(ui: Ui, calamari: Calamari) -> None:
+def test_the_audit_trail_shows_who_did_what(ui: Ui, calamari: Calamari) -> None:
     calamari.admin.patch("user/me", {"email": ""})
     ui.open("/administration?tab=audit")
     row = ui.page.get_by_role("row").filter(has_text="/api/v2/user/me").first

@@ -1,4 +1,4 @@
-"""Administration, notifications: who is told of events, tried with a test."""
+"""Administration, notifications: targets and their test messages."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def test_a_webhook_is_added_tested_changed_disabled_and_deleted(ui: Ui) -> None:
         web.status = 404
         ui.button("Add webhook").click()
         ui.field("Name").fill(NAME)
-        ui.field("Address").fill(f"{web.url}/hooks/Tq81")
+        ui.field("URL").fill(f"{web.url}/hooks/Tq81")
         ui.dialog.get_by_text("curl", exact=True).click()
         expect(ui.dialog).to_contain_text("webhook_url")
         expect(ui.dialog).not_to_contain_text("Tq81")
@@ -48,7 +48,7 @@ def test_a_webhook_is_added_tested_changed_disabled_and_deleted(ui: Ui) -> None:
 
         ui.menu(NAME, "Edit")
         ui.field("Name").fill(f"{NAME}-2")
-        ui.field("From").select_option("ERROR")
+        ui.field("Minimum severity").select_option("ERROR")
         ui.confirm("Save")
         expect(ui.row(f"{NAME}-2")).to_contain_text("errors", timeout=PATIENCE)
 
@@ -70,7 +70,7 @@ def test_the_page_is_accessible(states: States, calamari: Calamari) -> None:
             "/administration?tab=notifications",
             resource="/api/v2/notification_target",
             loaded=NAME,
-            dialog=lambda ui: ui.button("Add mail").click(),
+            dialog=lambda ui: ui.button("Add e-mail").click(),
         )
     finally:
         calamari.admin.delete(f"notification_target/{target['id']}")

@@ -40,7 +40,7 @@ def test_a_role_is_made_copied_given_and_deleted(ui: Ui, calamari: Calamari) -> 
     ui.dialog.get_by_role("checkbox", name="Pools: read").check()
     ui.dialog.get_by_role("checkbox", name="Pools: edit").check()
     ui.confirm("Create")
-    expect(ui.row(first)).to_contain_text("made here", timeout=PATIENCE)
+    expect(ui.row(first)).to_contain_text("custom", timeout=PATIENCE)
 
     ui.menu(first, "Copy")
     ui.field("Name").fill(second)
@@ -94,7 +94,9 @@ def test_pages_tell_a_role_what_it_may_not_read_and_show_the_rest(
                 where
             )
         ui.open("osds")
-        expect(ui.page.get_by_text("You may not see this.").first).to_be_visible(timeout=PATIENCE)
+        expect(ui.page.get_by_text("You do not have permission to view this.").first).to_be_visible(
+            timeout=PATIENCE
+        )
         ui.open("pools")
         expect(ui.button("Create pool")).to_be_visible(timeout=PATIENCE)
         assert not crashes

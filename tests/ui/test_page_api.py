@@ -17,7 +17,7 @@ SCHEMA = "/api/v2/schema"
 
 def test_a_call_is_found_tried_and_shown_as_one_would_type_it(ui: Ui, calamari: Calamari) -> None:
     ui.open("/explorer")
-    ui.page.get_by_label("Filter calls").fill("cluster/{fsid}/mon get")
+    ui.page.get_by_label("Filter API calls").fill("cluster/{fsid}/mon get")
     ui.button("cluster/{fsid}/mon").click(timeout=PATIENCE)
     call = ui.page.get_by_role("region", name="GET cluster/{fsid}/mon")
     expect(call).to_contain_text(f"curl {calamari.url}/api/v2/cluster/{calamari.fsid}/mon")
@@ -31,7 +31,7 @@ def test_what_is_done_on_the_pages_is_recorded_as_a_script(ui: Ui, calamari: Cal
     ui.button("Record").click()
     ui.page.get_by_role("link", name="Pools").click()
     ui.menu("rbd", "Edit")
-    ui.field("Used by").fill("rbd demo")
+    ui.field("Applications").fill("rbd demo")
     ui.confirm("Save")
     try:
         ui.page.get_by_role("link", name="API", exact=True).click()

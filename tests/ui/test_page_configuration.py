@@ -60,8 +60,8 @@ def test_an_option_is_found_set_undone_and_followed(
 
     ui.menu(OPTION, "Set")
     # Suggested is the kind of daemon that it is for.
-    expect(ui.field("For whom")).to_have_value("osd")
-    expect(ui.dialog.get_by_test_id("checks")).to_contain_text("take the new value at once")
+    expect(ui.field("Applies to")).to_have_value("osd")
+    expect(ui.dialog.get_by_test_id("checks")).to_contain_text("apply the new value immediately")
     ui.field("Value").fill("many")
     ui.dialog.get_by_role("button", name="Set the option").click()
     expect(ui.dialog.get_by_text("Expected a whole number").first).to_be_visible(timeout=PATIENCE)
@@ -71,7 +71,7 @@ def test_an_option_is_found_set_undone_and_followed(
     ui.done(f"set {OPTION} for osd")
     # Before the message goes by itself.
     ui.page.get_by_role("region", name="Messages").get_by_role("button", name="Undo").click()
-    ui.done(f"remove {OPTION} of osd")
+    ui.done(f"remove {OPTION} for osd")
     assert stored(calamari) is None
     expect(row).to_contain_text("default", timeout=DONE)
 
@@ -90,18 +90,20 @@ def test_an_option_is_found_set_undone_and_followed(
     assert stored(calamari) is None
 
 
-def test_an_option_tells_what_it_is_and_what_changing_it_means(ui: Ui) -> None:
+def test_an_option_shows_its_description_and_impact(ui: Ui) -> None:
     ui.open("configuration?level=dev&find=osd_op_queue")
     ui.page.get_by_role("button", name="osd_op_queue", exact=True).click(timeout=PATIENCE)
     expect(ui.dialog).to_contain_text("mclock_scheduler", timeout=PATIENCE)
     expect(ui.dialog).to_contain_text("after a restart")
     assert "option=osd_op_queue" in ui.page.url
     ui.dialog.get_by_role("button", name="Set", exact=True).click()
-    expect(ui.dialog.get_by_test_id("checks")).to_contain_text("next start", timeout=PATIENCE)
+    expect(ui.dialog.get_by_test_id("checks")).to_contain_text(
+        "only after a restart", timeout=PATIENCE
+    )
     assert "wpq" in ui.field("Value").locator("option").all_inner_texts()
 
 
-def test_a_daemon_tells_what_it_uses_and_where_it_has_it_from(ui: Ui) -> None:
+def test_a_daemon_shows_its_values_and_their_sources(ui: Ui) -> None:
     ui.open("configuration?show=daemon&daemon=osd.1&find=osd_objectstore")
     row = ui.page.get_by_role("row").filter(has_text="osd_objectstore").last
     expect(row).to_contain_text("memstore", timeout=PATIENCE)
@@ -115,10 +117,10 @@ def test_a_flag_is_set_for_a_reason_and_a_time_and_taken_back(
     ui.button("Set noout").click(timeout=PATIENCE)
     expect(ui.dialog).to_contain_text("no data moves away")
     ui.field("Reason").fill("new memory")
-    ui.field("Unset it by itself").select_option(label="after 2 hours")
+    ui.field("Unset automatically").select_option(label="after 2 hours")
     expect(ui.dialog).to_contain_text("ceph osd set noout", timeout=PATIENCE)
     ui.confirm("Set noout")
-    row = ui.card("Set now").get_by_role("row").filter(has_text="new memory")
+    row = ui.card("Active flags").get_by_role("row").filter(has_text="new memory")
     expect(row).to_contain_text("left", timeout=DONE)
     expect(row).to_contain_text("admin")
     ui.done("set noout")
@@ -128,10 +130,10 @@ def test_a_flag_is_set_for_a_reason_and_a_time_and_taken_back(
 
     # Another reason leaves the end as it is, and taking that back leaves the flag.
     end = flag(calamari)["expires_at"]
-    ui.menu("noout", "Edit reason and time")
+    ui.menu("noout", "Edit reason and expiry")
     ui.field("Reason").fill("a new board")
     ui.confirm("Set noout")
-    changed = ui.card("Set now").get_by_role("row").filter(has_text="a new board")
+    changed = ui.card("Active flags").get_by_role("row").filter(has_text="a new board")
     expect(changed).to_contain_text("left", timeout=DONE)
     assert flag(calamari)["expires_at"] == end
     messages.get_by_role("button", name="Undo").click(timeout=DONE)
@@ -146,16 +148,16 @@ def test_a_flag_is_set_for_a_reason_and_a_time_and_taken_back(
 
     ui.button("For a host, class or OSD").click()
     ui.field("Flag").select_option("noin")
-    ui.field("Of").select_option("osd")
-    ui.field("Number of the OSD").fill("99")
+    ui.field("Scope").select_option("osd")
+    ui.field("OSD ID").fill("99")
     ui.dialog.get_by_role("button", name="Set the flag").click()
     expect(ui.dialog.get_by_text("There is no OSD '99'", exact=True)).to_be_visible(
         timeout=PATIENCE
     )
-    ui.field("Number of the OSD").fill("2")
+    ui.field("OSD ID").fill("2")
     expect(ui.dialog).to_contain_text("ceph osd set-group noin osd.2", timeout=PATIENCE)
     ui.confirm("Set the flag")
-    part = ui.card("Set now").get_by_role("row").filter(has_text="osd.2")
+    part = ui.card("Active flags").get_by_role("row").filter(has_text="osd.2")
     expect(part).to_contain_text("until unset", timeout=DONE)
 
     # What stops every client is never one click away.
@@ -180,7 +182,7 @@ def test_a_module_is_enabled_and_its_options_are_found(
     expect(ui.row("balancer")).to_contain_text("always on", timeout=PATIENCE)
     expect(ui.row("iostat")).to_contain_text("disabled")
     ui.menu("iostat", "Enable")
-    expect(ui.dialog.get_by_test_id("checks")).to_contain_text("The active manager starts anew")
+    expect(ui.dialog.get_by_test_id("checks")).to_contain_text("The active manager restarts")
     expect(ui.dialog).to_contain_text("ceph mgr module enable iostat", timeout=PATIENCE)
     ui.confirm("Enable")
     expect(ui.row("iostat")).to_contain_text("enabled", timeout=DONE)
@@ -188,7 +190,7 @@ def test_a_module_is_enabled_and_its_options_are_found(
     assert violations(ui.page) == []
 
     ui.menu("iostat", "Disable")
-    expect(ui.dialog.get_by_test_id("checks")).to_contain_text("Answers the command ceph iostat")
+    expect(ui.dialog.get_by_test_id("checks")).to_contain_text("Provides the command ceph iostat")
     ui.dialog.get_by_role("button", name="Cancel").click()
     ui.row("devicehealth").get_by_role("link").click()
     name = "mgr/devicehealth/enable_monitoring"
@@ -198,7 +200,7 @@ def test_a_module_is_enabled_and_its_options_are_found(
 def test_a_tab_has_its_own_order_and_filter(ui: Ui) -> None:
     page = ui.page
     ui.open("configuration?tab=flags")
-    ui.button("Ends").click(timeout=PATIENCE)
+    ui.button("Expires").click(timeout=PATIENCE)
     expect(page).to_have_url(re.compile("sort=left"))
     page.get_by_role("tab", name="Options").click()
     page.get_by_label("Filter options").fill("osd_max_scrubs", timeout=PATIENCE)

@@ -50,7 +50,7 @@ def test_the_tree_and_the_rules_are_shown(ui: Ui) -> None:
     ui.open("crush")
     expect(ui.row("default")).to_contain_text("root", timeout=PATIENCE)
     expect(ui.row("osd.2")).to_be_visible()
-    picture = ui.page.get_by_role("application", name="CRUSH map by weight and fill")
+    picture = ui.page.get_by_role("application", name="CRUSH map by weight and utilization")
     picture.focus()
     ui.page.keyboard.press("ArrowDown")
     expect(ui.page.get_by_test_id("map-line")).to_contain_text("root default, weight")
@@ -82,7 +82,7 @@ def test_the_tree_folds_by_the_keyboard_and_stays_so(
     expect(ui.row("osd.2")).to_have_count(0)
     ui.page.reload()
     expect(ui.row("default")).to_have_attribute("aria-expanded", "false", timeout=PATIENCE)
-    ui.button("Unfold all").click()
+    ui.button("Expand all").click()
     expect(ui.row("osd.0")).to_be_visible()
 
 
@@ -94,7 +94,7 @@ def test_a_bucket_is_made_moved_and_removed(ui: Ui, calamari: Calamari, bucket: 
     ui.confirm("Create bucket")
     expect(ui.row(bucket)).to_be_visible(timeout=DONE)
     ui.menu(bucket, "Move")
-    ui.dialog.get_by_label("Into").select_option(label="root default")
+    ui.dialog.get_by_label("New parent").select_option(label="root default")
     expect(ui.dialog).to_contain_text(
         f"ceph osd crush move {bucket} root=default", timeout=PATIENCE
     )
@@ -121,7 +121,7 @@ def test_a_rule_is_made_edited_and_deleted(ui: Ui, calamari: Calamari, rule: str
     ui.open("crush?tab=rules")
     ui.button("Create rule").click(timeout=PATIENCE)
     ui.field("Name").fill(rule)
-    ui.field("No two copies in the same").select_option("osd")
+    ui.field("Failure domain").select_option("osd")
     expect(ui.dialog).to_contain_text(
         f"ceph osd crush rule create-replicated {rule} default osd", timeout=PATIENCE
     )
@@ -152,7 +152,7 @@ def test_a_single_osd_is_moved(ui: Ui, calamari: Calamari, spare: int) -> None:
     ui.open("crush")
     expect(ui.row(name)).to_be_visible(timeout=DONE)
     ui.menu(name, "Move")
-    ui.dialog.get_by_label("Into").select_option(label="root default")
+    ui.dialog.get_by_label("New parent").select_option(label="root default")
     expect(ui.dialog).to_contain_text(f"ceph osd crush move {name} root=default", timeout=PATIENCE)
     expect(ui.dialog).to_contain_text(
         f"ceph config set {name} crush_location root=default", timeout=PATIENCE

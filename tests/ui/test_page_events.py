@@ -24,7 +24,7 @@ def log(ui: Ui) -> Locator:
     return ui.page.get_by_role("log")
 
 
-def test_an_event_appears_by_itself_and_is_found_again(ui: Ui, calamari: Calamari) -> None:
+def test_an_event_appears_automatically_and_is_found_again(ui: Ui, calamari: Calamari) -> None:
     page = ui.page
     ui.open("events?object=osd.2")
     expect(ui.card("Events").get_by_role("table")).to_be_visible(timeout=PATIENCE)
@@ -39,11 +39,11 @@ def test_an_event_appears_by_itself_and_is_found_again(ui: Ui, calamari: Calamar
     expect(out.first.get_by_role("link", name="osd.2", exact=True)).to_be_visible()
 
     # The timeline counts the same, and is walked with the keyboard.
-    expect(page.get_by_test_id("readout")).to_contain_text("of information", timeout=PATIENCE)
+    expect(page.get_by_test_id("readout")).to_contain_text("informational event", timeout=PATIENCE)
     timeline = page.get_by_role("slider", name="Events over time")
     timeline.focus()
     page.keyboard.press("ArrowLeft")
-    expect(timeline).to_have_attribute("aria-valuetext", re.compile(r"pieces? of information"))
+    expect(timeline).to_have_attribute("aria-valuetext", re.compile(r"informational events?"))
     page.keyboard.press("Enter")
     expect(page).to_have_url(re.compile(r"[?&]from=\d+&until=\d+"))
     expect(came.first).to_be_visible(timeout=PATIENCE)
@@ -53,13 +53,13 @@ def test_an_event_appears_by_itself_and_is_found_again(ui: Ui, calamari: Calamar
 
     page.get_by_label("Filter events").fill("no such message")
     expect(page.get_by_text("Nothing matches the filter.")).to_be_visible(timeout=PATIENCE)
-    expect(page.get_by_test_id("readout")).to_have_text("no event", timeout=PATIENCE)
+    expect(page.get_by_test_id("readout")).to_have_text("no events", timeout=PATIENCE)
     page.get_by_label("Filter events").fill("")
     expect(came.first).to_be_visible(timeout=PATIENCE)
     page.get_by_text("Errors", exact=True).click()
     expect(came).to_have_count(0, timeout=PATIENCE)
     page.get_by_text("All", exact=True).click()
-    ui.button("Not only osd.2").click()
+    ui.button("Clear the filter for osd.2").click()
     expect(page).not_to_have_url(re.compile("object="))
 
     # The list that comes without the filter would take the row away under the open menu.
@@ -85,7 +85,7 @@ def test_a_stretch_of_the_timeline_is_marked_with_the_pointer(ui: Ui, calamari: 
     found = re.search(r"from=(\d+)&until=(\d+)", ui.page.url)
     assert found is not None
     assert 1500 <= int(found[2]) - int(found[1]) <= 2100
-    ui.button("Wider").click()
+    ui.button("Zoom out").click()
     expect(ui.page).not_to_have_url(re.compile(found[0]))
 
 
@@ -135,7 +135,7 @@ def test_the_log_of_a_stretch_of_time_is_asked_for(ui: Ui, calamari: Calamari) -
     ui.open("events?tab=log")
     expect(log(ui).get_by_text(words)).to_be_visible(timeout=DONE)
     ui.page.get_by_label("To", exact=True).fill("2020-01-01T00:00")
-    expect(ui.page.get_by_text("No line of this time is known")).to_be_visible(timeout=PATIENCE)
+    expect(ui.page.get_by_text("No log lines in this range")).to_be_visible(timeout=PATIENCE)
     expect(ui.page).to_have_url(re.compile(r"until=20(20-01-01|19-12-31)T"))
     # Somebody may go on typing.
     expect(ui.page.get_by_label("To", exact=True)).to_be_focused()

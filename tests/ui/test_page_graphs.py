@@ -1,4 +1,4 @@
-"""The wall of graphs: what it shows, its range in the address, and saved boards."""
+"""The graphs page: what it shows, its range in the address, and saved boards."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def no_board(calamari: Calamari) -> Iterator[None]:
     calamari.remove("metrics/board", BOARD)
 
 
-def test_the_wall_shows_the_graphs_of_what_is_chosen(ui: Ui) -> None:
+def test_a_board_shows_the_graphs_of_the_selected_object(ui: Ui) -> None:
     ui.open("graphs")
     expect(ui.card("Client operations")).to_be_visible(timeout=PATIENCE)
     ui.page.get_by_label("Board").select_option("osd")
@@ -58,12 +58,12 @@ def test_a_board_is_saved_shown_as_it_was_changed_and_deleted(ui: Ui) -> None:
     ui.open(f"graphs?{found[0]}")
     expect(ui.card("Space used: osd.1")).to_be_visible(timeout=PATIENCE)
     expect(page.get_by_role("radio", name="7 days")).to_be_checked()
-    expect(page.get_by_role("switch", name="Compare with the period before")).to_be_checked()
+    expect(page.get_by_role("switch", name="Compare with the previous period")).to_be_checked()
 
     ui.menu(BOARD, "Edit")
     ui.dialog.get_by_label("Client operations", exact=True).check()
     ui.dialog.get_by_text("More settings").click()
-    ui.field("Of one object, whatever is chosen").fill("osd_fill 2")
+    ui.field("Graphs pinned to one object").fill("osd_fill 2")
     assert violations(page) == []
     ui.confirm("Save")
     expect(ui.card("Client operations")).to_be_visible(timeout=PATIENCE)

@@ -53,7 +53,7 @@ def test_a_check_that_comes_is_explained_muted_and_unmuted(
 
     ui.button(f"Mute {FLAGS}").click()
     expect(ui.dialog).to_contain_text(f"ceph health mute {FLAGS} 4h", timeout=PATIENCE)
-    ui.field("For").select_option("another time")
+    ui.field("Duration").select_option("custom")
     ui.field("Hours").fill("3")
     ui.field("Reason").fill("the test works here")
     expect(ui.dialog).to_contain_text(f"ceph health mute {FLAGS} 3h", timeout=PATIENCE)
@@ -77,7 +77,7 @@ def test_a_check_that_comes_is_explained_muted_and_unmuted(
     calamari.ceph("osd", "unset", "noout")
     expect(check(ui, FLAGS)).to_have_count(0, timeout=DONE)
     ui.page.get_by_role("tab", name="History").click()
-    ui.page.get_by_label("Filter appearances of health checks").fill(FLAGS)
+    ui.page.get_by_label("Filter health check history").fill(FLAGS)
     link = ui.page.get_by_role("row").get_by_role("link", name=FLAGS).first
     expect(link).to_be_visible(timeout=PATIENCE)
     link.click()
@@ -124,10 +124,10 @@ def test_what_keeps_calamari_from_knowing_is_said_with_its_remedy(
     ]
     ui.page.route(re.compile(re.escape(path) + "$"), lambda route: route.fulfill(json=servers))
     ui.open("health")
-    worries = ui.card("Connection and agents")
-    expect(worries).to_contain_text(servers[0]["fqdn"], timeout=PATIENCE)
-    expect(worries).to_contain_text("The keyring cannot be read.")
-    expect(worries).to_contain_text("What to do: chmod it.")
+    connection = ui.card("Connection and agents")
+    expect(connection).to_contain_text(servers[0]["fqdn"], timeout=PATIENCE)
+    expect(connection).to_contain_text("The keyring cannot be read.")
+    expect(connection).to_contain_text("What to do: chmod it.")
 
 
 def test_the_page_is_accessible(states: States, calamari: Calamari, flags: None) -> None:

@@ -118,7 +118,7 @@ def test_when_one_of_several_is_refused_the_others_are_followed_and_not_asked_ag
     ui.page.route(refusing, lambda route: route.fulfill(status=503, json=PROBLEM))
     scrub = ui.dialog.get_by_role("button", name="Scrub", exact=True)
     scrub.click()
-    expect(ui.dialog).to_contain_text("1 of 3 are under way", timeout=PATIENCE)
+    expect(ui.dialog).to_contain_text("1 of 3 were submitted", timeout=PATIENCE)
     ui.done("scrub 3 OSDs (1 of 3)")
     ui.page.unroute(refusing)
     ui.confirm("Scrub")
@@ -157,7 +157,7 @@ def test_the_states_of_placement_groups_filter_map_and_table(ui: Ui) -> None:
 
 def test_an_osd_has_a_page_with_its_placement_groups_and_actions(ui: Ui) -> None:
     ui.open("osds/0")
-    expect(ui.card("Place and weight")).to_contain_text("hdd", timeout=PATIENCE)
+    expect(ui.card("Location and weight")).to_contain_text("hdd", timeout=PATIENCE)
     ui.page.get_by_role("tab", name="Placement groups").click()
     expect(ui.card("Placement groups").get_by_role("row").nth(1)).to_contain_text(
         "active", timeout=PATIENCE
@@ -169,19 +169,19 @@ def test_an_osd_has_a_page_with_its_placement_groups_and_actions(ui: Ui) -> None
     ui.done("scrub osd.0")
 
 
-def test_an_osd_tells_what_it_counts(ui: Ui) -> None:
+def test_an_osd_shows_its_perf_counters(ui: Ui) -> None:
     ui.open("osds/0?tab=counters")
     ui.page.get_by_label("Filter counters").fill("osd.numpg", timeout=PATIENCE)
     expect(ui.row("osd.numpg")).to_contain_text("Placement groups", timeout=PATIENCE)
-    ui.button("Read again").click()
-    expect(ui.page.get_by_text("between the last two readings")).to_be_visible(timeout=PATIENCE)
+    ui.button("Refresh").click()
+    expect(ui.page.get_by_text("between the last two samples")).to_be_visible(timeout=PATIENCE)
     assert violations(ui.page) == []
 
 
 def test_an_osd_shows_its_disk_or_why_there_is_none(ui: Ui) -> None:
     ui.open("osds/0?tab=devices")
-    expect(ui.card("Disks")).to_contain_text("Ceph knows no disk here", timeout=PATIENCE)
-    ui.button("Switch it on").click(timeout=PATIENCE)
+    expect(ui.card("Disks")).to_contain_text("Ceph reports no disks here", timeout=PATIENCE)
+    ui.button("Enable").click(timeout=PATIENCE)
     expect(ui.dialog).to_contain_text(
         "ceph config set mgr mgr/devicehealth/enable_monitoring true", timeout=PATIENCE
     )

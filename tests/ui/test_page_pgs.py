@@ -74,12 +74,12 @@ def test_a_group_has_a_page_and_is_scrubbed_and_repaired_there(
 ) -> None:
     group = f"{pool}.3"
     ui.open(f"pgs/{group}")
-    place = ui.card("Place")
-    expect(place).to_contain_text("no: it lies where CRUSH wants it", timeout=PATIENCE)
+    place = ui.card("Placement")
+    expect(place).to_contain_text("no: the acting set matches the up set", timeout=PATIENCE)
     expect(ui.card("State")).to_contain_text("It serves reads and writes.")
     expect(ui.card("Scrubs")).to_contain_text("ago")
     expect(ui.card("Peers")).to_contain_text("up to date")
-    expect(ui.card("What the primary does")).to_contain_text("Started/Primary/Active")
+    expect(ui.card("Recovery state")).to_contain_text("Started/Primary/Active")
     assert violations(ui.page) == []
     ui.page.get_by_role("tab", name="JSON").click()
     expect(ui.card("JSON")).to_contain_text('"recovery_state"', timeout=PATIENCE)
@@ -100,7 +100,7 @@ def test_a_group_has_a_page_and_is_scrubbed_and_repaired_there(
     ui.button("Repair").click()
     dialog = ui.dialog
     expect(dialog.get_by_test_id("checks")).to_contain_text(
-        "No scrub has found a difference", timeout=PATIENCE
+        "No scrub has found an inconsistency", timeout=PATIENCE
     )
     repair = dialog.get_by_role("button", name="Repair", exact=True)
     expect(repair).to_be_disabled()

@@ -36,7 +36,7 @@ def test_a_pool_is_created_changed_and_deleted(ui: Ui, calamari: Calamari, pool_
     form = ui.dialog
     ui.field("Name").fill(pool_name)
     ui.field("Placement groups").fill("8")
-    ui.field("Used by").fill("demo")
+    ui.field("Applications").fill("demo")
     expect(form).to_contain_text(f"ceph osd pool create {pool_name} 8", timeout=PATIENCE)
     form.get_by_text("Python").click()
     expect(form).to_contain_text('"pg_num": 8')
@@ -47,7 +47,7 @@ def test_a_pool_is_created_changed_and_deleted(ui: Ui, calamari: Calamari, pool_
     ui.menu(pool_name, "Edit")
     save = ui.dialog.get_by_role("button", name="Save")
     expect(save).to_be_disabled()
-    ui.field("Copies").fill("2")
+    ui.field("Replicas (size)").fill("2")
     # Only what was changed is sent.
     expect(ui.dialog).to_contain_text(f"ceph osd pool set {pool_name} size 2", timeout=PATIENCE)
     expect(ui.dialog).not_to_contain_text("compression_mode")
@@ -119,7 +119,7 @@ def test_a_pool_has_a_page_of_its_own_with_its_snapshots(
     ui.page.get_by_role("tab", name="Snapshots").click()
     ui.card("Snapshots").get_by_role("button", name="Take snapshot").click()
     ui.field("Name of the snapshot").fill("before")
-    ui.confirm("Take it")
+    ui.confirm("Create")
     expect(ui.row("before")).to_be_visible(timeout=DONE)
     # The tab is in the address: a reload comes back to it.
     ui.page.reload()
@@ -152,7 +152,7 @@ def test_what_is_wrong_is_said_at_the_field(ui: Ui) -> None:
     ui.field("Placement groups").fill("eight")
     create.click()
     expect(form.get_by_text("This field is required")).to_be_visible()
-    expect(form.get_by_text("A whole number, 1 or more")).to_be_visible()
+    expect(form.get_by_text("Enter an integer, 1 or more")).to_be_visible()
     expect(ui.field("Name")).to_be_focused()
     # What only the server knows comes back to the field, too.
     ui.field("Name").fill("rbd")

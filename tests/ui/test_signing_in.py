@@ -13,7 +13,9 @@ from .browser import PATIENCE, sign_in, violations
 pytestmark = pytest.mark.slow
 
 
-def test_a_wrong_password_is_told_and_nothing_is_opened(stranger: Page, calamari: Calamari) -> None:
+def test_a_wrong_password_is_reported_and_nothing_is_opened(
+    stranger: Page, calamari: Calamari
+) -> None:
     stranger.goto("/")
     stranger.wait_for_url("**/login?next=**")
     sign_in(stranger, ADMIN, "not the password")

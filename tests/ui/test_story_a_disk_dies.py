@@ -52,7 +52,7 @@ def test_a_disk_dies_and_is_replaced(ui: Ui, calamari: Calamari, spare: int) -> 
     cluster, name = calamari.cluster, f"osd.{spare}"
     ui.open("osds")
     expect(ui.page.get_by_role("button", name="up, in 4")).to_be_visible(timeout=DONE)
-    ui.page.evaluate("window.neverLoadedAnew = true")
+    ui.page.evaluate("window.neverReloaded = true")
 
     # The daemon dies. Map, events and health turn by themselves.
     cluster.kill_daemon(name)
@@ -98,7 +98,7 @@ def test_a_disk_dies_and_is_replaced(ui: Ui, calamari: Calamari, spare: int) -> 
     ui.row(name).get_by_role("link", name=name, exact=True).click(timeout=PATIENCE)
     ui.page.get_by_role("tab", name="Replace the disk").click()
     step = ui.page.locator("#content li[aria-current=step]")
-    expect(step).to_contain_text("Destroy it, and keep its number", timeout=DONE)
+    expect(step).to_contain_text("Destroy it and keep its ID", timeout=DONE)
     step.get_by_role("button", name="Destroy").click()
     safe = ui.dialog.get_by_test_id("checks")
     expect(safe).to_contain_text("No data would be lost.", timeout=PATIENCE)
@@ -110,7 +110,7 @@ def test_a_disk_dies_and_is_replaced(ui: Ui, calamari: Calamari, spare: int) -> 
     assert next("destroyed" in osd["state"] for osd in dump if osd["osd"] == spare)
     expect(ui.page.locator("#content").get_by_text("destroyed").first).to_be_visible(timeout=DONE)
     # Who comes back later is told where it stands.
-    ui.page.get_by_label("The new disk").fill("/dev/sdz")
+    ui.page.get_by_label("New disk").fill("/dev/sdz")
     expect(step).to_contain_text(
         f"ceph-volume lvm create --osd-id {spare} --data /dev/sdz", timeout=PATIENCE
     )
@@ -120,7 +120,7 @@ def test_a_disk_dies_and_is_replaced(ui: Ui, calamari: Calamari, spare: int) -> 
 
     # A new disk takes its place, and its number.
     assert cluster.add_osd(replaced=spare) == spare
-    done = ui.page.locator("#content").get_by_text(f"{name} serves again.")
+    done = ui.page.locator("#content").get_by_text(f"{name} is back in service.")
     expect(done).to_be_visible(timeout=RECOVERED)
     go(ui, "OSDs")
     expect(ui.page.get_by_role("button", name="up, in 4")).to_be_visible(timeout=RECOVERED)
@@ -128,4 +128,4 @@ def test_a_disk_dies_and_is_replaced(ui: Ui, calamari: Calamari, spare: int) -> 
     go(ui, "Placement groups")
     ui.page.get_by_label("OSD", exact=True).fill(str(spare))
     expect(rows(ui).first).to_contain_text("active", timeout=RECOVERED)
-    assert ui.page.evaluate("window.neverLoadedAnew") is True
+    assert ui.page.evaluate("window.neverReloaded") is True

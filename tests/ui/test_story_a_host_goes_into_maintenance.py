@@ -58,11 +58,11 @@ def test_a_host_goes_into_maintenance(ui: Ui, calamari: Calamari, host: Host) ->
     checks = ui.dialog.get_by_test_id("checks")
     # The cluster itself was asked, and what it means is said.
     expect(checks).to_contain_text("Every placement group stays available", timeout=DONE)
-    expect(checks).to_contain_text("2 of 3 monitors remain: still a majority")
+    expect(checks).to_contain_text("2 of 3 monitors remain: quorum is kept")
     expect(ui.dialog).to_contain_text("Ceph does not mark them out")
     expect(ui.dialog).to_contain_text("systemctl stop ceph.target")
     expect(ui.dialog).to_contain_text(f"ceph osd set-group noout {host.name}", timeout=PATIENCE)
-    ui.field("Ends by itself after").select_option("4 hours")
+    ui.field("End automatically after").select_option("4 hours")
     ui.field("Reason").fill("more memory")
     assert violations(ui.page) == []
     ui.confirm("Start maintenance")

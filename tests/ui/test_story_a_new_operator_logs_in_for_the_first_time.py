@@ -36,7 +36,7 @@ def test_a_new_operator_logs_in_for_the_first_time(stranger: Page, calamari: Cal
 
     # Which keys are there?
     page.keyboard.press("?")
-    help_ = page.get_by_role("dialog", name="Keys")
+    help_ = page.get_by_role("dialog", name="Keyboard shortcuts")
     expect(help_).to_contain_text("Find a page, an object or an action", timeout=PATIENCE)
     wait_for_focus(help_)
     page.keyboard.press("Escape")
@@ -44,7 +44,7 @@ def test_a_new_operator_logs_in_for_the_first_time(stranger: Page, calamari: Cal
 
     # The palette finds pages and single things.
     page.keyboard.press("Control+k")
-    finder = page.get_by_role("combobox", name="Find and do")
+    finder = page.get_by_role("combobox", name="Command palette")
     finder.fill(host)
     expect(page.get_by_role("option").first).to_contain_text(host, timeout=PATIENCE)
     page.keyboard.press("Enter")

@@ -110,6 +110,6 @@ def test_the_lost_one_is_shown_as_lost_and_the_other_works_on(
     expect(banner).to_have_count(0)
     expect(other.page.get_by_text("last known state")).to_have_count(0, timeout=DONE)
     second.ceph("osd", "set", "noin")
-    expect(other.card("Set now").get_by_role("row").filter(has_text="noin")).to_be_visible(
+    expect(other.card("Active flags").get_by_role("row").filter(has_text="noin")).to_be_visible(
         timeout=DONE
     )

@@ -65,7 +65,7 @@ def test_changes_of_the_crush_tree_are_undone(ui: Ui, calamari: Calamari, bucket
     before = children("default")
     ui.open("crush")
     ui.menu(RACK, "Move")
-    ui.dialog.get_by_label("Into").select_option(label=f"datacenter {PLACE}")
+    ui.dialog.get_by_label("New parent").select_option(label=f"datacenter {PLACE}")
     ui.confirm("Move")
     ui.done_and_undone(f"move {RACK}", f"move {RACK} back")
     assert (sorted(children("default")), children(PLACE)) == (sorted(before), [])

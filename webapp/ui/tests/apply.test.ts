@@ -12,7 +12,7 @@ import type { StreamMessage } from "@/stream/messages";
 const FSID = "f0f0";
 const reply = <T>(data: T): Reply<T> => ({
   data,
-  askedAt: Date.now(),
+  fetchedAt: Date.now(),
   confirmedAt: null,
   stale: false,
   allow: new Set(),
@@ -53,7 +53,7 @@ describe("a cluster", () => {
 
 describe("the greeting of the stream", () => {
   const hello = message("hello", { instance: "i", version: "2" }, null);
-  const read = () => client.setQueryData(keys.resource(FSID, "osd"), { ...reply([]), askedAt: Date.now() - 500 });
+  const read = () => client.setQueryData(keys.resource(FSID, "osd"), { ...reply([]), fetchedAt: Date.now() - 500 });
   const isOld = () => client.getQueryState(keys.resource(FSID, "osd"))!.isInvalidated;
 
   it("makes what was asked for before it old, once", () => {
@@ -74,7 +74,7 @@ describe("the greeting of the stream", () => {
   });
 });
 
-describe("figures that change without a new map", () => {
+describe("statistics that change without a new map", () => {
   const told = (used: number) => applier.message(message("status", { pgmap: { bytes_used: used } }));
   const space = () => {
     const queryKey = keys.resource(FSID, "df");
@@ -142,7 +142,7 @@ describe("a message of the stream", () => {
     expect(page.results.map((row) => row.id)).toEqual([5]);
   });
 
-  it("about a request replaces the row and is told to who waits for it", () => {
+  it("about a request replaces the row and notifies its listener", () => {
     const known = { id: "r", state: "submitted" } as RequestRow;
     client.setQueryData(keys.requests(FSID), reply<Page<RequestRow>>({ count: 1, results: [known] }));
     applier.message(message("request", { id: "r", state: "complete" }));
@@ -181,7 +181,7 @@ describe("a message of the stream", () => {
     expect(live.get().contacts[FSID]!.stale).toBe(true);
   });
 
-  it("about the service tells that it is away, until it is back", () => {
+  it("about the service reports that it is away, until it is back", () => {
     applier.message(message("service", { up: false, error: "gone" }, null));
     expect(live.get().outage?.error).toBe("gone");
     applier.message(message("service", { up: true, error: null }, null));
@@ -193,7 +193,7 @@ describe("a message of the stream", () => {
     expect(stale).toEqual([keys.agents()]);
   });
 
-  it("about what a program says follows what is known, and asks again about a gap", () => {
+  it("about command output follows what is known, and asks again about a gap", () => {
     const key = keys.output(FSID, "r");
     const said = (offset: number, text: string, more = {}) =>
       message("output", { id: "r", offset, text, next: offset + text.length, total: offset + text.length, finished: false, ...more });

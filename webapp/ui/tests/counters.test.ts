@@ -15,14 +15,14 @@ describe("the counters of a daemon", () => {
     expect(compared(readings)[0]).toMatchObject({ perSecond: null, mean: 2, lately: null });
   });
 
-  it("tell what was added in a second, and the average of what came since", () => {
+  it("report what was added in a second, and the average of what came since", () => {
     expect(after(counter("counter", 100), counter("counter", 300)).perSecond).toBe(10);
     expect(after(counter("average", 8, 4), counter("average", 18, 6))).toMatchObject({ mean: 3, lately: 5 });
     expect(after(counter("average", 8, 4), counter("average", 8, 4)).lately).toBeNull();
     expect(after(counter("gauge", 1), counter("gauge", 5)).perSecond).toBeNull();
   });
 
-  it("began anew with the daemon when they have become less", () => {
+  it("were reset by a restart when they have decreased", () => {
     expect(after(counter("counter", 300), counter("counter", 20)).perSecond).toBeNull();
   });
 });

@@ -21,7 +21,7 @@ describe("the log of an OSD that is down", () => {
     expect(logOf(paths, FSID, 4)).toBeUndefined();
   });
 
-  it("tells how its last run ended, not an earlier one", () => {
+  it("reports how its last run ended, not an earlier one", () => {
     expect(readLog([START, STOPPED].join("\n"))).toMatchObject({ sign: "stopped", line: STOPPED });
     expect(readLog([START, STOPPED, START].join("\n")).sign).toBeUndefined();
     expect(readLog([START, `${at}-1 bdev(0x5) read (5) Input/output error`, CRASHED].join("\n")).sign).toBe("disk");

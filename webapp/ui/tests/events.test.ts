@@ -106,7 +106,7 @@ describe("health checks", () => {
     expect(speaking.map(({ id }) => id)).toEqual(["PG_AVAILABILITY", "OSD_DOWN", "OSDMAP_FLAGS", "POOL_PG_NUM_NOT_POWER_OF_TWO"]);
   });
 
-  it("are one incident when a host has taken its OSDs and their copies with it", () => {
+  it("are one incident when a host has taken its OSDs and their replicas with it", () => {
     const { speaking } = sorted(["OSDMAP_FLAGS", "PG_DEGRADED", "OSD_HOST_DOWN", "OSD_DOWN"].map((id) => check(id)));
     const told = incidents(speaking).map((one) => [one.check.id, one.consequences.map(({ id }) => id)]);
     expect(told).toEqual([

@@ -4,7 +4,7 @@ import { impactChecks, type Preview } from "@/api/impact";
 import impact from "@/i18n/en/impact.json";
 
 const GIB = 1024 ** 3;
-const told = (more: Partial<Preview> = {}): Preview => ({
+const preview = (more: Partial<Preview> = {}): Preview => ({
   when: "2026-12-17T06:00:00Z",
   pgs_total: 128,
   pgs_remapped: 37,
@@ -22,34 +22,34 @@ const told = (more: Partial<Preview> = {}): Preview => ({
   pools: [],
   ...more,
 });
-const tones = (more: Partial<Preview>) => impactChecks(told(more)).map(({ key, tone }) => [key, tone]);
+const tones = (more: Partial<Preview>) => impactChecks(preview(more)).map(({ key, tone }) => [key, tone]);
 
 describe("what a change does to the data", () => {
   beforeAll(async () => {
     await i18next.init({ lng: "en", resources: { en: { impact } }, interpolation: { escapeValue: false } });
   });
 
-  it("is told in words", () => {
-    expect(impactChecks(told())).toEqual([
+  it("is described in words", () => {
+    expect(impactChecks(preview())).toEqual([
       {
         key: "moves",
         tone: "ok",
         text: "37 of 128 placement groups move, with about 12 GiB to copy.",
         detail: "Estimate: 2 hr, at the 2 MiB/s of the latest recovery (4 min ago).",
       },
-      { key: "fullest", tone: "ok", text: "The fullest OSD is osd.3 then: from 61% to 74%." },
+      { key: "fullest", tone: "ok", text: "The fullest OSD will be osd.3: from 61% to 74%." },
     ]);
-    expect(impactChecks(told({ estimate: null }))[0]!.detail).toMatch(/not known/);
-    expect(impactChecks(told({ pgs_remapped: 0 }))[0]!.text).toBe("No placement group moves.");
+    expect(impactChecks(preview({ estimate: null }))[0]!.detail).toMatch(/No time estimate/);
+    expect(impactChecks(preview({ pgs_remapped: 0 }))[0]!.text).toBe("No placement group moves.");
   });
 
-  it("is red when groups stop serving or OSDs get too full, yellow when there are fewer copies or little space", () => {
+  it("is red when groups stop serving or OSDs get too full, yellow when there are fewer replicas or little space", () => {
     expect(tones({ pgs_undersized: 5, pgs_below_min_size: 2 })).toEqual([["moves", "ok"], ["fullest", "ok"], ["stopped", "err"], ["fewer", "warn"]]);
     expect(tones({ too_full_after: [1], nearfull_after: [2] })).toEqual([["moves", "ok"], ["fullest", "ok"], ["full", "err"], ["near", "warn"]]);
   });
 
   it("names some of many OSDs", () => {
-    const near = impactChecks(told({ nearfull_after: Array.from({ length: 10 }, (_, osd) => osd) }))[2]!;
-    expect(near.text).toMatch(/^10 OSDs get nearly full: osd\.0, .*, osd\.7 and 2 more$/);
+    const near = impactChecks(preview({ nearfull_after: Array.from({ length: 10 }, (_, osd) => osd) }))[2]!;
+    expect(near.text).toMatch(/^10 OSDs become nearfull: osd\.0, .*, osd\.7 and 2 more$/);
   });
 });

@@ -165,7 +165,7 @@ describe("the look of OSDs", () => {
     id: 0, up: true, in: true, destroyed: false, fill: null, pgs: null, latency: null, deviceClass: "hdd", ...more,
   }); // prettier-ignore
 
-  it("counts states, and tells them apart by shape as well as by colour", () => {
+  it("counts states, and distinguishes them by shape as well as by colour", () => {
     const look = osdLook(
       [cell({}), cell({ in: false }), cell({ up: false }), cell({ up: false, in: false }), cell({ destroyed: true, up: false })],
       "state",
@@ -199,7 +199,7 @@ describe("the look of OSDs", () => {
     expect(osdLook([], "latency", LIGHT, WORDS).color).toHaveLength(0);
   });
 
-  it("tells which cells have changed, or that the colours have", () => {
+  it("reports which cells have changed, or that the colours have", () => {
     const before = osdLook([cell({}), cell({}), cell({})], "state", LIGHT, WORDS);
     const after = osdLook([cell({}), cell({ up: false }), cell({})], "state", LIGHT, WORDS);
     expect(changedCells(before, after)).toEqual([1]);

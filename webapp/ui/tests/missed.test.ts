@@ -18,7 +18,7 @@ describe("a tab that joins the stream of another", () => {
     expect(ids(recent.since("a-12"))).toEqual([]);
   });
 
-  it("is told to read all again when that is not known any more, or of another service", () => {
+  it("resyncs when that is not known any more, or of another service", () => {
     expect(recent.since("a-8")).toBeNull();
     expect(recent.since("b-10")).toBeNull();
     expect(recent.since("")).toBeNull();

@@ -21,10 +21,10 @@ describe("a new cluster", () => {
     expect(newCluster({ hosts: ["n1"], which: "some", disks: [] }, DISKS).services).toEqual([]);
   });
 
-  it("has no more copies of data than hosts, but two", () => {
+  it("has no more replicas of data than hosts, but two", () => {
     const settings = (...hosts: string[]) => newCluster({ hosts, which: "all" }, DISKS).settings?.global;
     expect(settings("n1", "n2")).toEqual({ osd_pool_default_size: "2" });
     expect(settings("n1")).toEqual({ osd_pool_default_size: "2" });
-    expect(newCluster({ hosts: ["n1", "n2", "n3"], which: "all", copies: 2 }, DISKS).settings).toEqual({ global: { osd_pool_default_size: "2" } });
+    expect(newCluster({ hosts: ["n1", "n2", "n3"], which: "all", replicas: 2 }, DISKS).settings).toEqual({ global: { osd_pool_default_size: "2" } });
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { bundles, untilBeat } from "@/api/metrics";
+import { bundles, untilNextPoll } from "@/api/metrics";
 import type { EventRow } from "@/api/types";
 import type { CheckRow } from "@/pages/health/data";
 import { countOsds, flapping, fullOsds } from "@/pages/overview/data";
@@ -10,13 +10,13 @@ const check = (id: string, severity: string, more: Partial<CheckRow> = {}) =>
   ({ id, severity, active: true, muted: false, count: 1, ...more }) as CheckRow;
 
 describe("health checks", () => {
-  it("tell how many OSDs are nearly full", () => {
+  it("report how many OSDs are nearly full", () => {
     expect(fullOsds([check("OSD_NEARFULL", "HEALTH_WARN", { count: 3 }), check("OSD_DOWN", "HEALTH_WARN")])).toBe(3);
   });
 });
 
 describe("a recovery", () => {
-  it("tells how far it is, and how long it takes at the pace of now", () => {
+  it("reports how far it is, and how long it takes at the pace of now", () => {
     const pgmap = { degraded_objects: 200, degraded_total: 1000, misplaced_objects: 50, recovering_objects_per_sec: 10 };
     expect(recoveryOf(pgmap)).toEqual({ left: 250, share: 0.75, seconds: 25 });
     expect(recoveryOf({ ...pgmap, recovering_objects_per_sec: 0 })?.seconds).toBeNull();
@@ -71,9 +71,9 @@ describe("parts of the metrics", () => {
   });
 
   it("are asked again in the same moment, whenever they were asked first", () => {
-    const beat = (now: number) => now + untilBeat(60_000, now, 0.25);
+    const beat = (now: number) => now + untilNextPoll(60_000, now, 0.25);
     expect(beat(90_000)).toBe(beat(50_000));
     // A timer that is a moment early does not ask twice.
-    expect(untilBeat(60_000, 44_990, 0.25)).toBe(60_010);
+    expect(untilNextPoll(60_000, 44_990, 0.25)).toBe(60_010);
   });
 });

@@ -15,7 +15,7 @@ describe("the runs of pg_states", () => {
     expect(cells.states.slice(17, 21)).toEqual(["active+clean", "active+undersized", "active+undersized", "unknown"]);
   });
 
-  it("tell the id of a cell, and the cell of an id", () => {
+  it("report the id of a cell, and the cell of an id", () => {
     expect([pgidOf(cells, 0), pgidOf(cells, 19), pgidOf(cells, 21)]).toEqual(["2.0", "2.13", "5.1"]);
     expect([cellOf(cells, "2.13"), cellOf(cells, "5.1"), cellOf(cells, "5.2"), cellOf(cells, "7.0")]).toEqual([19, 21, -1, -1]);
   });
@@ -25,7 +25,7 @@ describe("the runs of pg_states", () => {
   });
 });
 
-describe("what a primary tells", () => {
+describe("what a primary reports", () => {
   it("is read with its peers, and what it waits for", () => {
     const view = readQuery({
       epoch: 7,

@@ -20,11 +20,11 @@ describe("the replacement of a disk", () => {
   });
 
   it("remembers only what destroyed this very OSD", () => {
-    const task = (object_id: string, headline: string) => ({ object_type: "osd", object_id, headline }) as RequestRow;
-    const rows = [task("1", "Marking ceph-osd.1 in"), task("12", "Destroying ceph-osd.12"), task("1", "Destroying ceph-osd.1")];
+    const request = (object_id: string, headline: string) => ({ object_type: "osd", object_id, headline }) as RequestRow;
+    const rows = [request("1", "Marking ceph-osd.1 in"), request("12", "Destroying ceph-osd.12"), request("1", "Destroying ceph-osd.1")];
     expect(lastDestroyed(rows, 1)).toBe(rows[2]);
     expect(lastDestroyed(rows, 2)).toBeUndefined();
-    expect(lastDestroyed([task("1", "Marking ceph-osd.1 out"), ...rows], 1)).toBeUndefined();
+    expect(lastDestroyed([request("1", "Marking ceph-osd.1 out"), ...rows], 1)).toBeUndefined();
   });
 
   it("proposes the place of the old disk only where there was one", () => {

@@ -5,7 +5,7 @@ import words from "@/i18n/en/orchestrator.json";
 import type { DaemonType, HostRow } from "@/orchestrator/data";
 import { type Plan, planChecks } from "@/orchestrator/plans";
 import { serviceFields } from "@/orchestrator/serviceFields";
-import { fits, type Members, specOf, valuesOf } from "@/orchestrator/specs";
+import { fitsForm, type Members, specOf, valuesOf } from "@/orchestrator/specs";
 
 const type = (id: string, named: boolean, options: DaemonType["options"] = []) =>
   ({ id, needs_service_id: named, default_count: 2, options }) as DaemonType;
@@ -74,7 +74,7 @@ describe("the form", () => {
     },
   ];
   const fitting = (spec: Members) =>
-    fits(spec, fieldsOf(String(spec.service_type)), { service_type: spec.service_type, service_id: spec.service_id });
+    fitsForm(spec, fieldsOf(String(spec.service_type)), { service_type: spec.service_type, service_id: spec.service_id });
 
   it("says all that a usual specification does", () => {
     expect(told.filter((spec) => !fitting(spec))).toEqual([]);
@@ -99,18 +99,18 @@ describe("a preview", () => {
 
   it("names each daemon that comes or goes, and each disk", () => {
     expect(texts(plan({ adds: [{ host: "n2", daemon: "mds.home" }], removes: [{ host: "n1", daemon: "mds.home.n1" }] }))).toEqual([
-      ["ok", "mds.home: a new daemon on n2."],
-      ["warn", "Is removed: mds.home.n1 on n1."],
+      ["ok", "mds.home: deploy a daemon on n2."],
+      ["warn", "Remove mds.home.n1 on n1."],
     ]);
     const disk = (name: string, db: string | null) => ({ host: "n1", disk: name, db, wal: null });
     expect(texts(plan({ osds: [disk("/dev/sdb", "/dev/nvme0n1"), disk("/dev/sdc", null)], notes: ["n4 takes no new daemons now"] }))).toEqual([
-      ["ok", "n1: /dev/sdb (with /dev/nvme0n1), /dev/sdc become OSDs."],
+      ["ok", "n1: create OSDs on /dev/sdb (with /dev/nvme0n1), /dev/sdc."],
       ["warn", "n4 takes no new daemons now"],
     ]);
   });
 
   it("says so when nothing changes, and does not list hundreds of hosts", () => {
-    expect(texts(plan({}))).toEqual([["ok", "No daemon comes or goes."]]);
+    expect(texts(plan({}))).toEqual([["ok", "No daemons are deployed or removed."]]);
     const osds = Array.from({ length: 300 }, (_, at) => ({ host: `n${at}`, disk: "/dev/sdb", db: null, wal: null }));
     const all = texts(plan({ osds }));
     expect(all.length).toBeLessThan(20);

@@ -90,7 +90,7 @@ describe("the stream of a browser", () => {
     expect(server.asked[0]!.get("Last-Event-ID")).toBe("a-3");
   });
 
-  it("tells its pages to poll after three failures, and is live again when the server is", async () => {
+  it("falls back to polling after three failures, and is live again when the server is", async () => {
     server.answer = () => Promise.reject(new TypeError("refused"));
     source.start();
     await settle();

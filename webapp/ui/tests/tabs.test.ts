@@ -50,7 +50,7 @@ beforeEach(async () => {
 afterEach(() => vi.unstubAllGlobals());
 
 describe("a tab of a browser that has another", () => {
-  it("is told that the service is away, if that was said before it came", async () => {
+  it("learns that the service is away, if that was said before it came", async () => {
     const first = tab();
     await say("hello", {}, first, "a-1");
     await say("service", { up: false, error: "gone" }, first);

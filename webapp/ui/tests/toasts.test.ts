@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { RequestRow } from "@/api/types";
-import { type Errand, ToastStore } from "@/components/toasts";
+import { type RequestBatch, ToastStore } from "@/components/toasts";
 
 const ended = (id: string, error = false) => ({ id, fsid: "f0f0", state: "complete", error, error_message: error ? `${id} is gone` : "" }) as RequestRow;
 
@@ -11,12 +11,12 @@ const ask = (headline: string, ...requestIds: string[]) => toasts.show({ tone: "
 beforeEach(() => {
   vi.useFakeTimers();
   toasts = new ToastStore();
-  toasts.setDescribe((row, { headline }: Errand, failed) => ({ tone: row.error ? "bad" : "ok", text: row.error ? `${headline} ${failed}` : headline }));
+  toasts.setDescribe((row, { headline }: RequestBatch, failed) => ({ tone: row.error ? "bad" : "ok", text: row.error ? `${headline} ${failed}` : headline }));
 });
 afterEach(() => vi.useRealTimers());
 
 describe("the end of a request", () => {
-  it("is told though its message was gone by then, pushed out or closed", async () => {
+  it("is reported though its message was gone by then, pushed out or closed", async () => {
     ask("slow", "r0");
     await vi.advanceTimersByTimeAsync(61_000);
     expect(texts()).toEqual([]);
@@ -29,13 +29,13 @@ describe("the end of a request", () => {
     expect(texts()).toEqual(expect.arrayContaining(["bad r1 1", "bad r5 1"]));
   });
 
-  it("is told when it was here before we knew that the request is ours", () => {
+  it("is reported when it was here before we knew that the request is ours", () => {
     toasts.follow(ended("fast", true));
     ask("fast", "fast");
     expect(texts()).toEqual(["bad fast 1"]);
   });
 
-  it("is told once for all that were asked for together, if they end well", () => {
+  it("is reported once for all that were asked for together, if they end well", () => {
     ask("both", "a", "b");
     toasts.follow(ended("a"));
     expect(texts()).toEqual(["busy both"]);
@@ -43,7 +43,7 @@ describe("the end of a request", () => {
     expect(texts()).toEqual(["ok both"]);
   });
 
-  it("is told at once when it is a bad one, and no later success hides it", () => {
+  it("is reported at once when it is a bad one, and no later success hides it", () => {
     ask("three", "a", "b", "c");
     toasts.follow(ended("a", true));
     expect(texts()).toEqual(["bad three 1"]);

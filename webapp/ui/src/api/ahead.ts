@@ -7,7 +7,7 @@ const asked = new Map<string, Promise<Response>>();
 const moments = new WeakMap<Response, number>();
 
 /** Prefetch an API path; it must match the later call exactly, including the query. */
-export function askAhead(path: string): void {
+export function prefetch(path: string): void {
   const now = Date.now();
   const reply = fetch(path, { credentials: "same-origin" }).then((response) => {
     moments.set(response, now);
@@ -18,7 +18,7 @@ export function askAhead(path: string): void {
   asked.set(new URL(path, window.location.href).href, reply);
 }
 
-export function takeAhead(request: Request): Promise<Response> | undefined {
+export function takePrefetched(request: Request): Promise<Response> | undefined {
   if (request.method !== "GET") return undefined;
   const reply = asked.get(request.url);
   asked.delete(request.url);
@@ -26,10 +26,10 @@ export function takeAhead(request: Request): Promise<Response> | undefined {
 }
 
 /** When this was prefetched, in epoch milliseconds. */
-export function askedAhead(response: Response): number | undefined {
+export function prefetchedAt(response: Response): number | undefined {
   return moments.get(response);
 }
 
-export function forgetAhead(): void {
+export function clearPrefetched(): void {
   asked.clear();
 }

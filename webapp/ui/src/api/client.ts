@@ -1,6 +1,6 @@
 import createClient, { type Middleware } from "openapi-fetch";
 import { live } from "@/stream/live";
-import { askedAhead, takeAhead } from "./ahead";
+import { prefetchedAt, takePrefetched } from "./ahead";
 import { XSRF_HEADER, xsrfToken } from "./cookies";
 import { ApiProblem } from "./problem";
 import { recorder } from "./recorder";
@@ -10,7 +10,7 @@ import type { paths } from "./schema";
 export interface Reply<T> {
   data: T;
   /** When the API call was sent, in epoch milliseconds. */
-  askedAt: number;
+  fetchedAt: number;
   /** Epoch milliseconds at which a monitor last confirmed what is shown; null if not cluster state. */
   confirmedAt: number | null;
   stale: boolean;
@@ -53,7 +53,7 @@ const session: Middleware = {
 export const api = createClient<paths>({
   baseUrl: "",
   credentials: "same-origin",
-  fetch: (request) => takeAhead(request) ?? fetch(request),
+  fetch: (request) => takePrefetched(request) ?? fetch(request),
 });
 api.use(session);
 
@@ -69,7 +69,7 @@ export async function reply<T>(
   const allow = (response.headers.get("Allow") ?? "").split(",").map((verb) => verb.trim());
   return {
     data: data as T,
-    askedAt: askedAhead(response) ?? now,
+    fetchedAt: prefetchedAt(response) ?? now,
     confirmedAt: age === null ? null : Date.now() - Number(age) * 1000,
     stale: response.headers.get("X-Calamari-Stale") === "true",
     allow: new Set(allow.filter(Boolean)),

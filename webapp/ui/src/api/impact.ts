@@ -23,7 +23,7 @@ export async function impactOf(fsid: string, actions: readonly Action[], signal:
 }
 
 /** A preview as checks: red if I/O stops or the data movement cannot finish. */
-export function impactChecks(told: Preview): Check[] {
+export function impactChecks(preview: Preview): Check[] {
   const t = i18next.getFixedT(null, "impact");
   const locale = i18next.language;
   const percent = (value: number) => formatPercent(value / 100, locale);
@@ -31,17 +31,17 @@ export function impactChecks(told: Preview): Check[] {
     const names = osds.slice(0, NAMED).map((osd) => `osd.${osd}`).join(", ");
     return osds.length > NAMED ? t("andMore", { osds: names, count: osds.length - NAMED }) : names;
   };
-  const { pgs_remapped: moved, pgs_undersized: fewer, pgs_below_min_size: stopped, fullest_after: fullest } = told;
+  const { pgs_remapped: moved, pgs_undersized: fewer, pgs_below_min_size: stopped, fullest_after: fullest } = preview;
   if (moved === 0) return [{ key: "moves", tone: "ok", text: t("nothing") }];
-  const values = { count: told.pgs_total, moved, size: formatBytes(told.bytes_to_move, locale) };
-  const checks: Check[] = [{ key: "moves", tone: "ok", text: t("moves", values), detail: told.bytes_to_move > 0 ? timeOf(told.estimate) : undefined }];
-  if (fullest && told.bytes_to_move > 0) {
+  const values = { count: preview.pgs_total, moved, size: formatBytes(preview.bytes_to_move, locale) };
+  const checks: Check[] = [{ key: "moves", tone: "ok", text: t("moves", values), detail: preview.bytes_to_move > 0 ? timeOf(preview.estimate) : undefined }];
+  if (fullest && preview.bytes_to_move > 0) {
     const text = t("fullest", { osd: `osd.${fullest.osd}`, before: percent(fullest.percent_before), after: percent(fullest.percent_after) });
     checks.push({ key: "fullest", tone: "ok", text });
   }
   if (stopped > 0) checks.push({ key: "stopped", tone: "err", text: t("stopped", { count: stopped }) });
   if (fewer > stopped) checks.push({ key: "fewer", tone: "warn", text: t("fewer", { count: fewer - stopped }) });
-  const { too_full_after: full, nearfull_after: near } = told;
+  const { too_full_after: full, nearfull_after: near } = preview;
   if (full.length > 0) checks.push({ key: "full", tone: "err", text: t("full", { count: full.length, osds: named(full) }) });
   if (near.length > 0) checks.push({ key: "near", tone: "warn", text: t("near", { count: near.length, osds: named(near) }) });
   return checks;

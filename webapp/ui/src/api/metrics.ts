@@ -36,14 +36,14 @@ type Part = { fsid: string; settle: (batch: Promise<Reply<Batch>>) => void } & (
   | { kind: "list"; name: string }
   | { kind: "forecast" }
 );
-type Wanted = Part extends infer P ? (P extends Part ? Omit<P, "settle"> : never) : never;
+type PartQuery = Part extends infer P ? (P extends Part ? Omit<P, "settle"> : never) : never;
 
 let waiting: Part[] = [];
 
-function ask(wanted: Wanted): Promise<Reply<Batch>> {
+function enqueue(part: PartQuery): Promise<Reply<Batch>> {
   return new Promise((settle) => {
     if (waiting.length === 0) setTimeout(send, GATHER);
-    waiting.push({ ...wanted, settle } as Part);
+    waiting.push({ ...part, settle } as Part);
   });
 }
 
@@ -96,7 +96,7 @@ export function bundles<P extends { fsid: string; kind: string; span?: GraphSpan
 const PHASE = Math.random();
 
 /** Milliseconds until the next poll; queries with the same `every` poll together. */
-export function untilBeat(every: number, now = Date.now(), phase = PHASE): number {
+export function untilNextPoll(every: number, now = Date.now(), phase = PHASE): number {
   const rest = every - ((now + phase * every) % every);
   // Timers may fire slightly early: do not poll twice in one period.
   return rest < every / 10 ? rest + every : rest;
@@ -107,11 +107,11 @@ interface Found<T> {
   problem: { status: number; code: string; detail: string } | null;
 }
 
-function partOf<T>(key: QueryKey, wanted: Wanted, find: (batch: Batch) => Found<T> | null | undefined, every?: number) {
+function partOf<T>(key: QueryKey, part: PartQuery, find: (batch: Batch) => Found<T> | null | undefined, every?: number) {
   return queryOptions<Reply<T>>({
     queryKey: key,
     queryFn: async () => {
-      const batch = await ask(wanted);
+      const batch = await enqueue(part);
       const found = find(batch.data);
       if (found?.data) return { ...batch, data: found.data };
       const { status = 0, code = "error", detail = "" } = found?.problem ?? {};
@@ -121,7 +121,7 @@ function partOf<T>(key: QueryKey, wanted: Wanted, find: (batch: Batch) => Found<
       ? {}
       : {
           refetchInterval: ({ state: { error } }: { state: { error: Error | null } }) =>
-            error instanceof ApiProblem && error.temporary ? RETRY : untilBeat(every),
+            error instanceof ApiProblem && error.temporary ? RETRY : untilNextPoll(every),
         }),
   });
 }

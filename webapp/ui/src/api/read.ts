@@ -45,7 +45,7 @@ const CATCH_UP = 15_000;
 export function catchUp(known: Reply<unknown> | undefined, error: Error | null): number | false {
   if (error instanceof ApiProblem && error.temporary) return RETRY;
   if (!known || known.stale || known.confirmedAt === null) return false;
-  return known.confirmedAt < known.askedAt - 1000 ? CATCH_UP : false;
+  return known.confirmedAt < known.fetchedAt - 1000 ? CATCH_UP : false;
 }
 
 /**

@@ -37,7 +37,7 @@ export const recorder = {
   note: async (request: Request): Promise<void> => {
     const { method } = request;
     const url = new URL(request.url);
-    if (onlyReads(method, url.pathname) && !current.get().reads) return;
+    if (isReadOnly(method, url.pathname) && !current.get().reads) return;
     if (SILENT.some((path) => url.pathname.startsWith(path))) return;
     const text = method === "GET" ? "" : await request.text();
     const body: unknown = text ? withoutSecrets(JSON.parse(text)) : undefined;
@@ -46,7 +46,7 @@ export const recorder = {
 };
 
 /** A preview is read-only, although it is a POST. */
-function onlyReads(method: string, path: string): boolean {
+function isReadOnly(method: string, path: string): boolean {
   return method === "GET" || /\/preview(\/|$)/.test(path);
 }
 

@@ -6,7 +6,7 @@ import { SheetHost } from "@/components/SheetHost";
 import { ToastRegion } from "@/components/ToastRegion";
 import logo from "@/icon.svg";
 import { Icon } from "@/icons";
-import { TaskTray } from "@/tray/TaskTray";
+import { RequestTray } from "@/tray/RequestTray";
 import { ClusterSwitch } from "./ClusterSwitch";
 import { LiveChip } from "./LiveChip";
 import { Nav } from "./Nav";
@@ -99,7 +99,7 @@ export function Shell() {
             <span className={classes.findText}>{t("palette.open")}</span>
             <kbd aria-hidden="true">{PALETTE_KEY}</kbd>
           </button>
-          <div className={classes.tray}>{fsid && <TaskTray key={fsid} fsid={fsid} />}</div>
+          <div className={classes.tray}>{fsid && <RequestTray key={fsid} fsid={fsid} />}</div>
           <LiveChip fsid={fsid} />
           <SettingsMenu />
           <UserMenu onKeys={() => show("keys")} />

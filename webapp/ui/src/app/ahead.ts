@@ -3,7 +3,7 @@
  * pick up the responses.
  */
 
-import { askAhead } from "@/api/ahead";
+import { prefetch } from "@/api/ahead";
 import { catalogue, preferredLanguage } from "@/i18n/catalogues";
 
 /** Cluster-relative paths, exactly as the overview's tiles fetch them. */
@@ -18,7 +18,7 @@ for (const name of fsid ? ["common", "overview", "health"] : ["common"]) {
 }
 // Vite starts an import one microtask after the call.
 queueMicrotask(() => {
-  askAhead("/api/v2/user/me");
-  askAhead("/api/v2/cluster");
-  if (fsid) for (const part of OVERVIEW) askAhead(`/api/v2/cluster/${fsid}/${part}`);
+  prefetch("/api/v2/user/me");
+  prefetch("/api/v2/cluster");
+  if (fsid) for (const part of OVERVIEW) prefetch(`/api/v2/cluster/${fsid}/${part}`);
 });

@@ -25,18 +25,18 @@ export function startLive(client: QueryClient): void {
   const applier = new StreamApplier(client, live, stale, toasts.follow, goToLogin, position !== "");
   connectStream("/api/v2/stream", position, (signal) => {
     applier.signal(signal);
-    if (signal.kind === "message" && signal.message.type === "resync") askForEnds();
+    if (signal.kind === "message" && signal.message.type === "resync") fetchOutcomes();
   });
 
   setInterval(() => {
     if (live.get().link.state !== "polling") return;
     void client.invalidateQueries();
-    askForEnds();
+    fetchOutcomes();
   }, POLL);
 }
 
 /** Fetch the outcome of our requests whose end the stream may have missed; a few at a time. */
-function askForEnds(): void {
+function fetchOutcomes(): void {
   for (const id of toasts.waiting().slice(0, 10)) {
     api.GET("/api/v2/request/{id}", { params: { path: { id } } }).then(
       ({ data }) => data && toasts.follow(data),

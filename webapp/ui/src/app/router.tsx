@@ -9,7 +9,7 @@ import {
 import { queries } from "@/api/queries";
 import { Crash } from "@/components/Card";
 import { loadCatalogues } from "@/i18n";
-import { firstAnswers } from "./first";
+import { loadInitialData } from "./first";
 import { HomePage } from "./HomePage";
 import { NotFound } from "./NotFound";
 import type { PageDefinition } from "./page";
@@ -24,7 +24,7 @@ interface Context {
 const root = createRootRouteWithContext<Context>()({
   component: Shell,
   notFoundComponent: NotFound,
-  loader: ({ context }) => firstAnswers(context.queryClient, [queries.me(), queries.clusters()]),
+  loader: ({ context }) => loadInitialData(context.queryClient, [queries.me(), queries.clusters()]),
 });
 
 /** `/`: to the cluster when there is one, to the diagnosis when there is none. */
@@ -53,7 +53,7 @@ function routesOf(page: PageDefinition): AnyRoute[] {
       loader: async ({ context, params }) => {
         const { fsid = "" } = params as { fsid?: string };
         const first = load === page.load ? (page.first?.(fsid) ?? []) : [];
-        await Promise.all([loadCatalogues(catalogues), firstAnswers(context.queryClient, first)]);
+        await Promise.all([loadCatalogues(catalogues), loadInitialData(context.queryClient, first)]);
       },
       staticData: { page: page.name },
     }),

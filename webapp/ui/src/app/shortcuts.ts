@@ -52,7 +52,7 @@ export function leaveField(): void {
 }
 
 /** A focused button, link or widget handles Enter and Space itself; a row in a widget does not. */
-function answersByItself(target: EventTarget | null): boolean {
+function handlesKey(target: EventTarget | null): boolean {
   return target instanceof Element && (target.closest("a, button, summary") !== null || target.matches("[tabindex='0']"));
 }
 
@@ -70,7 +70,7 @@ export function onKey(event: KeyboardEvent): void {
   const { key } = event;
   const first = pending && event.timeStamp - pending.at < SEQUENCE ? pending.key : null;
   pending = null;
-  if ((key === "Enter" || key === " ") && answersByItself(event.target)) return;
+  if ((key === "Enter" || key === " ") && handlesKey(event.target)) return;
   const hit = (first && find(`${first} ${key}`)) || find(key);
   if (hit) {
     event.preventDefault();

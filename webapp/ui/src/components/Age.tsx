@@ -27,6 +27,6 @@ export function Age({ reply, failed }: { reply: Reply<unknown>; failed: boolean 
   if (contact?.stale) return print("ageStale", contact.confirmedAt);
   // While the stream is live, silence means that nothing changed.
   if (link.state === "live" && !outage && !failed) return null;
-  const confirmed = reply.confirmedAt ?? reply.askedAt;
+  const confirmed = reply.confirmedAt ?? reply.fetchedAt;
   return secondsSince(confirmed, now) < CURRENT ? null : print("age", confirmed);
 }

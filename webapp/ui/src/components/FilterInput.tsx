@@ -16,17 +16,17 @@ interface Props extends Omit<TextInputProps, "value" | "onChange"> {
 export function FilterInput({ value, onValue, meant = String, ...rest }: Props) {
   const [typed, setTyped] = useState<string | null>(null);
   /** Values sent to the URL that it does not reflect yet. */
-  const told = useRef<string[]>([]);
+  const sent = useRef<string[]>([]);
   useEffect(() => {
-    const at = told.current.indexOf(value);
+    const at = sent.current.indexOf(value);
     if (at < 0) setTyped(null);
-    else told.current.splice(0, at + 1);
+    else sent.current.splice(0, at + 1);
   }, [value]);
 
-  const tell = (now: string) => {
+  const publish = (now: string) => {
     const text = meant(now);
-    if (text === (told.current.at(-1) ?? value)) return;
-    told.current.push(text);
+    if (text === (sent.current.at(-1) ?? value)) return;
+    sent.current.push(text);
     onValue(text);
   };
   return (
@@ -38,11 +38,11 @@ export function FilterInput({ value, onValue, meant = String, ...rest }: Props) 
       onChange={({ currentTarget, nativeEvent }) => {
         setTyped(currentTarget.value);
         // Half a word of an input method is nothing to look for.
-        if (!(nativeEvent as InputEvent).isComposing) tell(currentTarget.value);
+        if (!(nativeEvent as InputEvent).isComposing) publish(currentTarget.value);
       }}
-      onCompositionEnd={(event) => tell(event.currentTarget.value)}
+      onCompositionEnd={(event) => publish(event.currentTarget.value)}
       onBlur={() => {
-        told.current = [];
+        sent.current = [];
         setTyped(null);
       }}
       onKeyDown={(event) => {
@@ -50,7 +50,7 @@ export function FilterInput({ value, onValue, meant = String, ...rest }: Props) 
         if (event.key === "Escape" && event.currentTarget.value && !event.nativeEvent.isComposing) {
           event.stopPropagation();
           setTyped("");
-          tell("");
+          publish("");
         }
       }}
     />

@@ -16,7 +16,7 @@ export function FormBody({ form }: { form: Form }) {
   const [values, setValues] = useState(form.initial);
   const [faults, setFaults] = useState<Record<string, Fault>>({});
   const send = useSend(form);
-  const said = useChecks(form.checks);
+  const results = useChecks(form.checks);
   const fields = form.fields.filter((field) => !field.when || field.when(values));
   const { parsed: all, faults: found } = useMemo(() => readForm(form.fields, values), [form, values]);
   const parsed = form.changesOnly ? changedOnly(form, all) : all;
@@ -74,7 +74,7 @@ export function FormBody({ form }: { form: Form }) {
             <div>{draw(advanced, false)}</div>
           </details>
         )}
-        <SheetEnd open={form} said={said} send={send} actions={actions} ready={changed} fields={new Set(fields.map(({ name }) => name))}>
+        <SheetEnd open={form} results={results} send={send} actions={actions} ready={changed} fields={new Set(fields.map(({ name }) => name))}>
           {actions.length > 0 && <Equivalent actions={actions} />}
         </SheetEnd>
       </div>

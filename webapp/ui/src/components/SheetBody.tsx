@@ -9,8 +9,8 @@ import { useSend } from "./useSend";
 export function SheetBody({ sheet }: { sheet: Sheet }) {
   const { i18n } = useTranslation();
   const { title, text, facts, headline } = sheet;
-  const said = useChecks(sheet.checks);
-  const actions = (isRisky(said.list) && sheet.forced) || sheet.actions;
+  const results = useChecks(sheet.checks);
+  const actions = (isRisky(results.list) && sheet.forced) || sheet.actions;
   const send = useSend(sheet);
   return (
     <form
@@ -32,7 +32,7 @@ export function SheetBody({ sheet }: { sheet: Sheet }) {
             </Text>
           </div>
         ))}
-        <SheetEnd open={sheet} said={said} send={send} actions={sheet.actions} ready>
+        <SheetEnd open={sheet} results={results} send={send} actions={sheet.actions} ready>
           <Equivalent actions={actions} />
         </SheetEnd>
       </div>

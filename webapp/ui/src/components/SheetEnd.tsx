@@ -25,7 +25,7 @@ const TYPING = 500;
 interface Props {
   open: Sheet | Form;
   /** Results of the safety checks. */
-  said: Said;
+  results: CheckResults;
   send: Pick<Sending, "isPending" | "error" | "accepted">;
   /** What would be sent now. */
   actions: readonly Action[];
@@ -38,20 +38,20 @@ interface Props {
 }
 
 /** The lower half of sheets and forms: checks, safer ways, equivalents, the word to type, the buttons. */
-export function SheetEnd({ open, said, send, actions, ready, fields, children }: Props) {
+export function SheetEnd({ open, results, send, actions, ready, fields, children }: Props) {
   const { t } = useTranslation();
   const [typed, setTyped] = useState("");
   const impact = useImpact(open, actions);
-  const asked = said.asked || impact.asked;
-  const pending = said.pending || impact.pending;
-  const list = [...said.list, ...impact.list];
+  const asked = results.asked || impact.asked;
+  const pending = results.pending || impact.pending;
+  const list = [...results.list, ...impact.list];
   const risky = isRisky(list);
   const demanded = open.typed !== undefined && (open.always || risky);
   const may = ready && !pending && (!demanded || typed === open.typed);
-  const told = Object.keys(send.error?.errors ?? {}).some((name) => fields?.has(name));
+  const shownAtField = Object.keys(send.error?.errors ?? {}).some((name) => fields?.has(name));
   return (
     <>
-      {asked && <Checks title={t(open.foresee ? "confirm.changes" : "confirm.checks")} pending={pending} list={list} />}
+      {asked && <Checks title={t(open.dryRun ? "confirm.changes" : "confirm.checks")} pending={pending} list={list} />}
       {open.alternatives && open.alternatives.length > 0 && (risky || !asked) && (
         <section aria-label={t("confirm.alternatives")} className={classes.alternatives}>
           <h3 className={classes.heading}>{t("confirm.alternatives")}</h3>
@@ -76,7 +76,7 @@ export function SheetEnd({ open, said, send, actions, ready, fields, children }:
           data-autofocus
         />
       )}
-      {send.error && !told && (
+      {send.error && !shownAtField && (
         <Alert color="red" variant="light" role="alert">
           {problemText(send.error, t)}
           {send.accepted && <div>{t("confirm.accepted", send.accepted)}</div>}
@@ -104,7 +104,7 @@ export function isRisky(list: readonly Check[]): boolean {
   return list.some(({ tone }) => tone === "err" || tone === "unknown");
 }
 
-interface Said {
+interface CheckResults {
   /** Whether there are any checks. */
   asked: boolean;
   pending: boolean;
@@ -112,7 +112,7 @@ interface Said {
 }
 
 /** Run each time a sheet opens or its subject changes: an old result may no longer be safe. */
-export function useChecks(ask: Sheet["checks"], about = ""): Said {
+export function useChecks(ask: Sheet["checks"], about = ""): CheckResults {
   const { t } = useTranslation();
   const id = useId();
   const asked = ask !== undefined;
@@ -136,13 +136,13 @@ export function useChecks(ask: Sheet["checks"], about = ""): Said {
 }
 
 /** The actions' impact; debounced in forms. */
-function useImpact({ moves: fsid, foresee }: Pick<Sheet, "moves" | "foresee">, actions: readonly Action[]): Said {
+function useImpact({ moves: fsid, dryRun }: Pick<Sheet, "moves" | "dryRun">, actions: readonly Action[]): CheckResults {
   const now = JSON.stringify(actions.map(({ path, body }) => [path, body]));
   const [about] = useDebouncedValue(now, TYPING);
-  const ask = foresee ?? (fsid === undefined ? undefined : (list, signal) => impactOf(fsid, list, signal));
+  const ask = dryRun ?? (fsid === undefined ? undefined : (list, signal) => impactOf(fsid, list, signal));
   const asks = ask !== undefined && actions.length > 0;
-  const said = useChecks(asks && about === now ? (signal) => ask(actions, signal) : undefined, about);
-  return about === now || !asks ? said : { asked: true, pending: true, list: [] };
+  const results = useChecks(asks && about === now ? (signal) => ask(actions, signal) : undefined, about);
+  return about === now || !asks ? results : { asked: true, pending: true, list: [] };
 }
 
 function Checks({ title, pending, list }: { title: string; pending: boolean; list: Check[] }) {

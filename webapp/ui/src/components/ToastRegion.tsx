@@ -30,8 +30,8 @@ export function ToastRegion() {
             {toast.detail && <Text size="sm">{toast.detail}</Text>}
             <div className={classes.links}>
               {toast.request?.fsid && (
-                <PageLink page="tasks" fsid={toast.request.fsid} search={{ task: toast.request.id }}>
-                  {t("toast.task")}
+                <PageLink page="requests" fsid={toast.request.fsid} search={{ task: toast.request.id }}>
+                  {t("toast.request")}
                 </PageLink>
               )}
               {/* No undo before the request ends: the server would treat it as a no-op, then apply the change anyway. */}

@@ -34,7 +34,7 @@ interface Common {
   /** Fsid of the cluster whose data the actions move; the impact is shown with the checks. */
   moves?: string;
   /** A dry run of the actions, repeated whenever they change. */
-  foresee?: (actions: readonly Action[], signal: AbortSignal) => Promise<Check[]>;
+  dryRun?: (actions: readonly Action[], signal: AbortSignal) => Promise<Check[]>;
   /** The name to be typed when a check is red or not known. */
   typed?: string;
   /** Demand it always: what cannot be undone, and nothing can be checked. */
@@ -42,7 +42,7 @@ interface Common {
   alternatives?: Alternative[];
   onSent?: (outcomes: Outcome[]) => void;
   /** The call only stores desired state; the page shows the progress. */
-  wish?: boolean;
+  desiredState?: boolean;
   /** Where the focus goes afterwards, when what opened the sheet is gone by then (an item of a menu). */
   returnTo?: HTMLElement | null;
 }

@@ -1,13 +1,13 @@
 import type { RequestRow } from "@/api/types";
 import { Store, useStore } from "@/store";
 
-interface Said {
+interface ToastContent {
   tone: "busy" | "ok" | "bad" | "plain";
   text: string;
   detail?: string;
 }
 
-export interface Toast extends Said {
+export interface Toast extends ToastContent {
   key: number;
   /** The UserRequest whose outcome it shows, and its cluster, for the link. */
   request?: Pick<RequestRow, "id" | "fsid">;
@@ -15,21 +15,21 @@ export interface Toast extends Said {
 }
 
 /** UserRequests submitted together; tracked to their end even if the toast is closed. */
-export interface Errand {
+export interface RequestBatch {
   /** Translated: the server's headlines are English. */
   headline: string;
   requestIds: readonly string[];
 }
 
 interface Followed {
-  errand: Errand;
+  batch: RequestBatch;
   toast: Toast;
   waiting: number;
   failed: number;
 }
 
 /** Describes how a request ended: the last of its batch, or its `failed`th failure. */
-export type Describe = (row: RequestRow, errand: Errand, failed: number) => Said;
+export type Describe = (row: RequestRow, batch: RequestBatch, failed: number) => ToastContent;
 
 const LINGER = { busy: 60_000, ok: 8_000, plain: 5_000, bad: 30_000 } as const;
 /** What can be taken back stays longer: it can from the moment it is done. */
@@ -55,14 +55,14 @@ export class ToastStore extends Store<readonly Toast[]> {
     this.describe = describe;
   }
 
-  show(said: Omit<Toast, "key">, errand?: Errand): void {
+  show(content: Omit<Toast, "key">, batch?: RequestBatch): void {
     this.counter += 1;
-    const toast = { ...said, key: this.counter };
+    const toast = { ...content, key: this.counter };
     this.put(toast);
-    if (!errand) return;
-    const one: Followed = { errand, toast, waiting: errand.requestIds.length, failed: 0 };
-    for (const id of errand.requestIds) this.followed.set(id, one);
-    for (const id of errand.requestIds) {
+    if (!batch) return;
+    const one: Followed = { batch, toast, waiting: batch.requestIds.length, failed: 0 };
+    for (const id of batch.requestIds) this.followed.set(id, one);
+    for (const id of batch.requestIds) {
       const ended = this.recent.get(id);
       if (ended) this.follow(ended);
     }
@@ -91,7 +91,7 @@ export class ToastStore extends Store<readonly Toast[]> {
     if (row.error) one.failed += 1;
     // A failure is shown immediately; success only when the whole batch has succeeded.
     else if (one.waiting > 0 || one.failed > 0) return;
-    this.put({ ...one.toast, request: row, ...this.describe(row, one.errand, one.failed) });
+    this.put({ ...one.toast, request: row, ...this.describe(row, one.batch, one.failed) });
   };
 
   /** Shows it in place of the one with its key, or below the others. */

@@ -21,25 +21,25 @@ export type Scope =
   | "map"
   | "orchestrator"
   | "command";
-export type Right = "read" | "create" | "update" | "delete";
-export type Can = (scope: Scope, ...rights: Right[]) => boolean;
+export type Permission = "read" | "create" | "update" | "delete";
+export type Can = (scope: Scope, ...permissions: Permission[]) => boolean;
 
 const BUILT_IN = ["none", "readonly", "read/write", "superuser"];
 
 /** Whether the signed-in user has one of these write permissions; false until that is known. */
 export function useCan(): Can {
   const role = useQuery(queries.me()).data?.data.role ?? "none";
-  const made = useQuery({ ...read("/api/v2/role/{id}", { params: { id: role }, key: keys.role(role) }), enabled: !BUILT_IN.includes(role) });
-  const grants = made.data?.data.grants;
+  const custom = useQuery({ ...read("/api/v2/role/{id}", { params: { id: role }, key: keys.role(role) }), enabled: !BUILT_IN.includes(role) });
+  const grants = custom.data?.data.grants;
   return useCallback(
-    (scope, ...rights) =>
-      role === "read/write" || role === "superuser" || rights.some((right) => grants?.[scope]?.includes(right)),
+    (scope, ...permissions) =>
+      role === "read/write" || role === "superuser" || permissions.some((right) => grants?.[scope]?.includes(right)),
     [role, grants],
   );
 }
 
 /** Whether the signed-in user may change something in this scope: in this way, if one is given. */
-export function useCanWrite(scope: Scope, right?: Right): boolean {
+export function useCanWrite(scope: Scope, right?: Permission): boolean {
   const can = useCan();
   return right ? can(scope, right) : can(scope, "create", "update", "delete");
 }

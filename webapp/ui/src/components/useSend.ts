@@ -22,7 +22,7 @@ export interface Sending {
 }
 
 /** Submits a sheet or form, tracks the resulting requests, and closes it. */
-export function useSend(open: Pick<Sheet | Form, "onSent" | "wish">): Sending {
+export function useSend(open: Pick<Sheet | Form, "onSent" | "desiredState">): Sending {
   const { t } = useTranslation();
   const client = useQueryClient();
   /** Accepted before another was refused: trying again sends the rest. */
@@ -47,7 +47,7 @@ export function useSend(open: Pick<Sheet | Form, "onSent" | "wish">): Sending {
       if (outcomes.every(({ unchanged }) => unchanged)) {
         toasts.show({ tone: "plain", text: t("toast.nothing") });
       } else if (!open.onSent && outcomes.every(({ requestId }) => !requestId)) {
-        toasts.show(open.wish ? { tone: "plain", text: t("toast.submitted", { headline }) } : { tone: "ok", text: t("toast.done", { headline }) });
+        toasts.show(open.desiredState ? { tone: "plain", text: t("toast.submitted", { headline }) } : { tone: "ok", text: t("toast.done", { headline }) });
       }
       closeSheet();
       open.onSent?.(outcomes);

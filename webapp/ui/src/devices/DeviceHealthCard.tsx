@@ -41,7 +41,7 @@ function Health({ health }: { health: DeviceHealth }) {
     <>
       <Facts
         facts={[
-          { label: t("health.judgement"), value: <Judgement passed={health.passed} /> },
+          { label: t("health.smartStatus"), value: <SmartStatus passed={health.passed} /> },
           { label: t("health.readAt"), value: at && format.full(at) },
           { label: t("health.temperature"), value: temperature !== null && t("health.celsius", { number: format.number(temperature) }) },
           { label: t("health.running"), value: hours !== null && format.duration(hours * 3600) },
@@ -58,9 +58,9 @@ function Health({ health }: { health: DeviceHealth }) {
   );
 }
 
-function Judgement({ passed }: { passed: boolean | null }) {
+function SmartStatus({ passed }: { passed: boolean | null }) {
   const { t } = useTranslation("devices");
-  if (passed === null) return <span className="calamari-quiet">{t("notTold")}</span>;
+  if (passed === null) return <span className="calamari-quiet">{t("notReported")}</span>;
   return <StateMark tone={passed ? "ok" : "err"} icon={passed ? "ok" : "error"}>{t(passed ? "health.passed" : "health.failing")}</StateMark>;
 }
 

@@ -117,13 +117,13 @@ function deviceColumns(t: TFunction<"devices">, format: Format, choose: (id: str
       key: "wear",
       title: t("column.wear"),
       cell: ({ wear }) =>
-        wear === null ? <span className="calamari-quiet">{t("notTold")}</span> : <Meter ratio={wear} label={format.percent(wear)} />,
+        wear === null ? <span className="calamari-quiet">{t("notReported")}</span> : <Meter ratio={wear} label={format.percent(wear)} />,
       sort: ({ wear }) => wear ?? -1,
     },
     {
       key: "life",
-      title: t("column.life"),
-      cell: (row) => <Life row={row} />,
+      title: t("column.lifeExpectancy"),
+      cell: (row) => <LifeExpectancy row={row} />,
       sort: (row) => row.fails_after ?? "~",
     },
   ];
@@ -139,9 +139,9 @@ function Daemon({ name }: { name: string }) {
 }
 
 /** Predictions are only accurate to the day. */
-function Life({ row: { fails_after: after, fails_before: before } }: { row: DeviceRow }) {
+function LifeExpectancy({ row: { fails_after: after, fails_before: before } }: { row: DeviceRow }) {
   const { t, i18n } = useTranslation("devices");
-  if (!after) return <span className="calamari-quiet">{t("notForetold")}</span>;
+  if (!after) return <span className="calamari-quiet">{t("noPrediction")}</span>;
   const { format } = new Intl.DateTimeFormat(i18n.language, { dateStyle: "medium" });
   const from = format(new Date(after));
   return before ? t("between", { from, until: format(new Date(before)) }) : t("after", { from });

@@ -35,7 +35,7 @@ export default function PlotArea(props: PlotAreaProps) {
       onCursor: (index) => latest.current.onCursor(index),
       onZoom: (start, end) => latest.current.onZoom(start, end),
       onReset: () => latest.current.onReset(),
-      onMark: (mark, left) => tell(tip.current, mark, left, box.clientWidth, shape.theme),
+      onMark: (mark, left) => showMark(tip.current, mark, left, box.clientWidth, shape.theme),
     });
     const watcher = new ResizeObserver(([entry]) => {
       const { width } = entry!.contentRect;
@@ -61,7 +61,7 @@ export default function PlotArea(props: PlotAreaProps) {
   );
 }
 
-function tell(node: HTMLElement | null, mark: Mark | null, left: number, width: number, theme: MapTheme): void {
+function showMark(node: HTMLElement | null, mark: Mark | null, left: number, width: number, theme: MapTheme): void {
   if (!node) return;
   node.textContent = mark?.label ?? "";
   if (!mark) return;

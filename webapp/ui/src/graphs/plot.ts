@@ -52,7 +52,7 @@ export class Plot {
     this.plot.over.addEventListener("mouseenter", () => (this.pointed = true));
     this.plot.over.addEventListener("mouseleave", () => {
       this.pointed = false;
-      this.tellMark(null, 0);
+      this.reportMark(null, 0);
     });
   }
 
@@ -77,7 +77,7 @@ export class Plot {
   private lonely: readonly (readonly number[])[] = [];
   /** The pointer is here: the crosshairs of all others follow it. */
   private pointed = false;
-  private told: Mark | null = null;
+  private hovered: Mark | null = null;
 
   private config(columns: Columns): uPlot.Options {
     const { theme, locale, unit, stacked, names, compared, width, height, sync } = this.options;
@@ -181,12 +181,12 @@ export class Plot {
     const { left } = plot.cursor;
     if (!this.pointed || left === undefined || left < 0) return;
     const near = this.options.marks.find(({ time }) => Math.abs(plot.valToPos(time, "x") - left) <= NEAR);
-    this.tellMark(near ?? null, near ? plot.valToPos(near.time, "x") + plot.bbox.left / devicePixelRatio : 0);
+    this.reportMark(near ?? null, near ? plot.valToPos(near.time, "x") + plot.bbox.left / devicePixelRatio : 0);
   }
 
-  private tellMark(mark: Mark | null, left: number): void {
-    if (mark === this.told) return;
-    this.told = mark;
+  private reportMark(mark: Mark | null, left: number): void {
+    if (mark === this.hovered) return;
+    this.hovered = mark;
     this.plot.redraw(false);
     this.options.onMark(mark, left);
   }
@@ -202,7 +202,7 @@ export class Plot {
       const x = Math.round(plot.valToPos(time, "x", true));
       ctx.strokeStyle = ctx.fillStyle = colors[tone];
       // A day has a hundred of them: only the one that is pointed at may cross the data.
-      if (this.told?.time === time) {
+      if (this.hovered?.time === time) {
         ctx.lineWidth = ratio;
         ctx.setLineDash([3 * ratio, 3 * ratio]);
         ctx.beginPath();

@@ -24,7 +24,7 @@ import type osds from "./en/osds.json";
 import type overview from "./en/overview.json";
 import type pgs from "./en/pgs.json";
 import type pools from "./en/pools.json";
-import type tasks from "./en/tasks.json";
+import type requests from "./en/requests.json";
 
 // A key that is not in the English catalogue does not compile.
 declare module "i18next" {
@@ -55,7 +55,7 @@ declare module "i18next" {
       overview: typeof overview;
       pgs: typeof pgs;
       pools: typeof pools;
-      tasks: typeof tasks;
+      requests: typeof requests;
     };
   }
 }

@@ -60,7 +60,7 @@ export function CellMap(props: Props) {
   const base = useRef<HTMLCanvasElement>(null);
   const over = useRef<HTMLCanvasElement>(null);
   const painter = useRef<MapPainter | null>(null);
-  const tellSize = useRef(onSize);
+  const reportSize = useRef(onSize);
   const size = useRef<Size>({ width: 1, height: 1 });
   const shown = useRef<Scene | null>(null);
   const hover = useRef(-1);
@@ -86,7 +86,7 @@ export function CellMap(props: Props) {
       if (width < 1 || tall < 1) return;
       size.current = { width, height: tall };
       painter.current?.setSize(size.current, Math.min(2, window.devicePixelRatio));
-      tellSize.current(size.current);
+      reportSize.current(size.current);
     });
     watcher.observe(box.current!);
     return () => {
@@ -97,7 +97,7 @@ export function CellMap(props: Props) {
   }, []);
 
   useEffect(() => {
-    tellSize.current = onSize;
+    reportSize.current = onSize;
   }, [onSize]);
 
   useEffect(() => {

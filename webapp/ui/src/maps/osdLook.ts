@@ -66,12 +66,12 @@ export function osdLook(cells: readonly OsdCell[], mode: OsdMode, theme: MapThem
   return { palette: legend.map(({ color }) => color), color: entry, shape, entry, legend };
 }
 
-interface Made {
+interface Legend {
   entries: Omit<LegendEntry, "count">[];
   entryOf: (cell: OsdCell) => number;
 }
 
-function byState(theme: MapTheme, words: OsdWords): Made {
+function byState(theme: MapTheme, words: OsdWords): Legend {
   const colors: Record<OsdMapState, string> = {
     up_in: theme.forced ? theme.text : theme.dark ? "#3f9fbd" : "#1f7f9c",
     up_out: theme.warn,
@@ -90,7 +90,7 @@ function byState(theme: MapTheme, words: OsdWords): Made {
   };
 }
 
-function byClass(cells: readonly OsdCell[], theme: MapTheme, words: OsdWords): Made {
+function byClass(cells: readonly OsdCell[], theme: MapTheme, words: OsdWords): Legend {
   const classes = [...new Set(cells.map((cell) => cell.deviceClass ?? ""))].toSorted();
   return {
     entries: classes.map((name, at) => ({
@@ -108,7 +108,7 @@ function byValue(
   mode: "fill" | "pgs" | "latency",
   theme: MapTheme,
   words: OsdWords,
-): Made {
+): Legend {
   let [least, most] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
   for (const cell of cells) {
     const value = cell[mode];
@@ -118,7 +118,7 @@ function byValue(
   }
   const limits = least <= most ? niceLimits(least, most, CLASSES) : [];
   const classes = Math.max(0, limits.length - 1);
-  const entries: Made["entries"] = Array.from({ length: classes }, (_, at) => ({
+  const entries: Legend["entries"] = Array.from({ length: classes }, (_, at) => ({
     key: `${mode}:${at}`,
     label: words.range(words.value(mode, limits[at]!), words.value(mode, limits[at + 1]!)),
     color: ramp(classes > 1 ? at / (classes - 1) : 0.5, theme),

@@ -19,7 +19,7 @@ import { newCluster } from "./newClusters";
 const WAITING = 3_000;
 const NOW = ["new-cluster"];
 
-const bornQuery = () => ({
+const bootstrapQuery = () => ({
   ...read("/api/v2/request", { query: { object_type: "cluster", page_size: 1 }, key: [...NOW, "request"] }),
   refetchInterval: WAITING,
 });
@@ -32,14 +32,14 @@ export default function NewCluster() {
   const servers = useQuery(queries.allServers()).data?.data.filter(({ agent }) => agent.manage) ?? [];
   const some = servers.length > 0;
   const disks = useQuery({ ...read("/api/v2/disk", { key: [...NOW, "disk"], every: 60_000 }), enabled: some });
-  const last = useQuery({ ...bornQuery(), enabled: some }).data?.data.results[0];
+  const last = useQuery({ ...bootstrapQuery(), enabled: some }).data?.data.results[0];
   if (!some) return null;
   const busy = last !== undefined && last.state !== "complete";
   return (
-    <Card title={t("born.title")} query={disks} lines={2}>
+    <Card title={t("bootstrap.title")} query={disks} lines={2}>
       {(rows) => (
         <div className="calamari-stack">
-          <Text size="sm">{t("born.lead", { count: servers.length, hosts: servers.map(({ hostname }) => hostname).join(", ") })}</Text>
+          <Text size="sm">{t("bootstrap.lead", { count: servers.length, hosts: servers.map(({ hostname }) => hostname).join(", ") })}</Text>
           {last && (
             <StateMark {...PHASES[last.phase]} wrap>
               {`${last.headline}: ${last.error_message || last.status}`}
@@ -48,7 +48,7 @@ export default function NewCluster() {
           {canWrite && (
             <div>
               <Button size="xs" disabled={busy} onClick={(event) => ask(servers, rows, t, format, event.currentTarget)}>
-                {t("born.title")}
+                {t("bootstrap.title")}
               </Button>
             </div>
           )}
@@ -62,20 +62,20 @@ function ask(servers: readonly ServerRow[], rows: readonly DiskRow[], t: TFuncti
   const free = rows.filter(({ available }) => available);
   const names = servers.map(({ hostname }) => hostname);
   openForm({
-    title: t("born.title"),
-    text: t("born.text"),
-    button: t("born.button"),
+    title: t("bootstrap.title"),
+    text: t("bootstrap.text"),
+    button: t("bootstrap.button"),
     fields: [
-      { name: "hosts", label: t("born.hosts"), help: t("born.hostsHelp"), kind: "checks", options: names.map((value) => ({ value, label: value })) },
+      { name: "hosts", label: t("bootstrap.hosts"), help: t("bootstrap.hostsHelp"), kind: "checks", options: names.map((value) => ({ value, label: value })) },
       {
         name: "which",
-        label: t("born.disks"),
+        label: t("bootstrap.disks"),
         kind: "select",
-        options: (["all", "some"] as const).map((value) => ({ value, label: t(`born.which.${value}`, { count: free.length }) })),
+        options: (["all", "some"] as const).map((value) => ({ value, label: t(`bootstrap.which.${value}`, { count: free.length }) })),
       },
       {
         name: "disks",
-        label: t("born.chosen"),
+        label: t("bootstrap.chosen"),
         kind: "checks",
         options: free.map(({ id, host, path, size, model }) => ({
           value: id,
@@ -84,30 +84,30 @@ function ask(servers: readonly ServerRow[], rows: readonly DiskRow[], t: TFuncti
         })),
         when: ({ which }) => which === "some",
       },
-      { name: "copies", label: t("born.copies"), help: t("born.copiesHelp"), kind: "integer", advanced: true },
+      { name: "replicas", label: t("bootstrap.replicas"), help: t("bootstrap.replicasHelp"), kind: "integer", advanced: true },
     ],
-    initial: { hosts: names.join(" "), which: "all", disks: "", copies: "" },
+    initial: { hosts: names.join(" "), which: "all", disks: "", replicas: "" },
     action: (parsed) => action("post", "/api/v2/cluster", { body: newCluster(parsed, free) as never, refresh: [NOW] }),
-    headline: () => t("born.headline"),
-    foresee: async (actions) => whatComes(actions[0]!.body as ReturnType<typeof newCluster>, free, t),
+    headline: () => t("bootstrap.headline"),
+    dryRun: async (actions) => bootstrapPlan(actions[0]!.body as ReturnType<typeof newCluster>, free, t),
     returnTo,
   });
 }
 
 /** The planned role of each host and disk. */
-function whatComes({ host, join, services }: ReturnType<typeof newCluster>, free: readonly DiskRow[], t: TFunction<"orchestrator">): Check[] {
+function bootstrapPlan({ host, join, services }: ReturnType<typeof newCluster>, free: readonly DiskRow[], t: TFunction<"orchestrator">): Check[] {
   const hosts = [host, ...join];
   const paths = new Map(services.map(({ service_id: id, data_devices: data }) => [String(id), (data as { paths?: string[] }).paths]));
   const taken = free.filter((disk) => hosts.includes(disk.host) && (paths.has("all") || paths.get(disk.host)?.includes(disk.path)));
   return [
-    { key: "first", tone: "ok", text: t("born.first", { host }) },
+    { key: "first", tone: "ok", text: t("bootstrap.first", { host }) },
     join.length < 2
-      ? { key: "few", tone: "warn", text: t("born.few") }
-      : { key: "mons", tone: "ok", text: t("born.mons") },
+      ? { key: "few", tone: "warn", text: t("bootstrap.few") }
+      : { key: "mons", tone: "ok", text: t("bootstrap.mons") },
     ...hosts.flatMap((name): Check[] => {
       const here = taken.filter((disk) => disk.host === name).map(({ path }) => path);
       return here.length > 0 ? [{ key: name, tone: "ok", text: t("plan.osds", { host: name, disks: here.join(", "), count: here.length }) }] : [];
     }),
-    ...(taken.length === 0 ? [{ key: "none", tone: "warn" as const, text: t("born.none") }] : []),
+    ...(taken.length === 0 ? [{ key: "none", tone: "warn" as const, text: t("bootstrap.none") }] : []),
   ];
 }

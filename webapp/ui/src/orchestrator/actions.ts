@@ -48,12 +48,12 @@ export function keepEmpty(fsid: string, { id }: DiskRow, kept: boolean): Action 
 /** The page may be older than the host's last boot, at which disks get their names. */
 const sameDisk = (identity: string) => (identity ? { identity } : {});
 
-export function makeOsd(fsid: string, { id, identity }: DiskRow, { device_class: deviceClass, encrypted }: Parsed = {}): Action {
+export function createOsd(fsid: string, { id, identity }: DiskRow, { device_class: deviceClass, encrypted }: Parsed = {}): Action {
   const body = { ...sameDisk(identity), ...(deviceClass ? { device_class: String(deviceClass) } : {}), ...(encrypted ? { encrypted: true } : {}) };
   return action("post", "/api/v2/cluster/{fsid}/disk/{id}/make_osd", { params: { fsid, id }, body });
 }
 
-export function wipeDisk(fsid: string, { id, identity }: DiskRow): Action {
+export function zapDisk(fsid: string, { id, identity }: DiskRow): Action {
   return action("post", "/api/v2/cluster/{fsid}/disk/{id}/zap", { params: { fsid, id }, body: sameDisk(identity) });
 }
 
@@ -62,7 +62,7 @@ export function switchLight(fsid: string, disk: string, on: boolean, light: "ide
 }
 
 /** `id`: the service to update; without it, the spec names a new or existing service. */
-export function wantService(fsid: string, spec: Spec, id?: string): Action {
+export function applyService(fsid: string, spec: Spec, id?: string): Action {
   const refresh = changed(fsid, "service");
   const body = { spec } as never;
   return id === undefined

@@ -4,7 +4,7 @@ import type { RowAction } from "@/components/RowMenu";
 import { openForm, openSheet } from "@/components/sheets";
 import { useCan } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
-import { keepEmpty, makeOsd, switchLight, wipeDisk } from "./actions";
+import { keepEmpty, createOsd, switchLight, zapDisk } from "./actions";
 import type { DiskRow } from "./data";
 
 type Focus = HTMLElement | null;
@@ -13,7 +13,7 @@ type Focus = HTMLElement | null;
 export const isFree = ({ available, kept_empty: kept }: DiskRow) => available && !kept;
 
 /** It holds only remains of removed OSDs. Nothing else is ever zapped. */
-export const isWipeable = ({ holds }: DiskRow) => holds.length > 0 && holds.every(({ kind, in_map: inMap }) => kind === "osd_group" || inMap === false);
+export const isZappable = ({ holds }: DiskRow) => holds.length > 0 && holds.every(({ kind, in_map: inMap }) => kind === "osd_group" || inMap === false);
 
 /** Actions on the disks of managed hosts. */
 export function useDiskSheets(fsid: string) {
@@ -24,29 +24,29 @@ export function useDiskSheets(fsid: string) {
     const facts = (disks: readonly DiskRow[]) =>
       disks.map((disk) => ({ label: t("disk.on", { host: disk.host }), value: [disk.path, format.bytes(disk.size), disk.model].filter(Boolean).join(" · ") }));
 
-    const make = (disk: DiskRow, returnTo: Focus) =>
+    const create = (disk: DiskRow, returnTo: Focus) =>
       openForm({
-        title: t("disk.make.title", { disk: disk.path, host: disk.host }),
-        text: t("disk.make.text", { disk: disk.path, size: format.bytes(disk.size), host: disk.host }),
-        button: t("disk.make.button", { count: 1 }),
+        title: t("disk.create.title", { disk: disk.path, host: disk.host }),
+        text: t("disk.create.text", { disk: disk.path, size: format.bytes(disk.size), host: disk.host }),
+        button: t("disk.create.button", { count: 1 }),
         fields: [
           { name: "device_class", label: t("disk.class"), help: t("disk.classHelp"), suggestions: ["hdd", "ssd", "nvme"], advanced: true },
           { name: "encrypted", label: t("disk.encrypted"), help: t("disk.encryptedHelp"), kind: "switch", advanced: true },
         ],
         initial: { device_class: "", encrypted: false },
-        action: (parsed) => makeOsd(fsid, disk, parsed),
-        headline: () => t("disk.make.headline", { count: 1, disks: disk.id }),
+        action: (parsed) => createOsd(fsid, disk, parsed),
+        headline: () => t("disk.create.headline", { count: 1, disks: disk.id }),
         returnTo,
       });
 
-    const makeAll = (disks: readonly DiskRow[], returnTo: Focus) =>
+    const createAll = (disks: readonly DiskRow[], returnTo: Focus) =>
       openSheet({
-        actions: disks.map((disk) => makeOsd(fsid, disk)),
-        title: t("disk.make.titleOf", { count: disks.length }),
-        text: t("disk.make.textOf"),
+        actions: disks.map((disk) => createOsd(fsid, disk)),
+        title: t("disk.create.titleOf", { count: disks.length }),
+        text: t("disk.create.textOf"),
         facts: facts(disks),
-        button: t("disk.make.button", { count: disks.length }),
-        headline: t("disk.make.headline", { count: disks.length, disks: disks.map(({ id }) => id).join(", ") }),
+        button: t("disk.create.button", { count: disks.length }),
+        headline: t("disk.create.headline", { count: disks.length, disks: disks.map(({ id }) => id).join(", ") }),
         returnTo,
       });
 
@@ -65,7 +65,7 @@ export function useDiskSheets(fsid: string) {
 
     const wipe = (disk: DiskRow, returnTo: Focus) =>
       openSheet({
-        actions: [wipeDisk(fsid, disk)],
+        actions: [zapDisk(fsid, disk)],
         title: t("disk.wipe.title", { disk: disk.path, host: disk.host }),
         text: t("disk.wipe.text"),
         facts: [...facts([disk]), { label: t("disk.column.serial"), value: disk.device_id }, { label: t("disk.column.holds"), value: disk.holds.map(({ text }) => text).join(", ") }].filter(({ value }) => value),
@@ -102,7 +102,7 @@ export function useDiskSheets(fsid: string) {
       if (can("orchestrator", "update")) {
         if (disk.available) {
           actions.push(
-            { key: "make", label: t("disk.make.button", { count: 1 }), icon: "osds", run: (from) => make(disk, from) },
+            { key: "create", label: t("disk.create.button", { count: 1 }), icon: "osds", run: (from) => create(disk, from) },
             disk.kept_empty
               ? { key: "allow", label: t("disk.allow.button"), icon: "play", run: (from) => keep(disk, false, from) }
               : { key: "keep", label: t("disk.keep.button"), icon: "lock", run: (from) => keep(disk, true, from) },
@@ -110,7 +110,7 @@ export function useDiskSheets(fsid: string) {
         }
         actions.push({ key: "light", label: t("disk.light.action"), icon: "sun", run: (from) => lights(disk, from) });
       }
-      if (can("orchestrator", "delete") && isWipeable(disk)) {
+      if (can("orchestrator", "delete") && isZappable(disk)) {
         actions.push({ key: "wipe", label: t("disk.wipe.button"), icon: "trash", danger: true, run: (from) => wipe(disk, from) });
       }
       return actions;
@@ -119,7 +119,7 @@ export function useDiskSheets(fsid: string) {
     /** For several: only what makes sense for each of them. */
     const bulk = (disks: DiskRow[]): RowAction[] =>
       can("orchestrator", "update") && disks.every(({ available }) => available)
-        ? [{ key: "make", label: t("disk.make.button", { count: disks.length }), icon: "osds", run: (from) => makeAll(disks, from) }]
+        ? [{ key: "create", label: t("disk.create.button", { count: disks.length }), icon: "osds", run: (from) => createAll(disks, from) }]
         : [];
 
     return { actionsOf, bulk };

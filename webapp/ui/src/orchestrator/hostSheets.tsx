@@ -12,11 +12,11 @@ import type { RowAction } from "@/components/RowMenu";
 import { type Check, type FormField, openForm, openSheet } from "@/components/sheets";
 import { useCan } from "@/components/useCan";
 import { adminQueries } from "@/pages/admin/data";
-import { leavingChecks } from "@/pages/hosts/checks";
+import { maintenanceChecks } from "@/pages/hosts/checks";
 import { osdsOf } from "@/pages/hosts/data";
 import { addHost, editHost, hostCommand, type HostVerb, removeHost } from "./actions";
 import { type HostRow, labelsOf } from "./data";
-import { foresee } from "./plans";
+import { dryRun } from "./plans";
 
 type T = TFunction<"orchestrator">;
 type Focus = HTMLElement | null;
@@ -30,13 +30,13 @@ export function useManagedHostSheets(fsid: string) {
       const host = server.hostname;
       openForm({
         title: t("host.add.title", { host }),
-        text: server.agent.manage ? t("host.add.text") : <OnlyReports host={host} />,
+        text: server.agent.manage ? t("host.add.text") : <UnmanagedNote host={host} />,
         button: t("host.add.button"),
         fields: hostFields(t),
         initial: { labels: "", location: "", addr: "" },
         action: (parsed) => addHost(fsid, server.fqdn, parsed),
         headline: () => t("host.add.headline", { host }),
-        wish: true,
+        desiredState: true,
         returnTo,
       });
     };
@@ -49,7 +49,7 @@ export function useManagedHostSheets(fsid: string) {
         text: t("host.add.text"),
         button: t("host.add.buttonOf", { count: servers.length }),
         headline: t("host.add.headline", { host: hosts }),
-        wish: true,
+        desiredState: true,
         returnTo,
       });
     };
@@ -83,7 +83,7 @@ export function useManagedHostSheets(fsid: string) {
         text: t(`host.${verb}.text`, values),
         button: t(`host.${verb}.button`),
         headline: t(`host.${verb}.headline`, values),
-        wish: true,
+        desiredState: true,
         ...more,
       });
     };
@@ -94,7 +94,7 @@ export function useManagedHostSheets(fsid: string) {
     const enter = (host: HostRow, server: ServerRow, returnTo: Focus = null) =>
       ask(host, "enter_maintenance", {
         forced: [hostCommand(fsid, host, "enter_maintenance", { force: true })],
-        checks: leavingChecks(fsid, server, i18next.getFixedT(null, "hosts")),
+        checks: maintenanceChecks(fsid, server, i18next.getFixedT(null, "hosts")),
         typed: host.name,
         returnTo,
       });
@@ -106,7 +106,7 @@ export function useManagedHostSheets(fsid: string) {
         text: t("host.remove.text"),
         button: t("host.remove.button"),
         headline: t("host.remove.headline", { host: host.name }),
-        wish: true,
+        desiredState: true,
         danger: true,
         returnTo,
       });
@@ -179,14 +179,14 @@ function drainChecks(fsid: string, { name }: HostRow, osds: number[]) {
     const out = osds.map((id) => osdAction(fsid, { id }, "out"));
     const [copied, planned] = await Promise.all([
       osds.length > 0 ? impactOf(fsid, out, signal) : [],
-      foresee(fsid, { specs: [], without: [name] }, signal),
+      dryRun(fsid, { specs: [], without: [name] }, signal),
     ]);
     return [...copied, ...planned];
   };
 }
 
 /** Only the host's own configuration can allow management. */
-function OnlyReports({ host }: { host: string }) {
+function UnmanagedNote({ host }: { host: string }) {
   const { t } = useTranslation("orchestrator");
   const command = useQuery(adminQueries.info()).data?.data.bootstrap_rhel;
   return (

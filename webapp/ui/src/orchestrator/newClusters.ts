@@ -5,7 +5,7 @@ import type { DiskRow } from "./data";
 import type { Members } from "./specs";
 
 /** Default number of replicas, each on a different host. */
-const COPIES = 3;
+const DEFAULT_SIZE = 3;
 
 export interface NewCluster {
   /** The bootstrap host. */
@@ -16,12 +16,12 @@ export interface NewCluster {
 }
 
 /** `parsed`: `hosts` in their order, `which` disks, and the `disks` that were chosen one by one. */
-export function newCluster({ hosts, which, disks, copies }: Parsed, known: readonly DiskRow[]): NewCluster {
+export function newCluster({ hosts, which, disks, replicas }: Parsed, known: readonly DiskRow[]): NewCluster {
   const [host = "", ...join] = (hosts ?? []) as string[];
   const chosen = new Set(disks as string[] | undefined);
   const services = which === "all" ? [EVERY_DISK] : disksOf(known.filter(({ id }) => chosen.has(id)));
-  const wanted = Number(copies ?? Math.min(COPIES, Math.max(join.length + 1, 2)));
-  return { host, join, services, ...(wanted === COPIES ? {} : { settings: { global: { osd_pool_default_size: String(wanted) } } }) };
+  const size = Number(replicas ?? Math.min(DEFAULT_SIZE, Math.max(join.length + 1, 2)));
+  return { host, join, services, ...(size === DEFAULT_SIZE ? {} : { settings: { global: { osd_pool_default_size: String(size) } } }) };
 }
 
 const EVERY_DISK = { service_type: "osd", service_id: "all", placement: { host_pattern: "*" }, data_devices: { all: true } };

@@ -7,18 +7,18 @@ import type { Spec } from "./actions";
 export type Plan = components["schemas"]["ServicePlan"];
 
 /** Maximum number of hosts or notes to list. */
-const TOLD = 12;
+const MOST_LISTED = 12;
 
-interface Question {
+interface PlanQuery {
   specs: readonly Spec[];
   /** Hosts to treat as drained. */
   without?: string[];
 }
 
 /** A dry run of these service specs; without any, of the existing services. */
-export async function foresee(fsid: string, question: Question, signal: AbortSignal): Promise<Check[]> {
+export async function dryRun(fsid: string, query: PlanQuery, signal: AbortSignal): Promise<Check[]> {
   const [{ data }] = await Promise.all([
-    api.POST("/api/v2/cluster/{fsid}/service_plan", { params: { path: { fsid } }, body: question as never, signal }),
+    api.POST("/api/v2/cluster/{fsid}/service_plan", { params: { path: { fsid } }, body: query as never, signal }),
     i18next.loadNamespaces("orchestrator"),
   ]);
   return planChecks(data!);
@@ -28,11 +28,11 @@ export async function foresee(fsid: string, question: Question, signal: AbortSig
 export function planChecks(plans: readonly Plan[]): Check[] {
   const t = i18next.getFixedT(null, "orchestrator");
   const checks = plans.flatMap(({ service, adds, removes, osds, notes }): Check[] => [
-    ...told(
+    ...summarize(
       adds.map(({ host }) => host),
       (hosts, count) => ({ key: `${service} adds`, tone: "ok", text: t("plan.adds", { service, hosts, count }) }),
     ),
-    ...told(
+    ...summarize(
       removes.map(({ host, daemon }) => t("plan.place", { daemon, host })),
       (daemons, count) => ({ key: `${service} removes`, tone: "warn", text: t("plan.removes", { daemons, count }) }),
     ),
@@ -44,11 +44,11 @@ export function planChecks(plans: readonly Plan[]): Check[] {
     ...notes.map((text): Check => ({ key: `${service} ${text}`, tone: "warn", text })),
   ]);
   if (checks.length === 0) return [{ key: "nothing", tone: "ok", text: t("plan.nothing") }];
-  const rest = checks.length - TOLD;
-  return rest > 1 ? [...checks.slice(0, TOLD), { key: "more", tone: "ok", text: t("plan.more", { count: rest }) }] : checks;
+  const rest = checks.length - MOST_LISTED;
+  return rest > 1 ? [...checks.slice(0, MOST_LISTED), { key: "more", tone: "ok", text: t("plan.more", { count: rest }) }] : checks;
 }
 
-function told(names: string[], check: (names: string, count: number) => Check): Check[] {
+function summarize(names: string[], check: (names: string, count: number) => Check): Check[] {
   return names.length > 0 ? [check(names.join(", "), names.length)] : [];
 }
 

@@ -3,11 +3,11 @@ import type { Action } from "@/api/action";
 import type { RowAction } from "@/components/RowMenu";
 import { openForm, openSheet } from "@/components/sheets";
 import type { Can } from "@/components/useCan";
-import { removeService, type Spec, wantService } from "./actions";
+import { removeService, type Spec, applyService } from "./actions";
 import type { ServiceRow } from "./data";
-import { foresee } from "./plans";
+import { dryRun } from "./plans";
 import { type Choices, serviceFields } from "./serviceFields";
-import { fits, type Members, specOf, valuesOf } from "./specs";
+import { fitsForm, type Members, specOf, valuesOf } from "./specs";
 
 type Focus = HTMLElement | null;
 
@@ -19,7 +19,7 @@ export function serviceSheets(fsid: string, choices: Choices, t: TFunction<"orch
   const headlineOf = (service: string) => t("service.headline", { service });
   /** The daemons to deploy and remove, updated whenever the spec changes. */
   const preview = (actions: readonly Action[], signal: AbortSignal) =>
-    foresee(fsid, { specs: actions.map(({ body }) => (body as { spec: Spec }).spec) }, signal);
+    dryRun(fsid, { specs: actions.map(({ body }) => (body as { spec: Spec }).spec) }, signal);
 
   const form = (service: ServiceRow | undefined, returnTo: Focus) => {
     const fixed = service && { service_type: service.type, ...(service.service_id ? { service_id: service.service_id } : {}) };
@@ -29,10 +29,10 @@ export function serviceSheets(fsid: string, choices: Choices, t: TFunction<"orch
       button: t(service ? "service.edit.button" : "service.add.button"),
       fields: serviceFields(choices, t, service?.type),
       initial: service ? valuesOf(service.spec as Members) : NEW,
-      action: (parsed) => wantService(fsid, specOf({ ...parsed, ...fixed }), service?.id),
+      action: (parsed) => applyService(fsid, specOf({ ...parsed, ...fixed }), service?.id),
       headline: (parsed) => headlineOf(service?.id ?? nameOf(specOf(parsed))),
-      foresee: preview,
-      wish: true,
+      dryRun: preview,
+      desiredState: true,
       returnTo,
     });
   };
@@ -44,10 +44,10 @@ export function serviceSheets(fsid: string, choices: Choices, t: TFunction<"orch
       button: t(service ? "service.edit.button" : "service.add.button"),
       fields: [{ name: "spec", label: t("service.spec"), kind: "area", required: true, placeholder: EXAMPLE }],
       initial: { spec: service?.text ?? "" },
-      action: ({ spec }) => wantService(fsid, String(spec), service?.id),
+      action: ({ spec }) => applyService(fsid, String(spec), service?.id),
       headline: () => headlineOf(service?.id ?? t("service.some")),
-      foresee: preview,
-      wish: true,
+      dryRun: preview,
+      desiredState: true,
       returnTo,
     });
   };
@@ -60,7 +60,7 @@ export function serviceSheets(fsid: string, choices: Choices, t: TFunction<"orch
       text: t(isOsds ? "service.remove.osds" : "service.remove.text", { daemons: service.daemons.join(", ") || t("host.noDaemons") }),
       button: t("service.remove.button"),
       headline: t("service.remove.headline", { service: service.id }),
-      wish: true,
+      desiredState: true,
       danger: !isOsds,
       typed: isOsds ? undefined : service.id,
       always: service.running > 0,
@@ -72,7 +72,7 @@ export function serviceSheets(fsid: string, choices: Choices, t: TFunction<"orch
     const fields = serviceFields(choices, t, service.type);
     const fixed = { service_type: service.type, service_id: service.service_id ?? "" };
     // The form would drop whatever it cannot express.
-    (fits(service.spec as Members, fields, fixed) ? form : text)(service, returnTo);
+    (fitsForm(service.spec as Members, fields, fixed) ? form : text)(service, returnTo);
   };
 
   const actionsOf = (service: ServiceRow): RowAction[] => [

@@ -51,7 +51,7 @@ export function valuesOf(spec: Members): FormValues {
 }
 
 /** Whether the form can express the whole spec; otherwise it is edited as text. */
-export function fits(spec: Members, fields: FormField[], fixed: Members): boolean {
+export function fitsForm(spec: Members, fields: FormField[], fixed: Members): boolean {
   const { parsed, faults } = readForm(fields, valuesOf(spec));
   return Object.keys(faults).length === 0 && inOrder(tidy(specOf({ ...parsed, ...fixed } as Parsed))) === inOrder(tidy(spec));
 }

@@ -1,5 +1,5 @@
 import type { QueryClient, QueryKey } from "@tanstack/react-query";
-import { forgetAhead } from "@/api/ahead";
+import { clearPrefetched } from "@/api/ahead";
 import type { Reply } from "@/api/client";
 import { keys } from "@/api/keys";
 import type { ClusterRow, EventRow, OsdRow, Page, RequestRow, ServerRow } from "@/api/types";
@@ -7,7 +7,7 @@ import type { Coalescer } from "./coalesce";
 import type { LiveStore } from "./live";
 import { addLogLines } from "./logLines";
 import { patch } from "./patch";
-import type { Figures, MapSummary, ProgramOutput, StreamMessage, StreamSignal } from "./messages";
+import type { StatusUpdate, MapSummary, ProgramOutput, StreamMessage, StreamSignal } from "./messages";
 
 /** How many rows the lists that grow by the stream keep. */
 const KEEP_EVENTS = 200;
@@ -85,7 +85,7 @@ export class StreamApplier {
     switch (message.type) {
       case "hello":
         // Replies that left before the stream was up may miss a change that the stream did not carry.
-        forgetAhead();
+        clearPrefetched();
         if (!this.greeted) this.refetchOlderThan(Date.now());
         this.greeted = true;
         // If the service is down, the web server reports that right after its greeting.
@@ -140,7 +140,7 @@ export class StreamApplier {
         if (message.data.up) this.refetchFailed();
         break;
       case "status":
-        if (fsid) this.figures(fsid, message.data);
+        if (fsid) this.status(fsid, message.data);
         break;
       case "contact":
         if (fsid) this.contact(fsid, message.data);
@@ -177,6 +177,8 @@ export class StreamApplier {
   }
 
   private server(row: ServerRow | { fqdn: string; removed: true }): void {
+    // The daemons of unmanaged hosts change without an `orchestrator` map.
+    if ("services" in row) for (const { fsid } of row.services) this.stale.add(keys.resource(fsid, "service"));
     for (const query of this.client.getQueryCache().findAll({ predicate: isServerList })) {
       const known = (query.state.data as Reply<ServerRow[]> | undefined)?.data;
       const old = known?.find((server) => server.fqdn === row.fqdn);
@@ -214,10 +216,10 @@ export class StreamApplier {
     if (said.finished || (gap && state.fetchStatus !== "fetching")) this.stale.add(key);
   }
 
-  private figures(fsid: string, figures: Figures): void {
-    patch<Figures>(this.client, keys.resource(fsid, "status"), (known) => ({ ...known, ...figures }));
+  private status(fsid: string, status: StatusUpdate): void {
+    patch<StatusUpdate>(this.client, keys.resource(fsid, "status"), (known) => ({ ...known, ...status }));
     const now = Date.now();
-    const what = `${figures.pgmap?.bytes_used} ${figures.pgmap?.num_objects}`;
+    const what = `${status.pgmap?.bytes_used} ${status.pgmap?.num_objects}`;
     const before = this.counted.get(fsid);
     const since = before?.what === what ? before.since : now;
     this.counted.set(fsid, { what, since });
@@ -226,7 +228,7 @@ export class StreamApplier {
         const known = state.data as Reply<unknown[] | Partial<Page<unknown>>> | undefined;
         if (!known || state.fetchStatus !== "idle") continue;
         const rows = Array.isArray(known.data) ? known.data.length : (known.data.count ?? 0);
-        const confirmed = known.confirmedAt ?? known.askedAt;
+        const confirmed = known.confirmedAt ?? known.fetchedAt;
         if (confirmed <= since && now - confirmed > SPACE_AGE + rows * ROW_AGE) this.stale.add(queryKey);
       }
     }
@@ -248,7 +250,7 @@ export class StreamApplier {
     void this.client.invalidateQueries({
       predicate: (query) =>
         query.state.fetchStatus === "fetching" ||
-        ((query.state.data as Reply<unknown> | undefined)?.askedAt ?? time) < time,
+        ((query.state.data as Reply<unknown> | undefined)?.fetchedAt ?? time) < time,
     });
   }
 }

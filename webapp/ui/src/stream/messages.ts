@@ -24,7 +24,7 @@ export interface ProgramOutput {
 }
 
 /** Sections of `ceph status` that change without a new map. */
-export interface Figures {
+export interface StatusUpdate {
   pgmap?: { bytes_used?: number; num_objects?: number };
 }
 
@@ -42,7 +42,7 @@ export type StreamMessage =
   | Base<"request", RequestRow>
   | Base<"map", { map: string; version: string | number; resources: string[]; summary: MapSummary }>
   | Base<"output", ProgramOutput>
-  | Base<"status", Figures>
+  | Base<"status", StatusUpdate>
   | Base<"contact", { age: number; stale: boolean; error: string | null }>
   | Base<"server", ServerRow | { fqdn: string; removed: true }>
   | Base<"log", { lines: LogLine[]; dropped: number }>

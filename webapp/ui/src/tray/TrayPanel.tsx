@@ -11,10 +11,10 @@ import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
 import { overview, type Status } from "@/pages/overview/data";
 import { RecoveryLine, recoveryOf } from "@/pages/overview/recovery";
-import { askCancel, Phase } from "@/pages/tasks/phases";
-import { Progress } from "@/pages/tasks/Steps";
+import { confirmCancel, Phase } from "@/pages/requests/phases";
+import { Progress } from "@/pages/requests/Steps";
 import { clusterProgress, openRequests, sorted } from "./data";
-import classes from "./TaskTray.module.css";
+import classes from "./RequestTray.module.css";
 
 /** How many finished requests are shown, besides unseen failures. */
 const ENDED = 5;
@@ -29,24 +29,24 @@ interface Props {
 
 /** Running requests, Ceph's own operations, and the latest finished requests; unseen failures first. */
 export default function TrayPanel({ fsid, seen, returnTo, onClose }: Props) {
-  const { t } = useTranslation("tasks");
+  const { t } = useTranslation("requests");
   const canWrite = useCanWrite("task", "update");
   const open = useQuery(openRequests(fsid));
   const recent = useQuery(queries.requests(fsid));
   const status = useQuery(overview.status(fsid));
   const known = status.data?.data as unknown as Status | undefined;
   const own = clusterProgress(known?.progress_events ?? {});
-  const copies = known && recoveryOf(known.pgmap);
-  const recovery = copies?.seconds == null ? null : copies;
+  const current = known && recoveryOf(known.pgmap);
+  const recovery = current?.seconds == null ? null : current;
   const { running, failed } = sorted(open.data?.data.results ?? [], seen);
 
   function cancel(row: RequestRow) {
     onClose();
-    askCancel(row, t, returnTo.current);
+    confirmCancel(row, t, returnTo.current);
   }
 
   const all = (
-    <PageLink page="tasks" fsid={fsid} onClick={onClose}>
+    <PageLink page="requests" fsid={fsid} onClick={onClose}>
       {t("tray.all")}
     </PageLink>
   );
@@ -56,7 +56,7 @@ export default function TrayPanel({ fsid, seen, returnTo, onClose }: Props) {
         {() => (
           <ul className="calamari-plain">
             {running.map((row) => (
-              <Task key={row.id} row={row} onClose={onClose}>
+              <RequestItem key={row.id} row={row} onClose={onClose}>
                 <div className="calamari-line">
                   <span>{row.status}</span>
                   {canWrite && (
@@ -66,10 +66,10 @@ export default function TrayPanel({ fsid, seen, returnTo, onClose }: Props) {
                   )}
                 </div>
                 <Progress row={row} />
-              </Task>
+              </RequestItem>
             ))}
             {own.map(({ id, text, progress }) => (
-              <li key={id} className={classes.task}>
+              <li key={id} className={classes.request}>
                 <div className="calamari-line">
                   <span>{text}</span>
                   <span className="calamari-quiet">{t("tray.ceph")}</span>
@@ -78,7 +78,7 @@ export default function TrayPanel({ fsid, seen, returnTo, onClose }: Props) {
               </li>
             ))}
             {recovery && (
-              <li className={classes.task}>
+              <li className={classes.request}>
                 <RecoveryLine recovery={recovery} />
               </li>
             )}
@@ -88,16 +88,16 @@ export default function TrayPanel({ fsid, seen, returnTo, onClose }: Props) {
       </Card>
       <Card title={t("tray.ended")} query={recent} lines={ENDED} actions={all}>
         {({ results }) => {
-          const news = new Set(failed.map(({ id }) => id));
-          const others = results.filter(({ id, state }) => state === "complete" && !news.has(id));
+          const unseen = new Set(failed.map(({ id }) => id));
+          const others = results.filter(({ id, state }) => state === "complete" && !unseen.has(id));
           const rows = [...failed, ...others.toSorted(lastEnded).slice(0, ENDED)];
           if (rows.length === 0) return <Text size="sm" className="calamari-quiet">{t("empty")}</Text>;
           return (
             <ul className="calamari-plain">
               {rows.map((row) => (
-                <Task key={row.id} row={row} onClose={onClose}>
+                <RequestItem key={row.id} row={row} onClose={onClose}>
                   {row.error_message && <p>{row.error_message}</p>}
-                </Task>
+                </RequestItem>
               ))}
             </ul>
           );
@@ -111,15 +111,15 @@ function lastEnded(a: RequestRow, b: RequestRow): number {
   return Date.parse(b.completed_at ?? "") - Date.parse(a.completed_at ?? "");
 }
 
-function Task({ row, onClose, children }: { row: RequestRow; onClose: () => void; children: ReactNode }) {
-  const { t } = useTranslation(["tasks", "common"]);
+function RequestItem({ row, onClose, children }: { row: RequestRow; onClose: () => void; children: ReactNode }) {
+  const { t } = useTranslation(["requests", "common"]);
   const format = useFormat();
   const now = useNow();
   const time = row.completed_at ?? row.requested_at;
   return (
-    <li className={classes.task} data-phase={row.phase}>
+    <li className={classes.request} data-phase={row.phase}>
       <div className="calamari-line">
-        <PageLink page="tasks" fsid={row.fsid ?? undefined} search={{ task: row.id }} onClick={onClose}>
+        <PageLink page="requests" fsid={row.fsid ?? undefined} search={{ task: row.id }} onClick={onClose}>
           {row.headline}
         </PageLink>
         <Phase row={row} />

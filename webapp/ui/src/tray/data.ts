@@ -3,7 +3,7 @@ import { read } from "@/api/read";
 import type { RequestRow } from "@/api/types";
 
 /** How far back failures count as unseen in a browser that has seen none; ms. */
-const NEWS = 24 * 3_600_000;
+const UNSEEN_WINDOW = 24 * 3_600_000;
 const STORED = "calamari-failures-seen";
 
 /**
@@ -27,7 +27,7 @@ function stored(): Record<string, string> {
 
 /** When the last failure ended that somebody looked at here. */
 export function failuresSeen(fsid: string): string {
-  return stored()[fsid] ?? new Date(Date.now() - NEWS).toISOString();
+  return stored()[fsid] ?? new Date(Date.now() - UNSEEN_WINDOW).toISOString();
 }
 
 export function rememberSeen(fsid: string, time: string): void {

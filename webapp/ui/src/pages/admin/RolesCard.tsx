@@ -8,7 +8,7 @@ import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import type { RowAction } from "@/components/RowMenu";
 import { type FormField, openForm, openSheet, type Parsed } from "@/components/sheets";
-import type { Right, Scope } from "@/components/useCan";
+import type { Permission, Scope } from "@/components/useCan";
 import { Icon } from "@/icons";
 import { adminKeys, adminQueries, isBuiltIn, type RoleRow } from "./data";
 
@@ -17,7 +17,7 @@ type Focus = HTMLElement | null;
 type Grants = RoleRow["grants"];
 
 /** In the order of the columns. */
-const RIGHTS: Right[] = ["read", "create", "update", "delete"];
+const PERMISSIONS: Permission[] = ["read", "create", "update", "delete"];
 const refresh = [[...adminKeys.roles], [...adminKeys.users], [...adminKeys.me]];
 
 export function RolesCard({ superuser }: { superuser: boolean }) {
@@ -84,7 +84,7 @@ function fields(roles: RoleRow[], t: T): FormField[] {
       label: t("roles.grants"),
       help: t("roles.grantsHelp"),
       kind: "matrix",
-      options: RIGHTS.flatMap((right) =>
+      options: PERMISSIONS.flatMap((right) =>
         Object.keys(all)
           .filter((scope) => all[scope]?.includes(right))
           .map((scope) => ({
@@ -99,7 +99,7 @@ function fields(roles: RoleRow[], t: T): FormField[] {
 
 function written(grants: Grants): string {
   return Object.entries(grants)
-    .flatMap(([scope, rights]) => rights.map((right) => `${scope}:${right}`))
+    .flatMap(([scope, permissions]) => permissions.map((right) => `${scope}:${right}`))
     .join(" ");
 }
 

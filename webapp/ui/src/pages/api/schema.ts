@@ -49,7 +49,7 @@ const METHODS = ["get", "post", "put", "patch", "delete"];
 export const schemaQuery = {
   queryKey: [...keys.me(), "schema"],
   queryFn: async ({ signal }: { signal: AbortSignal }): Promise<Reply<Operation[]>> => {
-    const askedAt = Date.now();
+    const fetchedAt = Date.now();
     const response = await fetch("/api/v2/schema", {
       headers: { Accept: "application/vnd.oai.openapi+json, application/json" },
       credentials: "same-origin",
@@ -57,7 +57,7 @@ export const schemaQuery = {
     });
     if (!response.ok) throw await ApiProblem.from(response);
     const data = operations((await response.json()) as Schema);
-    return { data, askedAt, confirmedAt: null, stale: false, allow: new Set() };
+    return { data, fetchedAt, confirmedAt: null, stale: false, allow: new Set() };
   },
 };
 

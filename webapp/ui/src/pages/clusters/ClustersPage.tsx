@@ -107,8 +107,8 @@ function Clusters({ clusters }: { clusters: ClusterRow[] }) {
         key: "osds",
         title: t("column.osds"),
         cell: ({ status, stale }) => {
-          const told = status && t("osds", { up: status.up, in: status.in, total: status.osds });
-          return told && stale ? <Last>{told}</Last> : told;
+          const summary = status && t("osds", { up: status.up, in: status.in, total: status.osds });
+          return summary && stale ? <Last>{summary}</Last> : summary;
         },
         sort: ({ status }) => status?.osds ?? -1,
       },
@@ -116,8 +116,8 @@ function Clusters({ clusters }: { clusters: ClusterRow[] }) {
         key: "mons",
         title: t("column.mons"),
         cell: ({ status, stale }) => {
-          const told = status && t("mons", { in: status.quorum, total: status.mons });
-          return told && stale ? <Last>{told}</Last> : told;
+          const summary = status && t("mons", { in: status.quorum, total: status.mons });
+          return summary && stale ? <Last>{summary}</Last> : summary;
         },
         sort: ({ status }) => status?.quorum ?? -1,
         optional: true,

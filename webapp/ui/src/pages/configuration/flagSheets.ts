@@ -172,7 +172,7 @@ function targetField(scope: Exclude<Scope, "cluster">, names: string[], t: T): F
 
 /** Names to choose from; a form without them is better than none. */
 async function targetsOf(client: QueryClient, fsid: string): Promise<Record<Exclude<Scope, "cluster">, string[]>> {
-  const told = async <R>(query: Promise<{ data: R[] }>): Promise<R[]> => {
+  const rowsOf = async <R>(query: Promise<{ data: R[] }>): Promise<R[]> => {
     try {
       return (await query).data;
     } catch {
@@ -180,9 +180,9 @@ async function targetsOf(client: QueryClient, fsid: string): Promise<Record<Excl
     }
   };
   const [nodes, classes, osds] = await Promise.all([
-    told(client.ensureQueryData(configurationQueries.nodes(fsid))),
-    told(client.ensureQueryData(configurationQueries.classes(fsid))),
-    told(client.ensureQueryData(queries.osds(fsid))),
+    rowsOf(client.ensureQueryData(configurationQueries.nodes(fsid))),
+    rowsOf(client.ensureQueryData(configurationQueries.classes(fsid))),
+    rowsOf(client.ensureQueryData(queries.osds(fsid))),
   ]);
   // Ceph keeps a shadow of each bucket for each device class; flags are of the buckets themselves.
   const buckets = nodes.filter(({ name }) => !name.includes("~"));

@@ -8,7 +8,7 @@ import type { ModuleRow } from "./data";
 type Focus = HTMLElement | null;
 
 /** Orchestrator modules. */
-const KEEPERS: ReadonlySet<string> = new Set(["cephadm", "rook"]);
+const ORCHESTRATORS: ReadonlySet<string> = new Set(["cephadm", "rook"]);
 
 /** Enabling and disabling modules, with what the cluster loses without them. */
 export function useModuleSheets(fsid: string) {
@@ -21,7 +21,7 @@ export function useModuleSheets(fsid: string) {
     };
 
     const lossOf = (name: string): Check => {
-      if (KEEPERS.has(name)) return { key: "loss", tone: "err", text: t("module.check.keeper", { name }) };
+      if (ORCHESTRATORS.has(name)) return { key: "loss", tone: "err", text: t("module.check.keeper", { name }) };
       const purpose = purposeOf(name);
       return { key: "loss", tone: "warn", text: purpose ? t("module.check.loss", { purpose }) : t("module.check.unknown") };
     };

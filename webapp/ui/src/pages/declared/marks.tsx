@@ -13,7 +13,7 @@ const MARKS = {
 } as const;
 
 /** Conditions that should be true. */
-export function isWanted(type: string): boolean {
+export function isExpected(type: string): boolean {
   return type.endsWith("Ready") || type === "Connected";
 }
 
@@ -23,7 +23,7 @@ export function ConditionMark({ type, holds }: { type: Type; holds: boolean | nu
   if (holds === null) return <StateMark {...MARKS.unknown}>{t("unknown", { name })}</StateMark>;
   if (!holds) return <StateMark {...MARKS.lacking}>{t("not", { name })}</StateMark>;
   const mark = type === "Failure" ? MARKS.bad : MARKS.busy;
-  return <StateMark {...(isWanted(type) ? MARKS.good : mark)}>{name}</StateMark>;
+  return <StateMark {...(isExpected(type) ? MARKS.good : mark)}>{name}</StateMark>;
 }
 
 export function DeclaredMark({ state }: { state: string }) {

@@ -8,5 +8,5 @@ export const page = definePage({
   scope: "server",
   goKey: "d",
   load: () => import("./DeclaredPage"),
-  below: { $id: () => import("./DocumentPage") },
+  below: { $id: () => import("./SpecPage") },
 });

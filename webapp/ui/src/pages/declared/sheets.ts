@@ -37,8 +37,8 @@ export function edit(row: Declared | undefined, t: T, returnTo: Focus): void {
       return action("put", "/api/v2/cluster_spec/{id}", { params: { id }, body: { document, version: row?.version ?? 0 } as never, refresh });
     },
     headline: () => t("edit.headline", { name: id }),
-    foresee: ([first], signal) => planOf(id, (first!.body as { document: string }).document, t, signal),
-    wish: true,
+    dryRun: ([first], signal) => planOf(id, (first!.body as { document: string }).document, t, signal),
+    desiredState: true,
     returnTo,
   });
 }
@@ -63,7 +63,7 @@ export function revert({ id }: Declared, version: number, text: string, t: T, re
     title: t("history.back", { version }),
     button: t("edit.apply"),
     checks: (signal) => planOf(id, text, t, signal),
-    wish: true,
+    desiredState: true,
     returnTo,
   });
 }
@@ -78,7 +78,7 @@ export function end({ id }: Declared, how: "release" | "destroy", t: T, returnTo
     danger: destroys,
     typed: destroys ? id : undefined,
     always: destroys,
-    wish: destroys,
+    desiredState: destroys,
     returnTo,
   });
 }

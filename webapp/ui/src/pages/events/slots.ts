@@ -37,9 +37,9 @@ export interface Slot {
 }
 
 /** All slots of a range, also the empty ones, which the server leaves out. */
-export function slotsOf(bounds: Bounds, told: readonly { from: string; severities: Record<string, number> }[]): Slot[] {
+export function slotsOf(bounds: Bounds, rows: readonly { from: string; severities: Record<string, number> }[]): Slot[] {
   const { from, until, width } = bounds;
-  const known = new Map(told.map(({ from: begin, severities }) => [Date.parse(begin) / 1000, severities as Counts]));
+  const known = new Map(rows.map(({ from: begin, severities }) => [Date.parse(begin) / 1000, severities as Counts]));
   return Array.from({ length: Math.round((until - from) / width) }, (_, at) => {
     const begin = from + at * width;
     const counts = known.get(begin) ?? {};

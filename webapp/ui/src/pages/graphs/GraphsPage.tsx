@@ -49,7 +49,7 @@ export default function GraphsPage() {
   return (
     <Page page="graphs" lead={t("lead")}>
       {query.data && !awaited ? (
-        <Wall fsid={fsid} catalogue={query.data.data} boards={list} saved={saved} />
+        <BoardView fsid={fsid} catalogue={query.data.data} boards={list} saved={saved} />
       ) : (
         <Card<unknown> title={t("title")} query={query.data ? boards : query} lines={10} titleHidden>
           {() => null}
@@ -67,7 +67,7 @@ interface Props {
   saved: Board | undefined;
 }
 
-function Wall({ fsid, catalogue, boards, saved }: Props) {
+function BoardView({ fsid, catalogue, boards, saved }: Props) {
   const { t } = useTranslation("graphs");
   const theme = useMapTheme();
   const canWrite = useCanWrite("metrics", "create");

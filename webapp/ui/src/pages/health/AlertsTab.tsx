@@ -57,8 +57,8 @@ function FiringCard() {
       key: "value",
       title: t("alerts.value"),
       cell: ({ value, unit, age }) => {
-        const told = formatValue(value, unit, i18n.language);
-        return age < OLD ? told : t("alerts.old", { value: told, age: format.duration(age) });
+        const formatted = formatValue(value, unit, i18n.language);
+        return age < OLD ? formatted : t("alerts.old", { value: formatted, age: format.duration(age) });
       },
     },
     { key: "since", title: t("alerts.since"), cell: ({ since }) => t("alerts.for", { age: format.age(since, now) }), sort: (row) => row.since },

@@ -54,8 +54,8 @@ function Count({ of }: { of: number }) {
 
 function Explained({ code, check }: { code: string; check: CheckRow | undefined }) {
   const { t } = useTranslation("health");
-  const told = useQuery({ ...explanationQuery(useFsid(), code), enabled: !check, retry: false });
-  const { meaning = null, advice = null } = check ?? told.data?.data ?? {};
+  const explanation = useQuery({ ...explanationQuery(useFsid(), code), enabled: !check, retry: false });
+  const { meaning = null, advice = null } = check ?? explanation.data?.data ?? {};
   const explained = useExplanation()({ id: code, meaning, advice });
   return (
     <div className={classes.page}>

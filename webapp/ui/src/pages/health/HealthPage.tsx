@@ -17,7 +17,7 @@ import classes from "./Health.module.css";
 import { HistoryCard } from "./HistoryCard";
 import { MutedCard } from "./MutedCard";
 import { useMuteSheets } from "./sheets";
-import { WorriesCard } from "./WorriesCard";
+import { ConnectionCard } from "./ConnectionCard";
 
 const LOOK: Record<Level, { tone: Tone; icon: IconName }> = {
   ok: { tone: "ok", icon: "ok" },
@@ -86,7 +86,7 @@ function Now() {
         }}
       </Card>
       {muted.length > 0 && <MutedCard checks={muted} />}
-      <WorriesCard />
+      <ConnectionCard />
     </div>
   );
 }

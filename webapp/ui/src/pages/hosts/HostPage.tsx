@@ -26,7 +26,7 @@ import { type HostRow, useManagedHost } from "@/orchestrator/data";
 import { HostState } from "@/orchestrator/HostState";
 import { HostMark } from "@/orchestrator/marks";
 import { type Drain, drainOf, type FlagRow, hostQueries, maintenanceOf, osdsById } from "./data";
-import { type HostNow, useHostActions } from "./hostActions";
+import { type HostContext, useHostActions } from "./hostActions";
 import classes from "./Hosts.module.css";
 import { HostSummary } from "./HostSummary";
 import { keyActions } from "./keySheets";
@@ -81,7 +81,7 @@ export default function HostPage() {
               {managed && <ManagedState fsid={fsid} host={host!} managed={managed} />}
               {flag && <Maintenance fsid={fsid} row={server} flag={flag} />}
               {drain && <Draining fsid={fsid} row={server} drain={drain} />}
-              <Parts fsid={fsid} row={server} managed={managed} askedAt={servers.data?.askedAt ?? 0} />
+              <Parts fsid={fsid} row={server} managed={managed} fetchedAt={servers.data?.fetchedAt ?? 0} />
             </div>
           ) : (
             <OnlyKey row={key!} />
@@ -101,7 +101,7 @@ function useDrain(fsid: string, row: ServerRow | undefined): Drain | undefined {
   return useMemo(() => row && drainOf(row, fsid, { osds, df }), [row, fsid, osds, df]);
 }
 
-function Actions({ fsid, host }: { fsid: string; host: HostNow }) {
+function Actions({ fsid, host }: { fsid: string; host: HostContext }) {
   const { t } = useTranslation("hosts");
   const navigate = useNavigate();
   const actionsOf = useHostActions(fsid);
@@ -205,7 +205,7 @@ function Draining({ fsid, row, drain }: { fsid: string; row: ServerRow; drain: D
 }
 
 /** Why Calamari deploys nothing there now, and the next step. */
-function ManagedState({ fsid, host, managed }: { fsid: string; host: HostNow; managed: HostRow }) {
+function ManagedState({ fsid, host, managed }: { fsid: string; host: HostContext; managed: HostRow }) {
   const actionsOf = useHostActions(fsid);
   return <HostState fsid={fsid} host={managed} actions={actionsOf(host)} />;
 }
@@ -214,13 +214,13 @@ interface PartsProps {
   fsid: string;
   row: ServerRow;
   managed: HostRow | undefined;
-  askedAt: number;
+  fetchedAt: number;
 }
 
-function Parts({ fsid, row, managed, askedAt }: PartsProps) {
+function Parts({ fsid, row, managed, fetchedAt }: PartsProps) {
   const { t } = useTranslation("hosts");
   const tabs = [
-    { key: "summary", label: t("tab.summary"), content: () => <HostSummary fsid={fsid} row={row} managed={managed} askedAt={askedAt} /> },
+    { key: "summary", label: t("tab.summary"), content: () => <HostSummary fsid={fsid} row={row} managed={managed} fetchedAt={fetchedAt} /> },
     {
       key: "devices",
       label: t("tab.devices"),

@@ -27,10 +27,10 @@ interface Props {
   row: ServerRow;
   /** Set for a managed host. */
   managed: HostRow | undefined;
-  askedAt: number;
+  fetchedAt: number;
 }
 
-export function HostSummary({ fsid, row, managed, askedAt }: Props) {
+export function HostSummary({ fsid, row, managed, fetchedAt }: Props) {
   const { t } = useTranslation("hosts");
   return (
     <div className="calamari-stack">
@@ -52,7 +52,7 @@ export function HostSummary({ fsid, row, managed, askedAt }: Props) {
         <DaemonTable fsid={fsid} row={row} managed={managed} />
       </Card>
       <div className="calamari-grid">
-        <Host fsid={fsid} row={row} managed={managed} askedAt={askedAt} />
+        <Host fsid={fsid} row={row} managed={managed} fetchedAt={fetchedAt} />
         {row.managed && <Machine fqdn={row.fqdn} />}
         <Use fsid={fsid} fqdn={row.fqdn} />
         {row.managed && <Plugins fqdn={row.fqdn} />}
@@ -64,7 +64,7 @@ export function HostSummary({ fsid, row, managed, askedAt }: Props) {
 interface DaemonView {
   service: Service;
   /** On a managed host: the daemon's reported state and valid actions. */
-  told: DaemonRow | undefined;
+  reported: DaemonRow | undefined;
   /** Of an OSD of this cluster. */
   inside: boolean | null;
   deviceClass: string | null;
@@ -72,13 +72,13 @@ interface DaemonView {
 }
 
 /** Those that a host reports; of a managed one also those that have never run. */
-function servicesOf(row: ServerRow, fsid: string, told: readonly DaemonRow[] | undefined): Service[] {
-  if (!told) return row.services;
-  const here = told.map(({ type, daemon_id: id, state }) => ({ fsid, type, id, running: state === "running" }));
+function servicesOf(row: ServerRow, fsid: string, reported: readonly DaemonRow[] | undefined): Service[] {
+  if (!reported) return row.services;
+  const here = reported.map(({ type, daemon_id: id, state }) => ({ fsid, type, id, running: state === "running" }));
   return [...here, ...row.services.filter((one) => one.fsid !== fsid)];
 }
 
-function DaemonTable({ fsid, row, managed }: Omit<Props, "askedAt">) {
+function DaemonTable({ fsid, row, managed }: Omit<Props, "fetchedAt">) {
   const { t } = useTranslation("hosts");
   const { t: ofManaged } = useTranslation("orchestrator");
   const canWrite = useCanWrite("orchestrator", "update");
@@ -86,23 +86,23 @@ function DaemonTable({ fsid, row, managed }: Omit<Props, "askedAt">) {
   const osds = useQuery(queries.osds(fsid)).data?.data;
   const df = useQuery(hostQueries.df(fsid)).data?.data;
   const all = useQuery({ ...orchestrator.daemons(fsid), enabled: managed !== undefined }).data?.data;
-  const told = useMemo(() => all?.filter(({ host }) => host === managed?.name), [all, managed]);
+  const reported = useMemo(() => all?.filter(({ host }) => host === managed?.name), [all, managed]);
   const views = useMemo<DaemonView[]>(
     () =>
-      servicesOf(row, fsid, told)
+      servicesOf(row, fsid, reported)
         .toSorted((a, b) => a.type.localeCompare(b.type) || a.id.localeCompare(b.id, undefined, { numeric: true }))
         .map((service) => {
           const mine = service.type === "osd" && service.fsid === fsid;
           const osd = mine ? osds?.find(({ id }) => String(id) === service.id) : undefined;
           return {
             service,
-            told: service.fsid === fsid ? told?.find(({ id }) => id === `${service.type}.${service.id}`) : undefined,
+            reported: service.fsid === fsid ? reported?.find(({ id }) => id === `${service.type}.${service.id}`) : undefined,
             inside: osd?.in ?? null,
             deviceClass: osd?.device_class ?? null,
             use: mine ? df?.find(({ id }) => String(id) === service.id) : undefined,
           };
         }),
-    [row, told, osds, df, fsid],
+    [row, reported, osds, df, fsid],
   );
   const columns = useMemo<Column<DaemonView>[]>(
     () => [
@@ -110,7 +110,7 @@ function DaemonTable({ fsid, row, managed }: Omit<Props, "askedAt">) {
       {
         key: "state",
         title: t("daemon.state"),
-        cell: ({ service, inside, told: daemon }) =>
+        cell: ({ service, inside, reported: daemon }) =>
           daemon && daemon.state !== "running" ? (
             <>
               <ManagedDaemonMark state={daemon.state} />
@@ -141,7 +141,7 @@ function DaemonTable({ fsid, row, managed }: Omit<Props, "askedAt">) {
       rows={views}
       rowKey={({ service }) => `${service.fsid} ${service.type}.${service.id}`}
       rowName={({ service }) => `${service.type}.${service.id}`}
-      actions={managed && canWrite ? ({ told: daemon }) => (daemon ? daemonActions(fsid, daemon, ofManaged) : []) : undefined}
+      actions={managed && canWrite ? ({ reported: daemon }) => (daemon ? daemonActions(fsid, daemon, ofManaged) : []) : undefined}
       empty={t("daemon.empty")}
     />
   );
@@ -163,7 +163,7 @@ function DaemonMark({ running, out }: { running: boolean; out: boolean }) {
   );
 }
 
-function Host({ fsid, row, managed, askedAt }: Props) {
+function Host({ fsid, row, managed, fetchedAt }: Props) {
   const { t } = useTranslation("hosts");
   const format = useFormat();
   const now = useNow();
@@ -176,7 +176,7 @@ function Host({ fsid, row, managed, askedAt }: Props) {
       <Facts
         facts={[
           { label: t("column.agent"), value: <AgentMark agent={row.agent} /> },
-          { label: t("column.contact"), value: <Contact row={row} askedAt={askedAt} /> },
+          { label: t("column.contact"), value: <Contact row={row} fetchedAt={fetchedAt} /> },
           { label: t("column.clock"), value: row.clock_ahead !== null && <HostClock ahead={row.clock_ahead} /> },
           { label: t("column.agentVersion"), value: row.agent.version },
           { label: t("fact.minion"), value: row.agent.minion_id === row.fqdn ? null : row.agent.minion_id },

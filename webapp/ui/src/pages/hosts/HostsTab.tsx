@@ -16,7 +16,7 @@ import { orchestrator } from "@/orchestrator/data";
 import { useManagedHostSheets } from "@/orchestrator/hostSheets";
 import { useOrchestrated } from "@/orchestrator/useOrchestrated";
 import { hostColumns, managedColumns } from "./columns";
-import { hostLoad, hostQueries, hostsOf, hostView, type HostView, inTrouble, type Known, osdsById } from "./data";
+import { hostLoad, hostQueries, hostsOf, hostView, type HostView, needsAttention, type Known, osdsById } from "./data";
 import { useHostActions } from "./hostActions";
 
 const SEARCH = { show: choice(["all", "trouble"], "all") };
@@ -34,22 +34,22 @@ export function HostsTab() {
   const flags = maintained.data?.data;
   const osdRows = useQuery(queries.osds(fsid)).data?.data;
   const osds = useMemo(() => osdsById(osdRows), [osdRows]);
-  const wanted = useQuery({ ...orchestrator.hosts(fsid), enabled: useOrchestrated(fsid) });
-  const managed = useMemo(() => wanted.data && new Map(wanted.data.data.map((one) => [one.fqdn, one])), [wanted.data]);
+  const managedHosts = useQuery({ ...orchestrator.hosts(fsid), enabled: useOrchestrated(fsid) });
+  const managed = useMemo(() => managedHosts.data && new Map(managedHosts.data.data.map((one) => [one.fqdn, one])), [managedHosts.data]);
   const known = useMemo(() => ({ df, load, flags, osds, managed }), [df, load, flags, osds, managed]);
   return (
     <Card title={t("tab.hosts")} query={query} lines={8} titleHidden>
-      {(rows, { askedAt }) => (
+      {(rows, { fetchedAt }) => (
         <>
           <Missing
             parts={[
               { what: t("column.fill"), query: space },
               { what: t("missing.load"), query: latest },
               { what: t("missing.maintenance"), query: maintained },
-              { what: t("missing.managed"), query: wanted },
+              { what: t("missing.managed"), query: managedHosts },
             ]}
           />
-          <Hosts fsid={fsid} rows={rows} askedAt={askedAt} known={known} />
+          <Hosts fsid={fsid} rows={rows} fetchedAt={fetchedAt} known={known} />
         </>
       )}
     </Card>
@@ -59,11 +59,11 @@ export function HostsTab() {
 interface Props {
   fsid: string;
   rows: ServerRow[];
-  askedAt: number;
+  fetchedAt: number;
   known: Known;
 }
 
-function Hosts({ fsid, rows, askedAt, known }: Props) {
+function Hosts({ fsid, rows, fetchedAt, known }: Props) {
   const { t } = useTranslation("hosts");
   const format = useFormat();
   const navigate = useNavigate();
@@ -73,13 +73,13 @@ function Hosts({ fsid, rows, askedAt, known }: Props) {
   const views = useMemo(() => hostsOf(rows, fsid).map((row) => hostView(row, fsid, known)), [rows, fsid, known]);
   const { bulk } = useManagedHostSheets(fsid);
   const addable = views.some(({ row, managed }) => row.agent.manage && !managed);
-  const shown = useMemo(() => (show === "all" ? views : views.filter(inTrouble)), [views, show]);
+  const shown = useMemo(() => (show === "all" ? views : views.filter(needsAttention)), [views, show]);
   const isManaged = known.managed !== undefined;
   const columns = useMemo(() => {
-    const [name, agent, contact, ...rest] = hostColumns(t, format, askedAt);
+    const [name, agent, contact, ...rest] = hostColumns(t, format, fetchedAt);
     // One more, and the menu would be off a laptop's screen.
     return isManaged ? [name!, agent!, ...managedColumns(ofManaged), { ...contact!, extra: true }, ...rest] : [name!, agent!, contact!, ...rest];
-  }, [t, ofManaged, format, askedAt, isManaged]);
+  }, [t, ofManaged, format, fetchedAt, isManaged]);
   const open = (row: ServerRow, tab?: string) =>
     void navigate({ to: `/cluster/${fsid}/hosts/${encodeURIComponent(row.fqdn)}`, search: (tab ? { tab } : {}) as never });
   const actions = (view: HostView): RowAction[] => [
@@ -98,7 +98,7 @@ function Hosts({ fsid, rows, askedAt, known }: Props) {
       onOpen={({ row }) => open(row)}
       actions={actions}
       bulk={addable ? (chosen) => (chosen.some(({ managed }) => managed) ? [] : bulk(chosen.map(({ row }) => row))) : undefined}
-      empty={t(show === "all" ? "empty" : "noTrouble")}
+      empty={t(show === "all" ? "empty" : "noProblems")}
       toolbar={
         <SegmentedControl
           size="xs"
@@ -107,7 +107,7 @@ function Hosts({ fsid, rows, askedAt, known }: Props) {
           onChange={(value) => set({ show: value as "all" | "trouble" })}
           data={[
             { value: "all", label: t("showAll") },
-            { value: "trouble", label: t("showTrouble", { count: views.filter(inTrouble).length }) },
+            { value: "trouble", label: t("showProblems", { count: views.filter(needsAttention).length }) },
           ]}
         />
       }

@@ -22,7 +22,7 @@ type Format = ReturnType<typeof useFormat>;
 /** A monitor with its metadata. */
 interface MonView {
   row: MonRow;
-  told: MonMetadataRow | undefined;
+  metadata: MonMetadataRow | undefined;
 }
 
 export function MonsTab() {
@@ -30,13 +30,13 @@ export function MonsTab() {
   const fsid = useFsid();
   const mons = useQuery(queries.mons(fsid));
   // Queried from the monitors: without quorum it fails, and the table is shown without it.
-  const metadata = useQuery(hostQueries.monMetadata(fsid)).data?.data;
+  const metadataRows = useQuery(hostQueries.monMetadata(fsid)).data?.data;
   const mgrs = useQuery(hostQueries.mgrs(fsid));
   const actions = useDaemonMenus(fsid);
   return (
     <div className="calamari-stack">
       <Card title={t("mons.title")} query={mons} lines={5} summary={mons.data && <Quorum rows={mons.data.data} />}>
-        {(rows) => <Mons rows={rows} metadata={metadata} actions={actions} />}
+        {(rows) => <Mons rows={rows} metadataRows={metadataRows} actions={actions} />}
       </Card>
       <Card title={t("mgrs.title")} query={mgrs} lines={2}>
         {(rows) => <Mgrs rows={rows} actions={actions} />}
@@ -78,13 +78,13 @@ function Quorum({ rows }: { rows: MonRow[] }) {
   );
 }
 
-function Mons({ rows, metadata, actions }: { rows: MonRow[]; metadata: MonMetadataRow[] | undefined } & Menus) {
+function Mons({ rows, metadataRows, actions }: { rows: MonRow[]; metadataRows: MonMetadataRow[] | undefined } & Menus) {
   const { t } = useTranslation("hosts");
   const format = useFormat();
   const views = useMemo(() => {
-    const told = new Map(metadata?.map((one) => [one.name, one]));
-    return rows.toSorted((a, b) => a.rank - b.rank).map((row) => ({ row, told: told.get(row.name) }));
-  }, [rows, metadata]);
+    const metadata = new Map(metadataRows?.map((one) => [one.name, one]));
+    return rows.toSorted((a, b) => a.rank - b.rank).map((row) => ({ row, metadata: metadata.get(row.name) }));
+  }, [rows, metadataRows]);
   const columns = useMemo(() => monColumns(t, format), [t, format]);
   return (
     <DataTable
@@ -114,45 +114,45 @@ function monColumns(t: TFunction<"hosts">, format: Format): Column<MonView>[] {
       sort: ({ row }) => (row.leader ? 0 : row.in_quorum ? 1 : 2),
     },
     { key: "rank", title: t("mons.rank"), cell: ({ row }) => row.rank, sort: ({ row }) => row.rank, end: true, optional: true },
-    { key: "host", title: t("column.host"), cell: ({ row, told }) => <HostLink server={row.server} name={told?.hostname} />, sort: ({ row, told }) => row.server ?? told?.hostname ?? "" },
+    { key: "host", title: t("column.host"), cell: ({ row, metadata }) => <HostLink server={row.server} name={metadata?.hostname} />, sort: ({ row, metadata }) => row.server ?? metadata?.hostname ?? "" },
     {
       key: "clock",
       title: t("mons.clock"),
-      cell: ({ told }) => told && <Clock told={told} />,
-      sort: ({ told }) => Math.abs(told?.skew ?? -1),
+      cell: ({ metadata }) => metadata && <Clock metadata={metadata} />,
+      sort: ({ metadata }) => Math.abs(metadata?.skew ?? -1),
       optional: true,
     },
     {
       key: "latency",
       title: t("mons.latency"),
-      cell: ({ told }) => told && told.latency !== null && t("mons.milliseconds", { number: format.number(told.latency * 1000) }),
-      sort: ({ told }) => told?.latency ?? -1,
+      cell: ({ metadata }) => metadata && metadata.latency !== null && t("mons.milliseconds", { number: format.number(metadata.latency * 1000) }),
+      sort: ({ metadata }) => metadata?.latency ?? -1,
       end: true,
       optional: true,
     },
     {
       key: "sessions",
       title: t("mons.sessions"),
-      cell: ({ told }) => told && told.sessions !== null && format.number(told.sessions),
-      sort: ({ told }) => told?.sessions ?? -1,
+      cell: ({ metadata }) => metadata && metadata.sessions !== null && format.number(metadata.sessions),
+      sort: ({ metadata }) => metadata?.sessions ?? -1,
       end: true,
       optional: true,
     },
-    { key: "version", title: t("column.version"), cell: ({ told }) => told?.version, sort: ({ told }) => told?.version ?? "", optional: true },
+    { key: "version", title: t("column.version"), cell: ({ metadata }) => metadata?.version, sort: ({ metadata }) => metadata?.version ?? "", optional: true },
     {
       key: "addresses",
       title: t("mons.addresses"),
-      cell: ({ row, told }) => <span className="calamari-code calamari-break">{told?.addrs ?? row.addr}</span>,
+      cell: ({ row, metadata }) => <span className="calamari-code calamari-break">{metadata?.addrs ?? row.addr}</span>,
       sort: ({ row }) => row.addr,
       optional: true,
     },
-    { key: "os", title: t("fact.os"), cell: ({ told }) => told?.os, sort: ({ told }) => told?.os ?? "", extra: true },
-    { key: "kernel", title: t("fact.kernel"), cell: ({ told }) => told?.kernel, sort: ({ told }) => told?.kernel ?? "", extra: true },
+    { key: "os", title: t("fact.os"), cell: ({ metadata }) => metadata?.os, sort: ({ metadata }) => metadata?.os ?? "", extra: true },
+    { key: "kernel", title: t("fact.kernel"), cell: ({ metadata }) => metadata?.kernel, sort: ({ metadata }) => metadata?.kernel ?? "", extra: true },
     {
       key: "memory",
       title: t("fact.memory"),
-      cell: ({ told }) => told && told.memory !== null && format.bytes(told.memory),
-      sort: ({ told }) => told?.memory ?? -1,
+      cell: ({ metadata }) => metadata && metadata.memory !== null && format.bytes(metadata.memory),
+      sort: ({ metadata }) => metadata?.memory ?? -1,
       end: true,
       extra: true,
     },
@@ -160,7 +160,7 @@ function monColumns(t: TFunction<"hosts">, format: Format): Column<MonView>[] {
 }
 
 /** How far the clock is from the leader's; a monitor outside the quorum is not measured. */
-function Clock({ told: { skew, clock } }: { told: MonMetadataRow }) {
+function Clock({ metadata: { skew, clock } }: { metadata: MonMetadataRow }) {
   const { t } = useTranslation("hosts");
   const format = useFormat();
   if (skew === null) return <span className="calamari-quiet">{t("mons.notMeasured")}</span>;

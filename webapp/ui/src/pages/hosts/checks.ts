@@ -8,7 +8,7 @@ import { osdsOf } from "./data";
 type T = TFunction<"hosts">;
 
 /** What the cluster loses while the daemons of a host are stopped: its OSDs, its monitor, its manager. */
-export function leavingChecks(fsid: string, row: ServerRow, t: T) {
+export function maintenanceChecks(fsid: string, row: ServerRow, t: T) {
   const mons = row.services.filter((one) => one.type === "mon" && one.fsid === fsid).map(({ id }) => id);
   return async (signal: AbortSignal): Promise<Check[]> => {
     const osds = osdsOf(row, fsid);

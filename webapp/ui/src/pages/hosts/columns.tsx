@@ -36,8 +36,8 @@ export function managedColumns(t: TFunction<"orchestrator">): Column<HostView>[]
   ];
 }
 
-/** `askedAt`: when the rows were fetched, in epoch milliseconds. */
-export function hostColumns(t: TFunction<"hosts">, format: Format, askedAt: number): Column<HostView>[] {
+/** `fetchedAt`: when the rows were fetched, in epoch milliseconds. */
+export function hostColumns(t: TFunction<"hosts">, format: Format, fetchedAt: number): Column<HostView>[] {
   return [
     {
       key: "host",
@@ -64,7 +64,7 @@ export function hostColumns(t: TFunction<"hosts">, format: Format, askedAt: numb
     {
       key: "contact",
       title: t("column.contact"),
-      cell: ({ row }) => <Contact row={row} askedAt={askedAt} />,
+      cell: ({ row }) => <Contact row={row} fetchedAt={fetchedAt} />,
       sort: ({ row }) => row.last_contact ?? "",
       optional: true,
     },

@@ -168,7 +168,7 @@ export function hostsOf(rows: readonly ServerRow[], fsid: string): ServerRow[] {
 }
 
 /** Whether the host, or its connection to this server, has a problem. */
-export function inTrouble({ row, maintenance, drain, managed }: HostView): boolean {
+export function needsAttention({ row, maintenance, drain, managed }: HostView): boolean {
   const rests = (maintenance ?? drain) !== undefined || (managed !== undefined && managed.status !== "ok");
   return row.agent.state !== "ok" || row.services.some(({ running }) => !running) || rests;
 }

@@ -6,13 +6,13 @@ import type { HostView } from "./data";
 import { useHostSheets } from "./sheets";
 
 /** What its actions depend on. */
-export type HostNow = Pick<HostView, "row" | "maintenance" | "drain" | "managed">;
+export type HostContext = Pick<HostView, "row" | "maintenance" | "drain" | "managed">;
 
 /** Kept for a managed host: ending what was set manually. */
 const LEFT = ["end", "forget"];
 
 /** A host's actions: by flags and OSD commands, or through the orchestrator if it is managed. */
-export function useHostActions(fsid: string): (host: HostNow, onGone?: () => void) => RowAction[] {
+export function useHostActions(fsid: string): (host: HostContext, onGone?: () => void) => RowAction[] {
   const sheets = useHostSheets(fsid);
   const managing = useManagedHostSheets(fsid);
   const orchestrated = useOrchestrated(fsid);

@@ -64,14 +64,14 @@ export function KeyAgentMark({ agent }: { agent: KeyRow["agent"] }) {
  * How long ago the host last reported. For a healthy agent this is the age when fetched, and does not grow:
  * the stream would report if it stopped responding.
  */
-export function Contact({ row, askedAt }: { row: ServerRow; askedAt: number }) {
+export function Contact({ row, fetchedAt }: { row: ServerRow; fetchedAt: number }) {
   const { t } = useTranslation(["hosts", "common"]);
   const format = useFormat();
   const now = useNow();
   const time = row.last_contact;
   if (time === null) return <span className="calamari-quiet">{t("never")}</span>;
   const well = row.agent.state === "ok" || row.agent.state === "error";
-  return <span title={format.full(time)}>{t("ago", { ns: "common", age: format.age(time, well ? askedAt : now) })}</span>;
+  return <span title={format.full(time)}>{t("ago", { ns: "common", age: format.age(time, well ? fetchedAt : now) })}</span>;
 }
 
 /** Seconds; reports may take as long to come. */

@@ -9,7 +9,7 @@ import { closeSheet, openForm, openSheet } from "@/components/sheets";
 import { useCan } from "@/components/useCan";
 import { flagId } from "@/pages/configuration/actions";
 import { endMaintenance, forgetHost, startMaintenance } from "./actions";
-import { leavingChecks, returnChecks, upChecks } from "./checks";
+import { maintenanceChecks, returnChecks, upChecks } from "./checks";
 import { type Drain, type FlagRow, osdsOf } from "./data";
 
 type Focus = HTMLElement | null;
@@ -88,7 +88,7 @@ export function useHostSheets(fsid: string) {
               headline: t("end.headline", { host }),
               action: endMaintenance(fsid, { id: flagId({ flag: "noout", scope: "host", target: host }), target: host }),
             }),
-        checks: leavingChecks(fsid, row, t),
+        checks: maintenanceChecks(fsid, row, t),
         typed: host,
         alternatives: flag
           ? []

@@ -41,10 +41,10 @@ export function OsdDown({ fsid, osd, daemon }: Props) {
   const logs = useQuery({ ...downQueries.logs(server?.fqdn ?? ""), enabled: answers });
   const path = logOf(logs.data?.data, fsid, id);
   const log = useQuery({ ...downQueries.log(server?.fqdn ?? "", path ?? ""), enabled: path !== undefined });
-  const told = log.data && readLog(log.data.data.lines);
+  const analysis = log.data && readLog(log.data.data.lines);
   const since = useQuery(downQueries.since(fsid, id)).data?.data.results[0]?.when;
   const contained = (useQuery(osdQueries.metadata(fsid, id)).data?.data as { container_image?: string } | undefined)?.container_image;
-  const cause = causeOf(server, fsid, id, told);
+  const cause = causeOf(server, fsid, id, analysis);
   const host = server?.hostname ?? osd.server ?? common("unknown");
   const unit = contained ? `ceph-${fsid}@osd.${id}` : `ceph-osd@${id}`;
   const command = cause === "unreachable" ? `systemctl restart ${unit}` : STARTED.includes(cause) && `systemctl start ${unit}`;
@@ -63,7 +63,7 @@ export function OsdDown({ fsid, osd, daemon }: Props) {
                 value: since ? t("down.sinceWhen", { time: format.full(since), age: format.age(since, now) }) : t("down.sinceUnknown"),
               },
               { label: t("column.host"), value: server && <PageLink page="hosts" id={server.fqdn}>{server.fqdn}</PageLink> },
-              { label: t("down.says"), value: told?.line && <span className="calamari-code calamari-break">{told.line}</span> },
+              { label: t("down.says"), value: analysis?.line && <span className="calamari-code calamari-break">{analysis.line}</span> },
             ]}
           />
           <section>
@@ -75,8 +75,8 @@ export function OsdDown({ fsid, osd, daemon }: Props) {
           {answers && (
             <section>
               <h3>{t("down.log")}</h3>
-              {told?.end ? (
-                <CodeBlock text={told.end} label={t("down.log")} />
+              {analysis?.end ? (
+                <CodeBlock text={analysis.end} label={t("down.log")} />
               ) : (
                 <p className="calamari-quiet" role="status">
                   {failed ? problemText(failed, common) : logs.isPending || log.isLoading ? common("loading") : t("down.noLog", { host, unit })}

@@ -49,7 +49,7 @@ export default function OsdPage() {
         osd && (
           <>
             <OsdStateMark osd={joinOsds([osd], undefined, undefined)[0]!} t={t} />
-            {managed?.removal && <Leaving removal={managed.removal} />}
+            {managed?.removal && <RemovalMark removal={managed.removal} />}
           </>
         )
       }
@@ -68,7 +68,7 @@ export default function OsdPage() {
 }
 
 /** The removal or replacement status, shown on every tab. */
-function Leaving({ removal }: { removal: NonNullable<ManagedOsd["removal"]> }) {
+function RemovalMark({ removal }: { removal: NonNullable<ManagedOsd["removal"]> }) {
   const { t } = useTranslation("orchestrator");
   return (
     <StateMark tone="warn" icon="recovery">

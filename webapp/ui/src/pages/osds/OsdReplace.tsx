@@ -8,7 +8,7 @@ import { Card } from "@/components/Card";
 import { CodeBlock } from "@/components/Equivalent";
 import { problemText } from "@/components/problemText";
 import { StateMark } from "@/components/StateMark";
-import { type Right, useCan } from "@/components/useCan";
+import { type Permission, useCan } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
 import { openRequests } from "@/tray/data";
 import { osdQueries } from "./data";
@@ -41,7 +41,7 @@ export function OsdReplace({ fsid, osd, sheets }: Props) {
   const step = stepOf(osd, safe.data?.data.safe, before !== undefined);
   const at = step === "done" ? STEPS.length : STEPS.indexOf(step);
 
-  function button(right: Right, run: (from: HTMLElement) => void, label: string): ReactNode {
+  function button(right: Permission, run: (from: HTMLElement) => void, label: string): ReactNode {
     return (
       can("osd", right) && (
         <Button size="compact-sm" disabled={busy !== undefined} onClick={(event) => run(event.currentTarget)}>

@@ -110,7 +110,7 @@ function Now({ fsid, stage, removal, host, sheets }: NowProps) {
   const ways: Record<Stage, ReactNode> = {
     empty: (
       <>
-        {button(t("removal.hurry.button"), sheets.hurry)}
+        {button(t("removal.skipDrain.button"), sheets.skipDrain)}
         {button(t("removal.keep.button"), sheets.keep)}
       </>
     ),

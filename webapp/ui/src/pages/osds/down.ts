@@ -34,7 +34,7 @@ const SIGNS = [
 ] as const;
 const START = /ceph version .* process ceph-osd/;
 
-export interface Told {
+export interface LogAnalysis {
   sign?: (typeof SIGNS)[number][0];
   /** The matching line. */
   line?: string;
@@ -42,7 +42,7 @@ export interface Told {
   end: string;
 }
 
-export function readLog(text: string): Told {
+export function readLog(text: string): LogAnalysis {
   const lines = text.split("\n");
   const levels = lines.findLastIndex((line) => line.startsWith("--- logging levels ---"));
   const after = lines.findLastIndex((line) => line.startsWith("--- end dump of recent events ---"));
@@ -56,13 +56,13 @@ export function readLog(text: string): Told {
   return { end };
 }
 
-export type Cause = "noAgent" | "hostSilent" | "notYet" | "unreachable" | "ended" | NonNullable<Told["sign"]>;
+export type Cause = "noAgent" | "hostSilent" | "notYet" | "unreachable" | "ended" | NonNullable<LogAnalysis["sign"]>;
 
 /** Why an OSD is down: from its host's report, then from its log. */
-export function causeOf(server: ServerRow | undefined, fsid: string, id: number, told: Told | undefined): Cause {
+export function causeOf(server: ServerRow | undefined, fsid: string, id: number, analysis: LogAnalysis | undefined): Cause {
   if (!server?.managed) return "noAgent";
   if (server.agent.state === "late") return "hostSilent";
   if (server.agent.state === "unknown") return "notYet";
   const runs = server.services.some((one) => one.fsid === fsid && one.type === "osd" && one.id === String(id) && one.running);
-  return runs ? "unreachable" : (told?.sign ?? "ended");
+  return runs ? "unreachable" : (analysis?.sign ?? "ended");
 }

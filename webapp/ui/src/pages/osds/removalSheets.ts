@@ -25,7 +25,7 @@ export function removalSheets(fsid: string, osd: Pick<OsdRow, "id" | "destroyed"
         text: t("removal.replace.text", { osd: name }),
         button: t("removal.replace.button"),
         headline: t("removal.replace.headline", { osd: name }),
-        wish: true,
+        desiredState: true,
         checks: osd.destroyed ? undefined : emptied,
         typed: name,
         returnTo,
@@ -41,21 +41,21 @@ export function removalSheets(fsid: string, osd: Pick<OsdRow, "id" | "destroyed"
         initial: { zap: true },
         action: ({ zap }) => removeOsd(fsid, id, { zap: Boolean(zap) }),
         headline: () => t("removal.remove.headline", { osd: name }),
-        wish: true,
+        desiredState: true,
         checks: osd.destroyed ? undefined : emptied,
         typed: name,
         returnTo,
       }),
 
     /** Its data cannot be moved or read: continue without it. */
-    hurry: (returnTo: Focus) =>
+    skipDrain: (returnTo: Focus) =>
       openSheet({
         actions: [changeRemoval(fsid, id, { force: true })],
-        title: t("removal.hurry.title", { osd: name }),
-        text: t("removal.hurry.text"),
-        button: t("removal.hurry.button"),
-        headline: t("removal.hurry.headline", { osd: name }),
-        wish: true,
+        title: t("removal.skipDrain.title", { osd: name }),
+        text: t("removal.skipDrain.text"),
+        button: t("removal.skipDrain.button"),
+        headline: t("removal.skipDrain.headline", { osd: name }),
+        desiredState: true,
         danger: true,
         checks: safeToDestroy(fsid, [id]),
         typed: name,
@@ -69,7 +69,7 @@ export function removalSheets(fsid: string, osd: Pick<OsdRow, "id" | "destroyed"
         text: t("removal.keep.text"),
         button: t("removal.keep.button"),
         headline: t("removal.keep.headline", { osd: name }),
-        wish: true,
+        desiredState: true,
         returnTo,
       }),
 
@@ -95,7 +95,7 @@ export function removalSheets(fsid: string, osd: Pick<OsdRow, "id" | "destroyed"
         text: t("removal.choose.text", { disk: disk.path, host: disk.host }),
         button: t("removal.choose.button"),
         headline: t("removal.choose.headline", { osd: name, disk: disk.path }),
-        wish: true,
+        desiredState: true,
         returnTo,
       }),
 

@@ -40,7 +40,7 @@ export function MiniGraph({ title, unit, from, until, times, series }: Props) {
   const x = (time: number) => ((time - from) / (until - from)) * WIDTH;
   const y = (value: number) => HEIGHT - (value / top) * HEIGHT;
   const shown = ({ values, now }: Line) => (at === null ? (now ?? newest(values)) : values[at]);
-  const print = (value: Value) => (typeof value === "number" ? formatValue(glance(value), unit, locale) : "–");
+  const print = (value: Value) => (typeof value === "number" ? formatValue(rounded(value), unit, locale) : "–");
 
   const onMove = (event: PointerEvent<SVGSVGElement>) => {
     const box = event.currentTarget.getBoundingClientRect();
@@ -112,7 +112,7 @@ export function MiniGraph({ title, unit, from, until, times, series }: Props) {
 }
 
 /** A tenth of an operation is enough to know at a glance. */
-function glance(value: number): number {
+function rounded(value: number): number {
   return value < 100 ? Math.round(value * 10) / 10 : value;
 }
 

@@ -9,8 +9,8 @@ import { KeysCard } from "./KeysCard";
 import classes from "./Overview.module.css";
 import { Tiles } from "./Tiles";
 
-const Doing = lazy(() => import("./Doing"));
-const Lasting = lazy(() => import("./Lasting"));
+const Activity = lazy(() => import("./Activity"));
+const Capacity = lazy(() => import("./Capacity"));
 const Machines = lazy(() => import("./Machines"));
 
 /** Status, problems, activity, capacity, in this order. */
@@ -34,11 +34,11 @@ export default function OverviewPage() {
             </div>
           </div>
         </Part>
-        <Part title={t("part.doing")} room="36rem">
-          <Doing fsid={fsid} />
+        <Part title={t("part.activity")} room="36rem">
+          <Activity fsid={fsid} />
         </Part>
-        <Part title={t("part.lasting")} room="24rem">
-          <Lasting fsid={fsid} />
+        <Part title={t("part.capacity")} room="24rem">
+          <Capacity fsid={fsid} />
         </Part>
         <Part title={t("part.machines")} room="16rem">
           <Machines fsid={fsid} />

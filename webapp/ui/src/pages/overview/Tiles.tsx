@@ -41,10 +41,10 @@ export function Tiles({ fsid }: { fsid: string }) {
                   {t(`health.${level}`)}
                 </StateMark>
               </span>
-              <Said>
+              <StatusLine>
                 {speaking.length > 0 ? t("health.checks", { count: speaking.length }) : t("health.none")}
                 {silenced > 0 && ` · ${t("health.mutedCount", { count: silenced })}`}
-              </Said>
+              </StatusLine>
             </>
           );
         }}
@@ -63,9 +63,9 @@ export function Tiles({ fsid }: { fsid: string }) {
                 testId="osds"
                 value={t("osds.upIn", { up: format.number(count.up), in: format.number(count.in), total: format.number(count.total) })}
               />
-              <Said tone={count.down ? "err" : wrong.length ? "warn" : "ok"}>
+              <StatusLine tone={count.down ? "err" : wrong.length ? "warn" : "ok"}>
                 {wrong.length ? wrong.join(" · ") : t(count.total ? "osds.allWell" : "osds.empty")}
-              </Said>
+              </StatusLine>
             </>
           );
         }}
@@ -77,7 +77,7 @@ export function Tiles({ fsid }: { fsid: string }) {
           return (
             <>
               <Big value={t("pgs.clean", { share: format.percent(total ? Math.floor((clean / total) * 1000) / 1000 : 0) })} />
-              <Said tone={tone}>{t(total ? `pgs.level.${worst}` : "pgs.empty", numbers)}</Said>
+              <StatusLine tone={tone}>{t(total ? `pgs.level.${worst}` : "pgs.empty", numbers)}</StatusLine>
             </>
           );
         }}
@@ -89,9 +89,9 @@ export function Tiles({ fsid }: { fsid: string }) {
           return (
             <>
               <Big value={t("space.used", { share: format.percent(ratio) })} />
-              <Said tone={ratio >= 0.85 ? "err" : ratio >= 0.75 ? "warn" : "quiet"}>
+              <StatusLine tone={ratio >= 0.85 ? "err" : ratio >= 0.75 ? "warn" : "quiet"}>
                 {t("space.of", { used: format.bytes(used), total: format.bytes(total) })}
-              </Said>
+              </StatusLine>
               <Pools fsid={fsid} />
             </>
           );
@@ -105,13 +105,13 @@ export function Tiles({ fsid }: { fsid: string }) {
           return (
             <>
               <Big value={t("mons.quorum", { in: inside, total: rows.length })} />
-              <Said tone={!majority ? "err" : inside < rows.length ? "warn" : "ok"}>
+              <StatusLine tone={!majority ? "err" : inside < rows.length ? "warn" : "ok"}>
                 {!majority
                   ? t("mons.noMajority")
                   : inside < rows.length
                     ? t("mons.missing", { count: rows.length - inside })
                     : t("mons.leads", { leader: leader ?? "?" })}
-              </Said>
+              </StatusLine>
             </>
           );
         }}
@@ -122,9 +122,9 @@ export function Tiles({ fsid }: { fsid: string }) {
           return (
             <>
               <Big value={t("mgrs.active", { count: available ? 1 : 0 })} />
-              <Said tone={!available ? "err" : standbys ? "ok" : "quiet"}>
+              <StatusLine tone={!available ? "err" : standbys ? "ok" : "quiet"}>
                 {!available ? t("mgrs.none") : standbys ? t("mgrs.standbys", { count: standbys }) : t("mgrs.alone")}
-              </Said>
+              </StatusLine>
             </>
           );
         }}
@@ -136,9 +136,9 @@ export function Tiles({ fsid }: { fsid: string }) {
           return (
             <>
               <Big value={t("mdss.active", { count: active })} />
-              <Said tone={active < ranks.length ? "warn" : active ? "ok" : "quiet"}>
+              <StatusLine tone={active < ranks.length ? "warn" : active ? "ok" : "quiet"}>
                 {ranks.length === 0 && standbys === 0 ? t("mdss.none") : t("mgrs.standbys", { count: standbys })}
-              </Said>
+              </StatusLine>
             </>
           );
         }}
@@ -153,15 +153,15 @@ export function Tiles({ fsid }: { fsid: string }) {
           const wrong = [
             stopped && t("hosts.down", { count: stopped }),
             silent && t("hosts.silent", { count: silent }),
-            troubled && t("hosts.troubled", { count: troubled }),
+            troubled && t("hosts.withProblems", { count: troubled }),
             unknown && t("hosts.unknown", { count: unknown }),
           ].filter(Boolean);
           return (
             <>
               <Big testId="hosts" value={t("hosts.answer", { count: well, total: rows.length })} />
-              <Said tone={stopped || silent ? "err" : troubled ? "warn" : unknown || !well ? "quiet" : "ok"}>
+              <StatusLine tone={stopped || silent ? "err" : troubled ? "warn" : unknown || !well ? "quiet" : "ok"}>
                 {wrong.length ? wrong.join(" · ") : t(rows.length ? "hosts.allWell" : "hosts.empty")}
-              </Said>
+              </StatusLine>
             </>
           );
         }}
@@ -181,7 +181,7 @@ function Pools({ fsid }: { fsid: string }) {
   const full = levels.filter((level) => level === "full").length;
   const near = levels.filter((level) => level === "near").length;
   const wrong = [full && t("space.poolsFull", { count: full }), near && t("space.poolsNear", { count: near })].filter(Boolean);
-  return <Said tone={full ? "err" : near ? "warn" : "quiet"}>{wrong.join(" · ") || t("space.pools", { count: pools.length })}</Said>;
+  return <StatusLine tone={full ? "err" : near ? "warn" : "quiet"}>{wrong.join(" · ") || t("space.pools", { count: pools.length })}</StatusLine>;
 }
 
 const LEVEL_ICONS = { ok: "ok", warn: "warning", err: "error" } as const;
@@ -196,7 +196,7 @@ function Big({ value, testId }: { value: string; testId?: string }) {
 }
 
 /** A tile's status line; dimmed when all is well. */
-function Said({ tone = "quiet", children }: { tone?: Tone; children: ReactNode }) {
+function StatusLine({ tone = "quiet", children }: { tone?: Tone; children: ReactNode }) {
   if (tone === "warn" || tone === "err") {
     return (
       <span className={classes.said}>

@@ -75,8 +75,8 @@ function Actions({ fsid, pg }: { fsid: string; pg: PgDetail }) {
 
 function Parts({ fsid, pg, query }: { fsid: string; pg: PgDetail; query: PgQuery }) {
   const { t } = useTranslation("pgs");
-  const told = pg.query;
-  const view = useMemo(() => (told ? readQuery(told) : null), [told]);
+  const raw = pg.query;
+  const view = useMemo(() => (raw ? readQuery(raw) : null), [raw]);
   const tabs = [
     { key: "summary", label: t("tab.summary"), content: () => <PgSummary fsid={fsid} pg={pg} view={view} query={query} /> },
     {
@@ -85,9 +85,9 @@ function Parts({ fsid, pg, query }: { fsid: string; pg: PgDetail; query: PgQuery
       content: () => (
         <Card title={t("tab.raw")} query={query}>
           {() =>
-            told ? (
+            raw ? (
               <div className={classes.raw}>
-                <CodeBlock text={JSON.stringify(told, null, 2)} label={t("rawLabel", { pg: pg.id })} />
+                <CodeBlock text={JSON.stringify(raw, null, 2)} label={t("rawLabel", { pg: pg.id })} />
               </div>
             ) : (
               <p className="calamari-quiet">{t("silent")}</p>

@@ -130,7 +130,7 @@ function Summary({ fsid, pool }: { fsid: string; pool: PoolRow }) {
           facts={[
             { label: t("fact.id"), value: pool.id },
             { label: t("column.type"), value: t(pool.type) },
-            { label: t("column.copies"), value: t("sizeOf", { size: pool.size, min: pool.min_size }) },
+            { label: t("column.replicas"), value: t("sizeOf", { size: pool.size, min: pool.min_size }) },
             { label: t("fact.ecProfile"), value: pool.erasure_code_profile },
             { label: t("column.rule"), value: <PageLink page="crush" search={{ tab: "rules" }}>{pool.crush_rule}</PageLink> },
             { label: t("column.pgs"), value: <PageLink page="pgs" search={{ pool: String(pool.id) }}>{format.number(pool.pg_num ?? 0)}</PageLink> },

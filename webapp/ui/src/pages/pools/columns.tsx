@@ -39,7 +39,7 @@ export function poolColumns(
     { key: "type", title: t("column.type"), cell: (pool) => t(pool.type), sort: (pool) => t(pool.type), optional: true },
     {
       key: "copies",
-      title: t("column.copies"),
+      title: t("column.replicas"),
       cell: (pool) => t("sizeOf", { size: pool.size, min: pool.min_size }),
       sort: (pool) => pool.size,
       optional: true,

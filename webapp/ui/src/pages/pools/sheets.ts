@@ -10,7 +10,7 @@ import { formatBytes, writeBytes } from "@/format/bytes";
 import { createPool, createProfile, deletePool, deleteProfile, deleteSnapshot, editPool, takeSnapshot } from "./actions";
 import { poolQueries, type SnapshotRow } from "./data";
 import { createFields, editFields, EDITED, profileFields, quotaFields } from "./fields";
-import { withWarnings } from "./regrets";
+import { withWarnings } from "./warnings";
 
 type Pool = Pick<PoolRow, "id" | "name">;
 type Focus = HTMLElement | null;
@@ -31,13 +31,13 @@ export function usePoolSheets(fsid: string) {
     return {
       create: async (returnTo: Focus = null) => {
         const [rules, profiles] = await choices(client, fsid);
-        const told = new Set<string>();
+        const warned = new Set<string>();
         openForm({
           title: t("createTitle"),
           button: t("createButton"),
           fields: createFields(t, rules, profiles),
           initial: { name: "", type: "replicated", pg_num: "32", size: "", min_size: "", erasure_code_profile: "", crush_rule: "", applications: "", quota_max_bytes: "", pg_autoscale_mode: "" },
-          action: (parsed) => withWarnings(fsid, createPool(fsid, withoutEmpty(parsed)), told, t("warned", { button: t("createButton") })),
+          action: (parsed) => withWarnings(fsid, createPool(fsid, withoutEmpty(parsed)), warned, t("warned", { button: t("createButton") })),
           headline: ({ name }) => t("createHeadline", { pool: String(name) }),
           returnTo,
         });
@@ -46,7 +46,7 @@ export function usePoolSheets(fsid: string) {
       edit: async (pool: PoolRow, returnTo: Focus = null) => {
         const [rules] = await choices(client, fsid);
         const { name } = named(pool);
-        const told = new Set<string>();
+        const warned = new Set<string>();
         openForm({
           title: t("editTitle", { pool: name }),
           text: t("editText"),
@@ -54,7 +54,7 @@ export function usePoolSheets(fsid: string) {
           fields: editFields(t, pool, rules),
           initial: Object.fromEntries(EDITED.map((field) => [field, shown(pool, field)])),
           changesOnly: true,
-          action: (parsed) => withWarnings(fsid, editPool(fsid, pool.id ?? 0, parsed), told, t("warned", { button: t("editButton") })),
+          action: (parsed) => withWarnings(fsid, editPool(fsid, pool.id ?? 0, parsed), warned, t("warned", { button: t("editButton") })),
           headline: () => t("editHeadline", { pool: name }),
           undo: undoOf(pool),
           returnTo,

@@ -123,13 +123,13 @@ function settingFields(t: T, modes: TierMode[]): FormField[] {
 
 /** The steps of a removal, each with why it is where it is. */
 function Order({ t, tier }: { t: T; tier: TierRow }) {
-  const copies = tier.mode === "readonly";
+  const isReadOnly = tier.mode === "readonly";
   return (
     <>
       {t("tier.order")}
       <ol>
-        <li>{t(copies ? "tier.step.off" : "tier.step.proxy")}</li>
-        {!copies && <li>{t("tier.step.flush")}</li>}
+        <li>{t(isReadOnly ? "tier.step.off" : "tier.step.proxy")}</li>
+        {!isReadOnly && <li>{t("tier.step.flush")}</li>}
         <li>{t("tier.step.overlay", { pool: tier.pool })}</li>
         <li>{t("tier.step.remove")}</li>
       </ol>

@@ -11,12 +11,12 @@ import { StateMark } from "@/components/StateMark";
 import { useCanWrite } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
 import { type Declared, declared, type Planned } from "./data";
-import { ConditionMark, DeclaredMark, isWanted } from "./marks";
+import { ConditionMark, DeclaredMark, isExpected } from "./marks";
 import { edit, end, revert, steer } from "./sheets";
 import { Versions } from "./Versions";
 
 /** One declared cluster: its status, plan and history. */
-export default function DocumentPage() {
+export default function SpecPage() {
   const { t } = useTranslation("declared");
   const name = useObjectId();
   const query = useQuery(declared.all());
@@ -73,7 +73,7 @@ function Actions({ row }: { row: Declared }) {
 function Conditions({ row }: { row: Declared }) {
   const { t } = useTranslation("declared");
   const format = useFormat();
-  const shown = row.conditions.filter((each) => each.holds || isWanted(each.type));
+  const shown = row.conditions.filter((each) => each.holds || isExpected(each.type));
   return (
     <Card title={t("conditions")}>
       <ul className="calamari-plain">

@@ -1,11 +1,13 @@
 import { definePage } from "@/app/page";
 
 export const page = definePage({
-  name: "tasks",
+  name: "requests",
   group: "operate",
   position: 10,
-  icon: "tasks",
+  icon: "requests",
   scope: "cluster",
+  // Saved links use this path, and `?task=<id>`.
+  path: "tasks",
   goKey: "t",
-  load: () => import("./TasksPage"),
+  load: () => import("./RequestsPage"),
 });

@@ -3,13 +3,13 @@ import { type Action, send } from "@/api/action";
 import type { Data } from "@/api/read";
 import { openSheet } from "@/components/sheets";
 
-export type TaskRow = Data<"/api/v2/request/{id}">;
+export type RequestDetail = Data<"/api/v2/request/{id}">;
 
 /** Destructive or irreversible calls need the same confirmation as the first time. */
 const ENDINGS = /\/command\/(lost|destroy|purge)$/;
 
 /** The API call that created a request, to repeat it; null if it is unknown. */
-export function asked({ id, call }: Pick<TaskRow, "id" | "call">): Action | null {
+export function originalCall({ id, call }: Pick<RequestDetail, "id" | "call">): Action | null {
   if (!call) return null;
   const path = `/api/v2/${call.path}`;
   const body = (call.body as unknown) ?? undefined;
@@ -23,20 +23,20 @@ export function asked({ id, call }: Pick<TaskRow, "id" | "call">): Action | null
   };
 }
 
-export function canTryAgain({ phase, call }: Pick<TaskRow, "phase" | "call">): boolean {
+export function canRetry({ phase, call }: Pick<RequestDetail, "phase" | "call">): boolean {
   return (phase === "failed" || phase === "cancelled") && call?.complete === true;
 }
 
-export function askAgain(row: TaskRow, t: TFunction<"tasks">): void {
-  const action = asked(row);
+export function confirmRetry(row: RequestDetail, t: TFunction<"requests">): void {
+  const action = originalCall(row);
   if (!action) return;
   const hard = action.method === "DELETE" || ENDINGS.test(action.path);
   openSheet({
     actions: [action],
-    title: t("again.title"),
-    text: t("again.text", { headline: row.headline }),
+    title: t("retry.title"),
+    text: t("retry.text", { headline: row.headline }),
     facts: row.error_message ? [{ label: t("error"), value: row.error_message }] : [],
-    button: t("again.button"),
+    button: t("retry.button"),
     headline: row.headline,
     danger: hard,
     typed: hard ? (row.object_id ?? undefined) : undefined,

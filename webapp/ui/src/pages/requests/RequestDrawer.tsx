@@ -12,14 +12,14 @@ import { Facts } from "@/components/Facts";
 import { ObjectGate } from "@/components/ObjectGate";
 import { useCanWrite } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
-import { askAgain, asked, canTryAgain, type TaskRow } from "./again";
-import { askCancel } from "./phases";
+import { confirmRetry, originalCall, canRetry, type RequestDetail } from "./retry";
+import { confirmCancel } from "./phases";
 import { Progress, Steps } from "./Steps";
-import { TaskObject } from "./TaskObject";
+import { RequestObject } from "./RequestObject";
 
 /** One request: its steps with their times, its error and its output. */
-export function TaskDrawer({ id, onClose }: { id: string; onClose: () => void }) {
-  const { t } = useTranslation("tasks");
+export function RequestDrawer({ id, onClose }: { id: string; onClose: () => void }) {
+  const { t } = useTranslation("requests");
   const fsid = useFsid();
   // Under the cluster's requests key, so that each request change on the stream refetches it.
   const query = useQuery(
@@ -27,15 +27,15 @@ export function TaskDrawer({ id, onClose }: { id: string; onClose: () => void })
   );
   return (
     <Dialog opened onClose={onClose} title={t("detailTitle")} size="xl">
-      <ObjectGate page="tasks" name={id} query={query} found={query.data?.data}>
-        {(row) => <Task row={row} onClose={onClose} />}
+      <ObjectGate page="requests" name={id} query={query} found={query.data?.data}>
+        {(row) => <RequestItem row={row} onClose={onClose} />}
       </ObjectGate>
     </Dialog>
   );
 }
 
-function Task({ row, onClose }: { row: TaskRow; onClose: () => void }) {
-  const { t } = useTranslation("tasks");
+function RequestItem({ row, onClose }: { row: RequestDetail; onClose: () => void }) {
+  const { t } = useTranslation("requests");
   const format = useFormat();
   const canWrite = useCanWrite("task", "update");
   return (
@@ -46,7 +46,7 @@ function Task({ row, onClose }: { row: TaskRow; onClose: () => void }) {
       <Facts
         facts={[
           { label: t("now"), value: row.state === "complete" ? null : row.status },
-          { label: t("about"), value: <TaskObject row={row} /> },
+          { label: t("about"), value: <RequestObject row={row} /> },
           { label: t("step.requested"), value: row.requested_at && format.full(row.requested_at) },
           { label: t("step.ended"), value: row.completed_at && format.full(row.completed_at) },
           { label: t("column.user"), value: row.user },
@@ -61,27 +61,27 @@ function Task({ row, onClose }: { row: TaskRow; onClose: () => void }) {
         </Alert>
       )}
       <Output row={row} />
-      <AskedFor row={row} />
+      <RequestCommands row={row} />
       {canWrite && row.state !== "complete" && (
         <Button
           variant="default"
           onClick={() => {
             onClose();
-            askCancel(row, t, null);
+            confirmCancel(row, t, null);
           }}
         >
           {t("cancelButton")}
         </Button>
       )}
-      {canWrite && canTryAgain(row) && (
+      {canWrite && canRetry(row) && (
         <Button
           variant="default"
           onClick={() => {
             onClose();
-            askAgain(row, t);
+            confirmRetry(row, t);
           }}
         >
-          {t("again.action")}
+          {t("retry.action")}
         </Button>
       )}
     </div>
@@ -89,16 +89,16 @@ function Task({ row, onClose }: { row: TaskRow; onClose: () => void }) {
 }
 
 /** The request's command-line equivalents. */
-function AskedFor({ row }: { row: TaskRow }) {
-  const { t } = useTranslation("tasks");
-  const action = asked(row);
+function RequestCommands({ row }: { row: RequestDetail }) {
+  const { t } = useTranslation("requests");
+  const action = originalCall(row);
   if (!action) return row.commands.length > 0 && <CodeBlock text={row.commands.join("\n")} label={t("commands")} />;
   return (
     <div>
       <Equivalent actions={[action]} ran={row.commands} />
       {!row.call?.complete && (
         <Text size="sm" className="calamari-quiet">
-          {t("again.incomplete")}
+          {t("retry.incomplete")}
         </Text>
       )}
     </div>
@@ -107,7 +107,7 @@ function AskedFor({ row }: { row: TaskRow }) {
 
 /** The live output of an `async_command`; other requests have none. */
 function Output({ row: { id, state } }: { row: RequestRow }) {
-  const { t } = useTranslation("tasks");
+  const { t } = useTranslation("requests");
   const fsid = useFsid();
   const { data, refetch } = useQuery({
     ...read("/api/v2/request/{id}/output", { params: { id }, key: keys.output(fsid, id) }),

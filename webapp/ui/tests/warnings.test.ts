@@ -1,7 +1,7 @@
 import { expect, test, vi } from "vitest";
 import { api } from "@/api/client";
 import { createPool } from "@/pages/pools/actions";
-import { withWarnings } from "@/pages/pools/regrets";
+import { withWarnings } from "@/pages/pools/warnings";
 
 const done = { requestId: "r", unchanged: false, data: null };
 
@@ -13,7 +13,7 @@ function change(warnings: object[] | Error) {
   return { run, asked, once: () => withWarnings("f", pool, told, "Again?").run() };
 }
 
-test("what operators regret is told at its field, and done when it is asked for again", async () => {
+test("a warning is shown at its field, and a second submit applies the change", async () => {
   const { run, asked, once } = change([{ field: "pg_num", message: "Uneven." }]);
   await expect(once()).rejects.toMatchObject({ errors: { pg_num: ["Uneven.", "Again?"] } });
   expect(run).not.toHaveBeenCalled();
@@ -21,6 +21,6 @@ test("what operators regret is told at its field, and done when it is asked for 
   await expect(once()).resolves.toBe(done);
 });
 
-test("a change without warnings, or of which nobody can tell, is made at once", async () => {
+test("a change without warnings, or whose warnings cannot be fetched, is applied immediately", async () => {
   for (const warnings of [[], new Error("503")]) await expect(change(warnings).once()).resolves.toBe(done);
 });

@@ -3,11 +3,11 @@ import { IoCard } from "./IoCard";
 import { InSight } from "./InSight";
 import classes from "./Overview.module.css";
 import { PgsCard } from "./PgsCard";
-import { TasksCard } from "./TasksCard";
+import { RequestsCard } from "./RequestsCard";
 
 const OsdMapCard = lazy(() => import("./OsdMapCard"));
 
-export default function Doing({ fsid }: { fsid: string }) {
+export default function Activity({ fsid }: { fsid: string }) {
   return (
     <div className={classes.cells}>
       <div className={classes.cell} data-wide="4" data-high>
@@ -28,7 +28,7 @@ export default function Doing({ fsid }: { fsid: string }) {
         </InSight>
       </div>
       <div className={classes.cell} data-wide="4" data-high>
-        <TasksCard fsid={fsid} />
+        <RequestsCard fsid={fsid} />
       </div>
     </div>
   );

@@ -11,13 +11,13 @@ import { useLive } from "@/stream/live";
 import classes from "./Health.module.css";
 
 /** Calamari's own problems: lost contact, and agents with errors. */
-export function WorriesCard() {
+export function ConnectionCard() {
   const { t } = useTranslation("health");
   const fsid = useFsid();
   const query = useQuery(queries.servers(fsid));
   const contact = useLive().contacts[fsid];
   return (
-    <Card title={t("worries.title")} query={query} lines={2}>
+    <Card title={t("connection.title")} query={query} lines={2}>
       {(servers) => {
         const hosts = servers.filter(({ agent }) => agent.problems.length > 0);
         const managed = servers.filter((server) => server.managed).length;
@@ -25,7 +25,7 @@ export function WorriesCard() {
           <>
             {contact?.stale && <Stale since={contact.confirmedAt} error={contact.error} />}
             {hosts.length > 0 && (
-              <ul className={classes.list} aria-label={t("worries.agents")}>
+              <ul className={classes.list} aria-label={t("connection.agents")}>
                 {hosts.map(({ fqdn, agent }) => (
                   <li key={fqdn} className={classes.check}>
                     <div className={classes.head}>
@@ -43,7 +43,7 @@ export function WorriesCard() {
             {hosts.length === 0 && !contact?.stale && (
               <p className={classes.plain}>
                 <StateMark tone="ok" icon="ok" wrap>
-                  {t("worries.none", { count: managed })}
+                  {t("connection.none", { count: managed })}
                 </StateMark>
               </p>
             )}
@@ -61,7 +61,7 @@ function Stale({ since, error }: { since: number; error: string | null }) {
   return (
     <p className={classes.plain}>
       <StateMark tone="err" icon="error" wrap>
-        {t("worries.stale", { age: format.age(since, now), error: error ?? "" })}
+        {t("connection.stale", { age: format.age(since, now), error: error ?? "" })}
       </StateMark>
     </p>
   );

@@ -13,16 +13,16 @@ import { useCanWrite } from "@/components/useCan";
 import { useServerList } from "@/components/useServerList";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
-import { askCancel, Phase } from "./phases";
-import classes from "./Tasks.module.css";
-import { TaskDrawer } from "./TaskDrawer";
-import { TaskObject } from "./TaskObject";
+import { confirmCancel, Phase } from "./phases";
+import classes from "./Requests.module.css";
+import { RequestDrawer } from "./RequestDrawer";
+import { RequestObject } from "./RequestObject";
 
 /** `find` is the table's own: the server looks for it in the headlines. */
 const SEARCH = { show: choice(["all", "running", "failed"], "all"), task: text(), find: text() };
 
-export default function TasksPage() {
-  const { t } = useTranslation("tasks");
+export default function RequestsPage() {
+  const { t } = useTranslation("requests");
   const fsid = useFsid();
   const [{ show, task, find }, set] = useUrlState(SEARCH);
   const words = useMemo(
@@ -35,10 +35,10 @@ export default function TasksPage() {
   );
   const list = useServerList<RequestRow>([...keys.requests(fsid), "list"], `/api/v2/cluster/${fsid}/request`, words);
   return (
-    <Page page="tasks" lead={t("lead")}>
+    <Page page="requests" lead={t("lead")}>
       <Card title={t("title")} titleHidden query={list.query} lines={8}>
         {() => (
-          <Tasks
+          <Requests
             rows={list.rows}
             remote={list.remote}
             show={show}
@@ -47,7 +47,7 @@ export default function TasksPage() {
           />
         )}
       </Card>
-      {task && <TaskDrawer id={task} onClose={() => set({ task: "" }, { push: true })} />}
+      {task && <RequestDrawer id={task} onClose={() => set({ task: "" }, { push: true })} />}
     </Page>
   );
 }
@@ -62,8 +62,8 @@ interface Props {
   onOpen: (row: RequestRow) => void;
 }
 
-function Tasks({ rows, remote, show, onShow, onOpen }: Props) {
-  const { t } = useTranslation("tasks");
+function Requests({ rows, remote, show, onShow, onOpen }: Props) {
+  const { t } = useTranslation("requests");
   const canWrite = useCanWrite("task", "update");
   const columns = useMemo<Column<RequestRow>[]>(
     () => [
@@ -86,7 +86,7 @@ function Tasks({ rows, remote, show, onShow, onOpen }: Props) {
           </>
         ),
       },
-      { key: "about", title: t("about"), cell: (row) => <TaskObject row={row} />, optional: true },
+      { key: "about", title: t("about"), cell: (row) => <RequestObject row={row} />, optional: true },
       { key: "user", title: t("column.user"), cell: (row) => row.user },
       { key: "requested", title: t("column.requested"), cell: (row) => <When time={row.requested_at} /> },
       {
@@ -103,7 +103,7 @@ function Tasks({ rows, remote, show, onShow, onOpen }: Props) {
   const actions = (row: RequestRow): RowAction[] => [
     { key: "detail", label: t("detail"), run: () => onOpen(row) },
     ...(canWrite && row.state !== "complete"
-      ? [{ key: "cancel", label: t("cancel"), icon: "cancel" as const, run: (from: HTMLElement | null) => askCancel(row, t, from) }]
+      ? [{ key: "cancel", label: t("cancel"), icon: "cancel" as const, run: (from: HTMLElement | null) => confirmCancel(row, t, from) }]
       : []),
   ];
   return (

@@ -7,11 +7,11 @@ import { openSheet } from "@/components/sheets";
 import { StateMark } from "@/components/StateMark";
 
 export function Phase({ row }: { row: Pick<RequestRow, "phase"> }) {
-  const { t } = useTranslation("tasks");
+  const { t } = useTranslation("requests");
   return <StateMark {...PHASES[row.phase]}>{t(`phase.${row.phase}`)}</StateMark>;
 }
 
-export function askCancel(row: RequestRow, t: TFunction<"tasks">, returnTo: HTMLElement | null): void {
+export function confirmCancel(row: RequestRow, t: TFunction<"requests">, returnTo: HTMLElement | null): void {
   openSheet({
     actions: [cancelRequest(row.id)],
     title: t("cancelTitle"),

@@ -1,4 +1,4 @@
-"""The tasks page: what was asked for, how far it is, and how it ended."""
+"""The Requests page, whose URL is `tasks`: progress and outcome of each request."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def headline(calamari: Calamari) -> str:
     return str(request["headline"])
 
 
-def test_a_task_is_listed_and_told_in_steps(ui: Ui, headline: str) -> None:
+def test_a_request_is_listed_with_its_steps(ui: Ui, headline: str) -> None:
     ui.open("tasks")
     link = ui.page.get_by_role("table").get_by_role("button", name=headline, exact=True).first
     link.click(timeout=PATIENCE)
@@ -40,16 +40,16 @@ def test_a_task_is_listed_and_told_in_steps(ui: Ui, headline: str) -> None:
     expect(ui.dialog).to_contain_text(headline, timeout=PATIENCE)
 
 
-def test_a_task_that_is_made_elsewhere_appears_by_itself(ui: Ui, calamari: Calamari) -> None:
+def test_a_request_from_another_client_appears_automatically(ui: Ui, calamari: Calamari) -> None:
     ui.open("tasks")
-    expect(ui.card("Tasks")).to_be_visible(timeout=PATIENCE)
+    expect(ui.card("Requests")).to_be_visible(timeout=PATIENCE)
     path = calamari.cluster_path("osd/1/command/deep_scrub")
     made = calamari.wait_for_request(calamari.admin.post(path).json()["request_id"])
     row = ui.page.get_by_role("row").filter(has_text=made["headline"]).first
     expect(row).to_contain_text("done", timeout=DONE)
 
 
-def test_what_failed_is_asked_for_again_by_the_same_call(ui: Ui, calamari: Calamari) -> None:
+def test_a_failed_request_is_retried_with_the_same_call(ui: Ui, calamari: Calamari) -> None:
     command = {"command": "rbd info rbd/is-not-there"}
     first = accepted(calamari.admin.post(calamari.cluster_path("async_command"), command))
     assert calamari.wait_for_request(first)["error"]
@@ -66,7 +66,7 @@ def test_what_failed_is_asked_for_again_by_the_same_call(ui: Ui, calamari: Calam
     assert calls[0] == calls[1]
 
 
-def tray_of_tasks(ui: Ui, says: str) -> Locator:
+def request_tray(ui: Ui, says: str) -> Locator:
     """Open it on the page that is there, once its button says so."""
     button = ui.page.get_by_role("banner").get_by_role("button", name=says)
     expect(button).to_be_visible(timeout=DONE)
@@ -75,7 +75,7 @@ def tray_of_tasks(ui: Ui, says: str) -> Locator:
     return ui.dialog
 
 
-def test_a_program_is_heard_while_it_runs_and_cancelled(
+def test_a_command_streams_its_output_and_is_cancelled(
     ui: Ui, calamari: Calamari, pool_name: str
 ) -> None:
     create_pool(calamari, pool_name)
@@ -105,26 +105,26 @@ def test_a_program_is_heard_while_it_runs_and_cancelled(
         expect(output).to_have_text(re.compile(rf"(?:[^\n]*\n){{{lines + 3}}}"), timeout=DONE)
         assert sum("/output" in url for url in asked) <= 1, asked
         ui.dialog.get_by_role("button", name="Close").click()
-        tray = tray_of_tasks(ui, "1 task running")
+        tray = request_tray(ui, "1 request running")
         # Not one of another test's, which failed and is kept there until somebody looks.
         mine = tray.get_by_role("link", name=re.compile("rbd bench .*--io-threads 1"))
         expect(mine).to_be_visible()
         assert violations(ui.page) == []
         tray.get_by_role("button", name="Cancel").click()
-        ui.confirm("Cancel the task")
+        ui.confirm("Cancel the request")
         row = ui.page.get_by_role("row").filter(has_text="rbd bench").first
         expect(row).to_contain_text("cancelled", timeout=DONE)
-        expect(tray_of_tasks(ui, "No tasks running")).to_contain_text("No tasks running.")
+        expect(request_tray(ui, "No requests running")).to_contain_text("No requests running.")
     finally:
         calamari.admin.post(f"request/{identifier}/cancel")
         calamari.wait_for_request(identifier)
 
 
-def test_tasks_are_found_by_the_server(ui: Ui, headline: str) -> None:
+def test_requests_are_found_by_the_server(ui: Ui, headline: str) -> None:
     ui.open("tasks")
-    ui.page.get_by_label("Filter tasks").fill("no such headline")
+    ui.page.get_by_label("Filter requests").fill("no such headline")
     expect(ui.page.get_by_text("Nothing matches the filter.")).to_be_visible(timeout=PATIENCE)
-    ui.page.get_by_label("Filter tasks").fill(headline)
+    ui.page.get_by_label("Filter requests").fill(headline)
     link = ui.page.get_by_role("table").get_by_role("button", name=headline, exact=True).first
     expect(link).to_be_visible(timeout=PATIENCE)
 

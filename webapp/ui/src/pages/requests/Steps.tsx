@@ -4,7 +4,7 @@ import { PHASES } from "@/components/phases";
 import { StateMark } from "@/components/StateMark";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
-import classes from "./Tasks.module.css";
+import classes from "./Requests.module.css";
 
 type Step = "requested" | "submitted" | "verifying";
 const STEPS = ["requested", "submitted", "verifying"] as const;
@@ -18,7 +18,7 @@ const AT: Partial<Record<RequestRow["phase"], Step>> = {
 
 /** A request's steps from queued to finished, with the current one marked. */
 export function Steps({ row }: { row: RequestRow }) {
-  const { t } = useTranslation("tasks");
+  const { t } = useTranslation("requests");
   const format = useFormat();
   const now = useNow();
   const at = AT[row.phase];
@@ -55,11 +55,11 @@ export function Steps({ row }: { row: RequestRow }) {
 /** Each request's progress when this browser first saw it, to estimate its rate. */
 const first = new Map<string, { at: number; done: number }>();
 /** Seconds of progress needed for an estimate. */
-const PATIENCE = 5;
+const MIN_SAMPLE = 5;
 
 /** Progress and estimated time left, where they have been observed. */
 export function Progress({ row: { id, progress } }: { row: RequestRow }) {
-  const { t } = useTranslation("tasks");
+  const { t } = useTranslation("requests");
   const format = useFormat();
   const now = useNow();
   if (!progress || progress.total <= 0) return null;
@@ -68,7 +68,7 @@ export function Progress({ row: { id, progress } }: { row: RequestRow }) {
   if (!seen || seen.done > done) first.set(id, { at: now, done });
   const seconds = seen ? (now - seen.at) / 1000 : 0;
   const gained = seen ? done - seen.done : 0;
-  const left = seconds >= PATIENCE && gained > 0 ? ((total - done) * seconds) / gained : null;
+  const left = seconds >= MIN_SAMPLE && gained > 0 ? ((total - done) * seconds) / gained : null;
   const label = t("shareLong", { done: format.number(done), total: format.number(total) });
   return (
     <div>

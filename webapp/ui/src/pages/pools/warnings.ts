@@ -6,12 +6,12 @@ import { ApiProblem } from "@/api/problem";
  * Wraps a change so that risky settings first show a warning at their field; a second submit applies it.
  * `shown`: the warnings that this form has already shown; `again`: how to proceed.
  */
-export function withWarnings(fsid: string, change: Action, told: Set<string>, again: string): Action {
+export function withWarnings(fsid: string, change: Action, shown: Set<string>, again: string): Action {
   const run = async () => {
     const errors: Record<string, string[]> = {};
     for (const { field, message } of await warningsOf(fsid, change)) {
-      if (told.has(message)) continue;
-      told.add(message);
+      if (shown.has(message)) continue;
+      shown.add(message);
       errors[field] = [...(errors[field] ?? []), message];
     }
     const fresh = Object.values(errors);

@@ -36,7 +36,7 @@ const PAGES: Record<string, Place> = {
 };
 
 /** A link to a request's object. */
-export function TaskObject({ row: { object_type: type, object_id: id, fsid } }: { row: RequestRow }) {
+export function RequestObject({ row: { object_type: type, object_id: id, fsid } }: { row: RequestRow }) {
   if (!type) return null;
   const name = id === null ? type : `${type} ${id.replaceAll("~", "/")}`;
   const place = PAGES[type];

@@ -3,7 +3,7 @@ import { FlappingCard } from "./FlappingCard";
 import classes from "./Overview.module.css";
 import { FullestCard, TopCard } from "./TopCard";
 
-export default function Lasting({ fsid }: { fsid: string }) {
+export default function Capacity({ fsid }: { fsid: string }) {
   return (
     <div className={classes.cells}>
       <div className={classes.cell} data-wide="12">

@@ -5,12 +5,12 @@ import { useTranslation } from "react-i18next";
 import { useShortcuts } from "@/app/shortcuts";
 import { Icon } from "@/icons";
 import { failuresSeen, openRequests, rememberSeen, sorted } from "./data";
-import classes from "./TaskTray.module.css";
+import classes from "./RequestTray.module.css";
 
 const TrayPanel = lazy(() => import("./TrayPanel"));
 
 /** In every page's header: the number of running and failed requests, and on demand the list. */
-export function TaskTray({ fsid }: { fsid: string }) {
+export function RequestTray({ fsid }: { fsid: string }) {
   const { t } = useTranslation();
   const button = useRef<HTMLButtonElement>(null);
   const [opened, setOpened] = useState(false);
@@ -41,7 +41,7 @@ export function TaskTray({ fsid }: { fsid: string }) {
       <Popover opened={opened} onChange={turn} width="min(27rem, calc(100vw - 1.5rem))" position="bottom-end" shadow="md" trapFocus returnFocus>
         <Popover.Target>
           <ActionIcon ref={button} variant="default" size={30} aria-label={label} title={label} onClick={() => turn(!opened)}>
-            <Icon name="tasks" />
+            <Icon name="requests" />
           </ActionIcon>
         </Popover.Target>
         <Popover.Dropdown className={classes.panel}>
