@@ -75,17 +75,17 @@ def test_hosts_are_listed_and_one_shows_what_runs_on_it(
     expect(ui.card("Load average")).to_be_visible(timeout=PATIENCE)
 
 
-def test_the_doctor_names_the_broken_link_and_sees_it_mended(
+def test_the_doctor_names_the_failed_check_and_sees_it_fixed(
     ui: Ui, calamari: Calamari, host: Host
 ) -> None:
     calamari.wait_for(
         lambda: calamari.admin.get(f"server/{host.fqdn}/doctor").json()["verdict"] == "ok", 90
     )
-    links = ui.page.get_by_role("list", name=f"Links of {host.fqdn}")
+    links = ui.page.get_by_role("list", name=f"Checks of {host.fqdn}")
     contact = links.get_by_role("listitem").filter(has_text="Contact")
     with frozen(calamari, lambda process: process.name == minion_name(host)):
         ui.open(f"hosts/{host.fqdn}?tab=doctor")
-        expect(contact).to_contain_text("broken", timeout=DONE)
+        expect(contact).to_contain_text("failed", timeout=DONE)
         expect(contact).to_contain_text("does not answer within")
         # What to type, ready to be copied.
         fix = contact.get_by_role("group", name="What to do about: Contact")
@@ -98,6 +98,28 @@ def test_the_doctor_names_the_broken_link_and_sees_it_mended(
     )
     ui.button(f"Run again for {host.fqdn}").click()
     expect(ui.page.get_by_text("All checks passed")).to_be_visible(timeout=DONE)
+
+
+def test_the_services_of_an_unmanaged_cluster_are_listed_read_only(
+    ui: Ui, calamari: Calamari
+) -> None:
+    osds = [f"osd.{number}" for number in calamari.cluster.command("osd ls")]
+    mons = [f"mon.{mon['name']}" for mon in calamari.cluster.command("mon dump")["mons"]]
+    daemons = [*mons, "mgr.x", *osds]
+    assert len(daemons) == 7
+    ui.open("hosts")
+    ui.page.get_by_role("tab", name="Services").click()
+    services = ui.card("Services")
+    for daemon in daemons:
+        row = services.get_by_role("row").filter(has_text=daemon)
+        expect(row).to_contain_text("unmanaged", timeout=PATIENCE)
+    expect(ui.row("mon").first).to_contain_text("3 of 3")
+    panel = ui.page.get_by_role("tabpanel")
+    expect(panel).to_contain_text("Calamari only monitors this cluster")
+    expect(panel).to_contain_text("--manage")
+    for action in ("Add a service", "Add from YAML", "Actions for"):
+        expect(panel.get_by_role("button", name=action)).to_have_count(0)
+    assert violations(ui.page) == []
 
 
 def test_a_host_is_added_by_one_command(ui: Ui) -> None:
@@ -118,15 +140,15 @@ def test_keys_are_accepted_by_their_fingerprints_rejected_and_deleted(
     # The overview asks for a decision, and takes several at once.
     ui.open("")
     for name in (first, second):
-        ui.page.get_by_label(f"Choose {name}").check(timeout=PATIENCE)
-    ui.button("Accept 2 chosen").click()
+        ui.page.get_by_label(f"Select {name}").check(timeout=PATIENCE)
+    ui.button("Accept 2 selected").click()
     expect(ui.dialog).to_contain_text(f"Fingerprint of {second}{strangers}")
     ui.dialog.get_by_role("button", name="Cancel").click()
 
     ui.open("hosts?tab=keys")
     expect(ui.row(first)).to_contain_text(strangers, timeout=PATIENCE)
     expect(ui.row(first)).to_contain_text("waiting to be accepted")
-    expect(ui.page.get_by_role("tab", name="Keys 3 waiting")).to_be_visible()
+    expect(ui.page.get_by_role("tab", name="Minion keys 3 waiting")).to_be_visible()
 
     ui.menu(third, "Reject")
     ui.confirm("Reject")
@@ -139,7 +161,7 @@ def test_keys_are_accepted_by_their_fingerprints_rejected_and_deleted(
     for name in (first, second):
         expect(ui.dialog).to_contain_text(f"Fingerprint of {name}{strangers}")
     assert violations(ui.page) == []
-    ui.confirm("They are the same: accept 2")
+    ui.confirm("Fingerprints match: accept 2")
     expect(ui.row(second)).to_contain_text("accepted", timeout=PATIENCE)
     assert (status(first), status(second), status(third)) == ("accepted", "accepted", "rejected")
 
@@ -150,10 +172,10 @@ def test_keys_are_accepted_by_their_fingerprints_rejected_and_deleted(
     expect(contact).to_contain_text("never reported", timeout=DONE)
     assert violations(ui.page) == []
     ui.button("Delete").click()
-    delete = ui.dialog.get_by_role("button", name="Delete the key")
+    delete = ui.dialog.get_by_role("button", name="Delete the minion key")
     expect(delete).to_be_disabled()
     ui.dialog.get_by_label(f"Type {first} to confirm").fill(first)
-    ui.confirm("Delete the key")
+    ui.confirm("Delete the minion key")
     expect(ui.page.get_by_text(f"{first} does not exist.")).to_be_visible(timeout=PATIENCE)
     assert status(first) is None
 
@@ -163,7 +185,7 @@ def test_monitors_and_managers_are_shown_with_their_clocks_and_hosts(
 ) -> None:
     ui.open("hosts?tab=mons")
     monitors = ui.card("Monitors")
-    expect(monitors).to_contain_text("3 of 3 in the quorum; 1 more may fail", timeout=PATIENCE)
+    expect(monitors).to_contain_text("3 of 3 in quorum; 1 more can fail", timeout=PATIENCE)
     leader = calamari.cluster.command("quorum_status")["quorum_leader_name"]
     row = ui.row(f"mon.{leader}")
     expect(row).to_contain_text("leader")
@@ -189,7 +211,7 @@ def test_a_host_that_is_drained_says_so_and_is_taken_back(
     try:
         ui.open("hosts")
         expect(ui.row(host.fqdn)).to_contain_text("drained", timeout=DONE)
-        ui.menu(host.fqdn, "Take the host back")
+        ui.menu(host.fqdn, "Mark its OSDs in")
         ui.type_if_demanded(host.name)
         ui.confirm("Mark in")
         ui.done(f"mark the OSDs of {host.name} in")
@@ -214,7 +236,7 @@ def test_the_page_of_a_host_is_accessible(states: States, calamari: Calamari) ->
     states.check(
         f"hosts/{fqdn}",
         resource="/api/v2/server",
-        loaded="In the CRUSH map",
+        loaded="CRUSH location",
         dialog=lambda ui: ui.button("Start maintenance").click(),
         empty=None,  # then it is a host of which there is only a key: see above
     )

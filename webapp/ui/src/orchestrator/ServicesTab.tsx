@@ -1,4 +1,4 @@
-import { Alert, Button } from "@mantine/core";
+import { Alert, Button, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import type { TFunction } from "i18next";
 import { useMemo } from "react";
@@ -17,31 +17,33 @@ import { pause, tryAgain } from "./actions";
 import { type Orchestrator, orchestrator, type ServiceRow } from "./data";
 import { ServiceMark } from "./marks";
 import { serviceSheets } from "./serviceSheets";
+import { useOrchestrated } from "./useOrchestrated";
 
-/** The services with their placement and status. */
+/** The services with their placement and status; read-only in a cluster without managed hosts. */
 export default function ServicesTab({ fsid }: { fsid: string }) {
   const { t } = useTranslation("orchestrator");
   const query = useQuery(orchestrator.services(fsid));
-  const state = useQuery(orchestrator.state(fsid)).data?.data;
+  const managed = useOrchestrated(fsid);
+  const state = useQuery({ ...orchestrator.state(fsid), enabled: managed }).data?.data;
   return (
     <div className="calamari-stack">
-      {state && <Waiting fsid={fsid} state={state} />}
+      {managed ? state && <Waiting fsid={fsid} state={state} /> : <Text size="sm">{t("service.readOnly")}</Text>}
       <Card title={t("service.title")} query={query} lines={6} titleHidden>
-        {(rows) => <Services fsid={fsid} rows={rows} paused={state?.paused ?? false} />}
+        {(rows) => <Services fsid={fsid} rows={rows} managed={managed} paused={state?.paused ?? false} />}
       </Card>
     </div>
   );
 }
 
-function Services({ fsid, rows, paused }: { fsid: string; rows: ServiceRow[]; paused: boolean }) {
+function Services({ fsid, rows, managed, paused }: { fsid: string; rows: ServiceRow[]; managed: boolean; paused: boolean }) {
   const { t } = useTranslation("orchestrator");
   const format = useFormat();
   const can = useCan();
-  const types = useQuery(orchestrator.types()).data?.data;
-  const hosts = useQuery(orchestrator.hosts(fsid)).data?.data;
+  const types = useQuery({ ...orchestrator.types(), enabled: managed }).data?.data;
+  const hosts = useQuery({ ...orchestrator.hosts(fsid), enabled: managed }).data?.data;
   const sheets = useMemo(
-    () => types && hosts && serviceSheets(fsid, { types, hosts, taken: new Set(rows.map(({ id }) => id)) }, t, can),
-    [fsid, types, hosts, rows, t, can],
+    () => (managed && types && hosts ? serviceSheets(fsid, { types, hosts, taken: new Set(rows.filter(hasSpec).map(({ id }) => id)) }, t, can) : undefined),
+    [fsid, managed, types, hosts, rows, t, can],
   );
   const mayAdd = sheets !== undefined && can("orchestrator", "create");
   useCommands(
@@ -59,8 +61,8 @@ function Services({ fsid, rows, paused }: { fsid: string; rows: ServiceRow[]; pa
       rows={rows}
       rowKey={({ id }) => id}
       rowName={({ id }) => id}
-      onOpen={(row) => can("orchestrator", "update") && sheets?.edit(row, document.activeElement as HTMLElement | null)}
-      actions={sheets?.actionsOf}
+      onOpen={(row) => hasSpec(row) && can("orchestrator", "update") && sheets?.edit(row, document.activeElement as HTMLElement | null)}
+      actions={sheets && ((row) => (hasSpec(row) ? sheets.actionsOf(row) : []))}
       empty={t("service.empty")}
       toolbar={
         <>
@@ -74,12 +76,15 @@ function Services({ fsid, rows, paused }: { fsid: string; rows: ServiceRow[]; pa
               </Button>
             </>
           )}
-          {can("orchestrator", "update") && <RowMenu name={t("state.title")} actions={stateActions(fsid, paused, t)} />}
+          {managed && can("orchestrator", "update") && <RowMenu name={t("state.title")} actions={stateActions(fsid, paused, t)} />}
         </>
       }
     />
   );
 }
+
+/** A service that was only discovered on unmanaged hosts has no stored spec to edit or remove. */
+const hasSpec = ({ unmanaged, changed_at: changed }: ServiceRow) => !unmanaged || changed !== null;
 
 /** Actions on all services of a cluster. */
 function stateActions(fsid: string, paused: boolean, t: TFunction<"orchestrator">): RowAction[] {
@@ -107,8 +112,8 @@ function Waiting({ fsid, state: { paused, waiting } }: { fsid: string; state: Or
   const can = useCan();
   const services = useQuery(orchestrator.services(fsid)).data?.data;
   // Each service shows its own reason.
-  const told = new Set(services?.flatMap(({ id, daemons }) => [id, ...daemons]));
-  const waits = paused ? [] : waiting.filter(({ about }) => !told.has(about));
+  const covered = new Set(services?.flatMap(({ id, daemons }) => [id, ...daemons]));
+  const waits = paused ? [] : waiting.filter(({ about }) => !covered.has(about));
   if (!paused && waits.length === 0) return null;
   const [resume] = stateActions(fsid, true, t);
   return (

@@ -15,7 +15,6 @@ import { HostsTab } from "./HostsTab";
 import { KeysTab } from "./KeysTab";
 import { MonsTab } from "./MonsTab";
 
-// Only for clusters whose daemons Calamari runs.
 const DisksCard = lazy(() => import("@/orchestrator/DisksCard"));
 const ServicesTab = lazy(() => import("@/orchestrator/ServicesTab"));
 
@@ -25,13 +24,11 @@ export default function HostsPage() {
   const waiting = useQuery(queries.agents()).data?.data.filter(({ status }) => status === "pre").length ?? 0;
   const canAdd = useCanWrite("key");
   const navigate = useNavigate();
-  const managed = [
-    { key: "services", label: t("tab.services"), content: () => <Suspense fallback={null}><ServicesTab fsid={fsid} /></Suspense> },
-    { key: "disks", label: t("tab.devices"), content: () => <Suspense fallback={null}><DisksCard fsid={fsid} /></Suspense> },
-  ];
+  const disks = { key: "disks", label: t("tab.devices"), content: () => <Suspense fallback={null}><DisksCard fsid={fsid} /></Suspense> };
   const tabs = [
     { key: "hosts", label: t("tab.hosts"), content: () => <HostsTab /> },
-    ...(useOrchestrated(fsid) ? managed : []),
+    { key: "services", label: t("tab.services"), content: () => <Suspense fallback={null}><ServicesTab fsid={fsid} /></Suspense> },
+    ...(useOrchestrated(fsid) ? [disks] : []),
     {
       key: "keys",
       label: t("tab.keys"),
