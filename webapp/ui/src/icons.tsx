@@ -1,6 +1,6 @@
 import type { SVGProps } from "react";
 
-/** Line icons of one weight, drawn for this project; they are decoration, the text says the same. */
+/** Line icons drawn for this project; decorative, the text carries the meaning. */
 const PATHS = {
   ok: "M4 12.5l5 5L20 6.5",
   warning: "M12 3L2 20h20L12 3zM12 10v4M12 17.25v.1",
@@ -46,7 +46,7 @@ const PATHS = {
   crush: "M12 4v4M12 8H6v4M12 8h6v4M4 12h4v4H4zM16 12h4v4h-4zM10 12h4v4h-4zM12 8v4",
   pools: "M12 3l8.5 4.5L12 12 3.5 7.5zM3.5 12l8.5 4.5 8.5-4.5M3.5 16.5L12 21l8.5-4.5",
   pgs: "M4 4h4v4H4zM10 4h4v4h-4zM16 4h4v4h-4zM4 10h4v4H4zM10 10h4v4h-4zM16 10h4v4h-4zM4 16h4v4H4zM10 16h4v4h-4z",
-  tasks: "M4 6.5l1.5 1.5L8.5 5M4 12.5L5.5 14l3-3M4 18.5L5.5 20l3-3M12 7h8M12 13h8M12 19h8",
+  requests: "M4 6.5l1.5 1.5L8.5 5M4 12.5L5.5 14l3-3M4 18.5L5.5 20l3-3M12 7h8M12 13h8M12 19h8",
   configuration: "M4 7h9M17 7h3M4 17h3M11 17h9M15 5v4M9 15v4",
   clusters: "M12 3l3.5 2v4L12 11 8.5 9V5zM6.5 12l3.5 2v4l-3.5 2L3 18v-4zM17.5 12l3.5 2v4l-3.5 2-3.5-2v-4z",
   admin: "M9 4a3.5 3.5 0 100 7 3.5 3.5 0 000-7zM2.5 20c.5-4 3-6 6.5-6s6 2 6.5 6M16 5.2a3.5 3.5 0 010 5.6M18 14.5c2 .8 3.2 2.7 3.5 5.5",

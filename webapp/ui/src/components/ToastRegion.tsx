@@ -30,11 +30,11 @@ export function ToastRegion() {
             {toast.detail && <Text size="sm">{toast.detail}</Text>}
             <div className={classes.links}>
               {toast.request?.fsid && (
-                <PageLink page="tasks" fsid={toast.request.fsid} search={{ task: toast.request.id }}>
-                  {t("toast.task")}
+                <PageLink page="requests" fsid={toast.request.fsid} search={{ task: toast.request.id }}>
+                  {t("toast.request")}
                 </PageLink>
               )}
-              {/* Before it is done there is nothing to take back: the server would say so, and do it all the same. */}
+              {/* No undo before the request ends: the server would treat it as a no-op, then apply the change anyway. */}
               {toast.undo && toast.tone === "ok" && (
                 <Button
                   size="compact-xs"

@@ -21,8 +21,8 @@ export interface Sending {
   accepted: { done: number; total: number } | null;
 }
 
-/** Carries out what a sheet or form asks for, follows the requests that it makes, and closes it. */
-export function useSend(open: Pick<Sheet | Form, "onSent" | "wish">): Sending {
+/** Submits a sheet or form, tracks the resulting requests, and closes it. */
+export function useSend(open: Pick<Sheet | Form, "onSent" | "desiredState">): Sending {
   const { t } = useTranslation();
   const client = useQueryClient();
   /** Accepted before another was refused: trying again sends the rest. */
@@ -47,7 +47,7 @@ export function useSend(open: Pick<Sheet | Form, "onSent" | "wish">): Sending {
       if (outcomes.every(({ unchanged }) => unchanged)) {
         toasts.show({ tone: "plain", text: t("toast.nothing") });
       } else if (!open.onSent && outcomes.every(({ requestId }) => !requestId)) {
-        toasts.show(open.wish ? { tone: "plain", text: t("toast.submitted", { headline }) } : { tone: "ok", text: t("toast.done", { headline }) });
+        toasts.show(open.desiredState ? { tone: "plain", text: t("toast.submitted", { headline }) } : { tone: "ok", text: t("toast.done", { headline }) });
       }
       closeSheet();
       open.onSent?.(outcomes);
@@ -63,7 +63,7 @@ export function useSend(open: Pick<Sheet | Form, "onSent" | "wish">): Sending {
   return { mutate, isPending, error, accepted: error && done > 0 ? { done, total: asked.length } : null };
 }
 
-/** Tells that these were accepted, and how they end. */
+/** Shows a toast for the accepted calls and tracks their outcome. */
 function follow(outcomes: Outcome[], headline: string, undo: Sheet["undo"], t: TFunction<"common">): void {
   const requestIds = outcomes.flatMap(({ requestId }) => requestId ?? []);
   if (requestIds.length === 0) return;

@@ -22,7 +22,7 @@ interface Props {
   of: { daemon: string } | { server: string };
 }
 
-/** The disks behind a daemon or in a host, as Ceph knows them, and what one of them tells of its health. */
+/** The disks that Ceph knows for a daemon or host, and the health of the selected one. */
 export function Devices({ fsid, of }: Props) {
   const { t } = useTranslation("devices");
   const format = useFormat();
@@ -51,7 +51,7 @@ export function Devices({ fsid, of }: Props) {
   );
 }
 
-/** Without it Ceph knows the disks, but not how they are. */
+/** Without monitoring, Ceph knows the disks but not their health. */
 function Monitoring({ fsid }: { fsid: string }) {
   const { t } = useTranslation("devices");
   const canWrite = useCanWrite("config", "update");
@@ -117,13 +117,13 @@ function deviceColumns(t: TFunction<"devices">, format: Format, choose: (id: str
       key: "wear",
       title: t("column.wear"),
       cell: ({ wear }) =>
-        wear === null ? <span className="calamari-quiet">{t("notTold")}</span> : <Meter ratio={wear} label={format.percent(wear)} />,
+        wear === null ? <span className="calamari-quiet">{t("notReported")}</span> : <Meter ratio={wear} label={format.percent(wear)} />,
       sort: ({ wear }) => wear ?? -1,
     },
     {
       key: "life",
-      title: t("column.life"),
-      cell: (row) => <Life row={row} />,
+      title: t("column.lifeExpectancy"),
+      cell: (row) => <LifeExpectancy row={row} />,
       sort: (row) => row.fails_after ?? "~",
     },
   ];
@@ -138,10 +138,10 @@ function Daemon({ name }: { name: string }) {
   );
 }
 
-/** In days: nobody foretells the hour. */
-function Life({ row: { fails_after: after, fails_before: before } }: { row: DeviceRow }) {
+/** Predictions are only accurate to the day. */
+function LifeExpectancy({ row: { fails_after: after, fails_before: before } }: { row: DeviceRow }) {
   const { t, i18n } = useTranslation("devices");
-  if (!after) return <span className="calamari-quiet">{t("notForetold")}</span>;
+  if (!after) return <span className="calamari-quiet">{t("noPrediction")}</span>;
   const { format } = new Intl.DateTimeFormat(i18n.language, { dateStyle: "medium" });
   const from = format(new Date(after));
   return before ? t("between", { from, until: format(new Date(before)) }) : t("after", { from });

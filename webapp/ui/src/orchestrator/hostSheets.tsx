@@ -12,16 +12,16 @@ import type { RowAction } from "@/components/RowMenu";
 import { type Check, type FormField, openForm, openSheet } from "@/components/sheets";
 import { useCan } from "@/components/useCan";
 import { adminQueries } from "@/pages/admin/data";
-import { leavingChecks } from "@/pages/hosts/checks";
+import { maintenanceChecks } from "@/pages/hosts/checks";
 import { osdsOf } from "@/pages/hosts/data";
 import { addHost, editHost, hostCommand, type HostVerb, removeHost } from "./actions";
 import { type HostRow, labelsOf } from "./data";
-import { foresee } from "./plans";
+import { dryRun } from "./plans";
 
 type T = TFunction<"orchestrator">;
 type Focus = HTMLElement | null;
 
-/** What can be done to the hosts of a cluster whose daemons Calamari runs, or may run. */
+/** Actions on hosts that Calamari manages or may manage. */
 export function useManagedHostSheets(fsid: string) {
   const { t } = useTranslation("orchestrator");
   const can = useCan();
@@ -30,13 +30,13 @@ export function useManagedHostSheets(fsid: string) {
       const host = server.hostname;
       openForm({
         title: t("host.add.title", { host }),
-        text: server.agent.manage ? t("host.add.text") : <OnlyReports host={host} />,
+        text: server.agent.manage ? t("host.add.text") : <UnmanagedNote host={host} />,
         button: t("host.add.button"),
         fields: hostFields(t),
         initial: { labels: "", location: "", addr: "" },
         action: (parsed) => addHost(fsid, server.fqdn, parsed),
         headline: () => t("host.add.headline", { host }),
-        wish: true,
+        desiredState: true,
         returnTo,
       });
     };
@@ -49,7 +49,7 @@ export function useManagedHostSheets(fsid: string) {
         text: t("host.add.text"),
         button: t("host.add.buttonOf", { count: servers.length }),
         headline: t("host.add.headline", { host: hosts }),
-        wish: true,
+        desiredState: true,
         returnTo,
       });
     };
@@ -83,7 +83,7 @@ export function useManagedHostSheets(fsid: string) {
         text: t(`host.${verb}.text`, values),
         button: t(`host.${verb}.button`),
         headline: t(`host.${verb}.headline`, values),
-        wish: true,
+        desiredState: true,
         ...more,
       });
     };
@@ -94,7 +94,7 @@ export function useManagedHostSheets(fsid: string) {
     const enter = (host: HostRow, server: ServerRow, returnTo: Focus = null) =>
       ask(host, "enter_maintenance", {
         forced: [hostCommand(fsid, host, "enter_maintenance", { force: true })],
-        checks: leavingChecks(fsid, server, i18next.getFixedT(null, "hosts")),
+        checks: maintenanceChecks(fsid, server, i18next.getFixedT(null, "hosts")),
         typed: host.name,
         returnTo,
       });
@@ -106,7 +106,7 @@ export function useManagedHostSheets(fsid: string) {
         text: t("host.remove.text"),
         button: t("host.remove.button"),
         headline: t("host.remove.headline", { host: host.name }),
-        wish: true,
+        desiredState: true,
         danger: true,
         returnTo,
       });
@@ -122,7 +122,7 @@ export function useManagedHostSheets(fsid: string) {
       });
     };
 
-    /** What can be done now, by who is signed in. `host`: undefined while nobody has added it. */
+    /** The actions that the signed-in user may run now. `host`: undefined until it is added. */
     const actionsOf = (server: ServerRow, host: HostRow | undefined): RowAction[] => {
       if (!host) {
         return can("orchestrator", "create") && server.managed
@@ -173,20 +173,20 @@ function hostFields(t: T): FormField[] {
   ];
 }
 
-/** Where its daemons go, and what the cluster has to copy. */
+/** Where its daemons move, and how much data moves. */
 function drainChecks(fsid: string, { name }: HostRow, osds: number[]) {
   return async (signal: AbortSignal): Promise<Check[]> => {
     const out = osds.map((id) => osdAction(fsid, { id }, "out"));
     const [copied, planned] = await Promise.all([
       osds.length > 0 ? impactOf(fsid, out, signal) : [],
-      foresee(fsid, { specs: [], without: [name] }, signal),
+      dryRun(fsid, { specs: [], without: [name] }, signal),
     ]);
     return [...copied, ...planned];
   };
 }
 
-/** Its own configuration has to allow it: that is the host's decision, and nothing here can take it. */
-function OnlyReports({ host }: { host: string }) {
+/** Only the host's own configuration can allow management. */
+function UnmanagedNote({ host }: { host: string }) {
   const { t } = useTranslation("orchestrator");
   const command = useQuery(adminQueries.info()).data?.data.bootstrap_rhel;
   return (

@@ -12,7 +12,7 @@ type Focus = HTMLElement | null;
 const refresh = [keys.declared()];
 const EXAMPLE = "hosts: [n1, n2, n3]\nmon:\n  count: 3\nosds:\n  - data_devices:\n      all: true\n";
 
-/** What a document would do, step by step. */
+/** The plan for a cluster spec. */
 async function planOf(id: string, document: string, t: T, signal: AbortSignal): Promise<Check[]> {
   const { data } = await api.POST("/api/v2/cluster_spec/{id}/plan", { params: { path: { id } }, body: { document } as never, signal });
   if (data!.plan.length === 0) return [{ key: "nothing", tone: "ok", text: t("plan.empty") }];
@@ -23,7 +23,7 @@ function nameField(t: T): FormField {
   return { name: "name", label: t("name"), help: t("nameHelp"), required: true };
 }
 
-/** A new document, or the next version of one. */
+/** A new cluster spec, or the next version of one. */
 export function edit(row: Declared | undefined, t: T, returnTo: Focus): void {
   let id = row?.id ?? "";
   openForm({
@@ -37,8 +37,8 @@ export function edit(row: Declared | undefined, t: T, returnTo: Focus): void {
       return action("put", "/api/v2/cluster_spec/{id}", { params: { id }, body: { document, version: row?.version ?? 0 } as never, refresh });
     },
     headline: () => t("edit.headline", { name: id }),
-    foresee: ([first], signal) => planOf(id, (first!.body as { document: string }).document, t, signal),
-    wish: true,
+    dryRun: ([first], signal) => planOf(id, (first!.body as { document: string }).document, t, signal),
+    desiredState: true,
     returnTo,
   });
 }
@@ -63,7 +63,7 @@ export function revert({ id }: Declared, version: number, text: string, t: T, re
     title: t("history.back", { version }),
     button: t("edit.apply"),
     checks: (signal) => planOf(id, text, t, signal),
-    wish: true,
+    desiredState: true,
     returnTo,
   });
 }
@@ -78,7 +78,7 @@ export function end({ id }: Declared, how: "release" | "destroy", t: T, returnTo
     danger: destroys,
     typed: destroys ? id : undefined,
     always: destroys,
-    wish: destroys,
+    desiredState: destroys,
     returnTo,
   });
 }

@@ -8,7 +8,7 @@ import { osdsOf } from "./data";
 type T = TFunction<"hosts">;
 
 /** What the cluster loses while the daemons of a host are stopped: its OSDs, its monitor, its manager. */
-export function leavingChecks(fsid: string, row: ServerRow, t: T) {
+export function maintenanceChecks(fsid: string, row: ServerRow, t: T) {
   const mons = row.services.filter((one) => one.type === "mon" && one.fsid === fsid).map(({ id }) => id);
   return async (signal: AbortSignal): Promise<Check[]> => {
     const osds = osdsOf(row, fsid);
@@ -20,7 +20,7 @@ export function leavingChecks(fsid: string, row: ServerRow, t: T) {
   };
 }
 
-/** Whether the monitors are a majority without these. */
+/** Whether the monitors keep quorum without these. */
 export async function quorumCheck(fsid: string, here: readonly string[], t: T, signal: AbortSignal): Promise<Check[]> {
   if (here.length === 0) return [];
   const { data } = await api.GET("/api/v2/cluster/{fsid}/mon", { params: { path: { fsid } }, signal });

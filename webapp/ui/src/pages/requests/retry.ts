@@ -3,17 +3,17 @@ import { type Action, send } from "@/api/action";
 import type { Data } from "@/api/read";
 import { openSheet } from "@/components/sheets";
 
-export type TaskRow = Data<"/api/v2/request/{id}">;
+export type RequestDetail = Data<"/api/v2/request/{id}">;
 
-/** What gives up data, or cannot be taken back: asked for as strictly as the first time. */
+/** Destructive or irreversible calls need the same confirmation as the first time. */
 const ENDINGS = /\/command\/(lost|destroy|purge)$/;
 
-/** The call that made a task; carried out, it makes a new one. None where that call is not known. */
-export function asked({ id, call }: Pick<TaskRow, "id" | "call">): Action | null {
+/** The API call that created a request, to repeat it; null if it is unknown. */
+export function originalCall({ id, call }: Pick<RequestDetail, "id" | "call">): Action | null {
   if (!call) return null;
   const path = `/api/v2/${call.path}`;
   const body = (call.body as unknown) ?? undefined;
-  // Of this moment: when the reply is lost and it is sent once more, it is still one task.
+  // A new idempotency key: resending after a lost response still creates only one request.
   const key = `${id}-again-${Date.now()}`;
   return {
     method: call.method as Action["method"],
@@ -23,20 +23,20 @@ export function asked({ id, call }: Pick<TaskRow, "id" | "call">): Action | null
   };
 }
 
-export function canTryAgain({ phase, call }: Pick<TaskRow, "phase" | "call">): boolean {
+export function canRetry({ phase, call }: Pick<RequestDetail, "phase" | "call">): boolean {
   return (phase === "failed" || phase === "cancelled") && call?.complete === true;
 }
 
-export function askAgain(row: TaskRow, t: TFunction<"tasks">): void {
-  const action = asked(row);
+export function confirmRetry(row: RequestDetail, t: TFunction<"requests">): void {
+  const action = originalCall(row);
   if (!action) return;
   const hard = action.method === "DELETE" || ENDINGS.test(action.path);
   openSheet({
     actions: [action],
-    title: t("again.title"),
-    text: t("again.text", { headline: row.headline }),
+    title: t("retry.title"),
+    text: t("retry.text", { headline: row.headline }),
     facts: row.error_message ? [{ label: t("error"), value: row.error_message }] : [],
-    button: t("again.button"),
+    button: t("retry.button"),
     headline: row.headline,
     danger: hard,
     typed: hard ? (row.object_id ?? undefined) : undefined,
