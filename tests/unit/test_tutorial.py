@@ -37,13 +37,13 @@ DUMP = {
 
 
 def files() -> tuple[str, str]:
-    """The service half and the REST face."""
+    """The backend and the REST endpoint."""
     service, rest = re.findall(r"^```python\n(.*?)^```", PAGE.read_text(), re.MULTILINE | re.DOTALL)
     return service, rest
 
 
 @pytest.fixture
-def halves(
+def both_files(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> Iterator[tuple[ClusterResource, ResourceFace]]:
     """From outside the source tree."""
@@ -79,10 +79,10 @@ def maps(monkeypatch: pytest.MonkeyPatch) -> Maps:
     return maps
 
 
-def test_its_rows_are_those_that_its_face_documents(
-    halves: tuple[ClusterResource, ResourceFace], maps: Maps
+def test_its_rows_are_those_that_its_endpoint_documents(
+    both_files: tuple[ClusterResource, ResourceFace], maps: Maps
 ) -> None:
-    resource, face = halves
+    resource, face = both_files
     rows: Any = resource.rows(maps.view)
     assert [row.id for row in rows] == ["1.0", "2.0", "2.1"]
     assert [row.pool for row in rows] == ["rbd", "data", "data"]
@@ -91,9 +91,9 @@ def test_its_rows_are_those_that_its_face_documents(
 
 
 def test_its_list_is_filtered_by_pool(
-    halves: tuple[ClusterResource, ResourceFace], maps: Maps
+    both_files: tuple[ClusterResource, ResourceFace], maps: Maps
 ) -> None:
-    resource, _ = halves
+    resource, _ = both_files
     rows: Any = resource.rows(maps.view)
     assert [row.id for row in resource.select(maps.view, rows, {"pool": ["2"]})] == ["2.0", "2.1"]
     with pytest.raises(NotFound):
@@ -109,13 +109,13 @@ def test_its_list_is_filtered_by_pool(
     ],
 )
 def test_its_commands_are_those_of_ceph(
-    halves: tuple[ClusterResource, ResourceFace],
+    both_files: tuple[ClusterResource, ResourceFace],
     maps: Maps,
     command: str,
     headline: str,
     prefix: str,
 ) -> None:
-    resource, face = halves
+    resource, face = both_files
     assert face.commands
     assert resource.factory is not None
     plan = resource.factory(maps.view).apply("2.1", command, {})

@@ -1,5 +1,5 @@
-"""The hosts' half of the example plugin: a Salt module. It belongs into `_modules` of the master's
-file_roots (then `saltutil.sync_all`), and its name into the minions' `whitelist_modules`."""
+"""The host side of the example plugin: a Salt module. It belongs in `_modules` of the master's
+file_roots (then `saltutil.sync_all`), and its name in the minions' `whitelist_modules`."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""An example of a plugin: which hosts have more to do than they have processors for.
+"""An example of a plugin: finds hosts whose load exceeds their number of processors.
 
 It is run by cthulhu when `[cthulhu] plugin_path` names the directory above this one.
 """
@@ -14,7 +14,7 @@ class StatusProcessor:
     period = 60
 
     def run(self, check_data: dict[str, Any]) -> dict[str, Any]:
-        """FQDN to what `load_average.status_check` returned there; answers FQDN to a verdict."""
+        """FQDN to what `load_average.status_check` returned there; returns FQDN to a result."""
         return {
             fqdn: {
                 "overloaded": answer["load"][1] > answer["processors"],
