@@ -246,8 +246,12 @@ class EndpointSchema(AutoSchema):
                 return {"200": serializers.DictField(child=CommandsSerializer())}
             case "command_is_valid":
                 return {"200": CommandValiditySerializer}
-            case "apply" if self._endpoint.posts:
+            case "apply" if self._endpoint.posts and self._endpoint.is_global:
                 return {"200": row}
+            case "destroy" if self._endpoint.is_global or "201" in self._endpoint.replies.get(
+                "create", {}
+            ):
+                return {"204": EMPTY}  # Calamari's own data: no request is needed
             case "create" | "apply":
                 return dict(accepted)
             case "bulk_update" | "bulk_destroy":

@@ -66,6 +66,6 @@ FACE = ResourceFace(
             {"get": "retrieve", "patch": "partial_update", "delete": "destroy"},
         ),
     ),
-    replies={"bulk_update": {"204": EMPTY}, "bulk_destroy": {"204": EMPTY}},
+    replies={it: {"204": EMPTY} for it in ("partial_update", "bulk_update", "bulk_destroy")},
     view=KeyViewSet,
 )
