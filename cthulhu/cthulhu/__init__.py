@@ -1,4 +1,4 @@
-"""cthulhu: the service that knows the clusters' state and carries out every change to them."""
+"""cthulhu: the service that tracks the state of the clusters and makes every change to them."""
 
 from . import aliases as aliases
 

@@ -1,4 +1,4 @@
-"""AgentKeeper: brings Calamari's agent to the hosts, in the version that belongs to this server."""
+"""AgentKeeper: syncs this server's version of the agent to the minions."""
 
 from __future__ import annotations
 
@@ -30,13 +30,13 @@ RENEW_LIMIT = 20.0
 FIRST_PAUSE = 5.0
 LONGEST_PAUSE = 3600.0
 REFRESH, REFRESHES = 3.0, 4
-"""A minion notices the modules that a sync has brought some seconds later."""
+"""A minion loads newly synced modules only some seconds later."""
 OBEYED_AFTER = 90.0
-"""Seconds after which a minion that was renewed no longer reports with the old agent."""
+"""Seconds for which a restarting minion may still report the old agent version."""
 
 
 def shipped_version(source: Path = SOURCE) -> str:
-    """The version of the agent in `source`: its number, and a digest of its code."""
+    """The version of the agent in `source`: its number and a digest of its code."""
     place = source / "_utils" / "calamari_agent" / "__init__.py"
     spec = importlib.util.spec_from_file_location("calamari_agent_version", place)
     assert spec is not None
@@ -47,30 +47,28 @@ def shipped_version(source: Path = SOURCE) -> str:
 
 
 class AgentNotBrought(Exception):
-    """The minion did what it was told, and has not our agent all the same; the text says why."""
+    """The sync ran, but the minion still does not have this server's agent."""
 
 
 @dataclass
 class _Care:
-    """What is being done for one minion that started, or reported with another agent."""
+    """The sync of one minion."""
 
     work: gevent.Greenlet[..., None] | None = None
     reported: str | None = None
-    """The version of its agent, since it started."""
+    """The agent version that it has reported since it started."""
     failures: int = 0
     silent: bool = False
-    """It did not answer; as soon as it reports, it is worth another attempt."""
+    """It did not respond: retry as soon as it reports."""
     trouble: str | None = None
     quiet_until: float = 0.0
 
 
 class AgentKeeper:
-    """Each minion is synced once when it starts, and once when it reports with another agent than
-    the one that lies here (after an upgrade of the server). Its watch engine takes new code only when the minion
-    starts; so the agent has its minion restarted when it finds itself to be newer.
+    """Syncs a minion when it starts, and when it reports another agent version than the server's.
+    The watch engine loads new code only at start, so an updated agent restarts its minion.
 
-    What fails is tried again after 5 s, then more and more rarely, and told once. That a minion does
-    not answer is no failure of the agent, and not told here.
+    Failures are retried with backoff and emit one event; an unresponsive minion emits none.
     """
 
     def __init__(
@@ -97,12 +95,12 @@ class AgentKeeper:
         hooks.on_unseen_minions.append(self.on_accepted)
 
     def trouble(self, minion_id: str) -> str | None:
-        """Why the agent could not be brought there, in words; None when nothing has failed."""
+        """Why the last sync failed, or None."""
         care = self._cares.get(minion_id)
         return care.trouble if care else None
 
     def on_start(self, minion_id: str) -> None:
-        """The minion has started, or has found its master again."""
+        """The minion has started or reconnected."""
         care = self._cares.setdefault(minion_id, _Care())
         care.reported = None
         self._begin(minion_id, care)
@@ -114,7 +112,6 @@ class AgentKeeper:
                 self.on_start(minion_id)
 
     def on_report(self, minion_id: str, version: str | None) -> None:
-        """The minion has reported with an agent of that version."""
         if version != self.version:
             self.version = self._shipped()  # an upgrade may be under way
         care = self._cares.get(minion_id)
@@ -130,13 +127,13 @@ class AgentKeeper:
     def _is_well(self, minion_id: str, care: _Care) -> None:
         care.reported = self.version
         if care.work is not None and care.trouble is None:
-            return  # the sync of its start is still to come
+            return  # the sync after its start is still pending
         if care.work is not None:
             care.work.kill(block=False)
         if care.trouble is not None:
             self._eventer.emit(
                 Severity.RECOVERY,
-                f"Minion {minion_id} has the agent of this server now",
+                f"Minion {minion_id} now runs this server's agent version",
                 matter=f"agent.{minion_id}",
             )
         del self._cares[minion_id]
@@ -168,25 +165,25 @@ class AgentKeeper:
 
     def _tell(self, minion_id: str, care: _Care, why: str) -> None:
         if care.trouble is None:
-            message = f"Calamari's agent could not be brought to minion {minion_id}: {why}"
+            message = f"Failed to sync Calamari's agent to minion {minion_id}: {why}"
             self._eventer.emit(Severity.WARNING, message, matter=f"agent.{minion_id}")
         care.trouble = why
 
     def _bring(self, minion_id: str, care: _Care) -> None:
         """Raises NoAnswer, JobFailed, AgentNotBrought, GatewayError, GatewayUnavailable."""
-        # Salt drops a job silently when the minion is just connecting: learn that soon
+        # Salt silently drops jobs while the minion is connecting: detect that early
         self._jobs.run(minion_id, "test.ping", [], None, PING_LIMIT, resume=True)
         brought: Any = self._jobs.run(
             minion_id, "saltutil.sync_all", [], None, SYNC_LIMIT, resume=True
         )
         if not isinstance(brought, dict):
-            raise AgentNotBrought(f"saltutil.sync_all answered {brought!r:.200}")
+            raise AgentNotBrought(f"saltutil.sync_all returned {brought!r:.200}")
         if self._renew(minion_id):
-            log.info("Minion %s restarts with the agent of this server", minion_id)
+            log.info("Minion %s is restarting with the new agent", minion_id)
         elif care.reported not in (None, self.version):
             raise AgentNotBrought(
-                f"It still runs the agent {care.reported}: does its configuration name another copy"
-                " (module_dirs, utils_dirs, engines_dirs)?"
+                f"The minion still runs agent {care.reported}. Check whether its configuration"
+                " points to another copy (module_dirs, utils_dirs, engines_dirs)"
             )
 
     def _renew(self, minion_id: str) -> bool:
@@ -202,5 +199,5 @@ class AgentKeeper:
                 missing = error
                 gevent.sleep(REFRESH)
         raise AgentNotBrought(
-            f"salt-master had none to give ({missing}): its file_roots must hold {SOURCE}"
+            f"salt-master does not serve the agent ({missing}): its file_roots must include {SOURCE}"
         )

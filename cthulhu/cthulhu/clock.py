@@ -1,4 +1,4 @@
-"""Times as Calamari shows them."""
+"""Timestamps, in UTC."""
 
 from __future__ import annotations
 

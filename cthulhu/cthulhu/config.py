@@ -1,7 +1,6 @@
-"""Calamari's configuration file: one INI file for all processes (docs/configuration.md).
+"""Calamari's configuration: one INI file for all processes (docs/configuration.md).
 
-A calamari.conf of the original Calamari works: keys that still mean something are read, the
-others are named in `Config.warnings`, with what stands in their place (old_config.py).
+A calamari.conf of the original Calamari works; its obsolete keys produce `Config.warnings`.
 """
 
 from __future__ import annotations
@@ -22,7 +21,7 @@ DEFAULT_PATH = "/etc/calamari/calamari.conf"
 
 
 class ConfigError(Exception):
-    """The configuration file cannot be read or holds a value that makes no sense."""
+    """The configuration file cannot be read or holds an invalid value."""
 
 
 @dataclass(frozen=True)
@@ -34,12 +33,12 @@ class Config:
     run_dir: Path
     log_dir: Path
     user: str
-    """Whom cthulhu and the web process run as; empty: whoever starts them."""
+    """The user that cthulhu and the web process run as; empty: whoever starts them."""
     resource_path: tuple[Path, ...]
     rpc_socket: Path
     rpc_allowed_users: tuple[str, ...]
     mgr_bind: tuple[str, int] | None
-    """Where the managers' module calls; None: at salt-master's address, on the port after its two."""
+    """The listener for the mgr module; None: salt-master's address, on the port after its two."""
     log_level: str
     favorite_timeout_factor: float
     server_timeout_factor: float
@@ -55,7 +54,7 @@ class Config:
     gateway_socket: Path
     salt_config: Path
     master_address: str
-    """Where minions find salt-master; empty: under the name by which a host asks for /bootstrap."""
+    """The address of salt-master for minions; empty: the host name in the call to /bootstrap."""
     database_url: str
     web_bind: str
     web_workers: int
@@ -65,11 +64,11 @@ class Config:
     audit_retention_days: float
     audit_max_rows: int
     graphite_path: Path
-    """Where whisper files are (`whisper_path`), and those of what is gone (`archive_path`)."""
+    """Parent of `whisper_path` and `archive_path`."""
     carbon_config: Path
     """Directory of carbon's own files, which `calamari-ctl metrics configure` writes."""
     carbon_bind: str
-    """Address on which carbon takes points of the hosts; its other ports are on loopback."""
+    """Address on which carbon receives points from hosts; its other ports are on loopback."""
     carbon_line: tuple[str, int] | None
     """Where points are sent to; None: nowhere."""
     carbon_query: tuple[str, ...]
@@ -77,26 +76,26 @@ class Config:
     graphite_cluster_servers: tuple[str, ...]
     """`host:port` of graphite-webs over other stores."""
     render_processes: int
-    """Processes of one web process that draw graphs and look up metrics; one request takes one."""
+    """Renderer processes per web process; each serves one API call at a time."""
     render_seconds: float
     render_targets: int
     render_points: int
-    """What one request may take: time, targets, and points read."""
+    """Limits of one API call: time, targets and points read."""
     metrics_interval: int
     """Seconds between two points of a series."""
     preallocate: bool
-    """Whisper files take their full size at once: a full disk stops new series, never old ones."""
+    """Allocate whisper files in full, so that a full disk blocks only new series."""
     archive_after_days: float
     delete_after_days: float
     """Age at which archived series are deleted; 0: never."""
     warnings: tuple[str, ...]
-    """Keys of the file that have no effect, each in a sentence."""
+    """One message for each obsolete, renamed or unknown key."""
 
     @classmethod
     def load(cls, path: str | os.PathLike[str] | None = None) -> Config:
         """Read `path`, or what CALAMARI_CONFIG names, or /etc/calamari/calamari.conf."""
         location = Path(path or os.environ.get("CALAMARI_CONFIG", DEFAULT_PATH))
-        # The original let a later key win over an earlier one of that name.
+        # As in the original, the last of duplicate keys wins.
         parser = configparser.ConfigParser(
             interpolation=None, strict=False, inline_comment_prefixes=("#", ";")
         )
@@ -200,7 +199,6 @@ class Config:
         return replace(config, warnings=(*warnings, *(warning_of(key) for key in unread)))
 
     def log_warnings(self) -> None:
-        """For each process at its start."""
         for warning in self.warnings:
             log.warning("%s: %s", self.path, warning)
 
@@ -220,11 +218,11 @@ class Config:
         try:
             return pwd.getpwnam(self.user).pw_uid
         except KeyError:
-            raise ConfigError(f"{self.path}: there is no user {self.user!r} here") from None
+            raise ConfigError(f"{self.path}: there is no user {self.user!r}") from None
 
 
 def _rename_old_keys(parser: configparser.ConfigParser) -> list[str]:
-    """Give the values of old names to the new ones; returns what to tell of it."""
+    """Move the values of renamed keys to their new names; returns the warnings."""
     told = []
     for old, new in RENAMED.items():
         if not parser.has_option(*old):
@@ -252,29 +250,29 @@ def parse_address(
 
 
 def is_free_tag(tag: str) -> bool:
-    """Whether an event of that tag on Salt's bus can be taken for none of Salt's or of an agent."""
+    """Whether this tag cannot be mistaken for an event of Salt or of an agent."""
     return re.fullmatch(r"(?!(salt|ceph|minion)[/_])[\w.-]+(/[\w.-]+)+", tag) is not None
 
 
 def _check(config: Config) -> None:
-    """Raises ConfigError for what would fail later, and worse."""
+    """Raises ConfigError for values that would fail later and less clearly."""
     if not isinstance(logging.getLevelName(config.log_level), int):
         raise ConfigError(
-            f"{config.path}: [cthulhu] log_level = {config.log_level!r} is none of "
+            f"{config.path}: [cthulhu] log_level = {config.log_level!r} is not one of "
             "DEBUG, INFO, WARNING, ERROR, CRITICAL"
         )
     if not is_free_tag(f"{config.event_tag_prefix}ceph"):
         raise ConfigError(
-            f"{config.path}: [cthulhu] event_tag_prefix = {config.event_tag_prefix!r} is not like "
-            "calamari/, or belongs to Salt or Calamari's agents"
+            f"{config.path}: [cthulhu] event_tag_prefix = {config.event_tag_prefix!r} must look "
+            "like calamari/ and must not be a prefix of Salt or of Calamari's agent"
         )
     if config.web_workers < 1:
         raise ConfigError(f"{config.path}: [calamari_web] workers must be at least 1")
     interval = config.metrics_interval
     if not (0 < interval <= 3600 and (60 % interval == 0 or interval % 60 == 0)):
         raise ConfigError(
-            f"{config.path}: [graphite] interval = {interval} must divide a minute, or be minutes, "
-            "up to 3600"
+            f"{config.path}: [graphite] interval = {interval} must be a divisor or a multiple "
+            "of 60, at most 3600"
         )
     for query in config.carbon_query:
         address, _, instance = query.rpartition(":")
@@ -284,13 +282,13 @@ def _check(config: Config) -> None:
         len(set(instances)) < len(instances) or any(name.isdigit() for name in instances)
     ):
         raise ConfigError(
-            f"{config.path}: [graphite] carbon_query: several carbon-caches are told apart by an "
-            "instance each: host:port:instance"
+            f"{config.path}: [graphite] carbon_query: several carbon-caches need distinct "
+            "instance names: host:port:instance"
         )
     for server in config.graphite_cluster_servers:
         parse_address(config.path, "cluster_servers", server)
     for name in ("render_processes", "render_seconds", "render_targets", "render_points"):
         if getattr(config, name) <= 0:
-            raise ConfigError(f"{config.path}: [graphite] {name} must be more than 0")
+            raise ConfigError(f"{config.path}: [graphite] {name} must be greater than 0")
     if min(config.archive_after_days, config.delete_after_days) < 0:
         raise ConfigError(f"{config.path}: [graphite] days must not be negative")

@@ -28,7 +28,7 @@ log = logging.getLogger(__name__)
 
 TICK = 10.0
 PRUNE_EVERY = 360
-"""Ticks between two deletions of old requests and events: an hour."""
+"""Ticks between two prunings of old requests and events: an hour."""
 
 
 class Core:
@@ -84,13 +84,13 @@ class Core:
         gevent.spawn(self._tick_forever)
 
     def _on_gap(self) -> None:
-        """Whoever waits for a return re-reads the job cache; maps come with the next heartbeat."""
-        log.info("Events may have been missed; versions come again with the next heartbeat")
+        """Waiting jobs poll the job cache, and the next heartbeat announces missed maps."""
+        log.info("Events may have been missed; resynchronizing")
         self.hooks.on_reconnect()
         try:
             keys = self.gateway.keys()
         except (GatewayUnavailable, GatewayError) as error:
-            log.info("The minion keys cannot be listed: %s", error)
+            log.info("Cannot list the minion keys: %s", error)
             return
         self.key_watch.on_list(keys)
         known = {server.minion_id for server in self.servers.servers()}

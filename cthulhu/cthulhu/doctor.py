@@ -1,7 +1,7 @@
-"""The doctor: why a host does not report, link by link, from its key to the watch engine.
+"""The doctor: checks why a host does not report, from its minion key to the watch engine.
 
-Each link depends on those before it. What a link that is broken leaves unknowable is `unknown`
-or `skipped`, never `failed`. A host that does not answer costs LIMIT seconds.
+Each check (a link) depends on the earlier ones. After a failed one, those that cannot run are
+`unknown` or `skipped`, never `failed`.
 """
 
 from __future__ import annotations
@@ -15,7 +15,6 @@ import gevent
 import msgspec
 
 from .clock import iso, now
-from .cluster.server_state import ServerState
 from .errors import GatewayError, GatewayUnavailable, NotFound
 from .formats import Time, one_of
 from .manager import Manager
@@ -23,13 +22,13 @@ from .remote.jobs import FunctionMissing, JobFailed, NoAnswer
 
 PING_LIMIT = 4.0
 LIMIT = 7.5
-"""Seconds until the whole examination has an answer, whatever the host does."""
+"""Timeout of the whole diagnosis, in seconds."""
 MONITOR_LIMIT = 4.0
-"""Seconds for which the agent waits for a monitor."""
+"""Seconds that the agent waits for a mon."""
 
 OK, FAILED, UNKNOWN, SKIPPED = "ok", "failed", "unknown", "skipped"
 
-# The agent's checks, in the order of the chain: its word for each, and ours.
+# The agent's checks in dependency order, and their names in the API.
 _OF_AGENT = {
     "ceph.conf": "ceph_conf",
     "rados binding": "rados_binding",
@@ -47,42 +46,42 @@ _SYNC = "salt '{}' saltutil.sync_all && systemctl restart salt-minion  # the sec
 
 
 class Link(msgspec.Struct):
-    """One link of the chain from a host's key to its reports."""
+    """One check on the path from a host's minion key to its heartbeats."""
 
     name: str
     """key, contact, module, ceph_conf, rados_binding, keyring, monitors, authentication,
     capabilities, fsid, admin_sockets, management, heartbeat or watch_engine"""
     state: Annotated[str, one_of("ok", "failed", "unknown", "skipped")]
     message: str
-    """What was found; the exact error"""
+    """The finding, with the exact error"""
     fix: str
-    """A command to paste, or what to do"""
+    """A command to run, or other advice"""
     checked_at: Time | None
 
 
 class Doctor(msgspec.Struct):
-    """Why a host does not report, link by link."""
+    """A diagnosis of why a host does not report."""
 
     id: str
     """Minion id"""
     server: str | None
-    """FQDN; null: it never became one"""
+    """FQDN; null if it has never reported"""
     verdict: Annotated[str, one_of("ok", "failed", "unknown")]
     broken: str | None
-    """The first link that failed"""
+    """The first check that failed"""
     summary: str
     links: list[Link]
-    """In the order in which they depend on each other"""
+    """The checks, in dependency order"""
     checked_at: Time | None
     took: float
     """Seconds"""
 
 
 def examine(manager: Manager, minion_id: str) -> Doctor:
-    """Examine the host of this minion id, whether or not it ever became a server."""
+    """Diagnose the host of this minion id, even if it has never reported."""
     began = time.monotonic()
     links = _Examination(manager, minion_id).links()
-    server = _server_of(manager, minion_id)
+    server = manager.servers.of_minion(minion_id)
     broken = next((link for link in links if link.state == FAILED), None)
     open_question = next((link for link in links if link.state == UNKNOWN), None)
     if broken is not None:
@@ -90,7 +89,7 @@ def examine(manager: Manager, minion_id: str) -> Doctor:
     elif open_question is not None:
         verdict, summary = UNKNOWN, f"{open_question.name}: {open_question.message}"
     else:
-        verdict, summary = OK, "Every link of the chain holds"
+        verdict, summary = OK, "All checks passed"
     return Doctor(
         id=minion_id,
         server=server.fqdn if server else None,
@@ -104,32 +103,24 @@ def examine(manager: Manager, minion_id: str) -> Doctor:
 
 
 def examine_server(manager: Manager, fqdn: str) -> Doctor:
-    """The same by the name of a server; NotFound for one that is none.
-
-    A server without an agent is looked for by its name among the keys.
-    """
+    """Raises NotFound. For a server without an agent, the FQDN is taken as the minion id."""
     return examine(manager, manager.servers.get(fqdn).minion_id or fqdn)
 
 
 def examine_key(manager: Manager, minion_id: str) -> Doctor:
-    """The same by the id of a key; NotFound when there is neither such a key nor such a server."""
-    if _server_of(manager, minion_id) is None and not _keys_of(manager, minion_id):
+    """Raises NotFound if there is neither such a minion key nor such a server."""
+    if manager.servers.of_minion(minion_id) is None and not _keys_of(manager, minion_id):
         raise NotFound.of("key", minion_id)
     return examine(manager, minion_id)
 
 
 def _keys_of(manager: Manager, minion_id: str) -> list[dict[str, Any]]:
-    listed = manager.gateway.keys()
-    return [key for key in listed if key["id"] == minion_id]
-
-
-def _server_of(manager: Manager, minion_id: str) -> ServerState | None:
-    return next((s for s in manager.servers.servers() if s.minion_id == minion_id), None)
+    return [key for key in manager.gateway.keys() if key["id"] == minion_id]  # noqa: SIM118
 
 
 @dataclass
 class _Answer:
-    """What came of asking the minion: a value, or why there is none."""
+    """A job's return value, or why there is none."""
 
     value: Any = None
     silent: bool = False
@@ -142,22 +133,22 @@ class _Examination:
     def __init__(self, manager: Manager, minion_id: str) -> None:
         self._manager = manager
         self._minion_id = minion_id
-        self._server = _server_of(manager, minion_id)
+        self._server = manager.servers.of_minion(minion_id)
 
     def links(self) -> list[Link]:
         key = self._key()
         if key.state != OK:
-            why = "Cannot be looked at: " + key.message
+            why = "Not checked: " + key.message
             state = SKIPPED if key.state == FAILED else UNKNOWN
             rest = [_link(name, state, why) for name in LINKS[1:] if name != "heartbeat"]
             rest.insert(len(rest) - 1, self._heartbeat())
             return [key, *rest]
-        # Both at once: a host that does not answer must not be waited for twice.
+        # Concurrently, so that an unresponsive host costs only one timeout.
         asked = gevent.spawn(self._ask, "ceph.doctor", [MONITOR_LIMIT], LIMIT)
         ping = self._ask("test.ping", [], PING_LIMIT)
         examined: _Answer = asked.get()
         if examined.value is not None and ping.silent:
-            ping = _Answer(True)  # slow, but it has answered
+            ping = _Answer(True)  # slow, but it responded
         chain = self._agent(examined)
         chain.insert(-1, self._heartbeat())
         return [key, self._contact(ping), *chain]
@@ -178,7 +169,7 @@ class _Examination:
         except (GatewayUnavailable, GatewayError) as error:
             return _Answer(silent=True, failed=str(error))
 
-    # -- the links that are ours -----------------------------------------------------------------
+    # Checks on the server
 
     def _key(self) -> Link:
         minion_id = self._minion_id
@@ -191,7 +182,7 @@ class _Examination:
             return _link(
                 "key",
                 FAILED,
-                f"No key of a minion {minion_id} is known: its salt-minion has never come",
+                f"No minion key for {minion_id}: its salt-minion has never connected",
                 f"printf 'master: <this server>\\nid: {minion_id}\\n' >/etc/salt/minion.d/master.conf"
                 " && systemctl restart salt-minion  # on the host",
             )
@@ -202,37 +193,37 @@ class _Examination:
                 return _link(
                     "key",
                     FAILED,
-                    f"A key is accepted {shown}, but the host, or another one with its id, came with"
-                    f" another: {', '.join(key['denied'])}",
-                    f"salt-key -d '{minion_id}'  # if the host was installed anew; then accept it"
-                    " again by its fingerprint",
+                    f"A minion key is accepted {shown}, but this or another host with its id"
+                    f" presented a different one: {', '.join(key['denied'])}",
+                    f"salt-key -d '{minion_id}'  # if the host was reinstalled; then accept the"
+                    " new key by its fingerprint",
                 )
             case "accepted":
-                return _link("key", OK, f"The key is accepted {shown}")
+                return _link("key", OK, f"The minion key is accepted {shown}")
             case "pre":
                 return _link(
                     "key",
                     FAILED,
-                    f"The key waits to be accepted {shown}",
+                    f"The minion key is pending acceptance {shown}",
                     f"calamari-ctl key accept {minion_id} --fingerprint {key.get('fingerprint')}"
                     "  # after comparing it with `salt-call --local key.finger` on the host",
                 )
             case "rejected":
-                message = f"The key was rejected {shown}"
+                message = f"The minion key was rejected {shown}"
             case _:
-                message = f"The host came with a key that is denied {shown}"
-        fix = f"salt-key -d '{minion_id}'  # then accept it when it comes again"
+                message = f"The minion key was denied {shown}"
+        fix = f"salt-key -d '{minion_id}'  # then accept it when the minion reconnects"
         return _link("key", FAILED, message, fix)
 
     def _contact(self, ping: _Answer) -> Link:
         if not ping.silent:
-            return _link("contact", OK, "The minion answers", at=ping.at)
+            return _link("contact", OK, "The minion responds", at=ping.at)
         if ping.failed:
-            return _link("contact", UNKNOWN, f"The minion cannot be asked: {ping.failed}")
+            return _link("contact", UNKNOWN, f"Cannot query the minion: {ping.failed}")
         return _link(
             "contact",
             FAILED,
-            f"The minion does not answer within {PING_LIMIT:g} s; {self._last_word()}",
+            f"The minion did not respond within {PING_LIMIT:g} s; {self._last_word()}",
             "systemctl restart salt-minion; journalctl -u salt-minion -n 50  # on the host;"
             " ports 4505 and 4506 of this server must be reachable from there",
         )
@@ -241,7 +232,7 @@ class _Examination:
         if self._server is None or self._server.last_contact is None:
             return "it has never reported"
         seconds = (now() - self._server.last_contact).total_seconds()
-        return f"its last report came {max(0, round(seconds))} s ago"
+        return f"its last report was {max(0, round(seconds))} s ago"
 
     def _heartbeat(self) -> Link:
         server = self._server
@@ -249,25 +240,28 @@ class _Examination:
             return _link(
                 "heartbeat",
                 UNKNOWN if server is None else FAILED,
-                "No heartbeat of this host has come yet",
+                "No heartbeat has been received from this host",
                 f"salt '{self._minion_id}' ceph.heartbeat",
             )
         said = self._last_word().capitalize()
         if server.late or server.remembered:
             fix = f"salt '{self._minion_id}' ceph.heartbeat; systemctl restart salt-minion"
-            return _link("heartbeat", FAILED, f"{said}; one is due each {server.period:g} s", fix)
+            return _link("heartbeat", FAILED, f"{said}; one is due every {server.period:g} s", fix)
         return _link("heartbeat", OK, said)
 
-    # -- the links that the agent looks at -------------------------------------------------------
+    # Checks by the agent
 
     def _agent(self, answer: _Answer) -> list[Link]:
-        """The module, and what it found, in the order of the chain; the watch engine last."""
+        """The `module` check, then the agent's own checks, with the watch engine last."""
         names = list(_OF_AGENT.values())
         module = self._module(answer)
         checks = answer.value.get("checks") if isinstance(answer.value, dict) else None
         if not isinstance(checks, list):
             state = SKIPPED if module.state == FAILED else UNKNOWN
-            return [module, *(_link(name, state, _blind(module)) for name in names)]
+            return [
+                module,
+                *(_link(name, state, f"Not checked: {module.message}") for name in names),
+            ]
         links: list[Link] = [module]
         for name in names:
             of_it = [
@@ -276,20 +270,18 @@ class _Examination:
                 if isinstance(c, dict) and _OF_AGENT.get(str(c.get("check"))) == name
             ]
             links += [_of_check(name, check, answer.at) for check in of_it] or [
-                _link(name, SKIPPED, "Cannot be looked at while a link before it is broken")
+                _link(name, SKIPPED, "Not checked: an earlier check failed")
             ]
         return links
 
     def _module(self, answer: _Answer) -> Link:
         fix = _SYNC.format(self._minion_id)
         trouble = self._manager.agents.trouble(self._minion_id)
-        tried = f". Calamari could not bring it: {trouble}" if trouble else ""
+        tried = f". The automatic sync failed: {trouble}" if trouble else ""
         if answer.missing:
             return _link("module", FAILED, f"{answer.missing}{tried}", fix, answer.at)
         if answer.silent:
-            return _link(
-                "module", UNKNOWN, "The agent has not answered: the minion is silent or busy"
-            )
+            return _link("module", UNKNOWN, "The agent did not respond: the minion is down or busy")
         if not isinstance(answer.value, dict):
             said = answer.failed or f"{answer.value!r:.200}"
             return _link("module", FAILED, f"The agent failed: {said}", fix, answer.at)
@@ -298,15 +290,11 @@ class _Examination:
             return _link(
                 "module",
                 FAILED,
-                f"The agent is of version {version}, this server's is {ours}{tried}",
+                f"The agent version is {version}, expected {ours}{tried}",
                 fix,
                 answer.at,
             )
-        return _link("module", OK, f"The agent is of version {version}", at=answer.at)
-
-
-def _blind(module: Link) -> str:
-    return f"Cannot be looked at: {module.message}"
+        return _link("module", OK, f"The agent version is {version}", at=answer.at)
 
 
 def _of_check(name: str, check: dict[str, Any], at: datetime) -> Link:

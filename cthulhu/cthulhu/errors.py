@@ -53,7 +53,7 @@ class NotFound(CalamariError):
 
 
 class Invalid(CalamariError):
-    """The input cannot be carried out as it stands; `errors` names the fields."""
+    """Invalid input; `errors` names the fields."""
 
     status, code, title = 400, "invalid", "Invalid input"
 
@@ -64,7 +64,7 @@ class Invalid(CalamariError):
 
 
 class Conflict(CalamariError):
-    """The input clashes with what is there."""
+    """The input conflicts with the current state."""
 
     status, code, title = 409, "conflict", "Conflict"
 
@@ -84,31 +84,31 @@ class TooLarge(CalamariError):
 
 
 class ClusterUnavailable(CalamariError):
-    """No monitor's host is in contact, so nothing can be changed now."""
+    """No mon host is in contact."""
 
     status, code, title = 503, "cluster_unavailable", "Cluster unavailable"
 
 
 class NotReady(CalamariError):
-    """We know the cluster, but have not received this map of it yet."""
+    """This map of the cluster has not been received yet."""
 
     status, code, title = 503, "not_ready", "Not ready"
 
 
 class NoReply(CalamariError):
-    """A minion was asked and has not answered in time. What it knows stays unknown."""
+    """A minion did not respond in time."""
 
     status, code, title = 503, "no_reply", "No reply"
 
 
 class AgentFailed(CalamariError):
-    """The agent on a minion could not do what it was asked; the detail says why."""
+    """A function of the agent failed."""
 
     status, code, title = 503, "agent_failed", "The agent failed"
 
 
 class NotDelivered(CalamariError):
-    """A mail server or webhook cannot be reached, or refuses. The detail says what it said."""
+    """A mail server or webhook was unreachable or rejected the message."""
 
     status, code, title = 502, "not_delivered", "Not delivered"
 
@@ -128,9 +128,9 @@ _STATUS_OF_ERRNO = {
 
 
 class CommandRefused(CalamariError):
-    """Ceph refused a command. `errno` is Ceph's, the detail its words.
+    """Ceph rejected a command, with this `errno` and message.
 
-    `results` are those of the commands before it, `output` is what it printed all the same.
+    `results` are those of the preceding commands, `output` is what the failed one printed.
     """
 
     code, title = "command_refused", "Ceph refused the command"
@@ -158,13 +158,13 @@ class DatabaseUnavailable(CalamariError):
 
 
 class GatewayUnavailable(CalamariError):
-    """The salt gateway, or the salt-master behind it, cannot be reached."""
+    """salt-gateway, or salt-master behind it, is unreachable."""
 
     status, code, title = 503, "gateway_unavailable", "Salt gateway unavailable"
 
 
 class GatewayError(CalamariError):
-    """The gateway answered with an error; `gateway_code` is the gateway's own code."""
+    """salt-gateway returned an error, with the code `gateway_code`."""
 
     status, code, title = 503, "gateway_error", "Salt gateway refused"
 

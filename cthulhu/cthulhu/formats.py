@@ -1,7 +1,4 @@
-"""What the texts in rows are, where Python's `str` says too little.
-
-The API's documentation is made of the rows: their types, and the text below each member.
-"""
+"""Annotations for the fields of rows. Types and field docstrings become the API reference."""
 
 from __future__ import annotations
 
@@ -14,9 +11,9 @@ Time = Annotated[str, msgspec.Meta(extra_json_schema={"format": "date-time"})]
 Email = Annotated[str, msgspec.Meta(extra_json_schema={"format": "email"})]
 Uuid = Annotated[str, msgspec.Meta(extra_json_schema={"format": "uuid"})]
 SOMETIMES = msgspec.Meta(extra={"required": False})
-"""`Annotated[int, SOMETIMES]`: not all rows of the resource have it."""
+"""`Annotated[int, SOMETIMES]`: the field is missing from some rows."""
 
 
 def one_of(*choices: str) -> msgspec.Meta:
-    """`Annotated[str, one_of("on", "off")]`: nothing but one of these."""
+    """`Annotated[str, one_of("on", "off")]`: an enum."""
     return msgspec.Meta(extra_json_schema={"enum": choices})

@@ -17,7 +17,8 @@ class Listeners(list[Callable[P, object]]):
 
 
 class Hooks:
-    """Only `on_restore`, `on_start` and `on_forget_cluster` may block. Cluster hooks get the fsid."""
+    """Only `on_restore`, `on_start` and `on_forget_cluster` may block. Cluster hooks get an
+    fsid."""
 
     def __init__(self) -> None:
         self.on_restore = Listeners[[]]()

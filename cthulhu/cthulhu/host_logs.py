@@ -20,32 +20,27 @@ class Lines(msgspec.Struct):
 
 
 def list_logs(manager: Manager, fqdn: str) -> list[str]:
-    """Paths below the host's log root, sorted. Raises NotFound, NoReply, AgentFailed."""
-    found = ask_minion(
-        manager.jobs, _minion(manager, fqdn), "log_tail.list_logs", [], None, TIMEOUT
-    )
+    """Paths under the host's log directory, sorted. Raises NotFound, NoReply, AgentFailed."""
+    found = _call_agent(manager, fqdn, "log_tail.list_logs")
     if found is None:
         return []
     if not isinstance(found, list):
-        raise AgentFailed(f"{fqdn} answered {found!r:.200}")
+        raise AgentFailed(f"{fqdn} returned {found!r:.200}")
     return [str(path) for path in found]
 
 
 def tail(manager: Manager, fqdn: str, path: str, query: dict[str, list[str]]) -> Lines:
     """The last `?lines=40` of one of these files."""
-    arguments = [path, line_count(query)]
-    found = ask_minion(
-        manager.jobs, _minion(manager, fqdn), "log_tail.tail", arguments, None, TIMEOUT
-    )
+    found = _call_agent(manager, fqdn, "log_tail.tail", path, line_count(query))
     if found is None:
         raise NotFound(f"There is no log {path} on {fqdn}")
     if not isinstance(found, dict) or "lines" not in found:
-        raise AgentFailed(f"{fqdn} answered {found!r:.200}")
+        raise AgentFailed(f"{fqdn} returned {found!r:.200}")
     return Lines(str(found["lines"]))
 
 
-def _minion(manager: Manager, fqdn: str) -> str:
+def _call_agent(manager: Manager, fqdn: str, function: str, *arguments: object) -> object:
     minion_id = manager.servers.get(fqdn).minion_id
     if minion_id is None:
         raise NoReply(f"No agent runs on {fqdn}")
-    return minion_id
+    return ask_minion(manager.jobs, minion_id, function, list(arguments), None, TIMEOUT)

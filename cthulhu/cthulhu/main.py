@@ -19,7 +19,7 @@ log = logging.getLogger(__name__)
 
 
 def main() -> int:
-    """Runs until SIGTERM or SIGINT. Returns the exit status; 2 for a start that cannot be."""
+    """Runs until SIGTERM or SIGINT. Returns the exit status: 2 if cthulhu cannot start."""
     try:
         config = Config.load()
     except ConfigError as error:
@@ -60,11 +60,11 @@ def main() -> int:
         log.error("cthulhu cannot start: %s", error)
         return 2
     except DatabaseError as error:
-        log.error("cthulhu cannot start: %s (calamari-ctl initialize prepares a database)", error)
+        log.error("cthulhu cannot start: %s (calamari-ctl initialize creates the database)", error)
         return 2
-    log.info("cthulhu listens on %s", config.rpc_socket)
+    log.info("cthulhu is listening on %s", config.rpc_socket)
     stop.wait()
-    log.info("cthulhu stops")
+    log.info("cthulhu is stopping")
     server.stop()
     if health is not None:
         health.stop()
@@ -76,7 +76,7 @@ def main() -> int:
 
 
 def _freeze() -> None:
-    """Nothing of what a start leaves behind ever goes. Left to the garbage collector, it would be
-    looked through again and again, 50 ms each time, in which no greenlet has its turn."""
+    """Exclude start-up objects, which are never freed, from garbage collection: scanning them
+    blocks all greenlets for 50 ms each time."""
     gc.collect()
     gc.freeze()

@@ -1,10 +1,4 @@
-"""The keys of the original Calamari's calamari.conf that ours does not have under that name.
-
-Keys that kept name and meaning are not here: `[cthulhu]` log_level, crush_host_type,
-cluster_map_retention, favorite_timeout_factor, server_timeout_factor, cluster_contact_threshold,
-emit_events_to_salt_event_bus, event_tag_prefix, plugin_path, `[calamari_web]` secret_key_path, static_root, and
-`[graphite]` storage_path.
-"""
+"""Renamed and obsolete keys of the original Calamari's calamari.conf."""
 
 from __future__ import annotations
 
@@ -16,49 +10,46 @@ Key = tuple[str, str]
 RENAMED: Final[Mapping[Key, Key]] = {
     ("cthulhu", "salt_config_path"): ("salt_gateway", "salt_config"),
 }
-"""Read as the new key, unless that is there too."""
+"""Read as the new key, unless that is set too."""
 
-_LOGS = "every process logs to stderr, which systemd keeps (journalctl -u cthulhu)"
-_DATABASE = (
-    "the original's database has other tables and cannot be taken over: "
-    "the database is named by [database] url"
-)
-_TLS = "TLS is nginx's, in front of us (conf/nginx)"
-_GRAPHITE = "graphite-web is part of the web process, and its files are [graphite] storage_path's"
+_LOGS = "all processes log to stderr, which goes to the journal (journalctl -u cthulhu)"
+_DATABASE = "the original's database cannot be migrated; the new one is set by [database] url"
+_TLS = "TLS is terminated by nginx (conf/nginx)"
+_GRAPHITE = "graphite-web runs in the web process, with its files in [graphite] storage_path"
 
 OBSOLETE: Final[Mapping[Key, str]] = {
     ("cthulhu", "alembic_config_path"): "`calamari-ctl initialize` upgrades the database",
     ("cthulhu", "db_path"): _DATABASE,
-    ("cthulhu", "crush_osd_type"): "OSDs are known by their ids, whatever CRUSH calls their type",
+    ("cthulhu", "crush_osd_type"): "OSDs are identified by id, whatever their CRUSH type is named",
     ("cthulhu", "log_path"): _LOGS,
     ("cthulhu", "db_log_level"): _LOGS,
-    ("cthulhu", "rpc_url"): "the processes speak over the unix socket [cthulhu] rpc_socket",
+    ("cthulhu", "rpc_url"): "the processes communicate over the unix socket [cthulhu] rpc_socket",
     ("calamari_web", "log_path"): _LOGS,
-    ("calamari_web", "log_level"): "[cthulhu] log_level counts for all processes",
+    ("calamari_web", "log_level"): "[cthulhu] log_level applies to all processes",
     ("calamari_web", "db_engine"): _DATABASE,
     ("calamari_web", "db_name"): _DATABASE,
     ("calamari_web", "db_user"): _DATABASE,
     ("calamari_web", "db_password"): _DATABASE,
     ("calamari_web", "db_host"): _DATABASE,
     ("calamari_web", "db_port"): _DATABASE,
-    ("calamari_web", "username"): "[calamari] user names whom cthulhu and the web process run as",
+    ("calamari_web", "username"): "[calamari] user sets the user of cthulhu and the web process",
     ("calamari_web", "ssl_key"): _TLS,
     ("calamari_web", "ssl_cert"): _TLS,
     ("graphite", "root"): _GRAPHITE,
 }
-"""What stands in the place of the key."""
+"""What replaces each key."""
 
 
 def warning_of(key: Key) -> str:
-    """What to say of a key that is in a configuration, and that nobody has read."""
+    """The warning for a key that is set but not used."""
     section, name = key
     if key in OBSOLETE:
-        return f"[{section}] {name} is of the original Calamari and has no effect: {OBSOLETE[key]}"
-    return f"[{section}] {name} is not known and has no effect"
+        return f"[{section}] {name} is obsolete and has no effect: {OBSOLETE[key]}"
+    return f"[{section}] {name} is unknown and has no effect"
 
 
 def renamed_warning(old: Key, used: bool) -> str:
-    """What to say of an old name, which was read or stands beside the new one."""
+    """`used`: the new key is not set, so the old one was read."""
     new_section, new_name = RENAMED[old]
-    end = "please rename it" if used else "that is there, too, and counts"
+    end = "please rename it" if used else "both are set, and the new one is used"
     return f"[{old[0]}] {old[1]} is now called [{new_section}] {new_name}: {end}"

@@ -1,4 +1,4 @@
-"""cthulhu's own health as series (docs/metrics.md, section 2, "Of Calamari")."""
+"""cthulhu's own metrics (docs/metrics.md)."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ RUSAGE = tuple(name for name in dir(resource.struct_rusage) if name.startswith("
 
 
 class OwnMetrics:
-    """Sends a point of every series at each full interval."""
+    """Sends a point of every series at each multiple of the interval."""
 
     def __init__(
         self, manager: Manager, times: CallTimes, hub: Callable[[], HubStatus], sender: Sender
@@ -52,11 +52,11 @@ class OwnMetrics:
             stamp = int(time.time())
             try:
                 self._sender.send([(PREFIX + name, value) for name, value in self.points()], stamp)
-            except Exception:  # edge of the greenlet: a missing point must not be the last one
-                log.exception("cthulhu's own series cannot be told")
+            except Exception:  # one failure must not end the greenlet
+                log.exception("Sending cthulhu's own metrics failed")
 
     def points(self) -> Iterator[Point]:
-        """What there is to say now. Counts are since the last time."""
+        """The current values. Counts are since the last call."""
         usage = resource.getrusage(resource.RUSAGE_SELF)
         for name in RUSAGE:
             yield name, getattr(usage, name)
@@ -100,6 +100,5 @@ class OwnMetrics:
 
 
 def resident_bytes() -> int:
-    """What this process takes of the memory."""
     pages = int(Path("/proc/self/statm").read_text().split()[1])
     return pages * os.sysconf("SC_PAGE_SIZE")

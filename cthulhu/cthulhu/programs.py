@@ -1,8 +1,8 @@
-"""Command lines of Ceph's own programs that people may have run on a monitor's host.
+"""Validates command lines of Ceph's tools that users run on a mon host.
 
-A command is a list of arguments and never sees a shell. Who may write may change anything in the
-cluster, but gets no hold on the host: what would read or write the host's files, load code, act
-as somebody else, talk to another cluster, or bypass the monitors by an admin socket is refused.
+No shell is involved. A user with write permission may change the cluster but not the host:
+arguments that access its files, load code, change identity, reach another cluster or use an admin
+socket are rejected.
 """
 
 from __future__ import annotations
@@ -68,15 +68,15 @@ _OPTION_PARTS = re.compile(r"(^|_)file$|_path$|(^|_)(dir|hook|sock|socket)$")
 _CLUSTER_SETTINGS = frozenset(
     ["rbd_concurrent_management_ops", "rgw_realm", "rgw_region", "rgw_zone", "rgw_zonegroup"]
 )
-"""Settings of Ceph that are options of its programs too, and choose nothing on the host."""
+"""Configuration options that are also ordinary arguments and do not affect the host."""
 _LETTERS = {
     "ceph": re.compile("-[hsv]*[cdDikKmnowW]"),
     "rbd": re.compile("-[cdDfikKmnw]"),
     "radosgw-admin": re.compile("-[cdDfkKmno]"),
 }
-"""Options of one letter: configuration, identity, files, monitors, running on for ever.
+"""Short options for configuration, identity, files, mons and watching.
 
-`ceph` takes several in one word: `-so/tmp/x` is `-s -o /tmp/x`.
+`ceph` combines them: `-so/tmp/x` is `-s -o /tmp/x`.
 """
 _COMMANDS = {
     "ceph": (["daemon"], ["daemonperf"]),
@@ -99,7 +99,7 @@ _COMMANDS = {
     ),
     "radosgw-admin": (),
 }
-"""What a command that works on the host begins with. Elsewhere these words are names."""
+"""Prefixes of commands that act on the host. In other positions these words are names."""
 
 
 @dataclass(frozen=True)
@@ -114,7 +114,7 @@ class Program:
         return [self.tool, *self.arguments]
 
     def __str__(self) -> str:
-        """For people: secrets are not shown, and a long line is cut."""
+        """For display: redacted and truncated."""
         shown, secret = [], False
         for word in self.words:
             name, equals, _ = word.partition("=")
@@ -126,37 +126,32 @@ class Program:
 
 
 def parse(command: Any) -> Program:
-    """A text as one types it, or a list of words; `ceph` is assumed when no tool comes first.
-
-    Raises Invalid.
-    """
+    """From a string or a list of arguments; the default tool is `ceph`. Raises Invalid."""
     if isinstance(command, str):
         try:
             words = shlex.split(command)
         except ValueError as error:
-            raise Invalid(f"This is not a command line: {error}", field="command") from error
+            raise Invalid(f"Invalid command line: {error}", field="command") from error
     elif isinstance(command, list) and all(isinstance(word, str) for word in command):
         words = list(command)
     else:
-        raise Invalid("Must be a text or a list of texts", field="command")
+        raise Invalid("Must be a string or a list of strings", field="command")
     if not words:
         raise Invalid("This command is empty", field="command")
     if len(words) > MAX_WORDS or sum(map(len, words)) > MAX_LENGTH:
         raise Invalid("This command is too long", field="command")
     if any("\0" in word for word in words):
-        raise Invalid("No word may contain the character NUL", field="command")
+        raise Invalid("Arguments must not contain the character NUL", field="command")
     if words[0] in TOOLS:
         return Program(words[0], tuple(words[1:]))
     return Program("ceph", tuple(words))
 
 
 def checked(program: Program, view: ClusterView) -> Program:
-    """The program as it is to be run: `--cluster` with this cluster's name says nothing new.
+    """The program to run, without a redundant `--cluster`. Raises CommandNotValid.
 
-    Raises CommandNotValid for what would leave the cluster and reach into the host.
-
-    Ceph's programs take every configuration option as an argument (`--log-file`, `--plugin-dir`),
-    so each name that the cluster's configuration knows is refused, but for _CLUSTER_SETTINGS.
+    Ceph's tools accept every configuration option as an argument (`--log-file`, `--plugin-dir`), so
+    all option names are rejected except _CLUSTER_SETTINGS.
     """
     names = {view.name, view.conf_name, "ceph"}
     program = Program(program.tool, _without_cluster(program.arguments, names))
@@ -167,22 +162,21 @@ def checked(program: Program, view: ClusterView) -> Program:
     for word in program.arguments:
         if _chooses_on_host(program.tool, word, settings):
             raise CommandNotValid(
-                f"{word.partition('=')[0]!r:.100} is not possible here: "
-                "it chooses files, identity or settings on the host",
+                f"{word.partition('=')[0]!r:.100} is not allowed: "
+                "it selects files, identity or settings on the host",
                 field="command",
             )
     for command in _COMMANDS[program.tool]:
         if _may_begin(program.arguments, command):
             raise CommandNotValid(
-                f"{' '.join(command)!r} is not possible here: "
-                "it works on the host itself, not on the cluster",
+                f"{' '.join(command)!r} is not allowed: it acts on the host, not on the cluster",
                 field="command",
             )
     return program
 
 
 def _without_cluster(words: Sequence[str], names: set[str]) -> tuple[str, ...]:
-    """The words without `--cluster <name>` and `--cluster=<name>`, where the name is one of these."""
+    """Drops `--cluster <name>` and `--cluster=<name>` for these names."""
     kept: list[str] = []
     for word in words:
         if kept and kept[-1] == "--cluster" and word in names:
@@ -201,17 +195,14 @@ def _chooses_on_host(tool: str, word: str, settings: Container[str]) -> bool:
     if name in _OPTIONS or _OPTION_PARTS.search(name) or (tool == "rbd" and name == "path"):
         return True
     if name and tool == "ceph" and any(option.startswith(name) for option in _OPTIONS):
-        return True  # `ceph` takes the beginning of an option for the option
+        return True  # `ceph` accepts abbreviated options
     bare = name.removeprefix("no_").removeprefix("default_")
     return name in settings or bare in settings or bare in _OPTIONS
 
 
 def _may_begin(words: Sequence[str], command: Sequence[str]) -> bool:
-    """Whether the command may be this one.
-
-    Which options take the next word is known to the programs alone, so a word after an option
-    counts as both: its value, and a word of the command.
-    """
+    """Whether the words may start with this command. Only the tools know which options take a
+    value, so a word after an option is tried both as its value and as part of the command."""
     if not command:
         return True
     if words and words[0] in ("-p", "--pool"):

@@ -1,4 +1,4 @@
-"""What may be written down of what a client sent: everything but its secrets."""
+"""Redacts the secrets in what a client sent, before it is stored."""
 
 from __future__ import annotations
 
@@ -15,18 +15,17 @@ _SECRET = re.compile(
     re.IGNORECASE,
 )
 _HOLDS_SECRET = re.compile(r"PRIVATE KEY-----|(password|secret)\w{0,20}: ")
-"""A key as PEM, or a text of YAML with a secret in it."""
-# `config-key set <name> <value>` and such: the value is whatever somebody thought worth hiding.
+"""A PEM key, or YAML with a secret."""
+# `config-key set <name> <value>` and the like: any value may be a secret.
 _VALUES_FOLLOW = (("config-key", "set"), ("config-key", "put"), ("dashboard",), ("auth", "import"))
 
 
 def names_a_secret(name: str) -> bool:
-    """Whether a field, option or setting of that name holds what nobody may read later."""
     return bool(_SECRET.search(name))
 
 
 def redacted(value: Any) -> Any:
-    """JSON without what its names say is secret."""
+    """JSON with its secrets hidden, judged by field names and content."""
     if isinstance(value, dict):
         # {"name": "rgw_keystone_admin_password", "value": ...}: the name is a value here.
         named = any(names_a_secret(str(value[key])) for key in ("name", "option") if key in value)
@@ -95,7 +94,7 @@ def redacted_query(query: str) -> str:
 
 
 def redacted_body(body: bytes, content_type: str, path: str) -> str:
-    """A request's body as text. What cannot be understood is not shown: it may hold anything."""
+    """An HTTP body as text. One that cannot be parsed is not shown: it may contain secrets."""
     if not body.strip():
         return ""
     kind = content_type.partition(";")[0].strip().lower()

@@ -1,8 +1,8 @@
-"""What a resource is on the service side. `docs/adding-a-resource.md` walks through one.
+"""The base classes of resource backends (docs/adding-a-resource.md).
 
-A module in `cthulhu.resources` holds the typed rows of one resource, its RequestFactory when
-it can be changed, and `RESOURCE = <an instance of a class below>`. Its twin of the same name
-in `calamari_rest.resources` is the REST face. Both are discovered.
+A module in `cthulhu.resources` holds the rows of one resource, its RequestFactory if it has one,
+and `RESOURCE`, an instance of a class below. The module of the same name in
+`calamari_rest.resources` is its endpoint.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ Query = dict[str, list[str]]
 
 
 def integer_of(name: str, text: str) -> int:
-    """A value of a query that must be a whole number. Raises Invalid with the parameter's name."""
+    """An integer query parameter. Raises Invalid."""
     if not (text.isascii() and text.isdigit() and len(text) <= 10):
         raise Invalid(f"{name} must be an integer", field=name)
     return int(text)
@@ -37,47 +37,44 @@ def integer_of(name: str, text: str) -> int:
 
 @dataclass(frozen=True)
 class Result:
-    """A reply that is not a request: its status and the object to encode (None: empty body)."""
+    """A synchronous reply: its status and the object to encode (None: empty body)."""
 
     status: int
     body: Any = None
 
 
 class ClusterResource(ABC):
-    """A resource whose rows are computed from the maps of one cluster.
-
-    The rows of one version of `maps` are computed, and encoded, once.
-    """
+    """A resource whose rows are computed from one cluster's maps, and cached per map version."""
 
     name: ClassVar[str]
     maps: ClassVar[tuple[SyncType, ...]]
-    """A new version of one of these makes new rows."""
+    """The maps that the rows depend on."""
     follows_servers: ClassVar[bool] = False
     """The rows also change when a server or a service on it changes."""
     follows_health_log: ClassVar[bool] = False
-    """The rows also change when somebody's reason for muting a health check is noted."""
+    """The rows also change when the reason for a health mute is recorded."""
     factory: ClassVar[type[RequestFactory] | None] = None
     commands: ClassVar[tuple[str, ...]] = ()
     more_commands: ClassVar[tuple[str, ...]] = ()
-    """Commands that are told in a field of their own: clients written for the original make a
-    button of each in `valid_commands`."""
+    """Commands listed in a separate field, because the original's clients show a button for each
+    one in `valid_commands`."""
     max_age: ClassVar[float | None] = None
-    """Seconds for which rows that are asked of the cluster (`view.ask`) are kept; None for rows
-    that follow from the maps alone. A request that changes something makes them old at once."""
+    """Seconds to cache rows that need a query (`view.ask`); None if they depend only on maps. Any
+    request that changes the cluster expires them."""
     singleton: ClassVar[bool] = False
     """One object and no ids, such as `osd_config`."""
     takes_json: ClassVar[bool] = True
-    """What changes it comes as JSON: then the call can be told, and sent again."""
+    """Writes have a JSON body, so the API call can be stored and repeated."""
     queries_itself: ClassVar[bool] = False
-    """`select` also does what `cthulhu.listing` does for all others: filters by field, `sort`,
-    `fields`, and pages (its answer may be `{"count", "results"}`). For rows that come in pages."""
+    """`select` does its own filtering, sorting, field selection and paging in place of
+    `cthulhu.listing`, and may return `{"count", "results"}`."""
 
     @abstractmethod
     def rows(self, view: ClusterView) -> Sequence[msgspec.Struct] | msgspec.Struct:
         """All rows in the order of their ids (for a singleton: the one object)."""
 
     def parse_id(self, text: str) -> Any:
-        """The id in the URL as the rows have it; NotFound when it cannot be one."""
+        """The id in the URL, in the rows' type. Raises NotFound."""
         if not text.isascii() or not text.isdigit() or len(text) > 10:
             raise NotFound.of(self.name, text)
         return int(text)
@@ -86,14 +83,13 @@ class ClusterResource(ABC):
         return row.id
 
     def one(self, view: ClusterView, row: Any) -> Any:
-        """What a GET of one object answers: its row, or JSON as bytes."""
+        """The reply to a GET of one object: its row, or JSON as bytes."""
         return row
 
     def select(self, view: ClusterView, rows: Sequence[Any], query: Query) -> Sequence[Any]:
-        """The rows that the query asks for. Raises Invalid for a query that makes no sense.
+        """The rows that match the endpoint's own parameters (`query=`). Raises Invalid.
 
-        Only for parameters that the face declares (`query=`): filters by field, sorting, choosing
-        fields and paging are done afterwards, for all resources alike.
+        Generic filters, sorting, field selection and paging are applied afterwards.
         """
         return rows
 
@@ -108,24 +104,22 @@ class ClusterResource(ABC):
 
 @dataclass(frozen=True)
 class Fetched:
-    """What a call needed of a FetchedResource. `value` is a sequence of rows, or one row."""
+    """The result of a fetch: a sequence of rows, or one row."""
 
     value: Any
     age: Callable[[], tuple[float, bool]]
-    """Asked once the rows have been read: epoch seconds of the oldest of them, and whether they
-    could not be fetched again though they are old."""
+    """Called after the rows are read: epoch seconds of the oldest, and whether any is stale."""
     row_type: type[msgspec.Struct] | None = None
-    """Of these rows, where it is not that of all (`rows`)."""
+    """The type of these rows, if it differs from that of `rows`."""
 
 
 class FetchedResource(ClusterResource):
-    """A resource with too many rows to keep: those that a call needs are fetched for it."""
+    """A resource with too many rows to cache: each call fetches those that it needs."""
 
     @abstractmethod
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
-        """The rows that the query asks for; best a sequence that fetches what is read of it, and
-        (`cthulhu.listing.rows.Placed`) knows a row's place without fetching it. In the order of
-        `id_of`."""
+        """The matching rows in the order of `id_of`, ideally as a lazy sequence that can locate a
+        row without fetching it (`cthulhu.listing.rows.Placed`)."""
 
     @abstractmethod
     def fetch_one(self, view: ClusterView, identifier: Any) -> Fetched:
@@ -138,7 +132,7 @@ class FetchedResource(ClusterResource):
 
 @dataclass(frozen=True)
 class LastKnown:
-    """What `list` knows of a cluster that does not answer: served as stale."""
+    """Wraps a result of `list` that is served as stale because the cluster does not respond."""
 
     value: Any
 
@@ -146,25 +140,24 @@ class LastKnown:
 class ServiceResource(ABC):
     """A resource that cthulhu itself keeps: servers, events, requests, minion keys, clusters.
 
-    `fsid` is None for the global form; the form below `cluster/<fsid>` has it. A verb that is
-    not overridden answers 405.
+    `fsid` is set only for URLs under `cluster/<fsid>`. A verb that is not overridden returns 405.
     """
 
     name: ClassVar[str]
     commands: ClassVar[tuple[str, ...]] = ()
     maps: ClassVar[tuple[SyncType, ...]] = ()
-    """Maps of which a new version changes the rows: the stream says so."""
+    """The maps that the rows depend on; the stream announces their changes."""
     queries_itself: ClassVar[bool] = False
-    """`list` also filters by field, sorts, chooses fields and pages, which `cthulhu.listing` does
-    for all others. For rows that are in the database."""
+    """`list` does its own filtering, sorting, field selection and paging, as for database
+    tables."""
 
     def id_of(self, row: Any) -> Any:
-        """What tells rows apart, in the order of the list; pages need it."""
+        """A row's unique key, in list order; needed for paging."""
         return row.id
 
     @abstractmethod
     def list(self, manager: Manager, fsid: str | None, query: Query) -> Any:
-        """All rows that the parameters of the face ask for."""
+        """All rows that match the endpoint's own parameters."""
 
     @abstractmethod
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> Any: ...
@@ -172,7 +165,7 @@ class ServiceResource(ABC):
     def detail(
         self, manager: Manager, fsid: str | None, identifier: str, name: str, query: Query
     ) -> Any:
-        """A sub-resource of one object, such as `server/<fqdn>/doctor`; `name` may hold slashes."""
+        """A sub-resource of one object, such as `server/<fqdn>/doctor`; `name` may have slashes."""
         raise NotFound.of(self.name, f"{identifier}/{name}")
 
     def create(
@@ -198,7 +191,7 @@ class ServiceResource(ABC):
         attributes: dict[str, Any],
         caller: Caller,
     ) -> Result:
-        """Make the object of this id so, whether or not it is there."""
+        """Create or replace the object with this id."""
         raise MethodNotAllowed(f"{self.name} cannot be replaced")
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
@@ -212,14 +205,13 @@ class ServiceResource(ABC):
         rest: Sequence[str],
         attributes: dict[str, Any],
     ) -> Sequence[str]:
-        """The commands that a call would run, as one would type them; `rest` is its path below the
-        resource. Nothing is changed."""
-        raise MethodNotAllowed(f"What {method} does to a {self.name} is no command")
+        """The command lines for a dry run; `rest` is the path below the resource."""
+        raise MethodNotAllowed(f"{method} on {self.name} has no equivalent Ceph command")
 
     def before_bulk(  # noqa: B027 - most have nothing to check
         self, manager: Manager, fsid: str | None, verb: str, objects: Sequence[dict[str, Any]]
     ) -> None:
-        """Raises when a bulk PATCH or DELETE must not be begun at all, instead of failing in part."""
+        """Raises to reject a whole bulk PATCH or DELETE before any of it is executed."""
 
     def apply(
         self,
@@ -259,9 +251,9 @@ def plan_call(
     attributes: dict[str, Any],
     existing: Callable[[str], Any],
 ) -> Plan | None:
-    """What the factory makes of a call; `rest` is its path below the resource.
+    """The plan for an API call; `rest` is its path below the resource.
 
-    `existing` is given the text of an id and answers that of an object that is there, or raises NotFound.
+    `existing` parses the id of an existing object, or raises NotFound.
     """
     if method == "POST" and not rest:
         return factory.create(attributes)

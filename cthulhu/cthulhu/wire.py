@@ -12,7 +12,7 @@ IDEMPOTENCY_KEY = "Idempotency-Key"
 USER = "X-Calamari-User"
 REMOTE = "X-Calamari-Remote"
 ONLY_ASKS = "X-Calamari-Only-Asks"
-"""On a call that changes something: it changes nothing, and is answered with CommandsTold."""
+"""A dry run: the write changes nothing and returns a DryRun."""
 VERSION = "X-Calamari-Version"
 AGE = "X-Calamari-Age"
 STALE = "X-Calamari-Stale"
@@ -21,18 +21,16 @@ FRESHNESS_HEADERS = (ETAG, VERSION, AGE, STALE)
 
 LIST_WORDS = ("sort", "fields", "limit", "cursor", "page", "page_size")
 MAX_PAGE_SIZE = 10_000
-"""The original had no bound. More is refused: who got less than asked for would take it for all."""
+"""The original had no limit. More is rejected, since a truncated page would look complete."""
 LIST_OPERATORS = ("eq", "ne", "in", "lt", "lte", "gt", "gte", "contains", "startswith")
 """A filter is `<field>__<operator>=<value>`."""
 MAX_BULK = 1000
-"""Objects that one bulk call may name."""
 
 
 class Problem(msgspec.Struct, kw_only=True, omit_defaults=False):
-    """An error as it crosses the RPC and as the REST API shows it (RFC 9457).
+    """An error (RFC 9457). `code` is stable and meant for programs, `detail` is for people.
 
-    `code` is stable and meant for programs, `detail` is for people. `field` names the one
-    offending input field, `errors` maps every offending field to its messages.
+    `field` names one invalid input field, `errors` maps every invalid field to its messages.
     """
 
     status: int
@@ -51,7 +49,7 @@ class RequestAccepted(msgspec.Struct):
 
 
 class CommandsTold(msgspec.Struct):
-    """What a call would run, line by line, as one would type it; nothing when all is so already."""
+    """The command lines that a call would run; empty if nothing would change."""
 
     commands: list[str]
 
@@ -64,7 +62,7 @@ class BulkCall(msgspec.Struct):
 
 
 class BulkResult(msgspec.Struct, kw_only=True, omit_defaults=True):
-    """What the verb on this one object would have answered by itself."""
+    """The outcome for one object, as if it had been a separate call."""
 
     id: int | str
     status: int
@@ -95,7 +93,7 @@ class GatewayStatus(msgspec.Struct):
 
 
 class MasterStatus(msgspec.Struct):
-    """What a host must know of the salt-master to trust and to find it."""
+    """What a minion needs to find and trust salt-master."""
 
     fingerprint: str
     publish_port: int
@@ -103,10 +101,12 @@ class MasterStatus(msgspec.Struct):
 
 
 class HubStatus(msgspec.Struct):
-    """The longest that a greenlet of cthulhu had to wait for its turn, in seconds: ever, and in the
-    last minute. An idle cthulhu shows 0.01. `recent_cpu` is the longest that cthulhu itself computed
-    between two turns; where `recent` is much more, other processes had the processor. `longest_cpu`
-    is that of all its life, and `where` the functions in which it was seen then."""
+    """Stalls of cthulhu's event loop, in seconds; an idle cthulhu shows 0.01.
+
+    `longest` is the maximum since the start, `recent` that of the last minute. `longest_cpu` and
+    `recent_cpu` count only cthulhu's own CPU time; if `recent` is much larger, other processes had
+    the CPU. `where` is the stack during `longest_cpu`.
+    """
 
     longest: float
     longest_at: str
@@ -125,6 +125,6 @@ class ServiceStatus(msgspec.Struct):
     gateway: GatewayStatus
     resources: list[str]
     hub: HubStatus | None = None
-    """None from a cthulhu that does not tell."""
+    """None from an older cthulhu."""
     master: MasterStatus | None = None
-    """None while the gateway or the master cannot be asked."""
+    """None while salt-gateway or salt-master is unreachable."""

@@ -1,4 +1,4 @@
-"""Giving others their turn in the middle of long work: one thread carries all greenlets."""
+"""Yielding to other greenlets during long computations, since all share one thread."""
 
 from __future__ import annotations
 
@@ -11,34 +11,30 @@ import gevent
 T = TypeVar("T")
 
 Pause = Callable[[], None]
-"""What long work calls between its steps: a `Yielder`, or `go_on` where it must not be interrupted."""
+"""Called between the steps of long work: a `Yielder`, or `no_yield`."""
 
 TURN = 0.0005
 BUDGET = 0.010
-"""Seconds of work between two turns of others: each costs a millisecond or two."""
+"""Seconds of work between two yields, each of which costs 1 to 2 ms."""
 
 
 def yield_now() -> None:
-    """Let every greenlet that waits, also those for a socket or a time, have its turn.
-
-    `gevent.sleep(0)` is not enough: it only lets those run that are ready already, and the loop
-    does not look at sockets and timers until nobody is.
-    """
+    """Let all waiting greenlets run. `gevent.sleep(0)` would not poll sockets and timers."""
     gevent.sleep(TURN)
 
 
 def no_yield() -> None:
-    """The pause of work that must not be interrupted: none."""
+    """The Pause for work that must not be interrupted."""
 
 
 LOOK = 100
-"""Rows between two looks at the clock."""
+"""Rows between two checks of the clock."""
 BIG = 1000
-"""Rows of which the whole work may take longer than BUDGET."""
+"""The number of rows whose processing may exceed BUDGET."""
 
 
 class Yielder:
-    """Called now and then in a long loop: lets others have their turn when BUDGET is used up."""
+    """Call it regularly in a long loop: it yields once BUDGET is used up."""
 
     def __init__(self) -> None:
         self._since = time.perf_counter()
@@ -50,7 +46,7 @@ class Yielder:
 
 
 def yielding(rows: Iterable[T], pause: Pause | None = None) -> Iterator[T]:
-    """The rows of a long list, with a turn for others (or `pause`) now and then."""
+    """Iterate over a long list, calling `pause` (by default a Yielder) regularly."""
     pause = pause or Yielder()
     for number, row in enumerate(rows, 1):
         yield row

@@ -1,1 +1,1 @@
-"""What we know of each cluster: ClusterMonitor, its SyncObjects and the typed maps; and the servers."""
+"""Cluster and server state: ClusterMonitor, its SyncObjects, the typed maps and ServerMonitor."""

@@ -1,4 +1,4 @@
-"""What a cluster answered, as a typed struct."""
+"""Converts the JSON output of Ceph commands to typed structs."""
 
 from __future__ import annotations
 
@@ -12,11 +12,8 @@ T = TypeVar("T")
 
 
 def typed(answer: Any, kind: type[T]) -> T:
-    """Numbers in texts are taken as numbers, unknown fields are left out. Raises AgentFailed when
-    the answer has another form, as that of a release of Ceph that we do not know."""
+    """Accepts numbers in strings and ignores unknown fields. Raises AgentFailed."""
     try:
         return msgspec.convert(answer, kind, strict=False)
     except msgspec.ValidationError as error:
-        raise AgentFailed(
-            f"The cluster answered in a form that Calamari does not know: {error}"
-        ) from error
+        raise AgentFailed(f"Unexpected format of the cluster's reply: {error}") from error

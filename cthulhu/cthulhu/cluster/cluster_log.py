@@ -1,4 +1,4 @@
-"""The cluster's own log: its lines as they come from the watch, and as a monitor remembers them."""
+"""The cluster log: lines forwarded by the watch engine, returned by a mon, or read from a file."""
 
 from __future__ import annotations
 
@@ -19,14 +19,14 @@ log = logging.getLogger(__name__)
 RING_SIZE = 1000
 MOST_ANSWERS = 20
 FILE_READ_EACH = 600.0
-"""Seconds: what is written meanwhile is passed on to us."""
+"""Seconds; lines written in between are forwarded by the watch engine."""
 FILE_RETRY = 60.0
-"""The same when no file was found, or nobody answered."""
+"""Seconds, if no file could be read."""
 FILED = ("cluster", "audit")
 Question = tuple[int, str, str]
-"""Number of lines, channel, least level."""
+"""Number of lines, channel, minimum level."""
 LEVELS = ("debug", "info", "sec", "warn", "error")
-"""The less, the more there is; Ceph's own names."""
+"""Ceph's names, in ascending severity."""
 LEVEL_OF_PRIORITY = {
     "[DBG]": "debug",
     "[INF]": "info",
@@ -38,7 +38,7 @@ PRIORITY_OF_LEVEL = {level: priority for priority, level in LEVEL_OF_PRIORITY.it
 
 
 class LogEntryRow(msgspec.Struct):
-    """One line of the cluster's log."""
+    """One line of the cluster log."""
 
     id: str
     stamp: Time | None
@@ -51,8 +51,8 @@ class LogEntryRow(msgspec.Struct):
     message: str
 
     def text(self, address: str) -> str:
-        """`2014-01-19 18:30:29.170000 mon.a 192.0.2.1:6789/0 463 : [INF] text`, in UTC: as the log file
-        of the original Calamari's time had it. `address` is that of `who`; empty: not known."""
+        """In the log file format that the original Calamari served, in UTC: `2014-01-19
+        18:30:29.170000 mon.a 192.0.2.1:6789/0 463 : [INF] text`."""
         moment = datetime.fromisoformat(self.stamp).astimezone(UTC) if self.stamp else None
         stamp = moment.strftime("%Y-%m-%d %H:%M:%S.%f") if moment else "- -"
         number = self.id.rsplit("-", 2)[1]
@@ -75,7 +75,7 @@ class _WireLog(msgspec.Struct):
 
 
 class ClusterLog:
-    """The latest lines that the watch passed on (docs/wire.md, section 3)."""
+    """Caches the latest lines of one cluster's log (docs/wire.md, section 3)."""
 
     def __init__(self, fsid: str, stream: Stream) -> None:
         self._fsid = fsid
@@ -83,19 +83,19 @@ class ClusterLog:
         self._ring: deque[LogEntryRow] = deque(maxlen=RING_SIZE)
         self._known: deque[str] = deque(maxlen=RING_SIZE)
         self.generation = 0
-        """Grows with each line that is passed on."""
+        """Number of lines forwarded so far."""
         self._answers: dict[Question, tuple[int, float, list[LogEntryRow]]] = {}
         self._written: dict[str, list[LogEntryRow]] = {}
-        """Lines that were read from a monitor's file, by channel."""
+        """Lines read from a mon's log file, by channel."""
         self._read_again: dict[str, float] = {}
-        """When each is worth another look, in monotonic seconds."""
+        """By channel: when to read the file again, in monotonic seconds."""
 
     def on_lines(self, minion_id: str, payload: dict[str, Any]) -> None:
-        """A `ceph/log/<fsid>` event. Lines that another host told before are left out."""
+        """A `ceph/log/<fsid>` event. Lines already forwarded by another host are skipped."""
         try:
             told = msgspec.convert(payload, _WireLog, strict=False)
         except msgspec.ValidationError as error:
-            log.warning("The log lines of minion %s cannot be read: %s", minion_id, error)
+            log.warning("Invalid log lines from minion %s: %s", minion_id, error)
             return
         known = set(self._known)
         rows = [row for line in told.lines if (row := _row(line)).id not in known]
@@ -107,20 +107,20 @@ class ClusterLog:
             self._stream.publish("log", self._fsid, {"lines": lines, "dropped": told.dropped})
 
     def answered(self, question: Question, max_age: float) -> list[LogEntryRow] | None:
-        """What a monitor answered to the same question just now, if nothing has been told since."""
+        """A recent result of the same query, unless lines have arrived since."""
         generation, when, rows = self._answers.get(question, (-1, 0.0, []))
         if generation != self.generation or not 0 <= time.monotonic() - when < max_age:
             return None
         return rows
 
     def keep_answer(self, question: Question, generation: int, rows: list[LogEntryRow]) -> None:
-        """`generation` is that of the moment of the question."""
+        """`generation` is the one from before the query."""
         if len(self._answers) >= MOST_ANSWERS:
             self._answers.clear()
         self._answers[question] = (generation, time.monotonic(), rows)
 
     def latest(self, count: int, channel: str, level: str) -> list[LogEntryRow]:
-        """The last `count` lines that were passed on or read from a file, oldest first."""
+        """The last `count` lines that were forwarded or read from a file, oldest first."""
         known = {row.id: row for rows in (*self._written.values(), self._ring) for row in rows}
         wanted = [
             row
@@ -130,13 +130,13 @@ class ClusterLog:
         return sorted(wanted, key=lambda row: row.stamp or "")[-count:]
 
     def unread(self, channel: str) -> list[str]:
-        """The channels of `channel` whose files have not been read for a while."""
+        """The channels matching `channel` whose files are due to be read."""
         channels = FILED if channel == "*" else (channel,)
         return [name for name in channels if self._read_again.get(name, 0) <= time.monotonic()]
 
     def keep_written(self, channel: str, rows: list[LogEntryRow]) -> None:
-        """What the file of that channel ends with: the last lines, and the last that are not of level
-        debug, which would soon push all others out."""
+        """Cache the last lines of a file, and separately the last above level debug, which debug
+        lines would otherwise crowd out."""
         pause = FILE_READ_EACH if rows else FILE_RETRY
         self._read_again[channel] = time.monotonic() + pause
         telling = [row for row in rows if row.level != "debug"][-RING_SIZE:]
@@ -145,7 +145,7 @@ class ClusterLog:
 
 
 def is_at_least(level: str, wanted: str) -> bool:
-    """A level that we do not know is shown always."""
+    """Unknown levels always pass."""
     if level not in LEVELS or wanted not in LEVELS:
         return True
     return LEVELS.index(level) >= LEVELS.index(wanted)
@@ -187,7 +187,7 @@ def _row(line: _WireLine) -> LogEntryRow:
 
 
 def _identifier(stamp: datetime | None, who: str, seq: int) -> str:
-    """The same for a line however we came by it: a float of seconds has no exact microseconds."""
+    """The same from every source: rounded to milliseconds, since a float loses microseconds."""
     moment = round(stamp.timestamp() * 1000) if stamp else 0
     return f"{who}-{seq}-{moment}"
 

@@ -45,7 +45,7 @@ class Clusters:
         return [self._monitors[fsid] for fsid in sorted(self._monitors)]
 
     def add(self, fsid: str, name: str) -> ClusterMonitor:
-        log.info("Managing the cluster %s (%s)", name, fsid)
+        log.info("Managing cluster %s (%s)", name, fsid)
         self._monitors[fsid] = self._create(fsid, name)
         self._hooks.on_cluster_added(fsid)
         return self._monitors[fsid]
@@ -63,10 +63,10 @@ class Clusters:
     def on_heartbeat(self, fsid: str, minion_id: str, payload: dict[str, Any]) -> None:
         if fsid not in self._monitors:
             if not _FSID.fullmatch(fsid):
-                log.warning("%s reports a cluster with the fsid %.60r", minion_id, fsid)
+                log.warning("%s reports a cluster with an invalid fsid: %.60r", minion_id, fsid)
                 return
             added = self.add(fsid, str(payload.get("name") or "ceph")[:255])
-            # Before any request of this cluster is journalled: a restart must know it.
+            # Stored before any request of this cluster, which a restart could not resume without.
             self._store.later(table.touch, fsid, added.view.conf_name, now())
         self._monitors[fsid].on_heartbeat(minion_id, payload)
 

@@ -1,4 +1,4 @@
-"""Contacts: which monitors' hosts report a cluster, how often, and when their silence means something."""
+"""Contacts: which mon hosts report a cluster, how often, and when they count as late."""
 
 from __future__ import annotations
 
@@ -13,18 +13,18 @@ from .host_clock import HostClock
 DEFAULT_PERIOD = 10.0
 SHORTEST_PERIOD = 5.0
 FIRST_WORD = 12.0
-"""Seconds after our start within which a host that lives has spoken."""
+"""Seconds after cthulhu's start within which a live host has reported."""
 STALE_PERIODS = 3.0
 LATE_PERIODS = 2.0
-"""Who reports each minute (a host without the watch engine) is not silent before the second one."""
+"""A host without the watch engine reports once a minute: it may miss one report."""
 CLOCK_MEMORY = 60.0
 START_GRACE = 30.0
-"""Seconds after our start during which silence is ours, not the cluster's."""
+"""Seconds after cthulhu's start during which no cluster counts as late."""
 
 
 @dataclass
 class Contact:
-    """The last word of one monitor's host about the cluster."""
+    """The last heartbeat of one mon host."""
 
     at: float
     """Monotonic seconds."""
@@ -34,12 +34,12 @@ class Contact:
 
     @property
     def ahead(self) -> float:
-        """Seconds by which the host's clock is ahead of ours; 0 as long as it has not told."""
+        """Seconds by which the host's clock is ahead of ours; 0 if unknown."""
         return self.clock.ahead or 0.0
 
 
 class Contacts:
-    """The hosts that have reported one cluster since we started."""
+    """The hosts that have reported one cluster since cthulhu started."""
 
     def __init__(self, config: Config, monotonic: Callable[[], float] = time.monotonic) -> None:
         self._config = config
@@ -48,7 +48,7 @@ class Contacts:
         self._by_minion: dict[str, Contact] = {}
 
     def hear(self, minion_id: str, payload: dict[str, Any], now: float) -> Contact:
-        """A `ceph/cluster/<fsid>` event of that host has come, at `now` of our clock."""
+        """A `ceph/cluster/<fsid>` event, received at `now` (epoch seconds)."""
         period = float(payload.get("period") or DEFAULT_PERIOD)
         known = self._by_minion.get(minion_id)
         clock = known.clock if known else HostClock(CLOCK_MEMORY)
@@ -60,7 +60,7 @@ class Contacts:
         return contact
 
     def command_minion(self, is_free: Callable[[str], bool] = lambda _: True) -> str | None:
-        """The minion through which commands go now; None when no monitor's host is in contact."""
+        """The minion to send commands to; None if no mon host is in contact."""
         alive = [
             (contact.leader, contact.at, minion_id)
             for minion_id, contact in self._in_contact()
@@ -69,15 +69,14 @@ class Contacts:
         return max(alive)[2] if alive else None
 
     def was_just_heard(self, age: float | None) -> bool:
-        """Whether a host was in contact `age` seconds ago, be it before our start."""
+        """Whether a heartbeat of this age, also from before a restart, still counts as contact."""
         return age is not None and age <= SHORTEST_PERIOD * self._config.favorite_timeout_factor
 
     def is_first_word_due(self) -> bool:
-        """We have just started: hosts that live will be heard within moments."""
+        """Whether cthulhu has just started and no host has reported yet."""
         return not self._by_minion and self._monotonic() - self._started < FIRST_WORD
 
     def has_leader(self) -> bool:
-        """Whether the host of the quorum's leader is in contact."""
         return any(contact.leader for _, contact in self._in_contact())
 
     def _in_contact(self) -> list[tuple[str, Contact]]:
@@ -90,13 +89,12 @@ class Contacts:
         ]
 
     def clock_of(self, minion_id: str) -> float:
-        """What the clock of that host shows now, in epoch seconds, as its events have told; ours
-        when they have not. It is rather behind than ahead of the truth."""
+        """A lower bound of the host's current time in epoch seconds; our own time if unknown."""
         contact = self._by_minion.get(minion_id)
         return time.time() + (contact.ahead if contact else 0.0)
 
     def is_stale(self, age: float | None) -> bool:
-        """Nobody has confirmed for several of the announced periods what is `age` seconds old."""
+        """Whether state of this age has missed several heartbeats."""
         period = self._period()
         if age is None or period is None:
             return True
@@ -104,7 +102,7 @@ class Contacts:
         return age > max(limit, LATE_PERIODS * period)
 
     def is_late(self, age: float | None) -> bool:
-        """The cluster has been silent for so long that people must be told."""
+        """Whether the cluster has been silent long enough for an event."""
         threshold = self._config.cluster_contact_threshold
         running = self._monotonic() - self._started
         if age is None or running < START_GRACE:
@@ -115,8 +113,8 @@ class Contacts:
         return age > max(threshold, LATE_PERIODS * period)
 
     def _period(self) -> float | None:
-        """How often the cluster was reported at the last; None: not since we started. A host that had
-        fallen silent before does not count, nor does one whose watch engine has ended."""
+        """The shortest heartbeat period among the hosts that reported last; None if none has. Hosts
+        that went silent earlier do not count."""
         if not self._by_minion:
             return None
         last = max(contact.at for contact in self._by_minion.values())

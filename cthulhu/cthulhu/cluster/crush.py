@@ -1,7 +1,4 @@
-"""The CRUSH map, typed: `osd crush dump`, and what follows from it.
-
-Weights are 16.16 fixed point, as the mon prints them; nothing here is modified in place.
-"""
+"""The CRUSH map (`osd crush dump`), typed and immutable. Weights are 16.16 fixed point."""
 
 from __future__ import annotations
 
@@ -14,7 +11,7 @@ import msgspec
 ONE = 0x10000
 """The weight 1.0."""
 SHADOW = "~"
-"""`default~ssd` is the shadow of `default` for a device class: Ceph keeps it, nobody else."""
+"""`default~ssd` is the shadow bucket of `default` for a device class; Ceph maintains it."""
 
 
 class CrushItem(msgspec.Struct, gc=False):
@@ -24,8 +21,6 @@ class CrushItem(msgspec.Struct, gc=False):
 
 
 class CrushBucket(msgspec.Struct, gc=False):
-    """One bucket."""
-
     id: int
     name: str
     type_id: int = 0
@@ -41,7 +36,7 @@ class CrushBucket(msgspec.Struct, gc=False):
 
 
 class CrushRule(msgspec.Struct, gc=False):
-    """One rule. Since Quincy Ceph does not tell a rule's set and sizes any more."""
+    """Since Quincy, rules have no `ruleset`, `min_size` or `max_size`."""
 
     rule_id: int
     rule_name: str
@@ -63,7 +58,7 @@ class CrushType(msgspec.Struct, gc=False):
 
 
 class CrushDevice(msgspec.Struct, gc=False):
-    """One device. A place in the map that no OSD has is called `device<n>`."""
+    """An unused slot is named `device<n>`."""
 
     id: int
     name: str = ""
@@ -86,7 +81,7 @@ class Crush(msgspec.Struct, dict=True):
 
     @cached_property
     def nodes(self) -> list[CrushBucket]:
-        """The buckets that people made, without the shadows; by descending id, as Ceph lists them."""
+        """The buckets without shadow buckets, by descending id as Ceph lists them."""
         return sorted((b for b in self.buckets if not b.is_shadow), key=lambda b: -b.id)
 
     @cached_property

@@ -1,6 +1,4 @@
-"""Commands that put items where they shall be in the CRUSH map, each without a moment in between in
-which an OSD is nowhere.
-"""
+"""Commands that move items in the CRUSH map without ever leaving an OSD unplaced."""
 
 from __future__ import annotations
 
@@ -14,22 +12,22 @@ from .queries import Command
 
 HOST = "host"
 WEIGHT_STEP = 2
-"""A difference in raw weight that is none: Ceph cuts weights to 16 binary places."""
+"""Tolerance in raw weight: Ceph truncates weights to 16 binary places."""
 
 
 def checked_items(
     osd_map: OsdMap, items: Sequence[dict[str, Any]], inside: Iterable[int] = ()
 ) -> dict[int, float | None]:
-    """Item id to the weight asked for, None: as it is. `inside`: the bucket and all above it.
+    """Item id to the requested weight (None: unchanged). `inside`: the bucket and its ancestors.
 
-    Raises Invalid (named twice, a cycle), NotFound (no such bucket or OSD; a shadow is none).
+    Raises Invalid for duplicates and cycles, NotFound for unknown items and shadow buckets.
     """
     above = set(inside)
     found: dict[int, float | None] = {}
     for number, item in enumerate(items):
         identifier = item["id"]
         if identifier in found:
-            raise Invalid(f"{identifier} is named twice", field=f"items.{number}.id")
+            raise Invalid(f"{identifier} is listed twice", field=f"items.{number}.id")
         if identifier < 0 and identifier not in osd_map.crush.node_by_id:
             raise NotFound.of("crush_node", identifier)
         if identifier >= 0 and identifier not in osd_map.osd_by_id:
@@ -37,16 +35,16 @@ def checked_items(
         if identifier in above:
             name = osd_map.crush.node_by_id[identifier].name
             raise Invalid(
-                f"{name} cannot lie below itself: it is this bucket, or above it",
+                f"{name} cannot be moved below itself: it is this bucket or one of its ancestors",
                 field=f"items.{number}.id",
             )
-        # The weight of a bucket is the sum of what it holds; a client may send it back.
+        # Clients may echo a bucket's weight, which is only the sum of its items.
         found[identifier] = item.get("weight") if identifier >= 0 else None
     return found
 
 
 def bucket_named(crush: Crush, to: dict[str, str]) -> CrushBucket:
-    """The bucket that a `move` goes to, by its `type` and `name`. Raises Invalid (a shadow is none)."""
+    """The destination of a `move`, by `type` and `name`. Raises Invalid."""
     found = crush.node_by_id.get(crush.id_by_name.get(to["name"], 0))
     if found is None or found.type_name != to["type"]:
         raise Invalid(f"There is no {to['type']} {to['name']}", field="to.name")
@@ -64,8 +62,8 @@ def same(weight: float | None, held: int) -> bool:
 def placing(
     crush: Crush, identifier: int, weight: float | None, place: str, bucket: CrushBucket | None
 ) -> Command | None:
-    """The command that brings an item to `place` (`host=node1`), which is `bucket` if that exists.
-    None when it is there, and has that weight."""
+    """The command that moves an item to `place` (`host=node1`), which is `bucket` if that exists.
+    None if the item is already there with that weight."""
     held = {item.id: item.weight for item in bucket.items} if bucket else {}
     if identifier < 0:
         if identifier in held:
@@ -86,8 +84,8 @@ def _present_weight(crush: Crush, osd_id: int) -> int:
 
 
 def taking_out(crush: Crush, identifier: int, name: str) -> Command:
-    """The command that takes an item out of the bucket of that name. An empty bucket goes for good, one that holds
-    something is left as a root of its own: nothing below it is lost."""
+    """The command that removes an item from the named bucket. An empty bucket is deleted; any other
+    becomes a root, so that its items are kept."""
     if identifier >= 0:
         return "osd crush rm", {"name": f"osd.{identifier}", "ancestor": name}
     below = crush.node_by_id[identifier]
@@ -96,10 +94,10 @@ def taking_out(crush: Crush, identifier: int, name: str) -> Command:
 
 
 def staying(osd_map: OsdMap, osd_ids: Iterable[int], location: dict[str, str]) -> list[Command]:
-    """The commands that let OSDs come back to this place when they restart.
+    """The commands that keep OSDs at this location when they restart.
 
-    A starting OSD puts itself below the bucket of its `crush_location`: by default the one of type
-    host that has its host's name, up to the first dot.
+    A starting OSD moves itself to its `crush_location`, by default the host bucket with its short
+    host name.
     """
     kind, name = next(iter(location.items()))
     words = " ".join(f"{kind}={name}" for kind, name in reversed(location.items()))

@@ -1,4 +1,4 @@
-"""CRUSH rules as the API shows them; the resources of rules and of rule sets share them."""
+"""CRUSH rules as the API shows them, for the rule and rule set resources."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ MSR_TYPES = {"replicated": 4, "erasure": 5}
 """Of rules with the step `choosemsr` (Squid and later)."""
 TYPE_NAMES = {number: name for types in (TYPES, MSR_TYPES) for name, number in types.items()}
 MIN_SIZE, MAX_SIZE = 1, 10
-"""What a rule says of a release that has no sizes of rules any more (Quincy and later)."""
+"""Defaults for Quincy and later, where rules have no sizes."""
 
 
 class CrushRuleRow(msgspec.Struct):
@@ -24,20 +24,20 @@ class CrushRuleRow(msgspec.Struct):
     id: int
     name: str
     ruleset: int
-    """The id, wherever Ceph has rule sets no more"""
+    """Equal to the id on releases without rule sets"""
     type: str
     """replicated or erasure"""
     min_size: int
-    """1 where Ceph has no sizes of rules any more"""
+    """1 on releases without rule sizes"""
     max_size: int
-    """10 where Ceph has no sizes of rules any more"""
+    """10 on releases without rule sizes"""
     osd_count: int
     """OSDs below the buckets that it takes"""
     steps: list[CrushStep]
 
 
 def type_number(name: str, steps: Iterable[Triple]) -> int:
-    """The type of a rule for such pools, by its steps."""
+    """Ceph's rule type for this pool type and these steps."""
     is_msr = any(opcode == OPCODES[CHOOSE_MSR] for opcode, *_ in steps)
     return (MSR_TYPES if is_msr else TYPES)[name]
 

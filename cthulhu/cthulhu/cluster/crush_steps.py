@@ -1,7 +1,7 @@
 """Steps of CRUSH rules: as Ceph prints them, as the API shows them, and as the map stores them.
 
-Ceph's JSON prints only half of the operations by name; the others are numbers there (`opcode`,
-`arg1`, `arg2`). Here every operation has its name, and every step comes back as it went in.
+Ceph's JSON prints some operations only as numbers (`opcode`, `arg1`, `arg2`). Here all have names,
+and every step round-trips.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ OPCODES = {
     "set_choose_local_fallback_tries": 11,
     "set_chooseleaf_vary_r": 12,
     "set_chooseleaf_stable": 13,
-    # Squid and later: a rule of these tries again from its beginning
+    # Squid and later: multi-step retry
     "set_msr_descents": 14,
     "set_msr_collision_tries": 15,
     "choosemsr": 16,
@@ -43,7 +43,7 @@ MEMBERS = {
     **dict.fromkeys(CHOOSES, frozenset({"num", "type"})),
     **dict.fromkeys(SETS, frozenset({"num"})),
 }
-"""Operation to the members that its steps have."""
+"""The fields of each operation."""
 MAX_INT = 2**31 - 1
 
 Triple = list[int]
@@ -51,7 +51,7 @@ Triple = list[int]
 
 
 class CrushStep(msgspec.Struct, omit_defaults=True):
-    """One step, with the members that its operation has."""
+    """One step of a rule. Which fields it has depends on the operation."""
 
     op: str
     item: int | None = None
@@ -77,7 +77,7 @@ def shown(step: Mapping[str, Any]) -> CrushStep:
     if "opcode" not in step:
         return msgspec.convert(dict(step), CrushStep)
     code = int(step["opcode"])
-    # An operation that is newer than this list is still shown, by its number.
+    # An unknown operation is shown by its number.
     return CrushStep(NAMES.get(code, f"opcode_{code}"), num=int(step.get("arg1", 0)))
 
 
@@ -93,7 +93,7 @@ def stored(step: Mapping[str, Any], crush: Crush) -> Triple:
 
 
 def parse(steps: Sequence[Mapping[str, Any]], crush: Crush) -> list[Triple]:
-    """Steps as a client gives them, for the compiled map. Raises BadSteps with all that is wrong."""
+    """A client's steps in the form of the compiled map. Raises BadSteps with every error."""
     errors: dict[str, list[str]] = {}
     triples = []
     for number, step in enumerate(steps):
@@ -113,10 +113,10 @@ def _parse_one(step: Mapping[str, Any], crush: Crush) -> Triple:
     if op not in OPCODES:
         raise BadSteps({"op": [f"Must be one of {', '.join(OPCODES)}"]})
     allowed = MEMBERS.get(op, frozenset())
-    # Old clients send every member, empty where it does not apply.
+    # Old clients send every field, empty where it does not apply.
     extra = [name for name, value in step.items() if name not in {"op", *allowed} and value]
     if extra:
-        raise BadSteps({name: [f"A step {op} has no {name}"] for name in extra})
+        raise BadSteps({name: [f"A {op} step has no {name}"] for name in extra})
     if op == "take":
         return [OPCODES[op], _taken(step, crush), 0]
     if "num" not in allowed:
@@ -124,7 +124,7 @@ def _parse_one(step: Mapping[str, Any], crush: Crush) -> Triple:
     number = step.get("num")
     least = 0 if op in SETS else -MAX_INT
     if isinstance(number, bool) or not isinstance(number, int) or not least <= number <= MAX_INT:
-        raise BadSteps({"num": [f"A step {op} needs num, a whole number from {least}"]})
+        raise BadSteps({"num": [f"A {op} step needs num, an integer of at least {least}"]})
     if op in SETS:
         return [OPCODES[op], number, 0]
     kind = step.get("type")
@@ -144,17 +144,17 @@ def _taken(step: Mapping[str, Any], crush: Crush) -> int:
             raise BadSteps({"item": [f"{name} has the id {found}"]})
         return found
     if isinstance(item, bool) or not isinstance(item, int):
-        raise BadSteps({"item": ["A step take needs item or item_name"]})
+        raise BadSteps({"item": ["A take step needs item or item_name"]})
     if item not in crush.bucket_by_id and item not in crush.id_by_name.values():
         raise BadSteps({"item": [f"There is no bucket {item}"]})
     return item
 
 
 def _order(steps: Sequence[Mapping[str, Any]], triples: Sequence[Triple]) -> dict[str, list[str]]:
-    """What is wrong with the order: Ceph would take such a rule, and then place nothing by it.
+    """Errors in the order of the steps: Ceph would accept such a rule and map nothing with it.
 
-    The monitors try a new rule out, and count what it emits by OSD: a bucket there is a write
-    outside of their memory, so that they refuse the rule or take it by chance.
+    The mons test a new rule and index an array by what it emits. An emitted bucket is an
+    out-of-bounds write there, so they accept or reject the rule at random.
     """
     holding = osds = False
     for number, (step, (_, argument, kind)) in enumerate(zip(steps, triples, strict=True)):
@@ -166,7 +166,7 @@ def _order(steps: Sequence[Mapping[str, Any]], triples: Sequence[Triple]) -> dic
         elif op in CHOOSES:
             osds = kind == 0 or op.startswith("chooseleaf")
         elif op == "emit" and not osds:
-            return {f"{number}.op": ["Buckets are held here, not OSDs: choose OSDs before emit"]}
+            return {f"{number}.op": ["This would emit buckets: choose OSDs before emit"]}
         elif op == "emit":
             holding = False
     if not steps or steps[-1]["op"] != "emit":

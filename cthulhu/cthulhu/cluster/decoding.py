@@ -1,5 +1,5 @@
-"""Unpacking and decoding a big map in steps: with 10,000 OSDs it is tens of megabytes of JSON, and
-decoding it in one call would hold up every other greenlet for a tenth of a second."""
+"""Incremental decoding of big maps: with 10,000 OSDs, one call would block all other greenlets for
+100 ms."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ Parts = dict[str, msgspec.Raw]
 
 PIECE_IN = 1 << 16
 PIECE_OUT = 1 << 20
-"""Bytes between two pauses, packed and unpacked: a millisecond or two."""
+"""Compressed and uncompressed bytes between two pauses: 1 to 2 ms."""
 
 
 def unpack(data: bytes, pause: Pause) -> bytes:
@@ -34,15 +34,14 @@ def unpack(data: bytes, pause: Pause) -> bytes:
             piece = unpacker.unconsumed_tail
             pause()
     if not unpacker.eof:
-        raise zlib.error("the data ends too early")
+        raise zlib.error("truncated data")
     return b"".join(pieces)
 
 
 def spliced(old: bytes, change: dict[str, Any], pause: Pause) -> bytes:
-    """The text that an agent had after this change (docs/wire.md, section 3).
+    """`old` with an agent's delta applied (docs/wire.md, section 3).
 
-    Raises ValueError when our old text is not the one that it had before; KeyError, TypeError,
-    zlib.error.
+    Raises ValueError if the delta has another base; KeyError, TypeError, zlib.error.
     """
     inserted = unpack(change["data"], pause)
     pieces, end, used = [], 0, 0
@@ -52,7 +51,7 @@ def spliced(old: bytes, change: dict[str, Any], pause: Pause) -> bytes:
     new = b"".join([*pieces, old[end:]])
     pause()
     if zlib.crc32(new) != change["crc"]:
-        raise ValueError("the change is one of another text")
+        raise ValueError("checksum mismatch after applying the delta")
     return new
 
 
@@ -62,11 +61,9 @@ def parts_of(raw: bytes | msgspec.Raw) -> Parts:
 
 
 def assemble(parts: Parts, kind: type[S], pause: Pause, former: tuple[Parts, S] | None = None) -> S:
-    """The object of these parts, as msgspec would decode the whole; lists and objects in it are
-    decoded piece by piece. Raises msgspec.DecodeError, msgspec.ValidationError.
+    """Decode `parts` piece by piece. Raises msgspec.DecodeError, msgspec.ValidationError.
 
-    What is the same, byte for byte, as in the `former` object is not decoded but taken from it:
-    nobody may change these objects.
+    Parts whose bytes are unchanged are shared with `former`, so the objects must not be modified.
     """
     values: dict[str, Any] = {}
     for field in msgspec.structs.fields(kind):
@@ -84,7 +81,7 @@ def assemble(parts: Parts, kind: type[S], pause: Pause, former: tuple[Parts, S] 
         pause()
     try:
         return kind(**values)
-    except TypeError as error:  # a field that must be there is not
+    except TypeError as error:  # a required field is missing
         raise msgspec.ValidationError(str(error)) from error
 
 
@@ -112,7 +109,7 @@ def _list(
     pause: Pause,
     former: tuple[msgspec.Raw, list[msgspec.Struct]] | None,
 ) -> list[msgspec.Struct]:
-    """Most of the OSDs are in a map as they were in the one before, and at the same place."""
+    """Reuses the items that are unchanged at the same index, which most OSDs are."""
     decode = _decoder(kind).decode
     items = _items(part)
     pause()

@@ -1,4 +1,4 @@
-"""Fetcher: brings a cluster's maps from the agents, one question at a time to each."""
+"""Fetcher: fetches a cluster's maps from the agents, with one job at a time for each."""
 
 from __future__ import annotations
 
@@ -18,26 +18,25 @@ from .sync_objects import SyncType, Version
 log = logging.getLogger(__name__)
 
 LEAST = 20.0
-"""Seconds after which an agent's answer is late, unless it is known to need longer."""
+"""Seconds after which a reply is late, unless the agent is known to be slow."""
 LOOK = 1.0
-"""Seconds between two looks whether it has come after all."""
 LONGEST = 600.0
-"""Seconds after which a job is given up of which the agent says nothing at all."""
+"""Seconds after which a job without a reply is abandoned."""
 FIRST_PAUSE, LONGEST_PAUSE = 5.0, 60.0
-"""Seconds until an agent that had not given a map is asked for it again."""
+"""Backoff in seconds before fetching the same map from the same agent again."""
 
 ERRORS = (NoAnswer, JobFailed, GatewayUnavailable, GatewayError)
 
 Take = Callable[[str, SyncType, dict[str, Any], float], Version]
-"""Keep what a minion sent when it was asked at that time (epoch seconds), and say which version
-of the map there is now. Raises JobFailed when it is of no use."""
+"""Stores a map that was requested at that time (epoch seconds) and returns the current version.
+Raises JobFailed if the map is invalid."""
 
 
 class _Lane:
-    """What one agent is asked for.
+    """The fetches from one agent.
 
-    `late`: it works on its answer for longer than it should; who waits for it has been told.
-    `stuck`: nor does that end soon, so that others may be asked for the same.
+    `late`: its job has timed out and the waiting callers have got an error. `stuck`: the job is
+    still running much later, so other agents may be used for the same maps.
     """
 
     def __init__(self) -> None:
@@ -47,14 +46,13 @@ class _Lane:
         self.late = False
         self.stuck = False
         self.pauses: dict[SyncType, tuple[float, int]] = {}
-        """Maps that it did not give: when to try again, and the failures in a row."""
+        """For maps that failed: when to retry, and the number of consecutive failures."""
 
 
 class Fetcher:
-    """All that is wanted of an agent while it works on an answer is its next question.
+    """Fetches requested while an agent is busy are batched into its next job.
 
-    What it works on it is never asked again: the answer is taken whenever it comes, also after
-    nobody waits for it any more.
+    A running job is never duplicated, and its result is used even if nobody waits for it any more.
     """
 
     def __init__(self, fsid: str, name: str, jobs: Jobs, take: Take) -> None:
@@ -66,7 +64,7 @@ class Fetcher:
         self._closed = False
 
     def close(self) -> None:
-        """Nothing more is asked, and an answer that still comes is dropped."""
+        """Start no more jobs, and drop replies that still arrive."""
         self._closed = True
 
     def _require_open(self) -> None:
@@ -74,7 +72,6 @@ class Fetcher:
             raise JobFailed("the cluster has been forgotten")
 
     def is_under_way(self, sync_type: SyncType) -> bool:
-        """Whether an agent is being asked for it, or will be next."""
         return any(
             sync_type in lane.wanted or sync_type in lane.asked
             for lane in self._lanes.values()
@@ -82,21 +79,19 @@ class Fetcher:
         )
 
     def is_late(self, minion_id: str) -> bool:
-        """Whether that agent is busy for longer than it should be."""
         lane = self._lanes.get(minion_id)
         return lane is not None and lane.late
 
     def rests(self, minion_id: str, sync_type: SyncType) -> bool:
-        """Whether that agent just failed to give this map."""
         lane = self._lanes.get(minion_id)
         return lane is not None and time.monotonic() < lane.pauses.get(sync_type, (0.0, 0))[0]
 
     def order(self, sync_type: SyncType, minion_id: str) -> AsyncResult[Version]:
-        """Have the agent asked for this map from now on; the version that it had then, or one of ERRORS."""
+        """Queue a fetch. The result is the version held afterwards, or one of ERRORS."""
         lane = self._lanes.setdefault(minion_id, _Lane())
         if lane.late:
             refused: AsyncResult[Version] = AsyncResult()
-            refused.set_exception(NoAnswer(f"{minion_id} is still busy with an earlier question"))
+            refused.set_exception(NoAnswer(f"{minion_id} is still busy with an earlier fetch"))
             return refused
         order = lane.wanted.setdefault(sync_type, AsyncResult())
         if not lane.works:
@@ -118,7 +113,6 @@ class Fetcher:
             lane.works = False
 
     def _refuse(self, lane: _Lane, error: Exception) -> None:
-        """Tell those who wait that it cannot be had now."""
         for sync_type, order in [*lane.asked.items(), *lane.wanted.items()]:
             if not order.ready():
                 self._fail(lane, sync_type, order, error)
@@ -133,13 +127,13 @@ class Fetcher:
         order.set_exception(error)
 
     def _ask(self, minion_id: str, lane: _Lane) -> None:
-        """Raises one of ERRORS when nothing of what is asked for can be had."""
+        """Raises one of ERRORS if the whole job fails."""
         asked = time.time()
         kinds = [str(sync_type) for sync_type in lane.asked]
         try:
             reply = self._answer(minion_id, lane, "ceph.get_cluster_objects", [self._name, kinds])
         except FunctionMissing:
-            # An agent of before this function. It is brought up to date soon.
+            # An older agent, which is about to be updated.
             for sync_type in list(lane.asked):
                 asked = time.time()
                 words = [self._name, str(sync_type), None, True]
@@ -171,7 +165,7 @@ class Fetcher:
     def _answer(
         self, minion_id: str, lane: _Lane, function: str, arguments: list[Any]
     ) -> dict[str, Any]:
-        """Waits for as long as the agent works on it. Raises one of ERRORS."""
+        """Waits as long as the job runs. Raises one of ERRORS."""
         self._require_open()
         jid = self._jobs.publish(minion_id, function, arguments)
         began = time.monotonic()
@@ -192,7 +186,7 @@ class Fetcher:
                     doubt = gevent.spawn(self._jobs.still_runs, jid, minion_id, patience)
                 elif doubt.ready():
                     if not doubt.value:
-                        # It may have come to its end just now.
+                        # It may have finished just now.
                         reply = self._jobs.wait(jid, minion_id, 0.0, True, patient=False)
                         break
                     if time.monotonic() - began > LONGEST:
@@ -200,5 +194,5 @@ class Fetcher:
                     lane.stuck, doubt, patience = True, None, 2 * patience
         self._require_open()
         if not isinstance(reply, dict) or reply.get("fsid") != self._fsid:
-            raise JobFailed(f"{minion_id} answered {reply!r:.200}")
+            raise JobFailed(f"{minion_id} returned {reply!r:.200}")
         return reply

@@ -1,4 +1,4 @@
-"""HealthLog: since when each health check of a cluster is there, and why those that are muted are."""
+"""HealthLog: when each health check of a cluster was raised, and who muted it."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from .maps import Health
 
 
 class HealthLog:
-    """Compares each new health report with what was there before, and writes the difference down."""
+    """Stores the difference between consecutive health reports."""
 
     def __init__(self, fsid: str, store: Store) -> None:
         self._fsid = fsid
@@ -21,17 +21,16 @@ class HealthLog:
         self._last_words: dict[str, str] = {}
         self._notes: dict[str, MuteNote] = {}
         self.generation = 0
-        """Grows when something changes that the health report itself does not show."""
+        """Incremented on changes that the health report does not show."""
 
     def restore(self) -> None:
-        """Take over what the database remembers."""
         appearances, notes = self._store.run(table.load, self._fsid)
         self._open = {appearance.code: appearance for appearance in appearances}
         self._last_words = {appearance.code: appearance.message for appearance in appearances}
         self._notes = {note.code: note for note in notes}
 
     def on_health(self, health: Health, when: datetime | None = None) -> None:
-        """A new report. A check whose severity changed counts as gone and come."""
+        """A check whose severity changed counts as cleared and raised again."""
         when = when or now()
         gone = [
             (code, self._last_words.get(code, appearance.message))
@@ -52,7 +51,7 @@ class HealthLog:
         self._drop_notes(health)
 
     def since(self, code: str) -> datetime | None:
-        """When we first saw the check that is there now; None for one that is not."""
+        """When an active check was first seen; None if it is not active."""
         appearance = self._open.get(code)
         return appearance.since if appearance else None
 
@@ -60,7 +59,7 @@ class HealthLog:
         return self._notes.get(code)
 
     def keep_note(self, note: MuteNote) -> None:
-        """Remember who muted a check and why, until it is not muted any more."""
+        """Record who muted a check and why, until it is unmuted."""
         self._notes[note.code] = note
         self.generation += 1
         self._store.later(table.keep_note, self._fsid, note)

@@ -14,15 +14,15 @@ log = logging.getLogger(__name__)
 
 DEFAULT_PERIOD = 60.0
 
-# What may stand in a URL as the name of a server. Salt's minion ids keep to it too.
+# Server names must be safe in a URL, as Salt's minion ids are.
 _HOST_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,254}")
 
 Epoch = Annotated[float, msgspec.Meta(ge=0, le=32503680000)]
-"""Epoch seconds up to the year 3000: what a datetime can hold, and no NaN."""
+"""Epoch seconds up to the year 3000: within the range of datetime, and not NaN."""
 
 
 class BadHeartbeat(Exception):
-    """An agent sent a heartbeat that cannot be read."""
+    """An agent sent an invalid heartbeat."""
 
 
 class ServiceKey(NamedTuple):
@@ -34,16 +34,16 @@ class ServiceKey(NamedTuple):
 
 
 class AgentProblem(msgspec.Struct, frozen=True):
-    """Something that keeps the agent on a host from doing its work."""
+    """A problem that prevents the agent on a host from working."""
 
     code: str
     message: str
     fix: str = ""
-    """What to do about it"""
+    """How to fix it"""
 
 
 class ServiceReport(msgspec.Struct):
-    """One running daemon, as its admin socket tells. `status` is the mon_status of a mon."""
+    """One running daemon, from its admin socket. `status` is the mon_status of a mon."""
 
     type: str
     id: str
@@ -59,14 +59,14 @@ class ServerHeartbeat(msgspec.Struct):
     ceph_version: str | None = None
     agent_version: str | None = None
     services: dict[str, ServiceReport] | None = None
-    """None: the agent could not look. Then what we knew before is the best that we know."""
+    """None: the agent could not list them, so the last known ones are kept."""
     problems: list[AgentProblem] = []
     manage: bool = False
     period: Annotated[float, msgspec.Meta(gt=0, le=86400)] = DEFAULT_PERIOD
     sent_at: Epoch = 0.0
 
     def running(self) -> dict[ServiceKey, ServiceReport]:
-        """The daemons that say which cluster they belong to."""
+        """The daemons whose fsid is known."""
         return {
             ServiceKey(service.fsid, service.type, service.id): service
             for service in (self.services or {}).values()
@@ -75,7 +75,7 @@ class ServerHeartbeat(msgspec.Struct):
 
 
 def parse(minion_id: str, payload: Any) -> ServerHeartbeat:
-    """Raises BadHeartbeat. A host name that could not stand in a URL gives way to the minion id."""
+    """Raises BadHeartbeat. The minion id replaces an FQDN that is not safe in a URL."""
     try:
         heartbeat = msgspec.convert(payload, ServerHeartbeat, strict=False)
     except msgspec.ValidationError as error:
@@ -90,11 +90,11 @@ def parse(minion_id: str, payload: Any) -> ServerHeartbeat:
 
 
 def opinion_of(key: ServiceKey, status: dict[str, Any] | None) -> MonStatus | None:
-    """A mon's own mon_status, typed; None when it gave none or it cannot be read."""
+    """A mon's own mon_status, typed; None if it is missing or invalid."""
     if status is None or key.type != "mon":
         return None
     try:
         return msgspec.convert(status, MonStatus, strict=False)
     except msgspec.ValidationError as error:
-        log.warning("The mon_status of mon.%s (%s) cannot be read: %s", key.id, key.fsid, error)
+        log.warning("Invalid mon_status of mon.%s (%s): %s", key.id, key.fsid, error)
         return None

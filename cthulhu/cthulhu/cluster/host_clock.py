@@ -1,20 +1,19 @@
-"""How far the clock of a host is from ours, learnt from when it says that it sent its messages."""
+"""The clock offset of a host, estimated from the timestamps of its messages."""
 
 from __future__ import annotations
 
 
 class HostClock:
-    """A message that came late makes a clock look slow: the fastest of the last `memory` seconds counts."""
+    """Delays make a clock look slow, so the largest offset of the last `memory` seconds counts."""
 
     def __init__(self, memory: float) -> None:
         self.ahead: float | None = None
-        """Seconds by which it is ahead of ours, at least: messages take time to come. None: not told."""
+        """Lower bound of the seconds by which it is ahead of ours; None if unknown."""
         self._memory = memory
         self._at = 0.0
 
     def hear(self, sent_at: float, now: float, at: float) -> None:
-        """What was sent at `sent_at` of its clock has come at `now` of ours (epoch seconds); `at`:
-        monotonic seconds."""
+        """`sent_at` (its clock) and `now` (ours) are epoch seconds, `at` is monotonic."""
         ahead = sent_at - now
         if self.ahead is None or ahead >= self.ahead or at - self._at >= self._memory:
             self.ahead, self._at = ahead, at

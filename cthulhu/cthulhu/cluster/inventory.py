@@ -1,4 +1,4 @@
-"""Inventory: which daemon is on which server, out of heartbeats and maps that may disagree."""
+"""Inventory: which daemon is on which server, from heartbeats and maps that may disagree."""
 
 from __future__ import annotations
 
@@ -7,16 +7,15 @@ from .placement import Placement
 from .server_state import ServerState, Service
 
 MAPPED = ("osd", "mon", "mds")
-"""Service types whose cluster map tells which of them exist."""
+"""Service types whose daemons are listed in a cluster map."""
 KEPT_WHEN_STOPPED = (*MAPPED, "mgr")
-"""The others (RADOS gateways, clients) have a new name at each start: a stopped one is gone."""
+"""The others (RGW, clients) get a new name at each start."""
 
 
 class Inventory:
-    """Each daemon is on exactly one server. Where a heartbeat and a map disagree about a daemon,
-    the heartbeat of a live agent wins: it looked at the process.
+    """Each daemon is on exactly one server. A live agent's heartbeat takes precedence over a map.
 
-    `touched` collects the FQDNs of servers that may look different now.
+    `touched` collects the FQDNs of servers that may have changed.
     """
 
     def __init__(self) -> None:
@@ -26,7 +25,6 @@ class Inventory:
         self._mapped: dict[tuple[str, str], frozenset[str]] = {}
 
     def add(self, server: ServerState) -> ServerState:
-        """Take up a server with the services that it has."""
         self.servers[server.fqdn] = server
         for key in server.services:
             self.home[key] = server.fqdn
@@ -39,12 +37,10 @@ class Inventory:
         self.touched.add(fqdn)
 
     def fqdns_by_hostname(self, fsid: str | None = None) -> dict[str, str]:
-        """Host name, and FQDN, to FQDN. Of several servers that call themselves the same, the first
-        managed one; for the maps of a cluster rather one of its own hosts, and never one that is
-        another cluster's.
-        """
+        """Host name or FQDN to FQDN. Among servers of the same name, prefers the hosts of this
+        cluster, then managed ones; hosts of other clusters are excluded."""
         servers = [s for s in self.servers.values() if fsid is None or not s.is_elsewhere(fsid)]
-        # The later entries overwrite the earlier ones, so the best right to a name comes last.
+        # Later entries overwrite earlier ones, so the best match comes last.
         ascending = sorted(
             servers,
             key=lambda s: (fsid is None or not s.has_services_of(fsid), not s.managed, s.fqdn),
@@ -53,10 +49,10 @@ class Inventory:
         names.update((server.fqdn, server.fqdn) for server in servers)
         return names
 
-    # What an agent says
+    # Heartbeats
 
     def claim(self, server: ServerState, running: dict[ServiceKey, Service]) -> None:
-        """These are the daemons that run on this server, and no others do."""
+        """Exactly these daemons run on this server."""
         for key, service in running.items():
             if self._may_take(server, key):
                 self.place(key, server)
@@ -71,18 +67,17 @@ class Inventory:
         self.touched.add(server.fqdn)
 
     def _may_take(self, server: ServerState, key: ServiceKey) -> bool:
-        """Two hosts that both claim a daemon must not take it from each other at each heartbeat:
-        the one that claimed it last keeps it for as long as it does.
-        """
+        """A daemon that two hosts report must not flap: it stays with the one that began to report
+        it last."""
         home = self.home.get(key)
         if home is None or home == server.fqdn or key not in server.claims:
             return True
         return not self.servers[home].vouches_for(key)
 
-    # What the maps say
+    # Maps
 
     def exist(self, fsid: str, service_type: str, ids: frozenset[str]) -> None:
-        """Forget the others, unless an agent sees them run: those go when they stop."""
+        """Drop daemons that are not in `ids`, except those that an agent reports as running."""
         self._mapped[fsid, service_type] = ids
         gone = [
             key
@@ -96,7 +91,7 @@ class Inventory:
     def locate(
         self, key: ServiceKey, placement: Placement | None, up: bool, names: dict[str, str]
     ) -> None:
-        """Put a daemon where its map says. `names`: host name to FQDN of the servers we know."""
+        """Place a daemon according to its map. `names`: host name to FQDN."""
         home = self.home.get(key)
         target = names.get(placement.hostname, placement.hostname) if placement else None
         if home is not None and _stays(key, self.servers[home], target, placement):
@@ -104,7 +99,7 @@ class Inventory:
         elif target is not None and placement is not None:
             known = self.servers.get(target)
             if known is not None and known.is_elsewhere(key.fsid):
-                # A host of another cluster has this very name: this one needs another.
+                # A host of another cluster has the same name.
                 target = f"{placement.hostname}.{key.fsid}"
                 known = self.servers.get(target)
             server = known or self.add(ServerState(target, placement.hostname, managed=False))
@@ -112,7 +107,7 @@ class Inventory:
             server.services[key] = Service(up)
         else:
             return
-        # Without an agent, the map is all that tells whether the daemon runs.
+        # Without an agent, only the map shows whether the daemon runs.
         if not server.managed and server.services[key].running != up:
             server.services[key] = Service(up)
             self.touched.add(server.fqdn)
@@ -120,7 +115,7 @@ class Inventory:
     def is_located(
         self, key: ServiceKey, placement: Placement | None, up: bool, names: dict[str, str]
     ) -> bool:
-        """Would `locate` change nothing?"""
+        """Whether `locate` would change nothing."""
         home = self.home.get(key)
         if home is None:
             return placement is None
@@ -138,16 +133,13 @@ class Inventory:
             self.drop(key)
 
     def _is_gone(self, key: ServiceKey) -> bool:
-        """Is a daemon that does not run unknown to its cluster, too?"""
+        """Whether a stopped daemon no longer exists in its cluster."""
         if key.type not in KEPT_WHEN_STOPPED:
             return True
         mapped = self._mapped.get((key.fsid, key.type))
         return mapped is not None and key.id not in mapped
 
-    # The association itself
-
     def place(self, key: ServiceKey, server: ServerState) -> None:
-        """Put a service onto a server, off any other."""
         home = self.home.get(key)
         if home == server.fqdn:
             return

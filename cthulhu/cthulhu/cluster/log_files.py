@@ -1,4 +1,4 @@
-"""The cluster's log as its monitors write it to files: it reaches back further than they remember."""
+"""Reads the cluster log from the mons' log files, which reach back further than `log last`."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ log = logging.getLogger(__name__)
 TIMEOUT = 5.0
 MOST_HOSTS = 2
 MOST_LINES = 10_000
-"""What an agent reads at most. Most lines of a file are reports of the manager at level debug."""
+"""The agent's limit. Most lines of a file are the mgr's reports at level debug."""
 _LINE = re.compile(
     r"(?P<stamp>\d{4}-\d\d-\d\d[T ]\S+) (?P<who>\S+) \([^)]*\) (?P<seq>\d+) : "
     r"(?P<channel>\S+) (?P<priority>\[\w+\]) (?P<message>.*)"
@@ -23,10 +23,9 @@ _LINE = re.compile(
 
 
 def read_files(view: ClusterView, channel: str) -> list[LogEntryRow]:
-    """The end of the file of a channel (`cluster`, `audit`), oldest first; nothing when no monitor's
-    host has one that can be read."""
+    """The end of a channel's file (`cluster`, `audit`), oldest first; empty if none is readable."""
     name = view.conf_name if channel == "cluster" else f"{view.conf_name}.{channel}"
-    paths = [f"ceph/{name}.log", f"ceph/{view.fsid}/{name}.log"]  # the latter: of cephadm
+    paths = [f"ceph/{name}.log", f"ceph/{view.fsid}/{name}.log"]  # the latter is cephadm's
     for minion_id in _hosts(view)[:MOST_HOSTS]:
         try:
             for path in paths:
@@ -36,12 +35,12 @@ def read_files(view: ClusterView, channel: str) -> list[LogEntryRow]:
                 if isinstance(found, dict):
                     return rows_of_text(str(found.get("lines", "")))
         except (NoReply, AgentFailed, GatewayUnavailable) as error:
-            log.info("The log file of %s on %s: %s", view.name, minion_id, error)
+            log.info("Cannot read the log file of %s on %s: %s", view.name, minion_id, error)
     return []
 
 
 def rows_of_text(text: str) -> list[LogEntryRow]:
-    """Lines as a monitor writes them; what follows the first line of a message is left out."""
+    """Continuation lines of a message are skipped."""
     rows = []
     for line in yielding(text.splitlines()):
         found = _LINE.fullmatch(line)
@@ -53,7 +52,7 @@ def rows_of_text(text: str) -> list[LogEntryRow]:
 
 
 def _hosts(view: ClusterView) -> list[str]:
-    """The minions in contact on whose hosts monitors are; those whose monitor runs first."""
+    """The minions of the mon hosts in contact, those with a running mon first."""
     found = []
     for server in view.servers.servers(view.fsid):
         running = [s.running for key, s in server.services.items() if key[:2] == (view.fsid, "mon")]

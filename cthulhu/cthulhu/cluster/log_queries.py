@@ -1,4 +1,4 @@
-"""Asking a monitor for the last lines of the cluster's log."""
+"""Queries a mon for the last lines of the cluster log."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def line_count(query: dict[str, list[str]]) -> int:
 
 
 def log_query(query: dict[str, list[str]]) -> tuple[int, str, str]:
-    """Number of lines, channel and least level that a query asks for. Raises Invalid."""
+    """Number of lines, channel and minimum level of a query. Raises Invalid."""
     lines = line_count(query)
     channel = query.get("channel", ["cluster"])[-1]
     if channel not in CHANNELS:
@@ -38,15 +38,12 @@ def log_query(query: dict[str, list[str]]) -> tuple[int, str, str]:
 def last_lines(
     view: ClusterView, told: ClusterLog, count: int, channel: str, level: str
 ) -> tuple[list[LogEntryRow], bool]:
-    """The last lines, oldest first (`log last`), and whether a monitor has confirmed that they are.
-    Raises what `view.ask` raises when there are none.
+    """The last lines, oldest first, and whether a mon confirmed them. Raises what `view.ask` raises
+    if there are none.
 
-    Ceph 16 keeps 50 lines of a channel, of which the audit channel's are soon lines of reading
-    commands (level debug): what was passed on to us before is put to them, and when that is not
-    enough, or no monitor answers, the end of the file that a monitor writes.
-
-    An answer serves for `MAX_AGE` seconds, if no newer line was passed on meanwhile: several pages
-    of one view of the log are one question.
+    Ceph 16 keeps only 50 lines per channel, and debug lines soon fill the audit channel. So `log
+    last` is merged with the forwarded lines and, if those are too few, with a mon's log file. The
+    result is cached for `MAX_AGE` seconds or until a new line arrives.
     """
     if count < 1:
         return [], True

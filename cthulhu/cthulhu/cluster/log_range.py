@@ -1,4 +1,4 @@
-"""The lines of the cluster's log between two moments."""
+"""The lines of the cluster log within a time range."""
 
 from __future__ import annotations
 
@@ -15,11 +15,10 @@ from .view import ClusterView
 def asked_lines(
     view: ClusterView, told: ClusterLog, query: dict[str, list[str]]
 ) -> tuple[list[LogEntryRow], bool]:
-    """The last lines that a query asks for, and whether a monitor has confirmed that they are.
+    """The last lines that match a query, and whether a mon confirmed them.
 
-    `since` (inclusive) and `until` (exclusive) choose among all that is known; where the last lines
-    do not reach back so far, the end of a monitor's file is read (`log_files.MOST_LINES`).
-    Raises Invalid, and what `last_lines` raises.
+    `since` is inclusive, `until` exclusive. If the last lines do not reach back far enough, a mon's
+    log file is read. Raises Invalid, and what `last_lines` raises.
     """
     count, channel, level = log_query(query)
     since, until = _moment(query, "since"), _moment(query, "until")
@@ -36,7 +35,6 @@ def asked_lines(
 
 
 def _begins_after(rows: list[LogEntryRow], since: datetime | None) -> bool:
-    """Older lines may belong to it."""
     first = _when(rows[0])
     return since is None or first is None or first > since
 

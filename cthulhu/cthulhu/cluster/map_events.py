@@ -1,7 +1,7 @@
-"""Which changes of a cluster's maps are events, how severe, and in which words.
+"""Turns changes of a cluster's maps into events.
 
-Messages and severities are the original Calamari's, so that whoever filters them goes on
-working. Ours beyond those: OSDs marked in and out, and health checks one by one.
+Messages and severities are the original Calamari's, so that existing filters keep working.
+Additions: OSDs marked in and out, and individual health checks.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ HEALTH_LEVELS = {"HEALTH_OK": 0, "HEALTH_WARN": 1, "HEALTH_ERR": 2}
 
 @dataclass(frozen=True)
 class Finding:
-    """One event in the making."""
+    """The arguments of `Eventer.emit`."""
 
     severity: Severity
     message: str
@@ -31,15 +31,11 @@ class Finding:
     service_type: str | None = None
     service_id: str | None = None
     topic: str | None = None
-    """Its tag on Salt's event bus, without the prefix."""
     ends: Severity | None = None
-    """Of a RECOVERY: how severe that was which is over; None: a WARNING."""
     matter: str | None = None
-    """The same for the beginning and the end of something."""
 
 
 def findings_of_map(view: ClusterView, old: SyncObject, new: SyncObject) -> Iterator[Finding]:
-    """What is different in `new`, in the order of ids."""
     rule = _RULES.get(new.type)
     if rule is not None:
         yield from rule(view, old.data, new.data)
@@ -81,7 +77,7 @@ def _osd_changes(
         return
     down = Severity.WARNING, f"{name} went down{on}"
     up = Severity.RECOVERY, f"{name} came up{on}"
-    # A map that we have not seen, after epoch `since`, may have shown it otherwise.
+    # A skipped epoch after `since` may have had another state.
     if was.up and (not is_.up or is_.down_at > since):
         yield from (down, up) if is_.up else (down,)
     elif not was.up and (is_.up or is_.up_from > since):
@@ -122,7 +118,7 @@ def _mon_status(view: ClusterView, old: MonStatus, new: MonStatus) -> Iterator[F
 
 
 def _quorum_names(status: MonStatus) -> set[str]:
-    """By name, because a rank belongs to another mon once one has been added or removed."""
+    """By name, because ranks shift when a mon is added or removed."""
     mons = status.monmap.mons if status.monmap else []
     return {mon.name for mon in mons if mon.rank in status.quorum}
 
@@ -165,8 +161,7 @@ def _health(view: ClusterView, old: Health, new: Health) -> Iterator[Finding]:
 
 
 def _checks(view: ClusterView, old: Health, new: Health) -> Iterator[Finding]:
-    """Checks that came, became worse, are not muted any more, or have ended. A muted one is no
-    event: somebody knows of it."""
+    """Checks that were raised, worsened, unmuted or cleared. Muted checks emit no event."""
     before, after = _unmuted(old), _unmuted(new)
     for code, level in sorted(after.items()):
         if HEALTH_LEVELS.get(level, 0) > HEALTH_LEVELS.get(before.get(code, ""), 0):

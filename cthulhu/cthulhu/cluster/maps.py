@@ -1,4 +1,4 @@
-"""The smaller maps of a cluster, typed. Fields that we do not use are left in the raw JSON."""
+"""The smaller maps of a cluster, typed. Unused fields stay in the raw JSON."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import msgspec
 
 
 class MonAddress(msgspec.Struct):
-    """One way to a monitor: `v2` or `v1` (older ones say `legacy`)."""
+    """`type` is `v2` or `v1` (`legacy` in older releases)."""
 
     type: str = ""
     addr: str = ""
@@ -29,7 +29,7 @@ class Mon(msgspec.Struct):
 
     @property
     def addresses(self) -> str:
-        """As `mon_host` of a ceph.conf names them: `[v2:10.0.0.1:3300,v1:10.0.0.1:6789]`."""
+        """In the format of `mon_host`: `[v2:10.0.0.1:3300,v1:10.0.0.1:6789]`."""
         ways = [
             f"{way.type}:{way.addr}" for way in self.public_addrs.addrvec if way.type != "legacy"
         ]
@@ -56,7 +56,7 @@ class MonStatus(msgspec.Struct):
 
 
 class MdsInfo(msgspec.Struct):
-    """One metadata server of `fs dump`. `state` is such as `up:active` or `up:standby`."""
+    """One MDS of `fs dump`. `state` is such as `up:active` or `up:standby`."""
 
     name: str = ""
     state: str = ""
@@ -82,36 +82,31 @@ class FileSystem(msgspec.Struct):
 
 
 class MdsMetadata(msgspec.Struct):
-    """One daemon of `mds metadata`; what has just come or gone may have no host name."""
+    """One daemon of `mds metadata`; one that is starting or stopping may have no host name."""
 
     name: str = ""
     hostname: str = ""
 
 
 class MdsMap(msgspec.Struct):
-    """`fs dump` (or the older `mds dump`), with `mds_metadata` put in by the agent."""
+    """`fs dump` (or the older `mds dump`), with `mds_metadata` added by the agent."""
 
     epoch: int = 0
     standbys: list[MdsInfo] = []
     filesystems: list[FileSystem] = []
     info: dict[str, MdsInfo] = {}
-    """Of `mds dump`, which knew one file system only."""
+    """Only in `mds dump`, which has a single file system."""
     mds_metadata: list[MdsMetadata] = []
 
     @property
     def daemons(self) -> dict[str, MdsInfo]:
-        """Name to what the map says of it."""
         ranked = [self.info, *(system.mdsmap.info for system in self.filesystems)]
         known = [*self.standbys, *(mds for info in ranked for mds in info.values())]
         return {mds.name: mds for mds in known if mds.name}
 
 
 class PgSummary(msgspec.Struct):
-    """Counts of PG states, as the agent computes them from `pg dump pgs_brief`.
-
-    The keys of `by_osd` and `by_pool` are ids as strings; a state is a joined string
-    such as `active+clean`.
-    """
+    """Counts of PGs by state (`active+clean`), from `pg dump pgs_brief`. Ids are strings."""
 
     by_osd: dict[str, dict[str, int]] = {}
     by_pool: dict[str, dict[str, int]] = {}
@@ -135,7 +130,7 @@ class HealthCheck(msgspec.Struct):
 
 
 class HealthMute(msgspec.Struct):
-    """A muted check. `ttl` is when that ends, as Ceph prints times; empty: never."""
+    """A muted check. `ttl` is the expiry in Ceph's time format; empty: never."""
 
     code: str
     ttl: str = ""

@@ -1,4 +1,4 @@
-"""ClusterMonitor: one cluster, kept up to date by the agents on its monitors' hosts."""
+"""ClusterMonitor: one cluster, kept up to date by the agents on its mon hosts."""
 
 from __future__ import annotations
 
@@ -35,16 +35,16 @@ from .view import ClusterView
 log = logging.getLogger(__name__)
 
 LEADER_FIRST = 1.0
-"""Seconds in which the leader's host sends by itself what another host says is new."""
+"""Seconds to wait for the leader's host to push a version that another host announced."""
 PERSIST_EVERY = 10.0
-"""Seconds between two stored versions of one map: a busy cluster makes several a second."""
+"""Minimum seconds between two stored versions of a map; a busy cluster has several a second."""
 
 
 class ClusterMonitor:
-    """Holds the SyncObjects of one cluster and fetches what the heartbeats say is newer.
+    """Holds the SyncObjects of one cluster and fetches newer versions that heartbeats announce.
 
-    Any host with a monitor in quorum may report; a newer version is taken from whoever has it.
-    Commands go to the host of the quorum's leader while it is in contact, else to any other.
+    Any host with a mon in quorum may report. Commands go to the host of the quorum leader while it
+    is in contact, else to any other.
     """
 
     def __init__(
@@ -78,24 +78,23 @@ class ClusterMonitor:
         self._on_change = on_change
         """Called when a map or the contact has changed. Must not block."""
         self.changes = 0
-        """Grows whenever a request has changed something: what was asked before is then old."""
+        """Incremented whenever a request has changed something, which expires cached queries."""
         self._contacts = Contacts(config)
         self._confirmed = 0.0
-        """Epoch seconds of the last word from any monitor's host; 0: never."""
+        """Epoch seconds of the last heartbeat from any mon host; 0: never."""
         self._told: dict[str, float] = {}
-        """Maps whose version is a digest, and when the last of each was true at the earliest."""
+        """For maps versioned by digest: the earliest time at which the held one was current."""
         self._behind: dict[SyncType, float] = {}
-        """Maps of which a monitor has a newer version than we hold, and when ours was last known
-        to be the newest."""
+        """For maps that are known to be outdated: when ours was last known to be current."""
         self._fetcher = Fetcher(fsid, name, jobs, self._take_fetched)
         self._wanted: dict[SyncType, tuple[Version, str | None]] = {}
-        """What was wanted during a fetch, which may be of an older version: the last of it."""
+        """The last version announced during a fetch, which may return an older one."""
         self._taking: dict[SyncType, Semaphore] = {kind: Semaphore() for kind in SyncType}
-        """Held while a map of this type is taken in steps: no other may overtake it."""
+        """Held while a map of this type is processed incrementally, so that none overtakes it."""
         self._following = Semaphore()
-        """Held while a change is taken: the next one may build on it."""
+        """Held while a delta is applied: the next one may build on it."""
         self._next: dict[SyncType, tuple[str, dict[str, Any], float]] = {}
-        """What came with an event meanwhile: minion, map and when."""
+        """The last map that arrived with an event during processing: minion, map and time."""
         self._changed = Event()
         self._late = False
         self._was_stale = False
@@ -114,17 +113,16 @@ class ClusterMonitor:
 
     @property
     def age(self) -> float | None:
-        """Seconds since a monitor's host last confirmed what we hold; None: never."""
+        """Seconds since the last heartbeat of a mon host; None: never."""
         return max(0.0, time.time() - self._confirmed) if self._confirmed else None
 
     @property
     def stale(self) -> bool:
-        """Nobody has confirmed what we hold for several of the announced periods."""
         return self._contacts.is_stale(self.age)
 
     def freshness(self, maps: Iterable[SyncType]) -> tuple[float | None, bool]:
-        """Age in seconds and staleness of what is made of these maps. A map that is known to be
-        superseded is as old as the last word that it was not."""
+        """Age in seconds and staleness of data derived from these maps. An outdated map is as old
+        as its last confirmation."""
         confirmed = min(
             self._confirmed, *(self._behind.get(sync_type, self._confirmed) for sync_type in maps)
         )
@@ -132,28 +130,27 @@ class ClusterMonitor:
         return age, self._contacts.is_stale(age)
 
     def command_minion(self, is_free: Callable[[str], bool] = lambda _: True) -> str | None:
-        """The minion through which commands go now; None when no monitor's host is in contact."""
+        """The minion to send commands to; None if no mon host is in contact."""
         return self._contacts.command_minion(is_free)
 
     def _minion_to_ask(self) -> str | None:
-        """The same; just after our start the first word of a host is worth a moment."""
+        """The same, but waits for the first heartbeat after cthulhu's start."""
         while (minion_id := self.command_minion()) is None and self._contacts.is_first_word_due():
             self.wait_for_change(0.2)
         return minion_id
 
     def require_contact(self) -> None:
-        """Raises ClusterUnavailable when what we hold may be too old for a change to be judged by it.
+        """Raises ClusterUnavailable if the maps may be too old to validate a change against.
 
-        After a short restart it is not: the maps and the time of the last word are in the database.
+        A short restart does not count: the maps and the time of the last heartbeat are stored.
         """
         if not self._contacts.was_just_heard(self.age):
             self.view.asker.minion()
 
     def clock_of(self, minion_id: str) -> float:
-        """See `Contacts.clock_of`."""
         return self._contacts.clock_of(minion_id)
 
-    # What the agents say
+    # Heartbeats and maps
 
     def on_heartbeat(self, minion_id: str, payload: dict[str, Any]) -> None:
         """A `ceph/cluster/<fsid>` event (docs/wire.md, section 3)."""
@@ -187,7 +184,7 @@ class ClusterMonitor:
     def on_manager(
         self, name: str, objects: dict[str, Any], osd_epoch: int | None, told: float
     ) -> None:
-        """Maps from the managers' module, true at `told`. It confirms none of the others."""
+        """Maps from the mgr module, current at `told`. They confirm no other map."""
         for sync_type, wire in objects.items():
             if not self._is_overtaken(sync_type, told):
                 self._take_at_once(name, sync_type, wire, time.time())
@@ -195,20 +192,20 @@ class ClusterMonitor:
             gevent.spawn_later(LEADER_FIRST, self.want, SyncType.OSD_MAP, osd_epoch)
 
     def _miss(self, sync_type: SyncType, version: Version, minion_id: str, told: float) -> None:
-        """The leader's host should have sent it by now."""
+        """The leader's host should have pushed this version by now."""
         if sync_type in ORDERED or told >= self._told.get(sync_type, 0.0):
             self.want(sync_type, version, minion_id)
 
     def _take_change(self, minion_id: str, sync_type: SyncType, change: dict[str, Any]) -> None:
-        """What makes the new version of the one that we should hold; else the whole is fetched."""
+        """Apply a delta; fetch the whole map if it has another base."""
         with self._following:
             if change.get("since") == self.sync_objects.version(sync_type):
                 self._take_in_steps(minion_id, sync_type, change, time.time())
         self.want(sync_type, change["version"], minion_id)
 
     def _is_overtaken(self, sync_type: str, told: float) -> bool:
-        """Whether we know a digest's map from later than `told` (epoch seconds of our clock): that
-        one was overtaken on its way. Who drops a newer one by mistake hears of its version soon."""
+        """Whether we hold a digest-versioned map from later than `told` (our clock). If a newer map
+        is dropped by mistake, the next heartbeat announces it again."""
         if sync_type in ORDERED:
             return False
         overtaken = told < self._told.get(sync_type, 0.0)
@@ -216,7 +213,7 @@ class ClusterMonitor:
         return overtaken
 
     def want(self, sync_type: SyncType, version: Version, minion_id: str | None = None) -> None:
-        """See to it that we soon hold this version: one fetch of a type at a time."""
+        """Fetch this version unless we hold it, with one fetch of a type at a time."""
         if not self.sync_objects.is_news(sync_type, version):
             return
         if self._fetcher.is_under_way(sync_type):
@@ -224,7 +221,7 @@ class ClusterMonitor:
             return
         source = minion_id or self.command_minion()
         if source is None or self._fetcher.rests(source, sync_type):
-            return  # it is wanted again with the next heartbeat
+            return  # the next heartbeat retries
         order = self._fetcher.order(sync_type, source)
         order.rawlink(lambda _: self._fetched(sync_type, source, order.exception))
 
@@ -236,14 +233,14 @@ class ClusterMonitor:
             self.want(sync_type, *self._wanted.pop(sync_type))
 
     def restore(self, stored: table.StoredCluster) -> None:
-        """Take over what the database remembers; it is stale until somebody confirms it."""
+        """Load the stored state, which is stale until a heartbeat confirms it."""
         self._confirmed = stored.update_time.timestamp()
         self.health_log.restore()
         for row in stored.maps:
             try:
                 self._restore_map(row)
             except (BadSyncObject, ValueError) as error:
-                log.warning("Stored %s of %s is unusable: %s", row.sync_type, self.name, error)
+                log.warning("Stored %s of %s is invalid: %s", row.sync_type, self.name, error)
 
     def _restore_map(self, row: table.StoredMap) -> None:
         sync_type = SyncType(row.sync_type)
@@ -251,11 +248,11 @@ class ClusterMonitor:
         self.sync_objects.accept(candidate)
 
     def forget(self) -> None:
-        """A map that is on its way would bring the cluster's services and rows back."""
+        """A fetch in flight would otherwise bring the cluster's services and rows back."""
         self._fetcher.close()
 
     def tick(self) -> None:
-        """Each ten seconds: has the cluster fallen silent, or come back?"""
+        """Every ten seconds: emit an event when contact is lost or regained."""
         late = self._contacts.is_late(self.age)
         if late != self._late:
             self._late = late
@@ -264,14 +261,14 @@ class ClusterMonitor:
         self.remember()
 
     def remember(self) -> None:
-        """Have all that a restart needs in the database."""
+        """Store everything that a restart needs."""
         if self._confirmed:
             self._store.later(table.touch, self.fsid, self.view.conf_name, self.update_time)
         self.store_maps()
 
     def store_maps(self) -> None:
-        """Store what was left to the next tick. What is said to be complete must be in the maps
-        also after a crash, so this comes before it is said."""
+        """Store the maps deferred to the next tick. Called before a request completes, so that its
+        effect is in the maps after a crash, too."""
         for sync_type in list(self._to_persist):
             self._keep(self.sync_objects.get(sync_type))
 
@@ -293,13 +290,13 @@ class ClusterMonitor:
             self._stream.publish("contact", self.fsid, data)
 
     def refresh(self, sync_type: SyncType) -> Version:
-        """Fetch a map now, and return the version that a monitor had after this was called.
+        """Fetch a map and return a version that was current after the call began.
 
-        Raises NoAnswer, JobFailed, GatewayUnavailable or GatewayError when that cannot be had.
+        Raises NoAnswer, JobFailed, GatewayUnavailable or GatewayError.
         """
         source = self.command_minion(lambda minion_id: not self._fetcher.is_late(minion_id))
         if source is None:
-            raise NoAnswer("no monitor's host is in contact and free to answer")
+            raise NoAnswer("no mon host is in contact and idle")
         self._fetcher.order(sync_type, source).get()
         return self.sync_objects.get(sync_type).version
 
@@ -310,14 +307,14 @@ class ClusterMonitor:
         if self.sync_objects.peek(sync_type) is not None and self._is_overtaken(sync_type, asked):
             return self.sync_objects.get(sync_type).version
         if not self._take_in_steps(minion_id, sync_type, wire, time.time()):
-            raise JobFailed(self.last_error or f"{minion_id} sent a {sync_type} of no use")
+            raise JobFailed(self.last_error or f"{minion_id} sent an invalid {sync_type}")
         return self.sync_objects.get(sync_type).version
 
     def _take_at_once(
         self, minion_id: str, sync_type: str, wire: dict[str, Any], when: float
     ) -> None:
-        """A map that came with an event: a small one. Never blocks: behind one of its type that is
-        being taken it waits, and only the last that came."""
+        """Process a small map that came with an event. Never blocks: while another of its type is
+        being processed, only the last to arrive is queued."""
         kind = SyncType(sync_type) if sync_type in SyncType.__members__.values() else None
         if kind is not None and self._taking[kind].locked():
             self._next[kind] = (minion_id, wire, when)
@@ -327,7 +324,7 @@ class ClusterMonitor:
     def _take_in_steps(
         self, minion_id: str, sync_type: SyncType, wire: dict[str, Any], when: float
     ) -> bool:
-        """A map that was fetched: it may be of 10,000 OSDs, and all of it 100 ms of work."""
+        """Process a fetched map, which takes 100 ms with 10,000 OSDs."""
         with self._taking[sync_type]:
             taken = self._take(minion_id, sync_type, wire, when, Yielder())
             while sync_type in self._next:
@@ -343,10 +340,9 @@ class ClusterMonitor:
         when: float,
         pause: Pause = no_yield,
     ) -> bool:
-        """Keep a map if it is news. False when it cannot be read.
+        """Keep a map if it is newer; False if it is invalid.
 
-        Between two pauses readers see either the former map or this one, with all that follows
-        from it.
+        At each pause, readers see either the old or the new map, with all that derives from it.
         """
         try:
             kind = SyncType(sync_type)
@@ -355,7 +351,7 @@ class ClusterMonitor:
             old = self.sync_objects.peek(kind)
             new = SyncObject.from_wire(sync_type, wire, when, pause, old)
         except (BadSyncObject, KeyError, ValueError, TypeError) as error:
-            self.last_error = f"{minion_id} sent a map that cannot be read: {error}"
+            self.last_error = f"{minion_id} sent an invalid map: {error}"
             log.warning("%s: %s", self.name, self.last_error)
             return False
         pause()
@@ -399,15 +395,15 @@ class ClusterMonitor:
         )
         pause()
         if emit_changes(self._eventer, self.view, old, new, pause):
-            # After a crash the map before it would make the same events again: it is stored at
-            # once, but behind them, so that none gets lost.
+            # After a crash the old map would repeat these events, so store the new one at once, but
+            # after the events, so that none is lost.
             self._to_persist.add(new.type)
             gevent.spawn(self.store_maps)
         else:
             self._persist(new)
 
     def _persist(self, new: SyncObject) -> None:
-        """Store it, or leave it to the next tick when one of its type was stored just now."""
+        """Store it now, or at the next tick if one of its type was just stored."""
         now = time.monotonic()
         if now - self._persisted.get(new.type, -PERSIST_EVERY) < PERSIST_EVERY:
             self._to_persist.add(new.type)

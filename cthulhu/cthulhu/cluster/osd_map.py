@@ -1,10 +1,6 @@
-"""The OSD map, typed: `osd dump` with the CRUSH map, tree and OSD metadata of the same epoch.
+"""The OSD map, typed and immutable: `osd dump` with the CRUSH map, tree and OSD metadata.
 
-Weights are kept as the mon prints them; nothing here is ever modified in place (the original
-Calamari divided weights by 65536 each time it looked at a map).
-
-`gc=False`: tens of thousands of small objects that cannot be part of a cycle need not be looked
-through by each garbage collection, which would hold up everything for 50 ms.
+`gc=False` saves each garbage collection 50 ms on tens of thousands of acyclic objects.
 """
 
 from __future__ import annotations
@@ -18,11 +14,11 @@ from .crush import Crush, CrushRule
 
 REPLICATED, ERASURE = 1, 3
 PART_FLAGS = frozenset({"noup", "nodown", "noin", "noout"})
-"""The flags that an OSD, a host or a device class can have of its own."""
+"""The flags that can be set on an OSD, a CRUSH bucket or a device class."""
 
 
 class PoolSnap(msgspec.Struct, gc=False):
-    """A snapshot of a whole pool; `stamp` is the mon's own form, `2026-11-21T17:20:28.5+0000`."""
+    """A pool snapshot; `stamp` is in the mon's format, `2026-11-21T17:20:28.5+0000`."""
 
     id: int = msgspec.field(name="snapid")
     name: str = ""
@@ -51,7 +47,7 @@ class Pool(msgspec.Struct, gc=False):
     erasure_code_profile: str = ""
     application_metadata: dict[str, Any] = {}
     options: dict[str, Any] = {}
-    """What was set of compression, target sizes, bounds of pg_num and the like; unset is absent."""
+    """Compression, target sizes, bounds of pg_num and the like; only those that are set."""
     fast_read: bool = False
     pool_snaps: list[PoolSnap] = []
     tiers: list[int] = []
@@ -76,7 +72,7 @@ class Pool(msgspec.Struct, gc=False):
 
     @property
     def pg_num_goal(self) -> int:
-        """Where pg_num is going: since Nautilus the mgr moves it there step by step."""
+        """The target of pg_num: since Nautilus the mgr approaches it gradually."""
         return self.pg_num if self.pg_num_target is None else self.pg_num_target
 
     @property
@@ -104,7 +100,7 @@ class Osd(msgspec.Struct, gc=False):
 
     @property
     def destroyed(self) -> bool:
-        """Its keys are gone; its id and place in the CRUSH map wait for a new disk."""
+        """Its cephx keys are deleted; its id and CRUSH location are kept for a replacement."""
         return "destroyed" in self.state
 
 
@@ -144,7 +140,7 @@ class OsdMetadata(msgspec.Struct, gc=False):
 
 
 class OsdMap(msgspec.Struct, dict=True):
-    """`osd dump` at `epoch`, with `tree`, `crush` and `osd_metadata` put in by the agent."""
+    """`osd dump` at `epoch`, with `tree`, `crush` and `osd_metadata` added by the agent."""
 
     epoch: int
     fsid: str = ""
@@ -154,15 +150,15 @@ class OsdMap(msgspec.Struct, dict=True):
     erasure_code_profiles: dict[str, dict[str, Any]] = {}
     nearfull_ratio: float = 0.85
     backfillfull_ratio: float = 0.9
-    """An OSD that is fuller takes no copies from others."""
+    """A fuller OSD accepts no backfill."""
     require_osd_release: str = ""
-    """The oldest release an OSD may be of, such as `pacific`; empty when the mon does not say."""
+    """The oldest release allowed for OSDs, such as `pacific`; empty if unknown."""
     stretch_mode: dict[str, Any] = {}
     tree: Tree = msgspec.field(default_factory=Tree)
     crush: Crush = msgspec.field(default_factory=Crush)
     crush_version: int = 0
     crush_map_text: str | None = None
-    """The decompiled CRUSH map; None when crushtool is missing on the host that told it."""
+    """The decompiled CRUSH map; None if the reporting host has no crushtool."""
     osd_metadata: list[OsdMetadata] = []
     crush_node_flags: dict[str, list[str]] = {}
     """CRUSH bucket to the flags of the OSDs below it (`osd set-group`)."""

@@ -1,4 +1,4 @@
-"""On which host a cluster's maps say that its OSDs and metadata servers are."""
+"""The hosts of OSD and MDS daemons, according to the maps."""
 
 from __future__ import annotations
 
@@ -9,16 +9,15 @@ from .osd_map import OsdMap
 
 
 class Placement(NamedTuple):
-    """`certain`: the daemon itself said so when it booted. Otherwise it is the name of a CRUSH
-    bucket, which need not be a host's (`node1-ssd`).
-    """
+    """`certain`: from the daemon's metadata. Otherwise the name of a CRUSH bucket, which need not
+    be a host name (`node1-ssd`)."""
 
     hostname: str
     certain: bool
 
 
 def osd_placements(osd_map: OsdMap, host_type: str) -> dict[int, Placement]:
-    """OSD id to its host, for those OSDs of which the map knows one."""
+    """OSD id to its host, where known."""
     placements = {
         child: placement
         for node in osd_map.tree.nodes
@@ -34,7 +33,7 @@ def osd_placements(osd_map: OsdMap, host_type: str) -> dict[int, Placement]:
 
 
 def mds_placements(mds_map: MdsMap) -> dict[str, Placement]:
-    """Name of a metadata server to its host, for those that have told."""
+    """MDS name to its host, where known."""
     return {
         metadata.name: Placement(metadata.hostname, True)
         for metadata in mds_map.mds_metadata

@@ -1,7 +1,6 @@
-"""Placement groups: fetched pool by pool when somebody looks at them, and kept compressed.
+"""Placement groups: fetched on demand, pool by pool, and cached compressed.
 
-The maps that cthulhu mirrors only count placement groups by state. A list of them is made by the
-agent (`ceph.pg_brief`), for the pools that a page needs, never for the whole of a big cluster.
+The maps only count PGs by state. The agent lists them for just the pools that a page needs.
 """
 
 from __future__ import annotations
@@ -33,26 +32,25 @@ STATS_FUNCTION = "ceph.pg_stats"
 STATS_FIELDS = [*FIELDS, "last_scrub", "last_deep_scrub", "objects", "bytes"]
 TIMEOUT = 60.0
 TOGETHER = 8192
-"""Small pools that follow each other are fetched at once, up to about this many groups."""
+"""Consecutive small pools are fetched together, up to about this many PGs."""
 MAX_AGE = 60.0
-"""Seconds after which rows are fetched anew though no map says that they changed."""
+"""Seconds after which rows expire even if no map has changed."""
 AGAIN = 2.0
-"""The same for a pool of which the manager has not told all groups yet: it was made or grows."""
+"""The same for a new or growing pool, whose PGs the mgr has not all reported yet."""
 SHARE = 10.0
-"""Rows are fetched anew after this many times what the last fetch cost, however busy it is."""
+"""However busy the cluster, rows are cached for this multiple of the last fetch's duration."""
 KEPT_BYTES = 32 * 1024 * 1024
-"""Compressed bytes kept of one cluster: about two million placement groups."""
+"""Compressed bytes cached per cluster: about two million PGs."""
 DECODED_BLOCKS = 8
 KEPT_ROWS = 100_000
-"""So many rows stay in memory, in the orders asked for, after somebody searched or sorted them."""
+"""The largest scan that stays cached, with its sort orders."""
 KEPT_SCANS = 4
 
 
 class PgBrief(msgspec.Struct, array_like=True, frozen=True, gc=False):
-    """One row of `pg dump pgs_brief`. An OSD number of 2147483647 in `up` or `acting` is a hole.
+    """One row of `pg dump pgs_brief`. OSD 2147483647 in `up` or `acting` means none.
 
-    What comes after the primaries is known only of rows that were asked for with it (`pg ls`): two
-    times as Ceph writes them, and numbers.
+    The fields after the primaries are set only in rows from `pg ls`.
     """
 
     pgid: str
@@ -72,18 +70,18 @@ _decode = msgspec.json.Decoder(list[PgBrief]).decode
 
 @dataclass(frozen=True)
 class PoolGroups:
-    """The placement groups of one pool as they came, and how current they are."""
+    """The PGs of one pool, compressed, and their freshness."""
 
     blocks: tuple[bytes, ...]
     when: float
     """Epoch seconds."""
     seen: tuple[Any, ...]
-    """The versions of the maps that we held when they were asked for."""
+    """The versions of the maps at the time of the fetch."""
     cost: float
     count: int
     unconfirmed: bool = False
     made: dict[str, Any] = field(default_factory=dict, compare=False, repr=False)
-    """What was computed of them, by the name of what it is."""
+    """Cache of derived values, by name."""
 
     @property
     def size(self) -> int:
@@ -92,7 +90,7 @@ class PoolGroups:
 
 @dataclass(frozen=True)
 class Scan(Generic[T]):
-    """All rows of some pools, made of these groups. `orders`: sorted, by what was asked for."""
+    """All rows of some pools. `orders` caches them by sort order."""
 
     held: tuple[PoolGroups, ...]
     rows: list[T]
@@ -100,10 +98,11 @@ class Scan(Generic[T]):
 
 
 class PlacementGroups:
-    """The placement groups of one cluster. Methods raise NotReady while maps are missing, and
-    ClusterUnavailable, NoReply or AgentFailed when they have never been fetched and cannot be.
+    """The PGs of one cluster; `with_stats` adds scrub times and usage, at a higher cost.
 
-    `with_stats`: also when they were scrubbed and what they hold, which is dearer."""
+    Methods raise NotReady while maps are missing, and ClusterUnavailable, NoReply or AgentFailed if
+    a fetch fails and nothing is cached.
+    """
 
     def __init__(self, view: ClusterView, *, with_stats: bool = False) -> None:
         self._view = view
@@ -140,13 +139,11 @@ class PlacementGroups:
             for row in rows:
                 if row.pgid == pgid:
                     return row, held
-        raise NotReady(f"The manager does not know the placement group {pgid} yet")
+        raise NotReady(f"The mgr has not reported placement group {pgid} yet")
 
     def of(self, pools: Sequence[Pool]) -> dict[int, PoolGroups]:
-        """Pool id to its placement groups; what is missing or old is fetched, all at once.
-
-        When the cluster does not answer, the last ones, as unconfirmed.
-        """
+        """Pool id to its PGs, with one fetch for all that are missing or expired. If the cluster
+        does not respond, the cached ones are returned as unconfirmed."""
         seen = tuple(self._view.version(kind) for kind in (SyncType.PG_SUMMARY, SyncType.OSD_MAP))
 
         held: dict[int, PoolGroups] = {}
@@ -171,7 +168,6 @@ class PlacementGroups:
         return found
 
     def decoded(self, block: bytes) -> list[PgBrief]:
-        """The rows of a block."""
         rows = self._decoded.get(block)
         if rows is None:
             rows = self._decoded[block] = _decode(zlib.decompress(block))
@@ -185,7 +181,7 @@ class PlacementGroups:
             self._function, self._view.fsid, self._view.conf_name, wanted, timeout=TIMEOUT
         )
         if not isinstance(answer, dict) or answer.get("fields") != self._fields:
-            raise AgentFailed(f"The agent answered {answer!r:.200}")
+            raise AgentFailed(f"The agent returned {answer!r:.200}")
         cost = time.time() - began
         fetched, pause = {}, Yielder()
         for pool_id in wanted:
@@ -215,15 +211,15 @@ def _is_current(held: PoolGroups | None, pool: Pool, seen: tuple[Any, ...]) -> b
 
 
 def _rows_in(block: bytes) -> int:
-    """Without decoding it: only a row begins with a text."""
+    """Counts without decoding: only a row starts with a string."""
     return zlib.decompress(block).count(b'["')
 
 
 class GroupList(Sequence[T]):
-    """The rows of some pools in a row, as a sequence that fetches a pool when it is reached.
+    """The PGs of some pools as a sequence that fetches each pool on access.
 
-    Its length is what the OSD map says (`pg_num`); a group that no OSD has reported yet is left
-    out of a slice, which is then shorter.
+    Its length is the sum of `pg_num`; a slice is shorter if it covers PGs that are not reported
+    yet.
     """
 
     def __init__(
@@ -244,16 +240,14 @@ class GroupList(Sequence[T]):
 
     @property
     def unconfirmed(self) -> bool:
-        """Some of the rows that were read could not be fetched again though they are old."""
+        """Whether any of the rows read had expired and could not be fetched again."""
         return any(held.unconfirmed for held in self._touched)
 
     def by_pool(self) -> Iterator[tuple[Pool, PoolGroups]]:
-        """Each pool with its groups; they are fetched one bundle at a time."""
         for number, pool in enumerate(self._pools):
             yield pool, self._fetched(number)
 
     def filtered(self, accept: Callable[[PgBrief], bool]) -> list[T]:
-        """The rows for which `accept` is true; pools are fetched one bundle at a time."""
         return [
             self._row_of(brief, pool)
             for pool, block in self._blocks()
@@ -262,7 +256,7 @@ class GroupList(Sequence[T]):
         ]
 
     def scan(self) -> Scan[T]:
-        """All rows, to search and sort them; made anew when one of the pools was fetched anew."""
+        """All rows, for searching and sorting; cached until one of the pools is fetched again."""
         held = tuple(self._fetched(number) for number in range(len(self._pools)))
         key = tuple((pool.id, pool.name) for pool in self._pools)
         known = self._groups.scans.get(key)
@@ -280,7 +274,7 @@ class GroupList(Sequence[T]):
         """Number of rows before the group of this (pool id, number). Raises TypeError."""
         pool_id, number = identifier if isinstance(identifier, tuple) else (None, None)
         if type(pool_id) is not int or type(number) is not int:
-            raise TypeError(f"{identifier!r} is no placement group")
+            raise TypeError(f"{identifier!r} is not a placement group")
         before = sum(pool.pg_num for pool in self._pools if pool.id < pool_id)
         size = sum(pool.pg_num for pool in self._pools if pool.id == pool_id)
         return before + max(0, min(number, size))
@@ -337,7 +331,7 @@ class GroupList(Sequence[T]):
                 breath()
 
     def _fetched(self, number: int) -> PoolGroups:
-        """The groups of the pool of that position, fetched along with the small ones after it."""
+        """The PGs of the pool at that index, fetched together with the small pools after it."""
         bundle = [self._pools[number]]
         total = bundle[0].pg_num
         for pool in self._pools[number + 1 :]:

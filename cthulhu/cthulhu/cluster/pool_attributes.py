@@ -1,4 +1,4 @@
-"""The attributes of a pool: one table for the rows, for what has changed, and for the commands."""
+"""Pool attributes: one table for rows, comparisons and commands."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from .osd_map import ERASURE, Pool
 
 TYPES = ("replicated", "erasure")
 UNSET = "unset"
-"""What a compression setting says when the pool has none of its own: the OSDs' configuration counts."""
+"""The pool has no compression setting of its own, so the OSDs' configuration applies."""
 AUTOSCALE_MODES = ("on", "warn", "off")
 COMPRESSION_MODES = ("none", "passive", "aggressive", "force", UNSET)
 COMPRESSION_ALGORITHMS = ("none", "lz4", "snappy", "zlib", "zstd", UNSET)
@@ -33,7 +33,7 @@ OPTIONS: dict[str, Any] = {
     "compression_algorithm": UNSET,
     "compression_required_ratio": 0.0,
 }
-"""What the mons keep only when it was set, with the value that stands for "not set"."""
+"""Options that the mons store only when set, with the value that means "not set"."""
 CHOICES: dict[str, tuple[str, ...]] = {
     "type": TYPES,
     "pg_autoscale_mode": AUTOSCALE_MODES,
@@ -41,7 +41,7 @@ CHOICES: dict[str, tuple[str, ...]] = {
     "compression_algorithm": COMPRESSION_ALGORITHMS,
 }
 RATIOS = {"target_size_ratio": None, "compression_required_ratio": 1.0}
-"""Fractional numbers from 0, and up to what."""
+"""Non-negative floats, with their maximum."""
 NUMBERS = frozenset(
     {
         "pg_num",
@@ -65,8 +65,7 @@ CREATABLE = CHANGEABLE | {"type", "erasure_code_profile"}
 
 
 def current(pool: Pool) -> dict[str, Any]:
-    """What the pool is set to, by the names of the API. Of pg_num and pgp_num it is where they
-    are going: since Nautilus the mgr moves them there step by step."""
+    """The pool's settings under their API names; pg_num and pgp_num are the targets."""
     return {
         "name": pool.name,
         "size": pool.size,

@@ -1,4 +1,4 @@
-"""Asking a cluster now: for what its maps do not hold (one placement group, usage, its log)."""
+"""Live queries for what the maps do not hold, such as one PG, usage or the log."""
 
 from __future__ import annotations
 
@@ -16,10 +16,7 @@ ASK_TIMEOUT = 20.0
 
 
 class QueryClient:
-    """Runs functions on the minions of one cluster that change nothing, and waits for the answer.
-
-    What changes something is a UserRequest: an answer that got lost here is just asked again.
-    """
+    """Runs read-only functions on the minions of one cluster. Changes are UserRequests."""
 
     def __init__(
         self,
@@ -36,13 +33,12 @@ class QueryClient:
         self._last_error = last_error
 
     def minion(self) -> str:
-        """The minion through which commands go now. Raises ClusterUnavailable."""
+        """The minion to send commands to. Raises ClusterUnavailable."""
         minion_id = self._command_minion()
         if minion_id is None:
             why = self._last_error()
             raise ClusterUnavailable(
-                f"No monitor's host of the cluster {self._name} is in contact"
-                + (f" ({why})" if why else "")
+                f"No mon host of cluster {self._name} is in contact" + (f" ({why})" if why else "")
             )
         return minion_id
 
@@ -55,20 +51,18 @@ class QueryClient:
         resume: bool = True,
         **keywords: Any,
     ) -> Any:
-        """The return of a function of the minion's modules, such as `ceph.diagnose`.
+        """Run a Salt function, such as `ceph.diagnose`, by default on the command minion.
 
-        Without `minion_id` the host that commands go to is asked. `resume`: see `Jobs.run`; not for
-        what may change something. Raises ClusterUnavailable,
-        NoReply (not within `timeout` seconds), AgentFailed (it raised), GatewayUnavailable.
+        `resume` (see `Jobs.run`) is only for read-only functions. Raises ClusterUnavailable,
+        NoReply, AgentFailed, GatewayUnavailable.
         """
         chosen = minion_id or self.minion()
         return ask_minion(self._jobs, chosen, function, list(arguments), keywords, timeout, resume)
 
     def ask(self, commands: Sequence[Command], timeout: float = ASK_TIMEOUT) -> list[Any]:
-        """One decoded result for each command (`ceph.rados_commands`).
+        """One decoded result for each command.
 
-        Raises CommandRefused with the words of the monitor at the first that fails, and what
-        `call` raises.
+        Raises CommandRefused at the first that fails, and what `call` raises.
         """
         answer = self.call(
             "ceph.rados_commands",
@@ -78,7 +72,7 @@ class QueryClient:
             timeout=timeout,
         )
         if not isinstance(answer, dict) or "error" not in answer:
-            raise AgentFailed(f"The agent answered {answer!r:.200}")
+            raise AgentFailed(f"The agent returned {answer!r:.200}")
         if answer["error"]:
             raise CommandRefused(
                 int(answer.get("error_code") or 0),
@@ -98,20 +92,20 @@ def ask_minion(
     timeout: float = ASK_TIMEOUT,
     resume: bool = True,
 ) -> Any:
-    """One function on one minion, with the errors of `QueryClient.call`. Somebody waits for the answer:
-    a slow agent is not given longer, but what it answers later is there for the next question."""
+    """Run a function on one minion, with the errors of `QueryClient.call`. A caller is waiting, so
+    slow agents get no extra time; a late reply serves the next call."""
     try:
         return jobs.run(
             minion_id, function, arguments, keywords, timeout, patient=False, resume=resume
         )
     except NoAnswer as error:
-        raise NoReply(f"{minion_id} has not answered within {timeout:.0f} s") from error
+        raise NoReply(f"{minion_id} did not respond within {timeout:.0f} s") from error
     except FunctionMissing as error:
         raise AgentFailed(
             f"The agent on {minion_id} has no {function}: it is older than this server "
-            "(saltutil.sync_all brings it up to date)"
+            "(saltutil.sync_all updates it)"
         ) from error
     except JobFailed as error:
         raise AgentFailed(f"{minion_id}: {error}") from error
     except GatewayError as error:
-        raise NoReply(f"{minion_id} cannot be asked: {error}") from error
+        raise NoReply(f"Cannot query {minion_id}: {error}") from error

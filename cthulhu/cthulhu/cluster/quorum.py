@@ -1,12 +1,11 @@
-"""Which monitors are in quorum, out of several opinions of different age.
+"""Which mons are in quorum, from mon_status reports of different ages.
 
-The cluster's opinion (the held mon_status) comes from one monitor. Each monitor's own opinion
-comes from its host's agent, also when the monitor is in no quorum and the cluster cannot say.
+The cluster's mon_status comes from one mon. Each mon's own comes from the agent on its host, even
+without quorum.
 """
 
 from __future__ import annotations
 
-from collections import Counter
 from dataclasses import dataclass
 
 from .maps import MonMap, MonStatus
@@ -26,19 +25,18 @@ def quorum_of(
     own: dict[str, MonStatus | None],
     known_leader: str | None = None,
 ) -> Quorum:
-    """`own`: mon name to its own mon_status, None when it does not run; a mon that is absent has
-    said nothing. `known_leader` is the leader by the held quorum_status.
+    """`own`: mon name to its own mon_status, None if it is stopped, absent if unknown.
+    `known_leader` is the leader in the held quorum_status.
 
-    - An election that is newer than the cluster's opinion replaces it.
-    - Opinions of the same election that differ cannot be trusted: the cluster's is disregarded,
-      and each monitor speaks for itself.
-    - A monitor that does not run, or has taken part in no election, is out, whoever says else.
-    - Fewer than a majority of the map are no quorum at all.
+    - A newer election supersedes the cluster's mon_status.
+    - If reports of the same election differ, only each mon's report of itself counts.
+    - A mon that is stopped or has taken part in no election is out.
+    - Without a majority of the monmap there is no quorum.
     """
     names = {mon.rank: mon.name for mon in mon_map.mons}
     elected = _newest_election(cluster, own)
     if elected is None:
-        # Nobody has told of an election: the monitor that printed the map knew its quorum.
+        # No election was reported: use the quorum in the monmap.
         members = {names[rank] for rank in mon_map.quorum if rank in names}
     elif _contested(elected, own):
         members = {
@@ -58,9 +56,8 @@ def quorum_of(
 def _newest_election(
     cluster: MonStatus | None, own: dict[str, MonStatus | None]
 ) -> MonStatus | None:
-    """The opinion of the newest election that was won. A monitor that was cut off raises its
-    epoch by trying again and again, which says nothing about the others.
-    """
+    """The report of the newest successful election. An isolated mon raises its epoch by retrying,
+    which says nothing about the others."""
     candidates = [status for status in [cluster, *own.values()] if status and status.quorum]
     return max(candidates, key=lambda status: status.election_epoch, default=None)
 
@@ -76,7 +73,7 @@ def _contested(elected: MonStatus, own: dict[str, MonStatus | None]) -> bool:
 
 
 def _is_out(status: MonStatus | None, epoch: int) -> bool:
-    """By its own words, unless those are older than the election that we believe."""
+    """By the mon's own report, unless that predates election `epoch`."""
     if status is None or status.election_epoch == 0:
         return True
     return not status.quorum and status.election_epoch >= epoch
@@ -89,18 +86,17 @@ def _leader(
     epoch: int,
     known_leader: str | None,
 ) -> str | None:
-    """Who says of itself that it leads; else who last did; else the lowest rank, as Ceph's
-    classic election strategy decides.
-    """
-    claims = Counter(
+    """The mon that reports itself as leader; else the last known leader; else the lowest rank, as
+    in Ceph's classic election strategy."""
+    claims = [
         name
         for name, status in own.items()
-        if status and status.state == "leader" and status.election_epoch >= epoch
-    )
+        if name in members
+        and status
+        and status.state == "leader"
+        and status.election_epoch >= epoch
+    ]
     ranks = {mon.name: mon.rank for mon in mon_map.mons}
-    for name in sorted(claims, key=lambda name: ranks.get(name, -1)):
-        if name in members:
-            return name
-    if known_leader in members:
+    if not claims and known_leader in members:
         return known_leader
-    return min(members, key=lambda name: ranks[name])
+    return min(claims or members, key=lambda name: ranks[name])

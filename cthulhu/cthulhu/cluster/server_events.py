@@ -1,4 +1,4 @@
-"""The events about servers, in words (severities and messages: the original Calamari's)."""
+"""Events about servers, with the original Calamari's severities and messages."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _SERVICE_WORDS = {
 
 
 class ServerEvents:
-    """Beyond the original's: problems of agents, and clashes of names."""
+    """Additions to the original's: agent problems and name conflicts."""
 
     def __init__(self, eventer: Eventer) -> None:
         self._eventer = eventer
@@ -42,7 +42,7 @@ class ServerEvents:
     def name_taken(self, fqdn: str, holder: str | None, minion_id: str) -> None:
         self._eventer.emit(
             Severity.WARNING,
-            f"Minions {holder} and {minion_id} both call themselves {fqdn};"
+            f"Minions {holder} and {minion_id} both report the FQDN {fqdn};"
             f" the latter is shown as {minion_id}",
             fqdn=minion_id,
         )
@@ -72,7 +72,7 @@ class ServerEvents:
         self._emit(Severity.RECOVERY, server, message, "regainedContact", "contact")
 
     def problems_changed(self, server: ServerState, former: list[AgentProblem]) -> None:
-        """One event for each code that came or went; other words of the same code make none."""
+        """One event for each code that appeared or cleared; none for a changed message."""
         before, after = _by_code(former), _by_code(server.problems)
         for code in after.keys() - before.keys():
             message = f"Problem on {server.fqdn}: {after[code]}"

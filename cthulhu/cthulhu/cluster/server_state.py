@@ -1,4 +1,4 @@
-"""What we keep of one server (one host), and the rows and records made of it."""
+"""The state of one server (a host), and its rows and records."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from .host_clock import HostClock
 from .maps import MonStatus
 
 CLOCK_MEMORY = 180.0
-"""Several heartbeats, also of a host that sends one a minute."""
+"""Seconds: several heartbeats, even at one a minute."""
 
 
 class ServiceRow(msgspec.Struct, gc=False):
@@ -31,34 +31,34 @@ class ServiceRow(msgspec.Struct, gc=False):
 
 
 class AgentRow(msgspec.Struct, gc=False):
-    """How the agent on a server is."""
+    """The state of the agent on a server."""
 
     state: Annotated[str, one_of("ok", "error", "late", "unmanaged", "unknown")]
-    """unknown: this server has just started, and it has not reported since"""
+    """unknown: it has not reported since Calamari started"""
     minion_id: str | None
     version: str | None
     period: float | None
     """Seconds until the next heartbeat"""
     problems: list[AgentProblem]
     manage: bool = False
-    """The host's own configuration lets Calamari run daemons there"""
+    """The host's configuration allows Calamari to deploy daemons there"""
 
 
 class HostRow(msgspec.Struct, gc=False):
-    """One row of the `server` resource. Times are ISO 8601."""
+    """A host that runs Ceph daemons or Calamari's agent."""
 
     fqdn: str
     hostname: str
     managed: bool
-    """Our agent runs there"""
+    """Calamari's agent runs there"""
     last_contact: Time | None
     boot_time: Time | None
     ceph_version: str | None
     services: list[ServiceRow]
     agent: AgentRow
     clock_ahead: float | None = None
-    """Seconds by which its clock is ahead of this server's, by its reports, which take a moment to
-    come; null: it has not reported since this server's start"""
+    """Estimated seconds by which its clock is ahead of the Calamari server's; null if it has not
+    reported since Calamari started"""
 
 
 class StoredService(msgspec.Struct):
@@ -92,7 +92,7 @@ class Service(msgspec.Struct, gc=False):
 
 @dataclass
 class ServerState:
-    """One host. Managed: a minion on it reports. Unmanaged: known from an OSD map alone."""
+    """One host. Managed: a minion on it reports. Unmanaged: known only from a map."""
 
     fqdn: str
     hostname: str
@@ -107,9 +107,9 @@ class ServerState:
     services: dict[ServiceKey, Service] = field(default_factory=dict)
     late: bool = False
     manage: bool = False
-    """It lets Calamari run daemons."""
+    """It allows Calamari to deploy daemons."""
     remembered: bool = False
-    """Known from before our start, and not heard since."""
+    """Loaded from the database, and has not reported since."""
     claims: frozenset[ServiceKey] = frozenset()
     """The daemons in its newest heartbeat, including those that another host has taken over."""
     heard_at: float = 0.0
@@ -129,13 +129,12 @@ class ServerState:
         return "error" if self.problems else "ok"
 
     def vouches_for(self, key: ServiceKey) -> bool:
-        """Does a live agent here say that this daemon runs here?"""
+        """Whether a live agent here reports this daemon as running."""
         return self.managed and not self.late and key in self.claims
 
     def is_elsewhere(self, fsid: str) -> bool:
-        """Does a live agent here know daemons of other clusters only? Hosts of two clusters may
-        have the same short name.
-        """
+        """Whether a live agent here reports only daemons of other clusters. Hosts of two clusters
+        may have the same short name."""
         return (
             self.managed
             and not self.late
@@ -196,7 +195,7 @@ class ServerState:
 
     @classmethod
     def of_stored(cls, stored: StoredServer) -> ServerState:
-        """Raises msgspec.ValidationError when the details are of another make."""
+        """Raises msgspec.ValidationError if the details have another format."""
         details = msgspec.convert(stored.details, StoredDetails)
         services = {
             ServiceKey(service.fsid, service.type, service.id): Service(

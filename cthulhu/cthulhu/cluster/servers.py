@@ -1,4 +1,4 @@
-"""ServerMonitor: which servers there are, what runs on them, and how their agents are."""
+"""ServerMonitor: the servers, their daemons and the state of their agents."""
 
 from __future__ import annotations
 
@@ -30,33 +30,31 @@ log = logging.getLogger(__name__)
 
 START_GRACE = 30.0
 REBOOT = 10.0
-"""A boot time that moved by less is the same boot: a host computes it from its uptime."""
+"""Seconds of jitter in the boot time, which a host computes from its uptime."""
 REORDERED = 60.0
-"""The bus may swap two heartbeats; one that is older than this comes from a clock set back."""
+"""Seconds by which a reordered heartbeat can be older; more means that the clock was set back."""
 SWAPPED = 5.0
-"""So does one that comes longer than this after the newer one."""
+"""Seconds by which a reordered heartbeat can arrive after the newer one."""
 CONTACT_SAVED_EACH = 60.0
 STOPPED_FOR_GOOD = 600.0
 MAINTENANCE = "noout"
-"""The flag that says of a host: what is down there comes back."""
+"""The flag that marks a host as in maintenance."""
 SETTLED_AT_ONCE = 20
-"""Servers that are stored with one call, and told of between two turns of others."""
+"""Servers that are stored and published between two pauses."""
 
 
 class OsdPlaces(NamedTuple):
-    """What an OSD map says about where OSDs are, beside what was known."""
+    """How an OSD map differs from the inventory."""
 
     ids: frozenset[str]
     moved: list[tuple[ServiceKey, Placement | None, bool]]
-    """The OSDs that are not where it says, or not as it says (up or down)."""
+    """The OSDs whose host or up/down state differs."""
 
 
 class ServerMonitor:
-    """Keyed by FQDN. A server is managed when a minion on it sends heartbeats, and unmanaged
-    when only an OSD map tells that it exists.
+    """Servers by FQDN: managed if a minion sends heartbeats, unmanaged if only a map names them.
 
-    No method that changes anything switches greenlets before its change is complete, so readers in
-    other greenlets never see half of one.
+    No method yields before its change is complete, so other greenlets never see half of one.
     """
 
     def __init__(
@@ -68,7 +66,7 @@ class ServerMonitor:
         monotonic: Callable[[], float] = time.monotonic,
     ) -> None:
         self.generation = 0
-        """Grows whenever rows of resources may look different; not for `last_contact` alone."""
+        """Incremented whenever rows of resources may change, except for `last_contact`."""
         self._config = config
         self._events = ServerEvents(eventer)
         self._store = store
@@ -77,9 +75,9 @@ class ServerMonitor:
         self._started = self._contact_saved = monotonic()
         self._inventory = Inventory()
         self._in_maintenance: dict[str, frozenset[str]] = {}
-        """Of each cluster the hosts, as CRUSH calls them, that may go down without a loss."""
+        """By cluster: the CRUSH names of the hosts in maintenance."""
         self._stopped: dict[ServiceKey, float] = {}
-        """Since when (monotonic seconds) a daemon of no map has been seen not to run."""
+        """For daemons that no map lists: since when they are stopped, in monotonic seconds."""
         self._shown: dict[str, tuple[HostRow, list[MonStatus | None]]] = {}
 
     # Reading
@@ -105,7 +103,7 @@ class ServerMonitor:
         return {it.fqdn: it.minion_id for it in working if it.minion_id is not None}
 
     def of_minion(self, minion_id: str) -> ServerState | None:
-        """The server that this minion reports for. Its id is the FQDN, mostly."""
+        """The server of this minion, whose id is usually the FQDN."""
         server = self._inventory.servers.get(minion_id)
         if server is not None and server.minion_id == minion_id:
             return server
@@ -120,15 +118,11 @@ class ServerMonitor:
         return self._inventory.home.get(ServiceKey(fsid, service_type, service_id))
 
     def fqdn_of_host(self, hostname: str, fsid: str | None = None) -> str | None:
-        """The server that calls itself so; of several, that of the cluster, or the first managed."""
+        """The server with that name; of several, that of the cluster, or the first managed one."""
         return self._inventory.fqdns_by_hostname(fsid).get(hostname)
 
     def mon_statuses(self, fsid: str) -> dict[str, MonStatus | None]:
-        """Mon name to its own mon_status; None when its host says that it does not run.
-
-        A mon is absent when nothing can be said now: no agent, a late one, or one that could
-        not ask the mon.
-        """
+        """Mon name to its own mon_status; None if it is stopped, absent if its state is unknown."""
         statuses: dict[str, MonStatus | None] = {}
         for key, service in self._mons(fsid):
             if not service.running:
@@ -151,12 +145,12 @@ class ServerMonitor:
     # Changing
 
     def restore(self) -> None:
-        """Take up the servers of the last run. Silence counts from now: we were not listening."""
+        """Load the stored servers. Their heartbeat timeouts start now."""
         for stored in self._store.run(table.load):
             try:
                 server = ServerState.of_stored(stored)
             except msgspec.ValidationError as error:
-                log.warning("The record of server %s cannot be read: %s", stored.fqdn, error)
+                log.warning("Invalid record of server %s: %s", stored.fqdn, error)
                 continue
             server.heard_at = self._started
             server.remembered = True
@@ -170,7 +164,7 @@ class ServerMonitor:
         try:
             heartbeat = parse(minion_id, payload)
         except BadHeartbeat as error:
-            log.warning("The heartbeat of minion %s cannot be read: %s", minion_id, error)
+            log.warning("Invalid heartbeat from minion %s: %s", minion_id, error)
             return
         with self._changes() as inventory:
             server = self._server_of(minion_id, heartbeat)
@@ -186,7 +180,7 @@ class ServerMonitor:
             self._take_facts(server, heartbeat, is_new)
 
     def compare(self, fsid: str, osd_map: OsdMap, pause: Pause = no_yield) -> OsdPlaces:
-        """What `on_osd_map` will have to do: looked up in steps, so that it is done in a moment."""
+        """Compute incrementally what `on_osd_map` then applies without yielding."""
         placements = osd_placements(osd_map, self._config.crush_host_type)
         names = self._inventory.fqdns_by_hostname(fsid)
         moved = []
@@ -199,11 +193,10 @@ class ServerMonitor:
     def on_osd_map(
         self, fsid: str, osd_map: OsdMap, places: OsdPlaces | None = None, pause: Pause = no_yield
     ) -> None:
-        """Find the hosts without an agent, and forget OSDs that are gone.
+        """Find the hosts without an agent, and drop OSDs that no longer exist.
 
-        `places` is what `compare` found of this map; what a daemon's host has said since counts as
-        having come after the map. The first pause comes when all is as the map says; what is left
-        then is to tell of it.
+        `places` is from `compare`; heartbeats since then count as newer than the map. Pauses only
+        to publish, after the inventory is updated.
         """
         places = places or self.compare(fsid, osd_map)
         self._in_maintenance[fsid] = frozenset(
@@ -243,7 +236,7 @@ class ServerMonitor:
             inventory.remove(fqdn)
 
     def tick(self) -> None:
-        """To be called each 10 s: which servers are late, and remember when each was heard."""
+        """Every ten seconds: detect late servers, and store the times of last contact."""
         time_now = self._monotonic()
         if time_now - self._started > START_GRACE:
             with self._changes() as inventory:
@@ -260,8 +253,8 @@ class ServerMonitor:
             self._store.later(table.touch, contacts)
 
     def _forget_stopped(self, inventory: Inventory, time_now: float) -> None:
-        """No map that we hold tells whether a mgr that has stopped was removed: after a while it
-        was."""
+        """No held map shows that a mgr was removed, so assume it once it has been stopped for
+        long."""
         stopped = [
             key
             for server in inventory.servers.values()
@@ -277,17 +270,17 @@ class ServerMonitor:
     # A heartbeat
 
     def _server_of(self, minion_id: str, heartbeat: ServerHeartbeat) -> ServerState:
-        """The server that this minion reports for; made when there is none yet."""
+        """The server of this minion, created if necessary."""
         inventory = self._inventory
         fqdn = self._fqdn_for(minion_id, heartbeat.fqdn)
         for former in [s.fqdn for s in inventory.servers.values() if s.minion_id == minion_id]:
             if former != fqdn:
-                log.info("Minion %s calls itself %s, no longer %s", minion_id, fqdn, former)
+                log.info("Minion %s now reports the FQDN %s instead of %s", minion_id, fqdn, former)
                 inventory.remove(former)
         server = inventory.servers.get(fqdn)
         if server is None:
             server = inventory.add(ServerState(fqdn, heartbeat.hostname, managed=False))
-            # What an OSD map called by the bare host name was this host.
+            # Merge the server that an OSD map named by the short host name.
             nameless = inventory.servers.get(heartbeat.hostname)
             if nameless is not None and nameless is not server and not nameless.managed:
                 fsids = {key.fsid for key in heartbeat.running()}
@@ -297,10 +290,8 @@ class ServerMonitor:
         return server
 
     def _fqdn_for(self, minion_id: str, fqdn: str) -> str:
-        """Two hosts may call themselves the same ("localhost"): one goes by its minion id then.
-
-        A minion whose id is that name has the better right to it.
-        """
+        """If two hosts report the same FQDN ("localhost"), one is named by its minion id. A minion
+        whose id is that FQDN has priority."""
         holder = self._inventory.servers.get(fqdn)
         if holder is None or not holder.managed or holder.late or holder.minion_id == minion_id:
             return fqdn
@@ -337,7 +328,7 @@ class ServerMonitor:
                 server.boot_time = booted
                 if known is not None and booted > known:
                     self._events.rebooted(server, self._is_expected_to_reboot(server))
-        # No package: removed, or being upgraded under running daemons, or the agent could not look.
+        # No version: uninstalled, being upgraded under running daemons, or not detectable.
         removed = heartbeat.services is not None and not server.claims
         if heartbeat.ceph_version != server.ceph_version and (heartbeat.ceph_version or removed):
             server.ceph_version = heartbeat.ceph_version
@@ -351,11 +342,11 @@ class ServerMonitor:
         names = {server.hostname, server.fqdn}
         return any(not names.isdisjoint(hosts) for hosts in self._in_maintenance.values())
 
-    # Telling
+    # Publishing
 
     @contextmanager
     def _changes(self, pause: Pause = no_yield) -> Iterator[Inventory]:
-        """Afterwards every server that looks different is stored and goes onto the stream."""
+        """Afterwards, store and publish every server that changed."""
         try:
             yield self._inventory
         finally:
@@ -402,6 +393,6 @@ def _running(heartbeat: ServerHeartbeat) -> dict[ServiceKey, Service]:
 
 
 def _shown(server: ServerState) -> tuple[HostRow, list[MonStatus | None]]:
-    """All that rows of resources are made of, and nothing that each heartbeat changes."""
+    """What rows of resources depend on, without the fields that each heartbeat changes."""
     row = msgspec.structs.replace(server.row(), last_contact=None, clock_ahead=None)
     return row, [service.opinion for service in server.services.values()]

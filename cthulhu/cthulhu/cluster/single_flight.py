@@ -1,4 +1,4 @@
-"""One question to a cluster for all who want to know, so that nobody queues behind a silent one."""
+"""SingleFlight: concurrent callers share one query, so that none queues behind a hung one."""
 
 from __future__ import annotations
 
@@ -10,16 +10,14 @@ import gevent
 from ..errors import CalamariError
 
 PATIENCE = 10.0
-"""Seconds that a question may take until who has an older answer is given that."""
+"""Seconds after which callers with an older result get that instead of waiting."""
 REST = 10.0
-"""Seconds at most for which a cluster that did not answer is not asked again."""
+"""Maximum seconds before a cluster that did not respond is queried again."""
 
 
 class SingleFlight:
-    """Asked by one greenlet at a time; the others wait for the same answer.
-
-    It goes on when those who wait have gone, and what it finds out serves the next ones.
-    """
+    """The query runs in its own greenlet and outlives its callers, so its result serves the
+    next."""
 
     def __init__(self) -> None:
         self._asking: gevent.Greenlet[..., CalamariError | None] | None = None
@@ -35,11 +33,10 @@ class SingleFlight:
         has_older: bool,
         mark: object = None,
     ) -> bool:
-        """Have `ask` called unless `is_current`, or until it is by somebody else's question.
+        """Unless `is_current`, call `ask` or wait for the call in flight.
 
-        With `has_older` the answer is False when the cluster does not answer soon, and at once when
-        it just did not, unless `mark` has changed since: a sign that it is there. Otherwise that
-        raises what `ask` raised. An error that is about the question itself is always raised.
+        With `has_older`, returns False if the cluster does not respond soon, and at once if it just
+        failed to and `mark` (a sign of life) is unchanged. Other errors of `ask` are raised.
         """
         while not is_current():
             asking = self._asking
@@ -62,7 +59,7 @@ class SingleFlight:
         return True
 
     def _ask(self, ask: Callable[[], object], mark: object) -> CalamariError | None:
-        """The error is the greenlet's value: it is for those who wait, not for the log."""
+        """Returns the error, which gevent would log if it were raised."""
         began = time.monotonic()
         try:
             ask()
@@ -76,8 +73,6 @@ class SingleFlight:
 
 
 def tells_nothing(error: CalamariError) -> bool:
-    """The cluster could not be asked, or did not answer: what we knew of it may still be so.
-
-    Ceph's own time-outs are among them, which come as a CommandRefused.
-    """
+    """Whether the cluster could not be reached or timed out, so that cached data may still be
+    valid. This includes Ceph's own timeouts, which are a CommandRefused."""
     return error.status == 503

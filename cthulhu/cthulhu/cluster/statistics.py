@@ -1,4 +1,4 @@
-"""What `ceph status` counts and no map holds: placement groups, space, throughput, progress."""
+"""The statistics of `ceph status` that no map holds: PGs, capacity, throughput, progress."""
 
 from __future__ import annotations
 
@@ -8,12 +8,12 @@ from typing import Any
 from ..events.stream import Stream
 
 REPEAT = 10.0
-"""Seconds after which figures that stay the same are told again: a reader may have asked just
-before they changed, and got what was known then."""
+"""Seconds after which unchanged values are published again: a reader may have fetched older ones
+just before they changed."""
 
 
 class Figures:
-    """Passes on what the host of the quorum's leader says with each of its pulses."""
+    """Publishes the statistics in the heartbeats of the quorum leader's host."""
 
     def __init__(self, fsid: str, stream: Stream) -> None:
         self._fsid = fsid
@@ -22,7 +22,7 @@ class Figures:
         self._told_at = 0.0
 
     def hear(self, sections: Any) -> None:
-        """Sections of `ceph status`; None from an agent that does not lead, or is older."""
+        """Sections of `ceph status`; None from other hosts and from older agents."""
         if not isinstance(sections, dict) or not sections:
             return
         now = time.monotonic()

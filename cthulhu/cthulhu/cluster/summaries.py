@@ -1,4 +1,4 @@
-"""What the stream says of a new map, so that a browser can often do without fetching it."""
+"""Summaries of new maps for the stream, which often save a browser from fetching them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""SyncObjects: our copies of a cluster's maps, and which of them is newer."""
+"""SyncObjects: the cached, versioned maps of a cluster."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ ORDERED = frozenset(
         SyncType.QUORUM_STATUS,
     }
 )
-"""Types whose version is a number that grows. The others' version is a digest."""
+"""Types whose version is an increasing number. The others' version is a digest."""
 
 _DECODERS: dict[SyncType, type[Any]] = {
     SyncType.MDS_MAP: MdsMap,
@@ -54,7 +54,7 @@ _DECODERS: dict[SyncType, type[Any]] = {
 
 
 class BadSyncObject(Exception):
-    """An agent sent a map that cannot be read."""
+    """An agent sent an invalid map."""
 
 
 @dataclass(frozen=True)
@@ -69,7 +69,7 @@ class SyncObject:
     data: Any = field(repr=False, compare=False)
     """The map as its typed struct (`OsdMap`, `Health`, ...)."""
     parts: Parts = field(default_factory=dict, repr=False, compare=False)
-    """What an OSD map was decoded from: the next one takes over what has not changed."""
+    """The raw parts of an OSD map, so that the next one can reuse what is unchanged."""
 
     @classmethod
     def from_wire(
@@ -80,11 +80,8 @@ class SyncObject:
         pause: Pause = no_yield,
         former: SyncObject | None = None,
     ) -> SyncObject:
-        """Out of an agent's `{"version", "encoding", "data"}`, or out of what has changed since the
-        `former` one (docs/wire.md, section 3).
-
-        `pause` is called between the steps of the work. Raises BadSyncObject.
-        """
+        """From an agent's `{"version", "encoding", "data"}`, or from a delta to `former`
+        (docs/wire.md, section 3). Raises BadSyncObject."""
         try:
             kind = SyncType(sync_type)
             version = payload["version"]
@@ -109,7 +106,7 @@ class SyncObject:
         pause: Pause = no_yield,
         former: SyncObject | None = None,
     ) -> SyncObject:
-        """Raises BadSyncObject, or ValueError when the version is not one of this type."""
+        """Raises BadSyncObject, or ValueError for an invalid version."""
         if kind in ORDERED:
             version = int(version)
         parts: Parts = {}
@@ -127,7 +124,7 @@ class SyncObject:
 
 
 class SyncObjects:
-    """The newest map of each type, from whatever source it came."""
+    """The newest map of each type, from any source."""
 
     def __init__(self) -> None:
         self._held: dict[SyncType, SyncObject] = {}
@@ -147,7 +144,6 @@ class SyncObjects:
         return held.version if held else None
 
     def is_news(self, sync_type: SyncType, version: Version) -> bool:
-        """Would an object of this version replace what we hold?"""
         held = self._held.get(sync_type)
         if held is None:
             return True
@@ -156,7 +152,7 @@ class SyncObjects:
         return version != held.version
 
     def accept(self, candidate: SyncObject) -> bool:
-        """Keep `candidate` if it is newer than what we hold; says whether it was."""
+        """Keep `candidate` if it is newer; returns whether it was."""
         if not self.is_news(candidate.type, candidate.version):
             return False
         self._held[candidate.type] = candidate

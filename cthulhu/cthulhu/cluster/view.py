@@ -1,4 +1,4 @@
-"""ClusterView: what one cluster looks like at one moment, for resources and RequestFactories."""
+"""ClusterView: the current state of one cluster, for resources and RequestFactories."""
 
 from __future__ import annotations
 
@@ -29,9 +29,9 @@ class ClusterView:
     ) -> None:
         self.fsid = fsid
         self.conf_name = name
-        """What hosts call it: the stem of its ceph.conf, and of its log files."""
+        """Ceph's cluster name: the stem of its ceph.conf and log files."""
         self.name = name
-        """What people call it: as its document does, if it has one."""
+        """The display name: that of its cluster spec, if it has one."""
         self.sync_objects = sync_objects
         self.servers = servers
         self._asker = asker
@@ -42,17 +42,17 @@ class ClusterView:
 
     @property
     def asker(self) -> QueryClient:
-        """For what the maps do not hold. Raises ClusterUnavailable for a view without a cluster."""
+        """For live queries. Raises ClusterUnavailable for a view without a cluster."""
         if self._asker is None:
-            raise ClusterUnavailable(f"The cluster {self.name} cannot be asked")
+            raise ClusterUnavailable(f"The cluster {self.name} cannot be queried")
         return self._asker
 
     def ask(self, commands: Sequence[Command], timeout: float = ASK_TIMEOUT) -> list[Any]:
-        """Reading commands, carried out now: see `QueryClient.ask`."""
+        """Run read-only mon commands: see `QueryClient.ask`."""
         return self.asker.ask(commands, timeout)
 
     def call(self, function: str, *arguments: Any, **keywords: Any) -> Any:
-        """A function of a minion's module, now: see `QueryClient.call`."""
+        """Run a Salt function on a minion: see `QueryClient.call`."""
         return self.asker.call(function, *arguments, **keywords)
 
     def object(self, sync_type: SyncType) -> SyncObject:

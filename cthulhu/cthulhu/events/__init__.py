@@ -1,1 +1,1 @@
-"""The Eventer and the rules that turn differences between maps into events."""
+"""Events: the Eventer, the stream, and forwarding to Salt's event bus."""

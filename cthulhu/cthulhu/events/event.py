@@ -1,20 +1,21 @@
-"""What an event is: its severity and its row."""
+"""The severity and the row of an event."""
 
 from __future__ import annotations
 
-from datetime import datetime
 from enum import IntEnum
-from typing import Annotated, Protocol
+from typing import Annotated
 
 import msgspec
 
 from ..clock import iso
 from ..errors import Invalid
 from ..formats import Time, one_of
+from ..persistence.events import NewEvent
+from ..persistence.models import EventRecord
 
 
 class Severity(IntEnum):
-    """The smaller, the more severe. Names and numbers are the original Calamari's."""
+    """Lower is more severe. Names and numbers are the original Calamari's."""
 
     CRITICAL = 1
     ERROR = 2
@@ -24,7 +25,7 @@ class Severity(IntEnum):
 
 
 def severity_of(query: dict[str, list[str]]) -> Severity:
-    """The least severity that `?severity=` asks for. Raises Invalid."""
+    """The minimum severity in `?severity=`. Raises Invalid."""
     word = query.get("severity", [Severity.INFO.name])[-1]
     try:
         return Severity[word]
@@ -47,25 +48,7 @@ class EventRow(msgspec.Struct):
     service_id: str | None
 
 
-class _Event(Protocol):
-    @property
-    def when(self) -> datetime: ...
-    @property
-    def severity(self) -> int: ...
-    @property
-    def message(self) -> str: ...
-    @property
-    def fsid(self) -> str | None: ...
-    @property
-    def fqdn(self) -> str | None: ...
-    @property
-    def service_type(self) -> str | None: ...
-    @property
-    def service_id(self) -> str | None: ...
-
-
-def row_of(identifier: int, event: _Event) -> EventRow:
-    """Of a record, or of a new event and the id that the database gave it."""
+def row_of(identifier: int, event: NewEvent | EventRecord) -> EventRow:
     return EventRow(
         id=identifier,
         when=iso(event.when),

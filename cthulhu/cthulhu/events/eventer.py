@@ -1,4 +1,4 @@
-"""Eventer: tells the database and the stream what happened."""
+"""Eventer: stores events and publishes them on the stream."""
 
 from __future__ import annotations
 
@@ -27,16 +27,15 @@ BATCH = 500
 ATTEMPTS = 3
 RETRY = 1.0
 MOST_WAITING = 50_000
-"""Events that are kept while the database is away; what comes then is in the log and the stream only."""
+"""Events queued during a database outage; further ones go only to the log and the stream."""
 
 __all__ = ["Eventer", "Severity"]
 
 
 class Eventer:
-    """Events keep their order. Each is committed before it goes onto the stream with its id.
+    """Events keep their order. Each is committed, in batches, and then published with its id.
 
-    A burst (a rack of OSDs going down) is committed in batches, not one by one. While the database
-    is away events wait for it, but not the stream: there they have ids below zero then.
+    During a database outage, events are queued and published at once with negative ids.
     """
 
     def __init__(
@@ -54,7 +53,7 @@ class Eventer:
         self._stored = Event()
         self._stored.set()
         self._ahead = False
-        """All that waits is on the stream already."""
+        """All queued events have been published already."""
         self._provisional = 0
         self._dropped = 0
         self._writer: gevent.Greenlet[[], None] | None = None
@@ -73,12 +72,11 @@ class Eventer:
         ends: Severity | None = None,
         matter: str | None = None,
     ) -> None:
-        """Returns at once; never blocks or switches greenlets.
+        """Never blocks or yields.
 
-        `ends` says of a RECOVERY how severe that was which is over, when it was no WARNING.
-        `matter` is the same for the beginning and the end of something, such as `osd.3`.
-        `topic` is the event's tag on Salt's event bus, without the prefix; None: it is not sent
-        there, as the original did not know it.
+        `ends`: for a RECOVERY, the severity of the problem that it ends, unless that was a WARNING.
+        `matter`: a subject shared by a problem and its recovery, such as `osd.3`.
+        `topic`: the tag on Salt's event bus, without prefix; only the original's events have one.
         """
         log.info("%s: %s", severity.name, message)
         self._emitted += 1
@@ -98,7 +96,7 @@ class Eventer:
             self._writer = gevent.spawn(self._write)
 
     def take_count(self) -> int:
-        """Events since the last time this was asked."""
+        """The number of events since the last call."""
         taken, self._emitted = self._emitted, 0
         return taken
 
@@ -106,13 +104,12 @@ class Eventer:
         self.emit(Severity.INFO, "Calamari server started", topic="ceph/calamari/started")
 
     def prune(self, days: float) -> None:
-        """Forget events older than that."""
         self._store.later(table.forget_before, days)
 
     def flush(self, timeout: float | None = None) -> None:
         """Wait until everything emitted so far is stored and on the stream."""
         if not self._stored.wait(timeout):
-            log.error("%d events are not stored: the database is away", len(self._waiting))
+            log.error("%d events are not stored: the database is unavailable", len(self._waiting))
 
     def _write(self) -> None:
         """Runs until nothing is left to write; `emit` starts it again."""
@@ -130,9 +127,9 @@ class Eventer:
                     self._go_ahead()
                     gevent.sleep(RETRY)
                 elif size > 1:
-                    size = 1  # one of them is refused for what it says: find it
+                    size = 1  # the database rejects one of them: find it
                 else:
-                    log.error("An event is lost: %s", batch[0].message)
+                    log.error("Dropped an event that cannot be stored: %s", batch[0].message)
                     self._waiting.popleft()
                     size, failures = BATCH, 0
                 continue
@@ -164,5 +161,5 @@ class Eventer:
         dropped, self._dropped = self._dropped, 0
         self.emit(
             Severity.WARNING,
-            f"Events are missing here ({dropped}): the database was away. cthulhu's log has them",
+            f"Events not stored while the database was unavailable: {dropped}. See cthulhu's log",
         )

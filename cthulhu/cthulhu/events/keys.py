@@ -1,4 +1,4 @@
-"""KeyWatch: notices keys of minions that begin to wait, or change, as Salt's bus tells of them."""
+"""KeyWatch: follows the status of minion keys on Salt's event bus."""
 
 from __future__ import annotations
 
@@ -16,19 +16,20 @@ _STATUS = {
     "denied": "denied",
     "delete": "deleted",
 }
-"""What Salt calls it when a key comes (`salt/auth`), or is acted on (`salt/key`), to our words."""
+"""The `act` of `salt/auth` and `salt/key` events, to the key's status."""
 _MINION_ID = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,254}")
 
 
 class KeyWatch:
-    """A minion whose key waits comes again each few seconds; only what is new is told."""
+    """A pending minion retries every few seconds, so only changes are published."""
 
     def __init__(self, eventer: Eventer, stream: Stream) -> None:
         self._eventer = eventer
         self._stream = stream
         self._known: dict[str, str] = {}
         self._denied: set[str] = set()
-        """Minions whose other key has been told of: both keys come again and again, in turns."""
+        """Minions whose denied key was reported: the accepted and the denied key keep
+        alternating."""
         self._seeded = False
 
     def on_event(self, data: dict[str, Any]) -> None:
@@ -38,10 +39,7 @@ class KeyWatch:
             self._is(minion_id, status)
 
     def on_list(self, keys: list[dict[str, Any]]) -> None:
-        """All keys that the master has: what events that were missed would have told.
-
-        The first list only says what is there; that is no news.
-        """
+        """Catch up with missed events from the list of all keys. The first list emits nothing."""
         now = {str(key["id"]): str(key["status"]) for key in keys if key["status"] != "denied"}
         if not self._seeded:
             self._known, self._seeded = {**now, **self._known}, True
@@ -64,7 +62,7 @@ class KeyWatch:
             return
         self._stream.publish("key", None, {"id": minion_id, "status": status})
         if status == "pre":
-            message = f"Key of minion {minion_id} waits to be accepted"
+            message = f"Key of minion {minion_id} is pending acceptance"
             self._eventer.emit(Severity.INFO, message)
 
     def _is_denied(self, minion_id: str) -> None:
@@ -72,5 +70,5 @@ class KeyWatch:
             return
         self._denied.add(minion_id)
         self._stream.publish("key", None, {"id": minion_id, "status": "denied"})
-        message = f"Minion {minion_id} came with another key than the one that is known"
+        message = f"Minion {minion_id} presented a key that differs from the known one"
         self._eventer.emit(Severity.WARNING, message)

@@ -19,8 +19,7 @@ TAGS = ("fsid", "fqdn", "service_type", "service_id")
 
 
 class SaltBus:
-    """Sends in the order of the events, from a greenlet of its own. What cannot be sent is dropped:
-    the events themselves are in the database."""
+    """Sends events in order from its own greenlet, and drops those that cannot be sent."""
 
     def __init__(self, gateway: Gateway, prefix: str) -> None:
         self._gateway = gateway

@@ -1,4 +1,4 @@
-"""The stream of changes that cthulhu offers (docs/wire.md, section 5)."""
+"""cthulhu's stream of changes (docs/wire.md, section 5)."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ KEEP_ALIVE = 10.0
 
 
 class Stream:
-    """Numbers and keeps the latest messages and hands them to every subscriber."""
+    """Numbers and buffers the latest messages, and delivers them to every subscriber."""
 
     def __init__(self) -> None:
         self.instance = uuid4().hex[:12]
@@ -31,7 +31,7 @@ class Stream:
         return len(self._subscribers)
 
     def publish(self, kind: str, fsid: str | None, data: dict[str, Any]) -> None:
-        """Never blocks: a subscriber that cannot keep up is cut off and must come again."""
+        """Never blocks: a subscriber that falls behind is disconnected."""
         self._sequence += 1
         message = StreamMessage(self._identifier(self._sequence), kind, fsid, data)
         line = msgspec.json.encode(message) + b"\n"
@@ -43,10 +43,10 @@ class Stream:
                 self._subscribers.discard(queue)
 
     def subscribe(self, after: str | None) -> Iterator[bytes]:
-        """Lines from after that id on, forever; an empty line when nothing happens for a while.
+        """The lines after that id, endlessly, with empty lines as keepalives.
 
-        Without an id the whole ring comes first. An id that is not known any more, or is of
-        another instance, brings `resync` first, then everything from now on.
+        Without an id, starts with the whole buffer. An expired id, or one of another instance,
+        yields `resync` and then only new messages.
         """
         backlog = self._backlog(after)
         queue: Queue[bytes] = Queue(maxsize=SUBSCRIBER_QUEUE)

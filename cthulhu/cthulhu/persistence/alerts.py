@@ -1,5 +1,4 @@
-"""Rules, the alerts that fire by them, and which are muted. These functions run in the database
-thread (Store)."""
+"""Alert rules, firing alerts and mutes."""
 
 from __future__ import annotations
 
@@ -15,8 +14,8 @@ from .models import AlertMuteRecord, AlertRecord, AlertRuleRecord
 
 @dataclass(frozen=True, kw_only=True)
 class Rule:
-    """`scope` and `measure` name one of `metrics.measures`, `condition` is `above` or `below` the
-    threshold, `lasting` for how many seconds, `fsid` None: in all clusters."""
+    """`scope` and `measure` name one of `metrics.measures`; `condition` is `above` or `below`;
+    `lasting` is in seconds; `fsid` None means all clusters."""
 
     id: int
     name: str
@@ -32,7 +31,7 @@ class Rule:
 
 @dataclass(frozen=True, kw_only=True)
 class Alert:
-    """What a rule says of one object. `value` is the last one known, of the time `seen`."""
+    """A rule that fires for one object. `value` is the latest, measured at `seen`."""
 
     rule: int
     fsid: str
@@ -48,8 +47,7 @@ class Alert:
 
 @dataclass(frozen=True, kw_only=True)
 class Mute:
-    """Nobody is told of one alert, or (`fsid` and `object` empty) of any by a rule. `until` None:
-    until somebody unmutes it."""
+    """Mutes one alert, or all of a rule (`fsid` and `object` empty). `until` None: no expiry."""
 
     rule: int
     fsid: str
@@ -66,7 +64,7 @@ class Mute:
 
 Key = tuple[int, str, str]
 MOST_NAMES = 500
-"""In one statement: databases have limits."""
+"""Per statement, to stay within the databases' limits."""
 
 
 def load() -> tuple[list[Rule], list[Alert]]:
@@ -98,7 +96,6 @@ def forget_cluster(fsid: str) -> None:
 
 
 def record(began: Iterable[Alert], ended: Iterable[Key]) -> None:
-    """One commit."""
     with transaction.atomic():
         names: dict[tuple[int, str], list[str]] = {}
         for rule, fsid, name in ended:
@@ -116,7 +113,6 @@ def load_mutes() -> list[Mute]:
 
 
 def save_mute(mute: Mute) -> None:
-    """In place of the one that there was."""
     rule, fsid, name = mute.key
     AlertMuteRecord.objects.update_or_create(
         rule=rule, fsid=fsid, object=name, defaults=asdict(mute)
@@ -124,5 +120,4 @@ def save_mute(mute: Mute) -> None:
 
 
 def drop_mutes_until(moment: datetime) -> None:
-    """Those that ended by then."""
     AlertMuteRecord.objects.filter(until__lte=moment).delete()

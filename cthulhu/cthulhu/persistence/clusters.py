@@ -1,4 +1,4 @@
-"""Clusters and their maps in the database. These functions run in the database thread (Store)."""
+"""Clusters and their maps."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ def touch(fsid: str, name: str, update_time: datetime) -> None:
 
 
 def keep(fsid: str, sync_type: str, version: str, raw: bytes, retention: float) -> None:
-    """Store a map and drop those of its type that were superseded over `retention` seconds ago."""
+    """Store a map, and delete those of its type that are older than `retention` seconds."""
     with transaction.atomic():
         record = SyncObjectRecord.objects.create(
             fsid=fsid,

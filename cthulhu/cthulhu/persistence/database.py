@@ -1,4 +1,4 @@
-"""Django's DATABASES entry out of the one setting `[database] url`."""
+"""Django's DATABASES entry, from `[database] url`."""
 
 from __future__ import annotations
 
@@ -8,16 +8,15 @@ import dj_database_url
 
 from .patient_sqlite import PatientConnection
 
-# A request must be on disk before its 202 is sent: synchronous=FULL. WAL lets readers go on.
+# A request must be on disk before its 202 is sent: synchronous=FULL. WAL keeps readers unblocked.
 _SQLITE_INIT = "PRAGMA journal_mode=WAL; PRAGMA synchronous=FULL;"
 
 
 def database_settings(url: str, *, keep_connection: bool = False) -> dict[str, Any]:
-    """`sqlite:///path` or `postgresql://user:password@host:port/name` as Django wants it.
+    """`url` is `sqlite:///path` or `postgresql://user:password@host:port/name`.
 
-    `keep_connection` is for cthulhu, whose one database thread lives as long as the process. In
-    the web process a connection belongs to a greenlet, which ends with its client's connection:
-    one that is kept would be kept by nobody.
+    `keep_connection` is for cthulhu's long-lived database thread. In the web process a connection
+    belongs to a short-lived greenlet and would leak.
     """
     settings: dict[str, Any] = dict(dj_database_url.parse(url))
     if settings["ENGINE"] == "django.db.backends.sqlite3":

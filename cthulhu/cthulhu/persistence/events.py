@@ -1,4 +1,4 @@
-"""Events in the database. These functions run in the database thread (Store)."""
+"""Events."""
 
 from __future__ import annotations
 
@@ -28,9 +28,9 @@ class NewEvent:
     service_type: str | None
     service_id: str | None
     ends: int | None = None
-    """Of a RECOVERY: the severity of what is over; None: a WARNING."""
+    """For a RECOVERY: the severity of the problem that it ends; None: WARNING."""
     matter: str | None = None
-    """The same when something begins and when it ends, such as `osd.3`; None: it does neither."""
+    """A subject shared by a problem and its recovery, such as `osd.3`."""
 
 
 def insert(events: Sequence[NewEvent]) -> list[int]:
@@ -60,7 +60,7 @@ TABLE = Table(
 
 
 def page(fsid: str | None, fqdn: str | None, severity: int, listing: Listing | None) -> Page:
-    """Those that are at least as severe as `severity`, newest first unless asked otherwise."""
+    """Events at least as severe as `severity`, newest first by default."""
     return query_table(listing, TABLE, _severe(fsid, fqdn, severity))
 
 
@@ -72,10 +72,8 @@ def count(
     between: tuple[datetime, datetime],
     width: int,
 ) -> list[tuple[int, int, int]]:
-    """How many there are in each `width` seconds, by severity: (slot, severity, number).
-
-    A slot begins at `slot * width` seconds since 1970. Slots without events are left out.
-    """
+    """(slot, severity, count) for each non-empty slot, which starts at `slot * width` epoch
+    seconds."""
     found = matching(listing, TABLE, _severe(fsid, fqdn, severity))
     found = found.filter(when__gte=between[0], when__lt=between[1])
     slots = found.annotate(slot=_Slot(F("when"), width=width)).order_by()
@@ -109,5 +107,5 @@ def get(identifier: int) -> EventRecord | None:
 
 
 def forget_before(days: float) -> int:
-    """Drop events that are more than `days` old; says how many."""
+    """Delete events older than `days`; returns their number."""
     return EventRecord.objects.filter(when__lt=now() - timedelta(days=days)).delete()[0]

@@ -1,4 +1,4 @@
-"""Holds on flags in the database. These functions run in the database thread (Store)."""
+"""Holds on OSD flags."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from .models import FlagHoldRecord
 
 @dataclass
 class FlagHold:
-    """Who set a flag, why, and until when. Expired or not, it ends with the flag."""
+    """Who set a flag, why, and until when. It ends when the flag is unset."""
 
     fsid: str
     flag: str
@@ -30,12 +30,8 @@ _KEY = ("fsid", "flag", "scope", "target")
 
 
 def load() -> list[FlagHold]:
-    names = FlagHold.__dataclass_fields__
-    return [FlagHold(**{name: getattr(record, name) for name in names}) for record in _all()]
-
-
-def _all() -> list[FlagHoldRecord]:
-    return list(FlagHoldRecord.objects.order_by("id"))
+    holds = FlagHoldRecord.objects.order_by("id").values(*FlagHold.__dataclass_fields__)
+    return [FlagHold(**values) for values in holds]
 
 
 def save(hold: FlagHold) -> None:

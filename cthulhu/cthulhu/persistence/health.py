@@ -1,4 +1,4 @@
-"""Health checks in the database. These functions run in the database thread (Store)."""
+"""The history and the mutes of health checks."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from .models import HealthCheckRecord, HealthMuteRecord
 
 @dataclass(frozen=True)
 class Appearance:
-    """A check that is there. `since` is when we first saw it with this severity."""
+    """An active check. `since` is when it was first seen with this severity."""
 
     code: str
     severity: str
@@ -34,7 +34,7 @@ class MuteNote:
 
 
 def load(fsid: str) -> tuple[list[Appearance], list[MuteNote]]:
-    """The checks that were there when we last looked, and the notes on muted ones."""
+    """The checks that were last active, and the notes on muted ones."""
     open_checks = HealthCheckRecord.objects.filter(fsid=fsid, until=None).order_by("since", "id")
     notes = HealthMuteRecord.objects.filter(fsid=fsid)
     return (
@@ -44,7 +44,7 @@ def load(fsid: str) -> tuple[list[Appearance], list[MuteNote]]:
 
 
 def record(fsid: str, gone: list[tuple[str, str]], came: list[Appearance], when: datetime) -> None:
-    """One commit: close those that have gone (code and last message), open those that came."""
+    """Close the cleared checks (code and last message) and open the raised ones, in one commit."""
     with transaction.atomic():
         for code, message in gone:
             HealthCheckRecord.objects.filter(fsid=fsid, code=code, until=None).update(
@@ -81,7 +81,7 @@ TABLE = Table(
 
 
 def page(fsid: str, listing: Listing | None) -> Page:
-    """Appearances of one cluster, newest first unless asked otherwise."""
+    """The history of one cluster, newest first by default."""
     return query_table(listing, TABLE, HealthCheckRecord.objects.filter(fsid=fsid))
 
 
@@ -90,7 +90,7 @@ def get(fsid: str, identifier: int) -> HealthCheckRecord | None:
 
 
 def forget_before(days: float) -> int:
-    """Drop appearances that ended more than `days` ago; says how many."""
+    """Delete checks that cleared more than `days` ago; returns their number."""
     limit = now() - timedelta(days=days)
     return HealthCheckRecord.objects.filter(until__lt=limit).delete()[0]
 

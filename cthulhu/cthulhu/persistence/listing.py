@@ -1,4 +1,4 @@
-"""Carries out a Listing on a table. Runs in the database thread (Store)."""
+"""Applies a Listing (filters, sort order, paging) to a database table."""
 
 from __future__ import annotations
 
@@ -18,15 +18,16 @@ MAX_UNPAGED = 1000
 MAX_INTEGER = 2**63 - 1
 
 _LOOKUPS = {"contains": "icontains", "startswith": "istartswith"}
-"""Operators that Django calls by another name."""
+"""Operators that Django names differently."""
 
 
 @dataclass(frozen=True)
 class Column:
-    """How a field of the rows is found in the table. `kind`: text, number (whole), float, time or word.
+    """The column behind a field. `kind`: text, number (integer), float, time or word.
 
-    A `word` is kept as something else: `words` maps it to what the column holds. A list can be
-    sorted by what is `sortable`: in a long table, only what has an index."""
+    A `word` is an enum, which `words` maps to stored values. In big tables only indexed columns are
+    `sortable`.
+    """
 
     name: str
     kind: str = "text"
@@ -37,8 +38,8 @@ class Column:
 
 @dataclass(frozen=True)
 class Table:
-    """`time` is the field that orders the rows (newest first) and those that another sort leaves
-    equal; ties are told apart by `id`."""
+    """`time` is the default sort field (newest first) and the first tie-breaker; `id` is the
+    last."""
 
     columns: Mapping[str, Column]
     time: str
@@ -46,7 +47,7 @@ class Table:
 
 @dataclass(frozen=True)
 class Key:
-    """One column of an order. Null comes last, whichever way round."""
+    """One sort column. Null sorts last in both directions."""
 
     column: Column
     descending: bool
@@ -76,7 +77,7 @@ class Key:
         return value.astimezone(UTC).isoformat() if isinstance(value, datetime) else value
 
     def read(self, value: Any) -> Any:
-        """The value out of a cursor. Raises ValueError, TypeError, OverflowError."""
+        """The value from a cursor. Raises ValueError, TypeError, OverflowError."""
         if value is None and self.column.nullable:
             return None
         if self.column.kind == "time":
@@ -98,7 +99,7 @@ class Key:
 
 @dataclass(frozen=True)
 class Page:
-    """Records, how many there are in all, and the cursors of the pages around these."""
+    """Records, their total count, and the cursors of the adjacent pages."""
 
     count: int
     records: Sequence[Any]
@@ -106,7 +107,7 @@ class Page:
     previous: str | None = None
 
     def reply(self, listing: Listing | None, row_of: Callable[[Any], Any]) -> Any:
-        """As the RPC answers it: a list, a numbered page, or a page with cursors."""
+        """The RPC reply: a list, a numbered page, or a page with cursors."""
         rows = [row_of(record) for record in self.records]
         if listing is not None and listing.fields:
             rows = chosen(listing, rows)
@@ -119,10 +120,9 @@ class Page:
 
 
 def query_table(listing: Listing | None, table: Table, records: QuerySet[Any]) -> Page:
-    """The records that the listing asks for; without one, the newest MAX_UNPAGED.
+    """The records that the listing selects; without one, the newest MAX_UNPAGED.
 
-    Raises Invalid for a field that is none, for a value of another type, and for an order that the
-    table has not.
+    Raises Invalid for an unknown field, a value of the wrong type or an unsupported sort order.
     """
     records = matching(listing, table, records)
     listing = listing or Listing()
@@ -139,7 +139,7 @@ def query_table(listing: Listing | None, table: Table, records: QuerySet[Any]) -
 
 
 def matching(listing: Listing | None, table: Table, records: QuerySet[Any]) -> QuerySet[Any]:
-    """The records that the filters of the listing keep. Raises Invalid as `query_table` does."""
+    """The records that pass the filters. Raises Invalid."""
     for condition in listing.filters if listing else ():
         records = records.filter(_condition(condition, table))
     return records
@@ -165,7 +165,7 @@ def _keys(listing: Listing, table: Table) -> list[Key]:
 
 
 def _around_cursor(listing: Listing, records: QuerySet[Any], keys: Sequence[Key]) -> Page:
-    """One record more than asked for is read, which tells whether there is another page."""
+    """Reads one extra record to find out whether there is another page."""
     assert listing.limit is not None
     count = records.count()
     cursor, limit = listing.cursor, listing.limit
@@ -198,7 +198,7 @@ def _beyond(cursor: Cursor, keys: Sequence[Key]) -> Q:
     try:
         values = [key.read(value) for key, value in zip(keys, cursor.key, strict=True)]
     except (ValueError, TypeError, AttributeError, OverflowError):
-        raise Invalid("cursor is not one that this list gave out", field="cursor") from None
+        raise Invalid("cursor is not valid for this list", field="cursor") from None
     found, equal = Q(pk__in=[]), Q()
     for key, value in zip(keys, values, strict=True):
         found |= equal & key.is_beyond(value, cursor.backwards)
@@ -213,9 +213,9 @@ def _condition(condition: Filter, table: Table) -> Q:
         raise Invalid(f"There is no field {name}", field=condition.name)
     operator = condition.operator
     if operator in ("contains", "startswith") and column.kind != "text":
-        raise Invalid(f"{name} is not a text", field=condition.name)
+        raise Invalid(f"{name} is not a text field", field=condition.name)
     if operator in ("lt", "lte", "gt", "gte") and column.kind == "word":
-        raise Invalid(f"{name} has no order", field=condition.name)
+        raise Invalid(f"{name} cannot be compared with lt or gt", field=condition.name)
     if operator in ("eq", "ne", "in"):
         wanted = Q(pk__in=[])
         for text in condition.values:
@@ -248,9 +248,7 @@ def _value(text: str, column: Column, name: str) -> Any:
             try:
                 return moment(text)
             except (ValueError, OverflowError):
-                raise Invalid(
-                    f"{text!r:.80} is not a time as ISO 8601 has it", field=name
-                ) from None
+                raise Invalid(f"{text!r:.80} is not an ISO 8601 time", field=name) from None
     return text
 
 

@@ -1,4 +1,4 @@
-"""What survives a restart: requests, events, servers, and the last maps of every cluster."""
+"""What survives a restart."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ class UserRequestRecord(models.Model):
     headline = models.TextField()
     state = models.CharField(max_length=16, db_index=True)
     call = models.JSONField(null=True)
-    """The call of the API that asked for it, without secrets (`requests.asked.RequestCall`)."""
+    """The API call that submitted it, without secrets (`requests.caller.RequestCall`)."""
     params = models.JSONField()
-    """What the kind needs to go on after a restart: commands, expectations."""
+    """The Plan: all that is needed to resume after a restart."""
     progress = models.JSONField(default=dict)
-    """How far it has come: step, results so far, versions waited for."""
+    """Step, results so far, and the map versions that it waits for."""
     jid = models.CharField(max_length=20, null=True)
     minion_id = models.CharField(max_length=255, null=True)
     attempt = models.IntegerField(default=0)
@@ -55,9 +55,8 @@ class EventRecord(models.Model):
     service_type = models.CharField(max_length=16, null=True)
     service_id = models.CharField(max_length=255, null=True)
     ends = models.IntegerField(null=True)
-    """Of a RECOVERY: how severe that was which is over. None: a WARNING."""
+    """See `events.NewEvent`, also for `matter`."""
     matter = models.TextField(null=True)
-    """What it is about: `osd.3` both when that goes down and when it comes up. None: just itself."""
 
     class Meta:
         app_label = "cthulhu"
@@ -65,7 +64,7 @@ class EventRecord(models.Model):
 
 
 class ServerRecord(models.Model):
-    """The last known state of a server (one host), so that a restart still knows it."""
+    """The last known state of a server (one host)."""
 
     fqdn = models.CharField(max_length=255, primary_key=True)
     hostname = models.CharField(max_length=255)
@@ -82,8 +81,6 @@ class ServerRecord(models.Model):
 
 
 class ClusterRecord(models.Model):
-    """A cluster that we have heard of."""
-
     fsid = models.CharField(max_length=36, primary_key=True)
     name = models.CharField(max_length=255)
     update_time = models.DateTimeField()
@@ -94,7 +91,7 @@ class ClusterRecord(models.Model):
 
 
 class SyncObjectRecord(models.Model):
-    """A cluster map as a mon gave it: JSON, zlib-compressed. The newest of each type is kept."""
+    """One version of a cluster map, as zlib-compressed JSON."""
 
     fsid = models.CharField(max_length=36)
     sync_type = models.CharField(max_length=32)
@@ -109,13 +106,13 @@ class SyncObjectRecord(models.Model):
 
 
 class HealthCheckRecord(models.Model):
-    """One appearance of a health check: from when we first saw it until we saw it gone."""
+    """One occurrence of a health check, from raised to cleared."""
 
     fsid = models.CharField(max_length=36)
     code = models.CharField(max_length=64)
     severity = models.CharField(max_length=16)
     message = models.TextField()
-    """Its summary; of one that has gone, the last that it had."""
+    """Its summary; once cleared, the last one."""
     since = models.DateTimeField()
     until = models.DateTimeField(null=True)
 
@@ -129,7 +126,7 @@ class HealthCheckRecord(models.Model):
 
 
 class HealthMuteRecord(models.Model):
-    """Why a health check is muted, and by whom: Ceph itself keeps only that it is."""
+    """Who muted a health check and why, which Ceph does not record."""
 
     fsid = models.CharField(max_length=36)
     code = models.CharField(max_length=64)
@@ -146,7 +143,7 @@ class HealthMuteRecord(models.Model):
 
 
 class FlagHoldRecord(models.Model):
-    """Why a flag of OSDs is set and until when: Ceph itself keeps only that it is."""
+    """Why an OSD flag is set and until when, which Ceph does not record."""
 
     fsid = models.CharField(max_length=36)
     flag = models.CharField(max_length=32)
@@ -171,7 +168,7 @@ class FlagHoldRecord(models.Model):
 
 
 class NotificationTargetRecord(models.Model):
-    """Somebody who is told of events, and how far that has come (`notifications.courier`)."""
+    """A notification target and its delivery state (`notifications.worker`)."""
 
     name = models.CharField(max_length=100, unique=True)
     kind = models.CharField(max_length=16)
@@ -181,9 +178,9 @@ class NotificationTargetRecord(models.Model):
     clusters = models.JSONField()
     settings = models.JSONField()
     secrets = models.JSONField()
-    """What no reply of ours ever contains."""
+    """Never included in a reply."""
     series = models.CharField(max_length=32)
-    """How the ids of its messages begin."""
+    """The prefix of its message ids."""
     told_until = models.BigIntegerField()
     sending_until = models.BigIntegerField(null=True)
     last_sent = models.DateTimeField(null=True)
@@ -216,7 +213,7 @@ class AlertRuleRecord(models.Model):
 
 
 class AlertRecord(models.Model):
-    """An alert that fires, so that a restart neither begins it anew nor forgets to end it."""
+    """A firing alert, stored so that a restart neither repeats it nor fails to end it."""
 
     rule = models.BigIntegerField()
     fsid = models.CharField(max_length=36)
@@ -234,7 +231,7 @@ class AlertRecord(models.Model):
 
 
 class AlertMuteRecord(models.Model):
-    """Why nobody is told of an alert, or of any by a rule, and until when (`alerts.mutes`)."""
+    """The mute of one alert or of a whole rule (`alerts.mutes`)."""
 
     rule = models.BigIntegerField()
     fsid = models.CharField(max_length=36)
@@ -256,10 +253,10 @@ class AlertMuteRecord(models.Model):
 
 
 class WantedHostRecord(models.Model):
-    """A host on which Calamari may run daemons, and what is wanted of it."""
+    """The desired state of a managed host."""
 
     name = models.CharField(max_length=255, primary_key=True)
-    """As the host calls itself, and CRUSH calls its bucket."""
+    """The host name, which is also the name of its CRUSH bucket."""
     fqdn = models.CharField(max_length=255)
     minion_id = models.CharField(max_length=255)
     addr = models.CharField(max_length=64)
@@ -279,7 +276,7 @@ class WantedHostRecord(models.Model):
 
 
 class HostReportRecord(models.Model):
-    """What a managed host last said of itself, so that a restart need not ask all of them."""
+    """The last report of a managed host, so that a restart need not query every host."""
 
     minion_id = models.CharField(max_length=255, primary_key=True)
     report = models.JSONField()
@@ -290,12 +287,12 @@ class HostReportRecord(models.Model):
 
 
 class WantedClusterRecord(models.Model):
-    """A cluster whose daemons Calamari runs."""
+    """The desired state of a cluster whose daemons Calamari deploys."""
 
     fsid = models.CharField(max_length=36, primary_key=True)
     paused = models.BooleanField()
     mons_made = models.IntegerField()
-    """Names of monitors that have been given away: none is used again."""
+    """The number of mon names allocated so far; none is reused."""
     errands = models.JSONField(default=list)
     noted = models.JSONField(default=dict)
     mgr_module = models.JSONField(default=None, null=True)
@@ -308,7 +305,7 @@ class WantedClusterRecord(models.Model):
 
 
 class DeclarationRecord(models.Model):
-    """One version of the document that declares a cluster."""
+    """One version of a cluster spec."""
 
     name = models.CharField(max_length=64)
     version = models.IntegerField()
@@ -328,12 +325,12 @@ class DeclarationRecord(models.Model):
 
 
 class WantedServiceRecord(models.Model):
-    """A service of a cluster: what runs, and where."""
+    """The desired state of a service."""
 
     fsid = models.CharField(max_length=36)
     name = models.CharField(max_length=255)
     spec = models.JSONField()
-    """As Ceph's own orchestrators write it."""
+    """The service spec, in Ceph's format."""
     leaving = models.BooleanField()
     created_at = models.DateTimeField()
     changed_at = models.DateTimeField()
@@ -348,7 +345,7 @@ class WantedServiceRecord(models.Model):
 
 
 class OsdRemovalRecord(models.Model):
-    """An OSD that shall go, for good or until its host has a new disk."""
+    """An OSD that is being removed or replaced."""
 
     fsid = models.CharField(max_length=36)
     osd_id = models.IntegerField()

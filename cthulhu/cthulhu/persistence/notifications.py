@@ -1,4 +1,4 @@
-"""Whom to tell of events, and which ones wait. These functions run in the database thread (Store)."""
+"""Notification targets and their pending events."""
 
 from __future__ import annotations
 
@@ -14,15 +14,15 @@ from .models import EventRecord, NotificationTargetRecord
 RECOVERY: Final = 4
 WARNING: Final = 3
 MOST_EVENTS: Final = 100
-"""Of one message; the others are counted."""
+"""Per message; further ones are only counted."""
 MOST_MARKS: Final = 20_000
-"""Events that are looked at for one message; what comes after them is for the next."""
+"""Events examined per message; the rest are left for the next."""
 
 
 @dataclass(kw_only=True)
 class Target:
-    """`severity` is the least that is told, `lasting` for how many seconds it must be so, `clusters`
-    are fsids, empty for all. `settings` and `secrets` are those of its kind (`notifications.kinds`)."""
+    """`severity` is the minimum, `lasting` the minimum duration in seconds, `clusters` are fsids
+    (empty: all). `settings` and `secrets` depend on the kind (`notifications.kinds`)."""
 
     id: int
     name: str
@@ -35,10 +35,10 @@ class Target:
     secrets: dict[str, str] = field(repr=False)
     series: str
     told_until: int
-    """Id of the last event that has been dealt with."""
+    """Id of the last processed event."""
     sending_until: int | None = None
-    """Id of the last event in the message that is being sent: it stays that message until it has
-    arrived, so that one that is sent twice has the same id twice."""
+    """Id of the last event in the message being sent. Fixed until delivery, so that a retry has the
+    same message id."""
     last_sent: datetime | None = None
     failing_since: datetime | None = None
     attempts: int = 0
@@ -59,7 +59,7 @@ PROGRESS: Final = (
 
 
 class Mark(NamedTuple):
-    """As much of an event as decides whether it is told."""
+    """The fields of an event that decide whether it is sent."""
 
     id: int
     when: datetime
@@ -70,19 +70,18 @@ class Mark(NamedTuple):
 
 
 def load() -> list[Target]:
-    names = Target.__dataclass_fields__
-    records = NotificationTargetRecord.objects.order_by("id")
-    return [Target(**{name: getattr(record, name) for name in names}) for record in records]
+    targets = NotificationTargetRecord.objects.order_by("id").values(*Target.__dataclass_fields__)
+    return [Target(**values) for values in targets]
 
 
 def create(values: dict[str, Any]) -> Target:
-    """`values` are SETTINGS, the kind and the series. What happened before is not told."""
+    """`values` are SETTINGS, the kind and the series. Earlier events are not sent."""
     record = NotificationTargetRecord.objects.create(**values, told_until=newest_event())
     return Target(**{name: getattr(record, name) for name in Target.__dataclass_fields__})
 
 
 def save(target: Target, names: tuple[str, ...]) -> None:
-    """Only these fields: what people change and how far it has come change independently."""
+    """Only these fields: settings and delivery state change independently."""
     values = {name: getattr(target, name) for name in names}
     NotificationTargetRecord.objects.filter(id=target.id).update(**values)
 
@@ -96,8 +95,7 @@ def newest_event() -> int:
 
 
 def waiting(target: Target) -> tuple[list[Mark], int]:
-    """What the message that is being sent, or else the next one, may have to tell, in order; and the
-    id of the last event that was looked at."""
+    """The candidate events of the current or next message, and the id of the last one examined."""
     seen = target.sending_until or max(newest_event(), target.told_until)
     found = _for(target).filter(id__gt=target.told_until, id__lte=seen).order_by("id")
     marks = [Mark(*values) for values in found.values_list(*Mark._fields)[:MOST_MARKS]]
@@ -105,16 +103,15 @@ def waiting(target: Target) -> tuple[list[Mark], int]:
 
 
 def events(marks: Sequence[Mark]) -> list[EventRecord]:
-    """The first of them, whole."""
+    """The full records of the first marks."""
     identifiers = [mark.id for mark in marks[:MOST_EVENTS]]
     return list(EventRecord.objects.filter(id__in=identifiers).order_by("id"))
 
 
 def _for(target: Target) -> QuerySet[EventRecord]:
-    """Those that it is told of."""
     found = EventRecord.objects.all()
     if target.clusters:
-        # Events of hosts and of this server itself are of no cluster.
+        # Events of hosts and of Calamari itself have no cluster.
         found = found.filter(Q(fsid__in=target.clusters) | Q(fsid=None))
     if target.severity > RECOVERY:
         return found

@@ -1,7 +1,6 @@
-"""SQLite that lets others go on while it waits for a lock.
+"""SQLite that yields to other greenlets while it waits for a lock.
 
-Its own busy time-out waits in C. In a web worker all greenlets share one thread, so each call and
-stream stood still while another process held the lock.
+SQLite's own busy timeout waits in C, which blocks every greenlet of a web worker.
 """
 
 from __future__ import annotations
@@ -12,20 +11,17 @@ from functools import cache
 from typing import Any
 
 PATIENCE = 10.0
-"""Seconds to wait for a lock."""
 PAUSE = 0.02
 FREE_SOON = (sqlite3.SQLITE_BUSY, sqlite3.SQLITE_BUSY_RECOVERY)
-"""Not SQLITE_BUSY_SNAPSHOT: that transaction must begin anew."""
+"""Not SQLITE_BUSY_SNAPSHOT: that transaction must be restarted."""
 
 
 class PatientConnection(sqlite3.Connection):
-    """Its cursors wait for a lock in Python."""
-
     def cursor(self, factory: Any = sqlite3.Cursor) -> Any:
         return super().cursor(_patient(factory))
 
     def execute(self, *arguments: Any) -> Any:
-        """The first statements of a connection come this way, which passes `cursor` by."""
+        """The first statements of a connection bypass `cursor`."""
         return _when_free(super().execute, *arguments)
 
 
@@ -42,7 +38,6 @@ def _patient(kind: type[sqlite3.Cursor]) -> type[sqlite3.Cursor]:
 
 
 def _when_free(execute: Any, *arguments: Any) -> Any:
-    """Raises sqlite3.OperationalError when the lock is not free in time, or for another reason."""
     deadline = time.monotonic() + PATIENCE
     while True:
         try:
@@ -50,4 +45,4 @@ def _when_free(execute: Any, *arguments: Any) -> Any:
         except sqlite3.OperationalError as error:
             if error.sqlite_errorcode not in FREE_SOON or time.monotonic() > deadline:
                 raise
-        time.sleep(PAUSE)  # gevent's, where that has replaced it
+        time.sleep(PAUSE)  # gevent's, once monkey-patched

@@ -1,4 +1,4 @@
-"""The journal of UserRequests. These functions run in the database thread (Store)."""
+"""The journal of UserRequests."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ FINISHED = ("complete", "failed", "cancelled")
 
 
 class KeyTaken(Exception):
-    """A request with this Idempotency-Key of this user exists; `record` is it."""
+    """This user has already used the Idempotency-Key, for `record`."""
 
     def __init__(self, record: UserRequestRecord) -> None:
         super().__init__(record.id)
@@ -87,7 +87,7 @@ TABLE = Table(
 
 
 def page(fsid: str | None, finished: bool | None, listing: Listing | None) -> Page:
-    """Requests, newest first unless asked otherwise."""
+    """Newest first by default."""
     found = UserRequestRecord.objects.all()
     if fsid is not None:
         found = found.filter(fsid=fsid)
@@ -99,6 +99,6 @@ def page(fsid: str | None, finished: bool | None, listing: Listing | None) -> Pa
 
 
 def forget_before(days: float, today: datetime | None = None) -> int:
-    """Drop requests that ended more than `days` ago; says how many."""
+    """Delete requests that ended more than `days` ago; returns their number."""
     limit = (today or now()) - timedelta(days=days)
     return UserRequestRecord.objects.filter(state__in=FINISHED, completed_at__lt=limit).delete()[0]

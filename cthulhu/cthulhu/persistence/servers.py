@@ -1,4 +1,4 @@
-"""Servers in the database. These functions run in the database thread (Store)."""
+"""Servers."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def load() -> list[StoredServer]:
 
 
 def save(changed: Iterable[StoredServer], removed: Iterable[str]) -> None:
-    """One commit: drop `removed` (FQDNs), then insert or update `changed`."""
+    """Delete `removed` (FQDNs), then insert or update `changed`, in one commit."""
     with transaction.atomic():
         ServerRecord.objects.filter(fqdn__in=list(removed)).delete()
         ServerRecord.objects.bulk_create(
@@ -49,7 +49,7 @@ def save(changed: Iterable[StoredServer], removed: Iterable[str]) -> None:
 
 
 def touch(contacts: dict[str, datetime]) -> None:
-    """Remember when each server (FQDN) last reported."""
+    """Store when each server (by FQDN) last reported."""
     with transaction.atomic():
         for fqdn, when in contacts.items():
             ServerRecord.objects.filter(fqdn=fqdn).update(last_contact=when)

@@ -1,4 +1,4 @@
-"""The least of Django that cthulhu needs: the ORM."""
+"""Django settings for cthulhu, which uses only the ORM."""
 
 from __future__ import annotations
 

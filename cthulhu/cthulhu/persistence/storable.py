@@ -1,4 +1,4 @@
-"""What programs print, as every database takes it."""
+"""Makes program output safe for every database."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from typing import Any
 
 
 def storable(value: Any) -> Any:
-    """The same text, list or object without NUL, which PostgreSQL refuses in text and in JSON."""
+    """Replaces NUL, which PostgreSQL rejects in text and in JSON."""
     if isinstance(value, str):
         return value.replace("\0", "\N{REPLACEMENT CHARACTER}")
     if isinstance(value, dict):

@@ -1,7 +1,7 @@
-"""Store: the one thread of cthulhu that talks to the database.
+"""Store: cthulhu's database thread.
 
-Everything else in cthulhu is greenlets of one thread; a database call there would stall them
-all. One thread also means one connection and no two writers of ours in each other's way.
+A database call in the main thread would block all greenlets. A single thread also means one
+connection and no contention between our own writers.
 """
 
 from __future__ import annotations
@@ -29,13 +29,12 @@ class Store:
 
     def __init__(self) -> None:
         self._pool = ThreadPool(1)
-        # A queue of our own, because ThreadPool.spawn blocks its caller while the thread is busy.
+        # Our own queue, because ThreadPool.spawn blocks its caller while the thread is busy.
         self._calls: Queue[_Call] = Queue()
         self._runner = gevent.spawn(self._run_calls)
 
     @property
     def waiting(self) -> int:
-        """Calls that wait for the database."""
         return self._calls.qsize()
 
     def run(self, function: Callable[..., T], *args: object) -> T:
@@ -45,7 +44,7 @@ class Store:
         return cast(T, result.get())
 
     def run_unique(self, taken: str, function: Callable[..., T], *args: object) -> T:
-        """The same for a row whose name is unique. Raises Conflict, in these words, when it is taken."""
+        """The same, but a duplicate name raises Conflict with the message `taken`."""
         try:
             return self.run(function, *args)
         except IntegrityError:
@@ -56,7 +55,7 @@ class Store:
         self._calls.put((function, args, None))
 
     def close(self) -> None:
-        """Do what is queued, then close the connection."""
+        """Finish the queued calls, then close the connection."""
         self.run(_disconnect)
         self._runner.kill()
         gevent.wait([gevent.spawn(self._pool.join)], timeout=10)
@@ -66,7 +65,7 @@ class Store:
             function, args, result = self._calls.get()
             value, error = self._pool.apply(_in_thread, (function, args))
             if result is None:
-                if error is not None:  # edge of the database thread: nobody waits for this result
+                if error is not None:  # no caller to raise it to
                     log.error("Writing to the database failed: %s", function, exc_info=error)
             elif error is not None:
                 result.set_exception(error)
@@ -77,8 +76,7 @@ class Store:
 def _in_thread(
     function: Callable[..., Any], args: tuple[object, ...]
 ) -> tuple[Any, Exception | None]:
-    """What it returned or raised; gevent prints the traceback of what leaves a thread's function,
-    also when its caller expects the exception."""
+    """Returns the exception: gevent prints the traceback of any that leaves a thread."""
     try:
         close_old_connections()
         return function(*args), None
@@ -87,5 +85,5 @@ def _in_thread(
 
 
 def _disconnect() -> None:
-    # Not `connection.close` itself, which would be the connection of the thread that names it.
+    # Passing `connection.close` directly would bind the calling thread's connection.
     connection.close()

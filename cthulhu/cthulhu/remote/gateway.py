@@ -1,4 +1,4 @@
-"""Gateway: cthulhu's side of the protocol with the salt gateway (docs/wire.md, section 2)."""
+"""Gateway: cthulhu's connection to salt-gateway (docs/wire.md, section 2)."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ OnEvent = Callable[[str, dict[str, Any]], None]
 
 
 class Gateway:
-    """One connection, made again whenever it breaks. Calls from many greenlets share it."""
+    """One connection, shared by all greenlets, that reconnects automatically."""
 
     def __init__(self, path: Path, on_event: OnEvent, on_gap: Callable[[], None]) -> None:
         """`on_gap` is called when events may have been missed: job results must be re-read."""
@@ -45,12 +45,11 @@ class Gateway:
 
     @property
     def error(self) -> str | None:
-        """Why nothing can be published now, in words; None when all is well."""
+        """Why jobs cannot be published now, or None."""
         return self._error
 
     @property
     def waiting(self) -> int:
-        """Calls that wait for the gateway's reply."""
         return len(self._waiting)
 
     def start(self) -> None:
@@ -64,7 +63,7 @@ class Gateway:
         jid: str,
         keywords: dict[str, Any] | None = None,
     ) -> None:
-        """Publish a job under our jid. That it was published says nothing about its outcome."""
+        """Publish a job with our own jid."""
         self.call(
             "publish",
             minions=[minion_id],
@@ -75,11 +74,11 @@ class Gateway:
         )
 
     def job(self, jid: str) -> dict[str, dict[str, Any]]:
-        """What the master's job cache holds of this job: minion to its return."""
+        """The returns of a job in salt-master's job cache, by minion."""
         return self.call("job", jid=jid) or {}
 
     def keys(self, minion_id: str | None = None) -> list[dict[str, Any]]:
-        """All keys, or those of one minion, which costs much less where there are hundreds."""
+        """All minion keys, or those of one minion, which is much cheaper."""
         return self.call("keys", **({} if minion_id is None else {"id": minion_id})) or []
 
     def key_set(self, minion_id: str, status: str, fingerprint: str | None = None) -> None:
@@ -97,12 +96,12 @@ class Gateway:
         return grains
 
     def call(self, operation: str, **arguments: Any) -> Any:
-        """Raises GatewayUnavailable (nobody there, or no answer) or GatewayError (it refused)."""
+        """Raises GatewayUnavailable (unreachable or timed out) or GatewayError."""
         return self._call(operation, arguments, CALL_TIMEOUT)
 
     def _call(self, operation: str, arguments: dict[str, Any], timeout: float) -> Any:
         if self._socket is None:
-            raise GatewayUnavailable(f"The salt gateway is not connected: {self._error}")
+            raise GatewayUnavailable(f"salt-gateway is not connected: {self._error}")
         call_id = next(self._ids)
         result: AsyncResult[Any] = AsyncResult()
         self._waiting[call_id] = result
@@ -111,10 +110,10 @@ class Gateway:
             return result.get(timeout=timeout)
         except gevent.Timeout:
             raise GatewayUnavailable(
-                f"The salt gateway did not answer {operation!r} within {timeout:.0f} s"
+                f"salt-gateway did not respond to {operation!r} within {timeout:.0f} s"
             ) from None
         except OSError as error:
-            raise GatewayUnavailable(f"The salt gateway went away: {error}") from error
+            raise GatewayUnavailable(f"Lost the connection to salt-gateway: {error}") from error
         finally:
             self._waiting.pop(call_id, None)
 
@@ -131,7 +130,7 @@ class Gateway:
                 self._converse()
             except (OSError, ValueError, TypeError, KeyError, msgpack.UnpackException) as error:
                 if self._error != str(error):
-                    log.warning("Salt gateway %s: %s", self._path, error)
+                    log.warning("salt-gateway %s: %s", self._path, error)
                 self._error = str(error)
             self._disconnected()
             gevent.sleep(RETRY)
@@ -142,16 +141,16 @@ class Gateway:
             connection.connect(str(self._path))
             self._socket, self._error = connection, None
             self.connected.set()
-            log.info("Connected to the salt gateway at %s", self._path)
+            log.info("Connected to salt-gateway at %s", self._path)
             gevent.spawn(self._on_gap)
             stream = connection.makefile("rb")
             while True:
                 header = stream.read(4)
                 if len(header) < 4:
-                    raise OSError("the gateway closed the connection")
+                    raise OSError("salt-gateway closed the connection")
                 (length,) = struct.unpack(">I", header)
                 if length > MAX_FRAME:
-                    raise ValueError(f"a frame of {length} bytes")
+                    raise ValueError(f"frame too large: {length} bytes")
                 self._handle(msgpack.unpackb(stream.read(length), raw=False, strict_map_key=False))
         finally:
             connection.close()
@@ -160,17 +159,17 @@ class Gateway:
         self._socket = None
         self.connected.clear()
         for result in self._waiting.values():
-            result.set_exception(GatewayUnavailable("The salt gateway went away"))
+            result.set_exception(GatewayUnavailable("Lost the connection to salt-gateway"))
 
     def _handle(self, frame: list[Any]) -> None:
         call_id, kind, value = frame
         if kind == "event":
             try:
                 self._on_event(value["tag"], value["data"])
-            except Exception:  # one bad event of one agent must not cut off all the others
+            except Exception:  # one agent's bad event must not break the connection
                 log.exception("Handling the event %s failed", value.get("tag"))
         elif kind == "overflow":
-            log.warning("The salt gateway dropped %s events", value.get("dropped"))
+            log.warning("salt-gateway dropped %s events", value.get("dropped"))
             gevent.spawn(self._on_gap)
         elif kind == "master":
             self._error = None if value.get("up") else value.get("error") or "salt-master is down"

@@ -1,4 +1,4 @@
-"""Jobs: running a function of the `ceph` module on a minion and getting its return."""
+"""Jobs: runs a Salt function on a minion and waits for its return."""
 
 from __future__ import annotations
 
@@ -19,21 +19,21 @@ from .pace import Pace
 log = logging.getLogger(__name__)
 
 POLL = 3.0
-"""Seconds after which the job cache is asked: the event bus can drop a return."""
+"""Seconds between two polls of the job cache: the event bus can drop a return."""
 KEPT = 200
-"""Returns without an asker, and questions without an answer, of which we know at most."""
+"""The limit of unclaimed returns, and of abandoned jobs."""
 JUST_NOW = 10.0
-"""Seconds for which an answer that came too late is still the answer."""
+"""Seconds for which a late return can still be used."""
 LOST = 2.0
-"""Times the patience with an agent after which what it was asked is taken for lost."""
+"""An abandoned job counts as lost after this multiple of its timeout."""
 
 
 class NoAnswer(Exception):
-    """The minion has not answered in time. Whether it has done anything is not known."""
+    """The minion did not respond in time; the job may or may not have run."""
 
 
 class JobFailed(Exception):
-    """The function raised, or does not exist on that minion; the text says which."""
+    """The function raised, or does not exist on that minion."""
 
 
 class FunctionMissing(JobFailed):
@@ -42,7 +42,7 @@ class FunctionMissing(JobFailed):
 
 @dataclass
 class _Asked:
-    """A question that was published, and when (monotonic seconds)."""
+    """A published job; `at` is in monotonic seconds."""
 
     jid: str
     minion_id: str
@@ -50,31 +50,27 @@ class _Asked:
 
 
 class Jobs:
-    """Hands the returns that come over the event bus to those who wait for them.
-
-    Times to wait are least times: an agent that lately needed longer is given longer.
-    """
+    """Delivers returns from the event bus to their callers. Slow agents get longer timeouts."""
 
     def __init__(self, gateway: Gateway) -> None:
         self._gateway = gateway
         self._waiting: dict[str, AsyncResult[dict[str, Any]]] = {}
         self._unclaimed: OrderedDict[str, tuple[dict[str, Any], float]] = OrderedDict()
-        """Returns that nobody waited for, and when they came."""
+        """Returns that nobody waited for, and when they arrived."""
         self._left: OrderedDict[str, _Asked] = OrderedDict()
-        """Questions whose askers have left without an answer: the agent may still work on them."""
+        """Jobs whose callers gave up, and which may still be running."""
         self._pace = Pace()
         self.patience = self._pace.patience
         self._last_jid = 0
 
     def new_jid(self) -> str:
-        """A job id of Salt's form, never the same twice."""
+        """A unique job id in Salt's format."""
         self._last_jid = max(self._last_jid + 1, int(datetime.now().strftime("%Y%m%d%H%M%S%f")))
         jid = str(self._last_jid)
         self._pace.begin(jid)
         return jid
 
     def on_return(self, jid: str, data: dict[str, Any]) -> None:
-        """A return arrived on the event bus."""
         self._pace.end(jid, str(data.get("id", "")))
         waiting = self._waiting.get(jid)
         if waiting is not None:
@@ -85,7 +81,7 @@ class Jobs:
             self._unclaimed.popitem(last=False)
 
     def on_start(self, minion_id: str) -> None:
-        """The minion has started: what it was asked before got lost."""
+        """The minion has restarted, so its earlier jobs are lost."""
         for key in [key for key, asked in self._left.items() if asked.minion_id == minion_id]:
             del self._left[key]
 
@@ -99,8 +95,8 @@ class Jobs:
     ) -> Any:
         """The function's return value. Raises NoAnswer after `timeout` seconds, or JobFailed.
 
-        `look_back` asks the job cache first: the job was published before this process started.
-        Without `patient` an agent that is known to be slow is not given longer.
+        `look_back`: check the job cache first, for jobs published before a restart.
+        `patient`: extend the timeout for a slow agent.
         """
         if jid in self._unclaimed:
             return _value(self._unclaimed.pop(jid)[0])
@@ -114,13 +110,13 @@ class Jobs:
             while True:
                 limit = self.patience(minion_id, timeout) if patient else timeout
                 left = began + limit - time.monotonic()
-                # Not `get`, which would take the time limit of an asker for its own.
+                # Not `get`, which would mistake a caller's gevent.Timeout for its own.
                 waiting.wait(timeout=max(0.0, min(left, POLL)))
                 returned = waiting.value if waiting.ready() else self._cached(jid, minion_id)
                 if returned is not None:
                     return _value(returned)
                 if left <= POLL:
-                    raise NoAnswer(f"{minion_id} has not answered job {jid}")
+                    raise NoAnswer(f"{minion_id} did not return job {jid}")
         finally:
             self._waiting.pop(jid, None)
 
@@ -131,10 +127,7 @@ class Jobs:
         arguments: list[Any],
         keywords: dict[str, Any] | None = None,
     ) -> str:
-        """The id of a job that somebody is going to `wait` for.
-
-        Raises GatewayUnavailable or GatewayError.
-        """
+        """Returns the jid to `wait` for. Raises GatewayUnavailable or GatewayError."""
         jid = self.new_jid()
         self._gateway.publish(minion_id, function, arguments, jid, keywords)
         return jid
@@ -150,13 +143,11 @@ class Jobs:
         patient: bool = True,
         resume: bool = False,
     ) -> Any:
-        """Publish and wait. For functions that change nothing: a lost answer is just asked again.
+        """Publish and wait, for functions that are safe to repeat.
 
-        With `resume` a question that the agent still works on, because its asker has left, is not
-        put to it once more: its answer is waited for, or taken when it has just come. That is for
-        answers that may be from a moment before this call.
-
-        Raises NoAnswer, JobFailed, GatewayUnavailable or GatewayError.
+        `resume` reuses an identical abandoned job that is still running or has just returned, so
+        the result may be slightly older than this call. Raises NoAnswer, JobFailed,
+        GatewayUnavailable or GatewayError.
         """
         key = repr((minion_id, function, arguments, keywords))
         asked = self._resumed(key, timeout) if resume else None
@@ -173,7 +164,6 @@ class Jobs:
             raise
 
     def _resumed(self, key: str, timeout: float) -> _Asked | None:
-        """The same question, if it is still under way or its answer has just come."""
         asked = self._left.pop(key, None)
         if asked is None:
             return None
@@ -184,7 +174,7 @@ class Jobs:
         return None if is_lost else asked
 
     def still_runs(self, jid: str, minion_id: str, timeout: float) -> bool:
-        """Does any process on the minion work on that job? No answer counts as yes."""
+        """Whether the job is still running on the minion; no reply counts as yes."""
         try:
             return bool(
                 self.run(minion_id, "saltutil.find_job", [jid], timeout=timeout, resume=True)
@@ -203,11 +193,11 @@ class Jobs:
 def _value(data: dict[str, Any]) -> Any:
     value = data.get("return")
     failed = data.get("success") is False or (data.get("retcode") or 0) != 0
-    # A function that raised returns text. Salt also calls every dict with a false `result` in it
-    # a failure, as in the answer of request_outcome for a request that has no result yet.
+    # A function that raised returns text. Salt also flags any dict with a false `result` as failed,
+    # such as the reply of request_outcome for a request without a result.
     if failed and not isinstance(value, dict | list):
         text = str(value).strip().splitlines()[-1] if value else "the function failed"
-        # Salt's words for a function, and for a module, that it does not have.
+        # Salt's messages for a missing function and a missing module.
         if text.endswith("is not available.") or "__virtual__ returned False" in text:
             raise FunctionMissing(text)
         raise JobFailed(text)

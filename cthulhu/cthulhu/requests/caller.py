@@ -11,25 +11,24 @@ import msgspec
 from ..redaction import redacted
 
 MAX_KEPT = 64 * 1024
-"""Bytes of a body; the text of a CRUSH map can have megabytes."""
+"""Maximum bytes of a stored body; a CRUSH map's text can be megabytes."""
 
 
 class RequestCall(msgspec.Struct):
-    """The call of the API that asked for a request; secrets read `(hidden)`."""
+    """The API call that submitted a request, with secrets replaced by `(hidden)`."""
 
     method: str
     path: str
-    """Below `/api/v2/`"""
+    """Relative to `/api/v2/`"""
     body: Any
-    """As JSON; None when there was none, or it is not kept."""
+    """The JSON body; null if there was none or it was too large to store"""
     complete: bool
-    """Nothing was left out: the same call can be sent again"""
+    """Nothing was omitted or redacted, so the call can be repeated"""
 
 
 @dataclass(frozen=True)
 class Caller:
-    """Who asks, for the journal: user name, remote address, Idempotency-Key and body digest; and
-    the call, when it was one of the API."""
+    """The origin of a change, for the journal. `fingerprint` is a digest of the API call."""
 
     user: str = ""
     remote: str = ""
@@ -37,11 +36,11 @@ class Caller:
     fingerprint: str = ""
     call: RequestCall | None = None
     dry_run: bool = False
-    """Nothing is changed: the answer is the commands that the call would run."""
+    """Change nothing, and return the commands that would run."""
 
 
 def call_of(method: str, parts: list[str], attributes: dict[str, Any]) -> RequestCall:
-    """The call on `parts`, the segments of its path, with what its body said."""
+    """`parts` are the segments of the path, `attributes` the body."""
     path = "/".join(quote(part, safe="~:") for part in parts)
     if len(msgspec.json.encode(attributes)) > MAX_KEPT:
         return RequestCall(method, path, None, False)

@@ -26,8 +26,8 @@ from ..persistence.models import UserRequestRecord
 from ..persistence.store import Store
 from ..remote.gateway import Gateway
 from ..remote.jobs import Jobs
-from ..requests.caller import Caller
 from . import salt_runner
+from .caller import Caller
 from .detail import RequestRow, detail_of
 from .driver import Driver
 from .ending_runner import EndingRunner
@@ -37,7 +37,7 @@ from .output import OutputRow, output_of
 from .plan import Plan
 from .program_runner import ProgramRunner
 from .runner import Runner
-from .user_request import RequestListedRow, State, UserRequest, row_of
+from .user_request import RequestListedRow, State, UserRequest, cancellation, row_of
 
 log = logging.getLogger(__name__)
 
@@ -45,12 +45,12 @@ COMMIT_RETRY = 1.0
 ENDS = (State.COMPLETE, State.FAILED, State.CANCELLED)
 BROKEN_RETRY = 30.0
 JOBS_AT_ONCE = 8
-"""Requests of one cluster that are with a minion at a time: Salt starts a process for each job, and
-a bulk call can make a thousand requests at once."""
+"""Concurrent jobs per cluster: Salt starts a process for each, and a bulk call can submit a
+thousand requests."""
 
 
 class RequestCollection:
-    """Submits, resumes, lists and cancels. The journal in the database is the truth."""
+    """Submits, resumes, lists and cancels requests. The journal is the source of truth."""
 
     def __init__(
         self,
@@ -68,12 +68,12 @@ class RequestCollection:
         self._jobs = jobs
         self._cluster_of = cluster_of
         self.on_end = Listeners[[UserRequest]]()
-        """Told of each request that has ended, whatever came of it. Must not block."""
+        """Called for each request that has ended, with any outcome. Must not block."""
         self._active: dict[str, _Active] = {}
         self._turns: dict[str, Semaphore] = {}
-        """For each cluster: how many of its requests may still be handed to its minion."""
+        """By cluster: the free job slots."""
         self._shown: dict[str, RequestListedRow] = {}
-        """The unfinished requests as the journal has them: what is not on disk is not shown."""
+        """The unfinished requests as committed: uncommitted state is never shown."""
         self._ended: Counter[State] = Counter()
         self.drivers: dict[str, Callable[..., Driver]] = {salt_runner.KIND: salt_runner.SaltRunner}
         """By `Plan.kind`; each is called with the arguments of `Driver`."""
@@ -93,8 +93,8 @@ class RequestCollection:
             raise ValueError(f"The request kind {kind.name} is registered twice")
 
     def counts(self) -> dict[str, int]:
-        """Unfinished requests by state (`running`: executed, waiting for the effect), and
-        those that ended since the last time this was asked."""
+        """Unfinished requests by state (`running` is `verifying`), and those that ended since the
+        last call."""
         phases = Counter(row.phase for row in self._shown.values())
         ended, self._ended = self._ended, Counter()
         return {
@@ -106,9 +106,9 @@ class RequestCollection:
         }
 
     def known(self, caller: Caller) -> str | None:
-        """The request that this Idempotency-Key made before, if there is one.
+        """The request submitted earlier with this Idempotency-Key, if any.
 
-        Raises Conflict when the key came with another request then.
+        Raises Conflict if that was a different API call.
         """
         if caller.idempotency_key is None:
             return None
@@ -120,7 +120,7 @@ class RequestCollection:
     ) -> str:
         """Commit the request and start it; returns its id once it is on disk.
 
-        `identifier`: an id (UUID) that the caller has chosen, and written down, beforehand.
+        `identifier`: a UUID that the caller has chosen and stored in advance.
         """
         self._driver_of(plan)
         record = UserRequestRecord(
@@ -149,22 +149,20 @@ class RequestCollection:
         return request.id
 
     def resume(self) -> None:
-        """Carry on with what was unfinished when cthulhu last stopped."""
+        """Resume the requests that were unfinished when cthulhu stopped."""
         for record in self._store.run(journal.unfinished):
             log.info("Resuming request %s (%s): %s", record.id, record.state, record.headline)
             try:
                 self._start(UserRequest(record))
             except (NotFound, msgspec.ValidationError) as error:
-                self._give_up(record, f"Cannot be carried on: {error}")
+                self._give_up(record, f"Cannot be resumed: {error}")
 
     def _give_up(self, record: UserRequestRecord, why: str) -> None:
-        """End what this version of Calamari cannot carry on; one such must not stop the start."""
+        """Cancel a request that this version cannot resume, so that cthulhu still starts."""
         log.error("Request %s: %s", record.id, why)
         changes = {
+            **cancellation(message=why),
             "state": str(State.CANCELLED),
-            "error_code": "cancelled",
-            "error_message": why,
-            "status": "Cancelled; what had been executed by then is not undone",
             "completed_at": now(),
         }
         self._store.run(journal.save, record.id, changes)
@@ -179,10 +177,9 @@ class RequestCollection:
         return row
 
     def detail(self, identifier: str, fsid: str | None = None) -> RequestRow:
-        """A request with how it was asked for."""
+        """A request with its API call and commands."""
         row = self.get(identifier, fsid)
-        active = self._active.get(identifier)
-        record = active.request.record if active else self._store.run(journal.get, identifier)
+        record = self._record(identifier)
         if record is None:
             raise NotFound.of("request", identifier)
         return detail_of(record, row)
@@ -191,25 +188,20 @@ class RequestCollection:
         return self._store.run(journal.page, fsid, finished, listing)
 
     def cancel(self, identifier: str, fsid: str | None = None) -> RequestListedRow:
-        """End a request now. What was executed by then stays; a finished one is left as it is."""
+        """Cancel a request without rolling it back. A finished one is left as it is."""
         row = self.get(identifier, fsid)
         active = self._active.get(identifier)
         if active is None:
             return row
         request, runner, greenlet = active
-        if request.finished:  # its end is being written at this moment
+        if request.finished:  # its final state is being committed
             greenlet.join()
             return self.get(identifier, fsid)
         if isinstance(runner, EndingRunner) and runner.takes_its_time_to_end:
             self._commit(request, runner.cancel())
             return request.row()
         unsettled = request.state in (State.SUBMITTED, State.UNKNOWN)
-        changes = request.move(
-            State.CANCELLED,
-            error_code="cancelled",
-            error_message="Cancelled",
-            status="Cancelled; what had been executed by then is not undone",
-        )
+        changes = request.move(State.CANCELLED, **cancellation())
         greenlet.kill(block=False)
         self._commit(request, changes)
         self._forget(request)
@@ -218,19 +210,18 @@ class RequestCollection:
         return request.row()
 
     def forget_cluster(self, fsid: str) -> None:
-        """End the unfinished requests of a cluster that we are told to forget."""
         for active in list(self._active.values()):
             if active.request.record.fsid == fsid:
                 self.cancel(active.request.id)
 
     def under_way(self, fsid: str) -> list[UserRequest]:
-        """The requests of a cluster of whose end `on_end` has not been told."""
+        """The requests of a cluster for which `on_end` has not been called yet."""
         return [
             active.request for active in self._active.values() if active.request.record.fsid == fsid
         ]
 
     def on_output(self, identifier: str, minion_id: str, payload: dict[str, Any]) -> None:
-        """A `ceph/async/<request id>` event: something that a program said, or its end."""
+        """A `ceph/async/<request id>` event: a program's output or exit."""
         active = self._active.get(identifier)
         if active is None or not isinstance(active.runner, ProgramRunner):
             return
@@ -244,13 +235,16 @@ class RequestCollection:
             active.runner.wake()
 
     def output(self, identifier: str, fsid: str | None, offset: int) -> OutputRow:
-        """What the program of a request said from byte `offset` on. Raises NotFound, NoReply."""
+        """The output of a request's program from byte `offset`. Raises NotFound, NoReply."""
         self.get(identifier, fsid)
-        active = self._active.get(identifier)
-        record = active.request.record if active else self._store.run(journal.get, identifier)
+        record = self._record(identifier)
         if record is None or record.kind != AsyncCommand.name:
-            raise NotFound(f"Request {identifier} is no program: it has no output")
+            raise NotFound(f"Request {identifier} does not run a program, so it has no output")
         return output_of(record, self._jobs, offset)
+
+    def _record(self, identifier: str) -> UserRequestRecord | None:
+        active = self._active.get(identifier)
+        return active.request.record if active else self._store.run(journal.get, identifier)
 
     def prune(self, days: float) -> None:
         self._store.later(journal.forget_before, days)
@@ -271,9 +265,9 @@ class RequestCollection:
         while not request.finished:
             try:
                 runner.run()
-            except Exception:  # edge of the greenlet: a bug says nothing about what was executed
-                log.exception("Request %s broke", request.id)
-                self._say(request, "Calamari has a fault here (see cthulhu's log); trying again")
+            except Exception:  # a bug says nothing about what was executed, so retry
+                log.exception("Internal error in request %s", request.id)
+                self._say(request, "Internal error (see cthulhu's log); retrying")
                 gevent.sleep(BROKEN_RETRY)
         self._forget(request)
 
@@ -283,13 +277,13 @@ class RequestCollection:
         self.on_end(request)
 
     def _commit(self, request: UserRequest, changes: dict[str, Any]) -> None:
-        """Returns once the step is on disk, however long the database is away."""
+        """Returns once the changes are on disk, retrying for as long as the database is down."""
         while True:
             try:
                 self._store.run(journal.save, request.id, changes)
                 break
             except DatabaseError as error:
-                log.error("Request %s: the journal cannot be written: %s", request.id, error)
+                log.error("Request %s: cannot write the journal: %s", request.id, error)
                 gevent.sleep(COMMIT_RETRY)
         self._announce(request)
         if request.finished:
@@ -307,7 +301,7 @@ class RequestCollection:
         self._eventer.emit(severity, message, fsid=request.record.fsid)
 
     def _say(self, request: UserRequest, status: str) -> None:
-        """A new status text within the same state: worth showing, not worth waiting for."""
+        """Change the status text within a state, without waiting for the database."""
         if request.record.status != status:
             request.record.status = status
             changes = {"status": status, "progress": request.record.progress}
@@ -319,8 +313,8 @@ class RequestCollection:
         self._stream.publish("request", request.record.fsid, msgspec.to_builtins(row))
 
     def _call_off(self, request: UserRequest, is_program: bool) -> None:
-        """Forbid the attempt on the minion, and stop the job if it runs. A minion that does not
-        answer is asked again for as long as it could still begin the attempt."""
+        """Forbid the attempt on the minion, and kill its job. Retries for as long as an
+        unresponsive minion could still start the attempt."""
         minion_id = request.record.minion_id or ""
         again = True
         while again:
@@ -338,14 +332,12 @@ class RequestCollection:
                 if isinstance(answer, dict) and answer.get("state") == "started":
                     self._jobs.run(minion_id, "saltutil.kill_job", [request.record.jid], timeout=10)
                 return
-            except Exception as error:  # nobody waits for this; the request has ended already
-                log.info("Calling off %s on %s: %s", request.id, minion_id, error)
+            except Exception as error:  # best effort: the request has already ended
+                log.info("Aborting request %s on %s: %s", request.id, minion_id, error)
                 gevent.sleep(COMMIT_RETRY)
 
 
 class _Active(NamedTuple):
-    """An unfinished request and what drives it."""
-
     request: UserRequest
     runner: Driver
     greenlet: gevent.Greenlet[..., None]
@@ -361,6 +353,6 @@ def _same(record: UserRequestRecord, caller: Caller) -> str:
 
 
 class IdempotencyKeyReused(Conflict):
-    """The same Idempotency-Key came with another method, URL or body."""
+    """The same Idempotency-Key was sent with a different method, URL or body."""
 
     code = "idempotency_key_reused"

@@ -7,16 +7,14 @@ import hashlib
 import msgspec
 
 from ..cluster import crush_steps
+from ..cluster.crush_moves import WEIGHT_STEP
 from ..cluster.osd_map import OsdMap
-
-WEIGHT_STEP = 2
-"""Ceph cuts a weight to 16 binary places; how, depends on the command."""
 
 
 class CrushBucketIs(msgspec.Struct, frozen=True, tag="crush_bucket"):
-    """The bucket of this name is of this kind (bucket type), lies in these buckets, and holds these items.
+    """The named bucket has this type (`kind`), these parents and exactly these items; None: any.
 
-    None: whatever it is. `items`: `[id, raw weight or -1 for any]`, all of them.
+    An item is `[id, raw weight or -1 for any]`.
     """
 
     name: str
@@ -47,8 +45,6 @@ class CrushBucketGone(msgspec.Struct, frozen=True, tag="crush_bucket_gone"):
 
 
 class OsdInBucket(msgspec.Struct, frozen=True, tag="osd_in_bucket"):
-    """The OSD lies in this bucket, whatever else is there."""
-
     osd: int
     bucket: int
 
@@ -57,7 +53,7 @@ class OsdInBucket(msgspec.Struct, frozen=True, tag="osd_in_bucket"):
 
 
 class CrushWeightsAre(msgspec.Struct, frozen=True, tag="crush_weights"):
-    """Every OSD below the bucket has this raw weight, wherever it lies there."""
+    """Every OSD below the bucket has this raw weight."""
 
     bucket: int
     weight: int
@@ -125,7 +121,7 @@ class CrushTextIs(msgspec.Struct, frozen=True, tag="crush_text"):
 
 
 class DeviceClassIs(msgspec.Struct, frozen=True, tag="device_class"):
-    """These OSDs have the class, and no others; none: no OSD has it."""
+    """Exactly these OSDs have the class."""
 
     name: str
     osds: list[int]

@@ -1,4 +1,4 @@
-"""A request with how it was asked for, and how one would type the same."""
+"""A request's details: its API call and the equivalent command lines."""
 
 from __future__ import annotations
 
@@ -16,23 +16,23 @@ from .plan import Command, Plan
 from .user_request import RequestListedRow, row_of
 
 MOST_TOLD = 5
-"""Commands that the message of a failure lists."""
+"""Commands listed in a failure message."""
 
 BY_NAME = frozenset({"size"})
-"""Arguments with others before them that are left out: `ceph` would take the value for one of those."""
+"""Arguments that follow omitted optional ones, so that `ceph` needs them by name."""
 
 
 class RequestRow(RequestListedRow):
-    """An operation that was asked for, and how."""
+    """A request, with the API call that submitted it and its commands."""
 
     call: RequestCall | None
-    """null: Calamari did it by itself, or it did not come as JSON"""
+    """null if Calamari submitted it automatically, or the body was not JSON"""
     commands: list[str]
-    """What it begins with, as one would type it on a host of the cluster"""
+    """Its initial commands, as command lines for a host of the cluster"""
 
 
 def detail_of(record: UserRequestRecord, row: RequestListedRow | None = None) -> RequestRow:
-    """`row`: what is shown of it, where that is not what the record says."""
+    """`row`: the committed state, if the record is ahead of it."""
     call = None if record.call is None else msgspec.convert(record.call, RequestCall)
     commands = command_lines(msgspec.convert(record.params, Plan))
     shown = msgspec.structs.asdict(row or row_of(record))
@@ -40,10 +40,9 @@ def detail_of(record: UserRequestRecord, row: RequestListedRow | None = None) ->
 
 
 def command_lines(plan: Plan) -> list[str]:
-    """The commands that a request begins with, for a shell on a host of the cluster.
+    """A plan's commands for a shell, without the agent's internal ones.
 
-    Every plan names a command's arguments in the order of its signature. What is no command of
-    Ceph's is left out.
+    Relies on every plan listing a command's arguments in the order of its signature.
     """
     if plan.kind == salt_runner.KIND:
         return []
@@ -53,13 +52,13 @@ def command_lines(plan: Plan) -> list[str]:
 
 
 def told_failure(plan: Plan, done: int, why: str) -> str:
-    """Why a command was refused, and which `done` commands before it were not: they stay done."""
-    done = 0 if done == len(plan.commands) else done  # a program answers when it fails, too
+    """The error, followed by the `done` commands that succeeded before it."""
+    done = 0 if done == len(plan.commands) else done  # a failed program has a result, too
     before = command_lines(msgspec.structs.replace(plan, commands=plan.commands[:done]))
     if not before:
         return why
     more = f"; and {len(before) - MOST_TOLD} more" if len(before) > MOST_TOLD else ""
-    return f"{why}. Done before that, and not undone: {'; '.join(before[:MOST_TOLD])}{more}"
+    return f"{why}. Already executed, and not rolled back: {'; '.join(before[:MOST_TOLD])}{more}"
 
 
 def _program(tool: str, options: dict[str, Any]) -> str:
@@ -67,7 +66,7 @@ def _program(tool: str, options: dict[str, Any]) -> str:
 
 
 def _typed(command: Command) -> str:
-    """Empty for what the agent does by itself, such as editing the CRUSH map."""
+    """Empty for the agent's internal commands, such as editing the CRUSH map."""
     prefix, arguments = command
     if "." in prefix:  # a function of the agent
         return shlex.join(["salt-call", prefix, msgspec.json.encode(redacted(arguments)).decode()])
@@ -78,7 +77,7 @@ def _typed(command: Command) -> str:
     secret = names_a_secret(str(arguments.get("name", "")))
     words = ["ceph", *prefix.split()]
     for name, value in arguments.items():
-        if name.startswith("__"):  # to whom it goes, which `ceph` finds out by itself
+        if name.startswith("__"):  # the target daemon, which `ceph` determines itself
             continue
         if value is True:
             words.append(f"--{name.replace('_', '-')}")
@@ -88,7 +87,7 @@ def _typed(command: Command) -> str:
             words += [f"--{name}", str(value)]
         elif value is not False:
             words.append(HIDDEN if secret and name == "value" else str(value))
-    # Being sure is said in two ways, for old monitors and new ones.
+    # Plans give the confirmation flag in two forms, for old and new mons.
     return shlex.join(
         word for at, word in enumerate(words) if word not in words[:at] or word[:2] != "--"
     )

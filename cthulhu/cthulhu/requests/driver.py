@@ -1,4 +1,4 @@
-"""Driver: what all that drive a UserRequest through its states have in common."""
+"""Driver: the base class that moves a UserRequest through its states."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ..remote.jobs import Jobs
 from .user_request import State, UserRequest
 
 RETURN_TIMEOUT = 6.0
-"""Seconds to wait for a return before asking the minion what has become of the request."""
+"""Seconds to wait for a return before querying the minion for the outcome."""
 ASK_TIMEOUT = 8.0
 RETRY = 2.0
 
@@ -41,7 +41,7 @@ class Driver(ABC):
 
     @abstractmethod
     def _steps(self) -> Mapping[State, Callable[[], None]]:
-        """What to do in each state that is not the last."""
+        """The handler of each non-final state."""
 
     def run(self) -> None:
         steps = self._steps()
@@ -49,7 +49,7 @@ class Driver(ABC):
             try:
                 steps[self.request.state]()
             except (GatewayUnavailable, GatewayError) as error:
-                self._say(self.request, f"Waiting for the salt gateway: {error}")
+                self._say(self.request, f"Waiting for salt-gateway: {error}")
                 gevent.sleep(RETRY)
 
     def _move(self, state: State, **changes: Any) -> None:
@@ -61,7 +61,7 @@ class Driver(ABC):
         )
 
     def _doubt(self, why: str) -> None:
-        """We cannot say what came of it, and must not pretend to."""
+        """The outcome is unknown, which is neither success nor failure."""
         if self.request.state is State.UNKNOWN:
             self._say(self.request, why)
         else:

@@ -1,4 +1,4 @@
-"""EndingRunner: drives a request that takes long on its minion, and that can be ended there."""
+"""CancellableRunner: drives a long-running request that can be stopped on its minion."""
 
 from __future__ import annotations
 
@@ -10,28 +10,27 @@ from ..errors import GatewayError
 from ..remote.jobs import JobFailed, NoAnswer
 from . import driver
 from .runner import Runner
-from .user_request import State
+from .user_request import State, cancellation
 
 END_TIMEOUT = 20.0
 
 
 class EndingRunner(Runner):
-    """Cancelling is a request to the minion: it is written down, repeated until the minion answers,
-    and the request has ended when what it runs has."""
+    """A cancellation is journalled and retried until the minion confirms that it has stopped."""
 
     what = "program"
-    """What is ended, in words."""
+    """What is stopped, for status texts."""
 
     def cancel(self) -> dict[str, Any]:
-        """Remember that it shall be ended; returns the columns to commit."""
+        """Record the cancellation; returns the columns to commit."""
         record = self.request.record
         record.progress = {**record.progress, "cancel": True}
-        record.status = f"Ending the {self.what} on {record.minion_id}"
+        record.status = f"Stopping the {self.what} on {record.minion_id}"
         return {"progress": record.progress, "status": record.status}
 
     @property
     def takes_its_time_to_end(self) -> bool:
-        """A first cancel has to go to the minion; a second one gives it up."""
+        """The first cancel goes to the minion; a second one abandons the request."""
         on_the_minion = self.request.state in (State.SUBMITTED, State.UNKNOWN)
         return on_the_minion and not self._is_being_cancelled
 
@@ -46,7 +45,6 @@ class EndingRunner(Runner):
             super()._find_out()
 
     def _end(self) -> None:
-        """Have it ended, and say what has come of it."""
         minion_id = self.request.record.minion_id or ""
         try:
             answer = self._jobs.run(
@@ -54,8 +52,8 @@ class EndingRunner(Runner):
             )
         except (NoAnswer, JobFailed, GatewayError) as error:
             self._doubt(
-                f"Cancelled, but {minion_id} does not answer, so the {self.what} may still run "
-                f"({error}). Cancel again to give it up"
+                f"Cancelled, but {minion_id} is not responding, so the {self.what} may still be running "
+                f"({error}). Cancel again to abandon it"
             )
             gevent.sleep(driver.RETRY)
             return
@@ -67,17 +65,12 @@ class EndingRunner(Runner):
         elif state == "started" and answer.get("lost"):
             self._cancelled(self._left_behind())
         else:
-            self._doubt(f"Ending the {self.what} on {minion_id}; it has not ended yet")
+            self._doubt(f"Stopping the {self.what} on {minion_id}; it has not exited yet")
             gevent.sleep(driver.RETRY)
 
     def _left_behind(self) -> str:
-        """What there is to say of one that was ended half-way."""
+        """The status after an interruption."""
         return f"the {self.what} has been killed"
 
     def _cancelled(self, words: str) -> None:
-        self._move(
-            State.CANCELLED,
-            error_code="cancelled",
-            error_message="Cancelled",
-            status=f"Cancelled; {words}",
-        )
+        self._move(State.CANCELLED, **cancellation(words))

@@ -1,7 +1,6 @@
-"""Expectations: the effect of a request, said in terms of the OSD map, as plain data.
+"""Expectations: the effect of a request on the OSD map, as plain data.
 
-They answer two questions: has the map that we hold taken the change in (a GET after completion
-must agree), and, after a crash, was it carried out at all.
+They show whether the held map includes the change, and, after a crash, whether it was made.
 """
 
 from __future__ import annotations
@@ -16,7 +15,7 @@ from .osd_expectations import OsdDestroyed, OsdGone, OsdLost, PartFlagIs
 from .pool_expectations import PoolExists, PoolGone, PoolIs, ProfileIs, SnapshotIs, TierIs
 
 REWEIGHT_STEP = 1e-4
-"""The mon stores weights from 0 to 1 as 16-bit fractions: a smaller difference is none."""
+"""Tolerance: the mon stores weights from 0 to 1 as 16-bit fractions."""
 CRUSH_WEIGHT_STEP = 2e-5
 """The CRUSH map stores weights in units of 1/65536."""
 

@@ -11,11 +11,10 @@ from .plan import Plan
 
 
 class RequestFactory:
-    """One per resource that can be changed. Looks at the maps, decides which commands are
-    needed, and changes nothing itself.
+    """One per modifiable resource. Plans commands from the maps, and changes nothing itself.
 
-    Each verb returns a Plan, or None when there is nothing to do (REST: 304), and raises
-    NotFound, Invalid, Conflict or CommandNotValid. A verb that is not overridden answers 405.
+    Each verb returns a Plan, or None if there is nothing to do (304), and raises NotFound, Invalid,
+    Conflict or CommandNotValid. A verb that is not overridden returns 405.
     """
 
     def __init__(self, view: ClusterView) -> None:
@@ -28,17 +27,14 @@ class RequestFactory:
         raise MethodNotAllowed("This resource cannot be modified")
 
     def replace(self, identifier: Any, attributes: dict[str, Any]) -> Plan | None:
-        """Make the object of this id so, whether or not it is there."""
+        """Create or replace the object with this id."""
         raise MethodNotAllowed("This resource cannot be replaced")
 
     def delete(self, identifier: Any) -> Plan | None:
         raise MethodNotAllowed("This resource cannot be deleted")
 
     def apply(self, identifier: Any, command: str, arguments: dict[str, Any]) -> Plan | None:
-        """`command` is valid for the object: the caller has asked `valid_commands`.
-
-        `arguments` is the body of the POST; most commands have none.
-        """
+        """The caller has checked `command` against `valid_commands`; `arguments` is the body."""
         raise MethodNotAllowed("This resource has no commands")
 
     def valid_commands(self, identifiers: Iterable[Any]) -> dict[Any, list[str]]:

@@ -1,8 +1,7 @@
-"""JournalledRunner: drives a request that a minion carries out under its key, at most once.
+"""JournalledRunner: drives a request that a minion executes at most once per attempt id.
 
-Every state can be entered afresh, so carrying on after a crash of cthulhu is the same code as
-carrying on at all: the journal says where we were, and the minion's own journal says what was
-executed.
+Every state can be re-entered, so crash recovery needs no code of its own: our journal has the
+state, and the minion's journal has what was executed.
 """
 
 from __future__ import annotations
@@ -23,16 +22,15 @@ from .driver import Driver
 from .user_request import State, UserRequest
 
 VALID = 20.0
-"""Seconds after its publication in which an attempt may be begun on the minion, unless that is
-known to need longer. A minion that was
-stopped finds the job in its socket when it goes on; by then the request may have ended, because the
-map showed its effect or because somebody cancelled it. So the job carries the moment, in terms of
-the minion's own clock as its events tell it (`Contacts.clock_of`), after which the minion's
-journal forbids it."""
+"""Seconds after publication within which an attempt may start; more for slow agents.
+
+A suspended minion finds the job in its socket when it resumes, possibly after the request has
+completed or been cancelled. So the job carries a deadline on the minion's own clock
+(`Contacts.clock_of`).
+"""
 CLOCK_ERROR = 5.0
-"""Seconds by which we may be wrong about the minion's clock. What remains: a clock that is set
-back by more, or that stands still along with a virtual machine; and a process that is stopped in
-the instant between its last look at the clock and the call of librados."""
+"""Margin for our estimate of the minion's clock. Not covered: a clock that is set back by more or
+is paused with its VM, and a process suspended between its clock check and the librados call."""
 
 IN_DOUBT = frozenset(
     {
@@ -45,57 +43,56 @@ IN_DOUBT = frozenset(
         errno.EOWNERDEAD,
     }
 )
-"""Errors that do not say whether it was carried out."""
+"""Errors after which the command may or may not have been executed."""
 
 
 class JournalledRunner(Driver):
-    """Subclasses say which minion carries it out, what is called there, and what a result means."""
+    """Subclasses choose the minion and the function, and interpret the result."""
 
     nobody = "Waiting for contact with the host"
-    """What is said while there is no minion for it."""
+    """The status while no minion is available."""
 
     def __init__(self, request: UserRequest, turns: Semaphore, *arguments: Any) -> None:
         super().__init__(request, *arguments)
         self._turns = turns
         self._has_turn = False
         self._lost = False
-        """Nobody on the minion keeps the program of this request any more."""
+        """The process of this request has disappeared from the minion."""
         self._look_back = request.state is State.SUBMITTED
 
     @abstractmethod
     def _minion(self) -> str | None:
-        """Who is to carry it out now."""
+        """The minion to execute it now."""
 
     @abstractmethod
     def _wait_for_news(self) -> None:
-        """Sleep until something has changed that this may wait for, or for a moment."""
+        """Sleep briefly, or until something relevant changes."""
 
     @abstractmethod
     def _clock_of(self, minion_id: str) -> float:
-        """What the clock of that host shows now, in epoch seconds."""
+        """The host's current time, in epoch seconds."""
 
     @abstractmethod
     def _publish(self, jid: str) -> None:
-        """Hand the job to the minion of the record."""
+        """Publish the job to the record's minion."""
 
     @abstractmethod
     def _decide(self, why: str) -> None:
-        """It was begun and nobody saw its end."""
+        """Handle an attempt that started but has no known result."""
 
     @abstractmethod
     def _refused(self, result: Mapping[str, Any]) -> None:
-        """The minion could not do it: end the request with the reason."""
+        """Fail the request with the minion's error."""
 
     @abstractmethod
     def _verify(self) -> None:
-        """It was executed: complete the request when its effect is known."""
+        """Complete an executed request once its effect is visible."""
 
     def _patience(self) -> float:
-        """Seconds to wait for a return before the minion is asked what has become of the request."""
         return driver.RETURN_TIMEOUT
 
     def _effect_is_there(self) -> bool:
-        """Whether the effect can be seen, so that nobody need be asked."""
+        """Whether the effect is visible, which makes querying the minion unnecessary."""
         return False
 
     def run(self) -> None:
@@ -114,7 +111,7 @@ class JournalledRunner(Driver):
 
     def _take_turn(self) -> None:
         if not self._has_turn and not self._turns.acquire(blocking=False):
-            self._say(self.request, "Waiting for its turn")
+            self._say(self.request, "Queued behind other requests")
             self._turns.acquire()
         self._has_turn = True
 
@@ -139,7 +136,7 @@ class JournalledRunner(Driver):
             raise GatewayUnavailable(self._gateway.error)
         jid = self._jobs.new_jid()
         valid = self._jobs.patience(minion_id, VALID)
-        # The job id is on disk before the job exists: after a crash we know what to ask for.
+        # Commit the job id before publishing, so that the job can be found after a crash.
         self._move(
             State.SUBMITTED,
             jid=jid,
@@ -152,7 +149,7 @@ class JournalledRunner(Driver):
         try:
             self._publish(jid)
         except GatewayError as refused:
-            self._move(State.NEW, status=f"The salt gateway refuses: {refused}; trying again")
+            self._move(State.NEW, status=f"Rejected by salt-gateway: {refused}; retrying")
             gevent.sleep(driver.RETRY)
 
     def _not_after(self) -> float:
@@ -167,7 +164,7 @@ class JournalledRunner(Driver):
         except FunctionMissing as error:
             self._fail("agent_error", f"{record.minion_id}: {error}")
         except JobFailed as error:
-            # Before, while or after it executed anything? The minion's journal knows.
+            # Only the minion's journal shows whether anything was executed.
             self._ask(raised=f"{record.minion_id}: {error}")
         else:
             self._returned(result)
@@ -180,44 +177,43 @@ class JournalledRunner(Driver):
         )
 
     def _returned(self, result: Any) -> None:
-        """The job came back with this."""
         self._executed(result)
 
     def _find_out(self) -> None:
         if not may_still_begin(self.request) and self._effect_is_there():
-            self._move(State.VERIFYING, status="The effect is there; checking")
+            self._move(State.VERIFYING, status="The change is visible; verifying")
             return
         self._ask()
         if self.request.state is State.UNKNOWN:
             self._wait_for_news()
 
     def _ask(self, raised: str | None = None) -> None:
-        """Ask the minion's journal. An attempt of which it has not heard yet is forbidden, so
-        that a job still on its way cannot be executed behind our back.
+        """Query the minion's journal. An attempt unknown to it is forbidden there, so that a
+        delayed job cannot run later.
 
-        `raised`: how the job ended, when it did; one that is then found not to have begun has
-        failed for good.
+        `raised`: the job's error, if any; with it, an attempt that never started is a final
+        failure.
         """
         minion_id = self.request.record.minion_id or ""
         try:
             state, result = self._outcome(minion_id)
         except (NoAnswer, JobFailed, GatewayError) as error:
-            self._doubt(f"{minion_id} does not say whether this was done: {error}")
+            self._doubt(f"Cannot get the outcome from {minion_id}: {error}")
             return
         if state == "finished":
             self._executed(result)
         elif state == "forbidden" and raised is not None:
             self._fail("agent_error", raised)
         elif state == "forbidden":
-            self._move(State.NEW, status=f"Not executed by {minion_id}; trying again")
+            self._move(State.NEW, status=f"Not executed by {minion_id}; retrying")
         elif state == "started" and (self._lost or raised is not None):
-            # The journal knows the process. Salt's list of jobs may lack one that still works.
-            self._decide(f"The agent on {minion_id} died while it executed this")
+            # The journal tracks the process; Salt's job list can miss one that still runs.
+            self._decide(f"The agent on {minion_id} died while executing this request")
         elif state == "started" and self.request.state is State.UNKNOWN:
             self._move(State.SUBMITTED, status="Running")
 
     def _outcome(self, minion_id: str) -> tuple[str, Any]:
-        """State and result of our key in the minion's journal. Raises NoAnswer or JobFailed."""
+        """State and result of this attempt in the minion's journal. Raises NoAnswer, JobFailed."""
         answer = self._jobs.run(
             minion_id,
             "ceph.request_outcome",
@@ -226,17 +222,17 @@ class JournalledRunner(Driver):
             resume=True,
         )
         if not isinstance(answer, dict) or "state" not in answer:
-            raise JobFailed(f"request_outcome answered {answer!r:.200}")
+            raise JobFailed(f"request_outcome returned {answer!r:.200}")
         self._lost = bool(answer.get("lost"))
         return str(answer["state"]), answer.get("result")
 
     def _executed(self, result: Any) -> None:
         if not isinstance(result, dict) or "error" not in result:
-            self._doubt(f"{self.request.record.minion_id} answered {result!r:.200}")
+            self._doubt(f"{self.request.record.minion_id} returned {result!r:.200}")
         elif result.get("error_code") == errno.ECANCELED:
-            self._move(State.NEW, status="Not executed; trying again")
+            self._move(State.NEW, status="Not executed; retrying")
         elif result["error"] and result.get("error_code") in IN_DOUBT:
-            self._decide(str(result.get("error_status") or "The monitors did not answer in time"))
+            self._decide(str(result.get("error_status") or "The mons did not respond in time"))
         elif result["error"]:
             self._refused(result)
         else:
@@ -245,16 +241,16 @@ class JournalledRunner(Driver):
                 "results": result.get("results") or [],
                 "versions": result.get("versions") or {},
             }
-            self._move(State.VERIFYING, progress=progress, status="Executed; checking")
+            self._move(State.VERIFYING, progress=progress, status="Executed; verifying")
 
 
 def valid_for(request: UserRequest) -> float:
-    """Seconds for which the last attempt that was published may be begun."""
+    """Seconds within which the last published attempt may start."""
     return float(request.record.progress.get("valid", VALID))
 
 
 def may_still_begin(request: UserRequest) -> bool:
-    """Whether a minion that wakes up now could begin the last attempt that was published."""
+    """Whether a minion that resumes now could still start the last published attempt."""
     submitted = request.record.submitted_at
     if submitted is None:
         return False

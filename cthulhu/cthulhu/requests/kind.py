@@ -1,4 +1,4 @@
-"""What a kind of UserRequest is: the verdict on whether its effect has arrived."""
+"""Kinds of UserRequest: each decides when the effect of its commands is visible."""
 
 from __future__ import annotations
 
@@ -11,16 +11,15 @@ from .user_request import UserRequest
 
 @dataclass(frozen=True)
 class Done:
-    """The maps that we hold show the effect."""
+    """The held maps show the effect."""
 
     remark: str = ""
-    """What the caller should know all the same; it follows "Completed successfully"."""
+    """Appended to "Completed successfully"."""
 
 
 @dataclass(frozen=True)
 class Waiting:
-    """Not there yet; `status` says for what we wait. `wants` is the map version to fetch, `share`
-    how much there is of how much, where that can be counted."""
+    """`status` says for what, `wants` is the map version to fetch, `share` is (done, total)."""
 
     status: str
     wants: tuple[SyncType, int] | None = None
@@ -29,7 +28,7 @@ class Waiting:
 
 @dataclass(frozen=True)
 class Failed:
-    """The commands were accepted, but what they should have brought cannot come any more."""
+    """The commands succeeded, but their effect can no longer occur."""
 
     message: str
 
@@ -44,7 +43,7 @@ class Kind:
     follows_osd_map = False
     """Waits for the OSD map that contains the effect."""
     looks_at: SyncType | None = None
-    """The map without a counted version that shows the effect: it is fetched before each verdict."""
+    """A map that is refreshed before each verdict, because the version to wait for is unknown."""
 
     def verdict(self, request: UserRequest, view: ClusterView) -> Verdict:
         return Done()
@@ -64,18 +63,18 @@ class OsdMapModifying(Kind):
         return self.in_map(request, view)
 
     def in_map(self, request: UserRequest, view: ClusterView) -> Verdict:
-        """What else must hold once the map is there."""
+        """Further conditions, checked once the map has arrived."""
         return Done()
 
 
 class MdsMapModifying(Kind):
-    """Complete when we hold a map of the file systems from after the change."""
+    """Complete when we hold an MDS map from after the change."""
 
     name = "mds_map"
     looks_at = SyncType.MDS_MAP
 
 
 class AsyncCommand(Kind):
-    """Complete when the program has ended with exit status 0. ProgramRunner drives it."""
+    """Complete when the program exits with status 0. ProgramRunner drives it."""
 
     name = "async_command"

@@ -1,4 +1,4 @@
-"""Expectations about OSDs that end, and about flags of parts of a cluster."""
+"""Expectations about removed OSDs, and about flags on OSDs, buckets and device classes."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ class OsdGone(msgspec.Struct, frozen=True, tag="osd_gone"):
 
 
 class PartFlagIs(msgspec.Struct, frozen=True, tag="part_flag"):
-    """A flag of an OSD, a host or a device class is set, or is not. `scope` says which it is of."""
+    """Whether a flag is set on an OSD, a CRUSH bucket or a device class, according to `scope`."""
 
     flag: str
     scope: str

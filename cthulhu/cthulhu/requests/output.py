@@ -1,4 +1,4 @@
-"""What the program of a request said: read from the minion, or, without it, what we kept."""
+"""The output of a request's program: from the minion, or else the tail in our journal."""
 
 from __future__ import annotations
 
@@ -15,26 +15,26 @@ TIMEOUT = 15.0
 
 
 class OutputRow(msgspec.Struct):
-    """A part of what a program said; offsets count bytes."""
+    """A part of a program's output. Offsets are in bytes."""
 
     id: Uuid
     offset: int
-    """Where the text begins: later than asked for when the beginning is not kept"""
+    """Where `text` starts: after the requested offset if the beginning was discarded"""
     text: str
     next: int
-    """The offset with which to ask for what follows"""
+    """The offset of the next part"""
     total: int
-    """Bytes that there are now"""
+    """Bytes of output so far"""
     finished: bool
-    """There will be no more"""
+    """No more output will follow"""
     exit_status: int | None
-    """Negative: ended by that signal. null: not ended, or not known"""
+    """Negative: killed by that signal. null: still running, or unknown"""
     incomplete: bool
-    """The host does not answer: this is from the last 64 KiB, which Calamari kept"""
+    """The host is not responding; this is from the last 64 KiB, which Calamari stored"""
 
 
 def output_of(record: UserRequestRecord, jobs: Jobs, offset: int) -> OutputRow:
-    """Raises NoReply when neither the minion nor we have it."""
+    """Raises NoReply if neither the minion nor the journal has it."""
     finished = not TRANSITIONS[State(record.state)]
     kept = record.progress.get("output") or {}
     row = OutputRow(record.id, 0, "", 0, 0, finished, kept.get("status"), False)
@@ -53,7 +53,7 @@ def output_of(record: UserRequestRecord, jobs: Jobs, offset: int) -> OutputRow:
             return row
     except (NoAnswer, JobFailed, GatewayError, GatewayUnavailable) as error:
         if "text" not in kept:
-            raise NoReply(f"{record.minion_id} does not answer: {error}") from error
+            raise NoReply(f"{record.minion_id} is not responding: {error}") from error
     begin = max(offset, int(kept["offset"]))
     text = str(kept["text"]).encode()[begin - int(kept["offset"]) :]
     row.offset, row.text, row.next = begin, text.decode("utf-8", "replace"), int(kept["next"])

@@ -1,4 +1,4 @@
-"""Plan: everything a UserRequest needs to be carried out, as plain data that can be journalled."""
+"""Plan: all that a UserRequest needs, as plain data that can be journalled."""
 
 from __future__ import annotations
 
@@ -12,23 +12,23 @@ from .query_expectations import Asked
 
 
 class Warned(msgspec.Struct, frozen=True):
-    """What Ceph takes, and operators regret; for people."""
+    """A warning about a value that Ceph accepts but that is risky."""
 
     field: str
     message: str
 
 
 class Plan(msgspec.Struct, kw_only=True):
-    """What to do and how to see that it is done.
+    """What to execute, and how to verify it.
 
-    `kind` names the UserRequest class. `commands` are executed in order on one minion and stop
-    at the first failure. `expect` describes the effect in terms of the OSD map: it tells
-    whether the effect is already there when we cannot know whether the commands were executed.
-    `asks` says the same of what no map shows: there the monitors are asked.
-    `repeatable` commands may be executed again when neither is known (a scrub, say, does no
-    harm twice). `note` is what else the kind wants to know, such as the reason somebody gave.
-    `about` names the object that is changed, for people to go there: resource and id, or the
-    resource alone when the object is yet to come. `warnings` are for whoever asks beforehand.
+    - `kind`: the name of a registered `Kind`.
+    - `commands`: executed in order on one minion, up to the first failure.
+    - `expect`: the effect on the OSD map, checked when the outcome is unknown.
+    - `asks`: the same for effects that no map shows, checked by querying the mons.
+    - `repeatable`: the commands are safe to run again if the outcome stays unknown.
+    - `note`: extra data for the kind, such as a user's reason.
+    - `about`: resource and id of the changed object; only the resource if it has no id yet.
+    - `warnings`: shown in previews.
     """
 
     kind: str

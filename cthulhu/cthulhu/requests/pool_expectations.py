@@ -1,4 +1,4 @@
-"""What a request about pools, their tiers, snapshots and erasure-code profiles leaves in the OSD map."""
+"""Expectations about pools, cache tiers, snapshots and erasure-code profiles."""
 
 from __future__ import annotations
 
@@ -59,8 +59,7 @@ class ProfileIs(msgspec.Struct, frozen=True, tag="erasure_profile"):
 
 
 class TierIs(msgspec.Struct, frozen=True, tag="cache_tier"):
-    """Pool `cache` is a tier of pool `base` in this mode, with or without the overlay; `mode`
-    None: it is no tier of it."""
+    """Pool `cache` is a tier of pool `base` in this mode; `mode` None: it is not a tier of it."""
 
     base: int
     cache: int
@@ -77,8 +76,6 @@ class TierIs(msgspec.Struct, frozen=True, tag="cache_tier"):
 
 
 class SnapshotIs(msgspec.Struct, frozen=True, tag="pool_snapshot"):
-    """The pool has a snapshot of that name, or has none."""
-
     pool: int
     name: str
     exists: bool

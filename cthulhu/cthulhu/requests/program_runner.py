@@ -1,4 +1,4 @@
-"""ProgramRunner: drives a request that is a program on a minion, which may run for hours."""
+"""ProgramRunner: drives a request that runs a program on a minion, possibly for hours."""
 
 from __future__ import annotations
 
@@ -16,16 +16,16 @@ from .user_request import State
 log = logging.getLogger(__name__)
 
 LOOK = 15.0
-"""Seconds between two questions how it goes, besides what the minion tells by itself."""
+"""Seconds between two polls, in addition to the minion's events."""
 LAST_OUTPUT = 64 * 1024
-"""Bytes of the output's end that stay in our journal."""
+"""Bytes at the end of the output that are kept in our journal."""
 
 
 class ProgramRunner(EndingRunner):
-    """The request is `submitted` for as long as the program runs.
+    """The request stays `submitted` while the program runs.
 
-    The program is started under the request's key, exactly as commands are executed; it does not
-    need the minion to go on. What it says is not kept here but on the minion, except the end of it.
+    The program starts at most once per attempt id and survives a restart of the minion. Its output
+    stays on the host, except for the tail.
     """
 
     def __init__(self, *arguments: Any) -> None:
@@ -34,11 +34,10 @@ class ProgramRunner(EndingRunner):
         self._news = Event()
 
     def wake(self) -> None:
-        """The minion has told something that may be the program's end."""
+        """The program may have exited."""
         self._news.set()
 
     def cancel(self) -> dict[str, Any]:
-        """Remember that it shall be ended; returns the columns to commit."""
         changes = super().cancel()
         self._news.set()
         return changes
@@ -67,7 +66,7 @@ class ProgramRunner(EndingRunner):
         cancelled = self._is_being_cancelled
         super()._find_out()
         if self.request.state is State.UNKNOWN and self._lost and not cancelled:
-            self._news.wait(LOOK)  # nothing can come but a cancel
+            self._news.wait(LOOK)  # only a cancel can change anything
 
     def _returned(self, result: Any) -> None:
         started = isinstance(result, dict) and result.get("state") == "started"
@@ -78,7 +77,7 @@ class ProgramRunner(EndingRunner):
         super()._await_return()
         if self.request.state is State.SUBMITTED:
             self._started = True
-            self._end_turn()  # it may run for hours: others get their turn
+            self._end_turn()  # it may run for hours: free the slot
             self._say(self.request, f"Running on {self.request.record.minion_id}")
 
     def _follow(self) -> None:
@@ -92,12 +91,12 @@ class ProgramRunner(EndingRunner):
         if ended is not None:
             self._keep_output(result)
         if ended == "cancelled":
-            self._cancelled("what the program had done by then is not undone")
+            self._cancelled("changes that the program has made are not rolled back")
         else:
             super()._executed(result)
 
     def _keep_output(self, result: dict[str, Any]) -> None:
-        """Exit status and, as a best effort, the end of what it said: they outlive the minion."""
+        """Journal the exit status and, if possible, the tail of the output."""
         record = self.request.record
         total = int(result["results"][0].get("total") or 0)
         try:
@@ -108,7 +107,7 @@ class ProgramRunner(EndingRunner):
                 timeout=driver.ASK_TIMEOUT,
             )
         except (NoAnswer, JobFailed, GatewayError) as error:
-            log.info("The output of %s: %s", self.request.id, error)
+            log.info("Cannot fetch the output of request %s: %s", self.request.id, error)
             told = {}
         kept = {name: told[name] for name in ("offset", "text", "next", "total") if name in told}
         ending = {"status": result["results"][0].get("status"), **kept}
@@ -117,6 +116,6 @@ class ProgramRunner(EndingRunner):
 
 
 def _ending(result: Any) -> str | None:
-    """Why a program ended, by its result: "", `cancelled` or `time limit`; None: it did not run."""
+    """Why a program ended: "", `cancelled` or `time limit`; None if it did not run."""
     results = result.get("results") if isinstance(result, dict) else None
     return str(results[0].get("ended") or "") if results else None

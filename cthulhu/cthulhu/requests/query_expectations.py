@@ -1,4 +1,4 @@
-"""Expectations that no map shows: the monitors are asked whether the effect is there."""
+"""Expectations that no map shows, and that are checked by querying the mons."""
 
 from __future__ import annotations
 
@@ -7,19 +7,17 @@ from typing import Any
 
 import msgspec
 
-Question = tuple[str, dict[str, Any]]
-"""A reading mon command."""
+from ..cluster.queries import Command
 
 
 class DeviceClassExists(msgspec.Struct, frozen=True, tag="device_class_exists"):
-    """There is a device class of that name, or there is none. The OSD map shows only those that an
-    OSD has."""
+    """Whether a device class exists. The OSD map shows only classes that are in use."""
 
     name: str
     exists: bool
 
     @property
-    def question(self) -> Question:
+    def question(self) -> Command:
         return ("osd crush class ls", {})
 
     def holds(self, answer: Any) -> bool:
@@ -27,14 +25,14 @@ class DeviceClassExists(msgspec.Struct, frozen=True, tag="device_class_exists"):
 
 
 class OptionIs(msgspec.Struct, frozen=True, tag="option"):
-    """The configuration database has this value for `name` of `who` (`osd.3`); None: it has none."""
+    """The configuration database has this value for `name` of `who` (`osd.3`); None: unset."""
 
     who: str
     name: str
     value: str | None
 
     @property
-    def question(self) -> Question:
+    def question(self) -> Command:
         return ("config dump", {})
 
     def holds(self, answer: Any) -> bool:
@@ -48,13 +46,13 @@ class OptionIs(msgspec.Struct, frozen=True, tag="option"):
 
 
 class ModuleIs(msgspec.Struct, frozen=True, tag="mgr_module"):
-    """The map of managers has the module among those that somebody enabled, or has not."""
+    """Whether the mgr map lists the module as enabled."""
 
     name: str
     enabled: bool
 
     @property
-    def question(self) -> Question:
+    def question(self) -> Command:
         return ("mgr dump", {})
 
     def holds(self, answer: Any) -> bool:
@@ -64,9 +62,9 @@ class ModuleIs(msgspec.Struct, frozen=True, tag="mgr_module"):
 Asked = DeviceClassExists | OptionIs | ModuleIs
 
 
-def all_told(asked: Sequence[Asked], ask: Callable[[list[Question]], list[Any]]) -> bool:
-    """Whether all of it is so, each question being asked once. Raises what `ask` does."""
-    questions: list[Question] = []
+def all_told(asked: Sequence[Asked], ask: Callable[[list[Command]], list[Any]]) -> bool:
+    """Whether all hold, running each distinct query once. Raises what `ask` raises."""
+    questions: list[Command] = []
     for expectation in asked:
         if expectation.question not in questions:
             questions.append(expectation.question)

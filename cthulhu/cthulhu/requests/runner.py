@@ -1,4 +1,4 @@
-"""Runner: drives one UserRequest of commands to the monitors through its states."""
+"""Runner: drives a UserRequest that consists of mon commands."""
 
 from __future__ import annotations
 
@@ -25,9 +25,7 @@ log = logging.getLogger(__name__)
 
 
 class Runner(JournalledRunner):
-    """Drives a request that is commands to the monitors, carried out by a minion of the cluster."""
-
-    nobody = "Waiting for contact with a monitor's host"
+    nobody = "Waiting for contact with a mon host"
 
     def __init__(
         self,
@@ -66,8 +64,8 @@ class Runner(JournalledRunner):
         )
 
     def _decide(self, why: str) -> None:
-        """The map as it is now decides. A repeatable request whose effect is not there is carried
-        out again; of any other we cannot tell."""
+        """Check the current maps for the effect. Without it, a repeatable request is retried, and
+        any other stays `unknown`."""
         plan = self.request.plan
         if plan.expect or plan.asks:
             try:
@@ -77,23 +75,21 @@ class Runner(JournalledRunner):
                 there = held is not None and all_hold(plan.expect, held.data)
                 there = there and self._cluster_tells()
             except (NoAnswer, JobFailed, CalamariError) as error:
-                self._doubt(
-                    f"{why}; the cluster of now is needed to see whether it is done: {error}"
-                )
+                self._doubt(f"{why}; cannot check the cluster for the outcome: {error}")
                 return
             if there:
-                self._move(State.VERIFYING, status="The effect is there; checking")
+                self._move(State.VERIFYING, status="The change is visible; verifying")
                 return
         if plan.repeatable:
-            self._move(State.NEW, status=f"{why}; trying again")
+            self._move(State.NEW, status=f"{why}; retrying")
             gevent.sleep(driver.RETRY)
         else:
             self._doubt(
-                f"{why}; it may have been carried out in part. Look, then cancel this request"
+                f"{why}; it may have been partly executed. Check the cluster, then cancel this request"
             )
 
     def _cluster_tells(self) -> bool:
-        """Whether that part of the effect is there which no map shows. Raises CalamariError."""
+        """Whether the expectations that need a query hold. Raises CalamariError."""
         view = self._cluster.view
         return all_told(self.request.plan.asks, lambda asked: view.ask(asked, driver.ASK_TIMEOUT))
 
@@ -103,13 +99,13 @@ class Runner(JournalledRunner):
             return False
         held = self._cluster.view.sync_objects.peek(SyncType.OSD_MAP)
         submitted = self.request.record.submitted_at
-        # A map from before the request was sent proves nothing about it.
+        # A map from before the request was sent proves nothing.
         if held is None or submitted is None or held.when <= submitted.timestamp():
             return False
         try:
             return all_hold(expect, held.data) and self._cluster_tells()
         except CalamariError as error:
-            log.info("Request %s: the cluster does not tell: %s", self.request.id, error)
+            log.info("Request %s: cannot query the cluster: %s", self.request.id, error)
             return False
 
     def _refused(self, result: Mapping[str, Any]) -> None:
@@ -136,7 +132,7 @@ class Runner(JournalledRunner):
     def _verdict(self, kind: Kind) -> Verdict:
         try:
             if kind.follows_osd_map and self.request.version_of(SyncType.OSD_MAP) is None:
-                # The agent could not say which map contains the effect: the one of now does.
+                # The agent did not report the epoch with the effect: use the current one.
                 version = self._cluster.refresh(SyncType.OSD_MAP)
                 self._commit(self.request, self.request.wait_for(SyncType.OSD_MAP, version))
             if kind.looks_at is not None:

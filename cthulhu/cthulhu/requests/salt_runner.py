@@ -1,7 +1,7 @@
-"""SaltRunner: drives a request that is one Salt function on one minion, such as `ceph.selftest_wait`.
+"""SaltRunner: drives a request that is one Salt function on one minion.
 
-It is complete when its job returns. Nothing on the minion remembers it, so it is published once
-and never again: what came of one whose return got lost stays unknown until it is cancelled.
+The minion does not journal it, so it is published only once. If its return is lost, it stays
+`unknown` until it is cancelled.
 """
 
 from __future__ import annotations
@@ -22,8 +22,6 @@ KIND = "salt"
 
 
 class SaltRunner(Driver):
-    """Nothing on the minion remembers its request, so there is less to be found out."""
-
     def __init__(self, *arguments: Any) -> None:
         super().__init__(*arguments)
         self._look_back = self.request.state is not State.NEW
@@ -68,7 +66,7 @@ class SaltRunner(Driver):
             self._move(State.VERIFYING, progress=progress, status="Executed")
 
     def _settle(self) -> None:
-        """We know what came of it after all."""
+        """The outcome is no longer unknown."""
         if self.request.state is State.UNKNOWN:
             self._move(State.SUBMITTED, status="Running")
 
@@ -81,13 +79,13 @@ class SaltRunner(Driver):
                 timeout=driver.ASK_TIMEOUT,
             )
         except (NoAnswer, JobFailed) as error:
-            self._doubt(f"{minion_id} does not say whether this still runs: {error}")
+            self._doubt(f"Cannot get the job's state from {minion_id}: {error}")
             return
         if running:
             self._settle()
         else:
             self._doubt(
-                f"{minion_id} does not run this, and its return has not come. Cancel this request"
+                f"The job is not running on {minion_id} and has not returned. Cancel this request"
             )
 
     def _doubt(self, why: str) -> None:

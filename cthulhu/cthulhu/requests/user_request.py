@@ -1,4 +1,4 @@
-"""UserRequest: one change that somebody asked for, and its state machine."""
+"""UserRequest: one requested change, and its state machine."""
 
 from __future__ import annotations
 
@@ -39,46 +39,46 @@ TRANSITIONS: dict[State, frozenset[State]] = {
 
 
 class IllegalTransition(Exception):
-    """A bug: the state machine was asked for a step that its table does not have."""
+    """A bug: the transition is not in TRANSITIONS."""
 
 
 class Progress(msgspec.Struct):
-    """How much there is of how much: placement groups that exist, objects that have left a cache."""
+    """A request's progress, such as PGs created or objects flushed from a cache."""
 
     done: int
     total: int
 
 
 class RequestListedRow(msgspec.Struct):
-    """An operation that was asked for."""
+    """A change to a cluster, executed asynchronously."""
 
     id: Uuid
     state: Annotated[str, one_of("submitted", "complete")]
     error: bool
     error_message: str
     status: str
-    """What it is doing now, for people"""
+    """Human-readable description of the current step"""
     headline: str
     requested_at: Time | None
     completed_at: Time | None
     phase: Annotated[
         str, one_of("new", "submitted", "verifying", "unknown", "complete", "failed", "cancelled")
     ]
-    """The finer state"""
+    """The state in more detail"""
     error_code: str
     fsid: str | None
     user: str
-    """Who asked for it"""
+    """The user who submitted it"""
     submitted_at: Time | None
     server: str | None
-    """The minion that carries it out"""
+    """The minion that executes it"""
     attempt: int
     progress: Progress | None
-    """While it waits for something that can be counted"""
+    """Set while it waits for something countable"""
     object_type: str | None
     """The resource that it changes, such as `pool`"""
     object_id: str | None
-    """null: not one object, or one that was yet to come"""
+    """null if it does not change a single object, or creates one"""
 
 
 class UserRequest:
@@ -90,20 +90,16 @@ class UserRequest:
              ▼  │   └─────────┴───────► failed
             unknown
     ```
-    - `new`: committed to the journal (only now is the 202 sent), not published yet. It fails from here
-      when a host says beforehand that it cannot do it (`host_runner.Question`).
-    - `submitted`: a job id and a minion are committed, then the job is published. Published jobs
-      carry the request key `<id>.<attempt>`; the minion executes a key at most once, ever.
-      Back to `new` only when the minion has sworn (a tombstone on that key) that it has not
-      executed it and will not: the next attempt has a new key.
-    - `unknown`: published, and neither the minion nor the job cache can say what came of it (the
-      agent is silent, or died over it). It is left when they can, or when the maps show the
-      effect. It is never called a failure.
-    - `verifying`: the commands were executed; the maps we hold must take the change in, so that
-      a GET after completion agrees.
-    - `cancelled`: from any unfinished state. What was executed by then is not undone.
+    - `new`: committed (only then is the 202 sent), not yet published. It fails from here if a
+      preflight check on the host fails.
+    - `submitted`: job id and minion are committed, then the job is published with the attempt id
+      `<id>.<attempt>`, which the minion executes at most once. It returns to `new`, for a new
+      attempt, only once the minion has a tombstone for that id.
+    - `unknown`: neither the minion nor the job cache has the outcome. It lasts until one does or
+      the maps show the effect, and is never reported as a failure.
+    - `verifying`: executed; the held maps must show the change, so that a later GET agrees.
+    - `cancelled`: from any unfinished state. Nothing is rolled back.
 
-    `TRANSITIONS` is this picture as a table; `move` enforces it.
     """
 
     def __init__(self, record: UserRequestRecord) -> None:
@@ -130,12 +126,12 @@ class UserRequest:
 
     @property
     def key(self) -> str:
-        """The request key of the current attempt, as the minion journals it."""
+        """The attempt id, under which the minion journals the current attempt."""
         return f"{self.id}.{self.record.attempt}"
 
     @property
     def results(self) -> list[Any]:
-        """What the commands answered, once they were executed."""
+        """The results of the executed commands."""
         return list(self.record.progress.get("results", []))
 
     def version_of(self, sync_type: str) -> int | None:
@@ -144,18 +140,18 @@ class UserRequest:
         return None if version is None else int(version)
 
     def wait_for(self, sync_type: str, version: int | str) -> dict[str, Any]:
-        """Remember the version of a map that contains the effect; returns the columns to commit."""
+        """Record the map version that contains the effect; returns the columns to commit."""
         versions = {**self.record.progress.get("versions", {}), sync_type: version}
         self.record.progress = {**self.record.progress, "versions": versions}
         return {"progress": self.record.progress}
 
     def reached(self, share: tuple[int, int] | None) -> None:
-        """Remember how far it is; journalled with the status that says so in words."""
+        """Record the progress, which is journalled with the next status."""
         rest = {name: value for name, value in self.record.progress.items() if name != "share"}
         self.record.progress = rest if share is None else {**rest, "share": list(share)}
 
     def move(self, state: State, **changes: Any) -> dict[str, Any]:
-        """Take a step, and return the columns to commit. Raises IllegalTransition."""
+        """Change state, and return the columns to commit. Raises IllegalTransition."""
         if state not in TRANSITIONS[self.state]:
             raise IllegalTransition(f"{self.id}: {self.state} -> {state}")
         changes["state"] = str(state)
@@ -169,6 +165,13 @@ class UserRequest:
 
     def row(self) -> RequestListedRow:
         return row_of(self.record)
+
+
+def cancellation(
+    remark: str = "changes already made are not rolled back", message: str = "Cancelled"
+) -> dict[str, Any]:
+    """The columns of a cancelled request."""
+    return {"error_code": "cancelled", "error_message": message, "status": f"Cancelled; {remark}"}
 
 
 def row_of(record: UserRequestRecord) -> RequestListedRow:

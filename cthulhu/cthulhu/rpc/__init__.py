@@ -1,1 +1,1 @@
-"""RPC between the web process and cthulhu: wire types, client, server (docs/wire.md, section 1)."""
+"""cthulhu's RPC client, and resource discovery (docs/wire.md, section 1)."""

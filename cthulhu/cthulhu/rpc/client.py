@@ -1,7 +1,6 @@
 """The client of cthulhu's RPC: HTTP/1.1 over a unix socket (docs/wire.md, section 1).
 
-Everything here blocks only in socket calls, so under gevent's monkey patching one process
-can have many calls under way.
+It blocks only in socket calls, so with gevent one process can make many calls concurrently.
 """
 
 from __future__ import annotations
@@ -11,6 +10,7 @@ import socket
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import closing
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any, TypedDict, Unpack
 from urllib.parse import quote, urlencode
 
@@ -26,13 +26,13 @@ from .. import wire
 CONNECT_TIMEOUT = 2.0
 READ_TIMEOUT = 30.0
 STREAM_SILENCE = 30.0
-"""cthulhu sends an empty line each 10 s; three missed ones mean that it is gone."""
+"""Three missed keepalives, which cthulhu sends every 10 s."""
 
 Query = Sequence[tuple[str, str]]
 
 
 class RpcError(Exception):
-    """cthulhu answered, with an error."""
+    """cthulhu returned an error."""
 
     def __init__(self, problem: wire.Problem) -> None:
         super().__init__(problem.detail)
@@ -40,22 +40,21 @@ class RpcError(Exception):
 
 
 class LostRemote(Exception):
-    """cthulhu cannot be reached, or did not answer in time.
+    """cthulhu is unreachable or timed out.
 
-    After a write this leaves open whether it was carried out; the same call with the same
-    Idempotency-Key is safe to repeat.
+    A write may still have been executed; it is safe to repeat with the same Idempotency-Key.
     """
 
 
 @dataclass(frozen=True)
 class Sender:
-    """On whose behalf a call is made; cthulhu journals it with the request."""
+    """The user on whose behalf a call is made; cthulhu journals it with the request."""
 
     user: str = ""
     remote: str = ""
     idempotency_key: str | None = None
     dry_run: bool = False
-    """A change is not made: the answer is `wire.CommandsTold`, what it would run."""
+    """Change nothing, and return a `wire.DryRun`."""
 
     def headers(self) -> dict[str, str]:
         # quote(): a user name may hold any Unicode character, a header may not.
@@ -69,7 +68,7 @@ class Sender:
 
 @dataclass(frozen=True)
 class Reply:
-    """What cthulhu answered: `body` is JSON as it came, `headers` the freshness headers."""
+    """`body` is the undecoded JSON, `headers` are the freshness headers."""
 
     status: int
     body: bytes = b""
@@ -80,8 +79,6 @@ class Reply:
 
 
 class Options(TypedDict, total=False):
-    """What every call can say besides."""
-
     fsid: str | None
     """None: the global form"""
     query: Query
@@ -113,11 +110,7 @@ class _UnixConnectionPool(HTTPConnectionPool):
 
 
 class RpcClient:
-    """Calls cthulhu. One instance serves a whole process; connections are kept and reused.
-
-    Each verb answers a Reply and raises RpcError for an error that cthulhu reports, LostRemote
-    when it cannot be reached or is silent for too long.
-    """
+    """One per process, with pooled connections. Every method raises RpcError or LostRemote."""
 
     def __init__(
         self, socket_path: str | os.PathLike[str], *, timeout: float = READ_TIMEOUT
@@ -156,7 +149,7 @@ class RpcClient:
     def replace(
         self, resource: str, identifier: str, body: Any, **options: Unpack[Options]
     ) -> Reply:
-        """Make an object what the body declares, whether or not it is there. 304: it is so already."""
+        """Create or replace an object. Status 304: no change."""
         return self._call("PUT", [resource, identifier], body, **options)
 
     def delete(self, resource: str, identifier: str, **options: Unpack[Options]) -> Reply:
@@ -169,17 +162,16 @@ class RpcClient:
         objects: Sequence[Mapping[str, Any]],
         **options: Unpack[Options],
     ) -> Reply:
-        """PATCH or DELETE several objects; each has its `id`. Answers a summary of all."""
+        """PATCH or DELETE several objects, each with its `id`. Returns a summary."""
         body = {"verb": verb, "objects": objects}
         return self._call("POST", [resource, "bulk"], body, **options)
 
     def commands(self, resource: str, **options: Unpack[Options]) -> Reply:
-        """Names of all commands that objects of this kind know."""
+        """The names of all commands of this resource."""
         return self._call("GET", [resource, "command"], **options)
 
     def valid_commands(self, resource: str, identifier: str, **options: Unpack[Options]) -> Reply:
-        """`{"<id>": {"valid_commands": [...]}}`: what can be applied to the object now; of an OSD
-        also `more_commands`, which the original did not have."""
+        """`{"<id>": {"valid_commands": [...]}}`; an OSD also has `more_commands`."""
         return self._call("GET", [resource, identifier, "command"], **options)
 
     def apply(
@@ -196,11 +188,7 @@ class RpcClient:
         return msgspec.json.decode(self._call("GET", ["status"]).body, type=wire.ServiceStatus)
 
     def stream(self, after: str | None = None) -> Iterator[wire.StreamMessage | None]:
-        """Messages after that id, endlessly; None stands for a keep-alive.
-
-        Raises LostRemote when the connection ends or stays silent for longer than the
-        keep-alive allows.
-        """
+        """The messages after that id, endlessly; None is a keepalive. Raises LostRemote."""
         target = "/v1/stream" + (f"?{urlencode({'after': after})}" if after else "")
         timeout = urllib3.Timeout(connect=CONNECT_TIMEOUT, read=STREAM_SILENCE)
         decoder = msgspec.json.Decoder(wire.StreamMessage)
@@ -208,7 +196,7 @@ class RpcClient:
             response = self._pool.urlopen(
                 "GET", target, preload_content=False, timeout=timeout, retries=False
             )
-            # close(), not release_conn(): an endless reply can never be read to its end.
+            # close(), not release_conn(): an endless reply cannot be drained.
             with closing(response):
                 if response.status != 200:
                     raise RpcError(_problem(response.status, response.read()))
@@ -268,36 +256,35 @@ class RpcClient:
         headers: dict[str, str],
         timeout: urllib3.Timeout,
     ) -> BaseHTTPResponse:
+        send = partial(
+            self._pool.urlopen,
+            method,
+            target,
+            body=body,
+            headers=headers,
+            timeout=timeout,
+            retries=False,
+        )
         try:
-            return self._pool.urlopen(
-                method, target, body=body, headers=headers, timeout=timeout, retries=False
-            )
-        except urllib3.exceptions.ProtocolError as error:
-            # A kept connection that cthulhu closed under us; only reading is safe to repeat.
-            if method != "GET":
-                raise LostRemote(f"cthulhu went away during the call: {error}") from error
-        except (HTTPError, OSError) as error:
-            raise self._lost(error) from error
-        try:
-            return self._pool.urlopen(
-                method, target, headers=headers, timeout=timeout, retries=False
-            )
+            try:
+                return send()
+            except urllib3.exceptions.ProtocolError as error:
+                # cthulhu closed a pooled connection; only a read is safe to repeat.
+                if method != "GET":
+                    raise LostRemote(f"cthulhu disconnected during the call: {error}") from error
+                return send()
         except (HTTPError, OSError) as error:
             raise self._lost(error) from error
 
     def _lost(self, error: Exception) -> LostRemote:
-        # What the socket said is clearer than urllib3's words around it.
+        # The socket's error is clearer than urllib3's wrapper.
         reason = error.__cause__ or error
-        return LostRemote(f"cthulhu does not answer at {self.socket_path}: {reason}")
+        return LostRemote(f"cthulhu is not responding at {self.socket_path}: {reason}")
 
 
 def _problem(status: int, body: bytes) -> wire.Problem:
     try:
         return msgspec.json.decode(body, type=wire.Problem)
     except msgspec.DecodeError:
-        return wire.Problem(
-            status=status,
-            code="internal",
-            title="Internal error",
-            detail=f"cthulhu answered {status} without saying why",
-        )
+        detail = f"cthulhu returned {status} without details"
+        return wire.Problem(status=status, code="internal", title="Internal error", detail=detail)

@@ -1,10 +1,9 @@
 """Finds the resources, for both sides of the RPC.
 
-A resource is two modules of the same name: its service half in `cthulhu.resources` and its
-REST half in `calamari_rest.resources`. Directories of `[calamari] resource_path` add
-`cthulhu_resources/<name>.py` and `rest_resources/<name>.py`. Each side imports only its own
-half and compares the other one by file name. A name that occurs twice, and a half without
-its twin, are errors: better no start than a resource that is missing or half there.
+A resource is two modules of the same name: its backend in `cthulhu.resources` and its endpoint in
+`calamari_rest.resources`. Directories in `[calamari] resource_path` add
+`cthulhu_resources/<name>.py` and `rest_resources/<name>.py`. Each process imports only its own side
+and checks the other by file name. A duplicate or unpaired module prevents the start.
 """
 
 from __future__ import annotations
@@ -12,19 +11,19 @@ from __future__ import annotations
 import importlib
 import importlib.util
 import sys
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from types import ModuleType
 
 
 class DiscoveryError(Exception):
-    """The resources on disk do not fit together; the message says which and where."""
+    """A resource module is missing, duplicate or invalid."""
 
 
 @dataclass(frozen=True)
 class Half:
-    """One side's modules: `package` in the tree, `folder` in each directory outside of it."""
+    """Backends or endpoints: `package` in the source tree, `folder` in each `resource_path`."""
 
     package: str
     folder: str
@@ -37,7 +36,7 @@ REST = Half("calamari_rest.resources", "rest_resources", "FACE")
 
 
 def find(half: Half, resource_path: Sequence[Path] = ()) -> dict[str, Path]:
-    """Resource name to the file of that half. Names that begin with `_` are not resources."""
+    """Resource name to its file. Names that begin with `_` are not resources."""
     found: dict[str, Path] = {}
     for directory in (_package_directory(half.package), *(p / half.folder for p in resource_path)):
         for file in sorted(directory.glob("*.py")):
@@ -53,18 +52,19 @@ def find(half: Half, resource_path: Sequence[Path] = ()) -> dict[str, Path]:
 
 
 def require_twins(resource_path: Sequence[Path] = ()) -> None:
-    """Raise DiscoveryError unless each half has its twin."""
+    """Raises DiscoveryError unless every backend has an endpoint and vice versa."""
     service, rest = find(SERVICE, resource_path), find(REST, resource_path)
-    lonely = [
-        *_without_twin(service, rest, REST),
-        *_without_twin(rest, service, SERVICE),
+    unpaired = [
+        f"the resource {name!r} has no module in {side.package} (or {side.folder}/ of resource_path)"
+        for side, missing in ((REST, service.keys() - rest), (SERVICE, rest.keys() - service))
+        for name in sorted(missing)
     ]
-    if lonely:
-        raise DiscoveryError("; ".join(lonely))
+    if unpaired:
+        raise DiscoveryError("; ".join(unpaired))
 
 
 def load(half: Half, resource_path: Sequence[Path] = ()) -> dict[str, object]:
-    """Import every module of that half; resource name to what its `attribute` holds."""
+    """Import every module of that side; resource name to its `attribute`."""
     loaded: dict[str, object] = {}
     for name, file in find(half, resource_path).items():
         module = _import(half, name, file)
@@ -82,21 +82,13 @@ def _package_directory(package: str) -> Path:
     return Path(next(iter(spec.submodule_search_locations)))
 
 
-def _without_twin(have: Iterable[str], other: Iterable[str], other_half: Half) -> list[str]:
-    return [
-        f"the resource {name!r} has no twin in {other_half.package}"
-        f" (or {other_half.folder}/ of resource_path)"
-        for name in sorted(set(have) - set(other))
-    ]
-
-
 def _import(half: Half, name: str, file: Path) -> ModuleType:
     if file.parent == _package_directory(half.package):
         return importlib.import_module(f"{half.package}.{name}")
     qualified = f"{half.folder}.{name}"
     if qualified in sys.modules and sys.modules[qualified].__file__ == str(file):
         return sys.modules[qualified]
-    # A face imports its row from its twin by name.
+    # An endpoint imports its row from its backend by name.
     if str(file.parents[1]) not in sys.path:
         sys.path.append(str(file.parents[1]))
     spec = importlib.util.spec_from_file_location(qualified, file)

@@ -1,4 +1,4 @@
-"""How many calls the RPC server has answered, and how long they took, by resource."""
+"""Count and duration of RPC calls, by resource."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ OTHER = "other"
 
 @dataclass
 class Calls:
-    """Of one resource since the last look. Times in seconds, until the reply's beginning."""
+    """Of one resource. Times are seconds until the reply starts."""
 
     count: int = 0
     total: float = 0.0
@@ -18,7 +18,7 @@ class Calls:
 
 
 class CallTimes:
-    """Names are those of `known` resources: nobody makes new series by asking for odd paths."""
+    """Only `known` resources are named, so that arbitrary paths cannot create new series."""
 
     def __init__(self, known: Collection[str]) -> None:
         self._known = frozenset(known) | {"stream", "status"}
@@ -36,6 +36,6 @@ class CallTimes:
         calls.longest = max(calls.longest, seconds)
 
     def take(self) -> dict[str, Calls]:
-        """Everything since the last time; begins anew."""
+        """Return the counters and reset them."""
         taken, self._calls = self._calls, {}
         return taken

@@ -1,8 +1,9 @@
-"""Calls on the resources of a cluster: rows out of maps, and requests that change them."""
+"""Calls on the resources of a cluster: reads from its maps, and writes as requests."""
 
 from __future__ import annotations
 
 import functools
+import logging
 import time
 import typing
 from collections.abc import Iterable, Sequence
@@ -10,11 +11,12 @@ from dataclasses import dataclass, field, replace
 from typing import Any, cast
 
 import msgspec
+from django.db import Error as DatabaseError
 from gevent.lock import Semaphore
 
 from ..cluster.monitor import ClusterMonitor
 from ..cluster.single_flight import SingleFlight
-from ..errors import MethodNotAllowed, NotFound
+from ..errors import CalamariError, DatabaseUnavailable, MethodNotAllowed, NotFound
 from ..listing.encoding import encode, etag_of
 from ..listing.rows import Orders, Scanned, query_rows
 from ..listing.words import parse
@@ -22,8 +24,10 @@ from ..manager import Manager
 from ..requests.caller import call_of
 from ..requests.detail import command_lines
 from ..resource import Caller, ClusterResource, Fetched, FetchedResource, Query, plan_call
-from ..wire import AGE, ETAG, STALE, VERSION, CommandsTold, RequestAccepted
+from ..wire import AGE, ETAG, STALE, VERSION, CommandsTold, Problem, RequestAccepted
 from ..yielding import Yielder
+
+log = logging.getLogger(__name__)
 
 JSON = {"Content-Type": "application/json"}
 
@@ -41,8 +45,19 @@ class Answer:
         return cls(status, msgspec.json.encode(value), dict(JSON))
 
 
+def problem_of(error: Exception, call: str) -> Problem:
+    """The reply to a failed call. Unexpected errors are logged."""
+    if isinstance(error, CalamariError):
+        return error.problem()
+    if isinstance(error, DatabaseError):
+        log.error("%s: %s", call, error)
+        return DatabaseUnavailable(f"Database error: {error}").problem()
+    log.error("%s", call, exc_info=error)
+    return CalamariError("Internal error in cthulhu; see its log").problem()
+
+
 class FetchedRows:
-    """What a call fetched, where Rows would hold everything. Made when the rows have been read."""
+    """The freshness of fetched rows; created after they have been read."""
 
     def __init__(self, fetched: Fetched, versions: str) -> None:
         self.versions = versions
@@ -57,7 +72,7 @@ class Rows:
         self.value = value
         self.when = time.time()
         self.unconfirmed = False
-        """Only for rows that are asked of the cluster: the last time we asked there was no answer."""
+        """For rows that need a query: the last refresh failed."""
         pause = Yielder()
         self.bytes = encode(value)
         pause()
@@ -66,11 +81,11 @@ class Rows:
         rows = () if resource.singleton else cast("Sequence[msgspec.Struct]", value)
         self.by_id = {resource.id_of(row): row for row in rows}
         self.orders: Orders = {}
-        """The rows in the orders that pages were asked for."""
+        """Cache of the rows by sort order."""
 
 
 def freshness(age: float | None, stale: bool) -> dict[str, str]:
-    """The headers that say how old the state shown is; -1: it was never confirmed."""
+    """The freshness headers; an age of -1 means never confirmed."""
     return {
         AGE: f"{age:.1f}" if age is not None else "-1",
         STALE: "true" if stale else "false",
@@ -78,7 +93,7 @@ def freshness(age: float | None, stale: bool) -> dict[str, str]:
 
 
 class ClusterCalls:
-    """Carries out the generic verbs on every ClusterResource."""
+    """The generic verbs of every ClusterResource."""
 
     def __init__(self, manager: Manager) -> None:
         self._manager = manager
@@ -172,7 +187,7 @@ class ClusterCalls:
         return Answer.of(RequestAccepted(self._manager.requests.submit(fsid, plan, caller)), 202)
 
     def _existing(self, cluster: ClusterMonitor, resource: ClusterResource, text: str) -> Any:
-        """The id of an object that is there; raises NotFound."""
+        """The id of an existing object. Raises NotFound."""
         if isinstance(resource, FetchedResource):
             identifier = resource.parse_id(text)
             resource.check(cluster.view, identifier)
@@ -195,7 +210,7 @@ class ClusterCalls:
         return {text: told}
 
     def _rows(self, cluster: ClusterMonitor, resource: ClusterResource) -> Rows:
-        """Rows and their encoding; made anew only when a map they come from is."""
+        """The rows, cached until what they depend on changes."""
         if resource.max_age is not None:
             return self._asked_rows(cluster, resource, resource.max_age)
         key = (cluster.fsid, resource.name)
@@ -208,8 +223,7 @@ class ClusterCalls:
     def _asked_rows(
         self, cluster: ClusterMonitor, resource: ClusterResource, max_age: float
     ) -> Rows:
-        """Rows that are asked of the cluster are kept for `max_age` seconds; when it does not answer
-        then, the last ones stay, and are said to be unconfirmed."""
+        """Cached for `max_age` seconds; if a refresh then fails, the old rows are unconfirmed."""
         key = (cluster.fsid, resource.name)
 
         def is_current() -> bool:
@@ -238,7 +252,7 @@ class ClusterCalls:
         return rows
 
     def _state(self, cluster: ClusterMonitor, resource: ClusterResource) -> object:
-        """What the rows follow from: they are made anew when it is another."""
+        """The cache key: everything that the rows depend on."""
         objects = (cluster.sync_objects.peek(sync_type) for sync_type in resource.maps)
         return (
             *((o.version, o.when) if o else None for o in objects),
@@ -261,7 +275,7 @@ class ClusterCalls:
             headers |= freshness(max(0.0, time.time() - rows.when), rows.unconfirmed)
         else:
             headers |= freshness(*cluster.freshness(resource.maps))
-        # Newer maps may have come while the rows were made: the header tells of the rows' own.
+        # Newer maps may have arrived while the rows were built: report the rows' own versions.
         headers[VERSION] = _versions(cluster, resource) if rows is None else rows.versions
         if etag is not None:
             headers[ETAG] = etag
@@ -273,7 +287,7 @@ class ClusterCalls:
 
 
 def _selected(resource: ClusterResource, cluster: ClusterMonitor, rows: Rows, query: Query) -> Any:
-    """The list that the query asks for: by the resource's own words first, then by ours."""
+    """Applies the resource's own parameters, then the generic ones."""
     found = resource.select(cluster.view, cast("Sequence[Any]", rows.value), query)
     listing = None if resource.queries_itself or resource.singleton else parse(query)
     if listing is None:
@@ -283,8 +297,8 @@ def _selected(resource: ClusterResource, cluster: ClusterMonitor, rows: Rows, qu
 
 
 def _page_of(resource: FetchedResource, fetched: Fetched, query: Query) -> Any:
-    """What is read of the rows is fetched: for a page in their own order, only that page. What is
-    searched or sorted is fetched as a whole, and kept for the next page."""
+    """A page in the natural order fetches only its rows. A filter or sort fetches all, which are
+    cached for the next page."""
     listing = parse(query)
     rows: Sequence[Any] = fetched.value
     if listing is None:
@@ -301,7 +315,7 @@ def _page_of(resource: FetchedResource, fetched: Fetched, query: Query) -> Any:
 
 @functools.cache
 def _row_type(resource: ClusterResource) -> type | None:
-    """The Struct that `rows` is annotated with: there need not be a row to look at."""
+    """From the annotation of `rows`, since the list may be empty."""
     annotation = typing.get_type_hints(type(resource).rows).get("return")
     for argument in typing.get_args(annotation):
         if isinstance(argument, type) and issubclass(argument, msgspec.Struct):

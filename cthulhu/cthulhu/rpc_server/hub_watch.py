@@ -1,4 +1,4 @@
-"""How long greenlets have to wait for their turn: one that computes without a pause holds up all."""
+"""Measures stalls of the event loop: a greenlet that does not yield blocks all others."""
 
 from __future__ import annotations
 
@@ -17,11 +17,11 @@ from ..wire import HubStatus
 log = logging.getLogger(__name__)
 
 PERIOD = 0.01
-"""Seconds between two turns that the watcher wants; its gaps are at least that long."""
+"""Seconds between two wake-ups of the watcher, and so the smallest gap."""
 SLICE = 10.0
 SLICES = 6
 TOO_LONG = 0.05
-"""Seconds of computing without a pause that are worth a line in the log, one in a SLICE."""
+"""CPU seconds without yielding that are logged, at most once per SLICE."""
 LOOK = 0.02
 DEPTH = 4
 
@@ -31,8 +31,8 @@ _sleep = monkey.get_original("time", "sleep")
 
 
 class HubWatch:
-    """A greenlet that wants a turn each PERIOD and remembers how long it took to get one; and a
-    thread, a real one, that looks where the others are while they compute too long."""
+    """A greenlet that measures the delay of its own wake-ups, and a native thread that samples the
+    stack during a stall."""
 
     def __init__(self) -> None:
         self._longest = 0.0
@@ -42,12 +42,12 @@ class HubWatch:
         self._slices: deque[float] = deque([0.0], maxlen=SLICES)
         self._busy: deque[float] = deque([0.0], maxlen=SLICES)
         self._told = False
-        """In this slice the log has a line already."""
+        """A stall has been logged in this slice."""
         self._greenlet: gevent.Greenlet[..., None] | None = None
         self._turn = 0.0
-        """Processor time of the watched thread at the last turn: who only waits is not to blame."""
+        """CPU time of the watched thread at the last wake-up; waiting does not count as a stall."""
         self._seen = ""
-        """Where the thread saw the others since the last turn."""
+        """The stack sampled since the last wake-up."""
 
     def start(self) -> None:
         self._turn = time.thread_time()
@@ -92,11 +92,13 @@ class HubWatch:
                 self._longest_cpu, self._where = busy, where
             if busy > TOO_LONG and not self._told:
                 self._told = True
-                log.warning("Computed %.0f ms without a pause, in %s", busy * 1000, where or "?")
+                log.warning(
+                    "Event loop blocked for %.0f ms of CPU time, in %s", busy * 1000, where or "?"
+                )
 
     def _look(self, watched: int, clock: int) -> None:
-        """In a thread of its own until `stop`. What holds the interpreter's lock (a long call of C)
-        is seen when it lets go: still in the function that called it."""
+        """Runs in its own thread until `stop`. A long C call that holds the GIL is seen when it
+        returns, still in its caller."""
         while self._greenlet is not None:
             _sleep(LOOK)
             if time.clock_gettime(clock) - self._turn > TOO_LONG / 2 and not self._seen:

@@ -15,22 +15,13 @@ from typing import Any
 from urllib.parse import parse_qs, unquote
 
 import msgspec
-from django.db import Error as DatabaseError
 from gevent import socket
 from gevent.pywsgi import WSGIServer
 
 from .. import __version__
 from ..clock import iso, now
 from ..config import Config
-from ..errors import (
-    CalamariError,
-    DatabaseUnavailable,
-    GatewayError,
-    GatewayUnavailable,
-    Invalid,
-    NotFound,
-    TooLarge,
-)
+from ..errors import GatewayError, GatewayUnavailable, Invalid, NotFound, TooLarge
 from ..manager import Manager
 from ..remote.gateway import Gateway
 from ..resource import Caller, ClusterResource, Query, ServiceResource
@@ -41,25 +32,18 @@ from ..wire import (
     USER,
     GatewayStatus,
     MasterStatus,
-    Problem,
     ServiceStatus,
 )
 from .bulk import carry_out, parse_bulk
 from .call_times import CallTimes
-from .cluster_calls import Answer, ClusterCalls
+from .cluster_calls import Answer, ClusterCalls, problem_of
 from .hub_watch import HubWatch
 from .service_calls import ServiceCalls
 
 log = logging.getLogger(__name__)
 
 MAX_BODY = 16 * 1024 * 1024
-_REASONS = {
-    200: "OK",
-    201: "Created",
-    202: "Accepted",
-    204: "No Content",
-    304: "Not Modified",
-}
+_REASONS = {200: "OK", 201: "Created", 202: "Accepted", 204: "No Content", 304: "Not Modified"}
 
 
 class RpcServer:
@@ -91,12 +75,12 @@ class RpcServer:
         self._path.unlink(missing_ok=True)
 
     def _listener(self) -> socket.socket:
-        """A fresh socket in place of one that a crash left behind; OSError if one is alive."""
+        """Replaces a stale socket file. Raises OSError if it is in use."""
         self._path.parent.mkdir(parents=True, exist_ok=True)
         if self._path.exists() and stat.S_ISSOCK(self._path.stat().st_mode):
             with plain_socket.socket(plain_socket.AF_UNIX) as probe:
                 if probe.connect_ex(str(self._path)) == 0:
-                    raise OSError(f"another cthulhu listens on {self._path}")
+                    raise OSError(f"another cthulhu is listening on {self._path}")
             self._path.unlink()
         listener = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM)
         listener.bind(str(self._path))
@@ -108,14 +92,10 @@ class RpcServer:
         began = time.perf_counter()
         try:
             reply = self._dispatch(environ)
-        except CalamariError as error:
-            reply = _problem(error.problem())
-        except DatabaseError as error:
-            log.error("%s %s: %s", environ["REQUEST_METHOD"], environ["PATH_INFO"], error)
-            reply = _problem(DatabaseUnavailable(f"The database fails: {error}").problem())
-        except Exception:  # edge of the process: the caller gets a problem, the log the traceback
-            log.exception("%s %s", environ["REQUEST_METHOD"], environ["PATH_INFO"])
-            reply = _problem(CalamariError("cthulhu failed at this; see its log").problem())
+        except Exception as error:  # every failure becomes a reply
+            problem = problem_of(error, f"{environ['REQUEST_METHOD']} {environ['PATH_INFO']}")
+            kind = {"Content-Type": "application/problem+json"}
+            reply = Answer(problem.status, msgspec.json.encode(problem), kind)
         self.times.record(environ["PATH_INFO"], time.perf_counter() - began)
         status = f"{reply.status} {_REASONS.get(reply.status, 'Error')}"
         headers = list(reply.headers.items())
@@ -129,7 +109,7 @@ class RpcServer:
 
     def _dispatch(self, environ: dict[str, Any]) -> Answer:
         method = environ["REQUEST_METHOD"]
-        # PATH_INFO is latin-1 text of the raw bytes, by WSGI's rules.
+        # WSGI decodes the raw bytes of PATH_INFO as latin-1.
         path = environ["PATH_INFO"].encode("latin-1").decode("utf-8", "replace")
         parts = path.split("/")[1:]
         query: Query = parse_qs(environ.get("QUERY_STRING", ""), keep_blank_values=True)
@@ -164,31 +144,28 @@ class RpcServer:
         raise NotFound(f"No resource {name} {'of a cluster' if fsid else ''}".strip())
 
     def _bulk(self, name: str, fsid: str | None, body: bytes, caller: Caller) -> Answer:
-        """PATCH or DELETE of several objects, each as if it had come by itself."""
+        """PATCH or DELETE of several objects, each handled as a separate call."""
         resource = self._manager.resources.get(name)
         call = parse_bulk(body)
         path = f"/v1/cluster/{fsid}/{name}" if fsid else f"/v1/{name}"
 
-        def on_cluster(identifier: str, attributes: dict[str, Any], asker: Caller) -> Answer:
-            assert isinstance(resource, ClusterResource)
-            calls, rest = self._cluster_calls, [identifier]
-            return calls.write(resource, fsid or "", call.verb, rest, attributes, asker)
-
-        def on_service(identifier: str, attributes: dict[str, Any], asker: Caller) -> Answer:
+        def write(identifier: str, attributes: dict[str, Any], each: Caller) -> Answer:
+            arguments = call.verb, [identifier], attributes, each
+            if isinstance(resource, ClusterResource):
+                return self._cluster_calls.write(resource, fsid or "", *arguments)
             assert isinstance(resource, ServiceResource)
-            calls, rest = self._service_calls, [identifier]
-            return calls.write(resource, fsid, call.verb, rest, attributes, asker)
+            return self._service_calls.write(resource, fsid, *arguments)
 
         if isinstance(resource, ClusterResource) and fsid is not None:
             self._manager.cluster(fsid)
-            return carry_out(call, path, caller, on_cluster)
+            return carry_out(call, path, caller, write)
         if isinstance(resource, ServiceResource):
             resource.before_bulk(self._manager, fsid, call.verb, call.objects)
-            return carry_out(call, path, caller, on_service)
+            return carry_out(call, path, caller, write)
         raise NotFound(f"No resource {name} {'of a cluster' if fsid else ''}".strip())
 
     def _stream(self, after: str | None) -> Iterator[bytes]:
-        # An empty line at once, so that the client sees that it is connected.
+        # An immediate keepalive shows the client that it is connected.
         yield b"\n"
         yield from self._manager.stream.subscribe(after)
 
@@ -215,15 +192,10 @@ def _master_status(gateway: Gateway) -> MasterStatus | None:
     return MasterStatus(state["fingerprint"], state["publish_port"], state["ret_port"])
 
 
-def _problem(problem: Problem) -> Answer:
-    headers = {"Content-Type": "application/problem+json"}
-    return Answer(problem.status, msgspec.json.encode(problem), headers)
-
-
 def _body(environ: dict[str, Any], method: str, path: str) -> bytes:
     length = int(environ.get("CONTENT_LENGTH") or 0)
     if length > MAX_BODY:
-        raise TooLarge(f"{method} {path}: {length} bytes; at most {MAX_BODY} are taken")
+        raise TooLarge(f"{method} {path}: {length} bytes; at most {MAX_BODY} are accepted")
     return environ["wsgi.input"].read(length) if length else b""
 
 
@@ -231,7 +203,7 @@ def _attributes(body: bytes) -> dict[str, Any]:
     if not body:
         return {}
     if b"\\u0000" in body:
-        raise Invalid("No text may contain the character NUL")
+        raise Invalid("Strings must not contain the character NUL")
     try:
         value = msgspec.json.decode(body)
     except (msgspec.DecodeError, RecursionError) as error:
@@ -256,7 +228,7 @@ def _caller(environ: dict[str, Any], call: str, body: bytes) -> Caller:
 
 
 def _allowed_uids(names: tuple[str, ...]) -> frozenset[int]:
-    """Our own uid, root's, and those of the named users; a name that is unknown is an OSError."""
+    """Our own uid, root's, and those of the named users. Raises OSError for an unknown name."""
     uids = {0, os.getuid()}
     for name in names:
         try:
@@ -267,7 +239,7 @@ def _allowed_uids(names: tuple[str, ...]) -> frozenset[int]:
 
 
 class _CheckedServer(WSGIServer):
-    """Asks the kernel who is at the other end of each connection."""
+    """Checks the peer's uid on each connection."""
 
     def __init__(self, *arguments: Any, allowed: frozenset[int], **keywords: Any) -> None:
         super().__init__(*arguments, **keywords)

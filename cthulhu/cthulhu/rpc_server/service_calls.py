@@ -16,7 +16,7 @@ from .cluster_calls import Answer, freshness
 
 
 class ServiceCalls:
-    """Carries out the generic verbs on every ServiceResource."""
+    """The generic verbs of every ServiceResource."""
 
     def __init__(self, manager: Manager) -> None:
         self._manager = manager
@@ -53,7 +53,7 @@ class ServiceCalls:
         if caller.dry_run:
             told = resource.commands_for(manager, fsid, method, rest, attributes)
             return Answer.of(CommandsTold(list(told)))
-        # Commands of these have URLs of their own: `server/<fqdn>/debug_job`.
+        # Their commands have URLs without "command": `server/<fqdn>/debug_job`.
         parts = [resource.name, *(part for part in rest if part != "command")]
         scope = [] if fsid is None else ["cluster", fsid]
         caller = replace(caller, call=call_of(method, [*scope, *parts], attributes))
@@ -70,7 +70,7 @@ class ServiceCalls:
         raise MethodNotAllowed(f"{method} is not possible on {'/'.join([resource.name, *rest])}")
 
     def _freshness(self, fsid: str | None) -> dict[str, str]:
-        """Raises NotFound for a cluster that we have not heard of."""
+        """Raises NotFound for an unknown cluster."""
         if fsid is None:
             return {}
         cluster = self._manager.cluster(fsid)
