@@ -23,15 +23,15 @@ log = logging.getLogger(__name__)
 
 SOURCE = Path(__file__).resolve().parents[2] / "salt"
 """What the master's `file_roots` must hold."""
-AT_ONCE = 10
-PING_LIMIT = 10.0
-SYNC_LIMIT = 120.0
-RENEW_LIMIT = 20.0
-FIRST_PAUSE = 5.0
-LONGEST_PAUSE = 3600.0
+MAX_CONCURRENT = 10
+PING_TIMEOUT = 10.0
+SYNC_TIMEOUT = 120.0
+RENEW_TIMEOUT = 20.0
+FIRST_BACKOFF = 5.0
+MAX_BACKOFF = 3600.0
 REFRESH, REFRESHES = 3.0, 4
 """A minion loads newly synced modules only some seconds later."""
-OBEYED_AFTER = 90.0
+RESTART_GRACE = 90.0
 """Seconds for which a restarting minion may still report the old agent version."""
 
 
@@ -46,12 +46,12 @@ def shipped_version(source: Path = SOURCE) -> str:
     return str(module.__version__)
 
 
-class AgentNotBrought(Exception):
+class SyncFailed(Exception):
     """The sync ran, but the minion still does not have this server's agent."""
 
 
 @dataclass
-class _Care:
+class _Sync:
     """The sync of one minion."""
 
     work: gevent.Greenlet[..., None] | None = None
@@ -60,7 +60,7 @@ class _Care:
     failures: int = 0
     silent: bool = False
     """It did not respond: retry as soon as it reports."""
-    trouble: str | None = None
+    error: str | None = None
     quiet_until: float = 0.0
 
 
@@ -83,8 +83,8 @@ class AgentKeeper:
         self._jobs = jobs
         self._eventer = eventer
         self._monotonic = monotonic
-        self._cares: dict[str, _Care] = {}
-        self._places = Semaphore(AT_ONCE)
+        self._syncs: dict[str, _Sync] = {}
+        self._slots = Semaphore(MAX_CONCURRENT)
 
     def register(self, hooks: Hooks) -> None:
         hooks.subscribe("salt/minion/*/*", lambda minion_id, *_: self.on_start(minion_id))
@@ -94,95 +94,95 @@ class AgentKeeper:
         )
         hooks.on_unseen_minions.append(self.on_accepted)
 
-    def trouble(self, minion_id: str) -> str | None:
+    def sync_error(self, minion_id: str) -> str | None:
         """Why the last sync failed, or None."""
-        care = self._cares.get(minion_id)
-        return care.trouble if care else None
+        sync = self._syncs.get(minion_id)
+        return sync.error if sync else None
 
     def on_start(self, minion_id: str) -> None:
         """The minion has started or reconnected."""
-        care = self._cares.setdefault(minion_id, _Care())
-        care.reported = None
-        self._begin(minion_id, care)
+        sync = self._syncs.setdefault(minion_id, _Sync())
+        sync.reported = None
+        self._start_sync(minion_id, sync)
 
     def on_accepted(self, minion_ids: Iterable[str]) -> None:
         """Minions that have never reported: their start may have been missed."""
         for minion_id in minion_ids:
-            if minion_id not in self._cares:
+            if minion_id not in self._syncs:
                 self.on_start(minion_id)
 
     def on_report(self, minion_id: str, version: str | None) -> None:
         if version != self.version:
             self.version = self._shipped()  # an upgrade may be under way
-        care = self._cares.get(minion_id)
+        sync = self._syncs.get(minion_id)
         if version == self.version:
-            if care is not None:
-                self._is_well(minion_id, care)
+            if sync is not None:
+                self._on_current(minion_id, sync)
             return
-        care = care or self._cares.setdefault(minion_id, _Care())
-        care.reported = version or "unknown"
-        if care.silent or (care.work is None and self._monotonic() >= care.quiet_until):
-            self._begin(minion_id, care)
+        sync = sync or self._syncs.setdefault(minion_id, _Sync())
+        sync.reported = version or "unknown"
+        if sync.silent or (sync.work is None and self._monotonic() >= sync.quiet_until):
+            self._start_sync(minion_id, sync)
 
-    def _is_well(self, minion_id: str, care: _Care) -> None:
-        care.reported = self.version
-        if care.work is not None and care.trouble is None:
+    def _on_current(self, minion_id: str, sync: _Sync) -> None:
+        sync.reported = self.version
+        if sync.work is not None and sync.error is None:
             return  # the sync after its start is still pending
-        if care.work is not None:
-            care.work.kill(block=False)
-        if care.trouble is not None:
+        if sync.work is not None:
+            sync.work.kill(block=False)
+        if sync.error is not None:
             self._eventer.emit(
                 Severity.RECOVERY,
                 f"Minion {minion_id} now runs this server's agent version",
                 matter=f"agent.{minion_id}",
             )
-        del self._cares[minion_id]
+        del self._syncs[minion_id]
 
-    def _begin(self, minion_id: str, care: _Care) -> None:
-        if care.work is not None:
-            care.work.kill(block=False)
-        care.silent = False
-        care.work = gevent.spawn(self._attempt, minion_id, care)
+    def _start_sync(self, minion_id: str, sync: _Sync) -> None:
+        if sync.work is not None:
+            sync.work.kill(block=False)
+        sync.silent = False
+        sync.work = gevent.spawn(self._attempt, minion_id, sync)
 
-    def _attempt(self, minion_id: str, care: _Care) -> None:
+    def _attempt(self, minion_id: str, sync: _Sync) -> None:
         try:
-            with self._places:
-                self._bring(minion_id, care)
+            with self._slots:
+                self._sync_once(minion_id, sync)
         except NoAnswer as error:
             log.info("Minion %s was not synced: %s", minion_id, error)
-            care.failures += 1
-            care.silent = True
-        except (JobFailed, AgentNotBrought, GatewayError, GatewayUnavailable) as error:
-            care.failures += 1
+            sync.failures += 1
+            sync.silent = True
+        except (JobFailed, SyncFailed, GatewayError, GatewayUnavailable) as error:
+            sync.failures += 1
             if not isinstance(error, GatewayUnavailable):
-                self._tell(minion_id, care, str(error))
+                self._report_failure(minion_id, sync, str(error))
         else:
-            care.failures, care.work = 0, None
-            care.quiet_until = self._monotonic() + OBEYED_AFTER
+            sync.failures, sync.work = 0, None
+            sync.quiet_until = self._monotonic() + RESTART_GRACE
             return
-        pause = backoff(care.failures, FIRST_PAUSE, LONGEST_PAUSE, factor=4)
-        care.work = gevent.spawn_later(pause, self._attempt, minion_id, care)
+        pause = backoff(sync.failures, FIRST_BACKOFF, MAX_BACKOFF, factor=4)
+        sync.work = gevent.spawn_later(pause, self._attempt, minion_id, sync)
 
-    def _tell(self, minion_id: str, care: _Care, why: str) -> None:
-        if care.trouble is None:
-            message = f"Failed to sync Calamari's agent to minion {minion_id}: {why}"
+    def _report_failure(self, minion_id: str, sync: _Sync, reason: str) -> None:
+        if sync.error is None:
+            message = f"Failed to sync Calamari's agent to minion {minion_id}: {reason}"
             self._eventer.emit(Severity.WARNING, message, matter=f"agent.{minion_id}")
-        care.trouble = why
+        sync.error = reason
 
-    def _bring(self, minion_id: str, care: _Care) -> None:
+    def _sync_once(self, minion_id: str, sync: _Sync) -> None:
         """Raises NoAnswer, JobFailed, AgentNotBrought, GatewayError, GatewayUnavailable."""
         # Salt silently drops jobs while the minion is connecting: detect that early
-        self._jobs.run(minion_id, "test.ping", [], None, PING_LIMIT, resume=True)
-        brought: Any = self._jobs.run(
-            minion_id, "saltutil.sync_all", [], None, SYNC_LIMIT, resume=True
+        self._jobs.run(minion_id, "test.ping", [], None, PING_TIMEOUT, resume=True)
+        synced: Any = self._jobs.run(
+            minion_id, "saltutil.sync_all", [], None, SYNC_TIMEOUT, resume=True
         )
-        if not isinstance(brought, dict):
-            raise AgentNotBrought(f"saltutil.sync_all returned {brought!r:.200}")
+        if not isinstance(synced, dict):
+            raise SyncFailed(f"saltutil.sync_all returned {synced!r:.200}")
         if self._renew(minion_id):
             log.info("Minion %s is restarting with the new agent", minion_id)
-        elif care.reported not in (None, self.version):
-            raise AgentNotBrought(
-                f"The minion still runs agent {care.reported}. Check whether its configuration"
+        elif sync.reported not in (None, self.version):
+            raise SyncFailed(
+                f"The minion still runs agent {sync.reported}. Check whether its configuration"
                 " points to another copy (module_dirs, utils_dirs, engines_dirs)"
             )
 
@@ -192,12 +192,12 @@ class AgentKeeper:
             try:
                 return bool(
                     self._jobs.run(
-                        minion_id, "ceph.renew_minion", [], None, RENEW_LIMIT, resume=True
+                        minion_id, "ceph.renew_minion", [], None, RENEW_TIMEOUT, resume=True
                     )
                 )
             except FunctionMissing as error:
                 missing = error
                 gevent.sleep(REFRESH)
-        raise AgentNotBrought(
+        raise SyncFailed(
             f"salt-master does not serve the agent ({missing}): its file_roots must include {SOURCE}"
         )

@@ -120,13 +120,13 @@ class Config:
                     f"{location}: [{section}] {key} = {raw!r} is not a number"
                 ) from error
 
-        def yes(section: str, key: str, default: str) -> bool:
+        def boolean(section: str, key: str, default: str) -> bool:
             raw = text(section, key, default).lower()
             if raw not in parser.BOOLEAN_STATES:
                 raise ConfigError(f"{location}: [{section}] {key} = {raw!r} is not true or false")
             return parser.BOOLEAN_STATES[raw]
 
-        def words(section: str, key: str, default: str, separator: str = ",") -> tuple[str, ...]:
+        def strings(section: str, key: str, default: str, separator: str = ",") -> tuple[str, ...]:
             raw = text(section, key, default)
             return tuple(word.strip() for word in raw.split(separator) if word.strip())
 
@@ -138,9 +138,9 @@ class Config:
             run_dir=run_dir,
             log_dir=Path(text("calamari", "log_dir", "/var/log/calamari")),
             user=text("calamari", "user", ""),
-            resource_path=tuple(Path(p) for p in words("calamari", "resource_path", "", ":")),
+            resource_path=tuple(Path(p) for p in strings("calamari", "resource_path", "", ":")),
             rpc_socket=Path(text("cthulhu", "rpc_socket", str(run_dir / "cthulhu.sock"))),
-            rpc_allowed_users=words("cthulhu", "rpc_allowed_users", ""),
+            rpc_allowed_users=strings("cthulhu", "rpc_allowed_users", ""),
             mgr_bind=parse_address(
                 location, "mgr_bind", text("cthulhu", "mgr_bind", ""), "cthulhu"
             ),
@@ -150,12 +150,14 @@ class Config:
             cluster_contact_threshold=number("cthulhu", "cluster_contact_threshold", 60),
             cluster_map_retention=number("cthulhu", "cluster_map_retention", 3600),
             crush_host_type=text("cthulhu", "crush_host_type", "host"),
-            emit_events_to_salt_event_bus=yes("cthulhu", "emit_events_to_salt_event_bus", "false"),
+            emit_events_to_salt_event_bus=boolean(
+                "cthulhu", "emit_events_to_salt_event_bus", "false"
+            ),
             event_tag_prefix=text("cthulhu", "event_tag_prefix", "calamari/"),
             request_retention_days=number("cthulhu", "request_retention_days", 30),
             event_retention_days=number("cthulhu", "event_retention_days", 365),
             health_retention_days=number("cthulhu", "health_retention_days", 365),
-            plugin_path=tuple(Path(p) for p in words("cthulhu", "plugin_path", "", ":")),
+            plugin_path=tuple(Path(p) for p in strings("cthulhu", "plugin_path", "", ":")),
             gateway_socket=Path(text("salt_gateway", "socket", str(run_dir / "salt-gateway.sock"))),
             salt_config=Path(text("salt_gateway", "salt_config", "/etc/salt/master")),
             master_address=text("salt_gateway", "master_address", ""),
@@ -165,7 +167,7 @@ class Config:
             secret_key_path=Path(
                 text("calamari_web", "secret_key_path", str(state_dir / "secret.key"))
             ),
-            allowed_hosts=words("calamari_web", "allowed_hosts", "localhost,127.0.0.1,[::1]"),
+            allowed_hosts=strings("calamari_web", "allowed_hosts", "localhost,127.0.0.1,[::1]"),
             static_root=Path(text("calamari_web", "static_root", str(state_dir / "static"))),
             audit_retention_days=number("calamari_web", "audit_retention_days", 365),
             audit_max_rows=int(number("calamari_web", "audit_max_rows", 1_000_000)),
@@ -177,14 +179,14 @@ class Config:
             carbon_line=parse_address(
                 location, "carbon_line", text("graphite", "carbon_line", "127.0.0.1:2003")
             ),
-            carbon_query=words("graphite", "carbon_query", "127.0.0.1:7002"),
-            graphite_cluster_servers=words("graphite", "cluster_servers", ""),
+            carbon_query=strings("graphite", "carbon_query", "127.0.0.1:7002"),
+            graphite_cluster_servers=strings("graphite", "cluster_servers", ""),
             render_processes=int(number("graphite", "render_processes", 2)),
             render_seconds=number("graphite", "render_seconds", 20),
             render_targets=int(number("graphite", "render_targets", 1000)),
             render_points=int(number("graphite", "render_points", 4_000_000)),
             metrics_interval=int(number("graphite", "interval", 60)),
-            preallocate=yes("graphite", "preallocate", "true"),
+            preallocate=boolean("graphite", "preallocate", "true"),
             archive_after_days=number("graphite", "archive_after_days", 7),
             delete_after_days=number("graphite", "delete_after_days", 90),
             warnings=(),
@@ -223,7 +225,7 @@ class Config:
 
 def _rename_old_keys(parser: configparser.ConfigParser) -> list[str]:
     """Move the values of renamed keys to their new names; returns the warnings."""
-    told = []
+    warnings = []
     for old, new in RENAMED.items():
         if not parser.has_option(*old):
             continue
@@ -233,8 +235,8 @@ def _rename_old_keys(parser: configparser.ConfigParser) -> list[str]:
                 parser.add_section(new[0])
             parser.set(*new, parser.get(*old))
         parser.remove_option(*old)
-        told.append(renamed_warning(old, used))
-    return told
+        warnings.append(renamed_warning(old, used))
+    return warnings
 
 
 def parse_address(

@@ -20,16 +20,16 @@ from .formats import Time, one_of
 from .manager import Manager
 from .remote.jobs import FunctionMissing, JobFailed, NoAnswer
 
-PING_LIMIT = 4.0
-LIMIT = 7.5
+PING_TIMEOUT = 4.0
+TIMEOUT = 7.5
 """Timeout of the whole diagnosis, in seconds."""
-MONITOR_LIMIT = 4.0
+MON_TIMEOUT = 4.0
 """Seconds that the agent waits for a mon."""
 
 OK, FAILED, UNKNOWN, SKIPPED = "ok", "failed", "unknown", "skipped"
 
 # The agent's checks in dependency order, and their names in the API.
-_OF_AGENT = {
+_AGENT_CHECKS = {
     "ceph.conf": "ceph_conf",
     "rados binding": "rados_binding",
     "keyring": "keyring",
@@ -41,7 +41,14 @@ _OF_AGENT = {
     "management": "management",
     "watch engine": "watch_engine",
 }
-LINKS = ("key", "contact", "module", *list(_OF_AGENT.values())[:-1], "heartbeat", "watch_engine")
+LINKS = (
+    "key",
+    "contact",
+    "module",
+    *list(_AGENT_CHECKS.values())[:-1],
+    "heartbeat",
+    "watch_engine",
+)
 _SYNC = "salt '{}' saltutil.sync_all && systemctl restart salt-minion  # the second on the host"
 
 
@@ -80,14 +87,14 @@ class Doctor(msgspec.Struct):
 def examine(manager: Manager, minion_id: str) -> Doctor:
     """Diagnose the host of this minion id, even if it has never reported."""
     began = time.monotonic()
-    links = _Examination(manager, minion_id).links()
+    links = _Diagnosis(manager, minion_id).links()
     server = manager.servers.of_minion(minion_id)
     broken = next((link for link in links if link.state == FAILED), None)
-    open_question = next((link for link in links if link.state == UNKNOWN), None)
+    unknown = next((link for link in links if link.state == UNKNOWN), None)
     if broken is not None:
         verdict, summary = FAILED, f"{broken.name}: {broken.message}"
-    elif open_question is not None:
-        verdict, summary = UNKNOWN, f"{open_question.name}: {open_question.message}"
+    elif unknown is not None:
+        verdict, summary = UNKNOWN, f"{unknown.name}: {unknown.message}"
     else:
         verdict, summary = OK, "All checks passed"
     return Doctor(
@@ -119,7 +126,7 @@ def _keys_of(manager: Manager, minion_id: str) -> list[dict[str, Any]]:
 
 
 @dataclass
-class _Answer:
+class _Reply:
     """A job's return value, or why there is none."""
 
     value: Any = None
@@ -129,7 +136,7 @@ class _Answer:
     at: datetime = field(default_factory=now)
 
 
-class _Examination:
+class _Diagnosis:
     def __init__(self, manager: Manager, minion_id: str) -> None:
         self._manager = manager
         self._minion_id = minion_id
@@ -144,30 +151,30 @@ class _Examination:
             rest.insert(len(rest) - 1, self._heartbeat())
             return [key, *rest]
         # Concurrently, so that an unresponsive host costs only one timeout.
-        asked = gevent.spawn(self._ask, "ceph.doctor", [MONITOR_LIMIT], LIMIT)
-        ping = self._ask("test.ping", [], PING_LIMIT)
-        examined: _Answer = asked.get()
+        job = gevent.spawn(self._run_job, "ceph.doctor", [MON_TIMEOUT], TIMEOUT)
+        ping = self._run_job("test.ping", [], PING_TIMEOUT)
+        examined: _Reply = job.get()
         if examined.value is not None and ping.silent:
-            ping = _Answer(True)  # slow, but it responded
+            ping = _Reply(True)  # slow, but it responded
         chain = self._agent(examined)
         chain.insert(-1, self._heartbeat())
         return [key, self._contact(ping), *chain]
 
-    def _ask(self, function: str, arguments: list[Any], limit: float) -> _Answer:
+    def _run_job(self, function: str, arguments: list[Any], limit: float) -> _Reply:
         try:
-            return _Answer(
+            return _Reply(
                 self._manager.jobs.run(
                     self._minion_id, function, arguments, None, limit, patient=False
                 )
             )
         except NoAnswer:
-            return _Answer(silent=True)
+            return _Reply(silent=True)
         except FunctionMissing as error:
-            return _Answer(missing=str(error))
+            return _Reply(missing=str(error))
         except JobFailed as error:
-            return _Answer(failed=str(error))
+            return _Reply(failed=str(error))
         except (GatewayUnavailable, GatewayError) as error:
-            return _Answer(silent=True, failed=str(error))
+            return _Reply(silent=True, failed=str(error))
 
     # Checks on the server
 
@@ -215,7 +222,7 @@ class _Examination:
         fix = f"salt-key -d '{minion_id}'  # then accept it when the minion reconnects"
         return _link("key", FAILED, message, fix)
 
-    def _contact(self, ping: _Answer) -> Link:
+    def _contact(self, ping: _Reply) -> Link:
         if not ping.silent:
             return _link("contact", OK, "The minion responds", at=ping.at)
         if ping.failed:
@@ -223,12 +230,12 @@ class _Examination:
         return _link(
             "contact",
             FAILED,
-            f"The minion did not respond within {PING_LIMIT:g} s; {self._last_word()}",
+            f"The minion did not respond within {PING_TIMEOUT:g} s; {self._last_report()}",
             "systemctl restart salt-minion; journalctl -u salt-minion -n 50  # on the host;"
             " ports 4505 and 4506 of this server must be reachable from there",
         )
 
-    def _last_word(self) -> str:
+    def _last_report(self) -> str:
         if self._server is None or self._server.last_contact is None:
             return "it has never reported"
         seconds = (now() - self._server.last_contact).total_seconds()
@@ -243,19 +250,19 @@ class _Examination:
                 "No heartbeat has been received from this host",
                 f"salt '{self._minion_id}' ceph.heartbeat",
             )
-        said = self._last_word().capitalize()
-        if server.late or server.remembered:
+        text = self._last_report().capitalize()
+        if server.late or server.restored:
             fix = f"salt '{self._minion_id}' ceph.heartbeat; systemctl restart salt-minion"
-            return _link("heartbeat", FAILED, f"{said}; one is due every {server.period:g} s", fix)
-        return _link("heartbeat", OK, said)
+            return _link("heartbeat", FAILED, f"{text}; one is due every {server.period:g} s", fix)
+        return _link("heartbeat", OK, text)
 
     # Checks by the agent
 
-    def _agent(self, answer: _Answer) -> list[Link]:
+    def _agent(self, reply: _Reply) -> list[Link]:
         """The `module` check, then the agent's own checks, with the watch engine last."""
-        names = list(_OF_AGENT.values())
-        module = self._module(answer)
-        checks = answer.value.get("checks") if isinstance(answer.value, dict) else None
+        names = list(_AGENT_CHECKS.values())
+        module = self._module(reply)
+        checks = reply.value.get("checks") if isinstance(reply.value, dict) else None
         if not isinstance(checks, list):
             state = SKIPPED if module.state == FAILED else UNKNOWN
             return [
@@ -264,37 +271,37 @@ class _Examination:
             ]
         links: list[Link] = [module]
         for name in names:
-            of_it = [
+            matching = [
                 c
                 for c in checks
-                if isinstance(c, dict) and _OF_AGENT.get(str(c.get("check"))) == name
+                if isinstance(c, dict) and _AGENT_CHECKS.get(str(c.get("check"))) == name
             ]
-            links += [_of_check(name, check, answer.at) for check in of_it] or [
+            links += [_of_check(name, check, reply.at) for check in matching] or [
                 _link(name, SKIPPED, "Not checked: an earlier check failed")
             ]
         return links
 
-    def _module(self, answer: _Answer) -> Link:
+    def _module(self, reply: _Reply) -> Link:
         fix = _SYNC.format(self._minion_id)
-        trouble = self._manager.agents.trouble(self._minion_id)
-        tried = f". The automatic sync failed: {trouble}" if trouble else ""
-        if answer.missing:
-            return _link("module", FAILED, f"{answer.missing}{tried}", fix, answer.at)
-        if answer.silent:
+        error = self._manager.agents.sync_error(self._minion_id)
+        tried = f". The automatic sync failed: {error}" if error else ""
+        if reply.missing:
+            return _link("module", FAILED, f"{reply.missing}{tried}", fix, reply.at)
+        if reply.silent:
             return _link("module", UNKNOWN, "The agent did not respond: the minion is down or busy")
-        if not isinstance(answer.value, dict):
-            said = answer.failed or f"{answer.value!r:.200}"
-            return _link("module", FAILED, f"The agent failed: {said}", fix, answer.at)
-        version, ours = str(answer.value.get("agent_version")), self._manager.agents.version
+        if not isinstance(reply.value, dict):
+            text = reply.failed or f"{reply.value!r:.200}"
+            return _link("module", FAILED, f"The agent failed: {text}", fix, reply.at)
+        version, ours = str(reply.value.get("agent_version")), self._manager.agents.version
         if version != ours:
             return _link(
                 "module",
                 FAILED,
                 f"The agent version is {version}, expected {ours}{tried}",
                 fix,
-                answer.at,
+                reply.at,
             )
-        return _link("module", OK, f"The agent version is {version}", at=answer.at)
+        return _link("module", OK, f"The agent version is {version}", at=reply.at)
 
 
 def _of_check(name: str, check: dict[str, Any], at: datetime) -> Link:

@@ -69,7 +69,7 @@ def main() -> int:
     if health is not None:
         health.stop()
     for cluster in manager.clusters():
-        cluster.remember()
+        cluster.save()
     manager.eventer.flush(5)
     manager.store.close()
     return 0

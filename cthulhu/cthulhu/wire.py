@@ -11,7 +11,7 @@ IF_NONE_MATCH = "If-None-Match"
 IDEMPOTENCY_KEY = "Idempotency-Key"
 USER = "X-Calamari-User"
 REMOTE = "X-Calamari-Remote"
-ONLY_ASKS = "X-Calamari-Only-Asks"
+DRY_RUN = "X-Calamari-Only-Asks"
 """A dry run: the write changes nothing and returns a DryRun."""
 VERSION = "X-Calamari-Version"
 AGE = "X-Calamari-Age"
@@ -48,7 +48,7 @@ class RequestAccepted(msgspec.Struct):
     request_id: str
 
 
-class CommandsTold(msgspec.Struct):
+class DryRun(msgspec.Struct):
     """The command lines that a call would run; empty if nothing would change."""
 
     commands: list[str]

@@ -13,21 +13,21 @@ T = TypeVar("T")
 Pause = Callable[[], None]
 """Called between the steps of long work: a `Yielder`, or `no_yield`."""
 
-TURN = 0.0005
+SLEEP = 0.0005
 BUDGET = 0.010
 """Seconds of work between two yields, each of which costs 1 to 2 ms."""
 
 
 def yield_now() -> None:
     """Let all waiting greenlets run. `gevent.sleep(0)` would not poll sockets and timers."""
-    gevent.sleep(TURN)
+    gevent.sleep(SLEEP)
 
 
 def no_yield() -> None:
     """The Pause for work that must not be interrupted."""
 
 
-LOOK = 100
+CHECK_EVERY = 100
 """Rows between two checks of the clock."""
 BIG = 1000
 """The number of rows whose processing may exceed BUDGET."""
@@ -50,5 +50,5 @@ def yielding(rows: Iterable[T], pause: Pause | None = None) -> Iterator[T]:
     pause = pause or Yielder()
     for number, row in enumerate(rows, 1):
         yield row
-        if number % LOOK == 0:
+        if number % CHECK_EVERY == 0:
             pause()

@@ -17,13 +17,13 @@ from ..formats import Time
 log = logging.getLogger(__name__)
 
 RING_SIZE = 1000
-MOST_ANSWERS = 20
-FILE_READ_EACH = 600.0
+MAX_CACHED = 20
+FILE_READ_INTERVAL = 600.0
 """Seconds; lines written in between are forwarded by the watch engine."""
 FILE_RETRY = 60.0
 """Seconds, if no file could be read."""
-FILED = ("cluster", "audit")
-Question = tuple[int, str, str]
+FILE_CHANNELS = ("cluster", "audit")
+LogQuery = tuple[int, str, str]
 """Number of lines, channel, minimum level."""
 LEVELS = ("debug", "info", "sec", "warn", "error")
 """Ceph's names, in ascending severity."""
@@ -84,8 +84,8 @@ class ClusterLog:
         self._known: deque[str] = deque(maxlen=RING_SIZE)
         self.generation = 0
         """Number of lines forwarded so far."""
-        self._answers: dict[Question, tuple[int, float, list[LogEntryRow]]] = {}
-        self._written: dict[str, list[LogEntryRow]] = {}
+        self._results: dict[LogQuery, tuple[int, float, list[LogEntryRow]]] = {}
+        self._from_files: dict[str, list[LogEntryRow]] = {}
         """Lines read from a mon's log file, by channel."""
         self._read_again: dict[str, float] = {}
         """By channel: when to read the file again, in monotonic seconds."""
@@ -93,35 +93,35 @@ class ClusterLog:
     def on_lines(self, minion_id: str, payload: dict[str, Any]) -> None:
         """A `ceph/log/<fsid>` event. Lines already forwarded by another host are skipped."""
         try:
-            told = msgspec.convert(payload, _WireLog, strict=False)
+            received = msgspec.convert(payload, _WireLog, strict=False)
         except msgspec.ValidationError as error:
             log.warning("Invalid log lines from minion %s: %s", minion_id, error)
             return
         known = set(self._known)
-        rows = [row for line in told.lines if (row := _row(line)).id not in known]
+        rows = [row for line in received.lines if (row := _row(line)).id not in known]
         self._ring.extend(rows)
         self._known.extend(row.id for row in rows)
         self.generation += len(rows)
-        if rows or told.dropped:
+        if rows or received.dropped:
             lines = msgspec.to_builtins(rows)
-            self._stream.publish("log", self._fsid, {"lines": lines, "dropped": told.dropped})
+            self._stream.publish("log", self._fsid, {"lines": lines, "dropped": received.dropped})
 
-    def answered(self, question: Question, max_age: float) -> list[LogEntryRow] | None:
+    def cached(self, query: LogQuery, max_age: float) -> list[LogEntryRow] | None:
         """A recent result of the same query, unless lines have arrived since."""
-        generation, when, rows = self._answers.get(question, (-1, 0.0, []))
+        generation, when, rows = self._results.get(query, (-1, 0.0, []))
         if generation != self.generation or not 0 <= time.monotonic() - when < max_age:
             return None
         return rows
 
-    def keep_answer(self, question: Question, generation: int, rows: list[LogEntryRow]) -> None:
+    def cache(self, query: LogQuery, generation: int, rows: list[LogEntryRow]) -> None:
         """`generation` is the one from before the query."""
-        if len(self._answers) >= MOST_ANSWERS:
-            self._answers.clear()
-        self._answers[question] = (generation, time.monotonic(), rows)
+        if len(self._results) >= MAX_CACHED:
+            self._results.clear()
+        self._results[query] = (generation, time.monotonic(), rows)
 
     def latest(self, count: int, channel: str, level: str) -> list[LogEntryRow]:
         """The last `count` lines that were forwarded or read from a file, oldest first."""
-        known = {row.id: row for rows in (*self._written.values(), self._ring) for row in rows}
+        known = {row.id: row for rows in (*self._from_files.values(), self._ring) for row in rows}
         wanted = [
             row
             for row in known.values()
@@ -129,19 +129,19 @@ class ClusterLog:
         ]
         return sorted(wanted, key=lambda row: row.stamp or "")[-count:]
 
-    def unread(self, channel: str) -> list[str]:
+    def due_files(self, channel: str) -> list[str]:
         """The channels matching `channel` whose files are due to be read."""
-        channels = FILED if channel == "*" else (channel,)
+        channels = FILE_CHANNELS if channel == "*" else (channel,)
         return [name for name in channels if self._read_again.get(name, 0) <= time.monotonic()]
 
-    def keep_written(self, channel: str, rows: list[LogEntryRow]) -> None:
+    def cache_file(self, channel: str, rows: list[LogEntryRow]) -> None:
         """Cache the last lines of a file, and separately the last above level debug, which debug
         lines would otherwise crowd out."""
-        pause = FILE_READ_EACH if rows else FILE_RETRY
+        pause = FILE_READ_INTERVAL if rows else FILE_RETRY
         self._read_again[channel] = time.monotonic() + pause
-        telling = [row for row in rows if row.level != "debug"][-RING_SIZE:]
-        kept = {row.id: row for row in (*telling, *rows[-RING_SIZE:])}
-        self._written[channel] = list(kept.values())
+        above_debug = [row for row in rows if row.level != "debug"][-RING_SIZE:]
+        kept = {row.id: row for row in (*above_debug, *rows[-RING_SIZE:])}
+        self._from_files[channel] = list(kept.values())
 
 
 def is_at_least(level: str, wanted: str) -> bool:

@@ -47,7 +47,7 @@ class Contacts:
         self._started = monotonic()
         self._by_minion: dict[str, Contact] = {}
 
-    def hear(self, minion_id: str, payload: dict[str, Any], now: float) -> Contact:
+    def observe(self, minion_id: str, payload: dict[str, Any], now: float) -> Contact:
         """A `ceph/cluster/<fsid>` event, received at `now` (epoch seconds)."""
         period = float(payload.get("period") or DEFAULT_PERIOD)
         known = self._by_minion.get(minion_id)
@@ -55,7 +55,7 @@ class Contacts:
         contact = Contact(self._monotonic(), period, bool(payload.get("leader")), clock)
         sent_at = payload.get("sent_at")
         if isinstance(sent_at, int | float):
-            clock.hear(float(sent_at), now, contact.at)
+            clock.observe(float(sent_at), now, contact.at)
         self._by_minion[minion_id] = contact
         return contact
 
@@ -68,11 +68,11 @@ class Contacts:
         ]
         return max(alive)[2] if alive else None
 
-    def was_just_heard(self, age: float | None) -> bool:
+    def is_recent(self, age: float | None) -> bool:
         """Whether a heartbeat of this age, also from before a restart, still counts as contact."""
         return age is not None and age <= SHORTEST_PERIOD * self._config.favorite_timeout_factor
 
-    def is_first_word_due(self) -> bool:
+    def awaits_first_heartbeat(self) -> bool:
         """Whether cthulhu has just started and no host has reported yet."""
         return not self._by_minion and self._monotonic() - self._started < FIRST_WORD
 

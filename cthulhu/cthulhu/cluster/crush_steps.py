@@ -100,7 +100,7 @@ def parse(steps: Sequence[Mapping[str, Any]], crush: Crush) -> list[Triple]:
         try:
             triples.append(_parse_one(step, crush))
         except BadSteps as bad:
-            errors |= {f"{number}.{name}": said for name, said in bad.errors.items()}
+            errors |= {f"{number}.{name}": messages for name, messages in bad.errors.items()}
     if not errors:
         errors = _order(steps, triples)
     if errors:

@@ -10,7 +10,7 @@ from typing import Any, TypeVar, cast
 
 import msgspec
 
-from ..yielding import LOOK, Pause
+from ..yielding import CHECK_EVERY, Pause
 
 S = TypeVar("S", bound=msgspec.Struct)
 
@@ -121,7 +121,7 @@ def _list(
             found.append(former[1][number])
         else:
             found.append(decode(item))
-        if number % LOOK == 0:
+        if number % CHECK_EVERY == 0:
             pause()
     return found
 

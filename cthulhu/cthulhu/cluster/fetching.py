@@ -27,7 +27,7 @@ FIRST_PAUSE, LONGEST_PAUSE = 5.0, 60.0
 
 ERRORS = (NoAnswer, JobFailed, GatewayUnavailable, GatewayError)
 
-Take = Callable[[str, SyncType, dict[str, Any], float], Version]
+Apply = Callable[[str, SyncType, dict[str, Any], float], Version]
 """Stores a map that was requested at that time (epoch seconds) and returns the current version.
 Raises JobFailed if the map is invalid."""
 
@@ -40,12 +40,12 @@ class _Lane:
     """
 
     def __init__(self) -> None:
-        self.wanted: dict[SyncType, AsyncResult[Version]] = {}
+        self.queued: dict[SyncType, AsyncResult[Version]] = {}
         self.asked: dict[SyncType, AsyncResult[Version]] = {}
-        self.works = False
+        self.active = False
         self.late = False
         self.stuck = False
-        self.pauses: dict[SyncType, tuple[float, int]] = {}
+        self.backoffs: dict[SyncType, tuple[float, int]] = {}
         """For maps that failed: when to retry, and the number of consecutive failures."""
 
 
@@ -55,11 +55,11 @@ class Fetcher:
     A running job is never duplicated, and its result is used even if nobody waits for it any more.
     """
 
-    def __init__(self, fsid: str, name: str, jobs: Jobs, take: Take) -> None:
+    def __init__(self, fsid: str, name: str, jobs: Jobs, apply: Apply) -> None:
         self._fsid = fsid
         self._name = name
         self._jobs = jobs
-        self._take = take
+        self._apply = apply
         self._lanes: dict[str, _Lane] = {}
         self._closed = False
 
@@ -71,9 +71,9 @@ class Fetcher:
         if self._closed:
             raise JobFailed("the cluster has been forgotten")
 
-    def is_under_way(self, sync_type: SyncType) -> bool:
+    def is_in_flight(self, sync_type: SyncType) -> bool:
         return any(
-            sync_type in lane.wanted or sync_type in lane.asked
+            sync_type in lane.queued or sync_type in lane.asked
             for lane in self._lanes.values()
             if not lane.stuck
         )
@@ -82,9 +82,9 @@ class Fetcher:
         lane = self._lanes.get(minion_id)
         return lane is not None and lane.late
 
-    def rests(self, minion_id: str, sync_type: SyncType) -> bool:
+    def is_backing_off(self, minion_id: str, sync_type: SyncType) -> bool:
         lane = self._lanes.get(minion_id)
-        return lane is not None and time.monotonic() < lane.pauses.get(sync_type, (0.0, 0))[0]
+        return lane is not None and time.monotonic() < lane.backoffs.get(sync_type, (0.0, 0))[0]
 
     def order(self, sync_type: SyncType, minion_id: str) -> AsyncResult[Version]:
         """Queue a fetch. The result is the version held afterwards, or one of ERRORS."""
@@ -93,105 +93,105 @@ class Fetcher:
             refused: AsyncResult[Version] = AsyncResult()
             refused.set_exception(NoAnswer(f"{minion_id} is still busy with an earlier fetch"))
             return refused
-        order = lane.wanted.setdefault(sync_type, AsyncResult())
-        if not lane.works:
-            lane.works = True
+        order = lane.queued.setdefault(sync_type, AsyncResult())
+        if not lane.active:
+            lane.active = True
             gevent.spawn(self._work, minion_id, lane)
         return order
 
     def _work(self, minion_id: str, lane: _Lane) -> None:
         try:
-            while lane.wanted:
-                lane.asked, lane.wanted = lane.wanted, {}
+            while lane.queued:
+                lane.asked, lane.queued = lane.queued, {}
                 try:
-                    self._ask(minion_id, lane)
+                    self._fetch(minion_id, lane)
                 except ERRORS as error:
-                    self._refuse(lane, error)
+                    self._fail_all(lane, error)
                 finally:
                     lane.asked, lane.late, lane.stuck = {}, False, False
         finally:
-            lane.works = False
+            lane.active = False
 
-    def _refuse(self, lane: _Lane, error: Exception) -> None:
-        for sync_type, order in [*lane.asked.items(), *lane.wanted.items()]:
+    def _fail_all(self, lane: _Lane, error: Exception) -> None:
+        for sync_type, order in [*lane.asked.items(), *lane.queued.items()]:
             if not order.ready():
                 self._fail(lane, sync_type, order, error)
-        lane.wanted = {}
+        lane.queued = {}
 
     def _fail(
         self, lane: _Lane, sync_type: SyncType, order: AsyncResult[Version], error: Exception
     ) -> None:
-        failures = lane.pauses.get(sync_type, (0.0, 0))[1] + 1
+        failures = lane.backoffs.get(sync_type, (0.0, 0))[1] + 1
         pause = backoff(failures, FIRST_PAUSE, LONGEST_PAUSE)
-        lane.pauses[sync_type] = time.monotonic() + pause, failures
+        lane.backoffs[sync_type] = time.monotonic() + pause, failures
         order.set_exception(error)
 
-    def _ask(self, minion_id: str, lane: _Lane) -> None:
+    def _fetch(self, minion_id: str, lane: _Lane) -> None:
         """Raises one of ERRORS if the whole job fails."""
         asked = time.time()
         kinds = [str(sync_type) for sync_type in lane.asked]
         try:
-            reply = self._answer(minion_id, lane, "ceph.get_cluster_objects", [self._name, kinds])
+            reply = self._run_job(minion_id, lane, "ceph.get_cluster_objects", [self._name, kinds])
         except FunctionMissing:
             # An older agent, which is about to be updated.
             for sync_type in list(lane.asked):
                 asked = time.time()
-                words = [self._name, str(sync_type), None, True]
+                detail = [self._name, str(sync_type), None, True]
                 try:
-                    wire = self._answer(minion_id, lane, "ceph.get_cluster_object", words)
+                    wire = self._run_job(minion_id, lane, "ceph.get_cluster_object", detail)
                 except JobFailed as error:
                     wire = {"failed": {sync_type: str(error)}}
                 else:
                     wire = {"objects": {sync_type: wire}}
-                self._settle(minion_id, lane, wire, asked)
+                self._resolve(minion_id, lane, wire, asked)
             return
-        self._settle(minion_id, lane, reply, asked)
+        self._resolve(minion_id, lane, reply, asked)
 
-    def _settle(self, minion_id: str, lane: _Lane, reply: dict[str, Any], asked: float) -> None:
+    def _resolve(self, minion_id: str, lane: _Lane, reply: dict[str, Any], asked: float) -> None:
         for name, wire in (reply.get("objects") or {}).items():
             sync_type = SyncType(name)
             order = lane.asked[sync_type]
             try:
-                version = self._take(minion_id, sync_type, wire, asked)
+                version = self._apply(minion_id, sync_type, wire, asked)
             except JobFailed as error:
                 self._fail(lane, sync_type, order, error)
             else:
-                lane.pauses.pop(sync_type, None)
+                lane.backoffs.pop(sync_type, None)
                 order.set(version)
-        for name, words in (reply.get("failed") or {}).items():
+        for name, detail in (reply.get("failed") or {}).items():
             sync_type = SyncType(name)
-            self._fail(lane, sync_type, lane.asked[sync_type], JobFailed(str(words)))
+            self._fail(lane, sync_type, lane.asked[sync_type], JobFailed(str(detail)))
 
-    def _answer(
+    def _run_job(
         self, minion_id: str, lane: _Lane, function: str, arguments: list[Any]
     ) -> dict[str, Any]:
         """Waits as long as the job runs. Raises one of ERRORS."""
         self._require_open()
         jid = self._jobs.publish(minion_id, function, arguments)
         began = time.monotonic()
-        patience = self._jobs.patience(minion_id, LEAST)
-        doubt: gevent.Greenlet[..., bool] | None = None
+        timeout = self._jobs.patience(minion_id, LEAST)
+        probe: gevent.Greenlet[..., bool] | None = None
         while True:
             try:
-                reply = self._jobs.wait(jid, minion_id, LOOK if doubt else patience)
+                reply = self._jobs.wait(jid, minion_id, LOOK if probe else timeout)
                 break
             except NoAnswer as error:
                 self._require_open()
-                if doubt is None:
+                if probe is None:
                     lane.late = True
-                    self._refuse(lane, error)
+                    self._fail_all(lane, error)
                     log.info(
                         "%s: %s is late with its %s", self._name, minion_id, ", ".join(lane.asked)
                     )
-                    doubt = gevent.spawn(self._jobs.still_runs, jid, minion_id, patience)
-                elif doubt.ready():
-                    if not doubt.value:
+                    probe = gevent.spawn(self._jobs.still_runs, jid, minion_id, timeout)
+                elif probe.ready():
+                    if not probe.value:
                         # It may have finished just now.
                         reply = self._jobs.wait(jid, minion_id, 0.0, True, patient=False)
                         break
                     if time.monotonic() - began > LONGEST:
                         raise
-                    lane.stuck, doubt, patience = True, None, 2 * patience
+                    lane.stuck, probe, timeout = True, None, 2 * timeout
         self._require_open()
         if not isinstance(reply, dict) or reply.get("fsid") != self._fsid:
             raise JobFailed(f"{minion_id} returned {reply!r:.200}")

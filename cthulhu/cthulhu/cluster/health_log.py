@@ -6,7 +6,7 @@ from datetime import datetime
 
 from ..clock import now
 from ..persistence import health as table
-from ..persistence.health import Appearance, MuteNote
+from ..persistence.health import ActiveCheck, MuteNote
 from ..persistence.store import Store
 from .maps import Health
 
@@ -17,43 +17,43 @@ class HealthLog:
     def __init__(self, fsid: str, store: Store) -> None:
         self._fsid = fsid
         self._store = store
-        self._open: dict[str, Appearance] = {}
-        self._last_words: dict[str, str] = {}
+        self._open: dict[str, ActiveCheck] = {}
+        self._messages: dict[str, str] = {}
         self._notes: dict[str, MuteNote] = {}
         self.generation = 0
         """Incremented on changes that the health report does not show."""
 
     def restore(self) -> None:
-        appearances, notes = self._store.run(table.load, self._fsid)
-        self._open = {appearance.code: appearance for appearance in appearances}
-        self._last_words = {appearance.code: appearance.message for appearance in appearances}
+        checks, notes = self._store.run(table.load, self._fsid)
+        self._open = {active.code: active for active in checks}
+        self._messages = {active.code: active.message for active in checks}
         self._notes = {note.code: note for note in notes}
 
     def on_health(self, health: Health, when: datetime | None = None) -> None:
         """A check whose severity changed counts as cleared and raised again."""
         when = when or now()
-        gone = [
-            (code, self._last_words.get(code, appearance.message))
-            for code, appearance in self._open.items()
-            if code not in health.checks or health.checks[code].severity != appearance.severity
+        cleared = [
+            (code, self._messages.get(code, active.message))
+            for code, active in self._open.items()
+            if code not in health.checks or health.checks[code].severity != active.severity
         ]
-        for code, _ in gone:
+        for code, _ in cleared:
             del self._open[code]
-        came = [
-            Appearance(code, check.severity, check.summary.message, when)
+        raised = [
+            ActiveCheck(code, check.severity, check.summary.message, when)
             for code, check in health.checks.items()
             if code not in self._open
         ]
-        self._open.update((appearance.code, appearance) for appearance in came)
-        self._last_words = {code: check.summary.message for code, check in health.checks.items()}
-        if gone or came:
-            self._store.later(table.record, self._fsid, gone, came, when)
+        self._open.update((active.code, active) for active in raised)
+        self._messages = {code: check.summary.message for code, check in health.checks.items()}
+        if cleared or raised:
+            self._store.later(table.record, self._fsid, cleared, raised, when)
         self._drop_notes(health)
 
     def since(self, code: str) -> datetime | None:
         """When an active check was first seen; None if it is not active."""
-        appearance = self._open.get(code)
-        return appearance.since if appearance else None
+        active = self._open.get(code)
+        return active.since if active else None
 
     def note(self, code: str) -> MuteNote | None:
         return self._notes.get(code)

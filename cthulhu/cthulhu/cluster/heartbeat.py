@@ -89,7 +89,7 @@ def parse(minion_id: str, payload: Any) -> ServerHeartbeat:
     return heartbeat
 
 
-def opinion_of(key: ServiceKey, status: dict[str, Any] | None) -> MonStatus | None:
+def parse_mon_status(key: ServiceKey, status: dict[str, Any] | None) -> MonStatus | None:
     """A mon's own mon_status, typed; None if it is missing or invalid."""
     if status is None or key.type != "mon":
         return None

@@ -12,7 +12,7 @@ class HostClock:
         self._memory = memory
         self._at = 0.0
 
-    def hear(self, sent_at: float, now: float, at: float) -> None:
+    def observe(self, sent_at: float, now: float, at: float) -> None:
         """`sent_at` (its clock) and `now` (ours) are epoch seconds, `at` is monotonic."""
         ahead = sent_at - now
         if self.ahead is None or ahead >= self.ahead or at - self._at >= self._memory:

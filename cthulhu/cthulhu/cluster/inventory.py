@@ -72,7 +72,7 @@ class Inventory:
         home = self.home.get(key)
         if home is None or home == server.fqdn or key not in server.claims:
             return True
-        return not self.servers[home].vouches_for(key)
+        return not self.servers[home].reports_running(key)
 
     # Maps
 
@@ -85,7 +85,7 @@ class Inventory:
             if key.id not in ids and key.type == service_type and key.fsid == fsid
         ]
         for key in gone:
-            if not self.servers[self.home[key]].vouches_for(key):
+            if not self.servers[self.home[key]].reports_running(key):
                 self.drop(key)
 
     def locate(
@@ -164,7 +164,7 @@ class Inventory:
 def _stays(
     key: ServiceKey, server: ServerState, target: str | None, placement: Placement | None
 ) -> bool:
-    if placement is None or server.fqdn == target or server.vouches_for(key):
+    if placement is None or server.fqdn == target or server.reports_running(key):
         return True
     # CRUSH may call a managed host by another name.
     return server.managed and not placement.certain

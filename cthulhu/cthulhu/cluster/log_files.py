@@ -13,7 +13,7 @@ from .view import ClusterView
 log = logging.getLogger(__name__)
 
 TIMEOUT = 5.0
-MOST_HOSTS = 2
+MAX_HOSTS = 2
 MOST_LINES = 10_000
 """The agent's limit. Most lines of a file are the mgr's reports at level debug."""
 _LINE = re.compile(
@@ -26,7 +26,7 @@ def read_files(view: ClusterView, channel: str) -> list[LogEntryRow]:
     """The end of a channel's file (`cluster`, `audit`), oldest first; empty if none is readable."""
     name = view.conf_name if channel == "cluster" else f"{view.conf_name}.{channel}"
     paths = [f"ceph/{name}.log", f"ceph/{view.fsid}/{name}.log"]  # the latter is cephadm's
-    for minion_id in _hosts(view)[:MOST_HOSTS]:
+    for minion_id in _hosts(view)[:MAX_HOSTS]:
         try:
             for path in paths:
                 found = view.call(

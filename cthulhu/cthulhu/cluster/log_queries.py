@@ -5,7 +5,7 @@ from __future__ import annotations
 from ..errors import CalamariError, Invalid
 from .cluster_log import LEVELS, ClusterLog, LogEntryRow, is_at_least, rows_of_reply
 from .log_files import read_files
-from .single_flight import tells_nothing
+from .single_flight import is_unavailable
 from .view import ClusterView
 
 DEFAULT_LINES = 40
@@ -36,7 +36,7 @@ def log_query(query: dict[str, list[str]]) -> tuple[int, str, str]:
 
 
 def last_lines(
-    view: ClusterView, told: ClusterLog, count: int, channel: str, level: str
+    view: ClusterView, log: ClusterLog, count: int, channel: str, level: str
 ) -> tuple[list[LogEntryRow], bool]:
     """The last lines, oldest first, and whether a mon confirmed them. Raises what `view.ask` raises
     if there are none.
@@ -47,32 +47,32 @@ def last_lines(
     """
     if count < 1:
         return [], True
-    question = (count, channel, level)
-    known = told.answered(question, MAX_AGE)
+    query = (count, channel, level)
+    known = log.cached(query, MAX_AGE)
     if known is not None:
         return known, True
-    generation = told.generation
+    generation = log.generation
     given = {"num": count, "channel": channel, "level": level}
-    silence: CalamariError | None = None
+    failure: CalamariError | None = None
     rows: list[LogEntryRow] = []
     try:
         (reply,) = view.ask([("log last", given)], timeout=TIMEOUT)
         rows = [row for row in rows_of_reply(reply) if is_at_least(row.level, level)]
     except CalamariError as error:
-        if not tells_nothing(error):
+        if not is_unavailable(error):
             raise
-        silence = error
-    merged = _merged(told.latest(count, channel, level), rows, count)
-    unread = told.unread(channel) if len(merged) < count else []
-    for name in unread:
-        told.keep_written(name, read_files(view, name))
-    if unread:
-        merged = _merged(told.latest(count, channel, level), rows, count)
-    if silence is None:
-        told.keep_answer(question, generation, merged)
+        failure = error
+    merged = _merged(log.latest(count, channel, level), rows, count)
+    due_files = log.due_files(channel) if len(merged) < count else []
+    for name in due_files:
+        log.cache_file(name, read_files(view, name))
+    if due_files:
+        merged = _merged(log.latest(count, channel, level), rows, count)
+    if failure is None:
+        log.cache(query, generation, merged)
     elif not merged:
-        raise silence
-    return merged, silence is None
+        raise failure
+    return merged, failure is None
 
 
 def _merged(former: list[LogEntryRow], rows: list[LogEntryRow], count: int) -> list[LogEntryRow]:

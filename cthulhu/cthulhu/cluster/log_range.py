@@ -6,14 +6,14 @@ from datetime import datetime
 
 from ..errors import Invalid
 from ..persistence.listing import moment
-from .cluster_log import FILED, ClusterLog, LogEntryRow, is_at_least
+from .cluster_log import FILE_CHANNELS, ClusterLog, LogEntryRow, is_at_least
 from .log_files import read_files
 from .log_queries import MOST_LINES, last_lines, log_query
 from .view import ClusterView
 
 
 def asked_lines(
-    view: ClusterView, told: ClusterLog, query: dict[str, list[str]]
+    view: ClusterView, log: ClusterLog, query: dict[str, list[str]]
 ) -> tuple[list[LogEntryRow], bool]:
     """The last lines that match a query, and whether a mon confirmed them.
 
@@ -23,10 +23,10 @@ def asked_lines(
     count, channel, level = log_query(query)
     since, until = _moment(query, "since"), _moment(query, "until")
     if since is None and until is None:
-        return last_lines(view, told, count, channel, level)
-    rows, confirmed = last_lines(view, told, MOST_LINES, channel, level)
+        return last_lines(view, log, count, channel, level)
+    rows, confirmed = last_lines(view, log, MOST_LINES, channel, level)
     if len(rows) >= MOST_LINES and _begins_after(rows, since):
-        channels = FILED if channel == "*" else (channel,)
+        channels = FILE_CHANNELS if channel == "*" else (channel,)
         written = [row for name in channels for row in read_files(view, name)]
         by_id = {row.id: row for row in (*written, *rows) if is_at_least(row.level, level)}
         rows = sorted(by_id.values(), key=lambda row: row.stamp or "")

@@ -27,7 +27,7 @@ from .health_log import HealthLog
 from .map_events import emit_changes, emit_contact
 from .queries import QueryClient
 from .servers import OsdPlaces, ServerMonitor
-from .statistics import Figures
+from .statistics import Statistics
 from .summaries import summary_of
 from .sync_objects import ORDERED, BadSyncObject, SyncObject, SyncObjects, SyncType, Version
 from .view import ClusterView
@@ -70,10 +70,10 @@ class ClusterMonitor:
         self._resources_of = resources_of
         self.sync_objects = SyncObjects()
         self.last_error: str | None = None
-        asker = QueryClient(fsid, name, jobs, self._minion_to_ask, lambda: self.last_error)
+        asker = QueryClient(fsid, name, jobs, self._query_minion, lambda: self.last_error)
         self.health_log = HealthLog(fsid, store)
         self.log = ClusterLog(fsid, stream)
-        self._figures = Figures(fsid, stream)
+        self._statistics = Statistics(fsid, stream)
         self.view = ClusterView(fsid, name, self.sync_objects, servers, asker, self.health_log)
         self._on_change = on_change
         """Called when a map or the contact has changed. Must not block."""
@@ -82,16 +82,16 @@ class ClusterMonitor:
         self._contacts = Contacts(config)
         self._confirmed = 0.0
         """Epoch seconds of the last heartbeat from any mon host; 0: never."""
-        self._told: dict[str, float] = {}
+        self._current_at: dict[str, float] = {}
         """For maps versioned by digest: the earliest time at which the held one was current."""
         self._behind: dict[SyncType, float] = {}
         """For maps that are known to be outdated: when ours was last known to be current."""
-        self._fetcher = Fetcher(fsid, name, jobs, self._take_fetched)
-        self._wanted: dict[SyncType, tuple[Version, str | None]] = {}
+        self._fetcher = Fetcher(fsid, name, jobs, self._apply_fetched)
+        self._announced: dict[SyncType, tuple[Version, str | None]] = {}
         """The last version announced during a fetch, which may return an older one."""
-        self._taking: dict[SyncType, Semaphore] = {kind: Semaphore() for kind in SyncType}
+        self._applying: dict[SyncType, Semaphore] = {kind: Semaphore() for kind in SyncType}
         """Held while a map of this type is processed incrementally, so that none overtakes it."""
-        self._following = Semaphore()
+        self._delta_lock = Semaphore()
         """Held while a delta is applied: the next one may build on it."""
         self._next: dict[SyncType, tuple[str, dict[str, Any], float]] = {}
         """The last map that arrived with an event during processing: minion, map and time."""
@@ -133,9 +133,11 @@ class ClusterMonitor:
         """The minion to send commands to; None if no mon host is in contact."""
         return self._contacts.command_minion(is_free)
 
-    def _minion_to_ask(self) -> str | None:
+    def _query_minion(self) -> str | None:
         """The same, but waits for the first heartbeat after cthulhu's start."""
-        while (minion_id := self.command_minion()) is None and self._contacts.is_first_word_due():
+        while (
+            minion_id := self.command_minion()
+        ) is None and self._contacts.awaits_first_heartbeat():
             self.wait_for_change(0.2)
         return minion_id
 
@@ -144,7 +146,7 @@ class ClusterMonitor:
 
         A short restart does not count: the maps and the time of the last heartbeat are stored.
         """
-        if not self._contacts.was_just_heard(self.age):
+        if not self._contacts.is_recent(self.age):
             self.view.asker.minion()
 
     def clock_of(self, minion_id: str) -> float:
@@ -155,72 +157,78 @@ class ClusterMonitor:
     def on_heartbeat(self, minion_id: str, payload: dict[str, Any]) -> None:
         """A `ceph/cluster/<fsid>` event (docs/wire.md, section 3)."""
         now = time.time()
-        contact = self._contacts.hear(minion_id, payload, now)
+        contact = self._contacts.observe(minion_id, payload, now)
         before, self._confirmed = self._confirmed, now
         self.last_error = None
         sent_at = payload.get("sent_at")
-        told = float(sent_at) - contact.ahead if isinstance(sent_at, int | float) else now
+        current_at = float(sent_at) - contact.ahead if isinstance(sent_at, int | float) else now
         for sync_type, wire in (payload.get("objects") or {}).items():
-            if not self._is_overtaken(sync_type, told):
-                self._take_at_once(minion_id, sync_type, wire, now)
+            if not self._is_overtaken(sync_type, current_at):
+                self._apply_pushed(minion_id, sync_type, wire, now)
         changes = payload.get("changes") or {}
-        leader_tells = not contact.leader and self._contacts.has_leader()
+        leader_pushes = not contact.leader and self._contacts.has_leader()
         for sync_type, version in (payload.get("versions") or {}).items():
             if version is not None and sync_type in SyncType.__members__.values():
                 kind = SyncType(sync_type)
-                if self.sync_objects.is_news(kind, version):
+                if self.sync_objects.is_newer(kind, version):
                     self._behind.setdefault(kind, before)
                     if sync_type in changes:
-                        gevent.spawn(self._take_change, minion_id, kind, changes[sync_type])
-                    elif leader_tells:
-                        gevent.spawn_later(LEADER_FIRST, self._miss, kind, version, minion_id, told)
+                        gevent.spawn(self._apply_delta, minion_id, kind, changes[sync_type])
+                    elif leader_pushes:
+                        gevent.spawn_later(
+                            LEADER_FIRST, self._fetch_missed, kind, version, minion_id, current_at
+                        )
                     else:
-                        self.want(kind, version, minion_id)
+                        self.ensure_version(kind, version, minion_id)
                 else:
                     self._behind.pop(kind, None)
-        self._figures.hear(payload.get("status"))
-        self._tell_contact()
+        self._statistics.observe(payload.get("status"))
+        self._publish_contact()
 
     def on_manager(
-        self, name: str, objects: dict[str, Any], osd_epoch: int | None, told: float
+        self, name: str, objects: dict[str, Any], osd_epoch: int | None, current_at: float
     ) -> None:
-        """Maps from the mgr module, current at `told`. They confirm no other map."""
+        """Maps from the mgr module, current at `current_at`. They confirm no other map."""
         for sync_type, wire in objects.items():
-            if not self._is_overtaken(sync_type, told):
-                self._take_at_once(name, sync_type, wire, time.time())
-        if osd_epoch is not None and self.sync_objects.is_news(SyncType.OSD_MAP, osd_epoch):
-            gevent.spawn_later(LEADER_FIRST, self.want, SyncType.OSD_MAP, osd_epoch)
+            if not self._is_overtaken(sync_type, current_at):
+                self._apply_pushed(name, sync_type, wire, time.time())
+        if osd_epoch is not None and self.sync_objects.is_newer(SyncType.OSD_MAP, osd_epoch):
+            gevent.spawn_later(LEADER_FIRST, self.ensure_version, SyncType.OSD_MAP, osd_epoch)
 
-    def _miss(self, sync_type: SyncType, version: Version, minion_id: str, told: float) -> None:
+    def _fetch_missed(
+        self, sync_type: SyncType, version: Version, minion_id: str, current_at: float
+    ) -> None:
         """The leader's host should have pushed this version by now."""
-        if sync_type in ORDERED or told >= self._told.get(sync_type, 0.0):
-            self.want(sync_type, version, minion_id)
+        if sync_type in ORDERED or current_at >= self._current_at.get(sync_type, 0.0):
+            self.ensure_version(sync_type, version, minion_id)
 
-    def _take_change(self, minion_id: str, sync_type: SyncType, change: dict[str, Any]) -> None:
+    def _apply_delta(self, minion_id: str, sync_type: SyncType, change: dict[str, Any]) -> None:
         """Apply a delta; fetch the whole map if it has another base."""
-        with self._following:
+        with self._delta_lock:
             if change.get("since") == self.sync_objects.version(sync_type):
-                self._take_in_steps(minion_id, sync_type, change, time.time())
-        self.want(sync_type, change["version"], minion_id)
+                self._apply_incrementally(minion_id, sync_type, change, time.time())
+        self.ensure_version(sync_type, change["version"], minion_id)
 
-    def _is_overtaken(self, sync_type: str, told: float) -> bool:
-        """Whether we hold a digest-versioned map from later than `told` (our clock). If a newer map
+    def _is_overtaken(self, sync_type: str, current_at: float) -> bool:
+        """Whether we hold a digest-versioned map from later than `current_at` (our clock). If a newer map
         is dropped by mistake, the next heartbeat announces it again."""
         if sync_type in ORDERED:
             return False
-        overtaken = told < self._told.get(sync_type, 0.0)
-        self._told[sync_type] = max(told, self._told.get(sync_type, 0.0))
+        overtaken = current_at < self._current_at.get(sync_type, 0.0)
+        self._current_at[sync_type] = max(current_at, self._current_at.get(sync_type, 0.0))
         return overtaken
 
-    def want(self, sync_type: SyncType, version: Version, minion_id: str | None = None) -> None:
+    def ensure_version(
+        self, sync_type: SyncType, version: Version, minion_id: str | None = None
+    ) -> None:
         """Fetch this version unless we hold it, with one fetch of a type at a time."""
-        if not self.sync_objects.is_news(sync_type, version):
+        if not self.sync_objects.is_newer(sync_type, version):
             return
-        if self._fetcher.is_under_way(sync_type):
-            self._wanted[sync_type] = version, minion_id
+        if self._fetcher.is_in_flight(sync_type):
+            self._announced[sync_type] = version, minion_id
             return
         source = minion_id or self.command_minion()
-        if source is None or self._fetcher.rests(source, sync_type):
+        if source is None or self._fetcher.is_backing_off(source, sync_type):
             return  # the next heartbeat retries
         order = self._fetcher.order(sync_type, source)
         order.rawlink(lambda _: self._fetched(sync_type, source, order.exception))
@@ -229,8 +237,8 @@ class ClusterMonitor:
         if error is not None:
             self.last_error = f"Fetching the {sync_type} from {source}: {error}"
             log.warning("%s: %s", self.name, self.last_error)
-        if sync_type in self._wanted:
-            self.want(sync_type, *self._wanted.pop(sync_type))
+        if sync_type in self._announced:
+            self.ensure_version(sync_type, *self._announced.pop(sync_type))
 
     def restore(self, stored: table.StoredCluster) -> None:
         """Load the stored state, which is stale until a heartbeat confirms it."""
@@ -257,10 +265,10 @@ class ClusterMonitor:
         if late != self._late:
             self._late = late
             emit_contact(self._eventer, self.name, self.fsid, late)
-        self._tell_contact(always=True)
-        self.remember()
+        self._publish_contact(always=True)
+        self.save()
 
-    def remember(self) -> None:
+    def save(self) -> None:
         """Store everything that a restart needs."""
         if self._confirmed:
             self._store.later(table.touch, self.fsid, self.view.conf_name, self.update_time)
@@ -270,7 +278,7 @@ class ClusterMonitor:
         """Store the maps deferred to the next tick. Called before a request completes, so that its
         effect is in the maps after a crash, too."""
         for sync_type in list(self._to_persist):
-            self._keep(self.sync_objects.get(sync_type))
+            self._store_map(self.sync_objects.get(sync_type))
 
     def wait_for_change(self, timeout: float) -> None:
         """Sleep until a map or a contact of this cluster changes, at most `timeout` seconds."""
@@ -281,7 +289,7 @@ class ClusterMonitor:
         self._changed.clear()
         self._on_change(self.fsid)
 
-    def _tell_contact(self, always: bool = False) -> None:
+    def _publish_contact(self, always: bool = False) -> None:
         stale = self.stale
         if always or stale != self._was_stale:
             self._was_stale = stale
@@ -300,39 +308,39 @@ class ClusterMonitor:
         self._fetcher.order(sync_type, source).get()
         return self.sync_objects.get(sync_type).version
 
-    def _take_fetched(
+    def _apply_fetched(
         self, minion_id: str, sync_type: SyncType, wire: dict[str, Any], asked: float
     ) -> Version:
         """The version that we hold now. Raises JobFailed."""
         if self.sync_objects.peek(sync_type) is not None and self._is_overtaken(sync_type, asked):
             return self.sync_objects.get(sync_type).version
-        if not self._take_in_steps(minion_id, sync_type, wire, time.time()):
+        if not self._apply_incrementally(minion_id, sync_type, wire, time.time()):
             raise JobFailed(self.last_error or f"{minion_id} sent an invalid {sync_type}")
         return self.sync_objects.get(sync_type).version
 
-    def _take_at_once(
+    def _apply_pushed(
         self, minion_id: str, sync_type: str, wire: dict[str, Any], when: float
     ) -> None:
         """Process a small map that came with an event. Never blocks: while another of its type is
         being processed, only the last to arrive is queued."""
         kind = SyncType(sync_type) if sync_type in SyncType.__members__.values() else None
-        if kind is not None and self._taking[kind].locked():
+        if kind is not None and self._applying[kind].locked():
             self._next[kind] = (minion_id, wire, when)
         else:
-            self._take(minion_id, sync_type, wire, when)
+            self._apply(minion_id, sync_type, wire, when)
 
-    def _take_in_steps(
+    def _apply_incrementally(
         self, minion_id: str, sync_type: SyncType, wire: dict[str, Any], when: float
     ) -> bool:
         """Process a fetched map, which takes 100 ms with 10,000 OSDs."""
-        with self._taking[sync_type]:
-            taken = self._take(minion_id, sync_type, wire, when, Yielder())
+        with self._applying[sync_type]:
+            taken = self._apply(minion_id, sync_type, wire, when, Yielder())
             while sync_type in self._next:
                 other, newer, then = self._next.pop(sync_type)
-                self._take(other, sync_type, newer, then, Yielder())
+                self._apply(other, sync_type, newer, then, Yielder())
         return taken
 
-    def _take(
+    def _apply(
         self,
         minion_id: str,
         sync_type: str,
@@ -346,7 +354,7 @@ class ClusterMonitor:
         """
         try:
             kind = SyncType(sync_type)
-            if not self.sync_objects.is_news(kind, wire["version"]):
+            if not self.sync_objects.is_newer(kind, wire["version"]):
                 return True
             old = self.sync_objects.peek(kind)
             new = SyncObject.from_wire(sync_type, wire, when, pause, old)
@@ -363,10 +371,10 @@ class ClusterMonitor:
             pause()
         if self.sync_objects.accept(new):
             self._behind.pop(kind, None)
-            self._changed_to(old, new, summary, places, pause)
+            self._on_new_map(old, new, summary, places, pause)
         return True
 
-    def _changed_to(
+    def _on_new_map(
         self,
         old: SyncObject | None,
         new: SyncObject,
@@ -408,9 +416,9 @@ class ClusterMonitor:
         if now - self._persisted.get(new.type, -PERSIST_EVERY) < PERSIST_EVERY:
             self._to_persist.add(new.type)
         else:
-            self._keep(new)
+            self._store_map(new)
 
-    def _keep(self, new: SyncObject) -> None:
+    def _store_map(self, new: SyncObject) -> None:
         self._persisted[new.type] = time.monotonic()
         self._to_persist.discard(new.type)
         self._store.later(

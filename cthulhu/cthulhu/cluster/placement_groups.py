@@ -31,20 +31,20 @@ FIELDS = ["pgid", "state", "up", "acting", "up_primary", "acting_primary"]
 STATS_FUNCTION = "ceph.pg_stats"
 STATS_FIELDS = [*FIELDS, "last_scrub", "last_deep_scrub", "objects", "bytes"]
 TIMEOUT = 60.0
-TOGETHER = 8192
+BUNDLE_PGS = 8192
 """Consecutive small pools are fetched together, up to about this many PGs."""
 MAX_AGE = 60.0
 """Seconds after which rows expire even if no map has changed."""
-AGAIN = 2.0
+INCOMPLETE_MAX_AGE = 2.0
 """The same for a new or growing pool, whose PGs the mgr has not all reported yet."""
-SHARE = 10.0
+COST_FACTOR = 10.0
 """However busy the cluster, rows are cached for this multiple of the last fetch's duration."""
-KEPT_BYTES = 32 * 1024 * 1024
+MAX_BYTES = 32 * 1024 * 1024
 """Compressed bytes cached per cluster: about two million PGs."""
 DECODED_BLOCKS = 8
-KEPT_ROWS = 100_000
+MAX_SCAN_ROWS = 100_000
 """The largest scan that stays cached, with its sort orders."""
-KEPT_SCANS = 4
+MAX_SCANS = 4
 
 
 class PgBrief(msgspec.Struct, array_like=True, frozen=True, gc=False):
@@ -110,7 +110,7 @@ class PlacementGroups:
         self._fields = STATS_FIELDS if with_stats else FIELDS
         self._pools: OrderedDict[int, PoolGroups] = OrderedDict()
         self._decoded: OrderedDict[bytes, list[PgBrief]] = OrderedDict()
-        self._question = SingleFlight()
+        self._flight = SingleFlight()
         self.scans: OrderedDict[tuple[Any, ...], Scan[Any]] = OrderedDict()
 
     def pool(self, pool_id: int) -> Pool:
@@ -153,7 +153,7 @@ class PlacementGroups:
             return [pool.id for pool in pools if not _is_current(held.get(pool.id), pool, seen)]
 
         old = wanted()
-        if old and not self._question.settle(
+        if old and not self._flight.settle(
             lambda: not wanted(),
             lambda: held.update(self._fetch(wanted(), seen)),
             has_older=all(pool_id in held for pool_id in old),
@@ -164,7 +164,7 @@ class PlacementGroups:
                     held[pool_id] = replace(held[pool_id], cost=0.0, unconfirmed=True)
                     self._pools[pool_id] = held[pool_id]
         found = {pool.id: held[pool.id] for pool in pools}
-        self._forget_beyond(found)
+        self._evict(found)
         return found
 
     def decoded(self, block: bytes) -> list[PgBrief]:
@@ -193,12 +193,12 @@ class PlacementGroups:
         self._pools.update(fetched)
         return fetched
 
-    def _forget_beyond(self, used: dict[int, PoolGroups]) -> None:
+    def _evict(self, used: dict[int, PoolGroups]) -> None:
         for pool_id, groups in used.items():
             self._pools.setdefault(pool_id, groups)
             self._pools.move_to_end(pool_id)
         total = sum(held.size for held in self._pools.values())
-        while total > KEPT_BYTES and len(self._pools) > len(used):
+        while total > MAX_BYTES and len(self._pools) > len(used):
             total -= self._pools.popitem(last=False)[1].size
 
 
@@ -206,8 +206,8 @@ def _is_current(held: PoolGroups | None, pool: Pool, seen: tuple[Any, ...]) -> b
     if held is None or held.unconfirmed:
         return False
     age = time.time() - held.when
-    most = AGAIN if held.count < pool.pg_num else MAX_AGE
-    return 0 <= age < held.cost * SHARE or (held.seen == seen and 0 <= age < most)
+    most = INCOMPLETE_MAX_AGE if held.count < pool.pg_num else MAX_AGE
+    return 0 <= age < held.cost * COST_FACTOR or (held.seen == seen and 0 <= age < most)
 
 
 def _rows_in(block: bytes) -> int:
@@ -264,9 +264,9 @@ class GroupList(Sequence[T]):
             return known
         made: Scan[T] = Scan(held, list(yielding(self)), {})
         self._groups.scans.pop(key, None)
-        if len(made.rows) <= KEPT_ROWS:
+        if len(made.rows) <= MAX_SCAN_ROWS:
             self._groups.scans[key] = made
-            while len(self._groups.scans) > KEPT_SCANS:
+            while len(self._groups.scans) > MAX_SCANS:
                 self._groups.scans.popitem(last=False)
         return made
 
@@ -324,11 +324,11 @@ class GroupList(Sequence[T]):
         return rows
 
     def _blocks(self) -> Iterator[tuple[Pool, bytes]]:
-        breath = Yielder()
+        pause = Yielder()
         for pool, held in self.by_pool():
             for block in held.blocks:
                 yield pool, block
-                breath()
+                pause()
 
     def _fetched(self, number: int) -> PoolGroups:
         """The PGs of the pool at that index, fetched together with the small pools after it."""
@@ -336,7 +336,7 @@ class GroupList(Sequence[T]):
         total = bundle[0].pg_num
         for pool in self._pools[number + 1 :]:
             total += pool.pg_num
-            if total > TOGETHER:
+            if total > BUNDLE_PGS:
                 break
             bundle.append(pool)
         held = self._groups.of(bundle)[bundle[0].id]

@@ -11,7 +11,7 @@ from ..events.eventer import Eventer
 from .heartbeat import AgentProblem
 from .server_state import ServerState
 
-_SERVICE_WORDS = {
+_SERVICE_NAMES = {
     "mon": ("monitor service", "monitor services"),
     "osd": ("OSD", "OSDs"),
     "mds": ("MDS", "MDSs"),
@@ -99,10 +99,10 @@ def _services(server: ServerState) -> str:
     """` with 1 monitor service, 4 OSDs`, or nothing when none runs."""
     counts = Counter(key.type for key, service in server.services.items() if service.running)
     words = []
-    for service_type in [*_SERVICE_WORDS, *sorted(counts.keys() - _SERVICE_WORDS.keys())]:
+    for service_type in [*_SERVICE_NAMES, *sorted(counts.keys() - _SERVICE_NAMES.keys())]:
         count = counts[service_type]
         if count:
-            one, many = _SERVICE_WORDS.get(service_type, (service_type, service_type))
+            one, many = _SERVICE_NAMES.get(service_type, (service_type, service_type))
             words.append(f"{count} {one if count == 1 else many}")
     return f" with {', '.join(words)}" if words else ""
 

@@ -82,12 +82,12 @@ class StoredDetails(msgspec.Struct):
 
 
 class Service(msgspec.Struct, gc=False):
-    """A daemon on its server. `status` is a mon's raw mon_status, `opinion` the same, typed."""
+    """A daemon on its server. `status` is a mon's raw mon_status, `mon_status` the same, typed."""
 
     running: bool
     version: str | None = None
     status: dict[str, Any] | None = None
-    opinion: MonStatus | None = None
+    mon_status: MonStatus | None = None
 
 
 @dataclass
@@ -108,11 +108,11 @@ class ServerState:
     late: bool = False
     manage: bool = False
     """It allows Calamari to deploy daemons."""
-    remembered: bool = False
+    restored: bool = False
     """Loaded from the database, and has not reported since."""
     claims: frozenset[ServiceKey] = frozenset()
     """The daemons in its newest heartbeat, including those that another host has taken over."""
-    heard_at: float = 0.0
+    seen_at: float = 0.0
     """Monotonic seconds of its newest heartbeat, or of our start."""
     sent_at: float = 0.0
     """The minion's own clock at its newest heartbeat."""
@@ -124,11 +124,11 @@ class ServerState:
             return "unmanaged"
         if self.late:
             return "late"
-        if self.remembered:
+        if self.restored:
             return "unknown"
         return "error" if self.problems else "ok"
 
-    def vouches_for(self, key: ServiceKey) -> bool:
+    def reports_running(self, key: ServiceKey) -> bool:
         """Whether a live agent here reports this daemon as running."""
         return self.managed and not self.late and key in self.claims
 

@@ -18,7 +18,7 @@ from ..events.stream import Stream
 from ..persistence import servers as table
 from ..persistence.store import Store
 from ..yielding import Pause, no_yield, yielding
-from .heartbeat import BadHeartbeat, ServerHeartbeat, ServiceKey, opinion_of, parse
+from .heartbeat import BadHeartbeat, ServerHeartbeat, ServiceKey, parse, parse_mon_status
 from .inventory import MAPPED, Inventory
 from .maps import MdsMap, MonMap, MonStatus
 from .osd_map import OsdMap
@@ -35,11 +35,11 @@ REORDERED = 60.0
 """Seconds by which a reordered heartbeat can be older; more means that the clock was set back."""
 SWAPPED = 5.0
 """Seconds by which a reordered heartbeat can arrive after the newer one."""
-CONTACT_SAVED_EACH = 60.0
-STOPPED_FOR_GOOD = 600.0
+CONTACT_SAVE_INTERVAL = 60.0
+STOPPED_EXPIRY = 600.0
 MAINTENANCE = "noout"
 """The flag that marks a host as in maintenance."""
-SETTLED_AT_ONCE = 20
+BATCH = 20
 """Servers that are stored and published between two pauses."""
 
 
@@ -127,8 +127,8 @@ class ServerMonitor:
         for key, service in self._mons(fsid):
             if not service.running:
                 statuses[key.id] = None
-            elif service.opinion is not None:
-                statuses[key.id] = service.opinion
+            elif service.mon_status is not None:
+                statuses[key.id] = service.mon_status
         return statuses
 
     def raw_mon_status(self, fsid: str, name: str) -> dict[str, Any] | None:
@@ -152,8 +152,8 @@ class ServerMonitor:
             except msgspec.ValidationError as error:
                 log.warning("Invalid record of server %s: %s", stored.fqdn, error)
                 continue
-            server.heard_at = self._started
-            server.remembered = True
+            server.seen_at = self._started
+            server.restored = True
             self._inventory.add(server)
             self._shown[server.fqdn] = _shown(server)
         self._inventory.touched.clear()
@@ -168,16 +168,16 @@ class ServerMonitor:
             return
         with self._changes() as inventory:
             server = self._server_of(minion_id, heartbeat)
-            swapped = self._monotonic() - server.heard_at < SWAPPED
+            swapped = self._monotonic() - server.seen_at < SWAPPED
             if swapped and 0 < server.sent_at - heartbeat.sent_at < REORDERED:
                 return
             is_new = server.last_contact is None or not server.managed
-            self._hear(server, minion_id, heartbeat)
+            self._record_contact(server, minion_id, heartbeat)
             if heartbeat.services is not None:
                 inventory.claim(server, _running(heartbeat))
             if is_new:
                 self._events.added(server, inventory.servers.values())
-            self._take_facts(server, heartbeat, is_new)
+            self._update_facts(server, heartbeat, is_new)
 
     def compare(self, fsid: str, osd_map: OsdMap, pause: Pause = no_yield) -> OsdPlaces:
         """Compute incrementally what `on_osd_map` then applies without yielding."""
@@ -241,13 +241,13 @@ class ServerMonitor:
         if time_now - self._started > START_GRACE:
             with self._changes() as inventory:
                 for server in self.servers():
-                    patience = server.period * self._config.server_timeout_factor
-                    if server.managed and not server.late and time_now - server.heard_at > patience:
+                    timeout = server.period * self._config.server_timeout_factor
+                    if server.managed and not server.late and time_now - server.seen_at > timeout:
                         server.late = True
                         inventory.touched.add(server.fqdn)
                         self._events.late(server)
                 self._forget_stopped(inventory, time_now)
-        if time_now - self._contact_saved >= CONTACT_SAVED_EACH:
+        if time_now - self._contact_saved >= CONTACT_SAVE_INTERVAL:
             self._contact_saved = time_now
             contacts = {s.fqdn: s.last_contact for s in self.servers() if s.last_contact}
             self._store.later(table.touch, contacts)
@@ -258,13 +258,13 @@ class ServerMonitor:
         stopped = [
             key
             for server in inventory.servers.values()
-            if server.managed and not server.late and not server.remembered
+            if server.managed and not server.late and not server.restored
             for key, service in server.services.items()
             if key.type not in MAPPED and not service.running
         ]
         self._stopped = {key: self._stopped.get(key, time_now) for key in stopped}
         for key, since in self._stopped.items():
-            if time_now - since > STOPPED_FOR_GOOD:
+            if time_now - since > STOPPED_EXPIRY:
                 inventory.drop(key)
 
     # A heartbeat
@@ -302,22 +302,24 @@ class ServerMonitor:
             self._events.name_taken(fqdn, holder.minion_id, minion_id)
         return minion_id
 
-    def _hear(self, server: ServerState, minion_id: str, heartbeat: ServerHeartbeat) -> None:
+    def _record_contact(
+        self, server: ServerState, minion_id: str, heartbeat: ServerHeartbeat
+    ) -> None:
         server.last_contact = now()
-        server.heard_at = self._monotonic()
+        server.seen_at = self._monotonic()
         server.sent_at = heartbeat.sent_at
         if heartbeat.sent_at:
-            server.clock.hear(heartbeat.sent_at, server.last_contact.timestamp(), server.heard_at)
+            server.clock.observe(heartbeat.sent_at, server.last_contact.timestamp(), server.seen_at)
         server.minion_id = minion_id
         server.hostname = heartbeat.hostname
         server.managed = True
-        server.remembered = False
+        server.restored = False
         self._inventory.touched.add(server.fqdn)
         if server.late:
             server.late = False
             self._events.regained(server)
 
-    def _take_facts(self, server: ServerState, heartbeat: ServerHeartbeat, is_new: bool) -> None:
+    def _update_facts(self, server: ServerState, heartbeat: ServerHeartbeat, is_new: bool) -> None:
         server.agent_version = heartbeat.agent_version
         server.period = heartbeat.period
         server.manage = heartbeat.manage
@@ -352,11 +354,11 @@ class ServerMonitor:
         finally:
             touched = sorted(self._inventory.touched)
             self._inventory.touched.clear()
-            for start in range(0, len(touched), SETTLED_AT_ONCE):
+            for start in range(0, len(touched), BATCH):
                 pause()
-                self._settle(touched[start : start + SETTLED_AT_ONCE])
+                self._publish(touched[start : start + BATCH])
 
-    def _settle(self, fqdns: Iterable[str]) -> None:
+    def _publish(self, fqdns: Iterable[str]) -> None:
         changed: list[ServerState] = []
         removed: list[str] = []
         for fqdn in fqdns:
@@ -386,7 +388,7 @@ def _running(heartbeat: ServerHeartbeat) -> dict[ServiceKey, Service]:
             running=True,
             version=report.version,
             status=report.status if key.type == "mon" else None,
-            opinion=opinion_of(key, report.status),
+            mon_status=parse_mon_status(key, report.status),
         )
         for key, report in heartbeat.running().items()
     }
@@ -395,4 +397,4 @@ def _running(heartbeat: ServerHeartbeat) -> dict[ServiceKey, Service]:
 def _shown(server: ServerState) -> tuple[HostRow, list[MonStatus | None]]:
     """What rows of resources depend on, without the fields that each heartbeat changes."""
     row = msgspec.structs.replace(server.row(), last_contact=None, clock_ahead=None)
-    return row, [service.opinion for service in server.services.values()]
+    return row, [service.mon_status for service in server.services.values()]

@@ -11,7 +11,7 @@ from ..errors import CalamariError
 
 PATIENCE = 10.0
 """Seconds after which callers with an older result get that instead of waiting."""
-REST = 10.0
+MAX_BACKOFF = 10.0
 """Maximum seconds before a cluster that did not respond is queried again."""
 
 
@@ -20,9 +20,9 @@ class SingleFlight:
     next."""
 
     def __init__(self) -> None:
-        self._asking: gevent.Greenlet[..., CalamariError | None] | None = None
+        self._in_flight: gevent.Greenlet[..., CalamariError | None] | None = None
         self._began = 0.0
-        self._rests_until = 0.0
+        self._retry_at = 0.0
         self._mark: object = None
 
     def settle(
@@ -39,40 +39,42 @@ class SingleFlight:
         failed to and `mark` (a sign of life) is unchanged. Other errors of `ask` are raised.
         """
         while not is_current():
-            asking = self._asking
-            is_ours = asking is None or asking.ready()
-            if asking is None or is_ours:
-                if has_older and mark == self._mark and time.monotonic() < self._rests_until:
+            in_flight = self._in_flight
+            is_ours = in_flight is None or in_flight.ready()
+            if in_flight is None or is_ours:
+                if has_older and mark == self._mark and time.monotonic() < self._retry_at:
                     return False
                 self._began = time.monotonic()
-                asking = self._asking = gevent.spawn(self._ask, ask, mark)
-            asking.join(max(0.0, self._began + PATIENCE - time.monotonic()) if has_older else None)
-            if not asking.ready():
+                in_flight = self._in_flight = gevent.spawn(self._run, ask, mark)
+            in_flight.join(
+                max(0.0, self._began + PATIENCE - time.monotonic()) if has_older else None
+            )
+            if not in_flight.ready():
                 return False
-            error = asking.get()
+            error = in_flight.get()
             if error is not None:
-                if has_older and tells_nothing(error):
+                if has_older and is_unavailable(error):
                     return False
                 raise error
             if is_ours:
                 return True
         return True
 
-    def _ask(self, ask: Callable[[], object], mark: object) -> CalamariError | None:
+    def _run(self, ask: Callable[[], object], mark: object) -> CalamariError | None:
         """Returns the error, which gevent would log if it were raised."""
         began = time.monotonic()
         try:
             ask()
         except CalamariError as error:
-            if tells_nothing(error):
+            if is_unavailable(error):
                 ended = time.monotonic()
-                self._rests_until = ended + min(REST, ended - began)
+                self._retry_at = ended + min(MAX_BACKOFF, ended - began)
                 self._mark = mark
             return error.with_traceback(None)
         return None
 
 
-def tells_nothing(error: CalamariError) -> bool:
+def is_unavailable(error: CalamariError) -> bool:
     """Whether the cluster could not be reached or timed out, so that cached data may still be
     valid. This includes Ceph's own timeouts, which are a CommandRefused."""
     return error.status == 503

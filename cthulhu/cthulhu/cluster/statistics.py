@@ -12,21 +12,21 @@ REPEAT = 10.0
 just before they changed."""
 
 
-class Figures:
+class Statistics:
     """Publishes the statistics in the heartbeats of the quorum leader's host."""
 
     def __init__(self, fsid: str, stream: Stream) -> None:
         self._fsid = fsid
         self._stream = stream
-        self._told: dict[str, Any] | None = None
-        self._told_at = 0.0
+        self._published: dict[str, Any] | None = None
+        self._published_at = 0.0
 
-    def hear(self, sections: Any) -> None:
+    def observe(self, sections: Any) -> None:
         """Sections of `ceph status`; None from other hosts and from older agents."""
         if not isinstance(sections, dict) or not sections:
             return
         now = time.monotonic()
-        if sections == self._told and now - self._told_at < REPEAT:
+        if sections == self._published and now - self._published_at < REPEAT:
             return
-        self._told, self._told_at = sections, now
+        self._published, self._published_at = sections, now
         self._stream.publish("status", self._fsid, sections)

@@ -8,7 +8,7 @@ from .maps import Health, PgSummary
 from .osd_map import OsdMap
 from .sync_objects import SyncObject
 
-MOST_CHANGES = 100
+MAX_CHANGES = 100
 
 
 def summary_of(old: SyncObject | None, new: SyncObject) -> dict[str, Any]:
@@ -35,5 +35,5 @@ def _osd_map(old: OsdMap | None, new: OsdMap) -> dict[str, Any]:
         "num_osds": len(new.osds),
         "num_up": sum(1 for osd in new.osds if osd.up),
         "num_in": sum(1 for osd in new.osds if osd.in_),
-        "changed": changed[:MOST_CHANGES],
+        "changed": changed[:MAX_CHANGES],
     }

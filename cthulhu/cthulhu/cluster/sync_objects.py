@@ -143,7 +143,7 @@ class SyncObjects:
         held = self._held.get(sync_type)
         return held.version if held else None
 
-    def is_news(self, sync_type: SyncType, version: Version) -> bool:
+    def is_newer(self, sync_type: SyncType, version: Version) -> bool:
         held = self._held.get(sync_type)
         if held is None:
             return True
@@ -153,7 +153,7 @@ class SyncObjects:
 
     def accept(self, candidate: SyncObject) -> bool:
         """Keep `candidate` if it is newer; returns whether it was."""
-        if not self.is_news(candidate.type, candidate.version):
+        if not self.is_newer(candidate.type, candidate.version):
             return False
         self._held[candidate.type] = candidate
         return True

@@ -26,7 +26,7 @@ log = logging.getLogger(__name__)
 BATCH = 500
 ATTEMPTS = 3
 RETRY = 1.0
-MOST_WAITING = 50_000
+MAX_QUEUED = 50_000
 """Events queued during a database outage; further ones go only to the log and the stream."""
 
 __all__ = ["Eventer", "Severity"]
@@ -52,7 +52,7 @@ class Eventer:
         self._waiting: deque[NewEvent] = deque()
         self._stored = Event()
         self._stored.set()
-        self._ahead = False
+        self._published_early = False
         """All queued events have been published already."""
         self._provisional = 0
         self._dropped = 0
@@ -85,9 +85,9 @@ class Eventer:
         )
         if self._salt_bus is not None and topic is not None:
             self._salt_bus.send(topic, event)
-        if self._ahead:
-            self._tell_ahead(event)
-        if len(self._waiting) >= MOST_WAITING:
+        if self._published_early:
+            self._publish_unstored(event)
+        if len(self._waiting) >= MAX_QUEUED:
             self._dropped += 1
             return
         self._waiting.append(event)
@@ -124,7 +124,7 @@ class Eventer:
                 if failures < ATTEMPTS:
                     gevent.sleep(RETRY)
                 elif isinstance(error, InterfaceError | OperationalError):
-                    self._go_ahead()
+                    self._publish_queue()
                     gevent.sleep(RETRY)
                 elif size > 1:
                     size = 1  # the database rejects one of them: find it
@@ -136,28 +136,28 @@ class Eventer:
             failures = 0
             for identifier, event in zip(identifiers, batch, strict=True):
                 self._waiting.popleft()
-                if not self._ahead:
-                    self._tell(identifier, event)
+                if not self._published_early:
+                    self._publish(identifier, event)
             self._on_stored()
             if not self._waiting and self._dropped:
-                self._tell_of_dropped()
-        self._ahead = False
+                self._report_dropped()
+        self._published_early = False
         self._stored.set()
 
-    def _go_ahead(self) -> None:
-        if not self._ahead:
-            self._ahead = True
+    def _publish_queue(self) -> None:
+        if not self._published_early:
+            self._published_early = True
             for event in self._waiting:
-                self._tell_ahead(event)
+                self._publish_unstored(event)
 
-    def _tell_ahead(self, event: NewEvent) -> None:
+    def _publish_unstored(self, event: NewEvent) -> None:
         self._provisional -= 1
-        self._tell(self._provisional, event)
+        self._publish(self._provisional, event)
 
-    def _tell(self, identifier: int, event: NewEvent) -> None:
+    def _publish(self, identifier: int, event: NewEvent) -> None:
         self._stream.publish("event", event.fsid, msgspec.to_builtins(row_of(identifier, event)))
 
-    def _tell_of_dropped(self) -> None:
+    def _report_dropped(self) -> None:
         dropped, self._dropped = self._dropped, 0
         self.emit(
             Severity.WARNING,

@@ -36,7 +36,7 @@ class KeyWatch:
         """An event `salt/auth` or `salt/key`."""
         minion_id, status = data.get("id"), _STATUS.get(str(data.get("act")))
         if status is not None and isinstance(minion_id, str) and _MINION_ID.fullmatch(minion_id):
-            self._is(minion_id, status)
+            self._update(minion_id, status)
 
     def on_list(self, keys: list[dict[str, Any]]) -> None:
         """Catch up with missed events from the list of all keys. The first list emits nothing."""
@@ -45,13 +45,13 @@ class KeyWatch:
             self._known, self._seeded = {**now, **self._known}, True
             return
         for minion_id, status in now.items():
-            self._is(minion_id, status)
+            self._update(minion_id, status)
         for minion_id in self._known.keys() - now.keys():
-            self._is(minion_id, "deleted")
+            self._update(minion_id, "deleted")
 
-    def _is(self, minion_id: str, status: str) -> None:
+    def _update(self, minion_id: str, status: str) -> None:
         if status == "denied":
-            self._is_denied(minion_id)
+            self._on_denied(minion_id)
             return
         if self._known.get(minion_id) == status:
             return
@@ -65,7 +65,7 @@ class KeyWatch:
             message = f"Key of minion {minion_id} is pending acceptance"
             self._eventer.emit(Severity.INFO, message)
 
-    def _is_denied(self, minion_id: str) -> None:
+    def _on_denied(self, minion_id: str) -> None:
         if minion_id in self._denied:
             return
         self._denied.add(minion_id)

@@ -14,7 +14,7 @@ from .event import Severity
 
 log = logging.getLogger(__name__)
 
-MOST_WAITING = 1000
+MAX_QUEUED = 1000
 TAGS = ("fsid", "fqdn", "service_type", "service_id")
 
 
@@ -29,7 +29,7 @@ class SaltBus:
 
     def send(self, topic: str, event: NewEvent) -> None:
         """`topic` is the end of the tag, such as `ceph/server/added`. Never blocks."""
-        if self._waiting.qsize() >= MOST_WAITING:
+        if self._waiting.qsize() >= MAX_QUEUED:
             log.warning("Not sent to Salt's event bus: %s", event.message)
             return
         self._waiting.put_nowait((topic, event))

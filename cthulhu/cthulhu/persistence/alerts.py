@@ -63,7 +63,7 @@ class Mute:
 
 
 Key = tuple[int, str, str]
-MOST_NAMES = 500
+MAX_NAMES = 500
 """Per statement, to stay within the databases' limits."""
 
 
@@ -102,8 +102,8 @@ def record(began: Iterable[Alert], ended: Iterable[Key]) -> None:
             names.setdefault((rule, fsid), []).append(name)
         for (rule, fsid), gone in names.items():
             known = AlertRecord.objects.filter(rule=rule, fsid=fsid)
-            for begin in range(0, len(gone), MOST_NAMES):
-                known.filter(object__in=gone[begin : begin + MOST_NAMES]).delete()
+            for begin in range(0, len(gone), MAX_NAMES):
+                known.filter(object__in=gone[begin : begin + MAX_NAMES]).delete()
         AlertRecord.objects.bulk_create(AlertRecord(**asdict(alert)) for alert in began)
 
 

@@ -6,7 +6,7 @@ from typing import Any
 
 import dj_database_url
 
-from .patient_sqlite import PatientConnection
+from .yielding_sqlite import YieldingConnection
 
 # A request must be on disk before its 202 is sent: synchronous=FULL. WAL keeps readers unblocked.
 _SQLITE_INIT = "PRAGMA journal_mode=WAL; PRAGMA synchronous=FULL;"
@@ -24,7 +24,7 @@ def database_settings(url: str, *, keep_connection: bool = False) -> dict[str, A
             "init_command": _SQLITE_INIT,
             "transaction_mode": "IMMEDIATE",
             "timeout": 0,
-            "factory": PatientConnection,
+            "factory": YieldingConnection,
         }
     else:
         settings["OPTIONS"] = {"connect_timeout": 5} | settings.get("OPTIONS", {})

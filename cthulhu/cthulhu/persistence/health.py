@@ -14,7 +14,7 @@ from .models import HealthCheckRecord, HealthMuteRecord
 
 
 @dataclass(frozen=True)
-class Appearance:
+class ActiveCheck:
     """An active check. `since` is when it was first seen with this severity."""
 
     code: str
@@ -33,20 +33,22 @@ class MuteNote:
     since: datetime
 
 
-def load(fsid: str) -> tuple[list[Appearance], list[MuteNote]]:
+def load(fsid: str) -> tuple[list[ActiveCheck], list[MuteNote]]:
     """The checks that were last active, and the notes on muted ones."""
     open_checks = HealthCheckRecord.objects.filter(fsid=fsid, until=None).order_by("since", "id")
     notes = HealthMuteRecord.objects.filter(fsid=fsid)
     return (
-        [Appearance(r.code, r.severity, r.message, r.since) for r in open_checks],
+        [ActiveCheck(r.code, r.severity, r.message, r.since) for r in open_checks],
         [MuteNote(r.code, r.user, r.reason, r.since) for r in notes],
     )
 
 
-def record(fsid: str, gone: list[tuple[str, str]], came: list[Appearance], when: datetime) -> None:
+def record(
+    fsid: str, cleared: list[tuple[str, str]], raised: list[ActiveCheck], when: datetime
+) -> None:
     """Close the cleared checks (code and last message) and open the raised ones, in one commit."""
     with transaction.atomic():
-        for code, message in gone:
+        for code, message in cleared:
             HealthCheckRecord.objects.filter(fsid=fsid, code=code, until=None).update(
                 until=when, message=message
             )
@@ -54,7 +56,7 @@ def record(fsid: str, gone: list[tuple[str, str]], came: list[Appearance], when:
             HealthCheckRecord(
                 fsid=fsid, code=c.code, severity=c.severity, message=c.message, since=c.since
             )
-            for c in came
+            for c in raised
         )
 
 

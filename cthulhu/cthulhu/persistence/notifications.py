@@ -13,9 +13,9 @@ from .models import EventRecord, NotificationTargetRecord
 
 RECOVERY: Final = 4
 WARNING: Final = 3
-MOST_EVENTS: Final = 100
+MAX_EVENTS: Final = 100
 """Per message; further ones are only counted."""
-MOST_MARKS: Final = 20_000
+MAX_MARKS: Final = 20_000
 """Events examined per message; the rest are left for the next."""
 
 
@@ -98,13 +98,13 @@ def waiting(target: Target) -> tuple[list[Mark], int]:
     """The candidate events of the current or next message, and the id of the last one examined."""
     seen = target.sending_until or max(newest_event(), target.told_until)
     found = _for(target).filter(id__gt=target.told_until, id__lte=seen).order_by("id")
-    marks = [Mark(*values) for values in found.values_list(*Mark._fields)[:MOST_MARKS]]
-    return marks, seen if len(marks) < MOST_MARKS else marks[-1].id
+    marks = [Mark(*values) for values in found.values_list(*Mark._fields)[:MAX_MARKS]]
+    return marks, seen if len(marks) < MAX_MARKS else marks[-1].id
 
 
 def events(marks: Sequence[Mark]) -> list[EventRecord]:
     """The full records of the first marks."""
-    identifiers = [mark.id for mark in marks[:MOST_EVENTS]]
+    identifiers = [mark.id for mark in marks[:MAX_EVENTS]]
     return list(EventRecord.objects.filter(id__in=identifiers).order_by("id"))
 
 

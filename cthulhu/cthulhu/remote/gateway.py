@@ -127,7 +127,7 @@ class Gateway:
     def _forever(self) -> None:
         while True:
             try:
-                self._converse()
+                self._serve()
             except (OSError, ValueError, TypeError, KeyError, msgpack.UnpackException) as error:
                 if self._error != str(error):
                     log.warning("salt-gateway %s: %s", self._path, error)
@@ -135,7 +135,7 @@ class Gateway:
             self._disconnected()
             gevent.sleep(RETRY)
 
-    def _converse(self) -> None:
+    def _serve(self) -> None:
         connection = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM)
         try:
             connection.connect(str(self._path))

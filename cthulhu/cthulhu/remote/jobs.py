@@ -14,17 +14,17 @@ from gevent.event import AsyncResult
 
 from ..errors import GatewayError, GatewayUnavailable
 from .gateway import Gateway
-from .pace import Pace
+from .response_times import ResponseTimes
 
 log = logging.getLogger(__name__)
 
 POLL = 3.0
 """Seconds between two polls of the job cache: the event bus can drop a return."""
-KEPT = 200
+MAX_KEPT = 200
 """The limit of unclaimed returns, and of abandoned jobs."""
 JUST_NOW = 10.0
 """Seconds for which a late return can still be used."""
-LOST = 2.0
+LOST_FACTOR = 2.0
 """An abandoned job counts as lost after this multiple of its timeout."""
 
 
@@ -41,7 +41,7 @@ class FunctionMissing(JobFailed):
 
 
 @dataclass
-class _Asked:
+class _Job:
     """A published job; `at` is in monotonic seconds."""
 
     jid: str
@@ -57,33 +57,33 @@ class Jobs:
         self._waiting: dict[str, AsyncResult[dict[str, Any]]] = {}
         self._unclaimed: OrderedDict[str, tuple[dict[str, Any], float]] = OrderedDict()
         """Returns that nobody waited for, and when they arrived."""
-        self._left: OrderedDict[str, _Asked] = OrderedDict()
+        self._abandoned: OrderedDict[str, _Job] = OrderedDict()
         """Jobs whose callers gave up, and which may still be running."""
-        self._pace = Pace()
-        self.patience = self._pace.patience
+        self._times = ResponseTimes()
+        self.patience = self._times.patience
         self._last_jid = 0
 
     def new_jid(self) -> str:
         """A unique job id in Salt's format."""
         self._last_jid = max(self._last_jid + 1, int(datetime.now().strftime("%Y%m%d%H%M%S%f")))
         jid = str(self._last_jid)
-        self._pace.begin(jid)
+        self._times.begin(jid)
         return jid
 
     def on_return(self, jid: str, data: dict[str, Any]) -> None:
-        self._pace.end(jid, str(data.get("id", "")))
+        self._times.end(jid, str(data.get("id", "")))
         waiting = self._waiting.get(jid)
         if waiting is not None:
             waiting.set(data)
             return
         self._unclaimed[jid] = data, time.monotonic()
-        while len(self._unclaimed) > KEPT:
+        while len(self._unclaimed) > MAX_KEPT:
             self._unclaimed.popitem(last=False)
 
     def on_start(self, minion_id: str) -> None:
         """The minion has restarted, so its earlier jobs are lost."""
-        for key in [key for key, asked in self._left.items() if asked.minion_id == minion_id]:
-            del self._left[key]
+        for key in [key for key, job in self._abandoned.items() if job.minion_id == minion_id]:
+            del self._abandoned[key]
 
     def wait(
         self,
@@ -150,28 +150,28 @@ class Jobs:
         GatewayUnavailable or GatewayError.
         """
         key = repr((minion_id, function, arguments, keywords))
-        asked = self._resumed(key, timeout) if resume else None
-        if asked is None:
+        job = self._resumed(key, timeout) if resume else None
+        if job is None:
             jid = self.publish(minion_id, function, arguments, keywords)
-            asked = _Asked(jid, minion_id, time.monotonic())
+            job = _Job(jid, minion_id, time.monotonic())
         try:
-            return self.wait(asked.jid, minion_id, timeout, patient=patient)
+            return self.wait(job.jid, minion_id, timeout, patient=patient)
         except (NoAnswer, gevent.Timeout, gevent.GreenletExit):
             if resume:
-                self._left[key] = asked
-                while len(self._left) > KEPT:
-                    self._left.popitem(last=False)
+                self._abandoned[key] = job
+                while len(self._abandoned) > MAX_KEPT:
+                    self._abandoned.popitem(last=False)
             raise
 
-    def _resumed(self, key: str, timeout: float) -> _Asked | None:
-        asked = self._left.pop(key, None)
-        if asked is None:
+    def _resumed(self, key: str, timeout: float) -> _Job | None:
+        job = self._abandoned.pop(key, None)
+        if job is None:
             return None
         now = time.monotonic()
-        if asked.jid in self._unclaimed:
-            return asked if now - self._unclaimed[asked.jid][1] <= JUST_NOW else None
-        is_lost = now - asked.at > LOST * self.patience(asked.minion_id, timeout)
-        return None if is_lost else asked
+        if job.jid in self._unclaimed:
+            return job if now - self._unclaimed[job.jid][1] <= JUST_NOW else None
+        is_lost = now - job.at > LOST_FACTOR * self.patience(job.minion_id, timeout)
+        return None if is_lost else job
 
     def still_runs(self, jid: str, minion_id: str, timeout: float) -> bool:
         """Whether the job is still running on the minion; no reply counts as yes."""

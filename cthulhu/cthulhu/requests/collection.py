@@ -44,7 +44,7 @@ log = logging.getLogger(__name__)
 COMMIT_RETRY = 1.0
 ENDS = (State.COMPLETE, State.FAILED, State.CANCELLED)
 BROKEN_RETRY = 30.0
-JOBS_AT_ONCE = 8
+MAX_CONCURRENT_JOBS = 8
 """Concurrent jobs per cluster: Salt starts a process for each, and a bulk call can submit a
 thousand requests."""
 
@@ -70,9 +70,9 @@ class RequestCollection:
         self.on_end = Listeners[[UserRequest]]()
         """Called for each request that has ended, with any outcome. Must not block."""
         self._active: dict[str, _Active] = {}
-        self._turns: dict[str, Semaphore] = {}
+        self._slots: dict[str, Semaphore] = {}
         """By cluster: the free job slots."""
-        self._shown: dict[str, RequestListedRow] = {}
+        self._committed: dict[str, RequestListedRow] = {}
         """The unfinished requests as committed: uncommitted state is never shown."""
         self._ended: Counter[State] = Counter()
         self.drivers: dict[str, Callable[..., Driver]] = {salt_runner.KIND: salt_runner.SaltRunner}
@@ -86,8 +86,8 @@ class RequestCollection:
 
         def driver(request: UserRequest, *common: Any) -> Driver:
             cluster = self._cluster_of(request.record.fsid or "")
-            turns = self._turns.setdefault(cluster.fsid, Semaphore(JOBS_AT_ONCE))
-            return runner(request, kind, cluster, turns, *common)
+            slots = self._slots.setdefault(cluster.fsid, Semaphore(MAX_CONCURRENT_JOBS))
+            return runner(request, kind, cluster, slots, *common)
 
         if self.drivers.setdefault(kind.name, driver) is not driver:
             raise ValueError(f"The request kind {kind.name} is registered twice")
@@ -95,7 +95,7 @@ class RequestCollection:
     def counts(self) -> dict[str, int]:
         """Unfinished requests by state (`running` is `verifying`), and those that ended since the
         last call."""
-        phases = Counter(row.phase for row in self._shown.values())
+        phases = Counter(row.phase for row in self._committed.values())
         ended, self._ended = self._ended, Counter()
         return {
             "new": phases[State.NEW],
@@ -143,7 +143,7 @@ class RequestCollection:
         except journal.KeyTaken as taken:
             return _same(taken.record, caller)
         request = UserRequest(record)
-        self._announce(request)
+        self._publish(request)
         self._eventer.emit(Severity.INFO, f"Started: {plan.headline}", fsid=fsid)
         self._start(request)
         return request.id
@@ -155,9 +155,9 @@ class RequestCollection:
             try:
                 self._start(UserRequest(record))
             except (NotFound, msgspec.ValidationError) as error:
-                self._give_up(record, f"Cannot be resumed: {error}")
+                self._abandon(record, f"Cannot be resumed: {error}")
 
-    def _give_up(self, record: UserRequestRecord, why: str) -> None:
+    def _abandon(self, record: UserRequestRecord, why: str) -> None:
         """Cancel a request that this version cannot resume, so that cthulhu still starts."""
         log.error("Request %s: %s", record.id, why)
         changes = {
@@ -168,7 +168,7 @@ class RequestCollection:
         self._store.run(journal.save, record.id, changes)
 
     def get(self, identifier: str, fsid: str | None = None) -> RequestListedRow:
-        row = self._shown.get(identifier)
+        row = self._committed.get(identifier)
         if row is None:
             record = self._store.run(journal.get, identifier)
             row = row_of(record) if record is not None else None
@@ -197,7 +197,7 @@ class RequestCollection:
         if request.finished:  # its final state is being committed
             greenlet.join()
             return self.get(identifier, fsid)
-        if isinstance(runner, EndingRunner) and runner.takes_its_time_to_end:
+        if isinstance(runner, EndingRunner) and runner.must_stop_on_minion:
             self._commit(request, runner.cancel())
             return request.row()
         unsettled = request.state in (State.SUBMITTED, State.UNKNOWN)
@@ -206,7 +206,7 @@ class RequestCollection:
         self._commit(request, changes)
         self._forget(request)
         if unsettled:
-            gevent.spawn(self._call_off, request, isinstance(runner, EndingRunner))
+            gevent.spawn(self._abort, request, isinstance(runner, EndingRunner))
         return request.row()
 
     def forget_cluster(self, fsid: str) -> None:
@@ -229,8 +229,8 @@ class RequestCollection:
         if (minion_id, payload.get("key")) != (request.record.minion_id, request.key):
             return
         names = ("offset", "text", "next", "total", "finished")
-        said = {"id": identifier, **{name: payload.get(name) for name in names}}
-        self._stream.publish("output", request.record.fsid, said)
+        output = {"id": identifier, **{name: payload.get(name) for name in names}}
+        self._stream.publish("output", request.record.fsid, output)
         if payload.get("finished"):
             active.runner.wake()
 
@@ -252,7 +252,7 @@ class RequestCollection:
     def _start(self, request: UserRequest) -> None:
         driver = self._driver_of(request.plan)
         runner = driver(request, self._gateway, self._jobs, self._commit, self._say)
-        self._shown[request.id] = request.row()
+        self._committed[request.id] = request.row()
         greenlet = gevent.spawn(self._run, request, runner)
         self._active[request.id] = _Active(request, runner, greenlet)
 
@@ -273,7 +273,7 @@ class RequestCollection:
 
     def _forget(self, request: UserRequest) -> None:
         self._active.pop(request.id, None)
-        self._shown.pop(request.id, None)
+        self._committed.pop(request.id, None)
         self.on_end(request)
 
     def _commit(self, request: UserRequest, changes: dict[str, Any]) -> None:
@@ -285,13 +285,13 @@ class RequestCollection:
             except DatabaseError as error:
                 log.error("Request %s: cannot write the journal: %s", request.id, error)
                 gevent.sleep(COMMIT_RETRY)
-        self._announce(request)
+        self._publish(request)
         if request.finished:
             self._ended[request.state] += 1
         if request.finished and request.state is not State.CANCELLED:
-            self._tell_end(request)
+            self._emit_end(request)
 
-    def _tell_end(self, request: UserRequest) -> None:
+    def _emit_end(self, request: UserRequest) -> None:
         headline = request.plan.headline
         if request.state is State.COMPLETE:
             severity, message = Severity.INFO, f"Succeeded: {headline}"
@@ -306,13 +306,13 @@ class RequestCollection:
             request.record.status = status
             changes = {"status": status, "progress": request.record.progress}
             self._store.later(journal.save, request.id, changes)
-            self._announce(request)
+            self._publish(request)
 
-    def _announce(self, request: UserRequest) -> None:
-        self._shown[request.id] = row = request.row()
+    def _publish(self, request: UserRequest) -> None:
+        self._committed[request.id] = row = request.row()
         self._stream.publish("request", request.record.fsid, msgspec.to_builtins(row))
 
-    def _call_off(self, request: UserRequest, is_program: bool) -> None:
+    def _abort(self, request: UserRequest, is_program: bool) -> None:
         """Forbid the attempt on the minion, and kill its job. Retries for as long as an
         unresponsive minion could still start the attempt."""
         minion_id = request.record.minion_id or ""

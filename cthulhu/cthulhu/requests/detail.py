@@ -15,7 +15,7 @@ from .kind import AsyncCommand
 from .plan import Command, Plan
 from .user_request import RequestListedRow, row_of
 
-MOST_TOLD = 5
+MAX_LISTED = 5
 """Commands listed in a failure message."""
 
 BY_NAME = frozenset({"size"})
@@ -48,24 +48,24 @@ def command_lines(plan: Plan) -> list[str]:
         return []
     if plan.kind == AsyncCommand.name:
         return [_program(tool, options) for tool, options in plan.commands]
-    return [line for command in plan.commands if (line := _typed(command))]
+    return [line for command in plan.commands if (line := _command_line(command))]
 
 
-def told_failure(plan: Plan, done: int, why: str) -> str:
+def failure_message(plan: Plan, done: int, why: str) -> str:
     """The error, followed by the `done` commands that succeeded before it."""
     done = 0 if done == len(plan.commands) else done  # a failed program has a result, too
     before = command_lines(msgspec.structs.replace(plan, commands=plan.commands[:done]))
     if not before:
         return why
-    more = f"; and {len(before) - MOST_TOLD} more" if len(before) > MOST_TOLD else ""
-    return f"{why}. Already executed, and not rolled back: {'; '.join(before[:MOST_TOLD])}{more}"
+    more = f"; and {len(before) - MAX_LISTED} more" if len(before) > MAX_LISTED else ""
+    return f"{why}. Already executed, and not rolled back: {'; '.join(before[:MAX_LISTED])}{more}"
 
 
 def _program(tool: str, options: dict[str, Any]) -> str:
     return shlex.join([tool, *redacted({"args": options["args"]})["args"]])
 
 
-def _typed(command: Command) -> str:
+def _command_line(command: Command) -> str:
     """Empty for the agent's internal commands, such as editing the CRUSH map."""
     prefix, arguments = command
     if "." in prefix:  # a function of the agent

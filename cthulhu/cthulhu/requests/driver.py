@@ -31,13 +31,13 @@ class Driver(ABC):
         gateway: Gateway,
         jobs: Jobs,
         commit: Commit,
-        say: Callable[[UserRequest, str], None],
+        set_status: Callable[[UserRequest, str], None],
     ) -> None:
         self.request = request
         self._gateway = gateway
         self._jobs = jobs
         self._commit = commit
-        self._say = say
+        self._say = set_status
 
     @abstractmethod
     def _steps(self) -> Mapping[State, Callable[[], None]]:
@@ -60,7 +60,7 @@ class Driver(ABC):
             State.FAILED, error_code=code, error_message=message, status=f"Failed ({message})"
         )
 
-    def _doubt(self, why: str) -> None:
+    def _set_unknown(self, why: str) -> None:
         """The outcome is unknown, which is neither success nor failure."""
         if self.request.state is State.UNKNOWN:
             self._say(self.request, why)

@@ -29,7 +29,7 @@ class EndingRunner(Runner):
         return {"progress": record.progress, "status": record.status}
 
     @property
-    def takes_its_time_to_end(self) -> bool:
+    def must_stop_on_minion(self) -> bool:
         """The first cancel goes to the minion; a second one abandons the request."""
         on_the_minion = self.request.state in (State.SUBMITTED, State.UNKNOWN)
         return on_the_minion and not self._is_being_cancelled
@@ -38,11 +38,11 @@ class EndingRunner(Runner):
     def _is_being_cancelled(self) -> bool:
         return bool(self.request.record.progress.get("cancel"))
 
-    def _find_out(self) -> None:
+    def _resolve_unknown(self) -> None:
         if self._is_being_cancelled:
             self._end()
         else:
-            super()._find_out()
+            super()._resolve_unknown()
 
     def _end(self) -> None:
         minion_id = self.request.record.minion_id or ""
@@ -51,7 +51,7 @@ class EndingRunner(Runner):
                 minion_id, "ceph.end_program", [self.request.key], timeout=END_TIMEOUT
             )
         except (NoAnswer, JobFailed, GatewayError) as error:
-            self._doubt(
+            self._set_unknown(
                 f"Cancelled, but {minion_id} is not responding, so the {self.what} may still be running "
                 f"({error}). Cancel again to abandon it"
             )
@@ -65,12 +65,12 @@ class EndingRunner(Runner):
         elif state == "started" and answer.get("lost"):
             self._cancelled(self._left_behind())
         else:
-            self._doubt(f"Stopping the {self.what} on {minion_id}; it has not exited yet")
+            self._set_unknown(f"Stopping the {self.what} on {minion_id}; it has not exited yet")
             gevent.sleep(driver.RETRY)
 
     def _left_behind(self) -> str:
         """The status after an interruption."""
         return f"the {self.what} has been killed"
 
-    def _cancelled(self, words: str) -> None:
-        self._move(State.CANCELLED, **cancellation(words))
+    def _cancelled(self, remark: str) -> None:
+        self._move(State.CANCELLED, **cancellation(remark))

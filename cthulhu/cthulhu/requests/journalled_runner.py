@@ -32,7 +32,7 @@ CLOCK_ERROR = 5.0
 """Margin for our estimate of the minion's clock. Not covered: a clock that is set back by more or
 is paused with its VM, and a process suspended between its clock check and the librados call."""
 
-IN_DOUBT = frozenset(
+INDETERMINATE = frozenset(
     {
         errno.ETIMEDOUT,
         errno.EINTR,
@@ -49,13 +49,13 @@ IN_DOUBT = frozenset(
 class JournalledRunner(Driver):
     """Subclasses choose the minion and the function, and interpret the result."""
 
-    nobody = "Waiting for contact with the host"
+    no_contact_status = "Waiting for contact with the host"
     """The status while no minion is available."""
 
-    def __init__(self, request: UserRequest, turns: Semaphore, *arguments: Any) -> None:
+    def __init__(self, request: UserRequest, slots: Semaphore, *arguments: Any) -> None:
         super().__init__(request, *arguments)
-        self._turns = turns
-        self._has_turn = False
+        self._slots = slots
+        self._has_slot = False
         self._lost = False
         """The process of this request has disappeared from the minion."""
         self._look_back = request.state is State.SUBMITTED
@@ -91,7 +91,7 @@ class JournalledRunner(Driver):
     def _patience(self) -> float:
         return driver.RETURN_TIMEOUT
 
-    def _effect_is_there(self) -> bool:
+    def _effect_is_visible(self) -> bool:
         """Whether the effect is visible, which makes querying the minion unnecessary."""
         return False
 
@@ -99,37 +99,37 @@ class JournalledRunner(Driver):
         try:
             super().run()
         finally:
-            self._end_turn()
+            self._release_slot()
 
     def _steps(self) -> Mapping[State, Callable[[], None]]:
         return {
             State.NEW: self._submit,
             State.SUBMITTED: self._await_return,
-            State.UNKNOWN: self._find_out,
+            State.UNKNOWN: self._resolve_unknown,
             State.VERIFYING: self._verify,
         }
 
     def _take_turn(self) -> None:
-        if not self._has_turn and not self._turns.acquire(blocking=False):
+        if not self._has_slot and not self._slots.acquire(blocking=False):
             self._say(self.request, "Queued behind other requests")
-            self._turns.acquire()
-        self._has_turn = True
+            self._slots.acquire()
+        self._has_slot = True
 
-    def _end_turn(self) -> None:
-        if self._has_turn:
-            self._has_turn = False
-            self._turns.release()
+    def _release_slot(self) -> None:
+        if self._has_slot:
+            self._has_slot = False
+            self._slots.release()
 
     def _move(self, state: State, **changes: Any) -> None:
         super()._move(state, **changes)
         if state is not State.SUBMITTED:
-            self._end_turn()
+            self._release_slot()
 
     def _submit(self) -> None:
         self._take_turn()
         minion_id = self._minion()
         if minion_id is None:
-            self._say(self.request, self.nobody)
+            self._say(self.request, self.no_contact_status)
             self._wait_for_news()
             return
         if self._gateway.error is not None:
@@ -179,8 +179,8 @@ class JournalledRunner(Driver):
     def _returned(self, result: Any) -> None:
         self._executed(result)
 
-    def _find_out(self) -> None:
-        if not may_still_begin(self.request) and self._effect_is_there():
+    def _resolve_unknown(self) -> None:
+        if not may_still_begin(self.request) and self._effect_is_visible():
             self._move(State.VERIFYING, status="The change is visible; verifying")
             return
         self._ask()
@@ -198,7 +198,7 @@ class JournalledRunner(Driver):
         try:
             state, result = self._outcome(minion_id)
         except (NoAnswer, JobFailed, GatewayError) as error:
-            self._doubt(f"Cannot get the outcome from {minion_id}: {error}")
+            self._set_unknown(f"Cannot get the outcome from {minion_id}: {error}")
             return
         if state == "finished":
             self._executed(result)
@@ -228,10 +228,10 @@ class JournalledRunner(Driver):
 
     def _executed(self, result: Any) -> None:
         if not isinstance(result, dict) or "error" not in result:
-            self._doubt(f"{self.request.record.minion_id} returned {result!r:.200}")
+            self._set_unknown(f"{self.request.record.minion_id} returned {result!r:.200}")
         elif result.get("error_code") == errno.ECANCELED:
             self._move(State.NEW, status="Not executed; retrying")
-        elif result["error"] and result.get("error_code") in IN_DOUBT:
+        elif result["error"] and result.get("error_code") in INDETERMINATE:
             self._decide(str(result.get("error_status") or "The mons did not respond in time"))
         elif result["error"]:
             self._refused(result)

@@ -10,7 +10,7 @@ from ..persistence.models import UserRequestRecord
 from ..remote.jobs import JobFailed, Jobs, NoAnswer
 from .user_request import TRANSITIONS, State
 
-MOST = 256 * 1024
+MAX_BYTES = 256 * 1024
 TIMEOUT = 15.0
 
 
@@ -41,14 +41,14 @@ def output_of(record: UserRequestRecord, jobs: Jobs, offset: int) -> OutputRow:
     if record.minion_id is None:
         return row
     try:
-        told = jobs.run(
+        reply = jobs.run(
             record.minion_id,
             "ceph.program_output",
-            [f"{record.id}.{record.attempt}", offset, MOST],
+            [f"{record.id}.{record.attempt}", offset, MAX_BYTES],
             timeout=TIMEOUT,
         )
-        row.offset, row.text = int(told["offset"]), str(told["text"])
-        row.next, row.total = int(told["next"]), int(told["total"])
+        row.offset, row.text = int(reply["offset"]), str(reply["text"])
+        row.next, row.total = int(reply["next"]), int(reply["total"])
         if row.total or not kept.get("total"):
             return row
     except (NoAnswer, JobFailed, GatewayError, GatewayUnavailable) as error:

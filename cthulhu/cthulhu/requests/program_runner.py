@@ -15,7 +15,7 @@ from .user_request import State
 
 log = logging.getLogger(__name__)
 
-LOOK = 15.0
+POLL_INTERVAL = 15.0
 """Seconds between two polls, in addition to the minion's events."""
 LAST_OUTPUT = 64 * 1024
 """Bytes at the end of the output that are kept in our journal."""
@@ -31,15 +31,15 @@ class ProgramRunner(EndingRunner):
     def __init__(self, *arguments: Any) -> None:
         super().__init__(*arguments)
         self._started = False
-        self._news = Event()
+        self._wakeup = Event()
 
     def wake(self) -> None:
         """The program may have exited."""
-        self._news.set()
+        self._wakeup.set()
 
     def cancel(self) -> dict[str, Any]:
         changes = super().cancel()
-        self._news.set()
+        self._wakeup.set()
         return changes
 
     def _publish(self, jid: str) -> None:
@@ -62,11 +62,11 @@ class ProgramRunner(EndingRunner):
         else:
             self._await_start()
 
-    def _find_out(self) -> None:
+    def _resolve_unknown(self) -> None:
         cancelled = self._is_being_cancelled
-        super()._find_out()
+        super()._resolve_unknown()
         if self.request.state is State.UNKNOWN and self._lost and not cancelled:
-            self._news.wait(LOOK)  # only a cancel can change anything
+            self._wakeup.wait(POLL_INTERVAL)  # only a cancel can change anything
 
     def _returned(self, result: Any) -> None:
         started = isinstance(result, dict) and result.get("state") == "started"
@@ -77,12 +77,12 @@ class ProgramRunner(EndingRunner):
         super()._await_return()
         if self.request.state is State.SUBMITTED:
             self._started = True
-            self._end_turn()  # it may run for hours: free the slot
+            self._release_slot()  # it may run for hours: free the slot
             self._say(self.request, f"Running on {self.request.record.minion_id}")
 
     def _follow(self) -> None:
-        self._news.wait(LOOK)
-        self._news.clear()
+        self._wakeup.wait(POLL_INTERVAL)
+        self._wakeup.clear()
         if not self._is_being_cancelled:
             self._ask()
 
@@ -100,7 +100,7 @@ class ProgramRunner(EndingRunner):
         record = self.request.record
         total = int(result["results"][0].get("total") or 0)
         try:
-            told = self._jobs.run(
+            output = self._jobs.run(
                 record.minion_id or "",
                 "ceph.program_output",
                 [self.request.key, max(0, total - LAST_OUTPUT), LAST_OUTPUT],
@@ -108,8 +108,10 @@ class ProgramRunner(EndingRunner):
             )
         except (NoAnswer, JobFailed, GatewayError) as error:
             log.info("Cannot fetch the output of request %s: %s", self.request.id, error)
-            told = {}
-        kept = {name: told[name] for name in ("offset", "text", "next", "total") if name in told}
+            output = {}
+        kept = {
+            name: output[name] for name in ("offset", "text", "next", "total") if name in output
+        }
         ending = {"status": result["results"][0].get("status"), **kept}
         record.progress = {**record.progress, "output": ending}
         self._commit(self.request, {"progress": record.progress})

@@ -17,7 +17,7 @@ class DeviceClassExists(msgspec.Struct, frozen=True, tag="device_class_exists"):
     exists: bool
 
     @property
-    def question(self) -> Command:
+    def query(self) -> Command:
         return ("osd crush class ls", {})
 
     def holds(self, answer: Any) -> bool:
@@ -32,7 +32,7 @@ class OptionIs(msgspec.Struct, frozen=True, tag="option"):
     value: str | None
 
     @property
-    def question(self) -> Command:
+    def query(self) -> Command:
         return ("config dump", {})
 
     def holds(self, answer: Any) -> bool:
@@ -52,7 +52,7 @@ class ModuleIs(msgspec.Struct, frozen=True, tag="mgr_module"):
     enabled: bool
 
     @property
-    def question(self) -> Command:
+    def query(self) -> Command:
         return ("mgr dump", {})
 
     def holds(self, answer: Any) -> bool:
@@ -62,13 +62,13 @@ class ModuleIs(msgspec.Struct, frozen=True, tag="mgr_module"):
 Asked = DeviceClassExists | OptionIs | ModuleIs
 
 
-def all_told(asked: Sequence[Asked], ask: Callable[[list[Command]], list[Any]]) -> bool:
+def all_confirmed(asked: Sequence[Asked], ask: Callable[[list[Command]], list[Any]]) -> bool:
     """Whether all hold, running each distinct query once. Raises what `ask` raises."""
-    questions: list[Command] = []
+    queries: list[Command] = []
     for expectation in asked:
-        if expectation.question not in questions:
-            questions.append(expectation.question)
-    if not questions:
+        if expectation.query not in queries:
+            queries.append(expectation.query)
+    if not queries:
         return True
-    answers = ask(questions)
-    return all(each.holds(answers[questions.index(each.question)]) for each in asked)
+    answers = ask(queries)
+    return all(each.holds(answers[queries.index(each.query)]) for each in asked)

@@ -14,28 +14,28 @@ from ..cluster.sync_objects import SyncType
 from ..errors import CalamariError, GatewayError, NotReady
 from ..remote.jobs import JobFailed, NoAnswer
 from . import driver
-from .detail import told_failure
+from .detail import failure_message
 from .expectations import all_hold
 from .journalled_runner import JournalledRunner
 from .kind import Done, Failed, Kind, Verdict, Waiting
-from .query_expectations import all_told
+from .query_expectations import all_confirmed
 from .user_request import TRANSITIONS, State, UserRequest
 
 log = logging.getLogger(__name__)
 
 
 class Runner(JournalledRunner):
-    nobody = "Waiting for contact with a mon host"
+    no_contact_status = "Waiting for contact with a mon host"
 
     def __init__(
         self,
         request: UserRequest,
         kind: Kind,
         cluster: ClusterMonitor,
-        turns: Semaphore,
+        slots: Semaphore,
         *arguments: Any,
     ) -> None:
-        super().__init__(request, turns, *arguments)
+        super().__init__(request, slots, *arguments)
         self._kind = kind
         self._cluster = cluster
 
@@ -73,9 +73,9 @@ class Runner(JournalledRunner):
                     self._cluster.refresh(SyncType.OSD_MAP)
                 held = self._cluster.view.sync_objects.peek(SyncType.OSD_MAP)
                 there = held is not None and all_hold(plan.expect, held.data)
-                there = there and self._cluster_tells()
+                there = there and self._queries_confirm()
             except (NoAnswer, JobFailed, CalamariError) as error:
-                self._doubt(f"{why}; cannot check the cluster for the outcome: {error}")
+                self._set_unknown(f"{why}; cannot check the cluster for the outcome: {error}")
                 return
             if there:
                 self._move(State.VERIFYING, status="The change is visible; verifying")
@@ -84,16 +84,18 @@ class Runner(JournalledRunner):
             self._move(State.NEW, status=f"{why}; retrying")
             gevent.sleep(driver.RETRY)
         else:
-            self._doubt(
+            self._set_unknown(
                 f"{why}; it may have been partly executed. Check the cluster, then cancel this request"
             )
 
-    def _cluster_tells(self) -> bool:
+    def _queries_confirm(self) -> bool:
         """Whether the expectations that need a query hold. Raises CalamariError."""
         view = self._cluster.view
-        return all_told(self.request.plan.asks, lambda asked: view.ask(asked, driver.ASK_TIMEOUT))
+        return all_confirmed(
+            self.request.plan.asks, lambda asked: view.ask(asked, driver.ASK_TIMEOUT)
+        )
 
-    def _effect_is_there(self) -> bool:
+    def _effect_is_visible(self) -> bool:
         expect, asks = self.request.plan.expect, self.request.plan.asks
         if not expect and not asks:
             return False
@@ -103,7 +105,7 @@ class Runner(JournalledRunner):
         if held is None or submitted is None or held.when <= submitted.timestamp():
             return False
         try:
-            return all_hold(expect, held.data) and self._cluster_tells()
+            return all_hold(expect, held.data) and self._queries_confirm()
         except CalamariError as error:
             log.info("Request %s: cannot query the cluster: %s", self.request.id, error)
             return False
@@ -111,7 +113,7 @@ class Runner(JournalledRunner):
     def _refused(self, result: Mapping[str, Any]) -> None:
         why = str(result.get("error_status") or "the command failed")
         done = len(result.get("results") or [])
-        self._fail("command_failed", told_failure(self.request.plan, done, why))
+        self._fail("command_failed", failure_message(self.request.plan, done, why))
 
     def _verify(self) -> None:
         while self.request.state is State.VERIFYING:
@@ -126,7 +128,7 @@ class Runner(JournalledRunner):
                 self.request.reached(verdict.share)
                 self._say(self.request, verdict.status)
                 if verdict.wants is not None:
-                    self._cluster.want(*verdict.wants, self.request.record.minion_id)
+                    self._cluster.ensure_version(*verdict.wants, self.request.record.minion_id)
                 self._cluster.wait_for_change(driver.RETRY)
 
     def _verdict(self, kind: Kind) -> Verdict:

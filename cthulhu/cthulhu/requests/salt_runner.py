@@ -79,18 +79,18 @@ class SaltRunner(Driver):
                 timeout=driver.ASK_TIMEOUT,
             )
         except (NoAnswer, JobFailed) as error:
-            self._doubt(f"Cannot get the job's state from {minion_id}: {error}")
+            self._set_unknown(f"Cannot get the job's state from {minion_id}: {error}")
             return
         if running:
             self._settle()
         else:
-            self._doubt(
+            self._set_unknown(
                 f"The job is not running on {minion_id} and has not returned. Cancel this request"
             )
 
-    def _doubt(self, why: str) -> None:
+    def _set_unknown(self, why: str) -> None:
         already = self.request.state is State.UNKNOWN
-        super()._doubt(why)
+        super()._set_unknown(why)
         if already:
             gevent.sleep(driver.RETRY)
 

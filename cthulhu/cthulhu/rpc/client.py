@@ -62,7 +62,7 @@ class Sender:
         if self.idempotency_key is not None:
             headers[wire.IDEMPOTENCY_KEY] = self.idempotency_key
         if self.dry_run:
-            headers[wire.ONLY_ASKS] = "1"
+            headers[wire.DRY_RUN] = "1"
         return headers
 
 

@@ -22,7 +22,7 @@ class DiscoveryError(Exception):
 
 
 @dataclass(frozen=True)
-class Half:
+class Side:
     """Backends or endpoints: `package` in the source tree, `folder` in each `resource_path`."""
 
     package: str
@@ -31,14 +31,14 @@ class Half:
     """What every module must define."""
 
 
-SERVICE = Half("cthulhu.resources", "cthulhu_resources", "RESOURCE")
-REST = Half("calamari_rest.resources", "rest_resources", "FACE")
+SERVICE = Side("cthulhu.resources", "cthulhu_resources", "RESOURCE")
+REST = Side("calamari_rest.resources", "rest_resources", "FACE")
 
 
-def find(half: Half, resource_path: Sequence[Path] = ()) -> dict[str, Path]:
+def find(side: Side, resource_path: Sequence[Path] = ()) -> dict[str, Path]:
     """Resource name to its file. Names that begin with `_` are not resources."""
     found: dict[str, Path] = {}
-    for directory in (_package_directory(half.package), *(p / half.folder for p in resource_path)):
+    for directory in (_package_directory(side.package), *(p / side.folder for p in resource_path)):
         for file in sorted(directory.glob("*.py")):
             name = file.stem
             if name.startswith("_"):
@@ -63,15 +63,15 @@ def require_twins(resource_path: Sequence[Path] = ()) -> None:
         raise DiscoveryError("; ".join(unpaired))
 
 
-def load(half: Half, resource_path: Sequence[Path] = ()) -> dict[str, object]:
+def load(side: Side, resource_path: Sequence[Path] = ()) -> dict[str, object]:
     """Import every module of that side; resource name to its `attribute`."""
     loaded: dict[str, object] = {}
-    for name, file in find(half, resource_path).items():
-        module = _import(half, name, file)
+    for name, file in find(side, resource_path).items():
+        module = _import(side, name, file)
         try:
-            loaded[name] = getattr(module, half.attribute)
+            loaded[name] = getattr(module, side.attribute)
         except AttributeError:
-            raise DiscoveryError(f"{file} does not define {half.attribute}") from None
+            raise DiscoveryError(f"{file} does not define {side.attribute}") from None
     return loaded
 
 
@@ -82,10 +82,10 @@ def _package_directory(package: str) -> Path:
     return Path(next(iter(spec.submodule_search_locations)))
 
 
-def _import(half: Half, name: str, file: Path) -> ModuleType:
-    if file.parent == _package_directory(half.package):
-        return importlib.import_module(f"{half.package}.{name}")
-    qualified = f"{half.folder}.{name}"
+def _import(side: Side, name: str, file: Path) -> ModuleType:
+    if file.parent == _package_directory(side.package):
+        return importlib.import_module(f"{side.package}.{name}")
+    qualified = f"{side.folder}.{name}"
     if qualified in sys.modules and sys.modules[qualified].__file__ == str(file):
         return sys.modules[qualified]
     # An endpoint imports its row from its backend by name.

@@ -44,16 +44,16 @@ def parse_bulk(body: bytes) -> BulkCall:
     return call
 
 
-def carry_out(call: BulkCall, path: str, caller: Caller, write: Write) -> Answer:
+def run_bulk(call: BulkCall, path: str, caller: Caller, write: Write) -> Answer:
     """One object after another; a failure does not stop the rest."""
     results = []
-    breath = Yielder()
+    pause = Yielder()
     for each in call.objects:
         identifier = each["id"]
         attributes = {name: value for name, value in each.items() if name != "id"}
-        asker = _caller_for(caller, f"{call.verb} {path}/{identifier}", identifier, attributes)
-        results.append(_result(identifier, partial(write, str(identifier), attributes, asker)))
-        breath()
+        own_caller = _caller_for(caller, f"{call.verb} {path}/{identifier}", identifier, attributes)
+        results.append(_result(identifier, partial(write, str(identifier), attributes, own_caller)))
+        pause()
     kinds = Counter(_kind(result.status) for result in results)
     summary = BulkSummary(
         count=len(results),

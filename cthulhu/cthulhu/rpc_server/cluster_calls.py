@@ -24,7 +24,7 @@ from ..manager import Manager
 from ..requests.caller import call_of
 from ..requests.detail import command_lines
 from ..resource import Caller, ClusterResource, Fetched, FetchedResource, Query, plan_call
-from ..wire import AGE, ETAG, STALE, VERSION, CommandsTold, Problem, RequestAccepted
+from ..wire import AGE, ETAG, STALE, VERSION, DryRun, Problem, RequestAccepted
 from ..yielding import Yielder
 
 log = logging.getLogger(__name__)
@@ -99,7 +99,7 @@ class ClusterCalls:
         self._manager = manager
         self._cache: dict[tuple[str, str], tuple[object, Rows]] = {}
         self._building: dict[tuple[str, str], Semaphore] = {}
-        self._questions: dict[tuple[str, str], SingleFlight] = {}
+        self._flights: dict[tuple[str, str], SingleFlight] = {}
 
     def read(
         self,
@@ -117,8 +117,8 @@ class ClusterCalls:
         if len(rest) == 2 and rest[1] == "command":
             return Answer.of(self._valid_commands(cluster, resource, rest[0]))
         if len(rest) == 3 and rest[1] == "command":
-            told = self._valid_commands(cluster, resource, rest[0])[rest[0]]
-            return Answer.of({"valid": any(rest[2] in commands for commands in told.values())})
+            valid = self._valid_commands(cluster, resource, rest[0])[rest[0]]
+            return Answer.of({"valid": any(rest[2] in commands for commands in valid.values())})
         if len(rest) == 2:
             detail = resource.detail(cluster.view, rest[0], rest[1], query)
             return self._reply(cluster, resource, detail)
@@ -177,7 +177,7 @@ class ClusterCalls:
             lambda text: self._existing(cluster, resource, text),
         )
         if caller.dry_run:
-            return Answer.of(CommandsTold(command_lines(plan) if plan else []))
+            return Answer.of(DryRun(command_lines(plan) if plan else []))
         if plan is None:
             return Answer(304)
         plan.about = plan.about or [resource.name, *rest[:1]]
@@ -204,23 +204,23 @@ class ClusterCalls:
         if resource.factory is not None:
             commands = resource.factory(cluster.view).valid_commands([identifier])[identifier]
         more = resource.more_commands
-        told = {"valid_commands": [command for command in commands if command not in more]}
+        valid = {"valid_commands": [command for command in commands if command not in more]}
         if more:
-            told["more_commands"] = [command for command in commands if command in more]
-        return {text: told}
+            valid["more_commands"] = [command for command in commands if command in more]
+        return {text: valid}
 
     def _rows(self, cluster: ClusterMonitor, resource: ClusterResource) -> Rows:
         """The rows, cached until what they depend on changes."""
         if resource.max_age is not None:
-            return self._asked_rows(cluster, resource, resource.max_age)
+            return self._queried_rows(cluster, resource, resource.max_age)
         key = (cluster.fsid, resource.name)
         with self._building.setdefault(key, Semaphore()):
             cached = self._cache.get(key)
             if cached is not None and cached[0] == self._state(cluster, resource):
                 return cached[1]
-            return self._make(cluster, resource)
+            return self._build(cluster, resource)
 
-    def _asked_rows(
+    def _queried_rows(
         self, cluster: ClusterMonitor, resource: ClusterResource, max_age: float
     ) -> Rows:
         """Cached for `max_age` seconds; if a refresh then fails, the old rows are unconfirmed."""
@@ -235,17 +235,17 @@ class ClusterCalls:
                 and state == self._state(cluster, resource)
             )
 
-        question = self._questions.setdefault(key, SingleFlight())
-        if not question.settle(
+        flight = self._flights.setdefault(key, SingleFlight())
+        if not flight.settle(
             is_current,
-            lambda: self._make(cluster, resource),
+            lambda: self._build(cluster, resource),
             has_older=key in self._cache,
             mark=cluster.changes,
         ):
             self._cache[key][1].unconfirmed = True
         return self._cache[key][1]
 
-    def _make(self, cluster: ClusterMonitor, resource: ClusterResource) -> Rows:
+    def _build(self, cluster: ClusterMonitor, resource: ClusterResource) -> Rows:
         state, versions = self._state(cluster, resource), _versions(cluster, resource)
         rows = Rows(resource, resource.rows(cluster.view), versions)
         self._cache[cluster.fsid, resource.name] = (state, rows)

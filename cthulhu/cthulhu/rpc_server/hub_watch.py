@@ -22,7 +22,7 @@ SLICE = 10.0
 SLICES = 6
 TOO_LONG = 0.05
 """CPU seconds without yielding that are logged, at most once per SLICE."""
-LOOK = 0.02
+SAMPLE_INTERVAL = 0.02
 DEPTH = 4
 
 _start_thread = monkey.get_original("_thread", "start_new_thread")
@@ -41,18 +41,18 @@ class HubWatch:
         self._where = ""
         self._slices: deque[float] = deque([0.0], maxlen=SLICES)
         self._busy: deque[float] = deque([0.0], maxlen=SLICES)
-        self._told = False
+        self._logged = False
         """A stall has been logged in this slice."""
         self._greenlet: gevent.Greenlet[..., None] | None = None
-        self._turn = 0.0
+        self._cpu_at_wakeup = 0.0
         """CPU time of the watched thread at the last wake-up; waiting does not count as a stall."""
         self._seen = ""
         """The stack sampled since the last wake-up."""
 
     def start(self) -> None:
-        self._turn = time.thread_time()
+        self._cpu_at_wakeup = time.thread_time()
         self._greenlet = gevent.spawn(self._watch)
-        _start_thread(self._look, (_get_ident(), time.pthread_getcpuclockid(_get_ident())))
+        _start_thread(self._sample, (_get_ident(), time.pthread_getcpuclockid(_get_ident())))
 
     def stop(self) -> None:
         if self._greenlet is not None:
@@ -77,12 +77,12 @@ class HubWatch:
             now, worked = time.perf_counter(), time.thread_time()
             gap, before = now - before, now
             busy, worked_before = worked - worked_before, worked
-            self._turn = worked
+            self._cpu_at_wakeup = worked
             where, self._seen = self._seen, ""
             if now >= slice_ends:
                 self._slices.append(0.0)
                 self._busy.append(0.0)
-                self._told = False
+                self._logged = False
                 slice_ends = now + SLICE
             self._slices[-1] = max(self._slices[-1], gap)
             self._busy[-1] = max(self._busy[-1], busy)
@@ -90,18 +90,18 @@ class HubWatch:
                 self._longest, self._longest_at = gap, time.time()
             if busy > self._longest_cpu:
                 self._longest_cpu, self._where = busy, where
-            if busy > TOO_LONG and not self._told:
-                self._told = True
+            if busy > TOO_LONG and not self._logged:
+                self._logged = True
                 log.warning(
                     "Event loop blocked for %.0f ms of CPU time, in %s", busy * 1000, where or "?"
                 )
 
-    def _look(self, watched: int, clock: int) -> None:
+    def _sample(self, watched: int, clock: int) -> None:
         """Runs in its own thread until `stop`. A long C call that holds the GIL is seen when it
         returns, still in its caller."""
         while self._greenlet is not None:
-            _sleep(LOOK)
-            if time.clock_gettime(clock) - self._turn > TOO_LONG / 2 and not self._seen:
+            _sleep(SAMPLE_INTERVAL)
+            if time.clock_gettime(clock) - self._cpu_at_wakeup > TOO_LONG / 2 and not self._seen:
                 self._seen = _where(sys._current_frames().get(watched))
 
 

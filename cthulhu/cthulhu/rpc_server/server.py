@@ -26,15 +26,15 @@ from ..manager import Manager
 from ..remote.gateway import Gateway
 from ..resource import Caller, ClusterResource, Query, ServiceResource
 from ..wire import (
+    DRY_RUN,
     IDEMPOTENCY_KEY,
-    ONLY_ASKS,
     REMOTE,
     USER,
     GatewayStatus,
     MasterStatus,
     ServiceStatus,
 )
-from .bulk import carry_out, parse_bulk
+from .bulk import parse_bulk, run_bulk
 from .call_times import CallTimes
 from .cluster_calls import Answer, ClusterCalls, problem_of
 from .hub_watch import HubWatch
@@ -158,10 +158,10 @@ class RpcServer:
 
         if isinstance(resource, ClusterResource) and fsid is not None:
             self._manager.cluster(fsid)
-            return carry_out(call, path, caller, write)
+            return run_bulk(call, path, caller, write)
         if isinstance(resource, ServiceResource):
             resource.before_bulk(self._manager, fsid, call.verb, call.objects)
-            return carry_out(call, path, caller, write)
+            return run_bulk(call, path, caller, write)
         raise NotFound(f"No resource {name} {'of a cluster' if fsid else ''}".strip())
 
     def _stream(self, after: str | None) -> Iterator[bytes]:
@@ -223,7 +223,7 @@ def _caller(environ: dict[str, Any], call: str, body: bytes) -> Caller:
     key = header(IDEMPOTENCY_KEY)
     if key is not None and not 0 < len(key) <= 255:
         raise Invalid("Must have 1 to 255 characters", field=IDEMPOTENCY_KEY)
-    dry_run = header(ONLY_ASKS) is not None
+    dry_run = header(DRY_RUN) is not None
     return Caller(user, (header(REMOTE) or "")[:64], key, digest, dry_run=dry_run)
 
 

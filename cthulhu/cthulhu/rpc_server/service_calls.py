@@ -11,7 +11,7 @@ from ..listing.words import parse
 from ..manager import Manager
 from ..requests.caller import call_of
 from ..resource import Caller, LastKnown, Query, Result, ServiceResource
-from ..wire import STALE, CommandsTold
+from ..wire import STALE, DryRun
 from .cluster_calls import Answer, freshness
 
 
@@ -51,8 +51,8 @@ class ServiceCalls:
         self._freshness(fsid)
         manager = self._manager
         if caller.dry_run:
-            told = resource.commands_for(manager, fsid, method, rest, attributes)
-            return Answer.of(CommandsTold(list(told)))
+            commands = resource.commands_for(manager, fsid, method, rest, attributes)
+            return Answer.of(DryRun(list(commands)))
         # Their commands have URLs without "command": `server/<fqdn>/debug_job`.
         parts = [resource.name, *(part for part in rest if part != "command")]
         scope = [] if fsid is None else ["cluster", fsid]

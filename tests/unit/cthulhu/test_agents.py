@@ -59,7 +59,7 @@ def keeper(
     world: World, minion: Minion, clock: Clock, monkeypatch: pytest.MonkeyPatch
 ) -> AgentKeeper:
     monkeypatch.setattr(agents, "REFRESH", 0.0)
-    monkeypatch.setattr(agents, "FIRST_PAUSE", 0.01)
+    monkeypatch.setattr(agents, "FIRST_BACKOFF", 0.01)
     return AgentKeeper(cast(Jobs, minion), world.eventer, lambda: OURS, clock)
 
 
@@ -80,7 +80,7 @@ def test_a_host_is_synced_when_it_starts_and_again_after_its_restart(
     keeper.on_report(MINION, OURS)
     gevent.sleep(0.02)
     assert minion.called == ["ping", "sync_all", "renew_minion"] * 2
-    assert keeper.trouble(MINION) is None
+    assert keeper.sync_error(MINION) is None
 
 
 def test_an_older_agent_is_replaced_once_however_often_it_reports(
@@ -98,11 +98,11 @@ def test_a_host_that_keeps_its_old_agent_is_told_of_once(
     keeper: AgentKeeper, minion: Minion, world: World
 ) -> None:
     keeper.on_report(MINION, OLD)
-    settle(lambda: keeper.trouble(MINION))
-    assert "module_dirs" in (keeper.trouble(MINION) or "")
+    settle(lambda: keeper.sync_error(MINION))
+    assert "module_dirs" in (keeper.sync_error(MINION) or "")
     settle(lambda: minion.called.count("sync_all") > 2)  # it is tried again
     keeper.on_report(MINION, OURS)
-    assert keeper.trouble(MINION) is None
+    assert keeper.sync_error(MINION) is None
     assert [severity for severity, _ in world.events()] == ["WARNING", "RECOVERY"]
 
 
@@ -111,14 +111,14 @@ def test_a_master_that_has_no_agent_to_give_is_named(
 ) -> None:
     minion.fails = {"ceph.renew_minion": FunctionMissing("'ceph.renew_minion' is not available.")}
     keeper.on_start(MINION)
-    settle(lambda: keeper.trouble(MINION))
+    settle(lambda: keeper.sync_error(MINION))
     assert f"file_roots must hold {SOURCE}" in world.events()[0][1]
 
 
 def test_a_silent_host_is_no_failure_and_is_asked_again_as_soon_as_it_reports(
     keeper: AgentKeeper, minion: Minion, world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(agents, "FIRST_PAUSE", 3600.0)
+    monkeypatch.setattr(agents, "FIRST_BACKOFF", 3600.0)
     minion.fails = {"test.ping": NoAnswer("silent")}
     keeper.on_accepted([MINION])
     settle(lambda: minion.called)

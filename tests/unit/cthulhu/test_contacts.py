@@ -27,7 +27,7 @@ def contacts(tmp_path: Path, clock: Clock) -> Contacts:
 def test_a_cluster_that_is_watched_is_stale_after_seconds_and_late_after_a_minute(
     contacts: Contacts,
 ) -> None:
-    contacts.hear("a", {"period": 5}, 0.0)
+    contacts.observe("a", {"period": 5}, 0.0)
     assert (contacts.is_stale(15), contacts.is_stale(16)) == (False, True)
     assert (contacts.is_late(60), contacts.is_late(61)) == (False, True)
 
@@ -35,7 +35,7 @@ def test_a_cluster_that_is_watched_is_stale_after_seconds_and_late_after_a_minut
 def test_a_cluster_that_is_reported_each_minute_is_not_late_between_two_reports(
     contacts: Contacts,
 ) -> None:
-    contacts.hear("a", {"period": 60}, 0.0)
+    contacts.observe("a", {"period": 60}, 0.0)
     for age in (61, 75, 120):
         assert not contacts.is_late(age)
         assert not contacts.is_stale(age)
@@ -46,9 +46,9 @@ def test_a_cluster_that_is_reported_each_minute_is_not_late_between_two_reports(
 def test_a_host_that_was_silent_already_does_not_say_how_often_the_cluster_is_reported(
     contacts: Contacts, clock: Clock
 ) -> None:
-    contacts.hear("watched", {"period": 5}, 0.0)
+    contacts.observe("watched", {"period": 5}, 0.0)
     clock.advance(40)
-    contacts.hear("hourly", {"period": 60}, 0.0)
+    contacts.observe("hourly", {"period": 60}, 0.0)
     assert not contacts.is_stale(70)
     assert not contacts.is_late(70)
 

@@ -88,7 +88,7 @@ def test_events_wait_for_a_database_that_is_away_and_the_stream_does_not(
         return [(event["message"], event["id"]) for event in lines]
 
     monkeypatch.setattr(module, "RETRY", 0.01)
-    monkeypatch.setattr(module, "MOST_WAITING", 3)
+    monkeypatch.setattr(module, "MAX_QUEUED", 3)
     with monkeypatch.context() as patch:
         patch.setattr(table, "insert", failing)
         world.eventer.emit(Severity.ERROR, "1")

@@ -52,7 +52,9 @@ class Agent:
 
 @pytest.fixture
 def agent(monkeypatch: pytest.MonkeyPatch) -> Agent:
-    monkeypatch.setattr(placement_groups, "SHARE", 0.0)  # what a fetch costs makes nothing fresh
+    monkeypatch.setattr(
+        placement_groups, "COST_FACTOR", 0.0
+    )  # what a fetch costs makes nothing fresh
     return Agent()
 
 
@@ -161,7 +163,7 @@ def test_a_pool_of_which_the_manager_told_only_some_groups_is_asked_for_again_so
 
 
 def test_what_is_kept_is_bounded(maps: Maps, agent: Agent, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(placement_groups, "KEPT_BYTES", 1)
+    monkeypatch.setattr(placement_groups, "MAX_BYTES", 1)
     groups: PlacementGroups = maps.view.placement_groups
     groups.one("3.0")
     groups.one("4.0")
@@ -202,6 +204,6 @@ def test_what_was_searched_once_is_kept_until_it_is_fetched_anew(maps: Maps, age
 def test_more_than_can_be_kept_is_searched_all_the_same(
     maps: Maps, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(placement_groups, "KEPT_ROWS", 1000)
+    monkeypatch.setattr(placement_groups, "MAX_SCAN_ROWS", 1000)
     assert every(maps).scan().rows == list(every(maps))
     assert not maps.view.placement_groups.scans

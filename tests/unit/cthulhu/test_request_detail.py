@@ -8,7 +8,7 @@ import pytest
 
 from cthulhu.redaction import HIDDEN
 from cthulhu.requests.caller import MAX_KEPT, call_of
-from cthulhu.requests.detail import command_lines, told_failure
+from cthulhu.requests.detail import command_lines, failure_message
 from cthulhu.requests.plan import Command, Plan
 
 
@@ -56,11 +56,11 @@ def test_what_only_our_agent_can_do_is_no_command() -> None:
 def test_a_failure_tells_what_was_done_before_it() -> None:
     commands: list[Command] = [("osd set", {"key": key}) for key in "abcdefgh"]
     plan = Plan(kind="osd_map", headline="", commands=commands)
-    assert told_failure(plan, 0, "No") == "No"
-    assert told_failure(plan, 1, "No") == "No. Done before that, and not undone: ceph osd set a"
-    assert told_failure(plan, 7, "No").endswith("; ceph osd set e; and 2 more")
+    assert failure_message(plan, 0, "No") == "No"
+    assert failure_message(plan, 1, "No") == "No. Done before that, and not undone: ceph osd set a"
+    assert failure_message(plan, 7, "No").endswith("; ceph osd set e; and 2 more")
     program = Plan(kind="async_command", headline="", commands=[("ceph", {"args": ["x"]})])
-    assert told_failure(program, 1, "It ended with 1") == "It ended with 1"
+    assert failure_message(program, 1, "It ended with 1") == "It ended with 1"
 
 
 @pytest.mark.parametrize(

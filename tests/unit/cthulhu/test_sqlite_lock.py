@@ -12,9 +12,9 @@ import pytest
 from django.db import OperationalError
 from django.db.backends.sqlite3.base import DatabaseWrapper
 
-from cthulhu.persistence import patient_sqlite
+from cthulhu.persistence import yielding_sqlite
 from cthulhu.persistence.database import database_settings
-from cthulhu.persistence.patient_sqlite import PatientConnection
+from cthulhu.persistence.yielding_sqlite import YieldingConnection
 
 
 @pytest.fixture
@@ -47,7 +47,7 @@ def test_it_sleeps_until_the_lock_is_free(
         if len(slept) == 3:
             other.execute("COMMIT")
 
-    monkeypatch.setattr(patient_sqlite.time, "sleep", sleep)
+    monkeypatch.setattr(yielding_sqlite.time, "sleep", sleep)
     with database.cursor() as cursor:
         cursor.execute("INSERT INTO word VALUES (%s)", ["here"])
         cursor.executemany("INSERT INTO word VALUES (%s)", iter([["and"], ["there"]]))
@@ -59,7 +59,7 @@ def test_it_sleeps_until_the_lock_is_free(
 def test_it_gives_up_when_the_lock_is_held_too_long(
     database: DatabaseWrapper, other: sqlite3.Connection, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(patient_sqlite, "PATIENCE", 0.05)
+    monkeypatch.setattr(yielding_sqlite, "LOCK_TIMEOUT", 0.05)
     with database.cursor() as cursor, pytest.raises(OperationalError, match="locked"):
         cursor.execute("INSERT INTO word VALUES ('here')")
     other.execute("ROLLBACK")
@@ -69,6 +69,6 @@ def test_the_first_statement_of_a_connection_waits_too(tmp_path: Path) -> None:
     holder = sqlite3.connect(tmp_path / "db", check_same_thread=False)
     holder.execute("BEGIN EXCLUSIVE")
     threading.Timer(0.1, holder.close).start()
-    connection = sqlite3.connect(tmp_path / "db", timeout=0, factory=PatientConnection)
+    connection = sqlite3.connect(tmp_path / "db", timeout=0, factory=YieldingConnection)
     assert connection.execute("PRAGMA journal_mode=WAL").fetchone() == ("wal",)
     connection.close()

@@ -43,7 +43,7 @@ def test_a_version_that_came_as_text_is_a_number() -> None:
     held = SyncObjects()
     held.accept(an_object(OSD_MAP, "9"))
     assert held.accept(an_object(OSD_MAP, "10"))
-    assert not held.is_news(OSD_MAP, "9")
+    assert not held.is_newer(OSD_MAP, "9")
 
 
 def test_a_map_that_has_not_come_yet_is_not_ready() -> None:

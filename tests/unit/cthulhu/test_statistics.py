@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from cthulhu.cluster import statistics as module
-from cthulhu.cluster.statistics import REPEAT, Figures
+from cthulhu.cluster.statistics import REPEAT, Statistics
 
 
 class Told(list[Any]):
@@ -24,12 +24,12 @@ def now(monkeypatch: pytest.MonkeyPatch) -> list[float]:
 
 def test_figures_are_told_when_they_change_and_again_after_a_while(now: list[float]) -> None:
     told = Told()
-    figures = Figures("f", told)
+    figures = Statistics("f", told)
     for used in (1, 1, 2):
-        figures.hear({"pgmap": {"bytes_used": used}})
+        figures.observe({"pgmap": {"bytes_used": used}})
     assert [data["pgmap"]["bytes_used"] for _, _, data in told] == [1, 2]
     now[0] += REPEAT
-    figures.hear({"pgmap": {"bytes_used": 2}})
+    figures.observe({"pgmap": {"bytes_used": 2}})
     assert told[-1] == ("status", "f", {"pgmap": {"bytes_used": 2}})
     assert len(told) == 3
 
@@ -37,5 +37,5 @@ def test_figures_are_told_when_they_change_and_again_after_a_while(now: list[flo
 @pytest.mark.parametrize("said", [None, {}, [], "pgmap"])
 def test_an_agent_that_tells_none_changes_nothing(said: Any) -> None:
     told = Told()
-    Figures("f", told).hear(said)
+    Statistics("f", told).observe(said)
     assert told == []

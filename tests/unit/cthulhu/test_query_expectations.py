@@ -12,7 +12,7 @@ import pytest
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.errors import NoReply
 from cthulhu.requests.plan import Plan
-from cthulhu.requests.query_expectations import Asked, DeviceClassExists, OptionIs, all_told
+from cthulhu.requests.query_expectations import Asked, DeviceClassExists, OptionIs, all_confirmed
 from cthulhu.requests.user_request import State
 
 from .simulated_minion import SimulatedWorld
@@ -49,15 +49,15 @@ def answers(questions: Sequence[tuple[str, dict[str, Any]]]) -> list[Any]:
     ids=repr,
 )
 def test_the_answer_tells_whether_it_is_so(asked: Asked, so: bool) -> None:
-    assert all_told([asked], answers) is so
+    assert all_confirmed([asked], answers) is so
 
 
 def test_each_question_is_asked_once() -> None:
     asked = [DeviceClassExists("hdd", True), DeviceClassExists("nvme", False)]
     seen: list[Any] = []
-    assert all_told(asked, lambda questions: seen.append(questions) or answers(questions))  # type: ignore[func-returns-value]
+    assert all_confirmed(asked, lambda questions: seen.append(questions) or answers(questions))  # type: ignore[func-returns-value]
     assert seen == [[("osd crush class ls", {})]]
-    assert all_told([], lambda _: pytest.fail("asked for nothing"))
+    assert all_confirmed([], lambda _: pytest.fail("asked for nothing"))
 
 
 CREATE_CLASS = Plan(

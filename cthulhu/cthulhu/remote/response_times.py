@@ -7,13 +7,13 @@ import time
 from collections import OrderedDict, deque
 from collections.abc import Callable
 
-REMEMBERED = 5
+SAMPLES = 5
 """Response times kept per agent; the median ignores a single long job."""
 MARGIN = 3.0
-JOBS = 1000
+MAX_JOBS = 1000
 
 
-class Pace:
+class ResponseTimes:
     def __init__(self, monotonic: Callable[[], float] = time.monotonic) -> None:
         self._monotonic = monotonic
         self._began: OrderedDict[str, float] = OrderedDict()
@@ -21,14 +21,14 @@ class Pace:
 
     def begin(self, jid: str) -> None:
         self._began[jid] = self._monotonic()
-        if len(self._began) > JOBS:
+        if len(self._began) > MAX_JOBS:
             self._began.popitem(last=False)
 
     def end(self, jid: str, minion_id: str) -> None:
         """The job has returned, even if nobody waits for it."""
         began = self._began.pop(jid, None)
         if began is not None:
-            took = self._took.setdefault(minion_id, deque(maxlen=REMEMBERED))
+            took = self._took.setdefault(minion_id, deque(maxlen=SAMPLES))
             took.append(self._monotonic() - began)
 
     def patience(self, minion_id: str, least: float) -> float:

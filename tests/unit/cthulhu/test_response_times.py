@@ -2,26 +2,26 @@
 
 from __future__ import annotations
 
-from cthulhu.remote.pace import Pace
+from cthulhu.remote.response_times import ResponseTimes
 
 from .world import Clock
 
 
 def test_who_needs_long_is_given_longer_and_one_long_program_says_nothing() -> None:
     clock = Clock()
-    pace = Pace(clock)
+    response_times = ResponseTimes(clock)
 
     def answers(minion_id: str, *took: float) -> None:
         for seconds in took:
             jid = str(clock.time)
-            pace.begin(jid)
+            response_times.begin(jid)
             clock.advance(seconds)
-            pace.end(jid, minion_id)
+            response_times.end(jid, minion_id)
 
-    assert pace.patience("slow", 20.0) == 20.0
+    assert response_times.patience("slow", 20.0) == 20.0
     answers("slow", 30.0)
     answers("quick", 0.5, 600.0, 0.4, 0.6)
-    assert pace.patience("slow", 20.0) > 60.0
-    assert pace.patience("quick", 20.0) == 20.0
+    assert response_times.patience("slow", 20.0) > 60.0
+    assert response_times.patience("quick", 20.0) == 20.0
     answers("slow", 0.5, 0.5, 0.5)
-    assert pace.patience("slow", 20.0) == 20.0
+    assert response_times.patience("slow", 20.0) == 20.0
