@@ -1,8 +1,9 @@
-"""HostSpec: a host that is wanted."""
+"""HostSpec: the desired state of a host."""
 
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable, Mapping
 from typing import Any, ClassVar
 
 from .errors import SpecInvalid
@@ -10,16 +11,39 @@ from .making import Record
 
 _HOSTNAME = re.compile(r"[A-Za-z0-9-]{1,63}(\.[A-Za-z0-9-]{1,63})*")
 MAX_HOSTNAME = 250
+MAX_LABEL = 255
 
 
 def check_hostname(name: str) -> None:
     """Raises SpecInvalid for what cannot be a host's name."""
     if len(name) > MAX_HOSTNAME or not _HOSTNAME.fullmatch(name):
         raise SpecInvalid(
-            f"`{name}` is no host name",
+            f"`{name}` is not a valid host name",
             "It has letters, digits and hyphens, and dots between parts of at most 63 characters",
             field="hostname",
         )
+
+
+def check_labels(labels: Iterable[str]) -> None:
+    """Raises SpecInvalid."""
+    for label in labels:
+        if not (0 < len(label) <= MAX_LABEL and label.isprintable() and label == label.strip()):
+            raise SpecInvalid(
+                f"{label[:MAX_LABEL]!r} is not a valid label",
+                f"Use 1 to {MAX_LABEL} printable characters, without spaces at the ends",
+                field="labels",
+            )
+
+
+def check_location(location: Mapping[str, str]) -> None:
+    """Raises SpecInvalid."""
+    for word in (*location, *location.values()):
+        if not re.fullmatch(r"[\w.-]{1,64}", word, re.ASCII):
+            raise SpecInvalid(
+                f"{word[:80]!r} is not a valid CRUSH name",
+                "Use letters, digits, ., _ and -",
+                field="location",
+            )
 
 
 class HostSpec(Record, kw_only=True):
