@@ -59,7 +59,7 @@ def _running(database: Path) -> Iterator[CthulhuProcess]:
 
 @pytest.fixture
 def cthulhu(_running: CthulhuProcess) -> CthulhuProcess:
-    """A running cthulhu that has just heard of a cluster of three OSDs."""
+    """A running cthulhu that has just discovered a cluster of three OSDs."""
     show(_running)
     return _running
 

@@ -1,4 +1,4 @@
-"""A whole Manager that hears from us in the place of a gateway, and the calls of its RPC."""
+"""A whole Manager fed by the test instead of salt-gateway, and the calls of its RPC."""
 
 from __future__ import annotations
 

@@ -85,7 +85,7 @@ class SimulatedCeph:
 
 
 class SimulatedMinion:
-    """The `ceph` module with its journal. Dead, it hears nothing, and what it ran is cut off."""
+    """The `ceph` module with its journal. Once dead, it receives nothing, and what it ran is cut off."""
 
     def __init__(self, ceph: SimulatedCeph) -> None:
         self.ceph = ceph
@@ -191,7 +191,7 @@ class _Raised(Exception):
 
 
 class SimulatedGateway:
-    """Publishes to the minion and keeps the job cache; loses and delays what it is told to."""
+    """Publishes to the minion and keeps the job cache; loses and delays on demand."""
 
     def __init__(self, minion: SimulatedMinion) -> None:
         self.minion = minion
@@ -395,7 +395,7 @@ class SimulatedWorld:
         self.heartbeat()
 
     def heartbeat(self) -> None:
-        """A monitor's host says which versions there are (another host than the minion's)."""
+        """A mon host announces its versions (another host than the minion's)."""
         versions = self.ceph.versions()
         self.monitor.on_heartbeat(MINION, {"versions": versions, "period": 1000, "leader": True})
 

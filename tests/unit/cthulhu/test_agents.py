@@ -94,7 +94,7 @@ def test_an_older_agent_is_replaced_once_however_often_it_reports(
     assert minion.called == ["ping", "sync_all", "renew_minion"]
 
 
-def test_a_host_that_keeps_its_old_agent_is_told_of_once(
+def test_a_host_that_keeps_its_old_agent_emits_one_event(
     keeper: AgentKeeper, minion: Minion, world: World
 ) -> None:
     keeper.on_report(MINION, OLD)
@@ -112,7 +112,7 @@ def test_a_master_that_has_no_agent_to_give_is_named(
     minion.fails = {"ceph.renew_minion": FunctionMissing("'ceph.renew_minion' is not available.")}
     keeper.on_start(MINION)
     settle(lambda: keeper.sync_error(MINION))
-    assert f"file_roots must hold {SOURCE}" in world.events()[0][1]
+    assert f"file_roots must include {SOURCE}" in world.events()[0][1]
 
 
 def test_a_silent_host_is_no_failure_and_is_asked_again_as_soon_as_it_reports(

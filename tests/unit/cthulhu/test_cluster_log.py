@@ -62,20 +62,20 @@ def lines(monitor: Monitor, told: ClusterLog, count: int = 40, channel: str = "c
     return [row.id for row in rows]
 
 
-def test_the_same_question_within_moments_is_asked_once() -> None:
+def test_a_repeated_query_is_cached() -> None:
     monitor, told = Monitor(), ClusterLog(FSID, Stream())
     assert lines(monitor, told) == lines(monitor, told)
     assert monitor.asked == 1
 
 
-def test_another_question_is_asked_for_itself() -> None:
+def test_a_different_query_is_not_served_from_the_cache() -> None:
     monitor, told = Monitor(), ClusterLog(FSID, Stream())
     lines(monitor, told)
     lines(monitor, told, count=3)
     assert monitor.asked == 2
 
 
-def test_a_line_that_was_passed_on_meanwhile_makes_an_answer_old() -> None:
+def test_a_forwarded_line_expires_the_cache() -> None:
     monitor, told = Monitor(), ClusterLog(FSID, Stream())
     first = lines(monitor, told)
     line = {"stamp": 1.0, "who": "osd.1", "channel": "cluster", "level": "warn", "message": "slow"}
@@ -140,13 +140,13 @@ def test_what_a_monitor_has_forgotten_is_read_from_its_file_once(path: str) -> N
     assert monitor.read == read
 
 
-def test_a_question_that_the_monitor_answers_in_full_reads_no_file() -> None:
+def test_no_file_is_read_if_the_mon_has_enough_lines() -> None:
     monitor, told = Monitor(), ClusterLog(FSID, Stream())
     lines(monitor, told, count=1)
     assert monitor.read == []
 
 
-def test_the_file_serves_while_no_monitor_answers_and_that_is_told() -> None:
+def test_the_file_is_served_as_unconfirmed_while_no_mon_responds() -> None:
     monitor, told = Monitor(), ClusterLog(FSID, Stream())
     monitor.error = CommandRefused(errno.ETIMEDOUT, "no quorum")
     with pytest.raises(CommandRefused):

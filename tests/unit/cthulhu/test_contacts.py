@@ -43,9 +43,7 @@ def test_a_cluster_that_is_reported_each_minute_is_not_late_between_two_reports(
     assert contacts.is_stale(121)
 
 
-def test_a_host_that_was_silent_already_does_not_say_how_often_the_cluster_is_reported(
-    contacts: Contacts, clock: Clock
-) -> None:
+def test_a_silent_host_does_not_set_the_heartbeat_period(contacts: Contacts, clock: Clock) -> None:
     contacts.observe("watched", {"period": 5}, 0.0)
     clock.advance(40)
     contacts.observe("hourly", {"period": 60}, 0.0)

@@ -75,7 +75,7 @@ def put(outside: Path, service: str | None, rest: str | None, name: str = "flavo
             (outside / folder / f"{name}.py").write_text(text)
 
 
-def test_every_half_in_the_tree_has_its_twin() -> None:
+def test_every_resource_has_a_backend_and_an_endpoint() -> None:
     discovery.require_twins()
     assert set(discovery.find(SERVICE)) == set(discovery.find(REST))
     assert {"osd", "pool", "osd_config", "request", "sync_object"} <= set(discovery.find(SERVICE))
@@ -107,8 +107,8 @@ def test_a_resource_from_outside_the_tree_is_served(outside: Path, database: Pat
 @pytest.mark.parametrize(
     ("service", "rest", "name", "message"),
     [
-        (FLAVOURS, None, "flavour", "'flavour' has no twin in calamari_rest.resources"),
-        (None, "FACE = None", "flavour", "'flavour' has no twin in cthulhu.resources"),
+        (FLAVOURS, None, "flavour", "'flavour' has no module in calamari_rest.resources"),
+        (None, "FACE = None", "flavour", "'flavour' has no module in cthulhu.resources"),
         (FLAVOURS, "FACE = None", "pool", "'pool' is defined twice"),
         ("X = 1", "FACE = None", "flavour", "does not define RESOURCE"),
         ("RESOURCE = 1", "FACE = None", "flavour", "is not a resource"),
@@ -125,7 +125,7 @@ def test_what_does_not_fit_together_is_refused(
         discover(Config.load(path).resource_path)
 
 
-def test_a_half_without_its_twin_stops_the_start_in_words(outside: Path) -> None:
+def test_an_unpaired_module_prevents_the_start_with_a_message(outside: Path) -> None:
     put(outside, FLAVOURS, None)
     nothing = outside / "none.db"
     nothing.touch()
@@ -133,7 +133,7 @@ def test_a_half_without_its_twin_stops_the_start_in_words(outside: Path) -> None
     result = cthulhu.run()
     cthulhu.close()
     assert result.returncode == 2
-    assert "'flavour' has no twin in calamari_rest.resources" in result.stderr
+    assert "'flavour' has no module in calamari_rest.resources" in result.stderr
     assert "Traceback" not in result.stderr
 
 

@@ -77,7 +77,7 @@ def test_an_event_that_the_database_refuses_at_first_is_written_again(
     assert world.events() == [("INFO", "Kept")]
 
 
-def test_events_wait_for_a_database_that_is_away_and_the_stream_does_not(
+def test_events_are_queued_and_streamed_during_a_database_outage(
     world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def failing(events: list[table.NewEvent]) -> list[int]:
@@ -103,7 +103,7 @@ def test_events_wait_for_a_database_that_is_away_and_the_stream_does_not(
     stored = world.store.run(table.page, None, None, 5, None).records
     messages = [event.message for event in reversed(stored)]
     assert messages[:3] == ["1", "2", "3"]
-    assert messages[3].startswith("Events are missing here (1)")
+    assert messages[3].startswith("Events not stored while the database was unavailable: 1.")
     world.eventer.emit(Severity.INFO, "5")
     assert world.events()[-1] == ("INFO", "5")
     assert len(world.events()) == 6  # nothing twice
@@ -124,7 +124,7 @@ def test_an_event_that_the_database_refuses_is_lost_alone_and_in_the_log(
     for message in ("First", "Bad", "Last"):
         world.eventer.emit(Severity.INFO, message)
     assert world.events() == [("INFO", "First"), ("INFO", "Last")]
-    assert "An event is lost: Bad" in caplog.text
+    assert "Dropped an event that cannot be stored: Bad" in caplog.text
 
 
 @pytest.mark.parametrize(
@@ -134,7 +134,7 @@ def test_an_event_that_the_database_refuses_is_lost_alone_and_in_the_log(
         (False, ("RECOVERY", "Cluster 'ceph' regained contact")),
     ],
 )
-def test_a_cluster_that_falls_silent_or_is_heard_again_is_an_event(
+def test_losing_and_regaining_contact_are_events(
     world: World, late: bool, expected: tuple[str, str]
 ) -> None:
     emit_contact(world.eventer, "ceph", FSID, late)

@@ -35,24 +35,24 @@ def keys(told: Told) -> KeyWatch:
     return KeyWatch(told, told)  # type: ignore[arg-type]
 
 
-def test_a_key_that_waits_is_told_of_once(keys: KeyWatch, told: Told) -> None:
+def test_a_pending_key_emits_one_event(keys: KeyWatch, told: Told) -> None:
     keys.on_list([])
     for _ in range(3):
         keys.on_event({"act": "pend", "id": "node9.example.com", "result": True})
     assert told.events == [
-        (Severity.INFO, "Key of minion node9.example.com waits to be accepted"),
+        (Severity.INFO, "Key of minion node9.example.com is pending acceptance"),
     ]
     assert told.messages == [{"id": "node9.example.com", "status": "pre"}]
 
 
-def test_what_was_there_at_the_start_is_no_news(keys: KeyWatch, told: Told) -> None:
+def test_the_first_list_of_keys_emits_nothing(keys: KeyWatch, told: Told) -> None:
     keys.on_list([{"id": "old", "status": "pre"}, {"id": "one", "status": "accepted"}])
     keys.on_event({"act": "pend", "id": "old"})
     keys.on_event({"act": "accept", "id": "one"})
     assert told.messages == []
 
 
-def test_what_was_missed_is_told_by_the_next_list(keys: KeyWatch, told: Told) -> None:
+def test_the_next_list_reports_missed_changes(keys: KeyWatch, told: Told) -> None:
     keys.on_list([{"id": "one", "status": "accepted"}])
     keys.on_list([{"id": "two", "status": "pre"}])
     assert told.messages == [
@@ -70,7 +70,7 @@ def test_a_key_that_is_accepted_and_deleted_changes_the_list(keys: KeyWatch, tol
     assert told.events == []
 
 
-def test_two_hosts_with_one_id_are_told_of_once(keys: KeyWatch, told: Told) -> None:
+def test_two_hosts_with_one_id_emit_one_event(keys: KeyWatch, told: Told) -> None:
     keys.on_list([{"id": "one", "status": "accepted"}])
     for _ in range(3):
         keys.on_event({"act": "denied", "id": "one"})
@@ -83,6 +83,6 @@ def test_two_hosts_with_one_id_are_told_of_once(keys: KeyWatch, told: Told) -> N
     "data",
     [{}, {"act": "pend"}, {"act": "pend", "id": 3}, {"act": "pend", "id": "../x"}, {"id": "x"}],
 )
-def test_what_makes_no_sense_is_left_out(keys: KeyWatch, told: Told, data: dict[str, Any]) -> None:
+def test_invalid_events_are_ignored(keys: KeyWatch, told: Told, data: dict[str, Any]) -> None:
     keys.on_event(data)
     assert told.messages == []

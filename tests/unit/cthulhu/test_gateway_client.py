@@ -134,7 +134,7 @@ def test_a_job_is_published_as_the_wire_says(gateway: Gateway, peer: Peer) -> No
         ("function_not_allowed", GatewayError),
     ],
 )
-def test_a_refusal_is_told_from_an_outage(
+def test_a_rejection_is_distinguished_from_an_outage(
     gateway: Gateway, peer: Peer, code: str, error: type[Exception]
 ) -> None:
     call = gevent.spawn(gateway.keys)
@@ -144,11 +144,11 @@ def test_a_refusal_is_told_from_an_outage(
 
 
 def test_a_call_without_an_answer_ends(gateway: Gateway) -> None:
-    with pytest.raises(GatewayUnavailable, match="did not answer"):
+    with pytest.raises(GatewayUnavailable, match="did not respond"):
         gateway.keys()
 
 
-def test_a_lost_connection_ends_the_calls_and_is_made_again(
+def test_a_lost_connection_fails_the_calls_and_reconnects(
     gateway: Gateway, peer: Peer, heard: Heard
 ) -> None:
     call = gevent.spawn(gateway.keys)
@@ -163,7 +163,7 @@ def test_a_lost_connection_ends_the_calls_and_is_made_again(
     assert heard.gaps == 2  # once for each connection: events may have been missed before it
 
 
-def test_a_gateway_that_is_not_there_is_unavailable_in_words(tmp_path: Path) -> None:
+def test_a_missing_gateway_is_unavailable_with_a_reason(tmp_path: Path) -> None:
     gateway = Gateway(tmp_path / "nobody.sock", lambda *_: None, lambda: None)
     assert gateway.error == "not connected yet"
     with pytest.raises(GatewayUnavailable, match="not connected"):

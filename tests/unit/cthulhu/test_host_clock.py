@@ -24,7 +24,7 @@ def test_a_clock_that_was_set_is_believed_after_a_while() -> None:
     assert clock.ahead == 0.0
 
 
-def test_a_server_tells_how_far_its_clock_is_ahead(world: World) -> None:
+def test_a_server_row_has_the_clock_offset(world: World) -> None:
     world.heartbeat("node1", sent_at=time.time() + 30)
     ahead = world.servers.get("node1").row().clock_ahead
     assert ahead is not None

@@ -89,15 +89,13 @@ def test_silence_is_no_answer(jobs: Jobs) -> None:
         jobs.run(MINION, "ceph.x", [], timeout=0.05)
 
 
-def test_silence_while_the_gateway_is_away_is_no_answer_either(
-    jobs: Jobs, gateway: FakeGateway
-) -> None:
+def test_a_job_times_out_while_the_gateway_is_down(jobs: Jobs, gateway: FakeGateway) -> None:
     gateway.down = True
     with pytest.raises(NoAnswer):
         jobs.wait("1", MINION, 0.05, look_back=True)
 
 
-def test_a_question_whose_asker_has_left_is_not_put_again(jobs: Jobs, gateway: FakeGateway) -> None:
+def test_an_abandoned_job_is_resumed_instead_of_repeated(jobs: Jobs, gateway: FakeGateway) -> None:
     def ask(timeout: float) -> Any:
         return jobs.run(MINION, "ceph.x", [], None, timeout, resume=True)
 

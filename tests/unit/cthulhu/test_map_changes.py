@@ -103,7 +103,7 @@ def test_a_change_of_another_text_of_the_same_version_is_noticed(
     assert agents.fetched == 2
 
 
-def test_any_two_texts_are_told_apart() -> None:
+def test_a_delta_turns_any_text_into_any_other() -> None:
     chance = random.Random(5)
 
     def text(letters: bytes, most: int) -> bytes:

@@ -77,7 +77,7 @@ def test_osds_that_go_and_come(
         ((0,), {"up_from": 9, "down_at": 10}, []),
     ],
 )
-def test_what_happened_between_two_maps_that_we_hold_is_told(
+def test_changes_in_skipped_epochs_are_events(
     cluster: ClusterState, down: tuple[int, ...], facts: dict[str, int], expected: list[str]
 ) -> None:
     first = osd_map(HOSTS, down=down, epoch=10)

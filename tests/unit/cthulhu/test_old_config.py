@@ -76,7 +76,7 @@ def test_each_key_that_has_no_effect_is_named_once_and_with_its_successor(old: P
     for section, key in [*OBSOLETE, *RENAMED]:
         named = [line for line in warnings if line.startswith(f"[{section}] {key} ")]
         assert len(named) == 1, (section, key)
-    assert not any("not known" in line for line in warnings), warnings
+    assert not any("is unknown" in line for line in warnings), warnings
 
 
 def test_a_warning_never_shows_a_value(old: Path) -> None:
@@ -92,8 +92,8 @@ def test_a_key_that_nobody_knows_is_named(tmp_path: Path) -> None:
     path = tmp_path / "calamari.conf"
     path.write_text("[cthulhu]\nlog_levle = DEBUG\n[nosuch]\na = b\n")
     assert Config.load(path).warnings == (
-        "[cthulhu] log_levle is not known and has no effect",
-        "[nosuch] a is not known and has no effect",
+        "[cthulhu] log_levle is unknown and has no effect",
+        "[nosuch] a is unknown and has no effect",
     )
 
 

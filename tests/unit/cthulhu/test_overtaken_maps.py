@@ -75,7 +75,7 @@ def test_a_fetch_that_an_event_has_overtaken_is_dropped(
     assert world.monitor.refresh(PGS) == world.ceph.versions()[PGS]
 
 
-def test_the_next_event_is_news_again(world: SimulatedWorld) -> None:
+def test_the_next_event_is_accepted_again(world: SimulatedWorld) -> None:
     for _ in range(3):
         newest = change(world)
         world.monitor.on_heartbeat(MINION, told(world, time.time()))

@@ -145,7 +145,7 @@ def test_a_group_that_nobody_has_reported_yet_is_not_said_to_be_missing(
     assert maps.view.placement_groups.one("3.6")[0].pgid == "3.6"
 
 
-def test_a_pool_of_which_the_manager_told_only_some_groups_is_asked_for_again_soon(
+def test_a_partly_reported_pool_is_fetched_again_soon(
     maps: Maps, agent: Agent, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     now = time.time()
@@ -191,7 +191,7 @@ def test_sorting_reads_each_block_once(maps: Maps, monkeypatch: pytest.MonkeyPat
     assert len(read) == 3 + 1 + 1 + 3
 
 
-def test_what_was_searched_once_is_kept_until_it_is_fetched_anew(maps: Maps, agent: Agent) -> None:
+def test_a_scan_is_cached_until_the_next_fetch(maps: Maps, agent: Agent) -> None:
     first = every(maps).scan()
     assert len(first.rows) == sum(SIZES.values())
     assert every(maps).scan() is first

@@ -48,11 +48,11 @@ def answers(questions: Sequence[tuple[str, dict[str, Any]]]) -> list[Any]:
     ],
     ids=repr,
 )
-def test_the_answer_tells_whether_it_is_so(asked: Asked, so: bool) -> None:
+def test_an_expectation_is_checked_against_the_reply(asked: Asked, so: bool) -> None:
     assert all_confirmed([asked], answers) is so
 
 
-def test_each_question_is_asked_once() -> None:
+def test_each_query_runs_once() -> None:
     asked = [DeviceClassExists("hdd", True), DeviceClassExists("nvme", False)]
     seen: list[Any] = []
     assert all_confirmed(asked, lambda questions: seen.append(questions) or answers(questions))  # type: ignore[func-returns-value]
@@ -68,7 +68,7 @@ CREATE_CLASS = Plan(
 )
 
 
-def test_a_plan_with_questions_is_journalled_as_plain_data() -> None:
+def test_a_plan_with_queries_is_journalled_as_plain_data() -> None:
     told = msgspec.json.decode(msgspec.json.encode(CREATE_CLASS))
     assert msgspec.convert(told, Plan) == CREATE_CLASS
 
@@ -118,11 +118,11 @@ def test_monitors_that_do_not_answer_leave_it_open(
     request = its_minion_died_over_it(world, monkeypatch)
 
     def silent(*_: Any) -> list[Any]:
-        raise NoReply("node1 has not answered within 8 s")
+        raise NoReply("node1 did not respond within 8 s")
 
     monkeypatch.setattr(world.monitor.view, "ask", silent)
     world.minion.alive = True
-    world.wait_for(lambda: "cluster of now" in world.requests.get(request).status)
+    world.wait_for(lambda: "cannot check the cluster" in world.requests.get(request).status)
     assert world.state(request) is State.UNKNOWN
     monkeypatch.setattr(world.monitor.view, "ask", lambda *_: [classes(world)])
     assert world.finish(request) is State.COMPLETE

@@ -21,7 +21,7 @@ def _says(name: str, epoch: int, quorum: list[int], state: str | None = None) ->
     return msgspec.convert(raw, MonStatus)
 
 
-def test_the_clusters_opinion_counts_when_nobody_else_has_one() -> None:
+def test_the_clusters_mon_status_counts_when_there_is_no_other() -> None:
     quorum = quorum_of(MAP, _says("a", 4, [0, 2]), {})
     assert quorum == Quorum(frozenset({"a", "c"}), "a")
 
@@ -41,17 +41,17 @@ def test_a_mon_that_has_taken_part_in_no_election_is_out() -> None:
     assert quorum_of(MAP, _says("a", 4, [0, 1, 2]), own).members == {"a", "b"}
 
 
-def test_a_newer_election_replaces_the_clusters_opinion() -> None:
+def test_a_newer_election_supersedes_the_clusters_mon_status() -> None:
     own = {"a": _says("a", 6, [0, 1])}
     assert quorum_of(MAP, _says("c", 4, [0, 1, 2]), own).members == {"a", "b"}
 
 
-def test_an_older_opinion_of_a_mon_is_no_news() -> None:
+def test_an_older_mon_status_is_ignored() -> None:
     own = {"a": _says("a", 4, [0, 1]), "c": _says("c", 3, [])}
     assert quorum_of(MAP, _says("b", 6, [0, 1, 2]), own).members == ALL
 
 
-def test_different_opinions_of_one_election_make_each_mon_speak_for_itself() -> None:
+def test_after_conflicting_reports_only_each_mons_own_counts() -> None:
     own = {"a": _says("a", 4, [0, 1]), "b": _says("b", 4, [0, 1])}
     assert quorum_of(MAP, _says("c", 4, [0, 1, 2]), own).members == {"a", "b"}
 
@@ -71,18 +71,18 @@ def test_fewer_than_a_majority_are_no_quorum() -> None:
     assert quorum_of(MAP, _says("a", 4, [0]), {}) == NOBODY
 
 
-def test_half_of_the_mons_are_no_majority() -> None:
+def test_half_of_the_mons_are_no_quorum() -> None:
     two = as_mon_map(mon_map(["a", "b"]))
     assert quorum_of(two, None, {"b": None}) == NOBODY
 
 
-def test_without_any_status_the_map_tells_its_quorum() -> None:
+def test_without_any_status_the_monmap_gives_the_quorum() -> None:
     assert quorum_of(as_mon_map(mon_map(MONS, quorum=[1, 2])), None, {}) == Quorum(
         frozenset({"b", "c"}), "b"
     )
 
 
-def test_who_says_that_it_leads_leads() -> None:
+def test_a_mon_that_reports_itself_as_leader_is_the_leader() -> None:
     own = {"b": _says("b", 4, [0, 1, 2], "leader")}
     assert quorum_of(MAP, _says("a", 4, [0, 1, 2]), own, "c").leader == "b"
 

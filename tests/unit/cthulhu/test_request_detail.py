@@ -37,11 +37,11 @@ def typed(*commands: Command, kind: str = "osd_map") -> list[str]:
         (("calamari cache flush", {"pool": "hot"}), "rados -p hot cache-flush-evict-all"),
     ],
 )
-def test_commands_are_told_as_one_types_them(command: Command, line: str) -> None:
+def test_commands_are_shown_as_command_lines(command: Command, line: str) -> None:
     assert typed(command) == [line]
 
 
-def test_a_program_is_told_without_its_secrets() -> None:
+def test_a_program_is_shown_without_its_secrets() -> None:
     options = {"args": ["config-key", "set", "name", "hunter2"], "limit": 60}
     assert typed(("ceph", options), kind="async_command") == [
         f"ceph config-key set name '{HIDDEN}'"
@@ -53,11 +53,14 @@ def test_what_only_our_agent_can_do_is_no_command() -> None:
     assert typed(("ceph.selftest_wait", {"arg": [1]}), kind="salt") == []
 
 
-def test_a_failure_tells_what_was_done_before_it() -> None:
+def test_a_failure_lists_the_commands_already_executed() -> None:
     commands: list[Command] = [("osd set", {"key": key}) for key in "abcdefgh"]
     plan = Plan(kind="osd_map", headline="", commands=commands)
     assert failure_message(plan, 0, "No") == "No"
-    assert failure_message(plan, 1, "No") == "No. Done before that, and not undone: ceph osd set a"
+    assert (
+        failure_message(plan, 1, "No")
+        == "No. Already executed, and not rolled back: ceph osd set a"
+    )
     assert failure_message(plan, 7, "No").endswith("; ceph osd set e; and 2 more")
     program = Plan(kind="async_command", headline="", commands=[("ceph", {"args": ["x"]})])
     assert failure_message(program, 1, "It ended with 1") == "It ended with 1"

@@ -325,12 +325,12 @@ def test_a_refusal_of_the_gateway_is_tried_again(world: SimulatedWorld) -> None:
     world.gateway.refuses = True
     request = submit(world)
     world.wait_for(lambda: world.store.steps.count((SUBMITTED, NEW)) >= 2)
-    assert "refuses" in world.requests.get(request).status
+    assert "Rejected by" in world.requests.get(request).status
     assert world.finish(request) is COMPLETE
     assert world.ceph.creations == ["p"]
 
 
-def test_start_and_end_are_told_as_events(world: SimulatedWorld) -> None:
+def test_start_and_end_emit_events(world: SimulatedWorld) -> None:
     nothing_goes_wrong(world)
     assert world.eventer.messages == [
         "Started: Creating pool 'p'",

@@ -7,7 +7,7 @@ from cthulhu.remote.response_times import ResponseTimes
 from .world import Clock
 
 
-def test_who_needs_long_is_given_longer_and_one_long_program_says_nothing() -> None:
+def test_slow_agents_get_longer_timeouts_but_one_long_job_does_not_count() -> None:
     clock = Clock()
     response_times = ResponseTimes(clock)
 

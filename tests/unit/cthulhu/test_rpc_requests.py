@@ -37,7 +37,7 @@ def request_row(cthulhu: CthulhuProcess, identifier: str) -> Any:
     return cthulhu.get("request", identifier, fsid=None)
 
 
-def test_a_change_becomes_a_request_that_is_carried_out(cthulhu: CthulhuProcess) -> None:
+def test_a_change_becomes_a_request_that_is_executed(cthulhu: CthulhuProcess) -> None:
     minion_that_does_it(cthulhu)
     caller = Sender(user="zoë", remote="10.1.2.3")
     reply = cthulhu.rpc.update("osd", "0", {"in": False}, fsid=FSID, caller=caller)
@@ -68,7 +68,7 @@ def test_no_change_is_304_and_no_request(cthulhu: CthulhuProcess) -> None:
     assert len(cthulhu.get("request")) == before
 
 
-def test_a_key_makes_a_repeated_call_the_first_request(cthulhu: CthulhuProcess) -> None:
+def test_an_idempotency_key_returns_the_first_request(cthulhu: CthulhuProcess) -> None:
     minion_that_does_it(cthulhu)
     first = Sender(user="ann", idempotency_key=str(uuid4()))
     other = Sender(user="bob", idempotency_key=first.idempotency_key)

@@ -55,7 +55,9 @@ def test_a_list_and_its_objects_agree(cthulhu: CthulhuProcess) -> None:
     assert cthulhu.get("sync_object", "osd_map")["epoch"] == EPOCH[0]
 
 
-def test_commands_that_the_original_did_not_have_are_told_apart(cthulhu: CthulhuProcess) -> None:
+def test_commands_that_the_original_did_not_have_are_listed_separately(
+    cthulhu: CthulhuProcess,
+) -> None:
     scrubs, more = ["scrub", "deep_scrub", "repair"], ["lost", "destroy", "purge", "move"]
     rows = [(row["valid_commands"], row["more_commands"]) for row in cthulhu.get("osd")]
     assert rows == [(scrubs, ["move"]), ([], more), (scrubs, ["move"])]
@@ -64,7 +66,7 @@ def test_commands_that_the_original_did_not_have_are_told_apart(cthulhu: Cthulhu
     assert told == {"1": {"valid_commands": [], "more_commands": more}}
 
 
-def test_a_reply_tells_version_age_and_freshness(cthulhu: CthulhuProcess) -> None:
+def test_a_reply_has_version_age_and_freshness(cthulhu: CthulhuProcess) -> None:
     headers = cthulhu.rpc.list("osd", fsid=FSID).headers
     assert headers["X-Calamari-Version"] == f"osd_map={EPOCH[0]}"
     assert 0 <= float(headers["X-Calamari-Age"]) < 5
@@ -110,13 +112,13 @@ def test_a_map_known_to_be_superseded_is_not_shown_as_fresh(cthulhu: CthulhuProc
     assert age("osd") < 1.0
 
 
-def test_a_map_that_cannot_be_read_leaves_the_last_good_one_and_is_told(
+def test_an_invalid_map_keeps_the_last_good_one_and_is_reported(
     cthulhu: CthulhuProcess,
 ) -> None:
     cthulhu.gateway.cluster_says(osd_map=(EPOCH[0] + 1, b'{"epoch": "'))
     error = wait_for(lambda: cthulhu.get("cluster", FSID, fsid=None).get("error"), cthulhu.log)
     assert MINION in error
-    assert "cannot be read" in error
+    assert "an invalid map" in error
     assert len(cthulhu.get("osd")) == 3
     show(cthulhu)
     assert not cthulhu.get("cluster", FSID, fsid=None)["error"]
@@ -130,7 +132,7 @@ def test_a_cluster_without_maps_is_not_ready_yet(cthulhu: CthulhuProcess) -> Non
     assert (problem.status, problem.code) == (503, "not_ready")
 
 
-def test_what_calls_itself_a_cluster_without_an_fsid_is_ignored(cthulhu: CthulhuProcess) -> None:
+def test_a_cluster_without_a_valid_fsid_is_ignored(cthulhu: CthulhuProcess) -> None:
     cthulhu.gateway.cluster_says("../../etc")
     show(cthulhu)
     assert "../../etc" not in [row["id"] for row in cthulhu.get("cluster", fsid=None)]
@@ -213,7 +215,7 @@ def test_ten_thousand_osds_are_encoded_once(cthulhu: CthulhuProcess) -> None:
         ("POST", "/v1/request/no-such-request/command/cancel", b"", 404, "not_found"),
     ],
 )
-def test_what_cannot_be_is_refused_in_words(
+def test_invalid_calls_are_rejected_with_a_reason(
     cthulhu: CthulhuProcess, method: str, path: str, body: bytes, status: int, code: str
 ) -> None:
     answered, problem = raw(cthulhu, method, path, body)
@@ -279,7 +281,7 @@ def test_another_user_is_refused(cthulhu: CthulhuProcess) -> None:
 # The stream
 
 
-def test_the_stream_tells_what_changed(cthulhu: CthulhuProcess) -> None:
+def test_the_stream_publishes_changes(cthulhu: CthulhuProcess) -> None:
     stream = cthulhu.rpc.stream(f"{cthulhu.rpc.status().instance}-999999")
     messages = (message for message in stream if message is not None)
     assert next(messages).type == "resync"
@@ -320,7 +322,7 @@ def test_a_restart_serves_the_last_maps_as_stale_with_their_age(database: Path) 
         wait_for(lambda: cthulhu.rpc.list("osd", fsid=FSID).headers["X-Calamari-Stale"] == "false")
         second = cthulhu.run()
         assert second.returncode == 2
-        assert "another cthulhu listens" in second.stderr
+        assert "another cthulhu is listening" in second.stderr
 
 
 def test_a_change_is_taken_as_soon_as_a_restarted_cthulhu_answers(database: Path) -> None:

@@ -16,7 +16,7 @@ def _late(world: World) -> list[str]:
     return [server.fqdn for server in world.servers.servers() if server.late]
 
 
-def test_a_server_is_late_after_three_of_its_periods_and_that_is_said_once(world: World) -> None:
+def test_a_server_is_late_after_three_periods_with_one_event(world: World) -> None:
     world.clock.advance(100)
     world.heartbeat("node1", period=10)
     world.heartbeat("node2", period=60)
@@ -35,7 +35,7 @@ def test_a_server_is_late_after_three_of_its_periods_and_that_is_said_once(world
     assert len(world.events()) == 3
 
 
-def test_a_server_that_is_heard_again_regained_contact(world: World) -> None:
+def test_a_server_that_reports_again_regained_contact(world: World) -> None:
     world.heartbeat("node1")
     world.clock.advance(31)
     world.servers.tick()
@@ -96,7 +96,7 @@ def test_a_restart_remembers_the_servers(world: World) -> None:
     assert again.servers.minion_of("node1") == "node1"
 
 
-def test_a_server_not_heard_since_a_restart_is_neither_well_nor_late_yet(world: World) -> None:
+def test_a_server_is_unknown_until_it_reports_after_a_restart(world: World) -> None:
     world.heartbeat("node1", service("osd", 0))
     world.heartbeat("node2")
     again = world.again()
@@ -116,7 +116,7 @@ def test_a_restart_repeats_no_event(world: World) -> None:
     assert again.events() == []
 
 
-def test_a_change_while_we_were_away_is_an_event(world: World) -> None:
+def test_a_change_during_a_restart_is_an_event(world: World) -> None:
     world.heartbeat("node1", service("osd", 0), problems=[PROBLEM])
     again = world.again()
     again.heartbeat("node1", service("osd", 0), boot_time=1_700_009_999)
@@ -137,7 +137,7 @@ def test_after_a_restart_silence_counts_from_the_start(world: World) -> None:
     assert _late(again) == ["node1"]
 
 
-def test_lateness_survives_a_restart_so_that_its_end_is_told(world: World) -> None:
+def test_lateness_survives_a_restart_so_that_recovery_is_an_event(world: World) -> None:
     world.heartbeat("node1")
     world.clock.advance(31)
     world.servers.tick()

@@ -196,7 +196,7 @@ def test_a_missing_package_while_daemons_run_is_an_upgrade_under_way(world: Worl
     assert world.events()[1:] == [("INFO", "Ceph 16.2.15 installed on node1")]
 
 
-def test_an_agent_that_could_not_look_stops_no_service(world: World) -> None:
+def test_a_heartbeat_without_services_stops_none(world: World) -> None:
     world.heartbeat("node1", service("osd", 0))
     world.heartbeat("node1", services=None, ceph_version=None, problems=[PROBLEM])
     row = world.row("node1")
@@ -224,7 +224,7 @@ def test_an_older_heartbeat_that_comes_late_is_ignored(world: World) -> None:
     assert world.services("node1") == {"osd.0": True}
 
 
-def test_a_minion_whose_clock_was_set_back_is_heard_again(world: World) -> None:
+def test_heartbeats_are_accepted_after_a_clock_was_set_back(world: World) -> None:
     world.heartbeat("node1", service("osd", 0), sent_at=9000.0)
     world.heartbeat("node1", sent_at=2000.0)
     assert world.services("node1") == {"osd.0": False}
@@ -247,7 +247,7 @@ def test_two_minions_of_one_fqdn_are_told_apart_by_their_ids(world: World) -> No
     assert world.services("localhost") == {"osd.0": True}
     assert world.services("b") == {"osd.1": True}
     warnings = [message for severity, message in world.events() if severity == "WARNING"]
-    assert "Minions a and b both call themselves localhost; the latter is shown as b" in warnings
+    assert "Minions a and b both report the FQDN localhost; the latter is shown as b" in warnings
     assert len(warnings) == 2
 
 
@@ -260,7 +260,7 @@ def test_a_minion_cannot_keep_the_name_of_another(world: World) -> None:
     assert world.servers.minion_of("impostor") == "impostor"
 
 
-def test_a_host_installed_anew_under_another_minion_id_takes_over_its_name(world: World) -> None:
+def test_a_host_reinstalled_under_another_minion_id_takes_over_its_name(world: World) -> None:
     world.heartbeat("node1", service("osd", 0), minion_id="old")
     world.clock.advance(31)
     world.servers.tick()
@@ -320,7 +320,7 @@ def test_an_election_makes_new_rows_of_mons_and_none_of_servers(world: World) ->
     assert len(world.messages("server")) == 1
 
 
-def test_the_stream_tells_each_change_of_a_server(world: World) -> None:
+def test_the_stream_publishes_each_change_of_a_server(world: World) -> None:
     world.heartbeat("node1", service("osd", 0))
     world.heartbeat("node1")
     rows = world.messages("server")

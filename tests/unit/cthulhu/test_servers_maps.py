@@ -31,7 +31,7 @@ def test_hosts_without_an_agent_are_unmanaged_servers(world: World) -> None:
     assert world.events() == []
 
 
-def test_what_an_osd_says_of_its_host_counts_more_than_its_crush_bucket(world: World) -> None:
+def test_osd_metadata_takes_precedence_over_the_crush_bucket(world: World) -> None:
     _receive(world, osd_map({"node1-ssd": [0], "node1": [1]}, metadata={0: "node1", 1: "node1"}))
     assert _fqdns(world) == ["node1"]
     assert world.services("node1") == {"osd.0": True, "osd.1": True}

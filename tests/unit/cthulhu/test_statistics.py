@@ -22,7 +22,7 @@ def now(monkeypatch: pytest.MonkeyPatch) -> list[float]:
     return clock
 
 
-def test_figures_are_told_when_they_change_and_again_after_a_while(now: list[float]) -> None:
+def test_statistics_are_published_on_change_and_periodically(now: list[float]) -> None:
     told = Told()
     figures = Statistics("f", told)
     for used in (1, 1, 2):
@@ -35,7 +35,7 @@ def test_figures_are_told_when_they_change_and_again_after_a_while(now: list[flo
 
 
 @pytest.mark.parametrize("said", [None, {}, [], "pgmap"])
-def test_an_agent_that_tells_none_changes_nothing(said: Any) -> None:
+def test_a_heartbeat_without_statistics_publishes_nothing(said: Any) -> None:
     told = Told()
     Statistics("f", told).observe(said)
     assert told == []

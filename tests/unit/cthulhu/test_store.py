@@ -22,7 +22,7 @@ def _break() -> NoReturn:
     raise Broken
 
 
-def test_calls_are_carried_out_in_the_order_in_which_they_were_made(store: Store) -> None:
+def test_calls_run_in_order(store: Store) -> None:
     seen: list[int] = []
     for number in range(20):
         store.later(seen.append, number)

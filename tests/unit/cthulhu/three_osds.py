@@ -1,4 +1,4 @@
-"""A cluster of three OSDs, as a running cthulhu hears of it from a scripted gateway."""
+"""A cluster of three OSDs, reported to a running cthulhu by a scripted gateway."""
 
 from __future__ import annotations
 

@@ -23,7 +23,7 @@ OTHER_FSID = "5c3aa5c4-d5d4-4d0a-b8a0-b2a6f3a5d002"
 
 
 class Clock:
-    """Monotonic seconds that pass when told to."""
+    """Monotonic seconds that advance on demand."""
 
     def __init__(self) -> None:
         self.time = 1000.0
