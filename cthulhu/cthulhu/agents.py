@@ -199,5 +199,5 @@ class AgentKeeper:
                 missing = error
                 gevent.sleep(REFRESH)
         raise SyncFailed(
-            f"salt-master does not serve the agent ({missing}): its file_roots must include {SOURCE}"
+            f"salt-master has no agent to serve ({missing}): its file_roots must include {SOURCE}"
         )

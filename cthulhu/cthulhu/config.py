@@ -214,7 +214,7 @@ class Config:
 
     @property
     def user_id(self) -> int | None:
-        """The uid of `user`, None when none is configured. Raises ConfigError for an unknown one."""
+        """The uid of `user`, if set. Raises ConfigError for an unknown user."""
         if not self.user:
             return None
         try:

@@ -190,8 +190,8 @@ class _Diagnosis:
                 "key",
                 FAILED,
                 f"No minion key for {minion_id}: its salt-minion has never connected",
-                f"printf 'master: <this server>\\nid: {minion_id}\\n' >/etc/salt/minion.d/master.conf"
-                " && systemctl restart salt-minion  # on the host",
+                f"printf 'master: <this server>\\nid: {minion_id}\\n'"
+                " >/etc/salt/minion.d/master.conf && systemctl restart salt-minion  # on the host",
             )
         key = keys[0]
         shown = f"(fingerprint {key.get('fingerprint')})"

@@ -55,7 +55,7 @@ class DryRun(msgspec.Struct):
 
 
 class BulkCall(msgspec.Struct):
-    """The body of `POST …/<resource>/bulk`: each object has an `id`, for PATCH also attributes."""
+    """The body of `POST …/<resource>/bulk`: objects with `id` and, for PATCH, attributes."""
 
     verb: Literal["PATCH", "DELETE"]
     objects: list[dict[str, Any]]

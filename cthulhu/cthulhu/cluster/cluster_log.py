@@ -121,13 +121,8 @@ class ClusterLog:
 
     def latest(self, count: int, channel: str, level: str) -> list[LogEntryRow]:
         """The last `count` lines that were forwarded or read from a file, oldest first."""
-        known = {row.id: row for rows in (*self._from_files.values(), self._ring) for row in rows}
-        wanted = [
-            row
-            for row in known.values()
-            if channel in ("*", row.channel) and is_at_least(row.level, level)
-        ]
-        return sorted(wanted, key=lambda row: row.stamp or "")[-count:]
+        rows = [row for rows in (*self._from_files.values(), self._ring) for row in rows]
+        return merged([row for row in rows if channel in ("*", row.channel)], level)[-count:]
 
     def due_files(self, channel: str) -> list[str]:
         """The channels matching `channel` whose files are due to be read."""
@@ -144,7 +139,17 @@ class ClusterLog:
         self._from_files[channel] = list(kept.values())
 
 
-def is_at_least(level: str, wanted: str) -> bool:
+def merged(rows: list[LogEntryRow], level: str) -> list[LogEntryRow]:
+    """The rows of at least that level, without duplicates, oldest first."""
+    by_id = {row.id: row for row in rows if _is_at_least(row.level, level)}
+    return sorted(by_id.values(), key=lambda row: row.stamp or "")
+
+
+def level_of(priority: str) -> str:
+    return LEVEL_OF_PRIORITY.get(priority, priority.strip("[]").lower())
+
+
+def _is_at_least(level: str, wanted: str) -> bool:
     """Unknown levels always pass."""
     if level not in LEVELS or wanted not in LEVELS:
         return True
@@ -157,13 +162,12 @@ def rows_of_reply(reply: Any) -> list[LogEntryRow]:
 
 
 def _row_of_entry(entry: dict[str, Any]) -> LogEntryRow:
-    priority = str(entry.get("priority", ""))
     return row_of(
         str(entry.get("stamp", "")),
         int(entry.get("seq") or 0),
         str(entry.get("name") or entry.get("rank") or ""),
         str(entry.get("channel") or "cluster"),
-        LEVEL_OF_PRIORITY.get(priority, priority.strip("[]").lower()),
+        level_of(str(entry.get("priority", ""))),
         str(entry.get("message", "")),
     )
 
@@ -176,14 +180,8 @@ def row_of(moment: str, seq: int, who: str, channel: str, level: str, message: s
 
 def _row(line: _WireLine) -> LogEntryRow:
     stamp = from_epoch(line.stamp)
-    return LogEntryRow(
-        id=_identifier(stamp, line.who, line.seq),
-        stamp=iso(stamp),
-        who=line.who,
-        channel=line.channel,
-        level=line.level,
-        message=line.message,
-    )
+    identifier = _identifier(stamp, line.who, line.seq)
+    return LogEntryRow(identifier, iso(stamp), line.who, line.channel, line.level, line.message)
 
 
 def _identifier(stamp: datetime | None, who: str, seq: int) -> str:

@@ -130,7 +130,7 @@ class Crush(msgspec.Struct, dict=True):
 
     @cached_property
     def osds_by_rule(self) -> dict[int, frozenset[int]]:
-        """Rule id to the OSDs below the buckets it takes. Rules that take the same share one set."""
+        """Rule id to the OSDs below the buckets it takes. Equal sets are shared."""
         items = {bucket.id: bucket.items for bucket in self.buckets}
         below: dict[int, frozenset[int]] = {}
 

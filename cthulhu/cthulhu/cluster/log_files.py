@@ -7,7 +7,7 @@ import re
 
 from ..errors import AgentFailed, GatewayUnavailable, NoReply
 from ..yielding import yielding
-from .cluster_log import LEVEL_OF_PRIORITY, LogEntryRow, row_of
+from .cluster_log import LogEntryRow, level_of, row_of
 from .view import ClusterView
 
 log = logging.getLogger(__name__)
@@ -45,9 +45,8 @@ def rows_of_text(text: str) -> list[LogEntryRow]:
     for line in yielding(text.splitlines()):
         found = _LINE.fullmatch(line)
         if found:
-            level = LEVEL_OF_PRIORITY.get(found["priority"], found["priority"].strip("[]").lower())
-            words = (found["who"], found["channel"], level, found["message"])
-            rows.append(row_of(found["stamp"], int(found["seq"]), *words))
+            fields = found["who"], found["channel"], level_of(found["priority"]), found["message"]
+            rows.append(row_of(found["stamp"], int(found["seq"]), *fields))
     return rows
 
 

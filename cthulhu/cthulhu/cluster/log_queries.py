@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ..errors import CalamariError, Invalid
-from .cluster_log import LEVELS, ClusterLog, LogEntryRow, is_at_least, rows_of_reply
+from .cluster_log import LEVELS, ClusterLog, LogEntryRow, merged, rows_of_reply
 from .log_files import read_files
 from .single_flight import is_unavailable
 from .view import ClusterView
@@ -57,24 +57,17 @@ def last_lines(
     rows: list[LogEntryRow] = []
     try:
         (reply,) = view.ask([("log last", given)], timeout=TIMEOUT)
-        rows = [row for row in rows_of_reply(reply) if is_at_least(row.level, level)]
+        rows = rows_of_reply(reply)
     except CalamariError as error:
         if not is_unavailable(error):
             raise
         failure = error
-    merged = _merged(log.latest(count, channel, level), rows, count)
-    due_files = log.due_files(channel) if len(merged) < count else []
-    for name in due_files:
+    lines = merged([*log.latest(count, channel, level), *rows], level)[-count:]
+    for name in log.due_files(channel) if len(lines) < count else ():
         log.cache_file(name, read_files(view, name))
-    if due_files:
-        merged = _merged(log.latest(count, channel, level), rows, count)
+        lines = merged([*log.latest(count, channel, level), *rows], level)[-count:]
     if failure is None:
-        log.cache(query, generation, merged)
-    elif not merged:
+        log.cache(query, generation, lines)
+    elif not lines:
         raise failure
-    return merged, failure is None
-
-
-def _merged(former: list[LogEntryRow], rows: list[LogEntryRow], count: int) -> list[LogEntryRow]:
-    by_id = {row.id: row for row in [*former, *rows]}
-    return sorted(by_id.values(), key=lambda row: row.stamp or "")[-count:]
+    return lines, failure is None

@@ -6,7 +6,7 @@ from datetime import datetime
 
 from ..errors import Invalid
 from ..persistence.listing import moment
-from .cluster_log import FILE_CHANNELS, ClusterLog, LogEntryRow, is_at_least
+from .cluster_log import FILE_CHANNELS, ClusterLog, LogEntryRow, merged
 from .log_files import read_files
 from .log_queries import MOST_LINES, last_lines, log_query
 from .view import ClusterView
@@ -28,8 +28,7 @@ def asked_lines(
     if len(rows) >= MOST_LINES and _begins_after(rows, since):
         channels = FILE_CHANNELS if channel == "*" else (channel,)
         written = [row for name in channels for row in read_files(view, name)]
-        by_id = {row.id: row for row in (*written, *rows) if is_at_least(row.level, level)}
-        rows = sorted(by_id.values(), key=lambda row: row.stamp or "")
+        rows = merged([*written, *rows], level)
     found = [row for row in rows if _within(row, since, until)]
     return found[-count:] if count else [], confirmed
 

@@ -210,8 +210,8 @@ class ClusterMonitor:
         self.ensure_version(sync_type, change["version"], minion_id)
 
     def _is_overtaken(self, sync_type: str, current_at: float) -> bool:
-        """Whether we hold a digest-versioned map from later than `current_at` (our clock). If a newer map
-        is dropped by mistake, the next heartbeat announces it again."""
+        """Whether we hold a digest-versioned map from after `current_at` (our clock). If a newer
+        map is dropped by mistake, the next heartbeat announces it again."""
         if sync_type in ORDERED:
             return False
         overtaken = current_at < self._current_at.get(sync_type, 0.0)

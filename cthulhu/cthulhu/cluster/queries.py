@@ -64,13 +64,8 @@ class QueryClient:
 
         Raises CommandRefused at the first that fails, and what `call` raises.
         """
-        answer = self.call(
-            "ceph.rados_commands",
-            self._fsid,
-            self._name,
-            [list(command) for command in commands],
-            timeout=timeout,
-        )
+        listed = [list(command) for command in commands]
+        answer = self.call("ceph.rados_commands", self._fsid, self._name, listed, timeout=timeout)
         if not isinstance(answer, dict) or "error" not in answer:
             raise AgentFailed(f"The agent returned {answer!r:.200}")
         if answer["error"]:

@@ -32,12 +32,8 @@ class ServerEvents:
         self._emit(Severity.INFO, server, message, "added")
         for other in all_servers:
             if other is not server and other.managed and other.hostname == server.hostname:
-                self._emit(
-                    Severity.WARNING,
-                    server,
-                    f"Servers {server.fqdn} and {other.fqdn} have the same host name"
-                    f" {server.hostname}",
-                )
+                message = f"Servers {server.fqdn} and {other.fqdn} have the same host name"
+                self._emit(Severity.WARNING, server, f"{message} {server.hostname}")
 
     def name_taken(self, fqdn: str, holder: str | None, minion_id: str) -> None:
         self._eventer.emit(
@@ -59,13 +55,9 @@ class ServerEvents:
         self._emit(Severity.INFO, server, message, "package/changed")
 
     def late(self, server: ServerState) -> None:
-        self._emit(
-            Severity.WARNING,
-            server,
-            f"Server {server.fqdn} is late reporting in, last report at {iso(server.last_contact)}",
-            "lateReporting",
-            "contact",
-        )
+        last = iso(server.last_contact)
+        message = f"Server {server.fqdn} is late reporting in, last report at {last}"
+        self._emit(Severity.WARNING, server, message, "lateReporting", "contact")
 
     def regained(self, server: ServerState) -> None:
         message = f"Server {server.fqdn} regained contact"

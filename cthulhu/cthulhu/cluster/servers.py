@@ -230,7 +230,7 @@ class ServerMonitor:
             inventory.forget_cluster(fsid)
 
     def delete(self, fqdn: str) -> None:
-        """Raises NotFound. A server whose agent still reports comes back with its next heartbeat."""
+        """Raises NotFound. The server comes back if its agent sends another heartbeat."""
         self.get(fqdn)
         with self._changes() as inventory:
             inventory.remove(fqdn)

@@ -1,11 +1,11 @@
-"""Events on Salt's event bus, for reactors and scripts that were written for the original Calamari."""
+"""Forwards events to Salt's event bus, for reactors written for the original Calamari."""
 
 from __future__ import annotations
 
 import logging
+from collections import deque
 
 import gevent
-from gevent.queue import Empty, Queue
 
 from ..errors import GatewayError, GatewayUnavailable
 from ..persistence.events import NewEvent
@@ -24,24 +24,21 @@ class SaltBus:
     def __init__(self, gateway: Gateway, prefix: str) -> None:
         self._gateway = gateway
         self._prefix = prefix
-        self._waiting: Queue[tuple[str, NewEvent]] = Queue()
+        self._waiting: deque[tuple[str, NewEvent]] = deque()
         self._sender: gevent.Greenlet[[], None] | None = None
 
     def send(self, topic: str, event: NewEvent) -> None:
         """`topic` is the end of the tag, such as `ceph/server/added`. Never blocks."""
-        if self._waiting.qsize() >= MAX_QUEUED:
+        if len(self._waiting) >= MAX_QUEUED:
             log.warning("Not sent to Salt's event bus: %s", event.message)
             return
-        self._waiting.put_nowait((topic, event))
+        self._waiting.append((topic, event))
         if self._sender is None or self._sender.dead:
             self._sender = gevent.spawn(self._send_all)
 
     def _send_all(self) -> None:
-        while True:
-            try:
-                topic, event = self._waiting.get_nowait()
-            except Empty:
-                return
+        while self._waiting:
+            topic, event = self._waiting.popleft()
             tags = {name: getattr(event, name) for name in TAGS}
             data = {
                 "message": event.message,

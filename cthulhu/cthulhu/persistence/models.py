@@ -35,7 +35,6 @@ class UserRequestRecord(models.Model):
     completed_at = models.DateTimeField(null=True)
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_user_request"
         constraints = [
             models.UniqueConstraint(
@@ -59,7 +58,6 @@ class EventRecord(models.Model):
     matter = models.TextField(null=True)
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_event"
 
 
@@ -76,7 +74,6 @@ class ServerRecord(models.Model):
     """Services, agent state and problems, as ServerMonitor keeps them."""
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_server"
 
 
@@ -86,7 +83,6 @@ class ClusterRecord(models.Model):
     update_time = models.DateTimeField()
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_cluster"
 
 
@@ -100,7 +96,6 @@ class SyncObjectRecord(models.Model):
     data = models.BinaryField()
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_sync_object"
         indexes = [models.Index(fields=["fsid", "sync_type", "when"])]
 
@@ -117,7 +112,6 @@ class HealthCheckRecord(models.Model):
     until = models.DateTimeField(null=True)
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_health_check"
         indexes = [
             models.Index(fields=["fsid", "since"], name="cthulhu_health_since"),
@@ -135,7 +129,6 @@ class HealthMuteRecord(models.Model):
     since = models.DateTimeField()
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_health_mute"
         constraints = [
             models.UniqueConstraint(fields=["fsid", "code"], name="one_note_per_muted_check")
@@ -158,7 +151,6 @@ class FlagHoldRecord(models.Model):
     unset_request = models.CharField(max_length=36, null=True)
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_flag_hold"
         constraints = [
             models.UniqueConstraint(
@@ -190,7 +182,6 @@ class NotificationTargetRecord(models.Model):
     error = models.TextField(default="")
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_notification_target"
 
 
@@ -208,7 +199,6 @@ class AlertRuleRecord(models.Model):
     enabled = models.BooleanField()
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_alert_rule"
 
 
@@ -223,7 +213,6 @@ class AlertRecord(models.Model):
     seen = models.DateTimeField()
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_alert"
         constraints = [
             models.UniqueConstraint(fields=["rule", "fsid", "object"], name="one_alert_per_object")
@@ -243,7 +232,6 @@ class AlertMuteRecord(models.Model):
     since = models.DateTimeField()
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_alert_mute"
         constraints = [
             models.UniqueConstraint(
@@ -271,7 +259,6 @@ class WantedHostRecord(models.Model):
     added_by = models.CharField(max_length=150)
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_wanted_host"
 
 
@@ -282,7 +269,6 @@ class HostReportRecord(models.Model):
     report = models.JSONField()
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_host_report"
 
 
@@ -300,7 +286,6 @@ class WantedClusterRecord(models.Model):
     policy = models.JSONField(default=dict)
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_wanted_cluster"
 
 
@@ -317,7 +302,6 @@ class DeclarationRecord(models.Model):
     changed_by = models.CharField(max_length=150)
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_declaration"
         constraints = [
             models.UniqueConstraint(fields=["name", "version"], name="one_declaration_a_version")
@@ -337,7 +321,6 @@ class WantedServiceRecord(models.Model):
     changed_by = models.CharField(max_length=150)
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_wanted_service"
         constraints = [
             models.UniqueConstraint(fields=["fsid", "name"], name="one_service_per_name")
@@ -365,7 +348,6 @@ class OsdRemovalRecord(models.Model):
     user = models.CharField(max_length=150)
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_osd_removal"
         constraints = [
             models.UniqueConstraint(fields=["fsid", "osd_id"], name="one_removal_per_osd")

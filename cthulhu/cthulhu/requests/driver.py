@@ -52,6 +52,11 @@ class Driver(ABC):
                 self._say(self.request, f"Waiting for salt-gateway: {error}")
                 gevent.sleep(RETRY)
 
+    @property
+    def _minion_id(self) -> str:
+        """The minion of the current attempt."""
+        return self.request.record.minion_id or ""
+
     def _move(self, state: State, **changes: Any) -> None:
         self._commit(self.request, self.request.move(state, **changes))
 

@@ -45,15 +45,15 @@ class EndingRunner(Runner):
             super()._resolve_unknown()
 
     def _end(self) -> None:
-        minion_id = self.request.record.minion_id or ""
+        minion_id = self._minion_id
         try:
             answer = self._jobs.run(
                 minion_id, "ceph.end_program", [self.request.key], timeout=END_TIMEOUT
             )
         except (NoAnswer, JobFailed, GatewayError) as error:
             self._set_unknown(
-                f"Cancelled, but {minion_id} is not responding, so the {self.what} may still be running "
-                f"({error}). Cancel again to abandon it"
+                f"Cancelled, but {minion_id} is not responding, so the {self.what} may still be "
+                f"running ({error}). Cancel again to abandon it"
             )
             gevent.sleep(driver.RETRY)
             return

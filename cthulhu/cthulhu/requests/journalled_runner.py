@@ -153,7 +153,7 @@ class JournalledRunner(Driver):
             gevent.sleep(driver.RETRY)
 
     def _not_after(self) -> float:
-        return self._clock_of(self.request.record.minion_id or "") + valid_for(self.request)
+        return self._clock_of(self._minion_id) + valid_for(self.request)
 
     def _await_return(self) -> None:
         record = self.request.record
@@ -171,10 +171,8 @@ class JournalledRunner(Driver):
 
     def _wait(self) -> Any:
         """The return of our job. Raises NoAnswer or JobFailed."""
-        record = self.request.record
-        return self._jobs.wait(
-            record.jid or "", record.minion_id or "", self._patience(), self._look_back
-        )
+        jid = self.request.record.jid or ""
+        return self._jobs.wait(jid, self._minion_id, self._patience(), self._look_back)
 
     def _returned(self, result: Any) -> None:
         self._executed(result)
@@ -194,7 +192,7 @@ class JournalledRunner(Driver):
         `raised`: the job's error, if any; with it, an attempt that never started is a final
         failure.
         """
-        minion_id = self.request.record.minion_id or ""
+        minion_id = self._minion_id
         try:
             state, result = self._outcome(minion_id)
         except (NoAnswer, JobFailed, GatewayError) as error:

@@ -46,7 +46,7 @@ class PoolIs(msgspec.Struct, frozen=True, tag="pool"):
 
 
 class ProfileIs(msgspec.Struct, frozen=True, tag="erasure_profile"):
-    """The erasure-code profile exists with at least these parameters; `values` None: it does not."""
+    """The erasure-code profile has at least these parameters; `values` None: it is absent."""
 
     name: str
     values: dict[str, str] | None

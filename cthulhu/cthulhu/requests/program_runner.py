@@ -43,11 +43,10 @@ class ProgramRunner(EndingRunner):
         return changes
 
     def _publish(self, jid: str) -> None:
-        record = self.request.record
         self._started = False
         tool, options = self.request.plan.commands[0]
         self._gateway.publish(
-            record.minion_id or "",
+            self._minion_id,
             "ceph.start_program",
             [self._cluster.fsid, tool, options["args"], options["limit"]],
             jid,
@@ -101,7 +100,7 @@ class ProgramRunner(EndingRunner):
         total = int(result["results"][0].get("total") or 0)
         try:
             output = self._jobs.run(
-                record.minion_id or "",
+                self._minion_id,
                 "ceph.program_output",
                 [self.request.key, max(0, total - LAST_OUTPUT), LAST_OUTPUT],
                 timeout=driver.ASK_TIMEOUT,

@@ -54,9 +54,8 @@ class Runner(JournalledRunner):
         return self._cluster.clock_of(minion_id)
 
     def _publish(self, jid: str) -> None:
-        record = self.request.record
         self._gateway.publish(
-            record.minion_id or "",
+            self._minion_id,
             "ceph.rados_commands",
             [self._cluster.fsid, self._cluster.view.conf_name, self.request.plan.commands],
             jid,
@@ -85,7 +84,7 @@ class Runner(JournalledRunner):
             gevent.sleep(driver.RETRY)
         else:
             self._set_unknown(
-                f"{why}; it may have been partly executed. Check the cluster, then cancel this request"
+                f"{why}; it may have been partly executed. Check, then cancel this request"
             )
 
     def _queries_confirm(self) -> bool:

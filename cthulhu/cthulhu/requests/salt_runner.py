@@ -48,12 +48,9 @@ class SaltRunner(Driver):
             self._fail("agent_error", str(refused))
 
     def _await_return(self) -> None:
-        record = self.request.record
-        minion_id = record.minion_id or ""
+        jid, minion_id = self.request.record.jid or "", self._minion_id
         try:
-            result = self._jobs.wait(
-                record.jid or "", minion_id, driver.RETURN_TIMEOUT, self._look_back
-            )
+            result = self._jobs.wait(jid, minion_id, driver.RETURN_TIMEOUT, self._look_back)
         except NoAnswer:
             self._look_back = True
             self._ask(minion_id)

@@ -55,7 +55,7 @@ def require_twins(resource_path: Sequence[Path] = ()) -> None:
     """Raises DiscoveryError unless every backend has an endpoint and vice versa."""
     service, rest = find(SERVICE, resource_path), find(REST, resource_path)
     unpaired = [
-        f"the resource {name!r} has no module in {side.package} (or {side.folder}/ of resource_path)"
+        f"the resource {name!r} has no module in {side.package} or <resource_path>/{side.folder}"
         for side, missing in ((REST, service.keys() - rest), (SERVICE, rest.keys() - service))
         for name in sorted(missing)
     ]

@@ -189,11 +189,9 @@ class ClusterCalls:
     def _existing(self, cluster: ClusterMonitor, resource: ClusterResource, text: str) -> Any:
         """The id of an existing object. Raises NotFound."""
         if isinstance(resource, FetchedResource):
-            identifier = resource.parse_id(text)
-            resource.check(cluster.view, identifier)
-            return identifier
-        rows = self._rows(cluster, resource)
-        _find(resource, rows, text)
+            resource.check(cluster.view, resource.parse_id(text))
+        else:
+            _find(resource, self._rows(cluster, resource), text)
         return resource.parse_id(text)
 
     def _valid_commands(
