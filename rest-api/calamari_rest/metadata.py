@@ -1,4 +1,4 @@
-"""The reply to OPTIONS: the fields that each verb accepts, for whoever may use it."""
+"""The reply to OPTIONS: the fields of each method that the user may call."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from .permissions import permits
 from .roles import GrantedRole, role_of_request
 
 
-class FaceMetadata(SimpleMetadata):
+class EndpointMetadata(SimpleMetadata):
     def determine_actions(self, request: Request, view: APIView) -> dict[str, Any]:
         actions: dict[str, Any] = {}
         inputs = getattr(view, "input_serializers", None)

@@ -1,5 +1,4 @@
-"""What the REST API itself keeps: API tokens, the audit trail, roles
-(role_models.py), and boards of graphs (metrics/board_models.py)."""
+"""The REST API's own tables: tokens, custom roles, boards and the audit trail."""
 
 from __future__ import annotations
 
@@ -8,24 +7,22 @@ import secrets
 from datetime import timedelta
 from typing import Any, Final
 
-from django.contrib.auth.models import User
+from django.conf import settings
+from django.contrib.auth.models import Group, User
 from django.db import models
 from django.utils import timezone
 
 from cthulhu.persistence.audit import AuditRecord
 
-from .metrics.board_models import MetricsBoard
-from .role_models import CustomRole
-
 __all__ = ["ApiToken", "AuditRecord", "CustomRole", "MetricsBoard"]
 
 TOKEN_BYTES: Final = 32
 KEY_LENGTH: Final = 15
-"""So many of a token's first characters are its name, which opens nothing."""
+"""Length of the prefix that identifies a token; it cannot authenticate."""
 
 
 class ApiToken(models.Model):
-    """A token that stands for its user in `Authorization: Token ...`. Only its digest is kept."""
+    """Authenticates its user in `Authorization: Token ...`. Only its digest is stored."""
 
     digest = models.CharField(max_length=128, primary_key=True)
     token_key = models.CharField(max_length=25, db_index=True)
@@ -35,7 +32,7 @@ class ApiToken(models.Model):
     name = models.CharField(max_length=100, blank=True, default="")
     read_only = models.BooleanField(default=False)
     last_used = models.DateTimeField(null=True)
-    """Within a minute (authentication.USE_NOTED_EACH)."""
+    """Accurate to authentication.LAST_USED_RESOLUTION."""
 
     class Meta:
         app_label = "calamari_rest"
@@ -45,7 +42,7 @@ class ApiToken(models.Model):
     def issue(
         cls, user: User, name: str = "", read_only: bool = False, lasting: timedelta | None = None
     ) -> tuple[ApiToken, str]:
-        """A new one, and the text that its owner must keep: nobody can tell it again."""
+        """A new record, and the token itself, which cannot be recovered later."""
         text = secrets.token_hex(TOKEN_BYTES)
         made = cls.objects.create(
             digest=digest_of(text),
@@ -70,5 +67,40 @@ class ApiToken(models.Model):
 
 
 def digest_of(token: str) -> str:
-    """A token is long and random, so that a fast digest is safe."""
+    """Tokens are long and random, so a fast digest is safe."""
     return hashlib.sha512(token.encode()).hexdigest()
+
+
+class CustomRole(models.Model):
+    """The permissions of a group's members. The group has the role's name; a group that has no row
+    here and is not a built-in role grants nothing."""
+
+    group = models.OneToOneField(
+        Group, on_delete=models.CASCADE, primary_key=True, related_name="custom_role"
+    )
+    description = models.CharField(max_length=500, blank=True, default="")
+    grants = models.JSONField(default=dict)
+    """Scope to a list of permissions (scopes.py)."""
+
+    class Meta:
+        app_label = "calamari_rest"
+        db_table = "calamari_custom_role"
+
+
+class MetricsBoard(models.Model):
+    """A user's saved set of graphs."""
+
+    owner = models.ForeignKey(settings.AUTH_USER_MODEL, on_delete=models.CASCADE)
+    name = models.CharField(max_length=100)
+    shared = models.BooleanField(default=False)
+    content = models.JSONField()
+    """`graphs`, `from`, `until`, `compare` and `variables`, as the API shows them."""
+    created = models.DateTimeField(auto_now_add=True)
+    changed = models.DateTimeField(auto_now=True)
+
+    class Meta:
+        app_label = "calamari_rest"
+        db_table = "calamari_metrics_board"
+        constraints = [
+            models.UniqueConstraint(fields=["owner", "name"], name="metrics_board_name"),
+        ]

@@ -1,4 +1,4 @@
-"""The rule of every endpoint that is not explicitly open: what a role may do there."""
+"""The default permission check of every view."""
 
 from __future__ import annotations
 
@@ -7,19 +7,19 @@ from typing import TYPE_CHECKING
 from rest_framework.permissions import SAFE_METHODS, BasePermission
 from rest_framework.request import Request
 
+from .grants import allows, required_permissions
 from .roles import AnyRole, GrantedRole, Role, role_of_request
-from .scopes import allows, rights_for
 
 if TYPE_CHECKING:
-    # Imported while rest_framework.views is: it reads the settings that name this module.
+    # rest_framework.views imports this module, through the settings.
     from rest_framework.views import APIView
 
 
 def permits(role: AnyRole, view: APIView, method: str) -> bool:
-    """`readonly` may use the safe methods, `read/write` and superusers all of them; a role that an
-    administrator made those that its grants cover, by the view's `resource` (scopes.py).
+    """`readonly` may use the safe methods, `read/write` and superusers all methods, and a custom
+    role those that its grants cover for the view's `resource` (grants.py).
 
-    A view may name `superuser_methods`, which need a superuser.
+    A view's `superuser_methods` need a superuser.
     """
     if method in getattr(view, "superuser_methods", ()):
         return role is Role.SUPERUSER
@@ -27,14 +27,12 @@ def permits(role: AnyRole, view: APIView, method: str) -> bool:
         resource = getattr(view, "resource", "")
         action = getattr(view, "action_map", {}).get(method.lower(), "")
         command = getattr(view, "kwargs", {}).get("command", "")
-        rights = rights_for(method, resource, action, command)
-        return all(allows(role.grants, right, resource) for right in rights)
+        permissions = required_permissions(method, resource, action, command)
+        return all(allows(role.grants, permission, resource) for permission in permissions)
     return role.may_read if method in SAFE_METHODS else role.may_write
 
 
 class HasRole(BasePermission):
-    """Whoever is logged in and has a role that permits the call."""
-
     def has_permission(self, request: Request, view: APIView) -> bool:
         if not request.user.is_authenticated:
             return False

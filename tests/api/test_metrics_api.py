@@ -102,7 +102,7 @@ def test_what_a_wildcard_matches_is_named_in_the_legends(reader: Client, store: 
 def test_no_data_yet_is_said_and_is_no_error(reader: Client, store: Path) -> None:
     data = get(reader, f"{METRICS}/osd_space?object=2")
     assert (data["state"], data["age"], data["series"]) == ("no_data", None, [])
-    assert data["message"] == "There are no data in this range (yet)."
+    assert data["message"] == "No data in this range."
     assert "BlueStore" in get(reader, f"{METRICS}/osd_commit?object=2")["message"]
 
 
@@ -214,7 +214,7 @@ def test_the_latest_values_of_the_cluster_come_without_being_asked_for_by_name(
     assert found["measures"]["fill"]["values"] == [0.25]
     assert found["measures"]["unfound"] == {
         "unit": "objects",
-        "title": "Objects without a copy",
+        "title": "Unfound objects",
         "state": "no_data",
         "newest": None,
         "age": None,

@@ -18,7 +18,7 @@ CONFIG = load_config()
 
 CALAMARI_RPC_SOCKET = CONFIG.rpc_socket
 CALAMARI_RESOURCE_PATH = CONFIG.resource_path
-# Another build of the browser UI than the one in this tree: several people can work on it side by side.
+# The environment can select a build of the browser UI other than the one in this tree.
 CALAMARI_UI = Path(
     os.environ.get("CALAMARI_UI") or Path(__file__).resolve().parents[1] / "ui" / "dist"
 )
@@ -56,7 +56,7 @@ MIDDLEWARE = [
     "django.contrib.sessions.middleware.SessionMiddleware",
     "django.middleware.csrf.CsrfViewMiddleware",
     "django.contrib.auth.middleware.AuthenticationMiddleware",
-    # These three only prepare: nothing is read before the trail and the limits have had their say.
+    # The three above are lazy: nothing is read before the audit trail and the limits have run.
     "calamari_rest.audit.audit_trail",
     "calamari_web.middleware.limits",
 ]
@@ -112,7 +112,7 @@ AXES_CLIENT_IP_CALLABLE = "calamari_rest.remote.remote_address"
 AXES_VERBOSE = False
 # Failures are kept for the lockout; who logged in when is in the audit trail.
 AXES_DISABLE_ACCESS_LOG = True
-# The login view itself answers a lockout, so axes' middleware has nothing to do.
+# The login view handles lockouts itself, so axes' middleware is not needed.
 SILENCED_SYSTEM_CHECKS = ["axes.W002"]
 
 STATIC_URL = "/static/"
@@ -187,23 +187,21 @@ SPECTACULAR_SETTINGS = {
 }
 
 
-def _is_worth_a_line(record: logging.LogRecord) -> bool:
-    # "Come again" is an ordinary answer too: while cthulhu starts, everybody gets it.
+def _should_log(record: logging.LogRecord) -> bool:
+    # A 503 is routine: every call gets one while cthulhu starts.
     return getattr(record, "status_code", None) != 503
 
 
 LOGGING = {
     "version": 1,
     "disable_existing_loggers": False,
-    "filters": {
-        "worth_a_line": {"()": "django.utils.log.CallbackFilter", "callback": _is_worth_a_line}
-    },
+    "filters": {"should_log": {"()": "django.utils.log.CallbackFilter", "callback": _should_log}},
     "formatters": {"line": {"format": "%(asctime)s %(levelname)s %(name)s: %(message)s"}},
     "handlers": {"stderr": {"class": "logging.StreamHandler", "formatter": "line"}},
     "root": {"handlers": ["stderr"], "level": CONFIG.log_level},
     "loggers": {
         # 4xx are ordinary answers, and their URLs would only fill the log.
-        "django.request": {"level": "ERROR", "filters": ["worth_a_line"]},
+        "django.request": {"level": "ERROR", "filters": ["should_log"]},
         "django.db.backends": {"level": "INFO"},
         "axes": {"level": "WARNING"},
     },

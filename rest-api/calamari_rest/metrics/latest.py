@@ -1,4 +1,4 @@
-"""The newest values of all objects of a scope, and lists of those that stand out."""
+"""The latest values of all objects of a scope, and top lists."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ from django.conf import settings
 from cthulhu.metrics.measures import Measure, Scope, TopList
 from cthulhu.metrics.readings import Readings, check_store, read_measure
 
-from .computed import Kept, computed
-from .graph_data import judged
+from .computed import Cached, computed
+from .graph_data import freshness_state
 from .objects import Objects
 
 WINDOWS: Final = (0, 300, 900, 3600, 21600)
-"""Seconds; a few, so that few results are kept."""
+"""In seconds. A fixed set keeps the cache small."""
 
 
 def rounded(window: int) -> int:
@@ -33,12 +33,12 @@ def table(
     ids = list(objects.ids(scope))
     shown = {}
     for measure in measures:
-        kept = readings(objects.fsid, measure, ids, window)
-        values = kept.value.values
+        cached = readings(objects.fsid, measure, ids, window)
+        values = cached.value.values
         shown[measure.name] = {
             "unit": measure.unit,
             "title": measure.title,
-            **_freshness(kept.value),
+            **_freshness(cached.value),
             "values": [values.get(each) for each in ids],
         }
     return {
@@ -50,26 +50,26 @@ def table(
     }
 
 
-def top(objects: Objects, wanted: TopList, window: int, limit: int) -> dict[str, Any]:
+def top(objects: Objects, top_list: TopList, window: int, limit: int) -> dict[str, Any]:
     """Raises StoreUnavailable."""
-    measure = wanted.measure
+    measure = top_list.measure
     ids = objects.ids(measure.scope)
     found = readings(objects.fsid, measure, ids, window).value
-    # What was removed since the values were computed is not shown.
-    there = found.values.keys() & set(ids)
-    highest = list(islice((each for each in found.ranked if each in there), limit))
+    # Skip objects removed since the values were computed.
+    existing = found.values.keys() & set(ids)
+    highest = list(islice((each for each in found.ranked if each in existing), limit))
     names, servers = _names(objects, measure.scope, highest)
     freshness = _freshness(found)
     return {
-        "list": wanted.id,
-        "title": wanted.title,
+        "list": top_list.id,
+        "title": top_list.title,
         "scope": measure.scope,
         "measure": measure.name,
         "unit": measure.unit,
         "window": window,
         "state": freshness["state"],
         "age": freshness["age"],
-        "count": len(there),
+        "count": len(existing),
         "total": len(ids),
         "results": [
             {
@@ -83,8 +83,8 @@ def top(objects: Objects, wanted: TopList, window: int, limit: int) -> dict[str,
     }
 
 
-def readings(fsid: str, measure: Measure, ids: Sequence[str], window: int) -> Kept[Readings]:
-    """Of all objects, at most an interval old. Raises StoreUnavailable."""
+def readings(fsid: str, measure: Measure, ids: Sequence[str], window: int) -> Cached[Readings]:
+    """The values of all objects, at most one interval old. Raises StoreUnavailable."""
     root = Path(settings.CALAMARI_WHISPER_PATH)
     check_store(root)
     interval: int = settings.CALAMARI_METRICS_INTERVAL
@@ -95,7 +95,7 @@ def readings(fsid: str, measure: Measure, ids: Sequence[str], window: int) -> Ke
 
 def _freshness(found: Readings) -> dict[str, Any]:
     now = time.time()
-    state, _ = judged(found.newest, now, settings.CALAMARI_METRICS_INTERVAL)
+    state, _ = freshness_state(found.newest, now, settings.CALAMARI_METRICS_INTERVAL)
     age = None if found.newest is None else max(0.0, round(now - found.newest, 1))
     return {"state": state, "newest": found.newest, "age": age}
 
@@ -103,7 +103,7 @@ def _freshness(found: Readings) -> dict[str, Any]:
 def _names(
     objects: Objects, scope: Scope, ids: Sequence[str]
 ) -> tuple[dict[str, str], dict[str, str | None]]:
-    """What people call these objects where that is not the id, and the hosts of OSDs."""
+    """Display names that differ from the ids, and the hosts of OSDs."""
     if scope is Scope.OSD:
         osds = objects.osds()
         servers = {each: osds[each].server for each in ids if each in osds}

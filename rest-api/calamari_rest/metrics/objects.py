@@ -1,20 +1,17 @@
-"""The objects that graphs are about, as cthulhu knows them now."""
+"""The objects that graphs can show, as cthulhu currently knows them."""
 
 from __future__ import annotations
 
-from collections import OrderedDict
 from collections.abc import Callable, Sequence
 from typing import Any
 
 import msgspec
 from rest_framework.request import Request
 
-from calamari_rest.remote import caller_of, rpc
+from calamari_rest.remote import DecodedReplies, caller_of, rpc
 from cthulhu import wire
 from cthulhu.metrics.measures import Scope
-from cthulhu.rpc.client import Reply, RpcError
-
-KEPT = 64
+from cthulhu.rpc.client import RpcError
 
 
 class Osd(msgspec.Struct):
@@ -67,10 +64,9 @@ class _OsdRatios(msgspec.Struct):
 
 
 class Objects:
-    """Of one cluster, as the caller may see it. RpcError (404) for a cluster that there is not."""
+    """The objects of one cluster, as the caller may see them. RpcError (404) if it is unknown."""
 
-    _decoded: OrderedDict[tuple[str, str], tuple[str, Any]] = OrderedDict()
-    """The latest decoded lists by ETag."""
+    _decoded = DecodedReplies(64)
 
     def __init__(self, request: Request, fsid: str) -> None:
         self.fsid = fsid
@@ -78,14 +74,13 @@ class Objects:
 
     @classmethod
     def forget(cls) -> None:
-        """Everything that was decoded."""
-        cls._decoded.clear()
+        cls._decoded.entries.clear()
 
     def check_cluster(self) -> None:
         rpc().get("cluster", self.fsid, caller=self._caller)
 
     def checked(self, scope: Scope, identifier: str) -> str:
-        """The id as it is in names of series. Raises RpcError, 404 for an object that there is not."""
+        """The id as used in series names. Raises RpcError (404) for an unknown object."""
         if scope is Scope.MDS:
             if identifier not in self.mdss():
                 raise _not_found("mds", identifier)
@@ -114,7 +109,7 @@ class Objects:
         return found
 
     def osds(self) -> dict[str, Osd]:
-        """By id as text, in the order of the ids. What is answered is kept: do not change it."""
+        """By id as a string, in id order. The result is cached: do not modify it."""
         found: dict[str, Osd] = self._list(
             "osd", "id,server", list[Osd], lambda osds: {str(osd.id): osd for osd in osds}
         )
@@ -138,7 +133,6 @@ class Objects:
         return sorted({*active, *(mds.name for mds in found.standbys)} - {""})
 
     def osd_counts(self) -> dict[str, int]:
-        """How many there are: `total`, `up`, `in`."""
         found: dict[str, int] = self._list("osd", "up,in", list[_OsdState], _counted)
         return found
 
@@ -148,51 +142,25 @@ class Objects:
         return found.all
 
     def ratios(self) -> tuple[float, float]:
-        """Shares of an OSD's space from which on it is nearfull, and full; 0: not known yet."""
+        """The nearfull and full ratios; 0 if not known yet."""
         found = self._map("osd_map", _OsdRatios) or _OsdRatios()
         return found.nearfull_ratio, found.full_ratio
 
     def _list(
         self, resource: str, fields: str, kind: Any, shape: Callable[[Any], Any] = lambda rows: rows
     ) -> Any:
-        """`shape` makes of the rows what is kept."""
+        """`shape` transforms the rows before they are cached."""
         query = [("fields", fields)]
-        return self._decode(
-            (resource, fields),
-            lambda body: shape(msgspec.json.decode(body, type=kind)),
+        return self._decoded.get(
+            (self.fsid, resource, fields),
             lambda etag: rpc().list(
                 resource, fsid=self.fsid, query=query, caller=self._caller, if_none_match=etag
             ),
+            lambda body: shape(msgspec.json.decode(body, type=kind)),
         )
 
     def _map(self, name: str, kind: Any) -> Any:
-        return self._decode(
-            (name, "map"),
-            lambda body: msgspec.json.decode(body, type=kind | None),
-            lambda etag: rpc().get(
-                "sync_object", name, fsid=self.fsid, caller=self._caller, if_none_match=etag
-            ),
-        )
-
-    def _decode(
-        self,
-        what: tuple[str, str],
-        decode: Callable[[bytes], Any],
-        ask: Callable[[str | None], Reply],
-    ) -> Any:
-        key = (self.fsid, "/".join(what))
-        etag, known = self._decoded.get(key, (None, None))
-        reply = ask(etag)
-        if reply.status == 304:
-            return known
-        found = decode(reply.body)
-        etag = reply.headers.get(wire.ETAG)
-        if etag:
-            self._decoded[key] = (etag, found)
-            self._decoded.move_to_end(key)
-        while len(self._decoded) > KEPT:
-            self._decoded.popitem(last=False)
-        return found
+        return self._decoded.raw_map(self.fsid, name, kind, self._caller)
 
 
 def _counted(osds: list[_OsdState]) -> dict[str, int]:

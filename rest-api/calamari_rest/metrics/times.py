@@ -1,4 +1,4 @@
-"""Ranges of time as callers write them."""
+"""Parses time ranges."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from calamari_rest.inputs import Parameter, WholeNumber
 DEFAULT_SPAN: Final = 24 * 3600
 LONGEST_SPAN: Final = 5 * 366 * 24 * 3600
 DEFAULT_POINTS: Final = 1000
-MOST_POINTS: Final = 10_000
+MAX_POINTS: Final = 10_000
 LATEST: Final = 2**32 - 1
 """whisper keeps times in 32 bits."""
 
@@ -34,20 +34,20 @@ _text = serializers.CharField(max_length=40)
 _FORMS = "`-24h` (s, min, h, d, w, mon, y), `now`, seconds since 1970, or ISO 8601"
 
 RANGE_PARAMETERS: Final = (
-    Parameter("from", _text, f"Begin: {_FORMS}. 24 hours before `until` by default"),
+    Parameter("from", _text, f"Start: {_FORMS}. 24 hours before `until` by default"),
     Parameter("until", _text, "End, in the same forms; now by default"),
     Parameter(
         "max_points",
-        WholeNumber(min_value=1, max_value=MOST_POINTS),
-        f"Points of each series at most; means are taken of more. {DEFAULT_POINTS} by default",
+        WholeNumber(min_value=1, max_value=MAX_POINTS),
+        f"Maximum points per series; more are averaged. {DEFAULT_POINTS} by default",
     ),
 )
 
 
-def read_range(asked: dict[str, str], now: float) -> tuple[int, int]:
+def read_range(params: dict[str, str], now: float) -> tuple[int, int]:
     """`(from, until)` in seconds since 1970. Raises ValidationError with the parameter's name."""
-    until = _moment(asked["until"], "until", now) if "until" in asked else now
-    start = _moment(asked["from"], "from", now) if "from" in asked else until - DEFAULT_SPAN
+    until = _moment(params["until"], "until", now) if "until" in params else now
+    start = _moment(params["from"], "from", now) if "from" in params else until - DEFAULT_SPAN
     if start >= until:
         raise ValidationError({"from": ["Must be before `until`"]})
     if until - start > LONGEST_SPAN:
@@ -58,9 +58,9 @@ def read_range(asked: dict[str, str], now: float) -> tuple[int, int]:
 def _moment(text: str, name: str, now: float) -> float:
     found = _seconds(text.strip(), now)
     if found is None:
-        raise ValidationError({name: [f"Is not a time: {_FORMS}"]})
+        raise ValidationError({name: [f"Invalid time: {_FORMS}"]})
     if not 0 <= found <= LATEST:
-        raise ValidationError({name: ["Is too far away"]})
+        raise ValidationError({name: ["Out of range"]})
     return found
 
 

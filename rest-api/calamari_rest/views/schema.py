@@ -1,4 +1,4 @@
-"""The API's description: for programs (`schema`), for people (`docs`), and its root."""
+"""The OpenAPI document (`schema`), its HTML rendering (`docs`), and the API root."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 
 from calamari_rest.base import CalamariView, json_response
-from calamari_rest.faces import all_faces
+from calamari_rest.faces import all_endpoints
 
 METHODS = ("get", "post", "put", "patch", "delete")
 
@@ -51,7 +51,7 @@ class SchemaView(CalamariView):
 
 
 class DocsView(CalamariView):
-    """The same for people, as one page that needs no script."""
+    """The API documentation as one page without scripts."""
 
     resource = "schema"
 
@@ -63,14 +63,14 @@ class DocsView(CalamariView):
 
 
 class RootView(CalamariView):
-    """Where everything is."""
+    """Links to the top-level resources."""
 
     resource = "schema"
 
     @extend_schema(exclude=True)
     def get(self, request: Request) -> Response:
         here = request.build_absolute_uri("/api/v2/")
-        names = [face.name for face in all_faces() if face.is_global]
+        names = [endpoint.name for endpoint in all_endpoints() if endpoint.is_global]
         others = ["user", "info", "auth/login", "auth/logout", "auth/token", "audit", "role"]
         return Response(
             {name: here + name for name in sorted([*names, *others, "stream", "schema", "docs"])}
@@ -92,7 +92,7 @@ def _groups(document: dict[str, Any]) -> list[dict[str, Any]]:
                     "summary": operation.get("summary", ""),
                     "description": operation.get("description", ""),
                     "parameters": operation.get("parameters", []),
-                    "fields": _fields(document, _body_schema(operation)),
+                    "fields": _fields(document, _content_schema(operation.get("requestBody", {}))),
                     "replies": [
                         {
                             "status": status,
@@ -109,10 +109,6 @@ def _groups(document: dict[str, Any]) -> list[dict[str, Any]]:
 def _content_schema(reply: dict[str, Any]) -> dict[str, Any]:
     schema: dict[str, Any] = reply.get("content", {}).get("application/json", {}).get("schema", {})
     return schema
-
-
-def _body_schema(operation: dict[str, Any]) -> dict[str, Any]:
-    return _content_schema(operation.get("requestBody", {}))
 
 
 def _fields(document: dict[str, Any], schema: dict[str, Any]) -> list[dict[str, Any]]:

@@ -191,7 +191,7 @@ def test_sorting_reads_each_block_once(maps: Maps, monkeypatch: pytest.MonkeyPat
     assert len(read) == 3 + 1 + 1 + 3
 
 
-def test_a_scan_is_cached_until_the_next_fetch(maps: Maps, agent: Agent) -> None:
+def test_a_search_is_cached_until_the_next_fetch(maps: Maps, agent: Agent) -> None:
     first = every(maps).scan()
     assert len(first.rows) == sum(SIZES.values())
     assert every(maps).scan() is first
