@@ -1,4 +1,4 @@
-"""AgentKeeper: brings Calamari's agent to the hosts, in the version that belongs to this server."""
+"""AgentKeeper: syncs this server's version of the agent to the minions."""
 
 from __future__ import annotations
 
@@ -23,20 +23,20 @@ log = logging.getLogger(__name__)
 
 SOURCE = Path(__file__).resolve().parents[2] / "salt"
 """What the master's `file_roots` must hold."""
-AT_ONCE = 10
-PING_LIMIT = 10.0
-SYNC_LIMIT = 120.0
-RENEW_LIMIT = 20.0
-FIRST_PAUSE = 5.0
-LONGEST_PAUSE = 3600.0
+MAX_CONCURRENT = 10
+PING_TIMEOUT = 10.0
+SYNC_TIMEOUT = 120.0
+RENEW_TIMEOUT = 20.0
+FIRST_BACKOFF = 5.0
+MAX_BACKOFF = 3600.0
 REFRESH, REFRESHES = 3.0, 4
-"""A minion notices the modules that a sync has brought some seconds later."""
-OBEYED_AFTER = 90.0
-"""Seconds after which a minion that was renewed no longer reports with the old agent."""
+"""A minion loads newly synced modules only some seconds later."""
+RESTART_GRACE = 90.0
+"""Seconds for which a restarting minion may still report the old agent version."""
 
 
 def shipped_version(source: Path = SOURCE) -> str:
-    """The version of the agent in `source`: its number, and a digest of its code."""
+    """The version of the agent in `source`: its number and a digest of its code."""
     place = source / "_utils" / "calamari_agent" / "__init__.py"
     spec = importlib.util.spec_from_file_location("calamari_agent_version", place)
     assert spec is not None
@@ -46,31 +46,29 @@ def shipped_version(source: Path = SOURCE) -> str:
     return str(module.__version__)
 
 
-class AgentNotBrought(Exception):
-    """The minion did what it was told, and has not our agent all the same; the text says why."""
+class SyncFailed(Exception):
+    """The sync ran, but the minion still does not have this server's agent."""
 
 
 @dataclass
-class _Care:
-    """What is being done for one minion that started, or reported with another agent."""
+class _Sync:
+    """The sync of one minion."""
 
     work: gevent.Greenlet[..., None] | None = None
     reported: str | None = None
-    """The version of its agent, since it started."""
+    """The agent version that it has reported since it started."""
     failures: int = 0
     silent: bool = False
-    """It did not answer; as soon as it reports, it is worth another attempt."""
-    trouble: str | None = None
+    """It did not respond: retry as soon as it reports."""
+    error: str | None = None
     quiet_until: float = 0.0
 
 
 class AgentKeeper:
-    """Each minion is synced once when it starts, and once when it reports with another agent than
-    the one that lies here (after an upgrade of the server). Its watch engine takes new code only when the minion
-    starts; so the agent has its minion restarted when it finds itself to be newer.
+    """Syncs a minion when it starts, and when it reports another agent version than the server's.
+    The watch engine loads new code only at start, so an updated agent restarts its minion.
 
-    What fails is tried again after 5 s, then more and more rarely, and told once. That a minion does
-    not answer is no failure of the agent, and not told here.
+    Failures are retried with backoff and emit one event; an unresponsive minion emits none.
     """
 
     def __init__(
@@ -85,8 +83,8 @@ class AgentKeeper:
         self._jobs = jobs
         self._eventer = eventer
         self._monotonic = monotonic
-        self._cares: dict[str, _Care] = {}
-        self._places = Semaphore(AT_ONCE)
+        self._syncs: dict[str, _Sync] = {}
+        self._slots = Semaphore(MAX_CONCURRENT)
 
     def register(self, hooks: Hooks) -> None:
         hooks.subscribe("salt/minion/*/*", lambda minion_id, *_: self.on_start(minion_id))
@@ -96,97 +94,96 @@ class AgentKeeper:
         )
         hooks.on_unseen_minions.append(self.on_accepted)
 
-    def trouble(self, minion_id: str) -> str | None:
-        """Why the agent could not be brought there, in words; None when nothing has failed."""
-        care = self._cares.get(minion_id)
-        return care.trouble if care else None
+    def sync_error(self, minion_id: str) -> str | None:
+        """Why the last sync failed, or None."""
+        sync = self._syncs.get(minion_id)
+        return sync.error if sync else None
 
     def on_start(self, minion_id: str) -> None:
-        """The minion has started, or has found its master again."""
-        care = self._cares.setdefault(minion_id, _Care())
-        care.reported = None
-        self._begin(minion_id, care)
+        """The minion has started or reconnected."""
+        sync = self._syncs.setdefault(minion_id, _Sync())
+        sync.reported = None
+        self._start_sync(minion_id, sync)
 
     def on_accepted(self, minion_ids: Iterable[str]) -> None:
         """Minions that have never reported: their start may have been missed."""
         for minion_id in minion_ids:
-            if minion_id not in self._cares:
+            if minion_id not in self._syncs:
                 self.on_start(minion_id)
 
     def on_report(self, minion_id: str, version: str | None) -> None:
-        """The minion has reported with an agent of that version."""
         if version != self.version:
             self.version = self._shipped()  # an upgrade may be under way
-        care = self._cares.get(minion_id)
+        sync = self._syncs.get(minion_id)
         if version == self.version:
-            if care is not None:
-                self._is_well(minion_id, care)
+            if sync is not None:
+                self._on_current(minion_id, sync)
             return
-        care = care or self._cares.setdefault(minion_id, _Care())
-        care.reported = version or "unknown"
-        if care.silent or (care.work is None and self._monotonic() >= care.quiet_until):
-            self._begin(minion_id, care)
+        sync = sync or self._syncs.setdefault(minion_id, _Sync())
+        sync.reported = version or "unknown"
+        if sync.silent or (sync.work is None and self._monotonic() >= sync.quiet_until):
+            self._start_sync(minion_id, sync)
 
-    def _is_well(self, minion_id: str, care: _Care) -> None:
-        care.reported = self.version
-        if care.work is not None and care.trouble is None:
-            return  # the sync of its start is still to come
-        if care.work is not None:
-            care.work.kill(block=False)
-        if care.trouble is not None:
+    def _on_current(self, minion_id: str, sync: _Sync) -> None:
+        sync.reported = self.version
+        if sync.work is not None and sync.error is None:
+            return  # the sync after its start is still pending
+        if sync.work is not None:
+            sync.work.kill(block=False)
+        if sync.error is not None:
             self._eventer.emit(
                 Severity.RECOVERY,
-                f"Minion {minion_id} has the agent of this server now",
+                f"Minion {minion_id} now runs this server's agent version",
                 matter=f"agent.{minion_id}",
             )
-        del self._cares[minion_id]
+        del self._syncs[minion_id]
 
-    def _begin(self, minion_id: str, care: _Care) -> None:
-        if care.work is not None:
-            care.work.kill(block=False)
-        care.silent = False
-        care.work = gevent.spawn(self._attempt, minion_id, care)
+    def _start_sync(self, minion_id: str, sync: _Sync) -> None:
+        if sync.work is not None:
+            sync.work.kill(block=False)
+        sync.silent = False
+        sync.work = gevent.spawn(self._attempt, minion_id, sync)
 
-    def _attempt(self, minion_id: str, care: _Care) -> None:
+    def _attempt(self, minion_id: str, sync: _Sync) -> None:
         try:
-            with self._places:
-                self._bring(minion_id, care)
+            with self._slots:
+                self._sync_once(minion_id, sync)
         except NoAnswer as error:
             log.info("Minion %s was not synced: %s", minion_id, error)
-            care.failures += 1
-            care.silent = True
-        except (JobFailed, AgentNotBrought, GatewayError, GatewayUnavailable) as error:
-            care.failures += 1
+            sync.failures += 1
+            sync.silent = True
+        except (JobFailed, SyncFailed, GatewayError, GatewayUnavailable) as error:
+            sync.failures += 1
             if not isinstance(error, GatewayUnavailable):
-                self._tell(minion_id, care, str(error))
+                self._report_failure(minion_id, sync, str(error))
         else:
-            care.failures, care.work = 0, None
-            care.quiet_until = self._monotonic() + OBEYED_AFTER
+            sync.failures, sync.work = 0, None
+            sync.quiet_until = self._monotonic() + RESTART_GRACE
             return
-        pause = backoff(care.failures, FIRST_PAUSE, LONGEST_PAUSE, factor=4)
-        care.work = gevent.spawn_later(pause, self._attempt, minion_id, care)
+        pause = backoff(sync.failures, FIRST_BACKOFF, MAX_BACKOFF, factor=4)
+        sync.work = gevent.spawn_later(pause, self._attempt, minion_id, sync)
 
-    def _tell(self, minion_id: str, care: _Care, why: str) -> None:
-        if care.trouble is None:
-            message = f"Calamari's agent could not be brought to minion {minion_id}: {why}"
+    def _report_failure(self, minion_id: str, sync: _Sync, reason: str) -> None:
+        if sync.error is None:
+            message = f"Failed to sync Calamari's agent to minion {minion_id}: {reason}"
             self._eventer.emit(Severity.WARNING, message, matter=f"agent.{minion_id}")
-        care.trouble = why
+        sync.error = reason
 
-    def _bring(self, minion_id: str, care: _Care) -> None:
+    def _sync_once(self, minion_id: str, sync: _Sync) -> None:
         """Raises NoAnswer, JobFailed, AgentNotBrought, GatewayError, GatewayUnavailable."""
-        # Salt drops a job silently when the minion is just connecting: learn that soon
-        self._jobs.run(minion_id, "test.ping", [], None, PING_LIMIT, resume=True)
-        brought: Any = self._jobs.run(
-            minion_id, "saltutil.sync_all", [], None, SYNC_LIMIT, resume=True
+        # Salt silently drops jobs while the minion is connecting: detect that early
+        self._jobs.run(minion_id, "test.ping", [], None, PING_TIMEOUT, resume=True)
+        synced: Any = self._jobs.run(
+            minion_id, "saltutil.sync_all", [], None, SYNC_TIMEOUT, resume=True
         )
-        if not isinstance(brought, dict):
-            raise AgentNotBrought(f"saltutil.sync_all answered {brought!r:.200}")
+        if not isinstance(synced, dict):
+            raise SyncFailed(f"saltutil.sync_all returned {synced!r:.200}")
         if self._renew(minion_id):
-            log.info("Minion %s restarts with the agent of this server", minion_id)
-        elif care.reported not in (None, self.version):
-            raise AgentNotBrought(
-                f"It still runs the agent {care.reported}: does its configuration name another copy"
-                " (module_dirs, utils_dirs, engines_dirs)?"
+            log.info("Minion %s is restarting with the new agent", minion_id)
+        elif sync.reported not in (None, self.version):
+            raise SyncFailed(
+                f"The minion still runs agent {sync.reported}. Check whether its configuration"
+                " points to another copy (module_dirs, utils_dirs, engines_dirs)"
             )
 
     def _renew(self, minion_id: str) -> bool:
@@ -195,12 +192,12 @@ class AgentKeeper:
             try:
                 return bool(
                     self._jobs.run(
-                        minion_id, "ceph.renew_minion", [], None, RENEW_LIMIT, resume=True
+                        minion_id, "ceph.renew_minion", [], None, RENEW_TIMEOUT, resume=True
                     )
                 )
             except FunctionMissing as error:
                 missing = error
                 gevent.sleep(REFRESH)
-        raise AgentNotBrought(
-            f"salt-master had none to give ({missing}): its file_roots must hold {SOURCE}"
+        raise SyncFailed(
+            f"salt-master has no agent to serve ({missing}): its file_roots must include {SOURCE}"
         )

@@ -1,11 +1,11 @@
-"""Asking a monitor for the last lines of the cluster's log."""
+"""Queries a mon for the last lines of the cluster log."""
 
 from __future__ import annotations
 
 from ..errors import CalamariError, Invalid
-from .cluster_log import LEVELS, ClusterLog, LogEntryRow, is_at_least, rows_of_reply
+from .cluster_log import LEVELS, ClusterLog, LogEntryRow, merged, rows_of_reply
 from .log_files import read_files
-from .single_flight import tells_nothing
+from .single_flight import is_unavailable
 from .view import ClusterView
 
 DEFAULT_LINES = 40
@@ -24,7 +24,7 @@ def line_count(query: dict[str, list[str]]) -> int:
 
 
 def log_query(query: dict[str, list[str]]) -> tuple[int, str, str]:
-    """Number of lines, channel and least level that a query asks for. Raises Invalid."""
+    """Number of lines, channel and minimum level of a query. Raises Invalid."""
     lines = line_count(query)
     channel = query.get("channel", ["cluster"])[-1]
     if channel not in CHANNELS:
@@ -36,48 +36,38 @@ def log_query(query: dict[str, list[str]]) -> tuple[int, str, str]:
 
 
 def last_lines(
-    view: ClusterView, told: ClusterLog, count: int, channel: str, level: str
+    view: ClusterView, log: ClusterLog, count: int, channel: str, level: str
 ) -> tuple[list[LogEntryRow], bool]:
-    """The last lines, oldest first (`log last`), and whether a monitor has confirmed that they are.
-    Raises what `view.ask` raises when there are none.
+    """The last lines, oldest first, and whether a mon confirmed them. Raises what `view.ask` raises
+    if there are none.
 
-    Ceph 16 keeps 50 lines of a channel, of which the audit channel's are soon lines of reading
-    commands (level debug): what was passed on to us before is put to them, and when that is not
-    enough, or no monitor answers, the end of the file that a monitor writes.
-
-    An answer serves for `MAX_AGE` seconds, if no newer line was passed on meanwhile: several pages
-    of one view of the log are one question.
+    Ceph 16 keeps only 50 lines per channel, and debug lines soon fill the audit channel. So `log
+    last` is merged with the forwarded lines and, if those are too few, with a mon's log file. The
+    result is cached for `MAX_AGE` seconds or until a new line arrives.
     """
     if count < 1:
         return [], True
-    question = (count, channel, level)
-    known = told.answered(question, MAX_AGE)
+    query = (count, channel, level)
+    known = log.cached(query, MAX_AGE)
     if known is not None:
         return known, True
-    generation = told.generation
+    generation = log.generation
     given = {"num": count, "channel": channel, "level": level}
-    silence: CalamariError | None = None
+    failure: CalamariError | None = None
     rows: list[LogEntryRow] = []
     try:
         (reply,) = view.ask([("log last", given)], timeout=TIMEOUT)
-        rows = [row for row in rows_of_reply(reply) if is_at_least(row.level, level)]
+        rows = rows_of_reply(reply)
     except CalamariError as error:
-        if not tells_nothing(error):
+        if not is_unavailable(error):
             raise
-        silence = error
-    merged = _merged(told.latest(count, channel, level), rows, count)
-    unread = told.unread(channel) if len(merged) < count else []
-    for name in unread:
-        told.keep_written(name, read_files(view, name))
-    if unread:
-        merged = _merged(told.latest(count, channel, level), rows, count)
-    if silence is None:
-        told.keep_answer(question, generation, merged)
-    elif not merged:
-        raise silence
-    return merged, silence is None
-
-
-def _merged(former: list[LogEntryRow], rows: list[LogEntryRow], count: int) -> list[LogEntryRow]:
-    by_id = {row.id: row for row in [*former, *rows]}
-    return sorted(by_id.values(), key=lambda row: row.stamp or "")[-count:]
+        failure = error
+    lines = merged([*log.latest(count, channel, level), *rows], level)[-count:]
+    for name in log.due_files(channel) if len(lines) < count else ():
+        log.cache_file(name, read_files(view, name))
+        lines = merged([*log.latest(count, channel, level), *rows], level)[-count:]
+    if failure is None:
+        log.cache(query, generation, lines)
+    elif not lines:
+        raise failure
+    return lines, failure is None

@@ -1,4 +1,4 @@
-"""What `ceph status` counts and no map holds: placement groups, space, throughput, progress."""
+"""The statistics of `ceph status` that no map holds: PGs, capacity, throughput, progress."""
 
 from __future__ import annotations
 
@@ -8,25 +8,25 @@ from typing import Any
 from ..events.stream import Stream
 
 REPEAT = 10.0
-"""Seconds after which figures that stay the same are told again: a reader may have asked just
-before they changed, and got what was known then."""
+"""Seconds after which unchanged values are published again: a reader may have fetched older ones
+just before they changed."""
 
 
-class Figures:
-    """Passes on what the host of the quorum's leader says with each of its pulses."""
+class Statistics:
+    """Publishes the statistics in the heartbeats of the quorum leader's host."""
 
     def __init__(self, fsid: str, stream: Stream) -> None:
         self._fsid = fsid
         self._stream = stream
-        self._told: dict[str, Any] | None = None
-        self._told_at = 0.0
+        self._published: dict[str, Any] | None = None
+        self._published_at = 0.0
 
-    def hear(self, sections: Any) -> None:
-        """Sections of `ceph status`; None from an agent that does not lead, or is older."""
+    def observe(self, sections: Any) -> None:
+        """Sections of `ceph status`; None from other hosts and from older agents."""
         if not isinstance(sections, dict) or not sections:
             return
         now = time.monotonic()
-        if sections == self._told and now - self._told_at < REPEAT:
+        if sections == self._published and now - self._published_at < REPEAT:
             return
-        self._told, self._told_at = sections, now
+        self._published, self._published_at = sections, now
         self._stream.publish("status", self._fsid, sections)

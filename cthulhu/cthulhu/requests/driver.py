@@ -1,4 +1,4 @@
-"""Driver: what all that drive a UserRequest through its states have in common."""
+"""Driver: the base class that moves a UserRequest through its states."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ..remote.jobs import Jobs
 from .user_request import State, UserRequest
 
 RETURN_TIMEOUT = 6.0
-"""Seconds to wait for a return before asking the minion what has become of the request."""
+"""Seconds to wait for a return before querying the minion for the outcome."""
 ASK_TIMEOUT = 8.0
 RETRY = 2.0
 
@@ -31,17 +31,17 @@ class Driver(ABC):
         gateway: Gateway,
         jobs: Jobs,
         commit: Commit,
-        say: Callable[[UserRequest, str], None],
+        set_status: Callable[[UserRequest, str], None],
     ) -> None:
         self.request = request
         self._gateway = gateway
         self._jobs = jobs
         self._commit = commit
-        self._say = say
+        self._say = set_status
 
     @abstractmethod
     def _steps(self) -> Mapping[State, Callable[[], None]]:
-        """What to do in each state that is not the last."""
+        """The handler of each non-final state."""
 
     def run(self) -> None:
         steps = self._steps()
@@ -49,8 +49,13 @@ class Driver(ABC):
             try:
                 steps[self.request.state]()
             except (GatewayUnavailable, GatewayError) as error:
-                self._say(self.request, f"Waiting for the salt gateway: {error}")
+                self._say(self.request, f"Waiting for salt-gateway: {error}")
                 gevent.sleep(RETRY)
+
+    @property
+    def _minion_id(self) -> str:
+        """The minion of the current attempt."""
+        return self.request.record.minion_id or ""
 
     def _move(self, state: State, **changes: Any) -> None:
         self._commit(self.request, self.request.move(state, **changes))
@@ -60,8 +65,8 @@ class Driver(ABC):
             State.FAILED, error_code=code, error_message=message, status=f"Failed ({message})"
         )
 
-    def _doubt(self, why: str) -> None:
-        """We cannot say what came of it, and must not pretend to."""
+    def _set_unknown(self, why: str) -> None:
+        """The outcome is unknown, which is neither success nor failure."""
         if self.request.state is State.UNKNOWN:
             self._say(self.request, why)
         else:

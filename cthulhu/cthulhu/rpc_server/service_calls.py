@@ -11,12 +11,12 @@ from ..listing.words import parse
 from ..manager import Manager
 from ..requests.caller import call_of
 from ..resource import Caller, LastKnown, Query, Result, ServiceResource
-from ..wire import STALE, CommandsTold
+from ..wire import STALE, DryRun
 from .cluster_calls import Answer, freshness
 
 
 class ServiceCalls:
-    """Carries out the generic verbs on every ServiceResource."""
+    """The generic verbs of every ServiceResource."""
 
     def __init__(self, manager: Manager) -> None:
         self._manager = manager
@@ -51,9 +51,9 @@ class ServiceCalls:
         self._freshness(fsid)
         manager = self._manager
         if caller.dry_run:
-            told = resource.commands_for(manager, fsid, method, rest, attributes)
-            return Answer.of(CommandsTold(list(told)))
-        # Commands of these have URLs of their own: `server/<fqdn>/debug_job`.
+            commands = resource.commands_for(manager, fsid, method, rest, attributes)
+            return Answer.of(DryRun(list(commands)))
+        # Their commands have URLs without "command": `server/<fqdn>/debug_job`.
         parts = [resource.name, *(part for part in rest if part != "command")]
         scope = [] if fsid is None else ["cluster", fsid]
         caller = replace(caller, call=call_of(method, [*scope, *parts], attributes))
@@ -70,7 +70,7 @@ class ServiceCalls:
         raise MethodNotAllowed(f"{method} is not possible on {'/'.join([resource.name, *rest])}")
 
     def _freshness(self, fsid: str | None) -> dict[str, str]:
-        """Raises NotFound for a cluster that we have not heard of."""
+        """Raises NotFound for an unknown cluster."""
         if fsid is None:
             return {}
         cluster = self._manager.cluster(fsid)

@@ -12,7 +12,7 @@ import pytest
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.errors import NoReply
 from cthulhu.requests.plan import Plan
-from cthulhu.requests.query_expectations import Asked, DeviceClassExists, OptionIs, all_told
+from cthulhu.requests.query_expectations import Asked, DeviceClassExists, OptionIs, all_confirmed
 from cthulhu.requests.user_request import State
 
 from .simulated_minion import SimulatedWorld
@@ -48,16 +48,16 @@ def answers(questions: Sequence[tuple[str, dict[str, Any]]]) -> list[Any]:
     ],
     ids=repr,
 )
-def test_the_answer_tells_whether_it_is_so(asked: Asked, so: bool) -> None:
-    assert all_told([asked], answers) is so
+def test_an_expectation_is_checked_against_the_reply(asked: Asked, so: bool) -> None:
+    assert all_confirmed([asked], answers) is so
 
 
-def test_each_question_is_asked_once() -> None:
+def test_each_query_runs_once() -> None:
     asked = [DeviceClassExists("hdd", True), DeviceClassExists("nvme", False)]
     seen: list[Any] = []
-    assert all_told(asked, lambda questions: seen.append(questions) or answers(questions))  # type: ignore[func-returns-value]
+    assert all_confirmed(asked, lambda questions: seen.append(questions) or answers(questions))  # type: ignore[func-returns-value]
     assert seen == [[("osd crush class ls", {})]]
-    assert all_told([], lambda _: pytest.fail("asked for nothing"))
+    assert all_confirmed([], lambda _: pytest.fail("asked for nothing"))
 
 
 CREATE_CLASS = Plan(
@@ -68,7 +68,7 @@ CREATE_CLASS = Plan(
 )
 
 
-def test_a_plan_with_questions_is_journalled_as_plain_data() -> None:
+def test_a_plan_with_queries_is_journalled_as_plain_data() -> None:
     told = msgspec.json.decode(msgspec.json.encode(CREATE_CLASS))
     assert msgspec.convert(told, Plan) == CREATE_CLASS
 
@@ -118,11 +118,11 @@ def test_monitors_that_do_not_answer_leave_it_open(
     request = its_minion_died_over_it(world, monkeypatch)
 
     def silent(*_: Any) -> list[Any]:
-        raise NoReply("node1 has not answered within 8 s")
+        raise NoReply("node1 did not respond within 8 s")
 
     monkeypatch.setattr(world.monitor.view, "ask", silent)
     world.minion.alive = True
-    world.wait_for(lambda: "cluster of now" in world.requests.get(request).status)
+    world.wait_for(lambda: "cannot check the cluster" in world.requests.get(request).status)
     assert world.state(request) is State.UNKNOWN
     monkeypatch.setattr(world.monitor.view, "ask", lambda *_: [classes(world)])
     assert world.finish(request) is State.COMPLETE
