@@ -26,7 +26,7 @@ def adopt(
     engine = registry.engine
     engine.cluster_of(fsid).require_contact()
     if registry.versions(name):
-        raise Conflict(f"A cluster is declared as {name} already")
+        raise Conflict(f"A cluster named {name} is already declared")
     managed = {
         server.hostname
         for server in engine.hosts.servers.servers(fsid)
@@ -42,7 +42,7 @@ def adopt(
     if changes := changes_between(snapshot, controller.wished(snapshot)):
         raise Conflict(
             f"Adopting would change the cluster ({changes[0]}), because Calamari runs services in it"
-            " that would reach more hosts. Add those hosts first, or make the services unmanaged"
+            " that would spread to more hosts. Add those hosts first, or make the services unmanaged"
         )
     registry.declare(controller)
     return controller.row, notes
@@ -63,7 +63,7 @@ def document_of(
     """And what does not fit into it. `world` has the hosts that only report, too; `managed` are the
     hosts that let Calamari run daemons, whether or not they have been added."""
     notes = [
-        f"{host.name} is not managed by Calamari: nothing is changed there until it allows that"
+        f"{host.name} is not managed by Calamari: nothing is changed there until it is"
         for host in snapshot.hosts.values()
         if not host.desired.clusters and host.name not in managed
     ]
@@ -76,7 +76,7 @@ def document_of(
     document: dict[str, Any] = {"fsid": snapshot.fsid, "drift": "report"}
     running = {versions.numbers(version) for version in versions.running(snapshot)}
     if snapshot.cluster.upgrade:
-        notes.append("No version is declared: an upgrade is under way")
+        notes.append("No version is declared: an upgrade is in progress")
     elif len(running) == 1 and min(running)[0] in versions.RELEASES:
         document["ceph_version"] = ".".join(map(str, min(running)))
     else:
@@ -120,7 +120,7 @@ def document_of(
         if not service_of(d)
     }
     notes += [
-        f"Daemons of type {kind} were made by somebody else: they run on, in no service"
+        f"Daemons of type {kind} were not deployed by Calamari: they keep running without a service"
         for kind in sorted(loose)
     ]
     return document, notes

@@ -70,7 +70,7 @@ def conditions(
     upgrading = [("", f"To Ceph {upgrade['version']}")] if upgrade else []
     upgrading += [("", wait.why) for wait in waits if upgrade and wait.about == UPGRADE]
     return [
-        _when("Deleting", (todo or [("", "Nothing is left")]) if ends else []),
+        _when("Deleting", (todo or [("", "No steps are left")]) if ends else []),
         _when(
             "Failure", [(_host_in(snapshot, key), why) for key, why in snapshot.failures.items()]
         ),
@@ -116,7 +116,7 @@ def _lacking(snapshot: ClusterSnapshot, left: Sequence[PlannedRow], part: str) -
                     + (f" ({daemon.why})" if daemon.why else ""),
                 )
     yield from (
-        (step.host, f"Still to do: {step.headline}") for step in left if belongs(step.service)
+        (step.host, f"Pending: {step.headline}") for step in left if belongs(step.service)
     )
     for wish in snapshot.services:
         is_counted = part != "osd" and not wish.spec.unmanaged and not wish.service.deleting
@@ -137,7 +137,7 @@ def _ignored(snapshot: ClusterSnapshot) -> Iterator[Reason]:
         yield "", "The orchestrator is paused"
     for host in snapshot.hosts.values():
         if not host.desired.clusters:
-            yield host.name, f"{host.name} only reports"
+            yield host.name, f"{host.name} is not managed"
 
 
 def _host_in(snapshot: ClusterSnapshot, key: str) -> str:

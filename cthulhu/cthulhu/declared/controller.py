@@ -68,7 +68,7 @@ class SpecController:
         if is_new or (self.document.cluster.drift == "repair" and not snapshot.cluster.paused):
             for words in [] if is_new else self._repairable(snapshot, then):
                 self._eventer.emit(
-                    Severity.INFO, f"{self.row.name}: {words}, and is put back", fsid=snapshot.fsid
+                    Severity.INFO, f"{self.row.name}: {words}; repairing it", fsid=snapshot.fsid
                 )
             try:
                 self._write_rows(snapshot, then)
@@ -130,7 +130,7 @@ class SpecController:
             for row in rows
         ]
         found += [f"The option {option}" for option in self._config.found]
-        return [f"{what} is not as the document says" for what in found]
+        return [f"{what} differs from the cluster spec" for what in found]
 
     def drift(self, snapshot: ClusterSnapshot) -> list[str]:
         """All that differs, also what is never repaired."""
@@ -140,12 +140,12 @@ class SpecController:
         policy, seen = then.cluster.policy, with_unmanaged(then, self._engine.hosts.servers)
         found = self._repairable(snapshot, then)
         found += [
-            f"The service {w.name} is not in the document"
+            f"The service {w.name} is not in the cluster spec"
             for w in snapshot.services
             if w.name not in policy["services"]
         ]
         found += [
-            f"The host {name} is not in the document"
+            f"The host {name} is not in the cluster spec"
             for name in snapshot.hosts
             if name not in policy["hosts"]
         ]

@@ -34,14 +34,15 @@ def delete(registry: Registry, name: str, confirmation: str | None, user: str) -
         for daemon in host.daemons(snapshot.fsid):
             if not daemon.ours:
                 raise Conflict(
-                    f"Calamari has not made {daemon.name} on {host.name}, and cannot remove it: `release` forgets the document"
+                    f"Calamari did not deploy {daemon.name} on {host.name} and cannot remove it:"
+                    " use `release` to drop only the cluster spec"
                 )
     if (
         confirmation is None
         and not bootstrap.is_due(snapshot)
         and (why := _data(engine, snapshot.fsid))
     ):
-        raise HoldsData(f"{why}. To destroy it all the same, confirm with the cluster's name")
+        raise HoldsData(f"{why}. To destroy it anyway, confirm with the cluster's name")
     snapshot.cluster.note(deletion.DELETING, user)
     engine.save_cluster(snapshot.cluster)
 
@@ -59,4 +60,4 @@ def _data(engine: Engine, fsid: str) -> str:
     if pools:
         return f"It holds data in {', '.join(pools[:5])}"
     is_counted = status["mgrmap"]["available"] and not status["pgmap"].get("unknown_pgs_ratio")
-    return "" if is_counted else "Whether it holds data is not known: no manager has counted them"
+    return "" if is_counted else "Whether it holds data is not known: no manager has reported pool statistics"

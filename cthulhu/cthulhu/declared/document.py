@@ -119,13 +119,13 @@ class Document:
             require(
                 re.fullmatch(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", top.fsid),
                 "fsid",
-                "This is no fsid",
+                "This is not an fsid",
                 "See `ceph fsid`",
             )
         if top.external:
             require(top.fsid, "fsid", "An external cluster needs its fsid", "See `ceph fsid`")
             for field in sorted(named(data).keys() - {"name", "fsid", "external"}):
-                require(False, field, "An external cluster is only connected", "Leave this out")
+                require(False, field, "An external cluster is only monitored", "Leave this out")
         else:
             self._check(mons.placement.count or 0)
 
@@ -154,7 +154,7 @@ class Document:
         ):
             name, times = Counter(names).most_common(1)[0]
             require(
-                times == 1, field, f"{name} is there twice", "Keep one, or name them differently"
+                times == 1, field, f"{name} is listed twice", "Keep one, or name them differently"
             )
         for who in self.cluster.config:
             require(
@@ -167,7 +167,7 @@ class Document:
             require(
                 self.cluster.fsid,
                 "mon.unmanaged" if self.mon.unmanaged else "mgr.unmanaged",
-                "This is for a cluster that was adopted",
+                "This is only for adopted clusters",
                 "Leave it out",
             )
         if not self.mon.unmanaged:
@@ -175,30 +175,30 @@ class Document:
                 mons % 2,
                 "mon.count",
                 f"{mons} monitors survive no more failures than {mons - 1}",
-                "Take an odd number",
+                "Use an odd number",
             )
             require(
                 mons <= MOST_MONS,
                 "mon.count",
                 f"More than {MOST_MONS} monitors only slow a cluster down",
-                "Take 3 or 5",
+                "Use 3 or 5",
             )
         if self.mon.arbiter:
             require(
                 self.mon.spread,
                 "mon.spread",
                 "An arbiter is one of three failure domains",
-                "Say of which type, such as zone",
+                "Name their bucket type, such as zone",
             )
             require(
-                mons in (3, 5), "mon.count", "A stretched cluster has 3 or 5 monitors", "Take 5"
+                mons in (3, 5), "mon.count", "A stretched cluster has 3 or 5 monitors", "Use 5"
             )
 
 
 def _host(given: Any) -> HostSpec:
     host = HostSpec.from_json({"hostname": given} if isinstance(given, str) else given)
     host.validate()
-    require(not host.status, "status", "Maintenance is no part of a document", "Leave it out")
+    require(not host.status, "status", "Maintenance is not part of a cluster spec", "Leave it out")
     check_location(host.location)
     return host
 

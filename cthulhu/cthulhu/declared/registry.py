@@ -65,7 +65,7 @@ class Registry:
                     rows[-1], self.engine, self._eventer, self.fsids
                 )
             except CalamariError as error:
-                log.error("The document of %s cannot be read: %s", name, error)
+                log.error("The cluster spec of %s cannot be read: %s", name, error)
         self.name_clusters()
 
     def all(self) -> list[SpecController]:
@@ -103,7 +103,7 @@ class Registry:
         data = {"name": name, **named(read_document(given) if isinstance(given, str) else given)}
         data = with_secrets(data, json.loads(former.document)) if former else data
         top = Document(data).cluster
-        require(top.name == name, "name", f"This is the document of {top.name}", f"Call it {name}")
+        require(top.name == name, "name", f"This is the cluster spec of {top.name}", f"Call it {name}")
         fsid = former.fsid if former else top.fsid or str(uuid4())
         require(top.fsid in (None, fsid), "fsid", f"{name} is the cluster {fsid}", "Keep that")
         if (
@@ -117,7 +117,7 @@ class Registry:
             former or is_known or top.external or not top.fsid,
             "fsid",
             "No host reports this cluster",
-            "Leave it out to make a new one",
+            "Leave it out to create a new cluster",
         )
         row = Declaration(
             name,
@@ -129,7 +129,7 @@ class Registry:
             caller.user,
         )
         require(
-            "\\u0000" not in row.document, "document", "It has the character NUL", "Take it out"
+            "\\u0000" not in row.document, "document", "It contains a NUL character", "Remove it"
         )
         self._check_free(row)
         controller = SpecController(row, self.engine, self._eventer, self.fsids)
@@ -151,7 +151,7 @@ class Registry:
         if deletion.DELETING in self.engine.cluster(row.fsid).annotations:
             raise Conflict(f"{row.name} is being deleted")
         if any(each.version >= row.version for each in self.versions(row.name)):
-            raise Conflict(f"{row.name} was changed meanwhile: look at it again")
+            raise Conflict(f"{row.name} was changed meanwhile: reload it")
 
     def _fitted(
         self, snapshot: ClusterSnapshot, controller: SpecController, caller: Caller

@@ -41,7 +41,7 @@ def check(
                 agree,
                 "hosts",
                 f"{name} gives {ours.hostname} another location or address",
-                "Say it in one of them, or the same in both",
+                "Set it in only one spec, or to the same value in both",
             )
     for name in then.cluster.policy["hosts"]:
         host = then.hosts[name]
@@ -86,7 +86,7 @@ def _check_monitors(hosts: list[HostState], document: Document) -> None:
         len(homes) >= count,
         "mon.count",
         f"{count} monitors need as many hosts, and {len(homes)} match",
-        "Add hosts, or take fewer",
+        "Add hosts, or lower the count",
     )
     if not kind:
         return

@@ -100,10 +100,10 @@ class Calls:
             return self.answer(name, {**given, "refresh": False})
         why = (
             self._api.available()[1]
-            or "A host has been asked through salt-master, and has not answered yet"
+            or "A host has not yet answered a Salt job"
         )
         raise OrchestratorError(
-            f"{why}. Calamari goes on with it: repeat the command for the outcome",
+            f"{why}. The operation continues: repeat the command for the result",
             -errno.EINPROGRESS,
         )
 
@@ -196,7 +196,7 @@ class Calls:
         self._eventer.emit(Severity.INFO, f"ceph orch: {'; '.join(lines)}", fsid=api.fsid)
         _, why, more = api.available()
         if why := why or ("The orchestrator is paused" if more["paused"] else ""):
-            lines = [*lines, f"It has to wait. {why}"]
+            lines = [*lines, f"The change is pending. {why}"]
         return lines if isinstance(result, list) else "\n".join(lines)
 
 

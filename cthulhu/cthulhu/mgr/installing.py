@@ -76,7 +76,7 @@ def check(engine: Engine, snapshot: ClusterSnapshot, replace: bool) -> str:
         )
     elif backend and not replace:
         raise Conflict(
-            f"{backend} is the backend of ceph orch: --replace-backend takes its place",
+            f"{backend} is the backend of ceph orch: use --replace-backend to replace it",
             field="replace_backend",
         )
     return str(backend)
@@ -85,7 +85,7 @@ def check(engine: Engine, snapshot: ClusterSnapshot, replace: bool) -> str:
 def _check(engine: Engine, snapshot: ClusterSnapshot, mgr: dict[str, Any]) -> None:
     name, host = f"mgr.{mgr['name']}", mgr.get("hostname", "")
     if mgr.get("container_image") or mgr.get("pod_name"):
-        raise Conflict(f"{name} runs in a container, where Calamari cannot put a module")
+        raise Conflict(f"{name} runs in a container, where Calamari cannot install its mgr module")
     if any(daemon.name == name for _, daemon in snapshot.daemons("mgr")):
         return
     if any(server.hostname == host and server.manage for server in engine.hosts.servers.servers()):

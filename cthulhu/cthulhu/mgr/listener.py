@@ -72,7 +72,7 @@ class Listener(WSGIServer):
 
     def _reply(self, fsid: str, name: str, body: bytes) -> dict[str, Any]:
         if len(body) > MAX_BODY:
-            return {"error": f"At most {MAX_BODY >> 20} MiB are taken", "errno": -errno.E2BIG}
+            return {"error": f"The body exceeds {MAX_BODY >> 20} MiB", "errno": -errno.E2BIG}
         try:
             given = msgspec.json.decode(body, type=dict[str, Any])
             return {"result": translate_errors(lambda: self._answer(fsid, name, given))}
@@ -82,4 +82,4 @@ class Listener(WSGIServer):
             return {"error": str(error), "errno": -errno.EINVAL}
         except Exception:  # edge of the process: the caller gets words, the log the traceback
             log.exception("%s of %s failed", name, fsid)
-            return {"error": "Calamari failed at this; see cthulhu's log", "errno": -errno.EIO}
+            return {"error": "Internal error in Calamari; see cthulhu's log", "errno": -errno.EIO}

@@ -28,7 +28,7 @@ def checks(engine: Engine, fsid: str) -> dict[str, Any]:
         for daemon in host.daemons(fsid)
         if host.online and daemon.state == "error"
     ]
-    paused = ["`ceph orch resume` lets it go on"] if snapshot.cluster.paused else []
+    paused = ["Run `ceph orch resume` to continue"] if snapshot.cluster.paused else []
     return {
         code: {
             "severity": "warning",

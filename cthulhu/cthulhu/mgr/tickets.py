@@ -34,6 +34,6 @@ class Tickets:
         until, page = self._open.pop(ticket, (0.0, ""))
         if time.monotonic() > until:
             raise NotFound(
-                "This address has been used, or is too old: `ceph calamari login` makes another"
+                "This link was used or has expired: run `ceph calamari login` for a new one"
             )
         return page

@@ -30,14 +30,14 @@ from .steps import (
 from .steps.daemons import is_outdated
 from .steps.osds import choice_on
 
-ADD = "Add a daemon of"
-NEW_OSD = "Make an OSD of"
+DEPLOY = "Deploy"
+NEW_OSD = "Create an OSD on"
 FIRST = ("mon", "mgr", "osd")
 RESTARTS = {
     "mon": "The other monitors keep the quorum",
     "mgr": "Clients do not notice",
-    "osd": "Its data have one copy less for a moment",
-    "mds": "CephFS waits until a metadata server has taken over",
+    "osd": "Its PGs are briefly degraded",
+    "mds": "CephFS pauses until an MDS has taken over",
 }
 
 
@@ -61,7 +61,7 @@ def pending_changes(snapshot: ClusterSnapshot) -> list[PlannedRow]:
         host = snapshot.cluster.policy["cradle"]
         rows.append(
             PlannedRow(
-                f"Make the cluster, with a monitor and a manager on {host}",
+                f"Bootstrap the cluster on {host}",
                 service="mon",
                 host=host,
             )
@@ -69,7 +69,7 @@ def pending_changes(snapshot: ClusterSnapshot) -> list[PlannedRow]:
         for kind in ("mon", "mgr"):
             snapshot = snapshot if snapshot.daemons(kind) else _with(snapshot, kind, [host])
     rows += [
-        PlannedRow(f"Give {host.name} the cluster's ceph.conf and keys", host=host.name)
+        PlannedRow(f"Copy ceph.conf and keyrings to {host.name}", host=host.name)
         for host in snapshot.hosts.values()
         if host.keeps_daemons
         and not host.has_access(snapshot.fsid)
@@ -85,7 +85,7 @@ def pending_changes(snapshot: ClusterSnapshot) -> list[PlannedRow]:
             _osds(later, wish) if wish.spec.service_type == "osd" else _daemons(later, wish)
         )
         later = _with(
-            later, wish.name, [step.host for step in steps if step.headline.startswith(ADD)]
+            later, wish.name, [step.host for step in steps if step.headline.startswith(DEPLOY)]
         )
         rows += steps
     rows += _crush(snapshot, {step.host for step in rows if step.headline.startswith(NEW_OSD)})
@@ -116,7 +116,7 @@ def progress(
         for step in plan
         # A daemon that has gone to another host instead is neither
         if step.headline in pending
-        or not step.headline.startswith(ADD)
+        or not step.headline.startswith(DEPLOY)
         or (step.service, step.host) in homes
     ]
     planned = {step.headline for step in plan}
@@ -143,20 +143,20 @@ def _with(snapshot: ClusterSnapshot, service: str, names: list[str]) -> ClusterS
 
 def _daemons(snapshot: ClusterSnapshot, wish: AppliedSpec) -> Iterator[PlannedRow]:
     name, there = wish.name, snapshot.daemons(wish.name)
-    effect = RESTARTS.get(wish.spec.service_type, "Its clients have to connect anew")
+    effect = RESTARTS.get(wish.spec.service_type, "Its clients have to reconnect")
     if wish.service.deleting:
         for host, daemon in there:
             yield PlannedRow(
                 f"Remove {daemon.name} from {host.name}",
                 "interrupts",
-                "The service ends; its data stay",
+                "The service stops; its data is kept",
                 name,
                 host.name,
             )
         return
     told = preview(snapshot, wish.spec)
     for each in told.adds:
-        yield PlannedRow(f"{ADD} {name} on {each.host}", service=name, host=each.host)
+        yield PlannedRow(f"{DEPLOY} {name} on {each.host}", service=name, host=each.host)
     for each in told.removes:
         yield PlannedRow(
             f"Remove {each.daemon} from {each.host}", "interrupts", effect, name, each.host
@@ -180,16 +180,16 @@ def _osds(snapshot: ClusterSnapshot, wish: AppliedSpec) -> Iterator[PlannedRow]:
             continue
         if not host.report.disks and (host.report.disks_at is None or host.report.disks_error):
             yield PlannedRow(
-                f"Look at the disks of {host.name}",
+                f"Scan the disks of {host.name}",
                 "none",
-                "Those that are empty and fit become OSDs",
+                "Empty disks that match become OSDs",
                 wish.name,
                 host.name,
             )
         elif any(disk.available for disk in host.report.disks):
             for osd in choice_on(snapshot, wish.spec, host).osds:
                 yield PlannedRow(
-                    f"{NEW_OSD} {osd.data} on {host.name}",
+                    f"{NEW_OSD} {host.name}:{osd.data}",
                     "moves_data" if has_data else "none",
                     effect,
                     wish.name,
@@ -209,7 +209,7 @@ def _crush(snapshot: ClusterSnapshot, getting_osds: set[str]) -> Iterator[Planne
         yield PlannedRow(
             f"Move {host.name} to {locations.words(snapshot, host)} in the CRUSH map",
             impact,
-            "Data are copied to where the CRUSH rules then place them",
+            "Data is rebalanced according to the CRUSH rules",
             host=host.name,
         )
 
@@ -218,9 +218,9 @@ def _the_rest(snapshot: ClusterSnapshot) -> Iterator[PlannedRow]:
     for host in snapshot.hosts.values():
         for daemon in () if host.keeps_daemons else host.daemons(snapshot.fsid):
             if daemon.type == "osd":
-                effect = "All its data are copied to other OSDs first"
+                effect = "Its data is moved to other OSDs first"
                 yield PlannedRow(
-                    f"Empty and remove {daemon.name} on {host.name}",
+                    f"Drain and remove {daemon.name} on {host.name}",
                     "moves_data",
                     effect,
                     "osd",
@@ -228,9 +228,9 @@ def _the_rest(snapshot: ClusterSnapshot) -> Iterator[PlannedRow]:
                 )
     if stretch.is_due(snapshot):
         yield PlannedRow(
-            "Turn stretch mode on",
+            "Enable stretch mode",
             "moves_data",
-            "Every pool gets four copies, two in each site; there is no way back",
+            "Every pool gets four replicas, two in each site; this cannot be undone",
         )
     for wanted in mirroring.missing(snapshot):
         yield PlannedRow(
@@ -242,7 +242,7 @@ def _the_rest(snapshot: ClusterSnapshot) -> Iterator[PlannedRow]:
     module = snapshot.cluster.mgr_module
     if module and module["state"] == "installed" and not mgr_module.is_on(snapshot):
         yield PlannedRow(
-            "Make Calamari the backend of ceph orch", "none", "The managers start anew", "mgr"
+            "Make Calamari the backend of ceph orch", "none", "The managers restart", "mgr"
         )
 
 
@@ -253,7 +253,7 @@ def of_upgrade(snapshot: ClusterSnapshot, wanted: Upgrade) -> Iterator[PlannedRo
     before, after = upgrade_cephfs.planned(snapshot)
     for host, daemon in chosen:
         if daemon in servers[:1]:
-            effect = "One metadata server carries the file system until all have been restarted"
+            effect = "One MDS serves the file system until all have been restarted"
             yield from (PlannedRow(headline, "interrupts", effect) for headline in before)
         if host.name not in seen and host.report and upgrade.old_packages(host, version):
             others = ", ".join(
@@ -266,9 +266,9 @@ def of_upgrade(snapshot: ClusterSnapshot, wanted: Upgrade) -> Iterator[PlannedRo
                 host=host.name,
             )
         seen.add(host.name)
-        effect = RESTARTS.get(daemon.type, "Its clients have to connect anew")
+        effect = RESTARTS.get(daemon.type, "Its clients have to reconnect")
         if daemon.type == "mon" and len(snapshot.mons) < 3:
-            effect = "The cluster stands still until it is back"
+            effect = "The cluster is unavailable until it is back"
         if daemon.state != "stopped":
             yield PlannedRow(
                 f"Restart {daemon.name} with Ceph {version}", "interrupts", effect, host=host.name

@@ -229,4 +229,4 @@ def _findings(snapshot: ClusterSnapshot, pause: Pause) -> Iterator[Finding]:
         if concern not in later:
             yield from concern.steps(snapshot)
     if later:
-        yield Wait("mon", "The other daemons come when all monitors are in the quorum")
+        yield Wait("mon", "The other daemons are deployed when all monitors are in the quorum")

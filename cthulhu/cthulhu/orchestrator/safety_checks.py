@@ -77,5 +77,5 @@ class SafetyChecks:
                 return "" if told.ok_to_stop else told.reason or "data would not be available"
             self._view().ask([(f"{kind} ok-to-stop", {"ids": [identifier]})])
         except CalamariError as error:
-            return error.detail or "Ceph says no"
+            return error.detail or "Ceph refuses"
         return ""

@@ -141,7 +141,7 @@ def _why_fewer(
         elif host.desired.maintenance:
             reasons.append(f"{host.name} is in maintenance")
         elif not host.keeps_daemons:
-            reasons.append(f"{host.name} is being emptied")
+            reasons.append(f"{host.name} is being drained")
         elif not host.online:
             reasons.append(f"{host.name} does not report")
     told = f" ({'; '.join(reasons[:5])})" if reasons else ""

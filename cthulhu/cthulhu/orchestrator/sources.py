@@ -53,7 +53,7 @@ class Sources:
                 self._asking[minion_id] = gevent.spawn(self._ask, minion_id)
         gevent.joinall([self._asking[it] for it in asked.values() if it in self._asking], PATIENCE)
         for name, minion_id in asked.items():
-            late = Offer(None, why=f"{name} is still reading its package sources: ask again")
+            late = Offer(None, why=f"{name} is still reading its package sources: try again")
             found[name] = self._offers.get(minion_id, late)
         return found
 

@@ -39,7 +39,7 @@ def check(snapshot: ClusterSnapshot, version: str, field: str) -> None:
         or numbers(version)[0] not in RELEASES
     ):
         raise Invalid(
-            f"{version} is no version of Ceph {min(RELEASES)} to {max(RELEASES)}: write it like 18.2.7",
+            f"{version} is not a version of Ceph {min(RELEASES)} to {max(RELEASES)}: write it like 18.2.7",
             field=field,
         )
     for there in running(snapshot):

@@ -44,7 +44,7 @@ class ClusterSpecRow(msgspec.Struct):
     plan: list[PlannedRow]
     """The steps of this version, and behind them what has come up since"""
     drift: list[str]
-    """What is not as the document says"""
+    """What differs from the cluster spec"""
 
 
 class ClusterDraftRow(msgspec.Struct):
@@ -87,7 +87,7 @@ class ClusterSpecResource(TypedResource):
     ) -> Result:
         controller = manager.declared.draft(identifier, attributes["document"], caller)
         if attributes.get("version") not in (None, controller.row.version - 1):
-            raise Conflict(f"{identifier} was changed meanwhile: look at it again", field="version")
+            raise Conflict(f"{identifier} was changed meanwhile: reload it", field="version")
         if not manager.declared.declare(controller):
             return Result(304)
         return Result(

@@ -65,7 +65,7 @@ class DaemonResource(TypedResource):
         caller: Caller,
     ) -> Result:
         if fsid is None:
-            raise MethodNotAllowed("Daemons are those of one cluster")
+            raise MethodNotAllowed("Daemons belong to a cluster")
         if command not in WORDS:
             raise CommandNotValid(f"{command} not valid on {identifier}")
         known = manager.requests.known(caller)

@@ -127,7 +127,7 @@ class DiskResource(TypedResource):
         caller: Caller,
     ) -> Result:
         if fsid is None:
-            raise MethodNotAllowed("Disks are those of a cluster's hosts")
+            raise MethodNotAllowed("Disks belong to the hosts of a cluster")
         known = manager.requests.known(caller)
         if known is not None:
             return Result(202, RequestAccepted(known))

@@ -70,7 +70,7 @@ class OsdRemovalResource(TypedResource):
     ) -> Result:
         """calamari-ctl sends several, as `osds`."""
         if fsid is None:
-            raise MethodNotAllowed("OSDs are those of one cluster")
+            raise MethodNotAllowed("OSDs belong to a cluster")
         ids = attributes.get("osds") or [attributes["osd"]]
         removals = osds.remove(manager.orchestrator, fsid, ids, attributes, caller)
         snapshot = manager.orchestrator.snapshot(fsid)

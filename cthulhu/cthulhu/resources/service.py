@@ -111,7 +111,7 @@ class ServiceSpecResource(TypedResource):
         caller: Caller,
     ) -> Result:
         if fsid is None:
-            raise MethodNotAllowed("Services are those of one cluster")
+            raise MethodNotAllowed("Services belong to a cluster")
         spec = services.checked(attributes["spec"])
         if identifier is not None and spec.service_name() != identifier:
             raise Invalid(f"This is the specification of {spec.service_name()}", field="spec")

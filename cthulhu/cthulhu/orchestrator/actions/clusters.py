@@ -49,7 +49,7 @@ def bootstrap(engine: Engine, attributes: dict[str, Any], caller: Caller) -> str
     }
     plan = Plan(
         kind=KIND,
-        headline=f"Making a cluster on {host.name}",
+        headline=f"Bootstrapping a cluster on {host.name}",
         commands=[("ceph_daemon.bootstrap", first)],
         note=msgspec.to_builtins(HostNote(host=host.name, minion=host.minion_id, step=BOOTSTRAP)),
         about=["cluster", fsid],

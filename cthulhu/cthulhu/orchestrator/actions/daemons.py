@@ -30,9 +30,9 @@ def act(
     snapshot = engine.snapshot(fsid)
     host, daemon = _controllable(engine, fsid, name)
     if not daemon.ours and action not in ("start", "stop", "restart"):
-        raise Conflict(f"Calamari has not made {name}: it can be started, stopped and restarted")
+        raise Conflict(f"Calamari did not deploy {name}: it can only be started, stopped and restarted")
     if action in INTERRUPTING and not force and (why := missed(engine, snapshot, host, daemon)):
-        raise Conflict(f"{why} (force: true does it all the same)", field="force")
+        raise Conflict(f"{why} (set force: true to override)", field="force")
     headline = f"{WORDS[action]} {name} on {host.name}"
     step = on_host(snapshot, host, action, {"name": name}, headline, key="", about=name)
     return engine.requests.submit(fsid, step.plan, caller)
@@ -56,7 +56,7 @@ def _controllable(engine: Engine, fsid: str, name: str) -> tuple[HostState, Daem
 def check_service_action(service: str, action: str) -> None:
     """Raises Invalid."""
     if action == "stop" and service.partition(".")[0] in ESSENTIAL:
-        raise Invalid(f"Without {service} there is no cluster. Stop single daemons")
+        raise Invalid(f"Stopping {service} would stop the cluster. Stop single daemons")
 
 
 def members(engine: Engine, fsid: str, service: str) -> Sequence[tuple[HostState, DaemonReport]]:
@@ -117,7 +117,7 @@ def missed(
     if daemon.state not in ("running", "starting"):
         return None
     if daemon.type == "mon" and not quorum_without(snapshot, {host.name} | snapshot.in_maintenance):
-        return f"Without {daemon.name} the monitors are no majority, and the cluster stands still"
+        return f"Without {daemon.name} the monitors would lose quorum"
     if daemon.type == "osd":
         told = ok_to_stop(engine.cluster_of(snapshot.fsid).view, [int(daemon.id)])
         return None if told.ok_to_stop else told.reason or "Data would not be available"

@@ -42,7 +42,7 @@ def disk_of(host: HostState, path: str, identity: str | None = None) -> Device:
         raise Invalid(f"{host.name} has no disk {path}; it has {known or 'none'}", field="disk")
     if identity and identity != found.identity:
         raise Conflict(
-            f"{path} on {host.name} is {found.identity} now, not {identity}: look at its disks again",
+            f"{path} on {host.name} is {found.identity} now, not {identity}: list its disks again",
             field="identity",
         )
     return found

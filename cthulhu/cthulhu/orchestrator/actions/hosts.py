@@ -51,7 +51,7 @@ def add(engine: Engine, attributes: dict[str, Any], caller: Caller) -> DesiredHo
     known = engine.hosts.peek(server.hostname)
     fsid = _cluster(engine, attributes)
     if known is not None and (fsid is None or fsid in known.clusters):
-        raise Conflict(f"{known.name} is there already", field="name")
+        raise Conflict(f"{known.name} has already been added", field="name")
     host = newcomer(engine, name, caller)
     check(host, attributes)
     host.deleting = False
@@ -83,7 +83,7 @@ def is_managed(engine: Engine, minion_id: str) -> bool:
         except FunctionMissing:
             return False
         except (NoAnswer, JobFailed, GatewayError, GatewayUnavailable) as error:
-            raise NoReply(f"{minion_id} does not say whether it may be managed: {error}") from error
+            raise NoReply(f"{minion_id} did not report whether it is managed: {error}") from error
     return report is not None and report.manage
 
 
@@ -142,7 +142,7 @@ def _server(engine: Engine, name: str) -> ServerState:
         return found[0]
     if found:
         names = ", ".join(server.fqdn for server in found)
-        raise Invalid(f"Several hosts are called {name}: say which ({names})", field="name")
+        raise Invalid(f"Several hosts are called {name}: specify one ({names})", field="name")
     try:
         known = engine.hosts.gateway.keys()
     except (GatewayError, GatewayUnavailable):
@@ -152,7 +152,7 @@ def _server(engine: Engine, name: str) -> ServerState:
         if name in (minion_id, minion_id.partition(".")[0]):
             if status != "accepted":
                 raise NotAdmitted(
-                    f"The key of {minion_id} is not accepted ({status}): compare its fingerprint, then"
+                    f"The minion key of {minion_id} is not accepted ({status}): compare its fingerprint, then"
                     f" run `calamari-ctl key accept {minion_id}`",
                     field="name",
                 )
@@ -241,7 +241,7 @@ def _daemons_to_stop(engine: Engine, host: DesiredHost, force: bool) -> list[Dae
     others = [daemon for daemon in active if daemon.fsid not in host.clusters]
     if others and not force:
         raise Conflict(
-            f"{others[0].name} of cluster {others[0].fsid} would run on, without noout: add"
+            f"{others[0].name} of cluster {others[0].fsid} would keep running, without noout: add"
             f" {host.name} to that cluster first"
         )
     return daemons
@@ -255,7 +255,7 @@ def check_to_stop(engine: Engine, host: DesiredHost) -> None:
         absent = snapshot.in_maintenance | {host.name}
         gone = [daemon for name in absent for daemon in snapshot.hosts[name].daemons(fsid)]
         if any(daemon.type == "mon" for daemon in gone) and not quorum_without(snapshot, absent):
-            raise Conflict(f"Without {host.name} the monitors of {snapshot.name} are no majority")
+            raise Conflict(f"Without {host.name} the monitors of {snapshot.name} would lose quorum")
         numbers = sorted(int(daemon.id) for daemon in gone if daemon.type == "osd")
         told = ok_to_stop(engine.cluster_of(fsid).view, numbers) if numbers else None
         if told is not None and not told.ok_to_stop:

@@ -106,7 +106,8 @@ def halted(
             while request.plan.note.get("step") in keys and not request.finished:
                 if not wait or time.monotonic() > deadline:
                     raise Conflict(
-                        f"The task '{request.plan.headline}' is under way: let it end, or cancel it, and ask again"
+                        f"The request '{request.plan.headline}' is in progress: wait for it or cancel it,"
+                        " then try again"
                     )
                 gevent.sleep(0.05)
         yield
@@ -125,7 +126,7 @@ def stay(engine: Engine, removal: OsdRemoval, caller: Caller) -> str | None:
         snapshot = engine.snapshot(removal.fsid)
         gone = is_gone(snapshot, removal)
         if gone and not removal.replace:
-            raise Conflict(f"osd.{removal.osd_id} is gone: it can no longer stay")
+            raise Conflict(f"osd.{removal.osd_id} is already removed: its removal cannot be stopped")
         engine.drop_removal(removal)
     host = snapshot.hosts.get(removal.host)
     if removal.zap and not gone and host and host.report:
@@ -165,7 +166,7 @@ def make(
         raise _cannot_be_used(disk)
     if missing := install(snapshot, host, "osd"):
         raise Conflict(
-            f"{missing.plan.headline} comes first: add a service of OSDs, or install them"
+            f"{missing.plan.headline} comes first: apply an OSD service, or install the packages"
         )
     step = create(snapshot, host, service, new)
     return engine.requests.submit(fsid, step.plan, caller)

@@ -49,7 +49,7 @@ def _check_honoured(spec: ServiceSpec, kind: DaemonType) -> None:
         if given[name] != usual.get(name):
             known = ", ".join(kind.options) or "none"
             raise Invalid(
-                f"Calamari cannot give `{name}` to {kind.name}: leave it out. Its options: {known}",
+                f"Calamari does not support `{name}` for {kind.name}: leave it out. Its options: {known}",
                 field=name,
             )
     for name, why in kind.objections(given).items():
@@ -64,7 +64,7 @@ def check_hosts(
     for asked in spec.placement.hosts or ():
         if asked.hostname not in known:
             raise Invalid(
-                f"{asked.hostname} is no host of this cluster: correct the name, or add it first"
+                f"{asked.hostname} is not a host of this cluster: correct the name, or add it first"
                 f" (calamari-ctl host add {asked.hostname})",
                 field="placement",
             )

@@ -79,7 +79,7 @@ def checked(
     lists = {key: list(given.get(key) or ()) for key in known}
     for key, names in lists.items():
         if wrong := set(names) - known[key]:
-            raise Invalid(f"{min(wrong)} is none of the cluster's {key}", field=key)
+            raise Invalid(f"{min(wrong)} is not one of the cluster's {key}", field=key)
     hosts = [host for host, names in places.items() if names & set(lists["hosts"])]
     upgrade = Upgrade(
         version=version,
@@ -107,7 +107,7 @@ def start(engine: Engine, fsid: str, given: Mapping[str, Any]) -> None:
     snapshot = engine.snapshot(fsid)
     cluster, upgrade = snapshot.cluster, checked(engine, snapshot, given)
     if cluster.upgrade is not None and cluster.upgrade["version"] != upgrade["version"]:
-        raise Conflict(f"An upgrade to {cluster.upgrade['version']} is under way: stop it first")
+        raise Conflict(f"An upgrade to {cluster.upgrade['version']} is in progress: stop it first")
     cluster.upgrade = upgrade
     cluster.annotations = {
         key: value
@@ -121,7 +121,7 @@ def steer(engine: Engine, fsid: str, verb: str, user: str) -> None:
     """`pause`, `resume` or `stop`; the step that is under way goes on. Raises Conflict."""
     cluster = engine.cluster(fsid)
     if cluster.upgrade is None:
-        raise Conflict("No upgrade is under way")
+        raise Conflict("No upgrade is in progress")
     paused = f"{user} has paused it" if verb == "pause" else ""
     cluster.upgrade = None if verb == "stop" else {**cluster.upgrade, "paused": paused}
     engine.save_cluster(cluster)

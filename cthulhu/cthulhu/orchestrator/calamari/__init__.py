@@ -19,13 +19,13 @@ class CalamariOrchestrator(ServiceAdapter, DaemonAdapter, UpgradeAdapter):
         """Out of what is known: asks nobody."""
         why = self._engine.hosts.gateway.error
         if why is not None:
-            return False, f"Calamari does not reach its hosts: {why}", {}
+            return False, f"Calamari cannot reach its hosts: {why}", {}
         snapshot = self._seen()
         online = sum(host.online for host in snapshot.hosts.values())
         if not online or not snapshot.current:
             return (
                 False,
-                "Calamari hears nothing from the monitors' hosts: is salt-master at work?",
+                "No monitor host reports to Calamari: is salt-master running?",
                 {},
             )
         return True, "", {"workers": online, "paused": snapshot.cluster.paused}

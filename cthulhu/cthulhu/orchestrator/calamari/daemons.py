@@ -123,7 +123,7 @@ class DaemonAdapter(OsdAdapter):
 
 def _verb(action: str) -> str:
     if action not in VERBS:
-        raise OrchestratorValidationError(f"{action} is none of {', '.join(ACTIONS)}")
+        raise OrchestratorValidationError(f"{action} is not one of {', '.join(ACTIONS)}")
     return VERBS[action]
 
 

@@ -44,7 +44,7 @@ class HostAdapter(AdapterBase):
     def remove_host(self, host: str, force: bool = False, offline: bool = False) -> Completion[str]:
         if offline and not force:
             raise OrchestratorValidationError(
-                f"What {host} has would be given up for lost. Add `force` if it will never come back"
+                f"The daemons of {host} would be treated as lost. Add `force` if it will never come back"
             )
 
         def remove() -> str:
@@ -174,7 +174,7 @@ class HostAdapter(AdapterBase):
 
 def _spec(host: HostState) -> HostSpec:
     reported = host.report.address if host.report else ""
-    status = "" if host.managed else "reports only"
+    status = "" if host.managed else "unmanaged"
     return HostSpec(
         hostname=host.name,
         addr=host.desired.addr or reported,

@@ -85,7 +85,7 @@ class OsdAdapter(AdapterBase):
         self, ident_fault: str, on: bool, locations: list[DeviceLightLoc]
     ) -> Completion[list[str]]:
         if ident_fault not in LIGHTS:
-            raise OrchestratorValidationError(f"{ident_fault} is none of {', '.join(LIGHTS)}")
+            raise OrchestratorValidationError(f"{ident_fault} is not one of {', '.join(LIGHTS)}")
         word, given = "on" if on else "off", {"light": ident_fault, "on": on}
         texts = [f"Set {ident_fault} light for {at.host}: {word}" for at in locations]
 

@@ -29,7 +29,7 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
                 host,
                 "take_access",
                 {},
-                f"Letting {host.name} make daemons of {snapshot.name}",
+                f"Copying ceph.conf and keyrings of {snapshot.name} to {host.name}",
                 key=f"access {host.name}",
                 about=host.name,
                 resource="host",
@@ -61,7 +61,7 @@ def _is_anything_wanted(snapshot: ClusterSnapshot) -> bool:
 
 
 _NO_GIVER = (
-    "No host that reports has a key with which daemons of this cluster are made: let Calamari manage a"
+    "No online host has a keyring to deploy daemons of this cluster: let Calamari manage a"
     " host with a monitor (calamari: manage: true in its minion's configuration), and add it first"
 )
 
@@ -69,9 +69,9 @@ _NO_GIVER = (
 def why_not_yet(host: HostState) -> str:
     """Why nothing can be done on a host now; empty when something can."""
     if host.report is None:
-        return f"{host.name} has not told whether it lets Calamari run daemons"
+        return f"{host.name} has not yet reported whether it is managed"
     if not host.report.manage:
         return (
-            f"{host.name} only reports: set `calamari: manage: true` in its minion's configuration"
+            f"{host.name} is not managed: set `calamari: manage: true` in its minion's configuration"
         )
     return "" if host.online else f"{host.name} does not report"

@@ -39,7 +39,7 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
                 for who, options in policy.get("config", {}).items()
             },
         }
-        headline = f"Making the cluster {snapshot.name} on {host.name}"
+        headline = f"Bootstrapping the cluster {snapshot.name} on {host.name}"
         step = on_host(
             snapshot, host, "bootstrap", given, headline, key="birth", about="mon", mon_number=0
         )

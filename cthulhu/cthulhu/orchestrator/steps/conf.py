@@ -29,7 +29,7 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
                 host,
                 "configure",
                 {"mon_host": mon_host},
-                f"Telling {host.name} where the monitors of {snapshot.name} are",
+                f"Updating mon_host of {snapshot.name} on {host.name}",
                 key=f"conf {host.name} {mon_host}",
                 about=host.name,
                 resource="host",

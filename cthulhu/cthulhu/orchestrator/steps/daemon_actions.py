@@ -16,8 +16,8 @@ WORDS = {
     "start": "Starting",
     "stop": "Stopping",
     "restart": "Restarting",
-    "reconfigure": "Configuring",
-    "redeploy": "Making anew",
+    "reconfigure": "Reconfiguring",
+    "redeploy": "Redeploying",
     "remove": "Removing",
 }
 """Each is a function of `ceph_daemon`."""
@@ -50,7 +50,7 @@ def _create(snapshot: ClusterSnapshot, errand: DaemonAction) -> Iterator[Finding
     ):
         yield from monitors.add(snapshot, place)
     else:
-        yield Wait("mon", "No monitor comes until all others are in the quorum")
+        yield Wait("mon", "No monitor is added until all others are in the quorum")
 
 
 def _restart(snapshot: ClusterSnapshot, errand: DaemonAction) -> Iterator[Finding]:

@@ -63,7 +63,7 @@ def _follow(snapshot: ClusterSnapshot, wish: AppliedSpec) -> Iterator[Finding]:
         if is_relieved:
             yield from _remove(snapshot, wish, *there[key], last=not wanted)
         else:
-            yield Wait(wish.name, f"{there[key][1].name} stays until those that are wanted run")
+            yield Wait(wish.name, f"{there[key][1].name} stays until its replacements run")
 
 
 def is_outdated(spec: ServiceSpec, daemon: DaemonReport) -> bool:
@@ -84,7 +84,7 @@ def _renew(
     if daemon.state == "running" and any(
         each.state == "error" or key_of(each) in snapshot.failures for each in others
     ):
-        yield Wait(wish.name, f"{daemon.name} stays as it is while another daemon fails")
+        yield Wait(wish.name, f"{daemon.name} is not reconfigured while another daemon fails")
         return
     for found in create(snapshot, wish, place, daemon.id, daemon):
         if isinstance(found, Step):
@@ -140,7 +140,7 @@ def create(
             "address": address,
             "options": options_of(wish.spec),
         },
-        f"{'Configuring' if there else 'Creating'} {name} on {host.name}",
+        f"{'Reconfiguring' if there else 'Deploying'} {name} on {host.name}",
         key=key_of(there) if there else f"{wish.name} on {host.name}",
         about=name,
     )
@@ -166,7 +166,7 @@ def _remove(
         yield Wait(wish.name, f"mgr.{daemon.id} stays until another manager runs")
         return
     if not host.online:
-        yield Wait(wish.name, f"{daemon.name} is to go, but {host.name} does not report")
+        yield Wait(wish.name, f"{daemon.name} is to be removed, but {host.name} does not report")
         return
     yield on_host(
         snapshot,

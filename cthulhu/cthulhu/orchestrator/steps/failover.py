@@ -75,7 +75,7 @@ def _replace(snapshot: ClusterSnapshot, wish: AppliedSpec, mon: MonState) -> Ite
         for found in monitors.add(snapshot, new[0]):
             if isinstance(found, Step) and found.mon_number is not None:
                 given = found.plan.note["first"]["arguments"]
-                headline = f"Trying {host.name} for a monitor in the place of mon.{mon.name}"
+                headline = f"Checking whether {host.name} can replace mon.{mon.name}"
                 trial = on_host(
                     snapshot, host, "trial", given, headline, key=found.key, about="mon"
                 )

@@ -58,7 +58,7 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
     elif wanted == OSD:
         yield Wait(
             "osd",
-            f"All replicas of an object may be on one host: take {OPTION} out of the document",
+            f"All replicas of an object may be on one host: take {OPTION} out of the spec",
         )
     elif not _osds_are_coming(snapshot):
         yield _edit(snapshot, crush, rule, wanted).noting(KEY, None)

@@ -26,7 +26,7 @@ def _leave(snapshot: ClusterSnapshot, host: HostState) -> Iterator[Finding]:
             host,
             "leave",
             {},
-            f"Taking {host.name} out of {snapshot.name}",
+            f"Removing {host.name} from {snapshot.name}",
             key=f"leave {host.name}",
             about=host.name,
             resource="host",
@@ -46,9 +46,9 @@ def _leave(snapshot: ClusterSnapshot, host: HostState) -> Iterator[Finding]:
     if revoke in snapshot.done or not able:
         yield Fulfilled(host.desired)
     elif other is None:
-        yield Wait(host.name, f"No host reports that could revoke the key of {host.name}")
+        yield Wait(host.name, f"No online host can revoke the cephx key of {host.name}")
     else:
-        headline = f"Revoking the key of {host.name}"
+        headline = f"Revoking the cephx key of {host.name}"
         yield on_host(
             snapshot,
             other,
@@ -68,7 +68,7 @@ def _left_behind(snapshot: ClusterSnapshot, host: HostState) -> Iterator[Finding
             in_quorum = sum(other.in_quorum for other in snapshot.mons if other is not mon)
             if in_quorum * 2 <= len(snapshot.mons) - 1:
                 yield Wait(
-                    host.name, f"mon.{mon.name} stays in the map: the others are no majority"
+                    host.name, f"mon.{mon.name} stays in the monmap: the others would have no quorum"
                 )
             else:
                 yield gone(snapshot, mon.name)

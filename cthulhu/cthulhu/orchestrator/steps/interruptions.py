@@ -32,7 +32,7 @@ def when_safe(
     elif starting := [each.name for each in others if each.state == "starting" and each != daemon]:
         yield Wait(name, f"{name} waits until {starting[0]} has started")
     elif daemon.state == "running" and _is_asked_about(snapshot, daemon):
-        why = snapshot.not_ok_to_stop.get(name, "Ceph is being asked")
+        why = snapshot.not_ok_to_stop.get(name, "checking ok-to-stop")
         yield Wait(name, f"{name} may not stop yet: {why}", asks=name) if why else step
     else:
         yield step

@@ -97,7 +97,7 @@ def _moves(snapshot: ClusterSnapshot, crush: Crush, host: HostState) -> list[Com
             continue
         if at == len(named) and above:  # its highest bucket, which has a place already
             if above[-1] != kept[-1]:
-                raise CannotMove(f"{name} lies in {above[-1][1]}; if that is meant, name it too")
+                raise CannotMove(f"{name} is in {above[-1][1]}; if that is intended, name it too")
             continue
         for other in _holders_below(crush, bucket):
             theirs = snapshot.hosts[other].desired.location if other in snapshot.hosts else {}

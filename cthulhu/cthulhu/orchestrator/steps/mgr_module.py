@@ -47,7 +47,7 @@ def lacks(snapshot: ClusterSnapshot, host: HostState) -> bool:
 
 
 def put(snapshot: ClusterSnapshot, host: HostState) -> Step:
-    return _do(snapshot, host, "put", f"Putting the managers' module on {host.name}", "code")
+    return _do(snapshot, host, "put", f"Installing the mgr module on {host.name}", "code")
 
 
 def _install(snapshot: ClusterSnapshot) -> Iterator[Finding]:
@@ -70,7 +70,7 @@ def _leave(snapshot: ClusterSnapshot, backend: str) -> Iterator[Finding]:
     if snapshot.cluster.annotations.get(ABOUT) != "":
         if worker := _worker(snapshot):
             step = _do(
-                snapshot, worker, "disable", "Disabling the managers' module", backend=backend
+                snapshot, worker, "disable", "Disabling the mgr module", backend=backend
             )
             yield step.noting(ABOUT, "")
         else:
@@ -78,7 +78,7 @@ def _leave(snapshot: ClusterSnapshot, backend: str) -> Iterator[Finding]:
         return
     for host in snapshot.hosts.values():
         if _code(snapshot, host):
-            step = _do(snapshot, host, "remove", f"Taking the managers' module off {host.name}")
+            step = _do(snapshot, host, "remove", f"Removing the mgr module from {host.name}")
             yield step if host.online else Wait(ABOUT, why_not_yet(host))
 
 

@@ -29,12 +29,12 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
     if wish is None or wish.spec.unmanaged or not snapshot.mons:
         return
     if not snapshot.current:
-        yield Wait("mon", "No monitor is in contact: nothing is known of the quorum")
+        yield Wait("mon", "No monitor is in contact: the quorum is unknown")
         return
     if any(key.startswith("mon ") for key in snapshot.doing):
         return
     if coming := joining(snapshot):
-        yield Wait("mon", f"{', '.join(coming)} is not in the monitors' map yet")
+        yield Wait("mon", f"{', '.join(coming)} is not in the monmap yet")
         return
     at_home = {mon.host for mon in snapshot.mons if mon.host}
     unfit = unfit_hosts(snapshot)
@@ -51,7 +51,7 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
         out = []
     if out and (new or spare):
         names = ", ".join(f"mon.{name}" for name in out)
-        yield Wait("mon", f"{names} is not in the quorum: until it is, no monitor comes or goes")
+        yield Wait("mon", f"{names} is not in the quorum: no monitor is added or removed until it is")
     elif new:
         yield from add(snapshot, new[0])
     elif spare and chosen and not (unfit and places.why):
@@ -59,7 +59,7 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
         assert mon.host is not None
         host = snapshot.hosts[mon.host]
         if not host.online:
-            yield Wait("mon", f"mon.{mon.name} is to go, but {host.name} does not report")
+            yield Wait("mon", f"mon.{mon.name} is to be removed, but {host.name} does not report")
         else:
             yield on_host(
                 snapshot,
@@ -125,7 +125,7 @@ def add(snapshot: ClusterSnapshot, place: Place) -> Iterator[Finding]:
             "options": {},
             **_location(snapshot, host),
         },
-        f"Creating mon.{name} on {host.name}",
+        f"Deploying mon.{name} on {host.name}",
         key=f"mon on {host.name}",
         about=f"mon.{name}",
         mon_number=number,

@@ -140,7 +140,7 @@ def create(
         host,
         "create_osd",
         arguments,
-        f"Making {what} of {osd.data} on {host.name}",
+        f"Creating {what} on {host.name}:{osd.data}",
         key=f"osd {host.name} {osd.data}",
         about=what if osd.id is not None else service,
         resource="disk",

@@ -85,7 +85,7 @@ def _next(snapshot: ClusterSnapshot, removal: OsdRemoval) -> Iterator[Finding]:
                     snapshot, host, "stop", given, headline, key=f"stop {name}", about=name
                 )
             else:
-                yield Wait(name, f"{name} is still up, by the monitors' word")
+                yield Wait(name, f"{name} is still up in the OSD map")
         case Phase.ENDING:
             assert snapshot.osd_map is not None
             osd = snapshot.osd_map.osd_by_id[removal.osd_id]
@@ -112,14 +112,14 @@ def _drain(snapshot: ClusterSnapshot, removal: OsdRemoval, name: str) -> Iterato
         yield by_monitors(plan, key=f"out {name}", about=name)
         return
     told = snapshot.safe.get(removal.osd_id)
-    yield Wait(name, (told.reason if told else None) or "The cluster is asked what is left on it")
+    yield Wait(name, (told.reason if told else None) or "Checking safe-to-destroy")
 
 
 def _clean(
     snapshot: ClusterSnapshot, removal: OsdRemoval, host: HostState | None, name: str
 ) -> Iterator[Finding]:
     if host is None or not host.online:
-        yield Wait(name, f"{removal.host} does not report: what {name} left there is still to go")
+        yield Wait(name, f"{removal.host} does not report: {name} cannot be cleaned up there yet")
     elif _left_on_host(snapshot, removal):
         headline = f"Removing what {name} left on {host.name}"
         given = {"name": name, "uuid": removal.uuid}
@@ -159,7 +159,7 @@ def _create(
     elif len(disks) > 1 and not removal.new_disk:
         paths = ", ".join(disk.path for disk in disks)
         yield Wait(
-            name, f"{removal.host} has several new disks ({paths}): say which one is for {name}"
+            name, f"{removal.host} has several new disks ({paths}): choose one for {name}"
         )
     else:
         yield replace_on(snapshot, removal, host, disks[0])

@@ -36,7 +36,7 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
     }
     arbiters = [name for name, zone in zones.items() if zone == snapshot.cluster.policy["arbiter"]]
     if len(zones) != wish.spec.placement.count or not arbiters or any(osds.steps(snapshot)):
-        yield Wait("mon", "Stretch mode begins when all monitors and OSDs are there")
+        yield Wait("mon", "Stretch mode begins when all monitors and OSDs are deployed")
         return
     if why := _why_no_sites(snapshot, snapshot.osd_map, kind):
         yield Wait("mon", f"Stretch mode begins when {why}")
@@ -61,7 +61,7 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
         )
     )
     plan = Plan(
-        kind="osd_map", headline=f"Stretching {snapshot.name} over two sites", commands=commands
+        kind="osd_map", headline=f"Enabling stretch mode in {snapshot.name}", commands=commands
     )
     yield by_monitors(plan, key=KEY, about="mon")
 
@@ -70,7 +70,7 @@ def _why_no_sites(snapshot: ClusterSnapshot, osd_map: OsdMap, kind: str) -> str:
     """Its rule would leave out the OSDs of a host that is in no site."""
     for host in locations.misplaced(snapshot):
         cure = (
-            "" if host in locations.to_move(snapshot) else ": apply the document again to move it"
+            "" if host in locations.to_move(snapshot) else ": apply the cluster spec again to move it"
         )
         return f"{host.name} is in {locations.words(snapshot, host)} in the CRUSH map{cure}"
     sites = sum(node.type == kind for node in osd_map.tree.nodes)

@@ -148,7 +148,7 @@ def _why_not_now(snapshot: ClusterSnapshot, version: str) -> str:
 def _why_not_back(snapshot: ClusterSnapshot, host: HostState, daemon: DaemonReport) -> str:
     """A process that runs is not enough: the monitors may not have admitted it."""
     if not host.online:
-        return "is not heard of"
+        return "is on an offline host"
     if daemon.state != "running":
         return f"has failed ({daemon.why})" if daemon.state == "error" else "does not run"
     if daemon.type == "mon" and any(m.name == daemon.id and not m.in_quorum for m in snapshot.mons):
@@ -182,7 +182,7 @@ def _next(
     elif snapshot.cluster.annotations.get(RESTARTED + name) == version:
         yield Wait(
             name,
-            f"{name} was restarted, and still runs {daemon.version}: is its program the packages'?",
+            f"{name} was restarted, and still runs {daemon.version}: is its binary from the packages?",
         )
     elif first := upgrade_cephfs.prepare(snapshot, daemon):
         yield first
@@ -219,7 +219,7 @@ def _end(snapshot: ClusterSnapshot, version: str) -> Finding:
     )
     plan = Plan(
         kind="osd_map",
-        headline=f"Admitting only OSDs of {release} and later",
+        headline=f"Setting require_osd_release to {release}",
         commands=[command],
         about=["orchestrator", UPGRADE],
     )

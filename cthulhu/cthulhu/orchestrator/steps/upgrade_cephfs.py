@@ -83,7 +83,7 @@ def prepare(snapshot: ClusterSnapshot, daemon: DaemonReport) -> Finding | None:
     if daemon.type != "mds":
         return None
     if snapshot.mds_map is None:
-        return Wait(UPGRADE, "The map of the file systems is not known yet")
+        return Wait(UPGRADE, "The FSMap is not known yet")
     for setting in settings(snapshot):
         if setting.is_in_the_way:
             step = _set("Setting", setting, DURING[setting.name])
