@@ -1,4 +1,4 @@
-"""Earlier names that keep working: import paths, and the names of database columns."""
+"""Earlier names that keep working: import paths, database columns and stored keys."""
 
 from __future__ import annotations
 
@@ -7,6 +7,23 @@ import sys
 from importlib.abc import Loader, MetaPathFinder
 from importlib.machinery import ModuleSpec
 from types import ModuleType
+from typing import Final
+
+BOOTSTRAP_HOST: Final = "cradle"  # key of Policy
+BOOTSTRAPPED = "born"  # annotation
+BOOTSTRAP_STEP = "birth"  # step key
+ON_SUCCESS = "noting"  # key of Plan.note
+
+HEADLINES = {
+    r"Make the cluster, with a monitor and a manager on (.+)": r"Bootstrap the cluster on \1",
+    r"Give (.+) the cluster's ceph.conf and keys": r"Copy ceph.conf and keyrings to \1",
+    r"Add a daemon of (.+)": r"Deploy \1",
+    r"Make an OSD of (.+) on (.+)": r"Create an OSD on \2:\1",
+    r"Look at the disks of (.+)": r"Scan the disks of \1",
+    r"Empty and remove (.+)": r"Drain and remove \1",
+    r"Turn stretch mode on": "Enable stretch mode",
+}
+"""Plan steps as earlier releases stored them. Steps are compared by headline."""
 
 COLUMNS = {"annotations": "noted", "daemon_actions": "errands", "deleting": "leaving"}
 """Fields of the desired state, to the columns that store them."""

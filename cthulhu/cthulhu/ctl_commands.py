@@ -1,4 +1,4 @@
-"""What a call does to hosts, services, daemons and OSDs, as one would type it with calamari-ctl."""
+"""The calamari-ctl command lines that are equivalent to an API call."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from .resource import ServiceResource
 
 
 class TypedResource(ServiceResource):
-    """A resource whose calls have lines of calamari-ctl that do the same."""
+    """A resource whose calls have equivalent calamari-ctl commands."""
 
     def commands_for(
         self,
@@ -24,7 +24,7 @@ class TypedResource(ServiceResource):
         rest: Sequence[str],
         attributes: dict[str, Any],
     ) -> Sequence[str]:
-        """Empty where calamari-ctl has no command. Raises what the specification of a service does."""
+        """Empty if calamari-ctl has no such command. Raises Invalid for an invalid service spec."""
         chosen = ["--cluster", fsid] if fsid is not None and len(manager.clusters()) > 1 else []
         return [
             _line([*words, *chosen], text)

@@ -1,1 +1,1 @@
-"""Clusters that a document declares (docs/declared-clusters.md). It writes the orchestrator's rows."""
+"""Declared clusters (docs/declared-clusters.md): a cluster spec sets the desired state."""

@@ -1,4 +1,4 @@
-"""The document of a cluster that is there: applying it changes nothing."""
+"""Builds the spec of an existing cluster, such that applying it changes nothing."""
 
 from __future__ import annotations
 
@@ -14,15 +14,14 @@ from ..orchestrator.snapshot import NO_SCHEDULE, ClusterSnapshot, service_of
 from ..orchestrator.steps import locations
 from ..persistence.orchestrator import Declaration
 from ..requests.caller import Caller
-from .document import MOST_MONS
+from .document import MAX_MONS
 from .registry import Registry
 
 
 def adopt(
     registry: Registry, name: str, fsid: str, caller: Caller
 ) -> tuple[Declaration, list[str]]:
-    """Declare the cluster as it is; returns also what does not fit. Raises NotFound, Conflict,
-    NoReply."""
+    """Also returns what the spec cannot express. Raises NotFound, Conflict, NoReply."""
     engine = registry.engine
     engine.cluster_of(fsid).require_contact()
     if registry.versions(name):
@@ -32,36 +31,37 @@ def adopt(
         for server in engine.hosts.servers.servers(fsid)
         if server.manage
         and server.minion_id
-        # One that has just been admitted is asked: what would be done there follows from its report
+        # Query a newly admitted host: the steps there depend on its report
         and (server.late or hosts.is_managed(engine, server.minion_id))
     }
     seen = engine.full_snapshot(fsid)
     document, notes = document_of(seen, managed)
     controller = registry.draft(name, document, caller)
     snapshot = engine.snapshot(fsid)
-    if changes := changes_between(snapshot, controller.wished(snapshot)):
+    if changes := changes_between(snapshot, controller.desired_snapshot(snapshot)):
         raise Conflict(
-            f"Adopting would change the cluster ({changes[0]}), because Calamari runs services in it"
-            " that would spread to more hosts. Add those hosts first, or make the services unmanaged"
+            f"Adopting would change the cluster ({changes[0]}), because Calamari runs services"
+            " that would spread to more hosts. Add those hosts first, or make the services"
+            " unmanaged"
         )
     registry.declare(controller)
     return controller.row, notes
 
 
-def changes_between(snapshot: ClusterSnapshot, then: ClusterSnapshot) -> list[str]:
-    """What would be done `then`, and is not to be done anyway."""
+def changes_between(snapshot: ClusterSnapshot, target: ClusterSnapshot) -> list[str]:
+    """The steps that `target` needs and `snapshot` does not."""
     planned = {step.headline for step in pending_changes(snapshot)}
     begun = {step.key for step in decide(snapshot)[0]}
-    return [step.headline for step in pending_changes(then) if step.headline not in planned] + [
-        step.plan.headline for step in decide(then)[0] if step.key not in begun
+    return [step.headline for step in pending_changes(target) if step.headline not in planned] + [
+        step.plan.headline for step in decide(target)[0] if step.key not in begun
     ]
 
 
 def document_of(
     snapshot: ClusterSnapshot, managed: Set[str] = frozenset()
 ) -> tuple[dict[str, Any], list[str]]:
-    """And what does not fit into it. `world` has the hosts that only report, too; `managed` are the
-    hosts that let Calamari run daemons, whether or not they have been added."""
+    """Also returns what the spec cannot express. `snapshot` includes unmanaged hosts; `managed`
+    are the hosts that allow management, added or not."""
     notes = [
         f"{host.name} is not managed by Calamari: nothing is changed there until it is"
         for host in snapshot.hosts.values()
@@ -69,8 +69,8 @@ def document_of(
     ]
     misplaced = locations.misplaced(snapshot)
     notes += [
-        f"{host.name} is not in {locations.words(snapshot, host)} in the CRUSH map: it is declared"
-        " without a location, and stays where it is"
+        f"{host.name} is not in {locations.describe(snapshot, host)} in the CRUSH map: it is"
+        " declared without a location, and stays where it is"
         for host in misplaced
     ]
     document: dict[str, Any] = {"fsid": snapshot.fsid, "drift": "report"}
@@ -92,10 +92,12 @@ def document_of(
         more = {key: value for key, value in more.items() if value}
         document["hosts"].append({"hostname": name, **more} if more else name)
     for kind in ("mon", "mgr"):
-        wish, there = snapshot.wish(kind), snapshot.daemons(kind)
-        fits = kind == "mgr" or (len(there) % 2 and len(there) <= MOST_MONS)
-        if wish and not wish.spec.unmanaged and there and fits:
-            document[kind] = {"placement": {**wish.spec.placement.to_json(), "count": len(there)}}
+        applied, there = snapshot.service(kind), snapshot.daemons(kind)
+        fits = kind == "mgr" or (len(there) % 2 and len(there) <= MAX_MONS)
+        if applied and not applied.spec.unmanaged and there and fits:
+            document[kind] = {
+                "placement": {**applied.spec.placement.to_json(), "count": len(there)}
+            }
         else:
             document[kind] = {
                 "placement": {"hosts": sorted({host.name for host, _ in there})},
@@ -103,9 +105,9 @@ def document_of(
             }
             notes.append(f"{kind} is unmanaged: its daemons stay where they were found")
         if kind == "mon" and not document[kind].get("unmanaged"):
-            document[kind]["replace_after"] = 0  # without a document no monitor was replaced
-        if wish and wish.spec.config:
-            document.setdefault("config", {})[kind] = wish.spec.config
+            document[kind]["replace_after"] = 0  # only declared clusters replace monitors
+        if applied and applied.spec.config:
+            document.setdefault("config", {})[kind] = applied.spec.config
     others = [
         w.service.spec
         for w in snapshot.services
@@ -113,12 +115,7 @@ def document_of(
     ]
     if others:
         document["services"] = others
-    loose = {
-        d.type
-        for host in snapshot.hosts.values()
-        for d in host.daemons(snapshot.fsid)
-        if not service_of(d)
-    }
+    loose = {d.type for _, d in snapshot.all_daemons() if not service_of(d)}
     notes += [
         f"Daemons of type {kind} were not deployed by Calamari: they keep running without a service"
         for kind in sorted(loose)

@@ -1,4 +1,4 @@
-"""Conditions: how a declared cluster stands, each computed anew from the ClusterSnapshot."""
+"""The conditions of a declared cluster, computed from its snapshot."""
 
 from __future__ import annotations
 
@@ -27,20 +27,20 @@ TYPES = (
     "Connected",
     *PARTS.values(),
 )
-MOST_TOLD = 5
+MAX_REASONS = 5
 Reason = tuple[str, str]
-"""A host or nothing, and words."""
+"""A host (or empty) and a message."""
 
 
 class ConditionRow(msgspec.Struct):
-    """Something that holds for a cluster, or not."""
+    """A status condition of a cluster."""
 
     type: Annotated[str, one_of(*TYPES)]
     holds: bool | None
     """null: it is not known"""
     reason: str = ""
     hosts: list[str] = []
-    """Those that the reason is about"""
+    """The hosts that the reason is about"""
     since: Time | None = None
 
 
@@ -51,22 +51,24 @@ def conditions(
     version: int,
     external: bool,
 ) -> list[ConditionRow]:
-    """In the order of TYPES. `world` has the hosts that only report, too."""
-    unheard = [] if snapshot.current else [("", "No host with a monitor reports this cluster")]
-    rows = [_when("Connecting", unheard), _unless("Connected", unheard)]
+    """In the order of TYPES. `snapshot` includes unmanaged hosts."""
+    unreachable = [] if snapshot.current else [("", "No host with a monitor reports this cluster")]
+    rows = [_when("Connecting", unreachable), _unless("Connected", unreachable)]
     if external:
         return rows
-    lacking = {name: list(_lacking(snapshot, left, kind)) for kind, name in PARTS.items()}
-    parts = [_unless(name, reasons) for name, reasons in lacking.items()]
+    problems = {name: list(_problems(snapshot, left, kind)) for kind, name in PARTS.items()}
+    parts = [_unless(name, reasons) for name, reasons in problems.items()]
     ends, upgrade = deletion.is_due(snapshot), snapshot.cluster.upgrade
     todo = (
         [("", wait.why) for wait in waits] + [(step.host, step.headline) for step in left]
         if left
         else []
     )
-    ready = _unless("Ready", [reason for reasons in lacking.values() for reason in reasons] or todo)
-    if unheard and not bootstrap.is_due(snapshot):
-        ready, *parts = (ConditionRow(row.type, None, unheard[0][1]) for row in (ready, *parts))
+    ready = _unless(
+        "Ready", [reason for reasons in problems.values() for reason in reasons] or todo
+    )
+    if unreachable and not bootstrap.is_due(snapshot):
+        ready, *parts = (ConditionRow(row.type, None, unreachable[0][1]) for row in (ready, *parts))
     upgrading = [("", f"To Ceph {upgrade['version']}")] if upgrade else []
     upgrading += [("", wait.why) for wait in waits if upgrade and wait.about == UPGRADE]
     return [
@@ -86,7 +88,7 @@ def conditions(
     ]
 
 
-def _lacking(snapshot: ClusterSnapshot, left: Sequence[PlannedRow], part: str) -> Iterator[Reason]:
+def _problems(snapshot: ClusterSnapshot, left: Sequence[PlannedRow], part: str) -> Iterator[Reason]:
     def belongs(service: str) -> bool:
         kind = service.partition(".")[0]
         return bool(kind) and (kind if kind in PARTS else "") == part
@@ -94,41 +96,36 @@ def _lacking(snapshot: ClusterSnapshot, left: Sequence[PlannedRow], part: str) -
     osds = snapshot.osd_map.osd_by_id if snapshot.osd_map else {}
     quorum = {mon.name for mon in snapshot.mons if mon.in_quorum}
     mons = {daemon.id for _, daemon in snapshot.daemons("mon")}
-    for host in snapshot.hosts.values():
-        for daemon in host.daemons(snapshot.fsid):
-            if not belongs(daemon.type):
-                continue
-            # The maps know better than a host that is silent
-            if daemon.type == "mon":
-                wrong = "is not in the quorum" if daemon.id in mons - quorum else ""
-            elif daemon.type == "osd":
-                wrong = "" if (osd := osds.get(int(daemon.id))) and osd.up else "is down"
-            elif not host.online:
-                wrong = "may be down: its host does not report"
-            else:
-                wrong = {"running": "", "error": "has failed"}.get(
-                    daemon.state, f"is {daemon.state}"
-                )
-            if wrong:
-                yield (
-                    host.name,
-                    f"{daemon.name} on {host.name} {wrong}"
-                    + (f" ({daemon.why})" if daemon.why else ""),
-                )
-    yield from (
-        (step.host, f"Pending: {step.headline}") for step in left if belongs(step.service)
-    )
-    for wish in snapshot.services:
-        is_counted = part != "osd" and not wish.spec.unmanaged and not wish.service.deleting
-        if belongs(wish.name) and is_counted and (why := schedule(snapshot, wish.spec).why):
-            yield "", f"{wish.name}: {why}"
+    for host, daemon in snapshot.all_daemons():
+        if not belongs(daemon.type):
+            continue
+        # The maps are more reliable than an offline host's last report
+        if daemon.type == "mon":
+            wrong = "is not in the quorum" if daemon.id in mons - quorum else ""
+        elif daemon.type == "osd":
+            wrong = "" if (osd := osds.get(int(daemon.id))) and osd.up else "is down"
+        elif not host.online:
+            wrong = "may be down: its host does not report"
+        else:
+            wrong = {"running": "", "error": "has failed"}.get(daemon.state, f"is {daemon.state}")
+        if wrong:
+            yield (
+                host.name,
+                f"{daemon.name} on {host.name} {wrong}"
+                + (f" ({daemon.why})" if daemon.why else ""),
+            )
+    yield from ((step.host, f"Pending: {step.headline}") for step in left if belongs(step.service))
+    for applied in snapshot.services:
+        is_counted = part != "osd" and not applied.spec.unmanaged and not applied.service.deleting
+        if belongs(applied.name) and is_counted and (why := schedule(snapshot, applied.spec).why):
+            yield "", f"{applied.name}: {why}"
     if part == "osd":
         yield from (
             (each.host, f"osd.{each.osd_id} on {each.host} is being replaced")
             for each in snapshot.removals
             if each.replace
         )
-        if not osds and any(belongs(wish.name) for wish in snapshot.services):
+        if not osds and any(belongs(applied.name) for applied in snapshot.services):
             yield "", "There is no OSD yet"
 
 
@@ -145,12 +142,12 @@ def _host_in(snapshot: ClusterSnapshot, key: str) -> str:
 
 
 def _when(name: str, reasons: Sequence[Reason]) -> ConditionRow:
-    words = list(dict.fromkeys(text for _, text in reasons))
-    more = f"; and {len(words) - MOST_TOLD} more" if len(words) > MOST_TOLD else ""
+    texts = list(dict.fromkeys(text for _, text in reasons))
+    more = f"; and {len(texts) - MAX_REASONS} more" if len(texts) > MAX_REASONS else ""
     return ConditionRow(
         name,
         bool(reasons),
-        "; ".join(words[:MOST_TOLD]) + more,
+        "; ".join(texts[:MAX_REASONS]) + more,
         sorted({host for host, _ in reasons if host}),
     )
 

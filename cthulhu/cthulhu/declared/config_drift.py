@@ -1,7 +1,7 @@
-"""Options that somebody has changed behind a document's back.
+"""Detects options that were changed outside the cluster spec.
 
-Ceph keeps `4G` as `4294967296`. So a value is not compared with the document's, but with what the
-monitors had when it had just been set.
+Ceph stores `4G` as `4294967296`, so a value is compared with what the monitors returned just after
+it was set, not with the spec.
 """
 
 from __future__ import annotations
@@ -28,34 +28,34 @@ class ConfigDrift:
         """Section and name of each."""
         self._engine = engine
         self._fsid = fsid
-        self._looked_at: object = None
+        self._checked_state: object = None
         self._asking = False
 
     def check(self) -> None:
-        """Beside the pass, and only when the configuration has a new version."""
+        """Runs in the background, and only when the configuration has a new version."""
         marks = self._marks()
         state = self._engine.cluster_of(self._fsid).view.version(SyncType.CONFIG), marks
         if not marks:
             self.found = []
-        elif state != self._looked_at and not self._asking:
+        elif state != self._checked_state and not self._asking:
             self._asking = True
             gevent.spawn(self._ask, marks, state)
 
     def repair(self) -> None:
         for option in self.found:
-            self._engine.note(self._fsid, KEY + option, "")
-            self._engine.note(self._fsid, SEEN + option, None)
-        self.found, self._looked_at = [], None
+            self._engine.annotate(self._fsid, KEY + option, "")
+            self._engine.annotate(self._fsid, SEEN + option, None)
+        self.found, self._checked_state = [], None
 
-    def _wanted(self) -> dict[str, str]:
+    def _desired(self) -> dict[str, str]:
         options = settings.desired(self._engine.snapshot(self._fsid))
         return {f"{who} {name}": value for _, who, name, value in options}
 
     def _marks(self) -> dict[str, str]:
-        noted = self._engine.cluster(self._fsid).annotations
+        recorded = self._engine.cluster(self._fsid).annotations
         return {
             key.removeprefix(KEY): mark
-            for key, mark in noted.items()
+            for key, mark in recorded.items()
             if key.startswith(KEY) and mark
         }
 
@@ -77,16 +77,20 @@ class ConfigDrift:
                 for option, mark in marks.items()
                 if self._differs(option, mark, values.get(option))
             ]
-            self._looked_at = state
+            self._checked_state = state
         self._engine.wake([self._fsid])
 
     def _differs(self, option: str, mark: str, value: str | None) -> bool:
         now = mark + sha256(repr(value).encode()).hexdigest()[:16]
         seen = self._engine.cluster(self._fsid).annotations.get(SEEN + option, "")
         if not seen.startswith(mark):
-            wanted = self._wanted().get(option, "")
-            if wanted.isdecimal() and (value or "").isdecimal() and int(wanted) != int(value or ""):
+            desired = self._desired().get(option, "")
+            if (
+                desired.isdecimal()
+                and (value or "").isdecimal()
+                and int(desired) != int(value or "")
+            ):
                 return True  # changed before we have seen it
-            self._engine.note(self._fsid, SEEN + option, now)
+            self._engine.annotate(self._fsid, SEEN + option, now)
             return False
         return seen != now

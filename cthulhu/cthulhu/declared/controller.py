@@ -1,4 +1,4 @@
-"""SpecController: keeps the rows of one cluster as its document says, around each pass of its reconciler."""
+"""Keeps a cluster's desired state in line with its spec, around each reconciler pass."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from .document import Document
 
 
 class SpecController:
-    """Of one version. That is on disk before any row is, so a crash in between loses nothing."""
+    """For one version of a spec, which is saved before any row so that a crash loses nothing."""
 
     def __init__(
         self,
@@ -42,9 +42,9 @@ class SpecController:
         self._caller = Caller(user=row.changed_by)
         self._config = ConfigDrift(self._engine, row.fsid)
 
-    def wished(self, snapshot: ClusterSnapshot) -> ClusterSnapshot:
-        """With the hosts that could join now; nobody is asked."""
-        newcomers = dict[str, HostState]()
+    def desired_snapshot(self, snapshot: ClusterSnapshot) -> ClusterSnapshot:
+        """Includes the hosts that could join now. Queries no host."""
+        candidates = dict[str, HostState]()
         missing = {spec.hostname for spec in self.document.hosts} - snapshot.hosts.keys()
         for minion_id, report in list(self._engine.hosts.reports().items()) if missing else ():
             if (
@@ -52,58 +52,63 @@ class SpecController:
                 and report.manage
                 and self._engine.hosts.is_in_contact(minion_id)
             ):
-                with suppress(CalamariError):  # told as drift
-                    newcomers[report.hostname] = self._engine.host_state(
-                        hosts.newcomer(self._engine, minion_id, self._caller)
+                with suppress(CalamariError):  # reported as drift
+                    candidates[report.hostname] = self._engine.host_state(
+                        hosts.candidate(self._engine, minion_id, self._caller)
                     )
-        return desired_state.wished(snapshot, self.row, self.document, newcomers, self._fsids())
+        return desired_state.desired_snapshot(
+            snapshot, self.row, self.document, candidates, self._fsids()
+        )
 
     def write(self) -> None:
-        """The rows of a new version; later those that have drifted, if the document says so."""
+        """Write the rows of a new version; later, with `drift: repair`, those that have drifted."""
         snapshot = self._engine.snapshot(self.row.fsid)
         if deletion.is_due(snapshot):
             return
-        then, is_new = self.wished(snapshot), not desired_state.is_applied(snapshot, self.row)
-        begun = then.cluster.annotations.items() - snapshot.cluster.annotations.items()
+        target, is_new = (
+            self.desired_snapshot(snapshot),
+            not desired_state.is_applied(snapshot, self.row),
+        )
+        begun = target.cluster.annotations.items() - snapshot.cluster.annotations.items()
         if is_new or (self.document.cluster.drift == "repair" and not snapshot.cluster.paused):
-            for words in [] if is_new else self._repairable(snapshot, then):
+            for message in [] if is_new else self._repairable(snapshot, target):
                 self._eventer.emit(
-                    Severity.INFO, f"{self.row.name}: {words}; repairing it", fsid=snapshot.fsid
+                    Severity.INFO, f"{self.row.name}: {message}; repairing it", fsid=snapshot.fsid
                 )
             try:
-                self._write_rows(snapshot, then)
+                self._write_rows(snapshot, target)
             except Conflict:
-                return  # a host returns amid a step of its draining, whose end brings the next pass
+                return  # a draining step of a re-added host is running; its end starts a pass
             if self._config.found:
                 self._config.repair()
         cluster = snapshot.cluster
         if is_new:
-            cluster.upgrade, cluster.mgr_module = then.cluster.upgrade, then.cluster.mgr_module
+            cluster.upgrade, cluster.mgr_module = target.cluster.upgrade, target.cluster.mgr_module
             for name, value in (*begun, (desired_state.APPLIED, str(self.row.version))):
-                cluster.note(name, value)
-        if is_new or cluster.policy != then.cluster.policy:
-            cluster.policy = then.cluster.policy
+                cluster.annotate(name, value)
+        if is_new or cluster.policy != target.cluster.policy:
+            cluster.policy = target.cluster.policy
             self._engine.save_cluster(cluster)
         if not cluster.paused:
-            self._retire(cluster)
+            self._remove_dropped_hosts(cluster)
         if snapshot.current:
             self._config.check()
 
-    def write_again(self) -> bool:
-        """As if this version were new. False: that would change nothing."""
-        self._engine.note(self.row.fsid, desired_state.APPLIED, None)
+    def reapply(self) -> bool:
+        """Apply this version as if it were new. Returns whether that changed anything."""
+        self._engine.annotate(self.row.fsid, desired_state.APPLIED, None)
         snapshot = self._engine.snapshot(self.row.fsid)
-        then = self.wished(snapshot)
-        changes = bool(self._repairable(snapshot, then)) or then.cluster != snapshot.cluster
+        target = self.desired_snapshot(snapshot)
+        changes = bool(self._repairable(snapshot, target)) or target.cluster != snapshot.cluster
         self.write()
         return changes
 
-    def _write_rows(self, snapshot: ClusterSnapshot, then: ClusterSnapshot) -> None:
-        for row in list(desired_state.differing(snapshot, then)):
+    def _write_rows(self, snapshot: ClusterSnapshot, target: ClusterSnapshot) -> None:
+        for row in list(desired_state.differing(snapshot, target)):
             if not isinstance(row, DesiredHost):
                 self._engine.save_service(row)
                 continue
-            # Into the row that there is now: another cluster may have changed it meanwhile
+            # Update the current row: another cluster may have changed it meanwhile
             host = self._engine.hosts.peek(row.name) or row
             if NO_SCHEDULE in host.labels and NO_SCHEDULE not in row.labels:
                 hosts.stop_draining(self._engine, host, self._caller, wait=False)
@@ -111,20 +116,20 @@ class SpecController:
             host.clusters = list(dict.fromkeys([*host.clusters, snapshot.fsid]))
             self._engine.save_host(host)
 
-    def _retire(self, cluster: DesiredCluster) -> None:
-        """Hosts that the document no longer names are drained, then removed."""
+    def _remove_dropped_hosts(self, cluster: DesiredCluster) -> None:
+        """Drain, then remove, the hosts that the spec no longer lists."""
         for name in cluster.policy.get("hosts", {}).keys() - {
             spec.hostname for spec in self.document.hosts
         }:
             host = self._engine.hosts.peek(name)
             if host is not None and not host.deleting and NO_SCHEDULE in host.labels:
-                hosts.empty_osds(self._engine, host, self._caller)
+                hosts.drain_osds(self._engine, host, self._caller)
                 with suppress(Conflict):  # it still has daemons
                     if all(each.host != name for each in self._engine.removals(cluster.fsid)):
                         hosts.remove(self._engine, host, force=False)
 
-    def _repairable(self, snapshot: ClusterSnapshot, then: ClusterSnapshot) -> list[str]:
-        rows = desired_state.differing(snapshot, then)
+    def _repairable(self, snapshot: ClusterSnapshot, target: ClusterSnapshot) -> list[str]:
+        rows = desired_state.differing(snapshot, target)
         found = [
             f"The {'host' if isinstance(row, DesiredHost) else 'service'} {row.name}"
             for row in rows
@@ -133,12 +138,12 @@ class SpecController:
         return [f"{what} differs from the cluster spec" for what in found]
 
     def drift(self, snapshot: ClusterSnapshot) -> list[str]:
-        """All that differs, also what is never repaired."""
+        """All differences from the spec, including those that are never repaired."""
         if self.document.cluster.external or deletion.is_due(snapshot):
             return []
-        then, version = self.wished(snapshot), self.document.cluster.ceph_version
-        policy, seen = then.cluster.policy, with_unmanaged(then, self._engine.hosts.servers)
-        found = self._repairable(snapshot, then)
+        target, version = self.desired_snapshot(snapshot), self.document.cluster.ceph_version
+        policy, seen = target.cluster.policy, with_unmanaged(target, self._engine.hosts.servers)
+        found = self._repairable(snapshot, target)
         found += [
             f"The service {w.name} is not in the cluster spec"
             for w in snapshot.services
@@ -155,8 +160,8 @@ class SpecController:
             if h.hostname not in seen.hosts
         ]
         found += [
-            f"The host {host.name} is not in {locations.words(then, host)} in the CRUSH map"
-            for host in locations.misplaced(then)
+            f"The host {host.name} is not in {locations.describe(target, host)} in the CRUSH map"
+            for host in locations.misplaced(target)
         ]
         if version and not snapshot.cluster.upgrade:
             found += [
@@ -166,8 +171,8 @@ class SpecController:
             ]
         return found
 
-    def standing(self, snapshot: ClusterSnapshot) -> tuple[list[PlannedRow], list[ConditionRow]]:
-        """What is left to do, and the conditions. What is not known for a while keeps its time."""
+    def status(self, snapshot: ClusterSnapshot) -> tuple[list[PlannedRow], list[ConditionRow]]:
+        """Pending steps and conditions. A condition keeps its timestamp while it is unknown."""
         external = self.document.cluster.external
         left = [] if external else pending_changes(snapshot)
         waits = self._engine.reconciler(snapshot.fsid).waits
@@ -183,6 +188,6 @@ class SpecController:
                 held, _, row.since = snapshot.cluster.annotations.get(row.type, "").partition(" ")
                 if held != str(row.holds):
                     row.since = iso(now())
-                    self._engine.note(snapshot.fsid, row.type, f"{row.holds} {row.since}")
-                    self._engine.tell(snapshot.fsid)
+                    self._engine.annotate(snapshot.fsid, row.type, f"{row.holds} {row.since}")
+                    self._engine.notify(snapshot.fsid)
         return left, rows

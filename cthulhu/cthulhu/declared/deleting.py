@@ -1,4 +1,4 @@
-"""What speaks against deleting a declared cluster."""
+"""Deleting a declared cluster, with its safety checks."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ from ..orchestrator.steps import bootstrap, deletion
 from ..orchestrator.unmanaged_hosts import with_unmanaged
 from .registry import Registry
 
-CEPHS_OWN = re.compile(r"\.mgr|device_health_metrics|\.rgw\.root|.+\.rgw\.(log|control)")
-"""Pools that have objects before anybody has stored one."""
+SYSTEM_POOLS = re.compile(r"\.mgr|device_health_metrics|\.rgw\.root|.+\.rgw\.(log|control)")
+"""Pools that have objects before any client has written one."""
 
 
 class HoldsData(Conflict):
@@ -19,7 +19,7 @@ class HoldsData(Conflict):
 
 
 def delete(registry: Registry, name: str, confirmation: str | None, user: str) -> None:
-    """Of an external cluster only the document goes. Raises Conflict, Invalid, NotFound."""
+    """For an external cluster, deletes only the spec. Raises Conflict, Invalid, NotFound."""
     engine = registry.engine
     controller = registry.get(name)
     snapshot = engine.snapshot(controller.row.fsid)
@@ -30,20 +30,19 @@ def delete(registry: Registry, name: str, confirmation: str | None, user: str) -
         return
     if confirmation not in (None, name):
         raise Invalid(f"To confirm, give the cluster's name: {name}", field="confirm")
-    for host in with_unmanaged(snapshot, engine.hosts.servers).hosts.values():
-        for daemon in host.daemons(snapshot.fsid):
-            if not daemon.ours:
-                raise Conflict(
-                    f"Calamari did not deploy {daemon.name} on {host.name} and cannot remove it:"
-                    " use `release` to drop only the cluster spec"
-                )
+    for host, daemon in with_unmanaged(snapshot, engine.hosts.servers).all_daemons():
+        if not daemon.ours:
+            raise Conflict(
+                f"Calamari did not deploy {daemon.name} on {host.name} and cannot remove it:"
+                " use `release` to drop only the cluster spec"
+            )
     if (
         confirmation is None
         and not bootstrap.is_due(snapshot)
         and (why := _data(engine, snapshot.fsid))
     ):
         raise HoldsData(f"{why}. To destroy it anyway, confirm with the cluster's name")
-    snapshot.cluster.note(deletion.DELETING, user)
+    snapshot.cluster.annotate(deletion.DELETING, user)
     engine.save_cluster(snapshot.cluster)
 
 
@@ -55,9 +54,13 @@ def _data(engine: Engine, fsid: str) -> str:
     pools = [
         pool["name"]
         for pool in space["pools"]
-        if pool["stats"]["objects"] and not CEPHS_OWN.fullmatch(pool["name"])
+        if pool["stats"]["objects"] and not SYSTEM_POOLS.fullmatch(pool["name"])
     ]
     if pools:
         return f"It holds data in {', '.join(pools[:5])}"
     is_counted = status["mgrmap"]["available"] and not status["pgmap"].get("unknown_pgs_ratio")
-    return "" if is_counted else "Whether it holds data is not known: no manager has reported pool statistics"
+    return (
+        ""
+        if is_counted
+        else "Whether it holds data is not known: no manager has reported pool statistics"
+    )

@@ -1,4 +1,4 @@
-"""A cluster's document, and what can be seen to be wrong with it without asking anybody."""
+"""Parses a cluster spec, and validates what needs no knowledge of the hosts."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from ..orchestrator.specs.hosts import check_location
 from ..orchestrator.specs.making import Record, named
 from ..orchestrator.steps.settings import as_text
 
-MOST_MONS = 9
+MAX_MONS = 9
 Name = Annotated[str, msgspec.Meta(pattern=r"\A[A-Za-z0-9][A-Za-z0-9_.-]{0,63}\Z")]
 
 
@@ -178,9 +178,9 @@ class Document:
                 "Use an odd number",
             )
             require(
-                mons <= MOST_MONS,
+                mons <= MAX_MONS,
                 "mon.count",
-                f"More than {MOST_MONS} monitors only slow a cluster down",
+                f"More than {MAX_MONS} monitors only slow a cluster down",
                 "Use 3 or 5",
             )
         if self.mon.arbiter:
@@ -190,9 +190,7 @@ class Document:
                 "An arbiter is one of three failure domains",
                 "Name their bucket type, such as zone",
             )
-            require(
-                mons in (3, 5), "mon.count", "A stretched cluster has 3 or 5 monitors", "Use 5"
-            )
+            require(mons in (3, 5), "mon.count", "A stretched cluster has 3 or 5 monitors", "Use 5")
 
 
 def _host(given: Any) -> HostSpec:
@@ -241,14 +239,14 @@ def _each(field: str, given: list[Any], read: Any) -> list[Any]:
     return found
 
 
-def require(holds: object, field: str, cause: str, cure: str) -> None:
+def require(holds: object, field: str, cause: str, remedy: str) -> None:
     if not holds:
-        raise SpecInvalid(cause, cure, field=field)
+        raise SpecInvalid(cause, remedy, field=field)
 
 
 @contextmanager
 def inside(field: str) -> Iterator[None]:
-    """What is refused in here is a matter of this field."""
+    """Prefix the field of any Invalid raised inside."""
     try:
         yield
     except Invalid as error:

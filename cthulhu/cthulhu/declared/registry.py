@@ -1,4 +1,4 @@
-"""Registry: the documents of all declared clusters, in all their versions."""
+"""All versions of the specs of all declared clusters."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ class Registry:
         self._versions: dict[str, list[Declaration]] = {}
         self._controllers: dict[str, SpecController] = {}
         self._writing = RLock()
-        """Held only while the database is written: no host is waited for."""
+        """Held only during database writes, never while waiting for a host."""
 
     def register(self, hooks: Hooks) -> None:
         hooks.on_restore.append(self.restore)
@@ -85,16 +85,16 @@ class Registry:
         return {name: rows[-1].fsid for name, rows in self._versions.items()}
 
     def name_clusters(self) -> None:
-        """Each is called as its document is; one without a document as its hosts call it."""
+        """Name each cluster after its spec, or else after its ceph.conf."""
         names = {fsid: name for name, fsid in self.fsids().items()}
         for cluster in self.engine.monitors.all():
             cluster.view.name = names.get(cluster.fsid, cluster.view.conf_name)
 
     def draft(self, name: str, given: Any, caller: Caller) -> SpecController:
-        """The next version with its plan; nothing is written down. Raises Invalid, Conflict."""
+        """The next version with its plan; stores nothing. Raises Invalid, Conflict."""
         try:
             return self._draft(name, given, caller)
-        except Invalid as error:  # a document is typed as a whole: the words have to say where
+        except Invalid as error:  # a spec is edited as one text, so the message names the field
             error.detail = f"{error.field}: {error.detail}" if error.field else error.detail
             raise
 
@@ -103,7 +103,9 @@ class Registry:
         data = {"name": name, **named(read_document(given) if isinstance(given, str) else given)}
         data = with_secrets(data, json.loads(former.document)) if former else data
         top = Document(data).cluster
-        require(top.name == name, "name", f"This is the cluster spec of {top.name}", f"Call it {name}")
+        require(
+            top.name == name, "name", f"This is the cluster spec of {top.name}", f"Call it {name}"
+        )
         fsid = former.fsid if former else top.fsid or str(uuid4())
         require(top.fsid in (None, fsid), "fsid", f"{name} is the cluster {fsid}", "Keep that")
         if (
@@ -140,7 +142,7 @@ class Registry:
                 else ClusterSnapshot(fsid, name, DesiredCluster(fsid), {})
             )
             row.plan = msgspec.to_builtins(
-                pending_changes(self._fitted(snapshot, controller, caller))
+                pending_changes(self._validated(snapshot, controller, caller))
             )
         return controller
 
@@ -153,7 +155,7 @@ class Registry:
         if any(each.version >= row.version for each in self.versions(row.name)):
             raise Conflict(f"{row.name} was changed meanwhile: reload it")
 
-    def _fitted(
+    def _validated(
         self, snapshot: ClusterSnapshot, controller: SpecController, caller: Caller
     ) -> ClusterSnapshot:
         document = controller.document
@@ -162,7 +164,7 @@ class Registry:
             known = seen.hosts.get(spec.hostname)
             try:
                 host = (
-                    known.desired if known else hosts.newcomer(self.engine, spec.hostname, caller)
+                    known.desired if known else hosts.candidate(self.engine, spec.hostname, caller)
                 )
                 hosts.check(host, {"labels": spec.labels})
             except CalamariError as error:
@@ -175,25 +177,25 @@ class Registry:
                     "Ceph knows hosts by their short names",
                     f"Write {host.name}",
                 )
-        then = controller.wished(snapshot)
+        target = controller.desired_snapshot(snapshot)
         others = {
             it.row.name: it.document for it in self.all() if it.row.name != controller.row.name
         }
-        validation.check(seen, then, document, others)
-        if then.cluster.upgrade and then.cluster.upgrade != snapshot.cluster.upgrade:
-            upgrades.checked(self.engine, then, then.cluster.upgrade, "ceph_version")
-        if snapshot.mons and then.cluster.mgr_module != snapshot.cluster.mgr_module:
-            installing.check(self.engine, then, replace=False)
-        return then
+        validation.check(seen, target, document, others)
+        if target.cluster.upgrade and target.cluster.upgrade != snapshot.cluster.upgrade:
+            upgrades.checked(self.engine, target, target.cluster.upgrade, "ceph_version")
+        if snapshot.mons and target.cluster.mgr_module != snapshot.cluster.mgr_module:
+            installing.check(self.engine, target, replace=False)
+        return target
 
     def declare(self, controller: SpecController) -> bool:
-        """Whether anything has changed: the same document again does only where the cluster has drifted."""
+        """Whether anything changed. An identical spec only repairs drift."""
         row, store = controller.row, self._store
         with self._writing:
             self._check_free(row)
             former = self._controllers.get(row.name)
             if former and json.loads(former.row.document) == json.loads(row.document):
-                return former.write_again()
+                return former.reapply()
             self.engine.save_cluster(self.engine.cluster(row.fsid))
             store.run(table.save, row)
             versions = self._versions.setdefault(row.name, [])
@@ -203,11 +205,11 @@ class Registry:
             if len(versions) > KEPT_VERSIONS:
                 store.later(table.drop, versions.pop(0))
             controller.write()
-        self._tell(row, f"{row.changed_by} has declared version {row.version} of {row.name}")
+        self._notify(row, f"{row.changed_by} has declared version {row.version} of {row.name}")
         return True
 
     def release(self, fsid: str) -> None:
-        """Forget the cluster's document, if it has one. All stays as it is, options too."""
+        """Drop the cluster's spec, if any. The cluster and its options stay as they are."""
         with self._writing:
             for name in [name for name, each in self.fsids().items() if each == fsid]:
                 self._controllers.pop(name, None)
@@ -216,11 +218,11 @@ class Registry:
                 cluster = self.engine.cluster(fsid)
                 for who, options in cluster.policy.get("config", {}).items():
                     for option in options:
-                        cluster.note(f"{settings.KEY}{who} {option}", None)
-                cluster.note(APPLIED, None)
+                        cluster.annotate(f"{settings.KEY}{who} {option}", None)
+                cluster.annotate(APPLIED, None)
                 cluster.policy = Policy()
                 self.engine.save_cluster(cluster)
-                self.engine.tell(fsid)
+                self.engine.notify(fsid)
             self.name_clusters()
 
     def _of(self, fsid: str) -> SpecController | None:
@@ -239,16 +241,16 @@ class Registry:
         if deletion.is_due(snapshot) and deletion.is_done(snapshot):
             gevent.spawn(self._end, snapshot).join()  # which ends this greenlet
         elif controller is not None:
-            controller.standing(snapshot)
+            controller.status(snapshot)
 
     def _end(self, snapshot: ClusterSnapshot) -> None:
         try:
             self.engine.monitors.forget(snapshot.fsid)
-        except NotFound:  # it was never born
+        except NotFound:  # it was never bootstrapped
             self.release(snapshot.fsid)
             self.engine.forget_cluster(snapshot.fsid)
         self._eventer.emit(Severity.INFO, f"The cluster {snapshot.name} is deleted")
 
-    def _tell(self, row: Declaration, words: str) -> None:
-        self._eventer.emit(Severity.INFO, words, fsid=row.fsid)
-        self.engine.tell(row.fsid)
+    def _notify(self, row: Declaration, message: str) -> None:
+        self._eventer.emit(Severity.INFO, message, fsid=row.fsid)
+        self.engine.notify(row.fsid)

@@ -1,4 +1,4 @@
-"""Whether a document fits the hosts and clusters that there are."""
+"""Validates a cluster spec against the existing hosts and clusters."""
 
 from __future__ import annotations
 
@@ -14,17 +14,17 @@ from .document import Document, inside, require
 
 def check(
     snapshot: ClusterSnapshot,
-    then: ClusterSnapshot,
+    target: ClusterSnapshot,
     document: Document,
     others: Mapping[str, Document],
 ) -> None:
-    """`then`: the world as the document would have it. Raises Invalid."""
+    """`target` is the snapshot with the spec applied. Raises Invalid."""
     named = {spec.hostname: spec for spec in document.hosts}
     if document.cluster.ceph_version:
         versions.check(snapshot, document.cluster.ceph_version, "ceph_version")
     for spec in document.services:
         with inside(spec.service_name()):
-            check_hosts(then, spec, named.keys())
+            check_hosts(target, spec, named.keys())
     for mirror in document.mirroring:
         require(
             mirror.peer in others,
@@ -43,8 +43,8 @@ def check(
                 f"{name} gives {ours.hostname} another location or address",
                 "Set it in only one spec, or to the same value in both",
             )
-    for name in then.cluster.policy["hosts"]:
-        host = then.hosts[name]
+    for name in target.cluster.policy["hosts"]:
+        host = target.hosts[name]
         if name not in named:
             require(
                 len(host.desired.clusters) == 1,
@@ -72,7 +72,7 @@ def check(
             "Keep the arbiter",
         )
     if not document.mon.unmanaged:
-        _check_monitors([host for host in then.hosts.values() if host.keeps_daemons], document)
+        _check_monitors([host for host in target.hosts.values() if host.keeps_daemons], document)
 
 
 def _check_monitors(hosts: list[HostState], document: Document) -> None:
@@ -81,35 +81,35 @@ def _check_monitors(hosts: list[HostState], document: Document) -> None:
         document.mon.spread,
         document.mon.arbiter,
     )
-    homes, count = matching(placement, hosts), placement.count or 0
+    placed_on, count = matching(placement, hosts), placement.count or 0
     require(
-        len(homes) >= count,
+        len(placed_on) >= count,
         "mon.count",
-        f"{count} monitors need as many hosts, and {len(homes)} match",
+        f"{count} monitors need as many hosts, and {len(placed_on)} match",
         "Add hosts, or lower the count",
     )
     if not kind:
         return
-    for host in homes:
+    for host in placed_on:
         require(
             kind in host.desired.location,
             "mon.spread",
             f"{host.name} is in no {kind}",
             f"Give it `location: {{{kind}: NAME}}`",
         )
-    domains = sorted({host.desired.location[kind] for host in homes})
-    told = f"The hosts are in {', '.join(domains)}"
+    domains = sorted({host.desired.location[kind] for host in placed_on})
+    detail = f"The hosts are in {', '.join(domains)}"
     require(
         len(domains) >= min(3, count),
         "mon.spread",
-        told,
+        detail,
         "A quorum survives the loss of one only with three",
     )
     if arbiter:
         require(
             len(domains) == 3 and arbiter in domains,
             "mon.arbiter",
-            told,
+            detail,
             "The arbiter is one of just three",
         )
         there = [host for host in hosts if host.desired.location.get(kind) == arbiter]

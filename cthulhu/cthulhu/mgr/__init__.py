@@ -1,1 +1,1 @@
-"""The other end of Calamari's module of ceph-mgr (`minion/mgr/calamari`, docs/ceph-orch.md)."""
+"""The server side of Calamari's mgr module (`minion/mgr/calamari`, docs/ceph-orch.md)."""

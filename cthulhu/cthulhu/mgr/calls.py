@@ -1,4 +1,4 @@
-"""Calls of `ceph orch`: JSON to the Python interface and back, within a time that a manager can wait."""
+"""Runs `ceph orch` calls on the Python interface, within the mgr module's timeout."""
 
 from __future__ import annotations
 
@@ -35,10 +35,10 @@ from ..persistence import audit
 from ..persistence.store import Store
 from ..redaction import redacted
 
-PATIENCE = 1.3
+TIMEOUT = 1.3
 """Seconds; the module waits a little longer."""
 KEPT = 20.0
-"""Seconds for which an outcome that came late waits for the same call."""
+"""Seconds for which a late result is kept for a repeat of the same call."""
 FOLLOWED = 50
 READS = (
     "available",
@@ -72,8 +72,8 @@ ARGUMENTS: dict[str, Callable[[Any], Any]] = {
 
 
 class Calls:
-    """Of one cluster. A call that has to ask a host may take too long: it goes on, and the same call
-    again gets its outcome instead of doing it twice."""
+    """For one cluster. A call that times out keeps running; repeating it returns its result
+    instead of running it twice."""
 
     def __init__(self, api: CalamariOrchestrator, store: Store, eventer: Eventer) -> None:
         self._store = store
@@ -91,24 +91,21 @@ class Calls:
         if outcome is None:
             outcome = AsyncResult()
             gevent.spawn(self._run, name, given, outcome)
-        outcome.wait(PATIENCE)
+        outcome.wait(TIMEOUT)
         if outcome.ready():
             return outcome.get()
         self._late[key] = outcome
         outcome.rawlink(lambda late: gevent.spawn_later(KEPT, self._forget, key, late))
         if given.get("refresh"):
             return self.answer(name, {**given, "refresh": False})
-        why = (
-            self._api.available()[1]
-            or "A host has not yet answered a Salt job"
-        )
+        why = self._api.available()[1] or "A host has not yet answered a Salt job"
         raise OrchestratorError(
             f"{why}. The operation continues: repeat the command for the result",
             -errno.EINPROGRESS,
         )
 
     def progress(self) -> dict[str, Any]:
-        """Of the changes that are not effective yet; a failure is told once."""
+        """Progress of the changes that are not effective yet. A failure is reported once."""
         for reference in list(self._followed):
             reference.update()
         open_ones = [each for each in self._followed if not each.effective]
@@ -145,9 +142,9 @@ class Calls:
                 outcome.set(_json(self._call(name, given)))
                 return
             with self._audited(name, given):
-                result = self._taken(name, self._call(name, given))
+                result = self._accepted(name, self._call(name, given))
             outcome.set(result)
-        except Exception as error:  # raised again where somebody waits for it
+        except Exception as error:  # re-raised in the waiting greenlet
             outcome.set_exception(error)
 
     def _call(self, name: str, given: dict[str, Any]) -> Any:
@@ -190,8 +187,8 @@ class Calls:
             self._followed = deque([*others, new], FOLLOWED)
         return result
 
-    def _taken(self, name: str, result: Any) -> Any:
-        """A change is an event; its caller hears when nothing can come of it for now."""
+    def _accepted(self, name: str, result: Any) -> Any:
+        """Emit an event for a change, and warn the caller if it cannot proceed now."""
         api, lines = self._api, result if isinstance(result, list) else [result or name]
         self._eventer.emit(Severity.INFO, f"ceph orch: {'; '.join(lines)}", fsid=api.fsid)
         _, why, more = api.available()

@@ -1,4 +1,4 @@
-"""Who this server is to the managers: a key, its certificate, and the tokens that follow from it."""
+"""The server's identity for mgr modules: a private key, its certificate and derived tokens."""
 
 from __future__ import annotations
 
@@ -15,13 +15,13 @@ from ..clock import now
 
 
 class Identity:
-    """Kept in one private file, which is made when it is missing. Raises OSError, ValueError."""
+    """Stored in one private file, created if missing. Raises OSError, ValueError."""
 
     def __init__(self, path: Path) -> None:
         if not path.exists():
             new = path.with_suffix(".new")
             with open(os.open(new, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "wb") as file:
-                file.write(_made())
+                file.write(_generate())
                 file.flush()
                 os.fsync(file.fileno())
             new.replace(path)
@@ -31,11 +31,11 @@ class Identity:
         self.fingerprint = certificate.fingerprint(hashes.SHA256()).hex()
 
     def token(self, fsid: str, nonce: str) -> str:
-        """Of one cluster's module. The database alone does not give it away."""
+        """The token of a cluster's module. It cannot be derived from the database alone."""
         return hmac.new(self._secret, f"{fsid} {nonce}".encode(), "sha256").hexdigest()
 
 
-def _made() -> bytes:
+def _generate() -> bytes:
     key = ec.generate_private_key(ec.SECP256R1())
     name = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, "Calamari")])
     certificate = x509.CertificateBuilder(

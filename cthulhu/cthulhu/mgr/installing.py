@@ -1,4 +1,4 @@
-"""The managers' module is wanted, or no longer: what speaks against it, and how far it is."""
+"""Installing and removing the mgr module: checks and status."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ SILENT_AFTER = 15.0
 
 
 class BackendRow(msgspec.Struct):
-    """Calamari's module in the cluster's managers, which answers `ceph orch`."""
+    """Calamari's mgr module, the backend of `ceph orch`."""
 
     state: Annotated[str, one_of("absent", "installing", "connected", "silent", "removing")]
     why: str
@@ -34,18 +34,18 @@ class BackendRow(msgspec.Struct):
     """The manager that called last"""
     last_contact: Time | None
     stale: bool
-    """That manager has no monitor, so that what it knows is old"""
+    """That manager has lost its monitor connection, so its data is old"""
 
 
 def row_of(modules: Modules, snapshot: ClusterSnapshot) -> BackendRow:
-    wanted = snapshot.cluster.mgr_module["state"] if snapshot.cluster.mgr_module else None
-    if wanted is None or (wanted == "leaving" and mgr_module.is_gone(snapshot)):
+    desired = snapshot.cluster.mgr_module["state"] if snapshot.cluster.mgr_module else None
+    if desired is None or (desired == "leaving" and mgr_module.is_gone(snapshot)):
         return BackendRow("absent", "", None, None, False)
-    mgr, current, at = modules.heard.get(snapshot.fsid, (None, True, 0.0))
+    mgr, current, at = modules.last_seen.get(snapshot.fsid, (None, True, 0.0))
     state = "connected" if time.time() - at < SILENT_AFTER else "silent"
-    if wanted == "leaving":
+    if desired == "leaving":
         state = "removing"
-    elif wanted == "installed" and not mgr_module.is_on(snapshot):
+    elif desired == "installed" and not mgr_module.is_on(snapshot):
         state = "installing"
     waits = modules.orchestrator.reconciler(snapshot.fsid).waits
     why = "; ".join(wait.why for wait in waits if wait.about in ("", mgr_module.ABOUT))
@@ -53,13 +53,9 @@ def row_of(modules: Modules, snapshot: ClusterSnapshot) -> BackendRow:
 
 
 def install(modules: Modules, fsid: str, replace: bool) -> None:
-    """Once more makes a new token, and switches it on anew. Raises Conflict, NotManaged."""
-    _want(
-        modules,
-        fsid,
-        "installed",
-        check(modules.orchestrator, modules.orchestrator.snapshot(fsid), replace),
-    )
+    """Reinstalling issues a new token and re-enables the module. Raises Conflict, NotManaged."""
+    backend = check(modules.orchestrator, modules.orchestrator.snapshot(fsid), replace)
+    _set_state(modules, fsid, "installed", backend)
 
 
 def check(engine: Engine, snapshot: ClusterSnapshot, replace: bool) -> str:
@@ -94,16 +90,16 @@ def _check(engine: Engine, snapshot: ClusterSnapshot, mgr: dict[str, Any]) -> No
 
 
 def link(modules: Modules, fsid: str) -> dict[str, Any]:
-    """Address and token, for a module that somebody else puts in place. Raises Conflict."""
-    wanted = modules.orchestrator.cluster(fsid).mgr_module
-    if wanted is None or wanted["state"] == "leaving" or not modules.listen():
-        _want(modules, fsid, "by_hand", "")
-    told = modules.link(modules.orchestrator.cluster(fsid))
-    return {**told, "host": told["host"] or socket.getfqdn()}
+    """Address and token for a manually installed module. Raises Conflict."""
+    desired = modules.orchestrator.cluster(fsid).mgr_module
+    if desired is None or desired["state"] == "leaving" or not modules.listen():
+        _set_state(modules, fsid, "by_hand", "")
+    settings = modules.link(modules.orchestrator.cluster(fsid))
+    return {**settings, "host": settings["host"] or socket.getfqdn()}
 
 
 def remove(modules: Modules, fsid: str) -> None:
-    """Its token is void at once."""
+    """Revokes its token at once."""
     cluster = modules.orchestrator.cluster(fsid)
     if cluster.mgr_module is None:
         return
@@ -114,14 +110,14 @@ def remove(modules: Modules, fsid: str) -> None:
     modules.orchestrator.save_cluster(cluster)
 
 
-def _want(modules: Modules, fsid: str, state: str, backend: str) -> None:
+def _set_state(modules: Modules, fsid: str, state: str, backend: str) -> None:
     if not modules.listen():
         raise Conflict(modules.why)
     cluster = modules.orchestrator.cluster(fsid)
     cluster.mgr_module = DesiredModule(
         state=state, nonce=secrets.token_hex(16), former_backend=backend
     )
-    cluster.note(mgr_module.ABOUT, None)
-    modules.heard.pop(fsid, None)
+    cluster.annotate(mgr_module.ABOUT, None)
+    modules.last_seen.pop(fsid, None)
     modules.orchestrator.save_cluster(cluster)
     modules.tick()

@@ -1,4 +1,4 @@
-"""HTTPS for the managers' module: `POST /v1/<fsid>/<name>` with a token (docs/wire.md)."""
+"""HTTPS for the mgr module: `POST /v1/<fsid>/<name>` with a token (docs/wire.md)."""
 
 from __future__ import annotations
 
@@ -18,14 +18,14 @@ from ..orchestrator.interface import OrchestratorError
 log = logging.getLogger(__name__)
 
 MAX_BODY = 4 << 20
-MOST_CONNECTIONS = 500
-SILENCE = 30.0
-"""Seconds after which a connection is closed on which nothing comes."""
-STRANGER = "Calamari does not know this token: run `calamari-ctl mgr-module install` there"
+MAX_CONNECTIONS = 500
+IDLE_TIMEOUT = 30.0
+"""Seconds."""
+UNKNOWN_TOKEN = "Calamari does not know this token: run `calamari-ctl mgr-module install` there"
 
 
 class Listener(WSGIServer):
-    """`admits` judges fsid and token; `answer` gets fsid, name and body."""
+    """`admits` checks fsid and token; `answer` takes fsid, call name and body."""
 
     def __init__(
         self,
@@ -38,11 +38,11 @@ class Listener(WSGIServer):
         self._answer = answer
         self._context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         self._context.load_cert_chain(certificate)
-        # With a SERVER_NAME it asks no name server for one
+        # SERVER_NAME avoids a DNS lookup
         super().__init__(
             address,
             self._serve,
-            spawn=MOST_CONNECTIONS,
+            spawn=MAX_CONNECTIONS,
             log=None,
             error_log=log,
             environ={"SERVER_NAME": "calamari"},
@@ -51,7 +51,7 @@ class Listener(WSGIServer):
     def handle(self, connection: socket.socket, address: Any) -> None:
         try:
             connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-            connection.settimeout(SILENCE)
+            connection.settimeout(IDLE_TIMEOUT)
             with self._context.wrap_socket(connection, server_side=True) as secure:
                 super().handle(secure, address)
         except OSError as error:
@@ -65,7 +65,7 @@ class Listener(WSGIServer):
             reply = self._reply(fsid, name, environ["wsgi.input"].read(MAX_BODY + 1))
         else:
             status, headers = "403 Forbidden", [("Connection", "close")]
-            reply = {"error": STRANGER, "errno": -errno.EACCES}
+            reply = {"error": UNKNOWN_TOKEN, "errno": -errno.EACCES}
         body = msgspec.json.encode(reply)
         start_response(status, [*headers, ("Content-Length", str(len(body)))])
         return [body]
@@ -80,6 +80,6 @@ class Listener(WSGIServer):
             return {"error": str(error), "errno": error.errno}
         except msgspec.DecodeError as error:
             return {"error": str(error), "errno": -errno.EINVAL}
-        except Exception:  # edge of the process: the caller gets words, the log the traceback
+        except Exception:  # the caller gets a message, the log gets the traceback
             log.exception("%s of %s failed", name, fsid)
             return {"error": "Internal error in Calamari; see cthulhu's log", "errno": -errno.EIO}

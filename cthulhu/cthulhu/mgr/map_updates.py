@@ -1,4 +1,4 @@
-"""Maps out of what the managers' module tells, in the form that the agents give them."""
+"""Converts the mgr module's map updates to the form that agents send."""
 
 from __future__ import annotations
 
@@ -13,12 +13,12 @@ from ..cluster.monitor import ClusterMonitor
 from ..cluster.sync_objects import SyncType
 
 
-class Pulse(msgspec.Struct):
-    """The module's word, at each change and every two seconds. Texts are the monitors' JSON."""
+class Heartbeat(msgspec.Struct):
+    """Sent at each change and every two seconds. The strings are the monitors' JSON."""
 
     mgr: str
     current: bool
-    """It has a monitor: otherwise all that it knows is old."""
+    """The manager is connected to a monitor; otherwise its data is stale."""
     age: float = 0.0
     osd_epoch: int | None = None
     osd_map: tuple[str, str] | None = None
@@ -27,17 +27,19 @@ class Pulse(msgspec.Struct):
     health: tuple[str] | None = None
 
 
-def take(cluster: ClusterMonitor, pulse: Pulse) -> None:
-    if not pulse.current:
+def take(cluster: ClusterMonitor, heartbeat: Heartbeat) -> None:
+    if not heartbeat.current:
         return
-    made: list[maps.SyncObject | None] = []
-    if pulse.osd_map and (held := cluster.sync_objects.peek(SyncType.OSD_MAP)):
-        made.append(maps.osd_map_after(held.raw, *(text.encode() for text in pulse.osd_map)))
-    if pulse.fs_map:
-        made.append(maps.mds_map_of(*(text.encode() for text in pulse.fs_map)))
-    if pulse.mon_map:
-        made.append(maps.mon_map_of(pulse.mon_map[0].encode()))
-    if pulse.health:
-        made.append(maps.health_of(json.loads(pulse.health[0])))
-    objects = {each.type: each.packed() for each in made if each}
-    cluster.on_manager(f"mgr.{pulse.mgr}", objects, pulse.osd_epoch, time.time() - pulse.age)
+    parsed: list[maps.SyncObject | None] = []
+    if heartbeat.osd_map and (held := cluster.sync_objects.peek(SyncType.OSD_MAP)):
+        parsed.append(maps.osd_map_after(held.raw, *(text.encode() for text in heartbeat.osd_map)))
+    if heartbeat.fs_map:
+        parsed.append(maps.mds_map_of(*(text.encode() for text in heartbeat.fs_map)))
+    if heartbeat.mon_map:
+        parsed.append(maps.mon_map_of(heartbeat.mon_map[0].encode()))
+    if heartbeat.health:
+        parsed.append(maps.health_of(json.loads(heartbeat.health[0])))
+    objects = {each.type: each.packed() for each in parsed if each}
+    cluster.on_manager(
+        f"mgr.{heartbeat.mgr}", objects, heartbeat.osd_epoch, time.time() - heartbeat.age
+    )

@@ -1,4 +1,4 @@
-"""Modules: the managers' modules of all clusters, as cthulhu meets them."""
+"""Serves the mgr modules of all clusters."""
 
 from __future__ import annotations
 
@@ -48,8 +48,9 @@ class Modules:
     ) -> None:
         self.orchestrator = orchestrator
         self.tickets = Tickets()
-        self.heard: dict[str, tuple[str, bool, float]] = {}
-        """fsid to the manager that called last, whether it had a monitor, and when (epoch seconds)."""
+        self.last_seen: dict[str, tuple[str, bool, float]] = {}
+        """fsid to the manager that called last, whether it had a monitor, and when (epoch
+        seconds)."""
         self.why = "Calamari does not listen for managers yet"
         self._config = config
         self._store = store
@@ -66,7 +67,7 @@ class Modules:
         for hook in (hooks.on_tick, hooks.on_reconnect):
             hook.append(lambda: gevent.spawn(self.tick))
         self.orchestrator.contributed["module"] = self._now
-        self.orchestrator.hosts.enclosures.update(
+        self.orchestrator.hosts.argument_sources.update(
             code=lambda *_: self._code, link=self._sealed_link
         )
 
@@ -75,7 +76,7 @@ class Modules:
         return Identity(self._config.state_dir / "mgr.pem")
 
     def tick(self) -> None:
-        """Listen, or no longer, as the wishes are."""
+        """Start or stop listening, as the desired state requires."""
         fsids = [each.fsid for each in self.orchestrator.clusters() if _has_module(each)]
         if self._listener is None and fsids and self.listen():
             self.orchestrator.wake(fsids)
@@ -84,7 +85,7 @@ class Modules:
             listener.stop(timeout=0)
 
     def listen(self) -> bool:
-        """Whether it does now; `why` says why not."""
+        """Whether it is listening; if not, `why` has the reason."""
         with self._opening:
             if self._listener is not None:
                 return True
@@ -105,7 +106,7 @@ class Modules:
         return master["interface"], int(master["ret_port"]) + 1
 
     def link(self, cluster: DesiredCluster) -> dict[str, Any]:
-        """What its module has to know. Without a `host`, each finds us where it finds salt-master."""
+        """The module's connection settings. An empty `host` means the salt-master's address."""
         host, port = self._place
         nonce = cluster.mgr_module["nonce"] if cluster.mgr_module else ""
         return {
@@ -141,9 +142,9 @@ class Modules:
         if name.startswith("orch/"):
             return calls.answer(name.removeprefix("orch/"), given)
         if name == "pulse":
-            pulse = msgspec.convert(given, map_updates.Pulse)
-            self.heard[fsid] = pulse.mgr, pulse.current, time.time()
-            map_updates.take(engine.cluster_of(fsid), pulse)
+            heartbeat = msgspec.convert(given, map_updates.Heartbeat)
+            self.last_seen[fsid] = heartbeat.mgr, heartbeat.current, time.time()
+            map_updates.take(engine.cluster_of(fsid), heartbeat)
             return {"url": url, "checks": status.checks(engine, fsid), **calls.progress()}
         if name == "status":
             return status.status(engine, fsid, url, api.available()[1])

@@ -1,4 +1,4 @@
-"""What only Calamari knows of a cluster, for `ceph health` and `ceph calamari status`."""
+"""Health checks for `ceph health`, and the output of `ceph calamari status`."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from ..config import Config
 from ..orchestrator.engine import Engine
 
 LOOPBACK = ("localhost", "127.0.0.1", "[::1]")
-MOST_DETAILS = 50
+MAX_DETAILS = 50
 
 
 def checks(engine: Engine, fsid: str) -> dict[str, Any]:
@@ -34,7 +34,7 @@ def checks(engine: Engine, fsid: str) -> dict[str, Any]:
             "severity": "warning",
             "summary": summary,
             "count": len(lines),
-            "detail": lines[:MOST_DETAILS],
+            "detail": lines[:MAX_DETAILS],
         }
         for code, summary, lines in (
             ("CALAMARI_HOST_SILENT", f"{len(silent)} host(s) do not report to Calamari", silent),
@@ -45,12 +45,12 @@ def checks(engine: Engine, fsid: str) -> dict[str, Any]:
     }
 
 
-def status(engine: Engine, fsid: str, url: str, trouble: str) -> dict[str, Any]:
+def status(engine: Engine, fsid: str, url: str, error: str) -> dict[str, Any]:
     servers = _servers(engine, fsid)
     return {
         "version": __version__,
         "url": url,
-        "trouble": trouble,
+        "trouble": error,
         "paused": engine.cluster(fsid).paused,
         "hosts": len(servers),
         "problems": {server.hostname: found for server in servers if (found := _problems(server))},
@@ -60,7 +60,8 @@ def status(engine: Engine, fsid: str, url: str, trouble: str) -> dict[str, Any]:
 
 
 def web_url(config: Config) -> str:
-    """Behind nginx where the server has a name of its own; the module's option `web_url` corrects it."""
+    """Behind nginx where the server has a name of its own; the module's option `web_url`
+    corrects it."""
     names = [name for name in config.allowed_hosts if name not in LOOPBACK and name[0] not in "*."]
     return f"https://{names[0]}" if names else f"http://{config.web_bind}"
 

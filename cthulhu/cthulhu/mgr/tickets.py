@@ -1,4 +1,4 @@
-"""Tickets of `ceph calamari login`: each lets one browser in, within two minutes."""
+"""Single-use tickets of `ceph calamari login`, valid for two minutes."""
 
 from __future__ import annotations
 
@@ -8,8 +8,8 @@ import time
 
 from ..errors import Invalid, NotFound
 
-LASTS = 120.0
-MOST = 100
+LIFETIME = 120.0
+MAX_OPEN = 100
 
 
 class Tickets:
@@ -20,11 +20,11 @@ class Tickets:
         """Returns the path that a browser opens. Raises Invalid."""
         if not re.fullmatch(r"(/?\w[\w.:-]{0,99}+){0,5}/?", page, re.ASCII):
             raise Invalid("The page is one of the cluster's, such as osds or osds/3", field="page")
-        if len(self._open) >= MOST:
+        if len(self._open) >= MAX_OPEN:
             del self._open[next(iter(self._open))]
         ticket = secrets.token_urlsafe(32)
         self._open[ticket] = (
-            time.monotonic() + LASTS,
+            time.monotonic() + LIFETIME,
             f"/cluster/{fsid}/{page.strip('/')}".rstrip("/"),
         )
         return f"/enter?token={ticket}"

@@ -1,1 +1,1 @@
-"""Runs Ceph's daemons: what is wanted, compared with what the hosts report, one safe step at a time."""
+"""Deploys Ceph: reconciles the desired state with host reports, one safe step at a time."""

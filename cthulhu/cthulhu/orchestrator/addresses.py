@@ -1,4 +1,4 @@
-"""On which of its addresses a host's daemon listens."""
+"""Chooses the address on which a daemon listens."""
 
 from __future__ import annotations
 
@@ -15,18 +15,18 @@ def address_of(
     place: Place | None = None,
     within: Sequence[str] = (),
 ) -> str:
-    """In the network that the placement names, else the host's own address; else where the monitors
-    are, else the first that it reports. Empty: it has none `within` the service's networks, or none of
-    the monitors' version of IP."""
+    """By preference: in the placement's network, the host's `addr`, in the monitors' network,
+    the first reported. Empty if none is `within` the service's networks, or of the monitors' IP
+    version."""
     report = host.report
     known = [each.address for each in report.addresses] if report else []
-    wanted = place.asked.network if place and place.asked else ""
-    if wanted:
-        if "v1:" in wanted or "v2:" in wanted:
-            return first_of(wanted)[0]
-        if "/" not in wanted:
-            return wanted.strip("[]")
-        return next((each for each in known if _is_in(each, wanted)), wanted.partition("/")[0])
+    desired = place.asked.network if place and place.asked else ""
+    if desired:
+        if "v1:" in desired or "v2:" in desired:
+            return first_of(desired)[0]
+        if "/" not in desired:
+            return desired.strip("[]")
+        return next((each for each in known if _is_in(each, desired)), desired.partition("/")[0])
     if within:
         return in_networks(known, within)
     mons = [address for mon in snapshot.mons if _is_address(address := first_of(mon.addresses)[0])]
@@ -56,7 +56,8 @@ def in_networks(addresses: Sequence[str], networks: Sequence[str]) -> str:
 
 
 def why_no_address(host: HostState, networks: Sequence[str]) -> str:
-    return f"{host.name} has no address in {', '.join(networks) or 'the network of the monitors'}: give it one"
+    where = ", ".join(networks) or "the network of the monitors"
+    return f"{host.name} has no address in {where}: give it one"
 
 
 def _is_address(text: str) -> bool:

@@ -1,4 +1,4 @@
-"""The types of daemons that hosts can run: declared once, with the agent that runs them."""
+"""The daemon types that hosts can run, as the agent declares them."""
 
 from __future__ import annotations
 

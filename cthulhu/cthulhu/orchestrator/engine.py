@@ -1,6 +1,6 @@
-"""Engine: what is wanted of all clusters, and a Reconciler for each that brings it about.
+"""The desired state of all clusters, and a Reconciler for each.
 
-REST, `ceph orch` and declared clusters write the same wishes here, and get the same requests.
+REST, `ceph orch` and declared clusters all write it here, and so cause the same requests.
 """
 
 from __future__ import annotations
@@ -13,6 +13,7 @@ from typing import Any
 
 import gevent
 
+from ..aliases import ON_SUCCESS
 from ..cluster.clusters import Clusters
 from ..cluster.monitor import ClusterMonitor
 from ..cluster.quorum import quorum_of
@@ -48,14 +49,14 @@ from .versions import numbers
 log = logging.getLogger(__name__)
 
 RESOURCES = ["cluster_spec", "daemon", "disk", "host", "orchestrator", "osd_removal", "service"]
-TELL_EVERY = 1.0
-"""Seconds between two messages that these resources have changed."""
+NOTIFY_INTERVAL = 1.0
+"""Seconds between two change notifications for RESOURCES."""
 BOOTSTRAP = "bootstrap"
-"""The step of the request that makes a cluster: when that fails, nothing is wanted of it any more."""
+"""Step key of a bootstrap request. If it fails, the cluster's desired state is dropped."""
 
 
 class Engine:
-    """Wishes are in the database before anybody is told that they are taken."""
+    """Desired state is saved before a call returns."""
 
     def __init__(
         self,
@@ -84,8 +85,8 @@ class Engine:
         self._reconcilers: dict[str, Reconciler] = {}
         self._stream = stream
         self._flags = flags
-        self._telling: set[str] = set()
-        self._told = 0
+        self._notifying: set[str] = set()
+        self._notified = 0
 
     def register(self, hooks: Hooks) -> None:
         hooks.on_restore.extend([self.hosts.restore, self.restore])
@@ -99,7 +100,7 @@ class Engine:
         self.requests.drivers[KIND] = partial(HostRunner, hosts=self.hosts, turns={})
 
     def restore(self) -> None:
-        """Take up the wishes of before; the reconcilers begin with `start`."""
+        """Load the desired state. The reconcilers begin with `start`."""
         for cluster in self._store.run(table.load, DesiredCluster):
             self._clusters[cluster.fsid] = cluster
         for service in self._store.run(table.load, DesiredService):
@@ -114,13 +115,13 @@ class Engine:
         for fsid in self._clusters:
             self.reconciler(fsid).wake()
 
-    # Wishes
+    # Desired state
 
     def clusters(self) -> list[DesiredCluster]:
         return [self._clusters[fsid] for fsid in sorted(self._clusters)]
 
     def cluster(self, fsid: str) -> DesiredCluster:
-        """What is wanted of a cluster; nothing yet of one that nobody has spoken of."""
+        """Empty for an unknown cluster."""
         return self._clusters.get(fsid) or DesiredCluster(fsid)
 
     def save_cluster(self, cluster: DesiredCluster) -> None:
@@ -128,13 +129,13 @@ class Engine:
         self._clusters[cluster.fsid] = cluster
         self.reconciler(cluster.fsid).retry_now()
 
-    def note(self, fsid: str, name: str, value: str | None) -> None:
-        """On disk soon, and before any later request."""
-        self.cluster(fsid).note(name, value)
+    def annotate(self, fsid: str, name: str, value: str | None) -> None:
+        """Saved in the background, but before any later request."""
+        self.cluster(fsid).annotate(name, value)
         self._store.later(table.save, self.cluster(fsid))
 
     def services(self, fsid: str) -> list[AppliedSpec]:
-        return [wish for key, wish in sorted(self._services.items()) if key[0] == fsid]
+        return [applied for key, applied in sorted(self._services.items()) if key[0] == fsid]
 
     def service(self, fsid: str, name: str) -> AppliedSpec:
         """Raises NotFound."""
@@ -145,11 +146,11 @@ class Engine:
 
     def save_service(self, service: DesiredService) -> AppliedSpec:
         """Raises SpecInvalid."""
-        wish = _read(service)
+        applied = _read(service)
         self._store.run(table.save, service)
-        self._services[service.fsid, service.name] = wish
+        self._services[service.fsid, service.name] = applied
         self._change(service.fsid)
-        return wish
+        return applied
 
     def removals(self, fsid: str) -> list[OsdRemoval]:
         return [removal for key, removal in sorted(self._removals.items()) if key[0] == fsid]
@@ -180,32 +181,32 @@ class Engine:
         for fsid in host.clusters:
             self.reconciler(fsid).retry_now()
 
-    def fulfil(
-        self, fsid: str, wish: DesiredService | DesiredHost | OsdRemoval | DaemonAction | str
+    def finish(
+        self, fsid: str, item: DesiredService | DesiredHost | OsdRemoval | DaemonAction | str
     ) -> None:
-        """Nothing is left to do for it in this cluster."""
-        if isinstance(wish, DesiredService):
-            self._store.run(table.drop, wish)
-            self._services.pop((wish.fsid, wish.name), None)
-        elif isinstance(wish, OsdRemoval):
-            self.drop_removal(wish)
-        elif not isinstance(wish, DesiredHost):
+        """Drop an item for which nothing is left to do in this cluster."""
+        if isinstance(item, DesiredService):
+            self._store.run(table.drop, item)
+            self._services.pop((item.fsid, item.name), None)
+        elif isinstance(item, OsdRemoval):
+            self.drop_removal(item)
+        elif not isinstance(item, DesiredHost):
             cluster = self.cluster(fsid)
-            if wish == UPGRADE:
+            if item == UPGRADE:
                 cluster.upgrade = None
-            elif isinstance(wish, str):
-                cluster.note(wish, None)
-            cluster.daemon_actions = [errand for errand in cluster.daemon_actions if errand != wish]
+            elif isinstance(item, str):
+                cluster.annotate(item, None)
+            cluster.daemon_actions = [action for action in cluster.daemon_actions if action != item]
             self._store.run(table.save, cluster)
             self.wake([fsid])
         else:
-            wish.stopped = [daemon for daemon in wish.stopped if daemon[0] != fsid]
-            if wish.deleting:
-                wish.clusters = [cluster for cluster in wish.clusters if cluster != fsid]
-            if wish.deleting and not wish.clusters:
-                self.hosts.drop(wish)
+            item.stopped = [daemon for daemon in item.stopped if daemon[0] != fsid]
+            if item.deleting:
+                item.clusters = [cluster for cluster in item.clusters if cluster != fsid]
+            if item.deleting and not item.clusters:
+                self.hosts.drop(item)
             else:
-                self.hosts.save(wish)
+                self.hosts.save(item)
 
     def set_flag(self, fsid: str, place: Place, value: bool, caller: Caller) -> None:
         if value:
@@ -214,19 +215,19 @@ class Engine:
             self._flags.unset(fsid, place, caller)
 
     def keep_mon_number(self, fsid: str, number: int) -> None:
-        """The name of this number is given away, whatever comes of that monitor."""
+        """Reserve the monitor's name, whether or not its deployment succeeds."""
         cluster = self.cluster(fsid)
         cluster.mons_made = max(cluster.mons_made, number + 1)
         self._store.run(table.save, cluster)
         self._clusters[fsid] = cluster
 
     def forget_cluster(self, fsid: str) -> None:
-        """Its daemons go on; nobody follows its wishes any more."""
+        """Drop its desired state. Its daemons keep running."""
         if (reconciler := self._reconcilers.pop(fsid, None)) is not None:
             reconciler.stop()
-        for wish in self.services(fsid):
-            self._store.run(table.drop, wish.service)
-            del self._services[fsid, wish.name]
+        for applied in self.services(fsid):
+            self._store.run(table.drop, applied.service)
+            del self._services[fsid, applied.name]
         for removal in self.removals(fsid):
             self._store.run(table.drop, removal)
             del self._removals[fsid, removal.osd_id]
@@ -234,7 +235,7 @@ class Engine:
             self._store.run(table.drop, cluster)
         for host in self.hosts.all(fsid):
             host.clusters.remove(fsid)
-            self.fulfil(fsid, host)
+            self.finish(fsid, host)
 
     # Reconcilers
 
@@ -247,36 +248,40 @@ class Engine:
         for fsid in fsids:
             if fsid in self._clusters:
                 self.reconciler(fsid).wake()
-                self.tell(fsid)
+                self.notify(fsid)
 
-    def tell(self, fsid: str) -> None:
-        """Browsers hear soon that these resources may look different."""
-        if fsid not in self._telling:
-            self._telling.add(fsid)
-            gevent.spawn_later(TELL_EVERY, self._tell, fsid)
+    def notify(self, fsid: str) -> None:
+        """Publish, after a short delay, that RESOURCES may have changed."""
+        if fsid not in self._notifying:
+            self._notifying.add(fsid)
+            gevent.spawn_later(NOTIFY_INTERVAL, self._notify, fsid)
 
-    def _tell(self, fsid: str) -> None:
-        self._telling.discard(fsid)
-        self._told += 1
-        data = {"map": "orchestrator", "version": self._told, "resources": RESOURCES, "summary": {}}
+    def _notify(self, fsid: str) -> None:
+        self._notifying.discard(fsid)
+        self._notified += 1
+        data = {
+            "map": "orchestrator",
+            "version": self._notified,
+            "resources": RESOURCES,
+            "summary": {},
+        }
         self._stream.publish("map", fsid, data)
 
     def _change(self, fsid: str) -> None:
-        """A wish has changed."""
         if fsid not in self._clusters:
             self.save_cluster(DesiredCluster(fsid))
         self.reconciler(fsid).retry_now()
-        self.tell(fsid)
+        self.notify(fsid)
 
     def _on_end(self, request: UserRequest) -> None:
         fsid = request.record.fsid
         if fsid not in self._reconcilers:
             return
         if request.plan.note.get("step") == BOOTSTRAP and request.state is not State.COMPLETE:
-            gevent.spawn(self.forget_cluster, fsid)  # it was never born
+            gevent.spawn(self.forget_cluster, fsid)  # it was never bootstrapped
             return
-        if request.state is State.COMPLETE and "noting" in request.plan.note:
-            self.note(fsid, *request.plan.note["noting"])
+        if request.state is State.COMPLETE and ON_SUCCESS in request.plan.note:
+            self.annotate(fsid, *request.plan.note[ON_SUCCESS])
         upgrade = self.cluster(fsid).upgrade
         if upgrade and request.state is not State.COMPLETE and request.plan.about[1:] == [UPGRADE]:
             why = request.record.error_message or request.record.status
@@ -284,10 +289,9 @@ class Engine:
             self._store.later(table.save, self.cluster(fsid))
         self._reconcilers[fsid].on_end(request)
 
-    # The world
+    # Snapshots
 
     def snapshot(self, fsid: str) -> ClusterSnapshot:
-        """All that the next steps for a cluster follow from."""
         reconciler = self.reconciler(fsid)
         hosts = {host.name: self.host_state(host) for host in self.hosts.all(fsid)}
         under_way = self.requests.under_way(fsid)
@@ -296,7 +300,7 @@ class Engine:
         try:
             cluster = self.cluster_of(fsid)
         except NotFound:
-            pass  # it is being born
+            pass  # it is being bootstrapped
         else:
             facts = {
                 "name": cluster.name,
@@ -325,11 +329,11 @@ class Engine:
             safe=reconciler.safety_checks.safe,
             not_ok_to_stop=reconciler.safety_checks.not_ok_to_stop,
             failures={
-                key: trouble.why
-                for key, trouble in reconciler.failures.items()
-                if trouble.until > time_now
+                key: failure.why
+                for key, failure in reconciler.failures.items()
+                if failure.until > time_now
             },
-            doing={
+            in_progress={
                 str(request.plan.note.get("step") or " ".join(request.plan.about)): str(
                     request.plan.note.get("host") or ""
                 )
@@ -344,7 +348,6 @@ class Engine:
         return with_unmanaged(self.snapshot(fsid), self.hosts.servers)
 
     def host_state(self, host: DesiredHost) -> HostState:
-        """A host, with what it last said and whether that holds."""
         online = self.hosts.is_in_contact(host.minion_id) and self.hosts.is_current(host.minion_id)
         return HostState(host, self.hosts.report(host.minion_id), online)
 
@@ -370,7 +373,7 @@ def _mons(
             out_since.pop(mon.name, None)
         else:
             out_since.setdefault(mon.name, time_now)
-    homes = {
+    placed_on = {
         daemon.id: host.name
         for host in hosts.values()
         for daemon in host.daemons(cluster.fsid)
@@ -381,7 +384,7 @@ def _mons(
             mon.name,
             mon.name in quorum.members,
             mon.addresses,
-            homes.get(mon.name),
+            placed_on.get(mon.name),
             time_now - out_since.get(mon.name, time_now),
         )
         for mon in sorted(held.data.mons, key=lambda mon: mon.rank)
@@ -389,7 +392,7 @@ def _mons(
 
 
 def _version(fsid: str, hosts: dict[str, HostState]) -> str | None:
-    """The oldest that a monitor of ours runs: a new daemon shall not be newer than the cluster."""
+    """The oldest version among managed monitors: a new daemon must not be newer."""
     versions = [
         daemon.version
         for host in hosts.values()

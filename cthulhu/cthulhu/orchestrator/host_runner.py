@@ -1,4 +1,4 @@
-"""HostRunner: drives a request that is one function of `ceph_daemon` on one managed host."""
+"""Runs a request that is one `ceph_daemon` function on one managed host."""
 
 from __future__ import annotations
 
@@ -20,39 +20,36 @@ from .hosts import HostInventory
 
 KIND = "host"
 """`plan.commands` holds the one function with its arguments, `plan.note` a `HostNote`."""
-PATIENCE = 20.0
-"""Seconds to wait for a return: packages, stores and monitors take their time."""
-MOST_ATTEMPTS = 5
-"""Of a function that does not come to its end; whoever wants it then asks anew."""
+TIMEOUT = 20.0
+"""Seconds to wait for a job's return: installing packages or a monitor is slow."""
+MAX_ATTEMPTS = 5
+"""For a function that keeps being interrupted; then the request fails."""
 
 
-class Question(msgspec.Struct):
-    """What is asked of a host before the work begins. `server_time` among the arguments is that of
-    the moment in which it is asked."""
+class PreliminaryCall(msgspec.Struct):
+    """A call to a host before the main job. `server_time` is filled in when it is sent."""
 
     minion: str
     function: str
     arguments: dict[str, Any]
     gives: bool = False
-    """Its answer belongs to the arguments of the work. It is asked for at each attempt, and never
-    written down."""
+    """Its result is added to the main job's arguments: fetched for each attempt, never stored."""
 
 
 class HostNote(msgspec.Struct):
-    """Where it is done, and for what."""
+    """The host and step of a request, stored in `Plan.note`."""
 
     host: str
     minion: str
     step: str = ""
-    """What the reconciler calls it (`orchestrator.steps`); empty: somebody asked for it."""
-    first: Question | None = None
+    """The reconciler's step key; empty for a user's request."""
+    first: PreliminaryCall | None = None
     encloses: str = ""
-    """An argument that is too long or too secret to be written down: see `HostInventory.enclosures`."""
+    """An argument too long or too secret to store: see `HostInventory.argument_sources`."""
 
 
 class HostRunner(JournalledRunner):
-    """Each of these functions can be repeated and then completes, so one that was interrupted is
-    carried out again. It is complete when the host says that it is done."""
+    """The functions are idempotent, so an interrupted one is run again."""
 
     def __init__(
         self,
@@ -71,45 +68,41 @@ class HostRunner(JournalledRunner):
         return self._note.minion if self._hosts.is_in_contact(self._note.minion) else None
 
     def _wait_for_news(self) -> None:
-        self._hosts.wait_for_news(driver.RETRY)
+        self._hosts.wait_for_change(driver.RETRY)
 
     def _clock_of(self, minion_id: str) -> float:
         return self._hosts.clock_of(minion_id)
 
     def _patience(self) -> float:
-        return PATIENCE
+        return TIMEOUT
 
     def _submit(self) -> None:
         self._take_turn()
-        if self._minion() is None or self._note.first is None or self._ask_first(self._note.first):
+        if self._minion() is None or self._note.first is None or self._call_first(self._note.first):
             super()._submit()
 
-    def _ask_first(self, question: Question) -> bool:
-        """Whether the work may begin."""
-        if not self._hosts.is_in_contact(question.minion):
-            self._say(self.request, f"Waiting for contact with {question.minion}")
+    def _call_first(self, call: PreliminaryCall) -> bool:
+        """Whether the main job may start."""
+        if not self._hosts.is_in_contact(call.minion):
+            self._say(self.request, f"Waiting for contact with {call.minion}")
             self._wait_for_news()
             return False
-        arguments = dict(question.arguments)
+        arguments = dict(call.arguments)
         if "server_time" in arguments:
             arguments["server_time"] = time.time()
         try:
-            answer = self._jobs.run(
-                question.minion, question.function, [arguments], timeout=PATIENCE
-            )
+            answer = self._jobs.run(call.minion, call.function, [arguments], timeout=TIMEOUT)
         except (NoAnswer, GatewayError) as error:
-            self._say(
-                self.request, f"{question.minion} does not answer {question.function}: {error}"
-            )
+            self._say(self.request, f"{call.minion} does not answer {call.function}: {error}")
             gevent.sleep(driver.RETRY)
             return False
         except JobFailed as error:
-            self._fail("agent_error", f"{question.minion}: {error}")
+            self._fail("agent_error", f"{call.minion}: {error}")
             return False
         if not isinstance(answer, dict) or answer.get("error") is not False:
             self._refused(answer if isinstance(answer, dict) else {"error_status": repr(answer)})
             return False
-        if question.gives:
+        if call.gives:
             self._given = dict(answer["results"][0])
         return True
 
@@ -118,7 +111,9 @@ class HostRunner(JournalledRunner):
         if "server_time" in arguments:
             self._given["server_time"] = time.time()
         if name := self._note.encloses:
-            self._given[name] = self._hosts.enclosures[name](arguments["fsid"], self._note.minion)
+            self._given[name] = self._hosts.argument_sources[name](
+                arguments["fsid"], self._note.minion
+            )
         self._gateway.publish(
             self._note.minion,
             function,
@@ -131,14 +126,14 @@ class HostRunner(JournalledRunner):
         if isinstance(result, dict) and result.get("host"):
             self._hosts.take_report(self._note.minion, result["host"])
         elif isinstance(result, dict) and result.get("error") is False and "host" not in result:
-            # The journal has answered, without a report: by the last one, this step is still to do
+            # A journalled result has no report, and the last one shows the step as pending
             with suppress(NoAnswer, JobFailed, GatewayError, GatewayUnavailable):
                 self._hosts.ask(self._note.minion)
         super()._executed(result)
 
     def _decide(self, why: str) -> None:
-        if self.request.record.attempt >= MOST_ATTEMPTS:
-            self._fail("interrupted", f"Not finished after {MOST_ATTEMPTS} attempts: {why}")
+        if self.request.record.attempt >= MAX_ATTEMPTS:
+            self._fail("interrupted", f"Not finished after {MAX_ATTEMPTS} attempts: {why}")
         else:
             self._move(State.NEW, status=f"{why}; trying again")
             gevent.sleep(driver.RETRY)

@@ -1,4 +1,4 @@
-"""HostInventory: the hosts on which daemons may run, what is wanted of each, and what it last said."""
+"""The desired state and the last report of each managed host."""
 
 from __future__ import annotations
 
@@ -24,12 +24,12 @@ from .reports import HostReport, parse
 log = logging.getLogger(__name__)
 
 OVERDUE = 5.0
-"""Seconds after which a report that was announced, and has not come, is asked for."""
+"""Seconds after which an announced report that has not arrived is fetched."""
 REPORT_TIMEOUT = 60.0
 
 
 class HostInventory:
-    """Reports are kept of every managed host, also of one that nobody has added yet.
+    """Keeps the report of every managed host, added or not.
 
     A report is current when the host has sent it, or confirmed its digest, since our start.
     """
@@ -37,56 +37,56 @@ class HostInventory:
     def __init__(self, store: Store, servers: ServerMonitor, jobs: Jobs, gateway: Gateway) -> None:
         self.on_change = Listeners[[set[str]]]()
         """Called with the fsids of the affected clusters. Must not block."""
-        self.enclosures: dict[str, Callable[[str, str], Any]] = {}
+        self.argument_sources: dict[str, Callable[[str, str], Any]] = {}
         """What supplies each argument that is not journalled, from fsid and minion id."""
         self.gateway = gateway
         self._store = store
         self.servers = servers
         self._jobs = jobs
-        self._wanted: dict[str, DesiredHost] = {}
+        self._desired: dict[str, DesiredHost] = {}
         self._reports: dict[str, HostReport] = {}
         self._current: set[str] = set()
         self._asked: set[str] = set()
-        self._news = Event()
+        self._changed = Event()
 
     def restore(self) -> None:
         for host in self._store.run(table.load, DesiredHost):
-            self._wanted[host.name] = host
+            self._desired[host.name] = host
         for row in self._store.run(table.load, HostReportRow):
             try:
                 self._reports[row.minion_id] = parse(row.report)
             except msgspec.ValidationError as error:
                 log.warning("The kept report of %s cannot be read: %s", row.minion_id, error)
 
-    # What is wanted
+    # Desired state
 
     def all(self, fsid: str | None = None) -> list[DesiredHost]:
         """Every host, or those of one cluster, by name."""
-        hosts = (self._wanted[name] for name in sorted(self._wanted))
+        hosts = (self._desired[name] for name in sorted(self._desired))
         return [host for host in hosts if fsid is None or fsid in host.clusters]
 
     def get(self, name: str) -> DesiredHost:
         """Raises NotFound."""
         try:
-            return self._wanted[name]
+            return self._desired[name]
         except KeyError:
             raise NotFound.of("host", name) from None
 
     def peek(self, name: str) -> DesiredHost | None:
-        return self._wanted.get(name)
+        return self._desired.get(name)
 
     def save(self, host: DesiredHost) -> None:
         """On disk when this returns."""
         self._store.run(table.save, host)
-        self._wanted[host.name] = host
-        self._tell(host.clusters)
+        self._desired[host.name] = host
+        self._notify(host.clusters)
 
     def drop(self, host: DesiredHost) -> None:
         self._store.run(table.drop, host)
-        self._wanted.pop(host.name, None)
-        self._tell(host.clusters)
+        self._desired.pop(host.name, None)
+        self._notify(host.clusters)
 
-    # What they say
+    # Reports
 
     def report(self, minion_id: str) -> HostReport | None:
         return self._reports.get(minion_id)
@@ -99,26 +99,26 @@ class HostInventory:
         return minion_id in self._current
 
     def on_server(self, minion_id: str, payload: dict[str, Any]) -> None:
-        """A `ceph/server` event: it tells whether the host is managed, and which report holds."""
+        """A `ceph/server` event: whether the host is managed, and the digest of its report."""
         if "manage" not in payload:
             return  # an agent that is about to be replaced
         digest = payload.get("host_digest")
         if not payload["manage"]:
             if self._reports.pop(minion_id, None) is not None:
                 self._store.later(table.drop, HostReportRow(minion_id, {}))
-                self._tell_of(minion_id)
+                self._notify_about(minion_id)
             return
         held = self._reports.get(minion_id)
         if held is not None and held.digest == digest:
             if minion_id not in self._current:
                 self._current.add(minion_id)
-                self._tell_of(minion_id)
+                self._notify_about(minion_id)
         elif minion_id not in self._asked:
             self._asked.add(minion_id)
             gevent.spawn_later(OVERDUE, self._ask, minion_id, digest)
 
     def take_report(self, minion_id: str, report: Any) -> None:
-        """A `ceph/host` event, or what came with the result of some work."""
+        """From a `ceph/host` event or a job's result."""
         try:
             taken = parse(report)
         except msgspec.ValidationError as error:
@@ -128,20 +128,17 @@ class HostInventory:
         if held is not None and minion_id in self._current and taken.sent_at < held.sent_at:
             return
         self._reports[minion_id] = taken
-        is_news = minion_id not in self._current or held is None or held.digest != taken.digest
+        is_changed = minion_id not in self._current or held is None or held.digest != taken.digest
         self._current.add(minion_id)
         if held is None or held.digest != taken.digest:
             self._store.later(table.save, HostReportRow(minion_id, dict(report)))
-        if is_news:
-            self._tell_of(minion_id)
+        if is_changed:
+            self._notify_about(minion_id)
 
     def ask(
         self, minion_id: str, timeout: float = REPORT_TIMEOUT, *, refresh_disks: bool = False
     ) -> HostReport | None:
-        """What it says now; with `refresh_disks`, after it has looked at its disks anew.
-
-        Raises NoAnswer, JobFailed, GatewayError, GatewayUnavailable.
-        """
+        """Fetch a report. Raises NoAnswer, JobFailed, GatewayError, GatewayUnavailable."""
         arguments = [True] if refresh_disks else []
         answer = self._jobs.run(
             minion_id, "ceph_daemon.report", arguments, timeout=timeout, resume=True
@@ -166,23 +163,23 @@ class HostInventory:
         return server is not None and server.agent_state in ("ok", "error")
 
     def clock_of(self, minion_id: str) -> float:
-        """What the clock of that host shows now, in epoch seconds, as far as it has told."""
+        """The host's current time in epoch seconds, by its last known clock offset."""
         server = self.servers.of_minion(minion_id)
         return time.time() + ((server.clock.ahead or 0.0) if server else 0.0)
 
-    def wait_for_news(self, timeout: float) -> None:
+    def wait_for_change(self, timeout: float) -> None:
         """Sleep until any host reports something new, at most `timeout` seconds."""
-        self._news.wait(timeout)
+        self._changed.wait(timeout)
 
-    def _tell_of(self, minion_id: str) -> None:
-        self._tell(
+    def _notify_about(self, minion_id: str) -> None:
+        self._notify(
             fsid
-            for host in self._wanted.values()
+            for host in self._desired.values()
             if host.minion_id == minion_id
             for fsid in host.clusters
         )
 
-    def _tell(self, fsids: Iterable[str]) -> None:
-        self._news.set()
-        self._news.clear()
+    def _notify(self, fsids: Iterable[str]) -> None:
+        self._changed.set()
+        self._changed.clear()
         self.on_change(set(fsids))

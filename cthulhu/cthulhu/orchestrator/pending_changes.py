@@ -1,15 +1,17 @@
-"""All that still separates a cluster from what is wanted of it, and what each step does to the data."""
+"""The steps between a cluster and its desired state, with their impact on data."""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import Annotated
 
 import msgspec
 
+from ..aliases import BOOTSTRAP_HOST, HEADLINES
 from ..formats import one_of
-from ..persistence.orchestrator import Upgrade
+from ..persistence.orchestrator import Declaration, Upgrade
 from .preview import preview
 from .reports import DaemonReport
 from .scheduler import matching
@@ -47,7 +49,7 @@ class PlannedRow(msgspec.Struct):
     headline: str
     impact: Annotated[str, one_of("none", "interrupts", "moves_data", "destroys_data")] = "none"
     effect: str = ""
-    """What it does to the data and their clients"""
+    """Its effect on data and clients"""
     service: str = ""
     host: str = ""
     done: bool = False
@@ -58,7 +60,7 @@ def pending_changes(snapshot: ClusterSnapshot) -> list[PlannedRow]:
         return list(_deletion(snapshot))
     rows = []
     if bootstrap.is_due(snapshot):
-        host = snapshot.cluster.policy["cradle"]
+        host = snapshot.cluster.policy[BOOTSTRAP_HOST]
         rows.append(
             PlannedRow(
                 f"Bootstrap the cluster on {host}",
@@ -80,56 +82,67 @@ def pending_changes(snapshot: ClusterSnapshot) -> list[PlannedRow]:
         for step in settings.missing(snapshot)
     ]
     later = snapshot
-    for wish in sorted(snapshot.services, key=_rank):
+    for applied in sorted(snapshot.services, key=_rank):
         steps = list(
-            _osds(later, wish) if wish.spec.service_type == "osd" else _daemons(later, wish)
+            _osds(later, applied)
+            if applied.spec.service_type == "osd"
+            else _daemons(later, applied)
         )
         later = _with(
-            later, wish.name, [step.host for step in steps if step.headline.startswith(DEPLOY)]
+            later, applied.name, [step.host for step in steps if step.headline.startswith(DEPLOY)]
         )
         rows += steps
     rows += _crush(snapshot, {step.host for step in rows if step.headline.startswith(NEW_OSD)})
-    rows += _the_rest(snapshot)
+    rows += _other_changes(snapshot)
     return [
         *rows,
         *(of_upgrade(snapshot, snapshot.cluster.upgrade) if snapshot.cluster.upgrade else ()),
     ]
 
 
+def stored_plan(declaration: Declaration) -> list[PlannedRow]:
+    plan = msgspec.convert(declaration.plan, list[PlannedRow])
+    for step in plan:
+        for old, new in HEADLINES.items():
+            if match := re.fullmatch(old, step.headline):
+                step.headline = match.expand(new)
+    return plan
+
+
 def progress(
     snapshot: ClusterSnapshot, plan: list[PlannedRow], left: list[PlannedRow]
 ) -> list[PlannedRow]:
-    """An earlier outlook with what is done of it, and behind it what else is `left` now."""
+    """The stored `plan` with its completed steps marked, followed by other steps still `left`."""
     if deletion.is_due(snapshot):
         return left
     pending = {step.headline for step in left}
-    if not all(host.online for host in snapshot.hosts.values()):  # what waits for those is not done
-        heard = {name: replace(host, online=True) for name, host in snapshot.hosts.items()}
-        pending |= {step.headline for step in pending_changes(replace(snapshot, hosts=heard))}
-    homes = {
-        (wish.name, host.name)
-        for wish in snapshot.services
-        for host, _ in snapshot.daemons(wish.name)
+    if not all(host.online for host in snapshot.hosts.values()):  # their steps are still pending
+        online = {name: replace(host, online=True) for name, host in snapshot.hosts.items()}
+        pending |= {step.headline for step in pending_changes(replace(snapshot, hosts=online))}
+    placed_on = {
+        (applied.name, host.name)
+        for applied in snapshot.services
+        for host, _ in snapshot.daemons(applied.name)
     }
-    told = [
+    changes = [
         msgspec.structs.replace(step, done=step.headline not in pending)
         for step in plan
-        # A daemon that has gone to another host instead is neither
+        # Omit a daemon that was deployed on another host instead
         if step.headline in pending
         or not step.headline.startswith(DEPLOY)
-        or (step.service, step.host) in homes
+        or (step.service, step.host) in placed_on
     ]
     planned = {step.headline for step in plan}
-    return told + [step for step in left if step.headline not in planned]
+    return changes + [step for step in left if step.headline not in planned]
 
 
-def _rank(wish: AppliedSpec) -> int:
-    kind = wish.spec.service_type
+def _rank(applied: AppliedSpec) -> int:
+    kind = applied.spec.service_type
     return (*FIRST, kind).index(kind)
 
 
 def _with(snapshot: ClusterSnapshot, service: str, names: list[str]) -> ClusterSnapshot:
-    """As it will be with these daemons: the next service goes where fewer are."""
+    """The snapshot with these daemons added, so that the next service avoids their hosts."""
     hosts = dict(snapshot.hosts)
     daemon = DaemonReport(snapshot.fsid, service.partition(".")[0], "", service)
     for name in names:
@@ -141,10 +154,10 @@ def _with(snapshot: ClusterSnapshot, service: str, names: list[str]) -> ClusterS
     return replace(snapshot, hosts=hosts) if names else snapshot
 
 
-def _daemons(snapshot: ClusterSnapshot, wish: AppliedSpec) -> Iterator[PlannedRow]:
-    name, there = wish.name, snapshot.daemons(wish.name)
-    effect = RESTARTS.get(wish.spec.service_type, "Its clients have to reconnect")
-    if wish.service.deleting:
+def _daemons(snapshot: ClusterSnapshot, applied: AppliedSpec) -> Iterator[PlannedRow]:
+    name, there = applied.name, snapshot.daemons(applied.name)
+    effect = RESTARTS.get(applied.spec.service_type, "Its clients have to reconnect")
+    if applied.service.deleting:
         for host, daemon in there:
             yield PlannedRow(
                 f"Remove {daemon.name} from {host.name}",
@@ -154,28 +167,32 @@ def _daemons(snapshot: ClusterSnapshot, wish: AppliedSpec) -> Iterator[PlannedRo
                 host.name,
             )
         return
-    told = preview(snapshot, wish.spec)
-    for each in told.adds:
+    changes = preview(snapshot, applied.spec)
+    for each in changes.adds:
         yield PlannedRow(f"{DEPLOY} {name} on {each.host}", service=name, host=each.host)
-    for each in told.removes:
+    for each in changes.removes:
         yield PlannedRow(
             f"Remove {each.daemon} from {each.host}", "interrupts", effect, name, each.host
         )
     for host, daemon in there:
-        if not wish.spec.unmanaged and is_outdated(wish.spec, daemon):
+        if not applied.spec.unmanaged and is_outdated(applied.spec, daemon):
             yield PlannedRow(
                 f"Restart {daemon.name} with its new options", "interrupts", effect, name, host.name
             )
 
 
-def _osds(snapshot: ClusterSnapshot, wish: AppliedSpec) -> Iterator[PlannedRow]:
-    if not isinstance(wish.spec, DriveGroupSpec) or wish.spec.unmanaged or wish.service.deleting:
+def _osds(snapshot: ClusterSnapshot, applied: AppliedSpec) -> Iterator[PlannedRow]:
+    if (
+        not isinstance(applied.spec, DriveGroupSpec)
+        or applied.spec.unmanaged
+        or applied.service.deleting
+    ):
         return
     has_data = bool(snapshot.osd_map and snapshot.osd_map.pools and snapshot.osd_map.osds)
     effect = "The empty disk is formatted" + (
         ", and gets its share of the data" if has_data else ""
     )
-    for host in matching(wish.spec.placement, list(snapshot.hosts.values())):
+    for host in matching(applied.spec.placement, list(snapshot.hosts.values())):
         if not host.takes_daemons or host.report is None:
             continue
         if not host.report.disks and (host.report.disks_at is None or host.report.disks_error):
@@ -183,16 +200,16 @@ def _osds(snapshot: ClusterSnapshot, wish: AppliedSpec) -> Iterator[PlannedRow]:
                 f"Scan the disks of {host.name}",
                 "none",
                 "Empty disks that match become OSDs",
-                wish.name,
+                applied.name,
                 host.name,
             )
         elif any(disk.available for disk in host.report.disks):
-            for osd in choice_on(snapshot, wish.spec, host).osds:
+            for osd in choice_on(snapshot, applied.spec, host).osds:
                 yield PlannedRow(
                     f"{NEW_OSD} {host.name}:{osd.data}",
                     "moves_data" if has_data else "none",
                     effect,
-                    wish.name,
+                    applied.name,
                     host.name,
                 )
 
@@ -204,17 +221,17 @@ def _crush(snapshot: ClusterSnapshot, getting_osds: set[str]) -> Iterator[Planne
         effect = f"Pools of the default CRUSH rule survive the loss of one {domain}"
         if domain == failure_domain.OSD:
             effect = "All replicas of an object may be on one host"
-        yield PlannedRow(f"Place {failure_domain.words(domain)}", impact, effect)
+        yield PlannedRow(f"Place {failure_domain.describe(domain)}", impact, effect)
     for host in locations.to_move(snapshot):
         yield PlannedRow(
-            f"Move {host.name} to {locations.words(snapshot, host)} in the CRUSH map",
+            f"Move {host.name} to {locations.describe(snapshot, host)} in the CRUSH map",
             impact,
             "Data is rebalanced according to the CRUSH rules",
             host=host.name,
         )
 
 
-def _the_rest(snapshot: ClusterSnapshot) -> Iterator[PlannedRow]:
+def _other_changes(snapshot: ClusterSnapshot) -> Iterator[PlannedRow]:
     for host in snapshot.hosts.values():
         for daemon in () if host.keeps_daemons else host.daemons(snapshot.fsid):
             if daemon.type == "osd":
@@ -232,9 +249,9 @@ def _the_rest(snapshot: ClusterSnapshot) -> Iterator[PlannedRow]:
             "moves_data",
             "Every pool gets four replicas, two in each site; this cannot be undone",
         )
-    for wanted in mirroring.missing(snapshot):
+    for desired in mirroring.missing(snapshot):
         yield PlannedRow(
-            f"Mirror the pool {wanted['pool']} with {wanted['peer']}",
+            f"Mirror the pool {desired['pool']} with {desired['peer']}",
             "moves_data",
             "Its images are copied here",
             "rbd-mirror",
@@ -246,9 +263,9 @@ def _the_rest(snapshot: ClusterSnapshot) -> Iterator[PlannedRow]:
         )
 
 
-def of_upgrade(snapshot: ClusterSnapshot, wanted: Upgrade) -> Iterator[PlannedRow]:
-    version, seen = wanted["version"], set()
-    chosen = upgrade.chosen(snapshot, wanted)
+def of_upgrade(snapshot: ClusterSnapshot, desired: Upgrade) -> Iterator[PlannedRow]:
+    version, seen = desired["version"], set()
+    chosen = upgrade.chosen(snapshot, desired)
     servers = [daemon for _, daemon in chosen if daemon.type == "mds" and daemon.state != "stopped"]
     before, after = upgrade_cephfs.planned(snapshot)
     for host, daemon in chosen:
@@ -259,7 +276,7 @@ def of_upgrade(snapshot: ClusterSnapshot, wanted: Upgrade) -> Iterator[PlannedRo
             others = ", ".join(
                 sorted({each.fsid for each in host.report.daemons} - {snapshot.fsid})
             )
-            effect = f"These clusters share the packages, and get them as their daemons restart: {others}"
+            effect = f"These clusters share the packages, and use them after a restart: {others}"
             yield PlannedRow(
                 f"Install Ceph {version} on {host.name}",
                 effect=effect if others else "",
@@ -278,10 +295,7 @@ def of_upgrade(snapshot: ClusterSnapshot, wanted: Upgrade) -> Iterator[PlannedRo
 
 
 def _deletion(snapshot: ClusterSnapshot) -> Iterator[PlannedRow]:
-    left = [
-        (host, daemon) for host in snapshot.hosts.values() for daemon in host.daemons(snapshot.fsid)
-    ]
-    for host, daemon in sorted(left, key=lambda it: deletion.rank(it[1].type)):
+    for host, daemon in sorted(snapshot.all_daemons(), key=lambda it: deletion.rank(it[1].type)):
         yield PlannedRow(f"Remove {daemon.name} from {host.name}", "interrupts", host=host.name)
     disks = "are wiped" if snapshot.cluster.policy.get("wipe_disks") else "stay as they are"
     for name in snapshot.hosts:

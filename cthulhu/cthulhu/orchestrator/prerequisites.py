@@ -10,17 +10,17 @@ from collections.abc import Iterator, Sequence
 from ..cluster.osd_map import OsdMap
 from .daemon_types import TYPES
 from .snapshot import ClusterSnapshot
-from .versions import LONGEST_JUMP, RELEASES, numbers, plain, running
+from .versions import MAX_JUMP, RELEASES, numbers, plain, running
 
 NO_LEVELDB, NO_FILESTORE = 17, 18
 """The first releases without them."""
 NEW_CEPHX = (19, 2, 6), (20, 2, 4)
 """The first versions of Squid and Tentacle with the repaired cephx."""
-MOST_NAMED = 10
+MAX_NAMED = 10
 
 
 def unmet(snapshot: ClusterSnapshot, version: str) -> list[str]:
-    """Why the cluster cannot go to this version yet, each with its cure."""
+    """Why the cluster cannot be upgraded to this version yet, each with a remedy."""
     target, there = numbers(version), [numbers(each) for each in running(snapshot)]
     reasons = list(_newer_packages(snapshot, version))
     if there and there[0][0] >= target[0]:
@@ -56,7 +56,7 @@ def _newer_packages(snapshot: ClusterSnapshot, version: str) -> Iterator[str]:
 
 def _osd_release(osd_map: OsdMap, oldest: int, target: int) -> Iterator[str]:
     """The monitors count the two releases from this flag, not from what runs."""
-    needed = chr(ord("a") + target - LONGEST_JUMP - 1)  # the nth release begins with the nth letter
+    needed = chr(ord("a") + target - MAX_JUMP - 1)  # the nth release begins with the nth letter
     if not osd_map.is_at_least(needed):
         yield (
             f"require_osd_release is {osd_map.require_osd_release or 'not known'}, so OSDs of Ceph "
@@ -93,12 +93,12 @@ def _monitors(snapshot: ClusterSnapshot, target: int) -> Iterator[str]:
 def _osds(snapshot: ClusterSnapshot, osd_map: OsdMap, target: int) -> Iterator[str]:
     if target < NO_LEVELDB:
         return
-    told = {each.id: each.osd_objectstore for each in osd_map.osd_metadata}
-    stores = {f"osd.{osd.id}": told.get(osd.id) for osd in osd_map.osds if not osd.destroyed}
+    by_id = {each.id: each.osd_objectstore for each in osd_map.osd_metadata}
+    stores = {f"osd.{osd.id}": by_id.get(osd.id) for osd in osd_map.osds if not osd.destroyed}
     old = [name for name, store in stores.items() if store == "filestore"]
     what = f"Ceph {target} has no FileStore, which is the store of"
     if target < NO_FILESTORE:
-        daemons = (each for host in snapshot.hosts.values() for each in host.daemons(snapshot.fsid))
+        daemons = (each for _, each in snapshot.all_daemons())
         rocksdb = {each.name for each in daemons if each.kv_store == "rocksdb"}
         old = [name for name in old if name not in rocksdb]
         what = f"Ceph {target} has no LevelDB, and RocksDB was not found in the FileStore of"
@@ -109,5 +109,5 @@ def _osds(snapshot: ClusterSnapshot, osd_map: OsdMap, target: int) -> Iterator[s
 
 
 def _named(names: Sequence[str]) -> str:
-    more = f" and {len(names) - MOST_NAMED} more" if len(names) > MOST_NAMED else ""
-    return ", ".join(names[:MOST_NAMED]) + more
+    more = f" and {len(names) - MAX_NAMED} more" if len(names) > MAX_NAMED else ""
+    return ", ".join(names[:MAX_NAMED]) + more

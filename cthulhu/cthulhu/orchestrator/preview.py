@@ -1,4 +1,4 @@
-"""What a service would change, before it is wanted: daemons that come and go, disks that are taken."""
+"""Previews a service spec: the daemons it would add or remove, and the disks it would use."""
 
 from __future__ import annotations
 
@@ -28,9 +28,9 @@ class TakenRow(msgspec.Struct):
     host: str
     disk: str
     db: str | None
-    """The device of its database, if that is another one"""
+    """Its DB device, if separate"""
     wal: str | None
-    """The device of its journal, if that is another one"""
+    """Its WAL device, if separate"""
 
 
 class ServicePlanRow(msgspec.Struct):
@@ -41,11 +41,11 @@ class ServicePlanRow(msgspec.Struct):
     removes: list[PlacedRow]
     osds: list[TakenRow]
     notes: list[str]
-    """Why something that could be expected does not happen"""
+    """Why an expected change would not happen"""
 
 
 def drained(snapshot: ClusterSnapshot, names: Set[str]) -> ClusterSnapshot:
-    """The same, if these hosts were drained."""
+    """The snapshot with these hosts drained."""
     hosts = dict(snapshot.hosts)
     for name in names & hosts.keys():
         host = hosts[name]

@@ -1,13 +1,9 @@
-"""Reconciler: brings one cluster, step by step, to what is wanted of it.
+"""Brings one cluster to its desired state: each pass takes a snapshot and submits the next steps.
 
-    woken ─► look ─► what differs? ─► the steps that can be done now ─► each is a UserRequest
-      ▲                                                                         │
-      └──── a wish, a host's report, a map, the end of a request, a timer ◄─────┘
-
-It never waits inside a pass, and remembers nothing that matters: each pass starts from the wishes in
-the database, from what hosts report and from the maps. A step that is under way is not begun again,
-also after a restart, since requests survive that. One that has failed rests for a while, longer each
-time; a change of the wishes ends the rest.
+A pass is triggered by a change of the desired state, a host report, a map, the end of a request or
+a timer. It never waits, and keeps no state that matters. A running step is not started twice, even
+after a restart, since requests survive that. A failed step backs off exponentially until the
+desired state changes.
 """
 
 from __future__ import annotations
@@ -51,7 +47,7 @@ from .steps import (
     stretch,
     upgrade,
 )
-from .steps.step import Finding, Fulfilled, Step, Wait
+from .steps.step import Finding, Finished, Step, Wait
 
 if TYPE_CHECKING:
     from .engine import Engine
@@ -80,17 +76,15 @@ CONCERNS = (
 """In the order in which they get hold of a host."""
 TIMER = 30.0
 SETTLE = 0.05
-"""Seconds in which what comes together is taken together."""
-FIRST_BACKOFF, LONGEST_BACKOFF = 20.0, 1800.0
-FIRST_WORD = 15.0
-"""Seconds after our start in which every host that lives has reported."""
+"""Seconds to wait, so that one pass handles a burst of changes."""
+FIRST_BACKOFF, MAX_BACKOFF = 20.0, 1800.0
+STARTUP_GRACE = 15.0
+"""Seconds after cthulhu's start within which every live host has reported."""
 CALAMARI = Caller(user="calamari")
 
 
 @dataclass
 class StepFailure:
-    """A step that has failed."""
-
     why: str
     times: int
     until: float
@@ -98,19 +92,19 @@ class StepFailure:
 
 
 class Reconciler:
-    """One greenlet for each cluster: a sick one holds up no other."""
+    """One greenlet per cluster, so that a broken cluster delays no other."""
 
     def __init__(self, fsid: str, engine: Engine) -> None:
         self.fsid = fsid
         self.waits: list[Wait] = []
-        """Why nothing is done about what still differs, by the last pass."""
+        """What the last pass was waiting for."""
         self.failures: dict[str, StepFailure] = {}
         self.out_since: dict[str, float] = {}
         """Monitors outside of the quorum, in monotonic seconds."""
         self.done: set[str] = set()
         self.safety_checks = SafetyChecks(lambda: engine.cluster_of(fsid).view, self.wake)
         self.passing = RLock()
-        """Held by a pass. Whoever else holds it knows that no step begins."""
+        """Held during a pass. Holding it elsewhere keeps steps from starting."""
         self._engine = engine
         self._woken = Event()
         self._greenlet = gevent.spawn(self._run)
@@ -119,8 +113,8 @@ class Reconciler:
         self._woken.set()
 
     def retry_now(self) -> None:
-        """What failed may be tried again at once: somebody has changed a wish, or asks for it."""
-        failed = {trouble.why for trouble in self.failures.values()}
+        """End all backoffs."""
+        failed = {failure.why for failure in self.failures.values()}
         self.waits = [wait for wait in self.waits if wait.why not in failed]
         self.failures.clear()
         self.wake()
@@ -129,7 +123,6 @@ class Reconciler:
         self._greenlet.kill(block=False)
 
     def on_end(self, request: UserRequest) -> None:
-        """A request of this cluster has ended."""
         key = str(request.plan.note.get("step") or "")
         if key.startswith(interruptions.KEY) or (not key and request.plan.kind == KIND):
             self.safety_checks.on_interruption()
@@ -138,7 +131,7 @@ class Reconciler:
             self.done.add(key)
         elif key:
             times = self.failures[key].times + 1 if key in self.failures else 1
-            delay = backoff(times, FIRST_BACKOFF, LONGEST_BACKOFF, factor=4)
+            delay = backoff(times, FIRST_BACKOFF, MAX_BACKOFF, factor=4)
             why = request.record.error_message or request.record.status
             self.failures[key] = StepFailure(why, times, time.monotonic() + delay)
             gevent.spawn_later(delay, self.wake)
@@ -154,7 +147,7 @@ class Reconciler:
                 with self.passing:
                     self._pass()
                 self._engine.after_pass(self.fsid)
-            except Exception:  # whatever is wrong with one pass, the next one starts afresh
+            except Exception:  # the next pass starts from scratch
                 log.exception("A pass of %s failed", self.fsid)
                 gevent.sleep(TIMER / 10)
 
@@ -163,26 +156,28 @@ class Reconciler:
         if snapshot.cluster.paused:
             self.waits = [Wait("", "The orchestrator is paused")]
             return
-        unheard = self._engine.started + FIRST_WORD - time.monotonic()
-        if unheard > 0 and not all(host.online for host in snapshot.hosts.values()):
-            gevent.spawn_later(unheard, self.wake)  # or daemons would go to whoever speaks first
+        unreachable = self._engine.started + STARTUP_GRACE - time.monotonic()
+        if unreachable > 0 and not all(host.online for host in snapshot.hosts.values()):
+            gevent.spawn_later(
+                unreachable, self.wake
+            )  # or the first host to report gets all daemons
             return
         before = self.waits
-        steps, self.waits, fulfilled = decide(snapshot, Yielder())
+        steps, self.waits, finished = decide(snapshot, Yielder())
         if snapshot.current:
             self.safety_checks.ask(
                 (removal.osd_id for removal in removals.draining(snapshot)),
                 (wait.asks for wait in self.waits if wait.asks),
             )
         if self.waits != before:
-            self._engine.tell(self.fsid)
-        for done in fulfilled:
-            self._engine.fulfil(self.fsid, done.wish)
+            self._engine.notify(self.fsid)
+        for done in finished:
+            self._engine.finish(self.fsid, done.item)
         for step in steps:
             if step.mon_number is not None:
                 self._engine.keep_mon_number(self.fsid, step.mon_number)
-            if step.note_first is not None:
-                self._engine.note(self.fsid, *step.note_first)
+            if step.annotate_first is not None:
+                self._engine.annotate(self.fsid, *step.annotate_first)
             log.info("%s: %s", snapshot.name, step.plan.headline)
             if step.flag is not None:
                 self._engine.set_flag(self.fsid, *step.flag, CALAMARI)
@@ -192,19 +187,19 @@ class Reconciler:
 
 def decide(
     snapshot: ClusterSnapshot, pause: Pause = no_yield
-) -> tuple[list[Step], list[Wait], list[Fulfilled]]:
-    """What to do now: at most one step on each host, and none that is under way or rests."""
+) -> tuple[list[Step], list[Wait], list[Finished]]:
+    """The steps to start: at most one per host, and none that is running or in backoff."""
     steps: list[Step] = []
     waits: list[Wait] = []
-    fulfilled: list[Fulfilled] = []
-    busy = set(snapshot.doing.values()) - {""}
-    begun = set(snapshot.doing)
+    finished: list[Finished] = []
+    busy = set(snapshot.in_progress.values()) - {""}
+    begun = set(snapshot.in_progress)
     interrupted = False
     for finding in _findings(snapshot, pause):
         if isinstance(finding, Wait):
             waits.append(finding)
-        elif isinstance(finding, Fulfilled):
-            fulfilled.append(finding)
+        elif isinstance(finding, Finished):
+            finished.append(finding)
         elif finding.key in begun:
             continue
         elif finding.key in snapshot.failures:
@@ -218,7 +213,7 @@ def decide(
             steps.append(finding)
             if finding.host:
                 busy.add(finding.host)
-    return steps, waits, fulfilled
+    return steps, waits, finished
 
 
 def _findings(snapshot: ClusterSnapshot, pause: Pause) -> Iterator[Finding]:

@@ -1,4 +1,4 @@
-"""What a managed host says of itself, typed: the event `ceph/host` (docs/wire.md, section 3)."""
+"""A managed host's report: the `ceph/host` event (docs/wire.md, section 3)."""
 
 from __future__ import annotations
 
@@ -13,13 +13,13 @@ from .drives.layout import OsdLayout
 
 
 class DaemonReport(msgspec.Struct, frozen=True, gc=False):
-    """A daemon of a host: one that has a unit there, whether or not it runs."""
+    """A daemon that has a unit on the host, running or not."""
 
     fsid: str
     type: str
     id: str
     service: str | None = None
-    """The service that it was made for; None: it was not made by Calamari."""
+    """None: Calamari did not deploy it."""
     ours: bool = False
     state: str = "running"
     since: float | None = None
@@ -30,7 +30,7 @@ class DaemonReport(msgspec.Struct, frozen=True, gc=False):
     why: str = ""
     address: str = ""
     options: str | None = None
-    """A digest of the options that it was made with."""
+    """A digest of the options that it was deployed with."""
     uuid: str | None = None
     """Of an OSD, where the host knows it: the next one may have the same id."""
     kv_store: str | None = None
@@ -51,7 +51,7 @@ class Address(msgspec.Struct, frozen=True):
 
 
 class ClusterAccess(msgspec.Struct, frozen=True):
-    """What a host has of a cluster: its ceph.conf, and the key with which daemons are made."""
+    """A host's ceph.conf for a cluster, and whether it has the keyring to deploy daemons."""
 
     conf: str = ""
     mon_host: str = ""
@@ -85,12 +85,9 @@ class HostReport(msgspec.Struct, frozen=True):
     def daemons_of(self, fsid: str) -> list[DaemonReport]:
         return [daemon for daemon in self.daemons if daemon.fsid == fsid]
 
-    def disk(self, path: str) -> Device | None:
-        return next((disk for disk in self.disks if disk.path == path), None)
-
     @property
     def knows_disks(self) -> bool:
-        """Whether what it says of them holds: a missing disk is then really not there."""
+        """Whether the disk list is reliable, so that an unlisted disk is really absent."""
         return not self.disks_error and (self.disks_at is not None or bool(self.disks))
 
     def devices(self) -> Iterator[Device]:
@@ -111,14 +108,14 @@ class HostReport(msgspec.Struct, frozen=True):
 
 
 def identity_of(disk: Device) -> str:
-    """What tells a disk from the one that is put into its place: its serial number, if it has one."""
+    """What distinguishes a disk from its replacement: its serial number, if it has one."""
     lasts = disk.sys_api.get("type") == "part" and not disk.identity.startswith("boot-")
     return disk.device_id or (disk.identity if lasts else disk.path)
 
 
 def is_among(disk: Device, kept: Collection[str]) -> bool:
-    """Whether a stored list of paths and `identity_of` means this disk. Ceph 16 has left the blanks in
-    the names of models."""
+    """Whether a stored list of paths and `identity_of` means this disk. Ceph 16 has left the
+    blanks in the names of models."""
     return any(each.replace(" ", "_") in (disk.path, identity_of(disk)) for each in kept)
 
 

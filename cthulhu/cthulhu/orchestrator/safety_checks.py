@@ -1,4 +1,4 @@
-"""What only Ceph can tell a reconciler: asked beside its passes, which never wait."""
+"""Runs `ok-to-stop` and `safe-to-destroy` in the background, so that a pass never waits."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ from ..osds.safety import SafeToDestroyRow, ok_to_stop, safe_to_destroy
 
 log = logging.getLogger(__name__)
 
-ASK_EVERY = 3.0
-"""Seconds between two rounds of questions, and for which "it may stop" holds."""
+CHECK_INTERVAL = 3.0
+"""Seconds between two rounds of checks, and for which "ok to stop" is valid."""
 SETTLED_AFTER = 6.0
-"""Seconds in which the managers hear of what an interrupted OSD has missed."""
+"""Seconds until the managers' PG statistics reflect an OSD's restart."""
 
 
 class SafetyChecks:
-    """Of one cluster. `wake` is called when there are answers, and when it is time to ask again."""
+    """For one cluster. Calls `wake` when results arrive, and when the next round is due."""
 
     def __init__(self, view: Callable[[], ClusterView], wake: Callable[[], None]) -> None:
         self.safe: dict[int, SafeToDestroyRow] = {}
@@ -33,18 +33,17 @@ class SafetyChecks:
 
     @property
     def not_ok_to_stop(self) -> dict[str, str]:
-        """See `ClusterSnapshot.not_ok_to_stop`."""
-        recent = time.monotonic() - ASK_EVERY
+        recent = time.monotonic() - CHECK_INTERVAL
         return {name: why for name, (why, at) in self._verdicts.items() if why or at > recent}
 
     def on_interruption(self) -> None:
-        """A daemon was stopped: what Ceph said before does not hold."""
+        """A daemon was stopped, which invalidates earlier results."""
         self._verdicts.clear()
         self._interrupted = time.monotonic()
 
-    def ask(self, leaving: Iterable[int], stopping: Iterable[str]) -> None:
-        """Whether anything is left on these OSDs, and whether these daemons may stop."""
-        osds, names = list(leaving), list(stopping)
+    def ask(self, draining: Iterable[int], stopping: Iterable[str]) -> None:
+        """Check whether these OSDs are safe to destroy, and these daemons ok to stop."""
+        osds, names = list(draining), list(stopping)
         if (osds or names) and not self._asking:
             self._asking = True
             gevent.spawn(self._ask, osds, names)
@@ -64,7 +63,7 @@ class SafetyChecks:
                 if since == self._interrupted:
                     self._verdicts[name] = why, time.monotonic()
             self._wake()
-            gevent.sleep(ASK_EVERY)
+            gevent.sleep(CHECK_INTERVAL)
         finally:
             self._asking = False
             self._wake()
@@ -73,8 +72,8 @@ class SafetyChecks:
         kind, _, identifier = name.partition(".")
         try:
             if kind == "osd":
-                told = ok_to_stop(self._view(), [int(identifier)])
-                return "" if told.ok_to_stop else told.reason or "data would not be available"
+                verdict = ok_to_stop(self._view(), [int(identifier)])
+                return "" if verdict.ok_to_stop else verdict.reason or "data would not be available"
             self._view().ask([(f"{kind} ok-to-stop", {"ids": [identifier]})])
         except CalamariError as error:
             return error.detail or "Ceph refuses"

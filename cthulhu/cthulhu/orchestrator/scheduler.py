@@ -1,4 +1,4 @@
-"""Where the daemons of a service belong: out of its placement, the hosts, and what runs there."""
+"""Chooses the hosts for a service's daemons."""
 
 from __future__ import annotations
 
@@ -18,18 +18,18 @@ class Place:
 
     host: HostState
     asked: HostPlacementSpec | None = None
-    """What the placement says of this host in particular."""
+    """The placement's entry for this host."""
 
 
 @dataclass(frozen=True)
 class Places:
     chosen: Sequence[Place]
     why: str = ""
-    """Why there are fewer than wanted."""
+    """Why there are fewer than the spec asks for."""
 
 
 def matching(placement: PlacementSpec, hosts: Sequence[HostState]) -> list[HostState]:
-    """The hosts that a placement speaks of, by name; all of them where it names none."""
+    """The hosts that match a placement; all if it has no filter."""
     named = {asked.hostname for asked in placement.hosts or ()}
     return [
         host
@@ -41,25 +41,25 @@ def matching(placement: PlacementSpec, hosts: Sequence[HostState]) -> list[HostS
 
 
 def schedule(
-    snapshot: ClusterSnapshot, spec: ServiceSpec, unfit: frozenset[str] = frozenset()
+    snapshot: ClusterSnapshot, spec: ServiceSpec, failed: frozenset[str] = frozenset()
 ) -> Places:
-    """Keeps daemons where they are, as far as the placement allows. New ones go where they share the
-    fewest failure domains with the others, then to the host with the fewest daemons.
+    """Keeps daemons where they are, as far as the placement allows. New ones go where they share
+    the fewest failure domains with the others, then to the host with the fewest daemons.
 
-    `unfit`: hosts where a new one was tried, and failed, lately.
+    `failed`: hosts where a deployment failed recently.
     """
     placement = spec.placement or PlacementSpec()
     candidates = matching(placement, list(snapshot.hosts.values()))
-    at_home = {host.name for host, _ in snapshot.daemons(spec.service_name())}
-    staying = [host for host in candidates if host.name in at_home and host.keeps_daemons]
+    occupied = {host.name for host, _ in snapshot.daemons(spec.service_name())}
+    staying = [host for host in candidates if host.name in occupied and host.keeps_daemons]
     fresh = [
         host
         for host in candidates
-        if host.name not in at_home and host.takes_daemons and host.name not in unfit
+        if host.name not in occupied and host.takes_daemons and host.name not in failed
     ]
     each = placement.count_per_host or 1
-    wanted = _wanted(spec, placement, candidates, each)
-    chosen = staying[:wanted]
+    desired = _desired_count(spec, placement, candidates, each)
+    chosen = staying[:desired]
     load = Counter({host.name: len(host.daemons(snapshot.fsid)) for host in fresh})
     preferred = snapshot.cluster.policy.get("preferred", {}).get(spec.service_name(), [])
     if spec.service_type == "mon":
@@ -69,9 +69,9 @@ def schedule(
         preferred = tried or preferred
         left = {host.name for host, _ in snapshot.daemons(DISMISSED)}
         fresh = [host for host in fresh if host.name not in left]
-    while len(chosen) < wanted and fresh:
+    while len(chosen) < desired and fresh:
         if spec.service_type == "mon":
-            fresh = _in_open_domains(snapshot, fresh, chosen, candidates, wanted)
+            fresh = _in_open_domains(snapshot, fresh, chosen, candidates, desired)
             if not fresh:
                 break
         domains = Counter(item for host in chosen for item in host.desired.location.items())
@@ -92,8 +92,8 @@ def schedule(
         for host in chosen
         for _ in range(each)
     ]
-    failures = {name: snapshot.failures[f"{spec.service_name()} on {name}"] for name in unfit}
-    return Places(places, _why_fewer(candidates, len(chosen), wanted, failures))
+    failures = {name: snapshot.failures[f"{spec.service_name()} on {name}"] for name in failed}
+    return Places(places, _why_fewer(candidates, len(chosen), desired, failures))
 
 
 def _in_open_domains(
@@ -101,23 +101,23 @@ def _in_open_domains(
     fresh: list[HostState],
     chosen: Sequence[HostState],
     candidates: Sequence[HostState],
-    wanted: int,
+    desired: int,
 ) -> list[HostState]:
     """Where monitors are spread, no failure domain gets more than its share, and an arbiter one."""
     kind = snapshot.cluster.policy.get("spread")
     if not kind:
         return fresh
     domain = {host.name: host.desired.location.get(kind, host.name) for host in candidates}
-    share = -(-wanted // len(set(domain.values())))
+    share = -(-desired // len(set(domain.values())))
     taken = Counter(domain[host.name] for host in chosen)
     most = {snapshot.cluster.policy.get("arbiter"): 1}
     return [h for h in fresh if taken[domain[h.name]] < most.get(domain[h.name], share)]
 
 
-def _wanted(
+def _desired_count(
     spec: ServiceSpec, placement: PlacementSpec, candidates: Sequence[HostState], each: int
 ) -> int:
-    """Hosts that shall have it."""
+    """The number of hosts that should run the service."""
     if placement.count is not None:
         return -(-placement.count // each)
     default = type_of(spec.service_type).default_count
@@ -128,11 +128,11 @@ def _wanted(
 
 
 def _why_fewer(
-    candidates: Sequence[HostState], found: int, wanted: int, failures: Mapping[str, str]
+    candidates: Sequence[HostState], found: int, desired: int, failures: Mapping[str, str]
 ) -> str:
     if not candidates:
         return "No host of this cluster matches the placement"
-    if found >= wanted:
+    if found >= desired:
         return ""
     reasons = []
     for host in candidates:
@@ -144,5 +144,5 @@ def _why_fewer(
             reasons.append(f"{host.name} is being drained")
         elif not host.online:
             reasons.append(f"{host.name} does not report")
-    told = f" ({'; '.join(reasons[:5])})" if reasons else ""
-    return f"{found} of {wanted} hosts: there are no more that match{told}"
+    detail = f" ({'; '.join(reasons[:5])})" if reasons else ""
+    return f"{found} of {desired} hosts: there are no more that match{detail}"

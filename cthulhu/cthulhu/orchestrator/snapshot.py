@@ -1,4 +1,4 @@
-"""ClusterSnapshot: all that the next steps for a cluster follow from, at one moment. Plain data."""
+"""The state of a cluster at one moment, from which its next steps follow. Plain data."""
 
 from __future__ import annotations
 
@@ -14,21 +14,21 @@ from .reports import DaemonReport, HostReport
 from .specs import ServiceSpec
 
 SUCCESSOR = "successor of mon."
-"""Noted of a lost monitor: the host that has passed the trial for the one in its place."""
+"""Annotation of a lost monitor: the host that passed the preflight check to replace it."""
 DISMISSED = "dismissed monitors"
-"""In the place of a service: lost ones that have left the map, and are still on their hosts."""
+"""A pseudo service: lost monitors that have left the monmap and are still on their hosts."""
 NO_SCHEDULE = "_no_schedule"
 """The label of a host that gets no new daemons, and loses those that can run elsewhere."""
 
 
 @dataclass(frozen=True)
 class HostState:
-    """A host of the cluster. `report` is the last one; None: it never told."""
+    """A host of the cluster. `report` is the last one; None if it never reported."""
 
     desired: DesiredHost
     report: HostReport | None
     online: bool
-    """Its agent answers, and the report holds."""
+    """Its agent responds, and the report is current."""
 
     @property
     def name(self) -> str:
@@ -41,9 +41,9 @@ class HostState:
 
     @property
     def takes_daemons(self) -> bool:
-        """Whether anything new may be put here now."""
-        wanted = self.desired
-        free = not (wanted.deleting or wanted.maintenance or NO_SCHEDULE in wanted.labels)
+        """Whether new daemons may be deployed here now."""
+        desired = self.desired
+        free = not (desired.deleting or desired.maintenance or NO_SCHEDULE in desired.labels)
         return free and self.online and self.report is not None and self.report.manage
 
     @property
@@ -72,23 +72,23 @@ class MonState:
     """As `mon_host` names it: `[v2:10.0.0.1:3300,v1:10.0.0.1:6789]`."""
     host: str | None = None
     out_for: float = 0.0
-    """Seconds for which we have seen it outside of a quorum that the others have."""
+    """Seconds for which it has been out of an existing quorum."""
 
 
 @dataclass(frozen=True)
 class ModuleState:
-    """What the managers' module has to be, each as a digest."""
+    """The desired state of the mgr module, as digests."""
 
     code: str = ""
     link: str = ""
     """Address, certificate and token; empty while Calamari does not listen."""
     why: str = ""
-    """Why it does not."""
+    """Why it does not listen."""
 
 
 @dataclass(frozen=True)
 class AppliedSpec:
-    """A service that is wanted, with its specification read."""
+    """A stored service with its parsed spec."""
 
     service: DesiredService
     spec: ServiceSpec
@@ -113,20 +113,20 @@ class ClusterSnapshot:
     peers: Mapping[str, str] = field(default_factory=dict)
     """fsid of a cluster that this one mirrors, to a minion that can give access to it."""
     current: bool = False
-    """A monitor's host confirms the maps. Without that nothing may be taken away."""
+    """A monitor's host confirms the maps. Otherwise nothing may be removed."""
     version: str | None = None
     """Of the running monitors."""
     safe: Mapping[int, SafeToDestroyRow] = field(default_factory=dict)
-    """OSDs that are to go: whether anything would be missed of them."""
+    """The `safe-to-destroy` results of OSDs that are being removed."""
     not_ok_to_stop: Mapping[str, str] = field(default_factory=dict)
-    """Daemon to why it may not stop, as Ceph has just said; empty: it may."""
+    """Daemon name to why Ceph says it may not stop; an empty string means it may."""
     module: ModuleState = ModuleState()
     failures: Mapping[str, str] = field(default_factory=dict)
-    """Step to why it failed lately; it is tried again later."""
-    doing: Mapping[str, str] = field(default_factory=dict)
-    """Step that is under way to the host on which it is."""
+    """Step key to its error, while it is in backoff."""
+    in_progress: Mapping[str, str] = field(default_factory=dict)
+    """Step key to the host on which it runs."""
     done: frozenset[str] = frozenset()
-    """Steps that have succeeded since our start; only for what cannot be seen."""
+    """Steps that succeeded since cthulhu's start; only for effects that no report shows."""
 
     @property
     def in_maintenance(self) -> frozenset[str]:
@@ -137,12 +137,18 @@ class ClusterSnapshot:
         there = self.hosts[host].daemons(self.fsid) if host in self.hosts else ()
         return next((daemon for daemon in there if daemon.name == name), None)
 
-    def wish(self, name: str) -> AppliedSpec | None:
-        return next((wish for wish in self.services if wish.name == name), None)
+    def all_daemons(self) -> list[tuple[HostState, DaemonReport]]:
+        return [(host, each) for host in self.hosts.values() for each in host.daemons(self.fsid)]
+
+    def has_step(self, *prefixes: str) -> bool:
+        """Whether a step whose key has one of these prefixes is in progress."""
+        return any(key.startswith(prefixes) for key in self.in_progress)
+
+    def service(self, name: str) -> AppliedSpec | None:
+        return next((applied for applied in self.services if applied.name == name), None)
 
     def daemons(self, service: str | None) -> Sequence[tuple[HostState, DaemonReport]]:
-        """The daemons of a service, wherever they are reported. Of monitors and managers there is one
-        service, so those belong to it that somebody else has made."""
+        """All monitors and managers belong to `mon` and `mgr`, whoever deployed them."""
         return self._by_service.get(service, ())
 
     def _is_dismissed(self, daemon: DaemonReport) -> bool:

@@ -1,4 +1,4 @@
-"""Sources: which versions of Ceph each host's package sources offer, as it last said."""
+"""Caches the Ceph versions that each host's package sources offer."""
 
 from __future__ import annotations
 
@@ -13,12 +13,12 @@ from ..clock import now
 from ..errors import GatewayError, GatewayUnavailable
 from ..remote.jobs import JobFailed, Jobs, NoAnswer
 from .snapshot import HostState
-from .steps.access import why_not_yet
+from .steps.access import why_unavailable
 
 MAX_AGE = 60.0
-"""Seconds in which a host is not asked again: it downloads its sources' indexes for each answer."""
-PATIENCE = 20.0
-"""Seconds for which a caller waits. A slower host is unknown to it, and known to the next."""
+"""Seconds to cache an answer: the host downloads its package indexes for each."""
+WAIT_TIMEOUT = 20.0
+"""Seconds that a caller waits. A slower host's answer is kept for the next call."""
 TIMEOUT = 300.0
 AT_ONCE = 32
 
@@ -33,7 +33,7 @@ class Offer:
 
 
 class Sources:
-    """Hosts are asked only when somebody wants to know."""
+    """Hosts are queried on demand."""
 
     def __init__(self, jobs: Jobs) -> None:
         self._jobs = jobs
@@ -43,7 +43,7 @@ class Sources:
 
     def offers(self, hosts: Collection[HostState]) -> dict[str, Offer]:
         """By the hosts' names."""
-        found = {host.name: Offer(None, why=why_not_yet(host)) for host in hosts}
+        found = {host.name: Offer(None, why=why_unavailable(host)) for host in hosts}
         asked = {host.name: host.desired.minion_id for host in hosts if not found[host.name].why}
         for minion_id in asked.values():
             held = self._offers.get(minion_id)
@@ -51,7 +51,9 @@ class Sources:
             if not is_recent and minion_id not in self._asking:
                 self._offers.pop(minion_id, None)
                 self._asking[minion_id] = gevent.spawn(self._ask, minion_id)
-        gevent.joinall([self._asking[it] for it in asked.values() if it in self._asking], PATIENCE)
+        gevent.joinall(
+            [self._asking[it] for it in asked.values() if it in self._asking], WAIT_TIMEOUT
+        )
         for name, minion_id in asked.items():
             late = Offer(None, why=f"{name} is still reading its package sources: try again")
             found[name] = self._offers.get(minion_id, late)

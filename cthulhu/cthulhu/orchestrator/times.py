@@ -1,4 +1,4 @@
-"""Moments as Ceph's orchestrators write them."""
+"""Timestamps in the format of Ceph's orchestrators."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from datetime import UTC, datetime
 
 
 def to_text(moment: datetime) -> str:
-    """`2026-06-10T10:20:25.691255Z`. Ceph reads no moment without a fraction."""
+    """`2026-06-10T10:20:25.691255Z`. Ceph requires the fraction."""
     return moment.astimezone(UTC).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
 
 

@@ -1,4 +1,4 @@
-"""Hosts of a cluster on which Calamari runs nothing, in the form of those on which it does."""
+"""Adds a cluster's unmanaged hosts to a snapshot."""
 
 from __future__ import annotations
 
@@ -15,18 +15,18 @@ from .snapshot import ClusterSnapshot, HostState
 
 def with_unmanaged(snapshot: ClusterSnapshot, servers: ServerMonitor) -> ClusterSnapshot:
     """For lists: nothing can be done on these hosts."""
-    watched = {
+    unmanaged = {
         server.hostname: _host(server, snapshot.fsid)
         for server in servers.servers(snapshot.fsid)
         if server.hostname not in snapshot.hosts
         # One that was removed still remembers the daemons that it had
         and not (server.manage and snapshot.hosts and not _has_any(server, snapshot))
     }
-    return replace(snapshot, hosts={**snapshot.hosts, **watched})
+    return replace(snapshot, hosts={**snapshot.hosts, **unmanaged})
 
 
 def _has_any(server: ServerState, snapshot: ClusterSnapshot) -> bool:
-    """Of a silent one the maps tell."""
+    """For an offline host, the maps decide."""
     osds = snapshot.osd_map.osd_by_id if snapshot.osd_map else {}
     mons = {mon.name for mon in snapshot.mons}
     return any(
@@ -48,9 +48,9 @@ def _host(server: ServerState, fsid: str) -> HostState:
         for key, service in server.services.items()
         if key.fsid == fsid and key.type in TYPES
     )
-    heard = server.last_contact or now()
+    last_seen = server.last_contact or now()
     report = HostReport(
-        server.hostname, address=server.fqdn, sent_at=heard.timestamp(), daemons=daemons
+        server.hostname, address=server.fqdn, sent_at=last_seen.timestamp(), daemons=daemons
     )
-    wanted = DesiredHost(server.hostname, server.fqdn, server.minion_id or "", heard, "")
-    return HostState(wanted, report, server.agent_state not in ("late", "unknown"))
+    desired = DesiredHost(server.hostname, server.fqdn, server.minion_id or "", last_seen, "")
+    return HostState(desired, report, server.agent_state not in ("late", "unknown"))

@@ -1,4 +1,4 @@
-"""Versions of Ceph, and which may follow which."""
+"""Ceph versions, and the valid upgrades between them."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from ..errors import Invalid
 from .snapshot import ClusterSnapshot
 
 RELEASES = {15: "octopus", 16: "pacific", 17: "quincy", 18: "reef", 19: "squid", 20: "tentacle"}
-LONGEST_JUMP = 2
+MAX_JUMP = 2
 
 
 def numbers(version: str) -> tuple[int, ...]:
@@ -23,12 +23,7 @@ def plain(version: str) -> str:
 
 def running(snapshot: ClusterSnapshot) -> list[str]:
     """The oldest first."""
-    found = {
-        d.version
-        for host in snapshot.hosts.values()
-        for d in host.daemons(snapshot.fsid)
-        if d.version
-    }
+    found = {d.version for _, d in snapshot.all_daemons() if d.version}
     return sorted(found, key=numbers)
 
 
@@ -39,7 +34,8 @@ def check(snapshot: ClusterSnapshot, version: str, field: str) -> None:
         or numbers(version)[0] not in RELEASES
     ):
         raise Invalid(
-            f"{version} is not a version of Ceph {min(RELEASES)} to {max(RELEASES)}: write it like 18.2.7",
+            f"{version} is not a version of Ceph {min(RELEASES)} to {max(RELEASES)}:"
+            " write it like 18.2.7",
             field=field,
         )
     for there in running(snapshot):
@@ -49,7 +45,7 @@ def check(snapshot: ClusterSnapshot, version: str, field: str) -> None:
                 f"Ceph {there} runs, and cannot go back to {version}: ask for {newest} or later",
                 field=field,
             )
-        if numbers(version)[0] > (last := numbers(there)[0] + LONGEST_JUMP):
+        if numbers(version)[0] > (last := numbers(there)[0] + MAX_JUMP):
             raise Invalid(
                 f"Ceph {there} cannot skip so many releases: go to {last} first", field=field
             )

@@ -1,4 +1,4 @@
-"""What is wanted of hosts and clusters, in the database. These functions run in the database thread.
+"""The desired state in the database. These functions run in the database thread.
 
 Each class here is one table; its first fields, as many as `KEYS` says, tell its rows apart.
 """
@@ -43,7 +43,7 @@ class DesiredHost:
     """fsid and name of the daemons that ran when the maintenance began."""
     deleting: bool = False
     kept_empty: list[str] = field(default_factory=list)
-    """Disks that no drive group takes: an OSD was taken off them for good."""
+    """Disks that no drive group takes: their OSD was removed without replacement."""
 
 
 @dataclass
@@ -53,7 +53,7 @@ class HostReportRow:
 
 
 class DaemonAction(TypedDict):
-    """Something to be done once with one daemon."""
+    """A one-off action on one daemon."""
 
     verb: str
     """`create`, `restart`, `reconfigure` or `redeploy`"""
@@ -61,24 +61,22 @@ class DaemonAction(TypedDict):
     host: str
     daemon: NotRequired[str]
     pid: NotRequired[int | None]
-    """The daemon's when this was asked for: with another one it is done."""
+    """The daemon's pid when this was queued; another pid means it is done."""
     spec: NotRequired[dict[str, Any]]
-    """Of what is created."""
+    """The service spec, for `create`."""
 
 
 class DesiredModule(TypedDict):
-    """Calamari's module in the cluster's managers."""
-
     state: str
-    """`installed`, `leaving`, or `by_hand`: somebody else puts it in place"""
+    """`installed`, `leaving` (being removed) or `by_hand` (installed manually)"""
     nonce: str
-    """Its token follows from this and the server's key."""
+    """The token is derived from this and the server's private key."""
     former_backend: str
     """The orchestrator that it has replaced."""
 
 
 class Upgrade(TypedDict):
-    """A newer Ceph, for all daemons or for those that the lists leave."""
+    """An upgrade of all daemons, or of those that the lists select."""
 
     version: str
     types: list[str]
@@ -86,17 +84,17 @@ class Upgrade(TypedDict):
     services: list[str]
     limit: int | None
     paused: str
-    """Why; empty: it goes on."""
+    """The reason; empty while it runs."""
 
 
 class Policy(TypedDict, total=False):
-    """What a cluster's document wants beside hosts and services."""
+    """What a cluster spec sets besides hosts and services."""
 
     name: str
     version: str | None
-    """Of Ceph, for a cluster that is to be made."""
+    """The Ceph version to bootstrap with."""
     cradle: str
-    """The host of its first monitor; none for a cluster that was there before."""
+    """The bootstrap host (`aliases.BOOTSTRAP_HOST`); absent for an adopted cluster."""
     config: dict[str, dict[str, str]]
     replace_after: int | None
     spread: str | None
@@ -105,14 +103,14 @@ class Policy(TypedDict, total=False):
     preferred: dict[str, list[str]]
     """Service to the hosts that the plan has named."""
     hosts: dict[str, list[str]]
-    """Those that a document has named, with the labels that it gave them."""
+    """The hosts that the spec has listed, with the labels that it gave them."""
     services: list[str]
     wipe_disks: bool
 
 
 @dataclass
 class Declaration:
-    """One version of a cluster's document, and the steps that it was to take."""
+    """One version of a cluster spec, with its plan."""
 
     name: str
     version: int
@@ -130,15 +128,15 @@ class DesiredCluster:
     mons_made: int = 0
     daemon_actions: list[DaemonAction] = field(default_factory=list)
     annotations: dict[str, str] = field(default_factory=dict)
-    """What steps have done that no map or report shows (`Step.noting`)."""
+    """What steps have done that no map or report shows (`Step.annotating`)."""
     mgr_module: DesiredModule | None = None
     upgrade: Upgrade | None = None
     policy: Policy = field(default_factory=lambda: Policy())
 
-    def note(self, name: str, value: str | None) -> None:
+    def annotate(self, name: str, value: str | None) -> None:
         """In a new dictionary: the database's thread may be reading the old one."""
-        noted = {**self.annotations, name: value}
-        self.annotations = {key: kept for key, kept in noted.items() if kept is not None}
+        recorded = {**self.annotations, name: value}
+        self.annotations = {key: kept for key, kept in recorded.items() if kept is not None}
 
 
 @dataclass
@@ -150,12 +148,13 @@ class DesiredService:
     changed_at: datetime
     changed_by: str
     deleting: bool = False
-    """It goes as soon as its last daemon has."""
+    """It is dropped once its last daemon is removed."""
 
 
 @dataclass
 class OsdRemoval:
-    """`known_disks` are those that its host had when the removal began: a new one is none of them."""
+    """`known_disks` are those that its host had when the removal began: a new one is none of
+    them."""
 
     fsid: str
     osd_id: int
@@ -167,7 +166,7 @@ class OsdRemoval:
     replace: bool = False
     zap: bool = False
     force: bool = False
-    """Do not wait until its data are elsewhere."""
+    """Do not wait for `safe-to-destroy`."""
     known_disks: list[str] = field(default_factory=list)
     new_disk: str = ""
     device_class: str = ""

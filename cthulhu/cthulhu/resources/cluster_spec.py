@@ -1,4 +1,4 @@
-"""Declared clusters: their documents, what these would do, and how far that is."""
+"""Declared clusters: their specs, plans and progress."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from cthulhu.declared.controller import SpecController
 from cthulhu.errors import CommandNotValid, Conflict, Invalid
 from cthulhu.formats import Time
 from cthulhu.manager import Manager
-from cthulhu.orchestrator.pending_changes import PlannedRow, progress
+from cthulhu.orchestrator.pending_changes import PlannedRow, progress, stored_plan
 from cthulhu.orchestrator.steps import deletion
 from cthulhu.persistence.orchestrator import Declaration
 from cthulhu.redaction import redacted
@@ -26,7 +26,7 @@ from cthulhu.resource import Caller, Query, Result
 
 
 class ClusterSpecRow(msgspec.Struct):
-    """A cluster that a document declares."""
+    """A declared cluster."""
 
     id: str
     """Its name"""
@@ -35,20 +35,20 @@ class ClusterSpecRow(msgspec.Struct):
     changed_at: Time
     changed_by: str
     document: dict[str, Any]
-    """Secrets read `(hidden)`, and stay when they come back so"""
+    """The cluster spec. Secrets are redacted; submitting `(hidden)` keeps the stored value"""
     text: str
     """The same in YAML"""
     state: str
     """The first of the conditions that holds, or `NotReady`"""
     conditions: list[ConditionRow]
     plan: list[PlannedRow]
-    """The steps of this version, and behind them what has come up since"""
+    """The steps of this version, followed by those that have come up since"""
     drift: list[str]
-    """What differs from the cluster spec"""
+    """Differences from the cluster spec"""
 
 
 class ClusterDraftRow(msgspec.Struct):
-    """A version of a document."""
+    """A version of a cluster spec."""
 
     version: int
     changed_at: Time
@@ -58,7 +58,7 @@ class ClusterDraftRow(msgspec.Struct):
     """From the version before, as a unified diff"""
     plan: list[PlannedRow]
     notes: list[str]
-    """What of an adopted cluster does not fit into a document"""
+    """What the spec of an adopted cluster cannot express"""
 
 
 class ClusterSpecResource(TypedResource):
@@ -134,7 +134,7 @@ class ClusterSpecResource(TypedResource):
 
 def _row(manager: Manager, controller: SpecController) -> ClusterSpecRow:
     row, snapshot = controller.row, manager.orchestrator.snapshot(controller.row.fsid)
-    left, conditions = controller.standing(snapshot)
+    left, conditions = controller.status(snapshot)
     holds = {each.type: each.holds for each in conditions if each.type not in PARTS.values()}
     state = next(name for name in holds if holds[name] or (name, holds[name]) == ("Ready", False))
     return ClusterSpecRow(
@@ -147,7 +147,7 @@ def _row(manager: Manager, controller: SpecController) -> ClusterSpecRow:
         text=_text(row),
         state=state if holds[state] else "NotReady",
         conditions=conditions,
-        plan=progress(snapshot, msgspec.convert(row.plan, list[PlannedRow]), left),
+        plan=progress(snapshot, stored_plan(row), left),
         drift=controller.drift(snapshot),
     )
 
@@ -158,7 +158,7 @@ def _draft(manager: Manager, row: Declaration, notes: Sequence[str] = ()) -> Clu
     ]
     text, names = _text(row), (f"version {row.version - 1}", f"version {row.version}")
     lines = unified_diff("".join(before).splitlines(True), text.splitlines(True), *names)
-    plan = msgspec.convert(row.plan, list[PlannedRow])
+    plan = stored_plan(row)
     return ClusterDraftRow(
         row.version, iso(row.changed_at), row.changed_by, text, "".join(lines), plan, list(notes)
     )

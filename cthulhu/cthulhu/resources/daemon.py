@@ -15,7 +15,7 @@ from cthulhu.orchestrator.actions import daemons
 from cthulhu.orchestrator.actions.lookup import find_daemon
 from cthulhu.orchestrator.reports import DaemonReport
 from cthulhu.orchestrator.snapshot import HostState, service_of
-from cthulhu.orchestrator.steps.daemon_actions import WORDS
+from cthulhu.orchestrator.steps.daemon_actions import VERB_HEADLINES
 from cthulhu.resource import Caller, Query, Result
 from cthulhu.wire import RequestAccepted
 
@@ -29,11 +29,11 @@ class DaemonRow(msgspec.Struct):
     daemon_id: str
     host: str
     service: str | None
-    """The service that it belongs to; null: Calamari has not made it"""
+    """The service that it belongs to; null: Calamari did not deploy it"""
     state: Annotated[str, one_of("running", "starting", "stopped", "error", "unknown")]
     """unknown: its host does not report"""
     why: str
-    """The last words of one that fails"""
+    """The last log lines of a failed daemon"""
     since: Time | None
     """When it was started"""
     version: str | None
@@ -41,7 +41,7 @@ class DaemonRow(msgspec.Struct):
     """Bytes"""
     ports: list[int]
     commands: list[str]
-    """What can be done with it now"""
+    """The commands that are valid now"""
 
 
 class DaemonResource(TypedResource):
@@ -49,8 +49,7 @@ class DaemonResource(TypedResource):
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[DaemonRow]:
         snapshot = manager.orchestrator.full_snapshot(fsid or "")
-        found = [(h, d) for h in snapshot.hosts.values() for d in h.daemons(snapshot.fsid)]
-        return [_row(host, daemon) for host, daemon in sorted(found, key=_order)]
+        return [_row(host, daemon) for host, daemon in sorted(snapshot.all_daemons(), key=_order)]
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> DaemonRow:
         return _row(*find_daemon(manager.orchestrator.full_snapshot(fsid or ""), identifier))
@@ -66,7 +65,7 @@ class DaemonResource(TypedResource):
     ) -> Result:
         if fsid is None:
             raise MethodNotAllowed("Daemons belong to a cluster")
-        if command not in WORDS:
+        if command not in VERB_HEADLINES:
             raise CommandNotValid(f"{command} not valid on {identifier}")
         known = manager.requests.known(caller)
         if known is None:

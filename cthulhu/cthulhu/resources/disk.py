@@ -31,11 +31,12 @@ class DiskContent(msgspec.Struct):
     """Something that a disk holds."""
 
     kind: Annotated[str, one_of(*KINDS)]
-    """`osd_group`: an empty volume group for OSDs; `lvm`: any other; `mapping`: a device made of the disk"""
+    """`osd_group`: an empty volume group for OSDs; `lvm`: any other; `mapping`: a device mapped
+    onto the disk"""
     path: str
     """The disk, or its partition or volume"""
     text: str
-    """In words"""
+    """A description"""
     osd: int | None = None
     osd_uuid: str | None = None
     cluster: str | None = None
@@ -44,7 +45,8 @@ class DiskContent(msgspec.Struct):
     """What it is to the OSD: `block`, `db` or `wal`; of FileStore, `data` or `journal`"""
     encrypted: bool = False
     in_map: bool | None = None
-    """Whether the cluster still has this OSD; null: no OSD, or of a cluster whose map is not known"""
+    """Whether the cluster still has this OSD; null: no OSD, or of a cluster whose map is not
+    known"""
 
 
 class DiskRow(msgspec.Struct):
@@ -70,13 +72,13 @@ class DiskRow(msgspec.Struct):
     cluster: str | None
     """fsid of the cluster that this OSD belongs to"""
     kept_empty: bool
-    """No service takes it, though it is available: an OSD was removed from it for good"""
+    """No service takes it, though it is available: its OSD was removed without replacement"""
     identity: str
-    """What stays when its name changes; without a serial number it holds until the host boots"""
+    """Identifies the disk when its path changes; without a serial number, only until a reboot"""
     names: list[str]
     """Its other paths, such as those below /dev/disk/by-id/"""
     holds: list[DiskContent]
-    """All that is on it"""
+    """Everything on the disk"""
 
 
 class DiskResource(TypedResource):
@@ -87,7 +89,7 @@ class DiskResource(TypedResource):
             hosts = manager.orchestrator.snapshot(fsid).hosts.values()
             reports = [(host.name, host.report, host.desired.kept_empty) for host in hosts]
         else:
-            reports = [(told.hostname, told, []) for told in manager.hosts.reports().values()]
+            reports = [(report.hostname, report, []) for report in manager.hosts.reports().values()]
         maps = OsdMaps(manager.orchestrator)
         return [
             _row(name, disk, kept, maps)
@@ -140,17 +142,14 @@ class DiskResource(TypedResource):
                 device_class=arguments.get("device_class"),
                 encrypted=bool(arguments.get("encrypted")),
             )
-            request = osds.make(manager.orchestrator, fsid, host.name, new, "osd", caller)
-            return Result(202, RequestAccepted(request))
-        if command == "zap":
+            request = osds.create_osd(manager.orchestrator, fsid, host.name, new, "osd", caller)
+        elif command == "zap":
             uuid = str(arguments["uuid"]) if arguments.get("uuid") else None
-            return Result(
-                202,
-                RequestAccepted(disks.wipe(manager.orchestrator, fsid, host, disk, uuid, caller)),
-            )
-        if command != "light":
+            request = disks.wipe(manager.orchestrator, fsid, host, disk, uuid, caller)
+        elif command == "light":
+            request = disks.light(manager.orchestrator, fsid, host, disk.path, arguments, caller)
+        else:
             raise CommandNotValid(f"{command} not valid on {identifier}")
-        request = disks.light(manager.orchestrator, fsid, host, disk.path, arguments, caller)
         return Result(202, RequestAccepted(request))
 
 

@@ -1,4 +1,4 @@
-"""Hosts on which Calamari may run daemons: what is wanted of each, and how it is."""
+"""Managed hosts: their desired state and status."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import hosts
 from cthulhu.orchestrator.snapshot import NO_SCHEDULE
-from cthulhu.orchestrator.steps.access import why_not_yet
+from cthulhu.orchestrator.steps.access import why_unavailable
 from cthulhu.persistence.orchestrator import DesiredHost
 from cthulhu.resource import Caller, Query, Result
 
@@ -22,15 +22,15 @@ class HostRow(msgspec.Struct):
     """A host that may run daemons."""
 
     name: str
-    """As it calls itself"""
+    """Its host name"""
     fqdn: str
     """Its `server`"""
     addr: str
     """Where its daemons listen, unless a placement says something else"""
     labels: list[str]
-    """Words that placements refer to. `_no_schedule`: it gets no new daemons"""
+    """Labels for placements. With `_no_schedule` it gets no new daemons"""
     location: dict[str, str]
-    """Where it stands in the CRUSH map, such as `{"rack": "r1"}`"""
+    """Its CRUSH location, such as `{"rack": "r1"}`"""
     clusters: list[str]
     """fsids of the clusters that may have daemons here"""
     status: Annotated[
@@ -38,7 +38,7 @@ class HostRow(msgspec.Struct):
     ]
     """unmanaged: its own configuration does not let Calamari run daemons there"""
     why: str
-    """What is wrong, and what helps; empty when nothing is"""
+    """What is wrong and how to fix it; empty if nothing is"""
     daemons: list[str]
     """Of all clusters, such as `osd.3`"""
     ceph_version: str | None
@@ -46,7 +46,7 @@ class HostRow(msgspec.Struct):
     runs_units_by: str | None
     """systemd, or Calamari's own supervisor"""
     facts: dict[str, Any]
-    """Processors, memory, kernel and such"""
+    """CPUs, memory, kernel and other facts"""
     added_at: Time | None
     added_by: str
 
@@ -122,7 +122,7 @@ def _maintenance_waits_for(manager: Manager, host: DesiredHost) -> str:
 def _row(manager: Manager, host: DesiredHost) -> HostRow:
     there = manager.orchestrator.host_state(host)
     report = there.report
-    why = why_not_yet(there) or _maintenance_waits_for(manager, host)
+    why = why_unavailable(there) or _maintenance_waits_for(manager, host)
     status = "ok"
     if host.deleting:
         status = "leaving"

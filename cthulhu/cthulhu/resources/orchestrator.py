@@ -19,7 +19,7 @@ from cthulhu.resource import Caller, Query, Result
 
 
 class WaitRow(msgspec.Struct):
-    """Something that is not as it is wanted, and why nothing is done about it now."""
+    """A difference from the desired state, and what it is waiting for."""
 
     about: str
     """A service, host or daemon; empty: everything"""
@@ -27,7 +27,7 @@ class WaitRow(msgspec.Struct):
 
 
 class WorkRow(msgspec.Struct):
-    """A request that is under way."""
+    """A request that is in progress."""
 
     request: Uuid
     headline: str
@@ -41,7 +41,7 @@ class OrchestratorRow(msgspec.Struct):
     """fsid"""
     name: str
     paused: bool
-    """Nothing is begun; what is under way goes on"""
+    """No new step starts; running steps finish"""
     hosts: int
     hosts_offline: int
     waiting: list[WaitRow]
@@ -90,8 +90,8 @@ class OrchestratorResource(TypedResource):
         arguments: dict[str, Any],
         caller: Caller,
     ) -> Result:
-        """`retry`: what has failed is tried again at once. `link` and `redeem` have no URL in the
-        API: calamari-ctl and `/enter` call them."""
+        """`retry` ends all backoffs. `link` and `redeem` have no URL in the API: calamari-ctl
+        and `/enter` call them."""
         if command == "redeem":
             return Result(200, {"page": manager.modules.tickets.redeem(arguments["token"])})
         fsid = _find(manager, identifier).fsid
@@ -104,7 +104,7 @@ class OrchestratorResource(TypedResource):
         elif command == "start_upgrade":
             upgrades.start(manager.orchestrator, fsid, arguments)
         elif command in ("pause_upgrade", "resume_upgrade", "stop_upgrade"):
-            upgrades.steer(
+            upgrades.control(
                 manager.orchestrator, fsid, command.removesuffix("_upgrade"), caller.user
             )
         elif command == "retry":

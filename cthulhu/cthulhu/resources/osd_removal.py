@@ -1,4 +1,4 @@
-"""OSDs that are being removed, for good or until their host has a new disk."""
+"""OSDs that are being removed or replaced."""
 
 from __future__ import annotations
 
@@ -23,27 +23,27 @@ PHASES = [str(phase) for phase in Phase]
 
 
 class OsdRemovalRow(msgspec.Struct):
-    """An OSD on its way out."""
+    """An OSD that is being removed or replaced."""
 
     osd: int
     host: str
     disk: str
     """The disk that it is or was on, by its name now; empty: not known"""
     replace: bool
-    """It keeps its id and its place, and comes back on a new disk"""
+    """It keeps its id and CRUSH position, and is recreated on a new disk"""
     zap: bool
     """The disk is wiped"""
     force: bool
-    """Nobody waits until its data are elsewhere"""
+    """The removal does not wait until the OSD is safe to destroy"""
     phase: Annotated[str, one_of(*PHASES)]
     status: str
-    """What is waited for, in words"""
+    """What the removal is waiting for"""
     pgs: int | None
-    """Placement groups that are still on it, while it is emptied"""
+    """Placement groups that are still on it, while it is draining"""
     new_disk: str
     """The disk that was chosen for it; empty: the one that is new in its host"""
     new_disks: list[str]
-    """Empty disks that have come since"""
+    """Empty disks added since the removal began"""
     started_at: Time | None
     user: str
     """Who asked for it"""
@@ -95,8 +95,8 @@ class OsdRemovalResource(TypedResource):
         return Result(200, _row(manager, manager.orchestrator.snapshot(removal.fsid), removal))
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
-        """The OSD stays. Raises Conflict when it is gone."""
-        osds.stay(manager.orchestrator, _find(manager, fsid, identifier), caller)
+        """Stop the removal. Raises Conflict if the OSD is already removed."""
+        osds.stop_removal(manager.orchestrator, _find(manager, fsid, identifier), caller)
         return Result(204)
 
 

@@ -1,4 +1,4 @@
-"""Services of a cluster: which daemons shall run, and where."""
+"""The services of a cluster: which daemons should run, and where."""
 
 from __future__ import annotations
 
@@ -28,20 +28,20 @@ class DaemonServiceRow(msgspec.Struct):
     type: str
     service_id: str | None
     placement: str
-    """Where it belongs, in the short form of `ceph orch`"""
+    """Its placement, in the short form of `ceph orch`"""
     unmanaged: bool
-    """Its daemons neither come nor go by themselves"""
+    """Its daemons are not deployed or removed automatically"""
     running: int
     """Daemons on a host that does not report do not count"""
     size: int | None
-    """How many there shall be; null: as many as there are disks"""
+    """The desired number of daemons; null: one for each matching disk"""
     daemons: list[str]
     status: Annotated[str, one_of("ok", "changing", "waiting", "leaving")]
     why: str
     """What is waited for, or has failed"""
     spec: dict[str, Any]
-    """The whole specification, as `ceph orch` writes it; secrets read `(hidden)`, and stay when they
-    come back so"""
+    """The spec in the format of `ceph orch`. Secrets are redacted; submitting `(hidden)` keeps
+    the stored value"""
     text: str
     """The same in YAML"""
     created_at: Time | None
@@ -89,7 +89,7 @@ class ServiceSpecResource(TypedResource):
     def create(
         self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
     ) -> Result:
-        """The same specification once more changes nothing: 304."""
+        """304 if the spec is unchanged."""
         return self._apply(manager, fsid, None, attributes, caller)
 
     def replace(
@@ -121,7 +121,7 @@ class ServiceSpecResource(TypedResource):
         return Result(201 if outcome == "added" else 200, self.get(manager, fsid, name))
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
-        """Its daemons go; OSDs stay. Raises Conflict for monitors and managers."""
+        """Removes its daemons; OSDs stay. Raises Conflict for monitors and managers."""
         services.remove(manager.orchestrator, fsid or "", identifier, caller)
         return Result(204)
 
@@ -138,7 +138,7 @@ def _row(
     status = "ok"
     if service and service.deleting:
         status = "leaving"
-    elif any(key.startswith(f"{name} ") for key in snapshot.doing):
+    elif snapshot.has_step(f"{name} "):
         status = "changing"
     elif why:
         status = "waiting"

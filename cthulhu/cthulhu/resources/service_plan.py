@@ -1,4 +1,4 @@
-"""What services would change, before they are wanted."""
+"""Previews of service specs."""
 
 from __future__ import annotations
 

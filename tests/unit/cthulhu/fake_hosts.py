@@ -27,7 +27,7 @@ QUIET = ("redeploy", "reconfigure", "rescan", "light", "trial", "give_access")
 
 class FakeHosts:
     def __init__(self, directory: Path, hosts: int = 3) -> None:
-        self.model = Model(hosts, disks=2).born()
+        self.model = Model(hosts, disks=2).bootstrapped()
         self.service = Service(directory)
         self.manager = self.service.manager
         self.called: list[tuple[str, str, dict[str, Any]]] = []
@@ -42,7 +42,7 @@ class FakeHosts:
         self._epoch = 10
         for host in self.model.hosts.values():
             self.say(host)
-        self.tell_maps()
+        self.send_maps()
         self.orchestrator = CalamariOrchestrator(self.manager, FSID, Caller("admin"))
 
     def say(self, host: ModelHost) -> None:
@@ -56,7 +56,7 @@ class FakeHosts:
         digest = msgspec.json.encode(report).decode()
         return {**report, "digest": digest, "sent_at": time.time(), "facts": {"cpu_count": 2}}
 
-    def tell_maps(self) -> None:
+    def send_maps(self) -> None:
         self._epoch += 1
         homes = {
             name: [number for number, osd in self.model.osds.items() if osd["host"] == name]
@@ -94,7 +94,7 @@ class FakeHosts:
             assert function == "ceph.rados_commands", function
             for command, given in arguments[2]:
                 self.model._by_monitors(command, given)
-            self.tell_maps()
+            self.send_maps()
             versions = {"osd_map": self._epoch}
             value = {"error": False, "results": [{}], "versions": versions, "fsid": FSID}
         data = {"id": minion_id, "jid": jid, "return": value, "success": True, "retcode": 0}
@@ -109,7 +109,7 @@ class FakeHosts:
         if name not in QUIET:
             getattr(self.model, f"_{name}")(host, given)
         if name == "create_osd":
-            self.tell_maps()
+            self.send_maps()
         answer = {"error": False, "error_status": "", "error_code": 0, "results": [{}]}
         return {**answer, "host": self.report_of(host)}
 

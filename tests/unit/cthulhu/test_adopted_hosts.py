@@ -73,7 +73,7 @@ def test_adopting_it_leaves_no_step_to_do(old: AdoptedHosts) -> None:
     assert not [note for note in adopted.notes if "not managed" in note]
 
 
-def test_a_host_gets_its_key_when_a_service_is_wanted(old: AdoptedHosts) -> None:
+def test_a_host_gets_its_keyring_when_a_service_is_applied(old: AdoptedHosts) -> None:
     old.adopt()
     old.post("service", fsid=FSID, spec={"service_type": "crash"})
     wait_for(lambda: old.model.hosts["n2"].access)
@@ -101,7 +101,7 @@ def test_maintenance_stops_and_starts_its_daemons(old: AdoptedHosts) -> None:
 
 def test_maintenance_is_refused_without_its_only_monitor(old: AdoptedHosts) -> None:
     old.adopt()
-    with pytest.raises(Conflict, match="no majority"):
+    with pytest.raises(Conflict, match="would lose quorum"):
         old.post("host/n1/command/enter_maintenance")
 
 
@@ -117,10 +117,12 @@ def test_maintenance_is_refused_for_a_daemon_in_a_container_even_by_force(
     assert (refusal.value.code, old.service.get("host/n2")["status"]) == ("not_controllable", "ok")
 
 
-def test_maintenance_names_the_daemon_of_a_cluster_that_would_run_on(old: AdoptedHosts) -> None:
+def test_maintenance_names_the_daemon_of_a_cluster_that_would_keep_running(
+    old: AdoptedHosts,
+) -> None:
     old.adopt()
     host = old.model.hosts["n2"]
     host.daemons["osd.7"] = DaemonReport(OTHER_FSID, "osd", "7")
     old.say(host)
-    with pytest.raises(Conflict, match=f"osd.7 of cluster {OTHER_FSID} would run on"):
+    with pytest.raises(Conflict, match=f"osd.7 of cluster {OTHER_FSID} would keep running"):
         old.post("host/n2/command/enter_maintenance")

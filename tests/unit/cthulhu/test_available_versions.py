@@ -61,7 +61,7 @@ def test_so_is_one_that_does_not_answer_until_it_does(
     offering: FakeHosts, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     gateway, held = offering.manager.gateway, []
-    monkeypatch.setattr(sources, "PATIENCE", 0.05)
+    monkeypatch.setattr(sources, "WAIT_TIMEOUT", 0.05)
     monkeypatch.setattr(gateway, "publish", lambda *call, **_: held.append(call))
     for _ in range(2):
         assert {(host.versions, host.age) for host in versions(offering).hosts} == {(None, None)}
@@ -69,7 +69,7 @@ def test_so_is_one_that_does_not_answer_until_it_does(
     for call in held:
         offering._publish(*call)
     gevent.sleep(0)
-    monkeypatch.setattr(sources, "PATIENCE", 20)
+    monkeypatch.setattr(sources, "WAIT_TIMEOUT", 20)
     assert versions(offering).available == ["17.2.9"]
 
 

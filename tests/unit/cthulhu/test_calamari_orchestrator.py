@@ -41,9 +41,9 @@ def test_hosts(there: FakeHosts) -> None:
     assert [host.hostname for host in result_of(api.get_hosts())] == ["n1", "n2"]
 
 
-def test_a_host_rests(there: FakeHosts) -> None:
+def test_maintenance(there: FakeHosts) -> None:
     api, result_of = there.orchestrator, there.result_of
-    with pytest.raises(OrchestratorError, match="no majority"):
+    with pytest.raises(OrchestratorError, match="would lose quorum"):
         result_of(api.host_ok_to_stop("n1"))
     assert "safe" in result_of(api.host_ok_to_stop("n2"))
     result_of(api.apply([ServiceSpec("mds", "home", PlacementSpec(hosts=["n2"]))]), effective=True)
@@ -74,10 +74,10 @@ def test_services(there: FakeHosts) -> None:
     result_of(api.remove_service("mds.home"), effective=True)
     assert result_of(api.list_daemons(daemon_type="mds")) == []
     shown = {each.spec.service_name(): each for each in result_of(api.describe_service())}
-    assert shown["mgr"].spec.unmanaged  # it runs, and nobody has spoken of it
+    assert shown["mgr"].spec.unmanaged  # it runs, and it has no spec
 
 
-def test_a_daemon_by_itself(there: FakeHosts) -> None:
+def test_a_single_daemon(there: FakeHosts) -> None:
     api, result_of = there.orchestrator, there.result_of
     here = PlacementSpec(hosts=["n2"])
     assert result_of(api.add_mds(ServiceSpec("mds", "lab", here)), effective=True) == [
@@ -143,7 +143,7 @@ def test_what_cannot_be_done_ends_with_the_reason(there: FakeHosts) -> None:
         (api.daemon_action("start", "mds.x"), "daemon with id mds.x not found"),
         (api.service_action("start", "mds.x"), "There are no daemons of mds.x"),
         (api.remove_service("mds.x"), "service with id mds.x not found"),
-        (api.daemon_action("stop", "mon.a"), "the monitors are no majority"),
+        (api.daemon_action("stop", "mon.a"), "the monitors would lose quorum"),
         (api.remove_osds(["0", "99"]), "There is no osd.0"),
     ):
         with pytest.raises(OrchestratorError, match=words):
@@ -167,7 +167,7 @@ def test_what_makes_no_sense_is_refused_at_once(there: FakeHosts) -> None:
     assert missing == {"apply_cephadm_exporter"}
 
 
-def test_an_upgrade_is_checked_begun_and_steered(there: FakeHosts) -> None:
+def test_an_upgrade_is_checked_started_paused_and_stopped(there: FakeHosts) -> None:
     api, result_of = there.orchestrator, there.result_of
     api.pause()  # it stays at its beginning
     assert not result_of(api.upgrade_status()).in_progress

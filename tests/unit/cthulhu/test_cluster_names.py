@@ -1,4 +1,4 @@
-"""A cluster is called by the name of its document; hosts go on calling it by that of its ceph.conf."""
+"""A declared cluster has the name of its spec; its hosts keep the name of its ceph.conf."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ def declare(there: FakeHosts) -> None:
     there.service.write("PUT", "cluster_spec/lab", document={"fsid": FSID, "external": True})
 
 
-def test_lists_and_events_use_the_name_of_the_document(there: FakeHosts, tmp_path: Path) -> None:
+def test_lists_and_events_use_the_name_of_the_spec(there: FakeHosts, tmp_path: Path) -> None:
     declare(there)
     (row,) = there.service.get("cluster")
     assert (row["display_name"], row["name"]) == ("lab", "ceph")
     there.model.osds[0] = {"uuid": "u", "up": True, "in": True, "state": (), "host": "n1"}
-    there.tell_maps()
+    there.send_maps()
     there.manager.eventer.flush(5)
     assert "OSD lab.0" in str(there.service.get("event"))
     restarted = Service(tmp_path).manager

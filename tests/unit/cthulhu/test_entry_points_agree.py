@@ -203,11 +203,11 @@ CASES = {
         ("POST", f"{CLUSTER}/service", {"spec": MDS}), [MDS], {"services": ["mds.fs"]}
     ),
     "a service on a misspelt host": apply(
-        ("POST", f"{CLUSTER}/service", {"spec": MISSPELT}), [MISSPELT], "n9 is no host"
+        ("POST", f"{CLUSTER}/service", {"spec": MISSPELT}), [MISSPELT], "n9 is not a host"
     ),
-    "a second service that is invalid": apply(None, [MDS, MISSPELT], "n9 is no host"),
+    "a second service that is invalid": apply(None, [MDS, MISSPELT], "n9 is not a host"),
     "an invalid service after a host": apply(
-        None, [{**N2, "labels": ["x"]}, MISSPELT], "n9 is no host"
+        None, [{**N2, "labels": ["x"]}, MISSPELT], "n9 is not a host"
     ),
     "a second host that is unknown": apply(
         None, [{**N2, "labels": ["x"]}, {**N2, "hostname": "n9"}], "No host called n9"
@@ -216,7 +216,7 @@ CASES = {
         ("POST", f"{CLUSTER}/service_plan", {"specs": [MDS, MISSPELT]}),
         ("plan", {"spec": [MDS, MISSPELT]}),
         ("service apply --dry-run -f {file}", MDS, MISSPELT),
-        "n9 is no host",
+        "n9 is not a host",
         audited=False,
     ),
     "a host without labels": apply(

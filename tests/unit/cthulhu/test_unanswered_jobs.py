@@ -1,4 +1,4 @@
-"""A host that leaves a job unanswered: nothing is called failed, and it can be called off."""
+"""A host that leaves a job unanswered: nothing is called failed, and it can be cancelled."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def answers(there, monkeypatch):
     """By function; what is not in it gets none."""
     for name in ("RETURN_TIMEOUT", "ASK_TIMEOUT", "RETRY"):
         monkeypatch.setattr(driver, name, 0.02)
-    monkeypatch.setattr(host_runner, "PATIENCE", 0.02)
+    monkeypatch.setattr(host_runner, "TIMEOUT", 0.02)
     answers = {}
 
     def publish(minion_id, function, _arguments, jid, _keywords=None):
@@ -44,7 +44,7 @@ def test_a_function_of_salt_s_is_unknown_unless_the_host_says_that_it_runs(there
     assert requests.cancel(request).phase == "cancelled"
 
 
-def test_a_monitor_waits_for_the_trial_of_its_host_until_all_is_cancelled(there, request):
+def test_a_monitor_waits_for_the_preflight_check_of_its_host_until_all_is_cancelled(there, request):
     api, requests = there.orchestrator, there.manager.requests
     wait_for(lambda: all(host.access for host in there.model.hosts.values()))
     wait_for(lambda: not requests.under_way(FSID))

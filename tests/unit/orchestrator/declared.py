@@ -1,4 +1,4 @@
-"""A document for the model of hosts."""
+"""Applies a cluster spec to the model of hosts."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import msgspec
 
 from cthulhu.clock import now
 from cthulhu.declared import validation
-from cthulhu.declared.desired_state import wished
+from cthulhu.declared.desired_state import desired_snapshot
 from cthulhu.declared.document import Document
 from cthulhu.orchestrator.pending_changes import pending_changes
 from cthulhu.orchestrator.specs.files import read_document
@@ -18,19 +18,19 @@ from .model import FSID, Model
 
 
 def declared_model(given: Any, model: Model | None = None) -> Model:
-    """With the rows that the document writes. Raises Invalid."""
+    """With the desired state that the spec sets. Raises Invalid."""
     model = model or Model()
     document = Document(given if isinstance(given, dict) else read_document(given))
     row = Declaration("lab", 1, FSID, "", [], now(), "me")
-    then = wished(model.snapshot(), row, document, {}, {})
-    validation.check(model.snapshot(), then, document, {})
-    row.plan = msgspec.to_builtins(pending_changes(then))
-    then = wished(model.snapshot(), row, document, {}, {})
+    target = desired_snapshot(model.snapshot(), row, document, {}, {})
+    validation.check(model.snapshot(), target, document, {})
+    row.plan = msgspec.to_builtins(pending_changes(target))
+    target = desired_snapshot(model.snapshot(), row, document, {}, {})
     model.cluster, model.services = (
-        then.cluster,
-        {wish.name: wish.service for wish in then.services},
+        target.cluster,
+        {each.name: each.service for each in target.services},
     )
-    for name, host in then.hosts.items():
+    for name, host in target.hosts.items():
         model.hosts[name].desired = host.desired
     return model
 

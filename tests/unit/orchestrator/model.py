@@ -34,7 +34,7 @@ from cthulhu.orchestrator.snapshot import (
     MonState,
 )
 from cthulhu.orchestrator.specs import ServiceSpec
-from cthulhu.orchestrator.steps.step import Fulfilled, Step, Wait
+from cthulhu.orchestrator.steps.step import Finished, Step, Wait
 from cthulhu.osds.safety import SafeToDestroyRow
 from cthulhu.persistence.orchestrator import DesiredCluster, DesiredHost, DesiredService, OsdRemoval
 
@@ -115,7 +115,7 @@ class Model:
         self.fails: Callable[[Step], str | None] = lambda _: None
         self._ids = itertools.count()
 
-    def born(self, host: str = "n1") -> Model:
+    def bootstrapped(self, host: str = "n1") -> Model:
         """A cluster with one monitor and one manager."""
         first = self.hosts[host]
         first.access = True
@@ -124,7 +124,7 @@ class Model:
         first.mon_host = self.mon_host()
         return self
 
-    def want(self, spec: dict[str, Any]) -> None:
+    def apply(self, spec: dict[str, Any]) -> None:
         name = ServiceSpec.from_json(spec).service_name()
         self.services[name] = DesiredService(FSID, name, spec, now(), now(), "me")
 
@@ -222,10 +222,10 @@ class Model:
         """Headlines of the steps that were done, in order."""
         before = len(self.steps)
         for _ in range(most):
-            steps, self.waits, fulfilled = decide(self.snapshot())
-            if not steps and not fulfilled:
+            steps, self.waits, finished = decide(self.snapshot())
+            if not steps and not finished:
                 return [step.plan.headline for step in self.steps[before:]]
-            for done in fulfilled:
+            for done in finished:
                 self._forget(done)
             for step in steps:
                 self.do(step)
@@ -235,14 +235,14 @@ class Model:
         self.steps.append(step)
         if step.mon_number is not None:
             self.cluster.mons_made = max(self.cluster.mons_made, step.mon_number + 1)
-        if step.note_first is not None:
-            self.cluster.note(*step.note_first)
+        if step.annotate_first is not None:
+            self.cluster.annotate(*step.annotate_first)
         if why := self.fails(step):
             self.failures[step.key] = why
             return
         self.done.add(step.key)
         if "noting" in step.plan.note:
-            self.cluster.note(*step.plan.note["noting"])
+            self.cluster.annotate(*step.plan.note["noting"])
         for command, arguments in step.plan.commands:
             if step.host:
                 name = command.removeprefix("ceph_daemon.")
@@ -250,22 +250,22 @@ class Model:
             else:
                 self._by_monitors(command, arguments)
 
-    def _forget(self, done: Fulfilled) -> None:
-        wish = done.wish
-        if isinstance(wish, DesiredService):
-            del self.services[wish.name]
-        elif isinstance(wish, OsdRemoval):
-            del self.removals[wish.osd_id]
-        elif isinstance(wish, dict):
-            self.cluster.daemon_actions.remove(wish)
-        elif wish == "upgrade":
+    def _forget(self, done: Finished) -> None:
+        item = done.item
+        if isinstance(item, DesiredService):
+            del self.services[item.name]
+        elif isinstance(item, OsdRemoval):
+            del self.removals[item.osd_id]
+        elif isinstance(item, dict):
+            self.cluster.daemon_actions.remove(item)
+        elif item == "upgrade":
             self.cluster.upgrade = None
-        elif isinstance(wish, str):
-            self.cluster.note(wish, None)
-        elif wish.deleting:
-            del self.hosts[wish.name]
+        elif isinstance(item, str):
+            self.cluster.annotate(item, None)
+        elif item.deleting:
+            del self.hosts[item.name]
         else:
-            wish.stopped = []
+            item.stopped = []
 
     def _daemon(
         self, kind: str, name: str, service: str, ports: tuple[int, ...] = ()
@@ -294,7 +294,7 @@ class Model:
         )
 
     def _bootstrap(self, host: ModelHost, _given: dict[str, Any]) -> None:
-        self.born(host.desired.name)
+        self.bootstrapped(host.desired.name)
 
     def _revoke_access(self, host: ModelHost, _given: dict[str, Any]) -> None:
         assert host.access

@@ -10,35 +10,35 @@ from cthulhu.orchestrator.reconciler import decide
 from cthulhu.orchestrator.snapshot import ModuleState
 
 from .model import Model, empty_disk
-from .test_growing import daemons, wanted
+from .test_growing import daemons, with_specs
 
 WEB = {"service_type": "rgw", "service_id": "web", "placement": {"hosts": ["n1", "n2"]}}
 
 
 @pytest.fixture
 def model() -> Model:
-    made = wanted(Model().born())
-    made.want(WEB)
+    made = with_specs(Model().bootstrapped())
+    made.apply(WEB)
     made.settle()
     return made
 
 
 def test_new_options_reach_one_daemon_at_a_time(model: Model) -> None:
-    model.want({**WEB, "rgw_frontend_port": 8080})
+    model.apply({**WEB, "rgw_frontend_port": 8080})
     assert len(decide(model.snapshot())[0]) == 1
-    assert model.settle() == ["Configuring rgw.web.n1 on n1", "Configuring rgw.web.n2 on n2"]
+    assert model.settle() == ["Reconfiguring rgw.web.n1 on n1", "Reconfiguring rgw.web.n2 on n2"]
 
 
 def test_options_that_fail_on_one_daemon_are_not_tried_on_the_next(model: Model) -> None:
-    model.want({**WEB, "rgw_frontend_port": 22})
+    model.apply({**WEB, "rgw_frontend_port": 22})
     model.fails = lambda _: "the port is taken"
-    assert model.settle() == ["Configuring rgw.web.n1 on n1"]
+    assert model.settle() == ["Reconfiguring rgw.web.n1 on n1"]
 
 
 def test_a_daemon_goes_only_when_its_successor_runs(model: Model) -> None:
-    model.want({**WEB, "placement": {"hosts": ["n3"]}})
+    model.apply({**WEB, "placement": {"hosts": ["n3"]}})
     model.fails = lambda _: "the port is taken"
-    assert model.settle() == ["Creating rgw.web.n3 on n3"]
+    assert model.settle() == ["Deploying rgw.web.n3 on n3"]
     assert any("n3: the port is taken" in wait.why for wait in model.waits)
     model.fails, model.failures = lambda _: None, {}
     model.settle()
@@ -46,24 +46,24 @@ def test_a_daemon_goes_only_when_its_successor_runs(model: Model) -> None:
 
 
 @pytest.mark.parametrize("kind", ["mon", "mgr"])
-def test_a_label_that_no_host_has_does_not_take_what_the_cluster_lives_on(
+def test_a_label_that_no_host_has_does_not_remove_essential_daemons(
     model: Model, kind: str
 ) -> None:
-    model.want({"service_type": kind, "placement": {"label": "misspelt"}})
+    model.apply({"service_type": kind, "placement": {"label": "misspelt"}})
     assert model.settle() == []
 
 
 def test_its_config_is_set_for_as_long_as_it_has_it(model: Model) -> None:
-    model.want({**WEB, "config": {"rgw enable usage log": True}})
+    model.apply({**WEB, "config": {"rgw enable usage log": True}})
     model.settle()
     assert model.config == {("client.rgw.web", "rgw_enable_usage_log"): "true"}
-    model.want(WEB)
+    model.apply(WEB)
     model.settle()
     assert model.config == {}
 
 
 def test_a_network_that_a_host_is_not_in_is_named(model: Model) -> None:
-    model.want({**WEB, "networks": ["192.0.2.0/24"]})
+    model.apply({**WEB, "networks": ["192.0.2.0/24"]})
     assert model.settle() == []
     assert "n1 has no address in 192.0.2.0/24" in model.waits[0].why
 
@@ -86,15 +86,15 @@ def test_a_new_disk_that_comes_early_is_kept_for_the_osd_that_is_replaced(model:
     assert model.hosts[removal.host].disks[-1].osd.id == 0
 
 
-def test_the_managers_module_comes_before_a_new_manager_and_follows_an_upgrade(
+def test_the_mgr_module_comes_before_a_new_manager_and_follows_an_upgrade(
     model: Model,
 ) -> None:
     model.cluster.mgr_module = {"state": "installed", "nonce": "", "former_backend": ""}
     model.settle()
-    model.want({"service_type": "mgr", "placement": {"count": 3}})
-    assert [line.split()[0] for line in model.settle()] == ["Putting", "Creating"]
+    model.apply({"service_type": "mgr", "placement": {"count": 3}})
+    assert [line.split()[0] for line in model.settle()] == ["Installing", "Deploying"]
     model.module = ModuleState("newer", "link")
-    assert [line.split()[0] for line in model.settle()] == ["Putting"] * 3 + ["Making"]
+    assert [line.split()[0] for line in model.settle()] == ["Installing"] * 3 + ["Making"]
 
 
 @pytest.mark.parametrize(

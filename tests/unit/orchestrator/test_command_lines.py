@@ -1,4 +1,4 @@
-"""Calls of the API, told as lines of calamari-ctl that do the same."""
+"""API calls as equivalent calamari-ctl command lines."""
 
 from __future__ import annotations
 
@@ -32,7 +32,9 @@ CALLS = [
 
 
 @pytest.mark.parametrize(("resource", "method", "rest", "body", "line"), CALLS)
-def test_a_call_is_told_as_the_line_that_calamari_ctl_takes(resource, method, rest, body, line):
+def test_an_api_call_becomes_a_command_that_calamari_ctl_accepts(
+    resource, method, rest, body, line
+):
     ((words, _),) = lines_for(resource, method, rest, body)
     assert shlex.join(words) == line
     _parser().parse_args(words)  # it exits when it does not know them

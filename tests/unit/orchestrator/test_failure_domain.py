@@ -45,7 +45,7 @@ def test_replicas_go_to_different_hosts_once_a_second_host_has_all_its_osds(
 ) -> None:
     model.add_host("n2", disks=3)
     assert "Place replicas on different hosts" in declare(model)
-    done = [line for line in model.settle() if line.startswith(("Making an OSD", "Placing"))]
+    done = [line for line in model.settle() if line.startswith(("Creating an OSD", "Placing"))]
     assert (len(done), done[-1]) == (4, ON_HOSTS)
     assert model.choose == {"op": "chooseleaf_firstn", "num": 0, "type": "host"}
     assert pending_changes(model.snapshot()) == []
@@ -106,8 +106,8 @@ def test_growing_with_the_option_at_0_is_pointed_out_until_it_is_taken_out() -> 
 def test_a_cluster_created_on_one_host_with_the_option_at_0_still_follows_its_hosts() -> None:
     model = CrushModel(hosts=1)
     settings = {"global": {"osd_crush_chooseleaf_type": "0"}}
-    model.cluster.note(failure_domain.KEY, failure_domain.initial_note(settings))
-    model.born().want(
+    model.cluster.annotate(failure_domain.KEY, failure_domain.initial_state(settings))
+    model.bootstrapped().apply(
         {
             "service_type": "osd",
             "service_id": "all",
@@ -131,7 +131,7 @@ def test_a_rule_that_an_operator_has_changed_stays(model: CrushModel) -> None:
 
 def test_the_rule_of_a_cluster_that_was_there_is_never_changed() -> None:
     model = CrushModel(hosts=1, disks=3)
-    model.born()
+    model.bootstrapped()
     declare(model, 0)
     model.settle()
     assert model.choose["type"] == "host"

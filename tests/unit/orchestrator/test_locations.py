@@ -58,7 +58,7 @@ def test_a_host_changes_its_root_only_when_the_location_names_it(model: CrushMod
     model.move("n3", root="fast")
     declare(model, n3={"rack": "r1"})
     assert model.settle() == []
-    assert "r1 lies in default" in model.waits[0].why
+    assert "r1 is in default" in model.waits[0].why
     declare(model, n3={"rack": "r1", "root": "default"})
     model.settle()
     assert model.path("n3") == ["r1", "default"]
@@ -108,10 +108,10 @@ def test_stretch_mode_begins_once_hosts_with_osds_are_in_their_sites() -> None:
         stretched, model
     ).cluster.annotations = noted  # as an earlier release has applied it
     assert model.settle() == []
-    assert "n1 is in zone=a in the CRUSH map: apply the document again" in model.waits[0].why
+    assert "n1 is in zone=a in the CRUSH map: apply the cluster spec again" in model.waits[0].why
     declared_model(stretched, model)
     model.fails = lambda step: "the model has no stretch mode" if step.key == "stretch" else None
     assert [line.split()[0] for line in model.settle()] == ["Moving"] * 4
     assert "when there is a pool" in model.waits[0].why
     model.pools = [{"pool": 1, "pool_name": ".mgr"}]
-    assert [line.split()[0] for line in model.settle()] == ["Stretching"]
+    assert [line.split()[0] for line in model.settle()] == ["Enabling"]

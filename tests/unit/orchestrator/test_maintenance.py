@@ -138,7 +138,7 @@ def test_a_flag_that_was_set_before_stays_afterwards(model: Model) -> None:
     model.flags["n4"] = ["noout"]
     snapshot = model.snapshot()
     for key in flags_to_keep(snapshot, snapshot.hosts["n4"], list(model.hosts["n4"].daemons)):
-        model.cluster.note(key, "kept")
+        model.cluster.annotate(key, "kept")
     host = enter(model)
     model.settle()
     host.desired.maintenance = False

@@ -1,20 +1,20 @@
-"""An OSD goes, for good or until its host has a new disk."""
+"""Removing and replacing OSDs."""
 
 from __future__ import annotations
 
 from cthulhu.orchestrator.steps.removals import phase_of
 
 from .model import Model, empty_disk
-from .test_growing import daemons, wanted
+from .test_growing import daemons, with_specs
 
 
 def grown() -> Model:
-    model = wanted(Model().born())
+    model = with_specs(Model().bootstrapped())
     model.settle()
     return model
 
 
-def test_an_osd_is_emptied_first() -> None:
+def test_an_osd_is_drained_first() -> None:
     model = grown()
     model.safe = False
     removal = model.remove_osd(1)
@@ -23,7 +23,7 @@ def test_an_osd_is_emptied_first() -> None:
     assert model.osds[1]["up"]
 
 
-def test_one_that_goes_for_good_leaves_nothing_and_its_disk_stays_empty() -> None:
+def test_a_removed_osd_leaves_nothing_and_its_disk_stays_empty() -> None:
     model = grown()
     removal = model.remove_osd(1, zap=True)
     host = model.hosts[removal.host]
@@ -57,7 +57,7 @@ def test_the_new_osd_is_left_alone_while_the_map_still_shows_the_old_one_destroy
     outdated = model.osd_map()
     model.osd_map = lambda: outdated
     model.hosts[removal.host].disks = [empty_disk("/dev/sdx")]
-    assert model.settle() == [f"Making osd.2 of /dev/sdx on {removal.host}"]
+    assert model.settle() == [f"Creating osd.2 on {removal.host}:/dev/sdx"]
     assert phase_of(model.snapshot(), removal) == "creating"
     del model.osd_map
     model.settle()
@@ -85,14 +85,14 @@ def test_among_several_new_disks_somebody_has_to_choose() -> None:
     host = model.hosts[removal.host]
     host.disks = [empty_disk("/dev/sdx"), empty_disk("/dev/sdy")]
     assert model.settle() == []
-    assert any("say which one" in wait.why for wait in model.waits)
+    assert any("choose one" in wait.why for wait in model.waits)
     removal.new_disk = "/dev/sdy"
     model.settle()
     assert model.osds[2]["up"]
     assert host.disks[0].available
 
 
-def test_a_host_is_put_to_rest_and_comes_back() -> None:
+def test_a_host_enters_and_exits_maintenance() -> None:
     model = grown()
     host = model.hosts["n1"]
     names = sorted(host.daemons)
@@ -108,7 +108,7 @@ def test_a_host_is_put_to_rest_and_comes_back() -> None:
     assert host.desired.stopped == []
 
 
-def test_a_dead_host_is_forgotten_with_all_it_had() -> None:
+def test_a_dead_host_is_removed_with_its_daemons() -> None:
     model = grown()
     host = model.hosts["n3"]
     host.online, host.desired.deleting = False, True

@@ -55,11 +55,11 @@ def test_at_a_monitor_that_runs_outside_of_the_quorum() -> None:
     assert "mon.c on n3 is not in the quorum" in model.why()
 
 
-def test_at_a_host_that_has_fallen_silent_since() -> None:
+def test_at_a_host_that_has_gone_offline_since() -> None:
     model = just_restarted("osd.0")
     model.hosts["n1"].online = False
     assert not [line for line in model.settle() if "18.2.7" in line]
-    assert "on n1 is not heard of" in model.why()
+    assert "on n1 is on an offline host" in model.why()
 
 
 def test_one_that_was_stopped_before_gets_the_packages_and_stays_stopped() -> None:

@@ -1,4 +1,4 @@
-"""Metadata servers are upgraded by Ceph's procedure, and each file system gets its settings back."""
+"""MDS daemons are upgraded by Ceph's procedure, and each file system gets its settings back."""
 
 from __future__ import annotations
 

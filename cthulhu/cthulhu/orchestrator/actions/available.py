@@ -1,4 +1,4 @@
-"""The versions of Ceph that the hosts' package sources offer, and whether the cluster may go there."""
+"""The Ceph versions that the hosts' package sources offer, and which are valid upgrades."""
 
 from __future__ import annotations
 
@@ -25,9 +25,9 @@ class CephVersionRow(msgspec.Struct):
     missing_on: list[str]
     """Hosts whose sources lack it"""
     allowed: bool
-    """The cluster may go there"""
+    """The cluster may be upgraded to it"""
     why: str
-    """Why it may not, with the cure"""
+    """Why not, and how to fix that"""
 
 
 class HostSourcesRow(msgspec.Struct):
@@ -44,7 +44,7 @@ class HostSourcesRow(msgspec.Struct):
 
 
 class CephVersionsRow(msgspec.Struct):
-    """Versions of Ceph for a cluster; each list of them has the newest first."""
+    """The Ceph versions of a cluster. Each list has the newest first."""
 
     running: list[str]
     available: list[str]
@@ -54,7 +54,7 @@ class CephVersionsRow(msgspec.Struct):
 
 
 def row_of(engine: Engine, fsid: str) -> CephVersionsRow:
-    """Asks the hosts, which takes seconds. Those that only report are not known."""
+    """Queries the managed hosts, which takes seconds."""
     seen = engine.full_snapshot(fsid)
     offers = engine.sources.offers(seen.hosts.values())
     snapshot = engine.snapshot(fsid)

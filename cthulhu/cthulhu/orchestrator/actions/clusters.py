@@ -1,4 +1,4 @@
-"""A new cluster: its first monitor and manager on one host; all else follows from wishes."""
+"""Bootstrapping, pausing and cancelling."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ..host_runner import KIND, HostNote
 from ..snapshot import ClusterSnapshot
 from ..specs import PlacementSpec, ServiceSpec
 from ..steps import failure_domain
-from ..steps.access import why_not_yet
+from ..steps.access import why_unavailable
 from ..steps.monitors import mon_address, name_of
 from .hosts import add, is_managed
 from .services import checked, refuse_previews, store
@@ -25,15 +25,15 @@ DEFAULT_COUNTS = {"mon": 3, "mgr": 2}
 
 
 def bootstrap(engine: Engine, attributes: dict[str, Any], caller: Caller) -> str:
-    """Make a cluster; returns the request, whose fsid is the cluster's. Hosts that nobody has added
-    yet are added with it. Raises Invalid, NotFound, Conflict."""
+    """Deploy the first monitor and manager, adding the hosts if necessary. Returns the request,
+    which has the new fsid. Raises Invalid, NotFound, Conflict."""
     specs = [checked(spec) for spec in attributes.get("services") or ()]
     refuse_previews(specs)
     names = dict.fromkeys([str(attributes["host"]), *map(str, attributes.get("join") or ())])
     members = [_member(engine, name, caller) for name in names]
     host = members[0]
     there = engine.host_state(host)
-    if (why := why_not_yet(there)) or there.report is None:
+    if (why := why_unavailable(there)) or there.report is None:
         raise Conflict(why, field="host")
     address = str(attributes.get("address") or "")
     if address and all(each.address != address for each in there.report.addresses):
@@ -54,8 +54,8 @@ def bootstrap(engine: Engine, attributes: dict[str, Any], caller: Caller) -> str
         note=msgspec.to_builtins(HostNote(host=host.name, minion=host.minion_id, step=BOOTSTRAP)),
         about=["cluster", fsid],
     )
-    noted = {failure_domain.KEY: failure_domain.initial_note(attributes.get("settings") or {})}
-    engine.save_cluster(DesiredCluster(fsid, mons_made=1, annotations=noted))
+    recorded = {failure_domain.KEY: failure_domain.initial_state(attributes.get("settings") or {})}
+    engine.save_cluster(DesiredCluster(fsid, mons_made=1, annotations=recorded))
     for member in members:
         member.clusters = [*member.clusters, fsid]
         engine.save_host(member)

@@ -1,4 +1,4 @@
-"""Daemons: started, stopped, configured anew, and removed."""
+"""Deploying, starting, stopping, reconfiguring and removing daemons."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ..reports import DaemonReport
 from ..scheduler import schedule
 from ..snapshot import ClusterSnapshot, HostState
 from ..specs import ServiceSpec
-from ..steps.daemon_actions import WORDS
+from ..steps.daemon_actions import VERB_HEADLINES
 from ..steps.monitors import quorum_without
 from ..steps.step import on_host
 from . import services
@@ -26,14 +26,20 @@ ESSENTIAL = ("mon", "mgr", "osd")
 def act(
     engine: Engine, fsid: str, name: str, action: str, caller: Caller, force: bool = False
 ) -> str:
-    """Do it on the daemon's host; returns the request. Raises NotFound, Conflict."""
+    """Returns the request. Raises NotFound, Conflict."""
     snapshot = engine.snapshot(fsid)
     host, daemon = _controllable(engine, fsid, name)
     if not daemon.ours and action not in ("start", "stop", "restart"):
-        raise Conflict(f"Calamari did not deploy {name}: it can only be started, stopped and restarted")
-    if action in INTERRUPTING and not force and (why := missed(engine, snapshot, host, daemon)):
+        raise Conflict(
+            f"Calamari did not deploy {name}: it can only be started, stopped and restarted"
+        )
+    if (
+        action in INTERRUPTING
+        and not force
+        and (why := why_not_stop(engine, snapshot, host, daemon))
+    ):
         raise Conflict(f"{why} (set force: true to override)", field="force")
-    headline = f"{WORDS[action]} {name} on {host.name}"
+    headline = f"{VERB_HEADLINES[action]} {name} on {host.name}"
     step = on_host(snapshot, host, action, {"name": name}, headline, key="", about=name)
     return engine.requests.submit(fsid, step.plan, caller)
 
@@ -80,7 +86,7 @@ def deploy(engine: Engine, fsid: str, given: ServiceSpec, caller: Caller) -> lis
     unmanaged. Raises Invalid, Conflict."""
     snapshot, spec = engine.snapshot(fsid), services.checked(given.to_json())
     name = spec.service_name()
-    known = snapshot.wish(name)
+    known = snapshot.service(name)
     if known is not None and not known.spec.unmanaged:
         raise Conflict(
             f"{name} is managed: change its placement instead, or apply it with --unmanaged first"
@@ -103,29 +109,28 @@ def deploy(engine: Engine, fsid: str, given: ServiceSpec, caller: Caller) -> lis
 
 
 def _enqueue(engine: Engine, fsid: str, actions: list[DaemonAction]) -> list[DaemonAction]:
-    """Have these done in their order, whoever crashes meanwhile."""
+    """Store the actions, so that they run in order even after a restart."""
     cluster = engine.cluster(fsid)
     cluster.daemon_actions += [it for it in actions if it not in cluster.daemon_actions]
     engine.save_cluster(cluster)
     return actions
 
 
-def missed(
+def why_not_stop(
     engine: Engine, snapshot: ClusterSnapshot, host: HostState, daemon: DaemonReport
 ) -> str | None:
-    """What would not be available without this daemon; None: nothing."""
+    """What would be unavailable without this daemon, or None."""
     if daemon.state not in ("running", "starting"):
         return None
     if daemon.type == "mon" and not quorum_without(snapshot, {host.name} | snapshot.in_maintenance):
         return f"Without {daemon.name} the monitors would lose quorum"
     if daemon.type == "osd":
-        told = ok_to_stop(engine.cluster_of(snapshot.fsid).view, [int(daemon.id)])
-        return None if told.ok_to_stop else told.reason or "Data would not be available"
+        verdict = ok_to_stop(engine.cluster_of(snapshot.fsid).view, [int(daemon.id)])
+        return None if verdict.ok_to_stop else verdict.reason or "Data would not be available"
     return None
 
 
 def commands_for(host: HostState, daemon: DaemonReport) -> Sequence[str]:
-    """What can be done with it now."""
     if not (host.online and host.managed):
         return ()
     running = daemon.state in ("running", "starting")

@@ -1,4 +1,4 @@
-"""Disks: found by any of their names, and wiped."""
+"""Finding and wiping disks, and switching their lights."""
 
 from __future__ import annotations
 
@@ -51,13 +51,13 @@ def disk_of(host: HostState, path: str, identity: str | None = None) -> Device:
 def wipe(
     engine: Engine, fsid: str, host: HostState, disk: Device, uuid: str | None, caller: Caller
 ) -> str:
-    """Wipe the OSDs on a disk, or the one with `uuid`; returns the request. The host refuses all else
-    that is there. Raises Invalid, Conflict."""
+    """Wipe the OSDs on a disk, or the one with `uuid`; returns the request. The host refuses to
+    wipe anything else. Raises Invalid, Conflict."""
     require_online(host)
     parts = [part for part in disk.osd_parts if uuid in (None, part.uuid)]
     if uuid is not None and not parts:
         raise Invalid(f"{disk.path} on {host.name} holds nothing of the OSD {uuid}", field="uuid")
-    # The host asks the monitors too, but only those of clusters that it has a key for
+    # The host asks the monitors too, but only those of clusters that it has a keyring for
     maps = OsdMaps(engine)
     for part in parts:
         if maps.have(part) or (maps.have(part) is None and part.fsid in maps.clusters):

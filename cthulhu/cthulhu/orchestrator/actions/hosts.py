@@ -1,4 +1,4 @@
-"""Hosts: added, labelled, emptied, put into maintenance, and removed."""
+"""Adding, labelling, draining and removing hosts, and maintenance mode."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ _ONE_AT_A_TIME = Semaphore()
 
 
 class NotAdmitted(Conflict):
-    """The key of the host's minion has not been accepted."""
+    """The host's minion key has not been accepted."""
 
     code, title = "not_admitted", "The host is not admitted"
 
@@ -52,7 +52,7 @@ def add(engine: Engine, attributes: dict[str, Any], caller: Caller) -> DesiredHo
     fsid = _cluster(engine, attributes)
     if known is not None and (fsid is None or fsid in known.clusters):
         raise Conflict(f"{known.name} has already been added", field="name")
-    host = newcomer(engine, name, caller)
+    host = candidate(engine, name, caller)
     check(host, attributes)
     host.deleting = False
     if fsid is not None:
@@ -60,8 +60,8 @@ def add(engine: Engine, attributes: dict[str, Any], caller: Caller) -> DesiredHo
     return update(engine, host, attributes)
 
 
-def newcomer(engine: Engine, name: str, caller: Caller) -> DesiredHost:
-    """A host that could be added; nothing is written down. Raises as `add`."""
+def candidate(engine: Engine, name: str, caller: Caller) -> DesiredHost:
+    """A host that could be added; stores nothing. Raises as `add`."""
     server = _server(engine, name)
     assert server.minion_id is not None
     if not is_managed(engine, server.minion_id):
@@ -75,7 +75,7 @@ def newcomer(engine: Engine, name: str, caller: Caller) -> DesiredHost:
 
 
 def is_managed(engine: Engine, minion_id: str) -> bool:
-    """One that has just been admitted, or whose setting has just been made, has not told yet."""
+    """Queries a host that was just admitted or reconfigured, and has not reported since."""
     report = engine.hosts.report(minion_id)
     if report is None or not report.manage:
         try:
@@ -88,14 +88,15 @@ def is_managed(engine: Engine, minion_id: str) -> bool:
 
 
 def update(engine: Engine, host: DesiredHost, attributes: dict[str, Any]) -> DesiredHost:
-    """A new location also moves its CRUSH bucket. Forms send the old one back: that moves nothing."""
+    """A new location also moves its CRUSH bucket. Forms send the old one back: that moves
+    nothing."""
     check(host, attributes)
     former = host.location
     _take(host, attributes)
     engine.save_host(host)
     for fsid in host.clusters if host.location != former else ():
         cluster = engine.cluster(fsid)
-        cluster.note(locations.KEY + host.name, locations.ASKED)
+        cluster.annotate(locations.KEY + host.name, locations.ASKED)
         engine.save_cluster(cluster)
     return host
 
@@ -134,7 +135,7 @@ def _take(host: DesiredHost, attributes: dict[str, Any]) -> None:
 
 
 def _server(engine: Engine, name: str) -> ServerState:
-    """The server of that host name, FQDN or minion id. Says what is missing when there is none."""
+    """By host name, FQDN or minion id. If there is none, the error says what to do."""
     servers = [server for server in engine.hosts.servers.servers() if server.minion_id is not None]
     found = [server for server in servers if name in (server.fqdn, server.minion_id)]
     found = found or [server for server in servers if server.hostname == name]
@@ -152,8 +153,8 @@ def _server(engine: Engine, name: str) -> ServerState:
         if name in (minion_id, minion_id.partition(".")[0]):
             if status != "accepted":
                 raise NotAdmitted(
-                    f"The minion key of {minion_id} is not accepted ({status}): compare its fingerprint, then"
-                    f" run `calamari-ctl key accept {minion_id}`",
+                    f"The minion key of {minion_id} is not accepted ({status}): compare its"
+                    f" fingerprint, then run `calamari-ctl key accept {minion_id}`",
                     field="name",
                 )
             raise Conflict(f"{minion_id} is admitted, and has not reported yet", field="name")
@@ -165,23 +166,23 @@ def _server(engine: Engine, name: str) -> ServerState:
 
 
 def _cluster(engine: Engine, attributes: dict[str, Any]) -> str | None:
-    """The cluster that gets the host; without a word the only one that there is. None: none yet."""
+    """The cluster to add the host to; by default the only one. None: no cluster yet."""
     if "cluster" in attributes:
-        wanted = attributes["cluster"]
-        return None if wanted is None else engine.cluster_of(str(wanted)).fsid
+        desired = attributes["cluster"]
+        return None if desired is None else engine.cluster_of(str(desired)).fsid
     clusters = [cluster.fsid for cluster in engine.clusters()]
     known = clusters or [cluster.fsid for cluster in engine.monitors.all()]
     return known[0] if len(known) == 1 else None
 
 
 def drain(engine: Engine, host: DesiredHost, caller: Caller) -> None:
-    """No new daemons, those that can run elsewhere go there, and its OSDs are emptied and removed."""
+    """Schedule nothing here, move daemons elsewhere, and drain and remove the OSDs."""
     host.labels = sorted({*host.labels, NO_SCHEDULE})
     engine.save_host(host)
-    empty_osds(engine, host, caller)
+    drain_osds(engine, host, caller)
 
 
-def empty_osds(engine: Engine, host: DesiredHost, caller: Caller) -> None:
+def drain_osds(engine: Engine, host: DesiredHost, caller: Caller) -> None:
     for fsid in host.clusters:
         snapshot = engine.snapshot(fsid)
         going = {removal.osd_id for removal in snapshot.removals}
@@ -190,7 +191,7 @@ def empty_osds(engine: Engine, host: DesiredHost, caller: Caller) -> None:
 
 
 def stop_draining(engine: Engine, host: DesiredHost, caller: Caller, wait: bool = True) -> None:
-    """What has gone is gone; the rest stays. Raises Conflict, as `osds.halted`."""
+    """Removed daemons do not come back. Raises Conflict, as `osds.halted`."""
     removals = []
     with ExitStack() as halts:
         for fsid in sorted(host.clusters):
@@ -201,13 +202,13 @@ def stop_draining(engine: Engine, host: DesiredHost, caller: Caller, wait: bool 
         host.labels = [label for label in host.labels if label != NO_SCHEDULE]
         engine.save_host(host)
         for removal in removals:
-            osds.stay(engine, removal, caller)
+            osds.stop_removal(engine, removal, caller)
 
 
 def enter_maintenance(engine: Engine, host: DesiredHost, force: bool) -> None:
     """Raises NotManaged, NotControllable; and unless forced, Conflict when data or the quorum would
     not be available meanwhile."""
-    with _ONE_AT_A_TIME:  # each of two hosts could rest, both together could not
+    with _ONE_AT_A_TIME:  # two hosts may each be ok to stop, but not together
         if host.maintenance:
             return
         daemons = _daemons_to_stop(engine, host, force)
@@ -217,7 +218,7 @@ def enter_maintenance(engine: Engine, host: DesiredHost, force: bool) -> None:
             snapshot = engine.snapshot(fsid)
             its = [daemon.name for daemon in daemons if daemon.fsid == fsid]
             for key in flags_to_keep(snapshot, snapshot.hosts[host.name], its):
-                engine.note(fsid, key, "kept")
+                engine.annotate(fsid, key, "kept")
         # The last maintenance may not have started all of its daemons yet
         names = [[daemon.fsid, daemon.name] for daemon in daemons]
         host.stopped = [*host.stopped, *(name for name in names if name not in host.stopped)]
@@ -226,7 +227,7 @@ def enter_maintenance(engine: Engine, host: DesiredHost, force: bool) -> None:
 
 
 def _daemons_to_stop(engine: Engine, host: DesiredHost, force: bool) -> list[DaemonReport]:
-    """Whoever begins a maintenance is about to switch the host off: nothing may run on unnoticed."""
+    """The host is about to be switched off, so no daemon may keep running unnoticed."""
     report = engine.hosts.report(host.minion_id)
     if report is None or not report.manage:
         raise NotManaged(f"{host.fqdn}: {MANAGE}")
@@ -234,9 +235,9 @@ def _daemons_to_stop(engine: Engine, host: DesiredHost, force: bool) -> list[Dae
     daemons = [daemon for daemon in active if daemon.fsid in host.clusters]
     if names := [daemon.name for daemon in daemons if not daemon.controllable]:
         raise NotControllable(
-            f"Calamari cannot stop {', '.join(names)} on {host.name}: it controls its own daemons and"
-            " those in the units of Ceph's packages, not those in containers or started by hand. Use"
-            " what runs them, such as cephadm's `ceph orch host maintenance enter`"
+            f"Calamari cannot stop {', '.join(names)} on {host.name}: it controls its own daemons"
+            " and those in the units of Ceph's packages, not those in containers or started by"
+            " hand. Use what runs them, such as cephadm's `ceph orch host maintenance enter`"
         )
     others = [daemon for daemon in active if daemon.fsid not in host.clusters]
     if others and not force:
@@ -257,28 +258,27 @@ def check_to_stop(engine: Engine, host: DesiredHost) -> None:
         if any(daemon.type == "mon" for daemon in gone) and not quorum_without(snapshot, absent):
             raise Conflict(f"Without {host.name} the monitors of {snapshot.name} would lose quorum")
         numbers = sorted(int(daemon.id) for daemon in gone if daemon.type == "osd")
-        told = ok_to_stop(engine.cluster_of(fsid).view, numbers) if numbers else None
-        if told is not None and not told.ok_to_stop:
-            raise Conflict(told.reason or f"Data would not be available without {host.name}")
+        verdict = ok_to_stop(engine.cluster_of(fsid).view, numbers) if numbers else None
+        if verdict is not None and not verdict.ok_to_stop:
+            raise Conflict(verdict.reason or f"Data would not be available without {host.name}")
 
 
 def exit_maintenance(engine: Engine, host: DesiredHost) -> None:
-    """Its daemons are started again."""
     host.maintenance = False
     engine.save_host(host)
 
 
 def remove(engine: Engine, host: DesiredHost, force: bool) -> None:
-    """Raises Conflict while daemons are there. `force`: of a host that is dead, with all it had."""
+    """Raises Conflict while it has daemons. `force` removes a dead host with its daemons."""
     in_contact = engine.hosts.is_in_contact(host.minion_id)
     for fsid in host.clusters:
         snapshot = engine.snapshot(fsid)
         names = [daemon.name for daemon in snapshot.hosts[host.name].daemons(fsid)]
         names += [f"osd.{osd_id}" for osd_id in osds_on(snapshot, host.name)]
         if names and (in_contact or not force):
-            told = ", ".join(sorted(set(names))[:5])
-            cure = "drain it first" if in_contact else "if it will never come back, use force"
-            raise Conflict(f"{host.name} still has {told}: {cure}")
+            listed = ", ".join(sorted(set(names))[:5])
+            remedy = "drain it first" if in_contact else "if it will never come back, use force"
+            raise Conflict(f"{host.name} still has {listed}: {remedy}")
     if not host.clusters:
         engine.hosts.drop(host)
         return

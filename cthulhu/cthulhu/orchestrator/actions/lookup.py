@@ -44,8 +44,7 @@ def require_online(host: HostState) -> None:
 
 def find_daemon(snapshot: ClusterSnapshot, name: str) -> tuple[HostState, DaemonReport]:
     """Raises NotFound."""
-    for host in snapshot.hosts.values():
-        for daemon in host.daemons(snapshot.fsid):
-            if daemon.name == name:
-                return host, daemon
+    for host, daemon in snapshot.all_daemons():
+        if daemon.name == name:
+            return host, daemon
     raise NotFound.of("daemon", name)

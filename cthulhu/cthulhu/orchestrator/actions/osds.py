@@ -1,4 +1,4 @@
-"""OSDs: made of a disk, removed, replaced."""
+"""Creating, removing and replacing OSDs."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from ..reports import identity_of
 from ..scheduler import matching
 from ..snapshot import ClusterSnapshot, HostState
 from ..specs import DriveGroupSpec
-from ..steps.access import why_not_yet
+from ..steps.access import why_unavailable
 from ..steps.osds import choice_on, create
 from ..steps.packages import install
 from ..steps.removals import Phase, changing_steps, phase_of
@@ -30,8 +30,8 @@ from ..steps.replacements import has_room
 from .disks import disk_of
 from .lookup import require_online
 
-STEP_PATIENCE = 10.0
-"""Seconds for which the end of a removal waits for its step that is under way."""
+STEP_TIMEOUT = 10.0
+"""Seconds that stopping a removal waits for its running step."""
 
 
 def remove(
@@ -60,7 +60,7 @@ def _removal(
         raise NotFound(f"There is no osd.{given}")
     if any(removal.osd_id == osd_id for removal in snapshot.removals):
         raise Conflict(f"osd.{osd_id} is being removed already", field="osd")
-    host = home_of(snapshot, osd_id)
+    host = host_of(snapshot, osd_id)
     if host is None:
         raise Conflict(
             f"osd.{osd_id} is on no host that Calamari manages: add its host first", field="osd"
@@ -72,7 +72,7 @@ def _removal(
     )
     if layout is None and disk and not disk.lvs:
         layout = OsdLayout(osd.uuid)
-    daemon = next((d for d in host.daemons(fsid) if d.name == f"osd.{osd_id}"), None)
+    daemon = snapshot.daemon(host.name, f"osd.{osd_id}")
     node = snapshot.osd_map.osd_node_by_id.get(osd_id)
     replace = bool(attributes.get("replace", False))
     removal = OsdRemoval(
@@ -98,16 +98,16 @@ def _removal(
 def halted(
     engine: Engine, fsid: str, removals: Sequence[OsdRemoval], wait: bool = True
 ) -> Iterator[None]:
-    """Within, nothing is done to these OSDs, so the map tells what there is to undo. Raises Conflict."""
+    """Block steps on these OSDs, so that the map shows what to undo. Raises Conflict."""
     keys = {key for removal in removals for key in changing_steps(removal)}
-    deadline = time.monotonic() + STEP_PATIENCE
+    deadline = time.monotonic() + STEP_TIMEOUT
     with engine.reconciler(fsid).passing:
         for request in engine.requests.under_way(fsid):
             while request.plan.note.get("step") in keys and not request.finished:
                 if not wait or time.monotonic() > deadline:
                     raise Conflict(
-                        f"The request '{request.plan.headline}' is in progress: wait for it or cancel it,"
-                        " then try again"
+                        f"The request '{request.plan.headline}' is in progress: wait for it or"
+                        " cancel it, then try again"
                     )
                 gevent.sleep(0.05)
         yield
@@ -117,16 +117,16 @@ def is_gone(snapshot: ClusterSnapshot, removal: OsdRemoval) -> bool:
     return phase_of(snapshot, removal) not in (Phase.DRAINING, Phase.STOPPING, Phase.ENDING)
 
 
-def stay(engine: Engine, removal: OsdRemoval, caller: Caller) -> str | None:
-    """End a removal; what was marked out is marked in again. Returns the request that does it.
-
-    Raises Conflict when the OSD is gone already, or something that is done to it does not end.
-    """
+def stop_removal(engine: Engine, removal: OsdRemoval, caller: Caller) -> str | None:
+    """Mark the OSD in again if it is out, and return that request. Raises Conflict if the OSD is
+    already removed, or a step on it does not finish."""
     with halted(engine, removal.fsid, [removal]):
         snapshot = engine.snapshot(removal.fsid)
         gone = is_gone(snapshot, removal)
         if gone and not removal.replace:
-            raise Conflict(f"osd.{removal.osd_id} is already removed: its removal cannot be stopped")
+            raise Conflict(
+                f"osd.{removal.osd_id} is already removed: its removal cannot be stopped"
+            )
         engine.drop_removal(removal)
     host = snapshot.hosts.get(removal.host)
     if removal.zap and not gone and host and host.report:
@@ -142,7 +142,7 @@ def stay(engine: Engine, removal: OsdRemoval, caller: Caller) -> str | None:
 
 
 def choose_disk(engine: Engine, removal: OsdRemoval, path: str) -> OsdRemoval:
-    """Say which disk replaces the old one. Raises Invalid, Conflict."""
+    """Set the replacement disk. Raises Invalid, Conflict."""
     if not removal.replace:
         raise Conflict(f"osd.{removal.osd_id} is not to be replaced")
     snapshot = engine.snapshot(removal.fsid)
@@ -154,10 +154,10 @@ def choose_disk(engine: Engine, removal: OsdRemoval, path: str) -> OsdRemoval:
     return removal
 
 
-def make(
+def create_osd(
     engine: Engine, fsid: str, host_name: str, new: NewOsd, service: str, caller: Caller
 ) -> str:
-    """Make an OSD of a disk now; returns the request. Raises NotFound, Invalid, Conflict."""
+    """Returns the request. Raises NotFound, Invalid, Conflict."""
     snapshot = engine.snapshot(fsid)
     host = _reporting(snapshot, host_name)
     require_online(host)
@@ -181,7 +181,7 @@ def create_from(
     snapshot, requests, found = engine.snapshot(fsid), [], False
     replaced = {removal.osd_id: removal for removal in snapshot.removals if removal.replace}
     for host in matching(group.placement, list(snapshot.hosts.values())):
-        if why := why_not_yet(host):
+        if why := why_unavailable(host):
             report.append(why)
             continue
         choice = choice_on(snapshot, group, host)
@@ -189,10 +189,12 @@ def create_from(
         for new in choice.osds:
             found = True
             report.append(f"Creating an OSD on {host.name}:{new.data}")
-            if new.id is not None and new.id in replaced:  # its replacement goes on with this disk
+            if new.id is not None and new.id in replaced:  # the replacement uses this disk
                 choose_disk(engine, replaced[new.id], new.data)
             else:
-                requests.append(make(engine, fsid, host.name, new, group.service_name(), caller))
+                requests.append(
+                    create_osd(engine, fsid, host.name, new, group.service_name(), caller)
+                )
     if not found:
         raise Invalid("\n".join(["No OSD can be created", *(report or ["No host matches"])]))
     return requests
@@ -209,10 +211,10 @@ def _cannot_be_used(disk: Device) -> Conflict:
     return Conflict(f"{disk.path} cannot be used: {', '.join(disk.rejected_reasons)}", field="disk")
 
 
-def home_of(snapshot: ClusterSnapshot, osd_id: int) -> HostState | None:
-    """The host whose agent has that OSD, or below whose bucket it is."""
-    for host in snapshot.hosts.values():
-        if any(daemon.name == f"osd.{osd_id}" for daemon in host.daemons(snapshot.fsid)):
+def host_of(snapshot: ClusterSnapshot, osd_id: int) -> HostState | None:
+    """The host that reports the OSD, or whose CRUSH bucket holds it."""
+    for host, daemon in snapshot.all_daemons():
+        if daemon.name == f"osd.{osd_id}":
             return host
     nodes = snapshot.osd_map.tree.nodes if snapshot.osd_map else ()
     names = [node.name for node in nodes if osd_id in node.children]

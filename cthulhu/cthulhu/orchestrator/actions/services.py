@@ -1,4 +1,4 @@
-"""Services: wanted, changed, and given up."""
+"""Validating, applying and removing service specs."""
 
 from __future__ import annotations
 
@@ -19,22 +19,22 @@ from ..snapshot import AppliedSpec, ClusterSnapshot, HostState, service_of
 from ..specs import DriveGroupSpec, ServiceSpec, read_specs
 
 ALWAYS = ("mon", "mgr")
-"""Without these there is no cluster."""
+"""Services that cannot be removed."""
 
 
 def checked(given: dict[str, Any] | str) -> ServiceSpec:
-    """Of a specification's members, or of the YAML that somebody wrote. Raises SpecInvalid, Invalid."""
+    """Parse and validate a spec, given as a dict or as YAML. Raises SpecInvalid, Invalid."""
     spec = _read(given) if isinstance(given, str) else ServiceSpec.from_json(given)
     kind = type_of(spec.service_type)
     if kind.needs_service_id and not spec.service_id:
         raise Invalid(f"A service of type {kind.name} needs a name", field="service_id")
     spec.validate()
-    _check_honoured(spec, kind)
+    _check_supported(spec, kind)
     return spec
 
 
-def _check_honoured(spec: ServiceSpec, kind: DaemonType) -> None:
-    """What the daemons would not be told is refused. Raises Invalid."""
+def _check_supported(spec: ServiceSpec, kind: DaemonType) -> None:
+    """Refuse options that would have no effect. Raises Invalid."""
     if spec.config and (kind.on_disk or not isinstance(kind, CephDaemonType)):
         raise Invalid(
             f"A service of type {kind.name} has no section of its own in Ceph's configuration:"
@@ -49,7 +49,8 @@ def _check_honoured(spec: ServiceSpec, kind: DaemonType) -> None:
         if given[name] != usual.get(name):
             known = ", ".join(kind.options) or "none"
             raise Invalid(
-                f"Calamari does not support `{name}` for {kind.name}: leave it out. Its options: {known}",
+                f"Calamari does not support `{name}` for {kind.name}: leave it out."
+                f" Its options: {known}",
                 field=name,
             )
     for name, why in kind.objections(given).items():
@@ -59,7 +60,7 @@ def _check_honoured(spec: ServiceSpec, kind: DaemonType) -> None:
 def check_hosts(
     snapshot: ClusterSnapshot, spec: ServiceSpec, coming: Set[str] = frozenset()
 ) -> None:
-    """A misspelt host would take the daemon from the one that was meant. Raises Invalid."""
+    """A misspelt host name would remove the daemon from the intended host. Raises Invalid."""
     known = {*coming, *snapshot.hosts, *(host.desired.fqdn for host in snapshot.hosts.values())}
     for asked in spec.placement.hosts or ():
         if asked.hostname not in known:
@@ -87,20 +88,20 @@ def refuse_previews(specs: Sequence[ServiceSpec]) -> None:
 
 def store(engine: Engine, fsid: str, spec: ServiceSpec, caller: Caller) -> bool:
     """Make a validated spec the desired state; returns whether that changed anything."""
-    name, told = spec.service_name(), spec.to_json()
+    name, data = spec.service_name(), spec.to_json()
     known = next((w for w in engine.services(fsid) if w.name == name), None)
     if known is not None:
-        told = with_secrets(told, known.service.spec)
-    if known is not None and known.service.spec == told and not known.service.deleting:
+        data = with_secrets(data, known.service.spec)
+    if known is not None and known.service.spec == data and not known.service.deleting:
         return False
     created = known.service.created_at if known else now()
-    service = DesiredService(fsid, name, told, created, now(), caller.user)
+    service = DesiredService(fsid, name, data, created, now(), caller.user)
     engine.save_service(service)
     return True
 
 
 def with_secrets(given: Any, known: Any) -> Any:
-    """Secrets are shown as `(hidden)`: one that comes back so is the one that is known."""
+    """Replace each `(hidden)` with the stored secret."""
     if isinstance(given, dict) and isinstance(known, dict):
         return {key: with_secrets(value, known.get(key)) for key, value in given.items()}
     if isinstance(given, list) and isinstance(known, list):
@@ -112,11 +113,11 @@ def with_secrets(given: Any, known: Any) -> Any:
 
 
 def remove(engine: Engine, fsid: str, name: str, caller: Caller) -> AppliedSpec:
-    """Its daemons go, then itself. OSDs stay. Raises NotFound, Conflict."""
-    wish = engine.service(fsid, name)
+    """Remove its daemons, then the spec. OSDs stay. Raises NotFound, Conflict."""
+    applied = engine.service(fsid, name)
     if name in ALWAYS:
         raise Conflict(f"A cluster cannot be without {name}: change its placement instead")
-    service = wish.service
+    service = applied.service
     service.deleting, service.changed_at, service.changed_by = True, now(), caller.user
     return engine.save_service(service)
 
@@ -151,7 +152,7 @@ class ServiceStatus:
 def statuses(snapshot: ClusterSnapshot) -> dict[str, ServiceStatus]:
     """By name. A daemon of no service counts for the service that is named as its type."""
     specs = {applied.name: applied for applied in snapshot.services}
-    daemons = [daemon for host in snapshot.hosts.values() for daemon in host.daemons(snapshot.fsid)]
+    daemons = [daemon for _, daemon in snapshot.all_daemons()]
     found = {}
     for name in sorted(specs.keys() | {service_of(it) or it.type for it in daemons}):
         kind, _, identifier = name.partition(".")

@@ -24,7 +24,7 @@ def validate(
     for spec in (it for it in specs if isinstance(it, HostSpec)):
         spec.validate()
         known = snapshot.hosts.get(spec.hostname)
-        host = known.desired if known else hosts.newcomer(engine, spec.hostname, caller)
+        host = known.desired if known else hosts.candidate(engine, spec.hostname, caller)
         hosts.check(host, hosts.attributes_of(spec))
         members.append((spec, host))
     coming = {name for _, host in members for name in (host.name, host.fqdn)}
@@ -36,7 +36,8 @@ def validate(
 def plan(
     engine: Engine, fsid: str, specs: Sequence[AnySpec], caller: Caller, without: Sequence[str] = ()
 ) -> list[ServicePlanRow]:
-    """What `apply` would do for each service, with the hosts `without` drained. Raises as `apply`."""
+    """What `apply` would do for each service, with the hosts `without` drained. Raises as
+    `apply`."""
     _, checked = validate(engine, fsid, specs, caller)
     snapshot = drained(engine.snapshot(fsid), set(without))
     return [preview(snapshot, spec) for spec in checked]

@@ -1,4 +1,4 @@
-"""Upgrades: begun, paused, resumed and stopped; what one would do, and how far it is."""
+"""Starting, pausing, resuming and stopping upgrades, and their status."""
 
 from __future__ import annotations
 
@@ -18,13 +18,13 @@ from ..unmanaged_hosts import with_unmanaged
 
 
 class UpgradeRow(msgspec.Struct):
-    """An upgrade of Ceph that is under way."""
+    """A Ceph upgrade in progress."""
 
     version: str
     done: int
     """Daemons that have been restarted"""
     left: list[str]
-    """Those still to do, in their order"""
+    """Daemons still to upgrade, in order"""
     paused: bool
     why: str
     """Why it is paused, or what it waits for"""
@@ -49,7 +49,7 @@ def row_of(engine: Engine, snapshot: ClusterSnapshot) -> UpgradeRow | None:
 def check_version(
     engine: Engine, snapshot: ClusterSnapshot, version: str, field: str = "version"
 ) -> None:
-    """Whether the cluster may go to this version. Raises Invalid, Conflict."""
+    """Raises Invalid or Conflict unless the cluster may be upgraded to this version."""
     versions.check(snapshot, version, field)
     if others := sorted(
         with_unmanaged(snapshot, engine.hosts.servers).hosts.keys() - snapshot.hosts.keys()
@@ -74,7 +74,7 @@ def checked(
     known = {
         "types": set(steps.ORDER),
         "hosts": {name for names in places.values() for name in names},
-        "services": {wish.name for wish in snapshot.services},
+        "services": {applied.name for applied in snapshot.services},
     }
     lists = {key: list(given.get(key) or ()) for key in known}
     for key, names in lists.items():
@@ -96,7 +96,8 @@ def checked(
     for _, daemon in steps.outdated(snapshot, version):
         if daemon.version and daemon.name not in chosen and steps.ORDER.index(daemon.type) < last:
             raise Invalid(
-                f"{daemon.name} has to be upgraded before these: the order is {', '.join(steps.ORDER)}",
+                f"{daemon.name} has to be upgraded before these:"
+                f" the order is {', '.join(steps.ORDER)}",
                 field="types",
             )
     return {**upgrade, "limit": given.get("limit")}
@@ -117,8 +118,8 @@ def start(engine: Engine, fsid: str, given: Mapping[str, Any]) -> None:
     engine.save_cluster(cluster)
 
 
-def steer(engine: Engine, fsid: str, verb: str, user: str) -> None:
-    """`pause`, `resume` or `stop`; the step that is under way goes on. Raises Conflict."""
+def control(engine: Engine, fsid: str, verb: str, user: str) -> None:
+    """`pause`, `resume` or `stop`; the step that is in progress goes on. Raises Conflict."""
     cluster = engine.cluster(fsid)
     if cluster.upgrade is None:
         raise Conflict("No upgrade is in progress")

@@ -1,4 +1,4 @@
-"""CalamariOrchestrator: the interface of Ceph's orchestrators, answered by our own engine."""
+"""Ceph's orchestrator interface, implemented on the Engine."""
 
 from __future__ import annotations
 
@@ -13,14 +13,14 @@ __all__ = ["CalamariOrchestrator"]
 
 
 class CalamariOrchestrator(ServiceAdapter, DaemonAdapter, UpgradeAdapter):
-    """One cluster's."""
+    """For one cluster."""
 
     def available(self) -> tuple[bool, str, dict[str, Any]]:
-        """Out of what is known: asks nobody."""
+        """Uses cached state only."""
         why = self._engine.hosts.gateway.error
         if why is not None:
             return False, f"Calamari cannot reach its hosts: {why}", {}
-        snapshot = self._seen()
+        snapshot = self._full_snapshot()
         online = sum(host.online for host in snapshot.hosts.values())
         if not online or not snapshot.current:
             return (

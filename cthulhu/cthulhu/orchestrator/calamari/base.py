@@ -1,4 +1,4 @@
-"""What all answers of CalamariOrchestrator have in common: completions, and errors as callers know them."""
+"""Completions and error translation for the adapters."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ class HasEngine(Protocol):
 
 
 class AdapterBase(Orchestrator):
-    """Speaks of one cluster, for one caller. `mgr` is told of the progress of changes."""
+    """For one cluster and one caller. `mgr` receives progress events."""
 
     def __init__(
         self, manager: HasEngine, fsid: str, caller: Caller, mgr: CephManager | None = None
@@ -50,8 +50,7 @@ class AdapterBase(Orchestrator):
     def _snapshot(self) -> ClusterSnapshot:
         return self._engine.snapshot(self.fsid)
 
-    def _seen(self) -> ClusterSnapshot:
-        """With the hosts that only report."""
+    def _full_snapshot(self) -> ClusterSnapshot:
         return self._engine.full_snapshot(self.fsid)
 
     def _host(self, name: str) -> HostState:
@@ -63,14 +62,14 @@ class AdapterBase(Orchestrator):
     def _write(
         self, message: str, change: Callable[[], T], progress: Callable[[], float]
     ) -> Completion[T]:
-        """`change` writes down what is wanted; `progress` tells how much of it is so, from 0 to 1."""
+        """`change` stores the desired state; `progress` returns a fraction from 0 to 1."""
         reference = ProgressReference(message, self.mgr, lambda: self._read(progress))
         return Completion(
             value=None, on_complete=lambda _: translate_errors(change), progress_reference=reference
         )
 
     def _ask(self, message: str, submit: Callable[[], Sequence[str]], answer: T) -> Completion[T]:
-        """`submit` returns the requests that do it; they may take their time."""
+        """`submit` returns the ids of the requests whose progress is followed."""
         requests: list[str] = []
 
         def change() -> T:
@@ -90,7 +89,7 @@ class AdapterBase(Orchestrator):
 
 
 def translate_errors(answer: Callable[[], T]) -> T:
-    """The answer. Raises OrchestratorError instead of our own errors."""
+    """Turns a CalamariError into an OrchestratorError."""
     try:
         return answer()
     except CalamariError as error:
@@ -100,13 +99,13 @@ def translate_errors(answer: Callable[[], T]) -> T:
 
 
 def in_background(work: Callable[[], T]) -> Completion[T]:
-    """For what takes seconds: the completion has its result when the work has ended."""
+    """For slow calls: the completion gets its result when `work` returns."""
     completion: Completion[T] = Completion()
 
     def run() -> None:
         try:
             result = translate_errors(work)
-        except Exception as error:  # whoever waits for the completion is told
+        except Exception as error:  # passed on to the completion
             completion.fail(error)
         else:
             completion.finalize(result)

@@ -1,4 +1,4 @@
-"""Daemons: listed, started, stopped, made and removed one by one."""
+"""The daemon methods of the orchestrator interface."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ from ..interface.services import ACTIONS, daemon_named
 from ..reports import DaemonReport
 from ..snapshot import HostState, service_of
 from ..specs import DriveGroupSpec, ServiceSpec
-from ..steps.daemon_actions import WORDS
+from ..steps.daemon_actions import VERB_HEADLINES
 from .base import translate_errors
 from .osds import OsdAdapter
 
 VERBS = {**{action: action for action in ACTIONS}, "reconfig": "reconfigure"}
-"""Actions of the interface to those of ours."""
+"""The interface's action names to Calamari's."""
 
 
 class DaemonAdapter(OsdAdapter):
@@ -35,21 +35,15 @@ class DaemonAdapter(OsdAdapter):
         refresh: bool = False,
     ) -> Completion[list[DaemonDescription]]:
         """Hosts report each change within seconds, so there is nothing to refresh."""
-        wanted = (service_name, daemon_type, daemon_id, host)
+        desired = (service_name, daemon_type, daemon_id, host)
 
         def found() -> Iterator[DaemonDescription]:
-            for there, daemon in self._daemons():
-                told = (service_of(daemon) or daemon.type, daemon.type, daemon.id, there.name)
-                if all(want in (None, is_) for want, is_ in zip(wanted, told, strict=True)):
+            for there, daemon in self._full_snapshot().all_daemons():
+                fields = (service_of(daemon) or daemon.type, daemon.type, daemon.id, there.name)
+                if all(asked in (None, has) for asked, has in zip(desired, fields, strict=True)):
                     yield _description(there, daemon)
 
         return self._read(lambda: list(found()))
-
-    def _daemons(self) -> Iterator[tuple[HostState, DaemonReport]]:
-        snapshot = self._seen()
-        for host in snapshot.hosts.values():
-            for daemon in host.daemons(snapshot.fsid):
-                yield host, daemon
 
     def daemon_action(
         self,
@@ -63,13 +57,13 @@ class DaemonAdapter(OsdAdapter):
         """Refused while data or the quorum would not be available without the daemon."""
         name, verb = daemon_named(daemon_name, image, daemon_type, daemon_id), _verb(action)
         return self._ask(
-            f"{WORDS[verb]} {name}",
+            f"{VERB_HEADLINES[verb]} {name}",
             lambda: [daemons.act(self._engine, self.fsid, name, verb, self.caller)],
             f"Scheduled to {action} {name}",
         )
 
     def remove_daemons(self, names: list[str]) -> Completion[list[str]]:
-        """A service that is managed gets others instead."""
+        """A managed service deploys replacements."""
         return self._ask(
             f"Removing {', '.join(names)}",
             lambda: daemons.act_on_all(self._engine, self.fsid, names, "remove", self.caller),
@@ -88,7 +82,7 @@ class DaemonAdapter(OsdAdapter):
     def service_action(self, action: str, service_name: str) -> Completion[list[str]]:
         """Start and stop act on all daemons at once; the others are rolling."""
         engine, verb = self._engine, _verb(action)
-        message = f"{WORDS[verb]} {service_name}"
+        message = f"{VERB_HEADLINES[verb]} {service_name}"
         if verb not in ("start", "stop"):
             return self._enqueue(
                 message, lambda: daemons.roll(engine, self.fsid, service_name, verb)
@@ -104,19 +98,19 @@ class DaemonAdapter(OsdAdapter):
     def _enqueue(
         self, message: str, find: Callable[[], list[DaemonAction]]
     ) -> Completion[list[str]]:
-        errands: list[DaemonAction] = []
+        actions: list[DaemonAction] = []
 
         def change() -> list[str]:
-            errands.extend(find())
+            actions.extend(find())
             return [
                 f"Scheduled to {each['verb']} {each.get('daemon') or each['service']}"
                 f" on host '{each['host']}'"
-                for each in errands
+                for each in actions
             ]
 
         def progress() -> float:
             left = self._engine.cluster(self.fsid).daemon_actions
-            return sum(errand not in left for errand in errands) / len(errands)
+            return sum(action not in left for action in actions) / len(actions)
 
         return self._write(message, change, progress)
 

@@ -1,4 +1,4 @@
-"""Hosts and their disks."""
+"""The host and inventory methods of the orchestrator interface."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ from .base import AdapterBase, in_background, lines
 
 class HostAdapter(AdapterBase):
     def add_host(self, host_spec: HostSpec | str) -> Completion[str]:
-        """A host that is there already takes over the address, labels and location."""
+        """Updates the address, labels and location of an existing host."""
         spec = HostSpec(hostname=host_spec) if isinstance(host_spec, str) else host_spec
         return self._write(
             f"Adding host {spec.hostname}",
@@ -44,7 +44,7 @@ class HostAdapter(AdapterBase):
     def remove_host(self, host: str, force: bool = False, offline: bool = False) -> Completion[str]:
         if offline and not force:
             raise OrchestratorValidationError(
-                f"The daemons of {host} would be treated as lost. Add `force` if it will never come back"
+                f"The daemons of {host} would be lost. Add `force` if it will never come back"
             )
 
         def remove() -> str:
@@ -56,7 +56,7 @@ class HostAdapter(AdapterBase):
         )
 
     def drain_host(self, hostname: str, force: bool = False) -> Completion[str]:
-        """Nothing is lost by it, so there is nothing to force."""
+        """Draining loses no data, so `force` is ignored."""
 
         def drain() -> str:
             host = self._host(hostname)
@@ -73,7 +73,7 @@ class HostAdapter(AdapterBase):
         return self._write(f"Draining host {hostname}", drain, progress)
 
     def get_hosts(self) -> Completion[list[HostSpec]]:
-        return self._read(lambda: [_spec(host) for host in self._seen().hosts.values()])
+        return self._read(lambda: [_spec(host) for host in self._full_snapshot().hosts.values()])
 
     def update_host_addr(self, host: str, addr: str) -> Completion[str]:
         text = f"Updated host '{host}' addr to '{addr}'"
@@ -94,13 +94,12 @@ class HostAdapter(AdapterBase):
         return self._read(remove)
 
     def _update(self, host: str, attributes: dict[str, Any], text: str) -> str:
-        """Effective at once: what follows from it is the services' business."""
         hosts.update(self._engine, self._host(host).desired, attributes)
         return text
 
     def get_facts(self, hostname: str | None = None) -> Completion[list[dict[str, Any]]]:
         def facts() -> list[dict[str, Any]]:
-            seen = self._seen().hosts
+            seen = self._full_snapshot().hosts
             found = [seen.get(hostname) or self._host(hostname)] if hostname else seen.values()
             return [_facts(host) for host in found]
 
@@ -115,8 +114,8 @@ class HostAdapter(AdapterBase):
 
     def enter_host_maintenance(self, hostname: str, force: bool = False) -> Completion[str]:
         def enter() -> str:
-            wanted = self._host(hostname).desired
-            hosts.enter_maintenance(self._engine, wanted, force)
+            desired = self._host(hostname).desired
+            hosts.enter_maintenance(self._engine, desired, force)
             return f"Host {hostname} enters maintenance mode"
 
         def progress() -> float:
@@ -137,7 +136,6 @@ class HostAdapter(AdapterBase):
         )
 
     def rescan_host(self, hostname: str) -> Completion[str]:
-        """New disks appear in the inventory."""
         headline = f"Rescanning the disks of {hostname}"
         return self._ask(
             headline,
@@ -148,13 +146,13 @@ class HostAdapter(AdapterBase):
     def get_inventory(
         self, host_filter: InventoryFilter | None = None, refresh: bool = False
     ) -> Completion[list[InventoryHost]]:
-        """With `refresh` the hosts look at their disks anew. One that does not answer has its last
+        """With `refresh`, hosts rescan their disks; one that does not answer keeps its last
         report."""
-        wanted = host_filter or InventoryFilter()
+        desired = host_filter or InventoryFilter()
 
         def hosts_now() -> list[HostState]:
             known = self._snapshot().hosts.values()
-            return [host for host in known if wanted.takes(host.name, host.desired.labels)]
+            return [host for host in known if desired.takes(host.name, host.desired.labels)]
 
         def inventory() -> list[InventoryHost]:
             return [_inventory(host) for host in hosts_now()]
@@ -174,7 +172,7 @@ class HostAdapter(AdapterBase):
 
 def _spec(host: HostState) -> HostSpec:
     reported = host.report.address if host.report else ""
-    status = "" if host.managed else "unmanaged"
+    status = "" if host.managed else "reports only"
     return HostSpec(
         hostname=host.name,
         addr=host.desired.addr or reported,

@@ -1,4 +1,4 @@
-"""OSDs: made, removed, replaced; and their disks."""
+"""The OSD and disk methods of the orchestrator interface."""
 
 from __future__ import annotations
 
@@ -18,13 +18,13 @@ LIGHTS = ("ident", "fault")
 
 class OsdAdapter(AdapterBase):
     def create_osds(self, drive_group: DriveGroupSpec) -> Completion[str]:
-        """Says of each disk what becomes of it. An id that is claimed comes back with its place."""
-        told: list[str] = []
+        """Reports the outcome for each disk. A claimed id keeps its CRUSH position."""
+        report: list[str] = []
 
         def submit() -> list[str]:
-            return osds.create_from(self._engine, self.fsid, drive_group, told, self.caller)
+            return osds.create_from(self._engine, self.fsid, drive_group, report, self.caller)
 
-        return self._ask("Creating OSDs", submit, told).then(lines)
+        return self._ask("Creating OSDs", submit, report).then(lines)
 
     def remove_osds(
         self,
@@ -55,14 +55,14 @@ class OsdAdapter(AdapterBase):
     def stop_remove_osds(self, osd_ids: list[str]) -> Completion[str]:
         def stop() -> str:
             for removal in self._removals(osd_ids):
-                osds.stay(self._engine, removal, self.caller)
+                osds.stop_removal(self._engine, removal, self.caller)
             return "Stopped OSD(s) removal"
 
         return self._read(stop)
 
     def _removals(self, osd_ids: list[str]) -> list[OsdRemoval]:
-        wanted = {str(osd) for osd in osd_ids}
-        return [removal for removal in self._snapshot().removals if str(removal.osd_id) in wanted]
+        desired = {str(osd) for osd in osd_ids}
+        return [removal for removal in self._snapshot().removals if str(removal.osd_id) in desired]
 
     def remove_osds_status(self) -> Completion[list[OsdRemovalStatus]]:
         def status() -> list[OsdRemovalStatus]:
@@ -106,8 +106,8 @@ class OsdAdapter(AdapterBase):
 
 
 def _status(snapshot: ClusterSnapshot, removal: OsdRemoval) -> OsdRemovalStatus:
-    told = snapshot.safe.get(removal.osd_id)
-    counted = re.search(r"(\d+) pgs", (told.reason or "") if told else "")
+    verdict = snapshot.safe.get(removal.osd_id)
+    counted = re.search(r"(\d+) pgs", (verdict.reason or "") if verdict else "")
     return OsdRemovalStatus(
         osd_id=removal.osd_id,
         hostname=removal.host,

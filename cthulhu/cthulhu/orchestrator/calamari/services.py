@@ -1,4 +1,4 @@
-"""Services: described, wanted, previewed and given up."""
+"""The service methods of the orchestrator interface."""
 
 from __future__ import annotations
 
@@ -22,21 +22,21 @@ class ServiceAdapter(HostAdapter):
         service_name: str | None = None,
         refresh: bool = False,
     ) -> Completion[list[ServiceDescription]]:
-        """Also of daemons that nobody wants: their services are shown as unmanaged."""
+        """Daemons without a spec are shown as unmanaged services."""
 
         def describe() -> list[ServiceDescription]:
             waits = {it.about: it.why for it in self._engine.reconciler(self.fsid).waits}
             return [
                 _description(status, waits.get(name))
-                for name, status in services.statuses(self._seen()).items()
+                for name, status in services.statuses(self._full_snapshot()).items()
                 if service_type in (None, status.spec.service_type) and service_name in (None, name)
             ]
 
         return self._read(describe)
 
     def apply(self, specs: Sequence[AnySpec], no_overwrite: bool = False) -> Completion[list[str]]:
-        """All of them are checked before the first is written down. With `preview_only` in one,
-        none is: `ceph orch apply --dry-run` calls this before `plan`, and does not mark hosts."""
+        """Validates all specs before storing any. If one has `preview_only`, none is stored:
+        `ceph orch apply --dry-run` calls this before `plan`, and does not mark host specs."""
         if any(isinstance(spec, ServiceSpec) and spec.preview_only for spec in specs):
             return self.plan(specs).then(lambda _: ["Nothing is changed by a preview"])
         names = [spec.service_name() for spec in specs if isinstance(spec, ServiceSpec)]
@@ -47,7 +47,9 @@ class ServiceAdapter(HostAdapter):
 
         def progress() -> float:
             snapshot = self._snapshot()
-            shares = [_share(snapshot, wish) for wish in snapshot.services if wish.name in names]
+            shares = [
+                _share(snapshot, applied) for applied in snapshot.services if applied.name in names
+            ]
             return sum(shares) / len(shares) if shares else 1.0
 
         return self._write(f"Updating {', '.join(names) or 'hosts'}", change, progress)
@@ -80,7 +82,7 @@ class ServiceAdapter(HostAdapter):
         return self.set_unmanaged_flag(value, service_name.partition(".")[0], service_name)
 
     def plan(self, spec: Sequence[AnySpec]) -> Completion[list[dict[str, Any]]]:
-        """Of services; hosts change nothing by themselves."""
+        """Host specs have no plan of their own."""
         return self._read(
             lambda: [_plan(row) for row in plan(self._engine, self.fsid, spec, self.caller)]
         )
@@ -88,8 +90,8 @@ class ServiceAdapter(HostAdapter):
     def preview_osdspecs(
         self, osdspec_name: str | None = "osd", osdspecs: list[DriveGroupSpec] | None = None
     ) -> Completion[list[dict[str, Any]]]:
-        """Of these, or of the one that is wanted under that name; `osd` means all."""
-        known = [wish.spec for wish in self._snapshot().services]
+        """Previews `osdspecs`, or else the stored spec of that name; `osd` means all."""
+        known = [applied.spec for applied in self._snapshot().services]
         groups = osdspecs or [
             spec
             for spec in known
@@ -99,7 +101,7 @@ class ServiceAdapter(HostAdapter):
         return self.plan(groups)
 
     def remove_service(self, service_name: str, force: bool = False) -> Completion[str]:
-        """Nothing that holds data goes with it, so there is nothing to force."""
+        """No data is removed, so `force` is ignored."""
 
         def remove() -> str:
             if service_name.startswith("ingress."):
@@ -111,7 +113,7 @@ class ServiceAdapter(HostAdapter):
         return self._write(
             f"Removing {service_name}",
             remove,
-            lambda: float(self._snapshot().wish(service_name) is None),
+            lambda: float(self._snapshot().service(service_name) is None),
         )
 
 
@@ -140,11 +142,11 @@ def _description(status: services.ServiceStatus, wait: str | None) -> ServiceDes
     )
 
 
-def _share(snapshot: ClusterSnapshot, wish: AppliedSpec) -> float:
-    """How much of a service is as it is wanted."""
-    plan = preview(snapshot, wish.spec)
+def _share(snapshot: ClusterSnapshot, applied: AppliedSpec) -> float:
+    """The fraction of a service that matches its spec."""
+    plan = preview(snapshot, applied.spec)
     changes = len(plan.adds) + len(plan.removes) + len(plan.osds)
-    daemons = snapshot.daemons(wish.name)
+    daemons = snapshot.daemons(applied.name)
     running = sum(daemon.state == "running" for _, daemon in daemons)
     return running / (len(daemons) + changes) if daemons or changes else 1.0
 

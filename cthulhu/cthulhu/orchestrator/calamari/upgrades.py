@@ -1,4 +1,4 @@
-"""Upgrades, by the hosts' own packages."""
+"""The upgrade methods of the orchestrator interface. Upgrades use the hosts' packages."""
 
 from __future__ import annotations
 
@@ -83,18 +83,18 @@ class UpgradeAdapter(AdapterBase):
         return self._write(f"Upgrading to {version}", start, progress)
 
     def upgrade_pause(self) -> Completion[str]:
-        return self._steer("pause", "Paused the upgrade")
+        return self._control("pause", "Paused the upgrade")
 
     def upgrade_resume(self) -> Completion[str]:
-        return self._steer("resume", "Resumed the upgrade")
+        return self._control("resume", "Resumed the upgrade")
 
     def upgrade_stop(self) -> Completion[str]:
-        return self._steer("stop", "Stopped the upgrade")
+        return self._control("stop", "Stopped the upgrade")
 
-    def _steer(self, verb: str, words: str) -> Completion[str]:
+    def _control(self, verb: str, message: str) -> Completion[str]:
         return self._read(
-            lambda: upgrades.steer(self._engine, self.fsid, verb, self.caller.user)
-        ).then(lambda _: words)
+            lambda: upgrades.control(self._engine, self.fsid, verb, self.caller.user)
+        ).then(lambda _: message)
 
     def upgrade_status(self) -> Completion[UpgradeStatusSpec]:
         def status() -> UpgradeStatusSpec:

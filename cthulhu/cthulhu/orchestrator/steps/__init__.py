@@ -1,6 +1,5 @@
-"""The next steps towards what is wanted, one file for each concern.
+"""The reconciler's steps, one module per concern.
 
-Each has a function `steps(world)` that yields, in the order of their urgency, what can be done now
-and what is waited for. They change nothing, and follow from the ClusterSnapshot alone: whatever happened
-between two looks, the next one starts from what is there.
+Each has `steps(snapshot)`, which yields, most urgent first, what can be done now and what has to
+wait. It changes nothing, and depends on the snapshot alone.
 """

@@ -1,29 +1,29 @@
-"""Each host of a cluster has its ceph.conf and the keys with which daemons are made."""
+"""Gives each host of a cluster its ceph.conf and the keyrings to deploy daemons."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ..host_runner import Question
+from ..host_runner import PreliminaryCall
 from ..snapshot import ClusterSnapshot, HostState
 from .step import Finding, Wait, on_host
 
 
 def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
-    givers = [
+    donors = [
         host for host in snapshot.hosts.values() if host.online and host.has_access(snapshot.fsid)
     ]
-    givers.sort(key=lambda host: not any(d.type == "mon" for d in host.daemons(snapshot.fsid)))
+    donors.sort(key=lambda host: not any(d.type == "mon" for d in host.daemons(snapshot.fsid)))
     for host in snapshot.hosts.values():
         if host.desired.deleting or not is_needed(snapshot, host):
             continue
-        if why := why_not_yet(host):
+        if why := why_unavailable(host):
             yield Wait(host.name, why)
-        elif not givers:
-            yield Wait(host.name, _NO_GIVER)
+        elif not donors:
+            yield Wait(host.name, _NO_DONOR)
         else:
             assert host.report is not None
-            giver = givers[0]
+            donor = donors[0]
             yield on_host(
                 snapshot,
                 host,
@@ -33,8 +33,8 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
                 key=f"access {host.name}",
                 about=host.name,
                 resource="host",
-                first=Question(
-                    minion=giver.desired.minion_id,
+                first=PreliminaryCall(
+                    minion=donor.desired.minion_id,
                     function="ceph_daemon.give_access",
                     arguments={
                         "fsid": snapshot.fsid,
@@ -47,31 +47,29 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
 
 
 def is_needed(snapshot: ClusterSnapshot, host: HostState) -> bool:
-    """A host that has daemons already is adopted as it is, until there is something to do."""
+    """A host that already has daemons is left alone until there is something to do."""
     if host.has_access(snapshot.fsid):
         return False
-    return not host.daemons(snapshot.fsid) or _is_anything_wanted(snapshot)
+    return not host.daemons(snapshot.fsid) or _has_desired_state(snapshot)
 
 
-def _is_anything_wanted(snapshot: ClusterSnapshot) -> bool:
+def _has_desired_state(snapshot: ClusterSnapshot) -> bool:
     cluster = snapshot.cluster
-    return any(not wish.spec.unmanaged for wish in snapshot.services) or bool(
+    return any(not applied.spec.unmanaged for applied in snapshot.services) or bool(
         snapshot.removals or cluster.daemon_actions or cluster.upgrade or cluster.mgr_module
     )
 
 
-_NO_GIVER = (
+_NO_DONOR = (
     "No online host has a keyring to deploy daemons of this cluster: let Calamari manage a"
     " host with a monitor (calamari: manage: true in its minion's configuration), and add it first"
 )
 
 
-def why_not_yet(host: HostState) -> str:
-    """Why nothing can be done on a host now; empty when something can."""
+def why_unavailable(host: HostState) -> str:
+    """Why no step can run on the host now; empty if one can."""
     if host.report is None:
         return f"{host.name} has not yet reported whether it is managed"
     if not host.report.manage:
-        return (
-            f"{host.name} is not managed: set `calamari: manage: true` in its minion's configuration"
-        )
+        return f"{host.name} is not managed: set `calamari: manage: true` in its minion config"
     return "" if host.online else f"{host.name} does not report"

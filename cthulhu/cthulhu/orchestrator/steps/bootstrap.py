@@ -1,28 +1,30 @@
-"""A declared cluster begins with a monitor and a manager on one host. Nothing else is done before."""
+"""Bootstraps a declared cluster with one monitor and manager, before any other step."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ...aliases import BOOTSTRAP_HOST, BOOTSTRAP_STEP, BOOTSTRAPPED
 from ..addresses import address_of, why_no_address
 from ..snapshot import ClusterSnapshot
-from .access import why_not_yet
+from .access import why_unavailable
 from .monitors import mon_address, name_of
 from .step import Finding, Wait, on_host
 
-BORN = "born"
-
 
 def is_due(snapshot: ClusterSnapshot) -> bool:
-    return "cradle" in snapshot.cluster.policy and BORN not in snapshot.cluster.annotations
+    return (
+        BOOTSTRAP_HOST in snapshot.cluster.policy
+        and BOOTSTRAPPED not in snapshot.cluster.annotations
+    )
 
 
 def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
-    policy, mons = snapshot.cluster.policy, snapshot.wish("mon")
-    host = snapshot.hosts.get(policy["cradle"])
+    policy, mons = snapshot.cluster.policy, snapshot.service("mon")
+    host = snapshot.hosts.get(policy[BOOTSTRAP_HOST])
     if host is None or mons is None:
         yield Wait("mon", "No host can take the first monitor")
-    elif why := why_not_yet(host):
+    elif why := why_unavailable(host):
         yield Wait("mon", why)
     elif not (address := address_of(snapshot, host, within=mons.spec.networks)):
         yield Wait("mon", why_no_address(host, mons.spec.networks))
@@ -33,7 +35,7 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
             "address": begun.address if begun else mon_address(snapshot, host, address),
             "mgr": host.name.partition(".")[0],
             "version": policy.get("version"),
-            # Options of the managers' modules are known only once a manager runs
+            # Options of the mgr modules are known only once a manager runs
             "settings": {
                 who: {name: value for name, value in options.items() if "/" not in name}
                 for who, options in policy.get("config", {}).items()
@@ -41,6 +43,13 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
         }
         headline = f"Bootstrapping the cluster {snapshot.name} on {host.name}"
         step = on_host(
-            snapshot, host, "bootstrap", given, headline, key="birth", about="mon", mon_number=0
+            snapshot,
+            host,
+            "bootstrap",
+            given,
+            headline,
+            key=BOOTSTRAP_STEP,
+            about="mon",
+            mon_number=0,
         )
-        yield step.noting(BORN, host.name)
+        yield step.annotating(BOOTSTRAPPED, host.name)

@@ -1,6 +1,8 @@
-"""Every ceph.conf that Calamari has written names the monitors that there are. So do the others on
-managed hosts, once monitors come and go by Calamari; those are left alone for as long as they lead to
-the same monitors, however they spell them."""
+"""Keeps `mon_host` current in each ceph.conf that Calamari wrote.
+
+Once Calamari manages the monitors, it also updates other ceph.conf files on managed hosts, unless
+they already lead to the same monitors in another notation.
+"""
 
 from __future__ import annotations
 
@@ -37,21 +39,22 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
 
 
 def _are_changing(snapshot: ClusterSnapshot) -> bool:
-    """One monitor that answers is enough for the moment: hosts are told when all have come."""
-    if monitors.joining(snapshot) or any(key.startswith("mon ") for key in snapshot.doing):
+    """One reachable monitor is enough meanwhile, so hosts are updated after the last change."""
+    if monitors.joining(snapshot) or snapshot.has_step("mon "):
         return True
     return any(isinstance(found, Step) for found in monitors.steps(snapshot))
 
 
 def _are_managed(snapshot: ClusterSnapshot) -> bool:
     """An adopted cluster has a service `mon` too, which is unmanaged."""
-    wish = snapshot.wish("mon")
-    return wish is not None and (not wish.spec.unmanaged or snapshot.cluster.mons_made > 0)
+    applied = snapshot.service("mon")
+    return applied is not None and (not applied.spec.unmanaged or snapshot.cluster.mons_made > 0)
 
 
 def leads_to(mon_host: str, mons: Sequence[MonState]) -> bool:
-    """Whether it names each of these monitors, and nothing else. An address without a port stands for
-    both of Ceph's; a host name is taken for another address, as it cannot be resolved here."""
+    """Whether it names each of these monitors, and nothing else. An address without a port
+    stands for both of Ceph's; a host name is taken for another address, as it cannot be resolved
+    here."""
     entries = [
         {(ip, port)} if port else {(ip, each) for each in monitors.PORTS}
         for ip, port in addresses(mon_host)

@@ -1,4 +1,4 @@
-"""What is done once: a daemon is made, or those of a service are restarted one after the other."""
+"""Queued one-off actions: deploying a daemon, or a rolling restart of a service."""
 
 from __future__ import annotations
 
@@ -10,9 +10,9 @@ from ..snapshot import AppliedSpec, ClusterSnapshot
 from ..specs import ServiceSpec
 from . import daemons, monitors
 from .interruptions import key_of, when_safe
-from .step import Finding, Fulfilled, Wait, on_host
+from .step import Finding, Finished, Wait, on_host
 
-WORDS = {
+VERB_HEADLINES = {
     "start": "Starting",
     "stop": "Stopping",
     "restart": "Restarting",
@@ -24,25 +24,25 @@ WORDS = {
 
 
 def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
-    """Of each service the first errand: one that fails keeps the rest from failing, too."""
-    first = {errand["service"]: errand for errand in reversed(snapshot.cluster.daemon_actions)}
-    for errand in first.values():
-        yield from (_create if errand["verb"] == "create" else _restart)(snapshot, errand)
+    """Only the first action of each service, so that a failure does not spread."""
+    first = {action["service"]: action for action in reversed(snapshot.cluster.daemon_actions)}
+    for action in first.values():
+        yield from (_create if action["verb"] == "create" else _restart)(snapshot, action)
 
 
-def _create(snapshot: ClusterSnapshot, errand: DaemonAction) -> Iterator[Finding]:
-    known, host = snapshot.wish(errand["service"]), snapshot.hosts.get(errand["host"])
-    there = {(home.name, daemon.id) for home, daemon in snapshot.daemons(errand["service"])}
-    if f"{errand['service']} on {errand['host']}" in snapshot.doing:
-        return  # what the host reports of it may yet be taken back
+def _create(snapshot: ClusterSnapshot, action: DaemonAction) -> Iterator[Finding]:
+    known, host = snapshot.service(action["service"]), snapshot.hosts.get(action["host"])
+    there = {(home.name, daemon.id) for home, daemon in snapshot.daemons(action["service"])}
+    if f"{action['service']} on {action['host']}" in snapshot.in_progress:
+        return  # the deployment may still be rolled back
     if not known or known.service.deleting or not host or host.name in dict(there):
-        yield Fulfilled(errand)
+        yield Finished(action)
         return
-    wish = AppliedSpec(known.service, ServiceSpec.from_json(errand["spec"]))
-    asked = {each.hostname: each for each in wish.spec.placement.hosts or ()}
+    applied = AppliedSpec(known.service, ServiceSpec.from_json(action["spec"]))
+    asked = {each.hostname: each for each in applied.spec.placement.hosts or ()}
     place = Place(host, asked.get(host.name))
-    if wish.name != "mon":
-        yield from daemons.create(snapshot, wish, place, daemons.free_id(wish, place, there))
+    if applied.name != "mon":
+        yield from daemons.create(snapshot, applied, place, daemons.free_id(applied, place, there))
     elif (
         snapshot.current
         and all(mon.in_quorum for mon in snapshot.mons)
@@ -53,16 +53,16 @@ def _create(snapshot: ClusterSnapshot, errand: DaemonAction) -> Iterator[Finding
         yield Wait("mon", "No monitor is added until all others are in the quorum")
 
 
-def _restart(snapshot: ClusterSnapshot, errand: DaemonAction) -> Iterator[Finding]:
-    name, verb = errand["daemon"], errand["verb"]
-    daemon = snapshot.daemon(errand["host"], name)
-    if daemon is None or (daemon.state == "running" and daemon.pid != errand["pid"]):
-        yield Fulfilled(errand)
+def _restart(snapshot: ClusterSnapshot, action: DaemonAction) -> Iterator[Finding]:
+    name, verb = action["daemon"], action["verb"]
+    daemon = snapshot.daemon(action["host"], name)
+    if daemon is None or (daemon.state == "running" and daemon.pid != action["pid"]):
+        yield Finished(action)
     elif daemon.state == "starting":
         yield Wait(name, f"{name} is starting")
     else:
-        host = snapshot.hosts[errand["host"]]
-        headline = f"{WORDS[verb]} {name} on {host.name}"
+        host = snapshot.hosts[action["host"]]
+        headline = f"{VERB_HEADLINES[verb]} {name} on {host.name}"
         step = on_host(
             snapshot, host, verb, {"name": name}, headline, key=key_of(daemon), about=name
         )

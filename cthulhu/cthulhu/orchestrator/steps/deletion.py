@@ -1,5 +1,7 @@
-"""A cluster ends: first the daemons that use others, last the monitors, then all that is left on the
-hosts. No step needs the cluster to answer, and nothing else is done meanwhile."""
+"""Deletes a cluster: dependent daemons first, monitors last, then its files on the hosts.
+
+No step needs the cluster to respond, and no other step runs meanwhile.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +19,7 @@ def is_due(snapshot: ClusterSnapshot) -> bool:
 
 
 def is_done(snapshot: ClusterSnapshot) -> bool:
-    return not snapshot.doing and not any(steps(snapshot))
+    return not snapshot.in_progress and not any(steps(snapshot))
 
 
 def rank(kind: str) -> int:

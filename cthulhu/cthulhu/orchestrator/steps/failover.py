@@ -1,9 +1,9 @@
-"""A lost monitor is replaced.
+"""Replaces a lost monitor.
 
-    lost ─► another host passes the trial ─► it leaves the map ─► a new one joins (`monitors`)
+    preflight check on another host ─► removal from the monmap ─► a new one joins (`monitors`)
 
-In this order: a fourth in a map of three, of which one is dead, would need all others alive. Should
-its host come back, what the monitor left there is put aside.
+The order matters: adding a fourth to three, of which one is dead, would need all others alive. If
+the lost host comes back, the old monitor's data is moved aside.
 """
 
 from __future__ import annotations
@@ -14,21 +14,22 @@ from dataclasses import replace
 from ..scheduler import schedule
 from ..snapshot import DISMISSED, SUCCESSOR, AppliedSpec, ClusterSnapshot, MonState
 from . import monitors
-from .step import Finding, Fulfilled, Step, Wait, on_host
+from .step import Finding, Finished, Step, Wait, on_host
 
 
 def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
-    wish = snapshot.wish("mon")
-    if (
-        not snapshot.current
-        or not snapshot.mons
-        or any(key.startswith("mon ") for key in snapshot.doing)
-    ):
+    applied = snapshot.service("mon")
+    if not snapshot.current or not snapshot.mons or snapshot.has_step("mon "):
         return
     yield from _tidy(snapshot)
     lost = monitors.lost(snapshot)
-    if lost and wish is not None and not wish.spec.unmanaged and not monitors.joining(snapshot):
-        yield from _replace(snapshot, wish, lost[0])
+    if (
+        lost
+        and applied is not None
+        and not applied.spec.unmanaged
+        and not monitors.joining(snapshot)
+    ):
+        yield from _replace(snapshot, applied, lost[0])
 
 
 def _tidy(snapshot: ClusterSnapshot) -> Iterator[Finding]:
@@ -44,10 +45,10 @@ def _tidy(snapshot: ClusterSnapshot) -> Iterator[Finding]:
                 snapshot, host, "remove", given, headline, key=f"remains of mon.{name}", about="mon"
             )
         elif host is None and name not in out:
-            yield Fulfilled(key)
+            yield Finished(key)
 
 
-def _replace(snapshot: ClusterSnapshot, wish: AppliedSpec, mon: MonState) -> Iterator[Finding]:
+def _replace(snapshot: ClusterSnapshot, applied: AppliedSpec, mon: MonState) -> Iterator[Finding]:
     policy, key = snapshot.cluster.policy, SUCCESSOR + mon.name
     zone = snapshot.hosts[mon.host or ""].desired.location.get(policy.get("spread") or "")
     if zone and zone == policy.get("arbiter"):
@@ -57,7 +58,7 @@ def _replace(snapshot: ClusterSnapshot, wish: AppliedSpec, mon: MonState) -> Ite
     without = replace(
         snapshot, cluster=cluster, mons=[each for each in snapshot.mons if each is not mon]
     )
-    places = schedule(without, wish.spec, monitors.unfit_hosts(snapshot))
+    places = schedule(without, applied.spec, monitors.failed_hosts(snapshot))
     new = [
         place for place in places.chosen if all(place.host.name != m.host for m in snapshot.mons)
     ]
@@ -76,9 +77,9 @@ def _replace(snapshot: ClusterSnapshot, wish: AppliedSpec, mon: MonState) -> Ite
             if isinstance(found, Step) and found.mon_number is not None:
                 given = found.plan.note["first"]["arguments"]
                 headline = f"Checking whether {host.name} can replace mon.{mon.name}"
-                trial = on_host(
+                preflight = on_host(
                     snapshot, host, "trial", given, headline, key=found.key, about="mon"
                 )
-                yield trial.noting(key, host.name)
+                yield preflight.annotating(key, host.name)
             else:
                 yield found

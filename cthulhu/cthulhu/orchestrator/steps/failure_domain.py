@@ -4,8 +4,8 @@
             └──► several hosts: `host`, or what `osd_crush_chooseleaf_type` says
 
 Ceph reads that option only while its first monitor writes the first map, before there is a
-configuration database. So the rule is edited afterwards. Once the last state is reached, or somebody
-has given the rule other steps, it is never touched again.
+configuration database. So the rule is edited afterwards. Once the last state is reached, or
+somebody has given the rule other steps, it is never touched again.
 """
 
 from __future__ import annotations
@@ -20,48 +20,48 @@ from ...requests.crush_expectations import CrushRuleIs
 from ...requests.plan import Plan
 from ..snapshot import ClusterSnapshot
 from . import osds
-from .step import Finding, Fulfilled, Step, Wait, by_monitors
+from .step import Finding, Finished, Step, Wait, by_monitors
 
 KEY = "failure domain"
-"""Noted for as long as the rule is ours to change: `NEW`, the option's value, or `ONE_HOST`."""
+"""Annotation, while Calamari may change the rule: `NEW`, the option's value, or `ONE_HOST`."""
 NEW, ONE_HOST = "new", "one host"
 OPTION = "osd_crush_chooseleaf_type"
 RULE, OSD, HOST = "replicated_rule", "osd", "host"
 
 
-def initial_note(settings: Mapping[str, Mapping[str, Any]]) -> str:
-    """What to note of a cluster that is about to be bootstrapped with these options."""
+def initial_state(settings: Mapping[str, Mapping[str, Any]]) -> str:
+    """The annotation for a cluster that is about to be bootstrapped with these options."""
     return _option(settings) or NEW
 
 
 def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
     state = snapshot.cluster.annotations.get(KEY)
-    if state is None or not snapshot.current or not snapshot.osd_map or KEY in snapshot.doing:
+    if state is None or not snapshot.current or not snapshot.osd_map or KEY in snapshot.in_progress:
         return
     crush, rule = snapshot.osd_map.crush, snapshot.osd_map.rule_by_name.get(RULE)
     domain = _domain_of(rule) if rule else None
-    wanted = target(snapshot)
+    desired = target(snapshot)
     if rule is None or domain is None:
-        yield Fulfilled(KEY)
-    elif wanted is None:
+        yield Finished(KEY)
+    elif desired is None:
         yield Wait("osd", f"{OPTION} is not the number of a CRUSH bucket type: 0 is osd, 1 is host")
     elif state != ONE_HOST:
-        then = ONE_HOST if wanted == OSD and len(snapshot.hosts) == 1 else None
-        if then or wanted != domain:
-            yield _edit(snapshot, crush, rule, wanted).noting(KEY, then)
+        next_state = ONE_HOST if desired == OSD and len(snapshot.hosts) == 1 else None
+        if next_state or desired != domain:
+            yield _edit(snapshot, crush, rule, desired).annotating(KEY, next_state)
         else:
-            yield Fulfilled(KEY)
+            yield Finished(KEY)
     elif len(_hosts_with_osds(snapshot)) < 2:
         return
     elif domain != OSD:
-        yield Fulfilled(KEY)
-    elif wanted == OSD:
+        yield Finished(KEY)
+    elif desired == OSD:
         yield Wait(
             "osd",
             f"All replicas of an object may be on one host: take {OPTION} out of the spec",
         )
     elif not _osds_are_coming(snapshot):
-        yield _edit(snapshot, crush, rule, wanted).noting(KEY, None)
+        yield _edit(snapshot, crush, rule, desired).annotating(KEY, None)
 
 
 def target(snapshot: ClusterSnapshot) -> str | None:
@@ -79,14 +79,14 @@ def target(snapshot: ClusterSnapshot) -> str | None:
 
 def planned(snapshot: ClusterSnapshot, getting_osds: set[str]) -> str | None:
     """The bucket type that a step is going to give the rule, once these hosts have OSDs too."""
-    state, wanted = snapshot.cluster.annotations.get(KEY), target(snapshot)
+    state, desired = snapshot.cluster.annotations.get(KEY), target(snapshot)
     if state == ONE_HOST:
         has_grown = len(_hosts_with_osds(snapshot) | getting_osds) > 1
-        return wanted if has_grown and wanted != OSD else None
-    return wanted if state is not None and wanted != HOST else None
+        return desired if has_grown and desired != OSD else None
+    return desired if state is not None and desired != HOST else None
 
 
-def words(domain: str) -> str:
+def describe(domain: str) -> str:
     return f"replicas on different {'OSD' if domain == OSD else domain}s"
 
 
@@ -109,7 +109,8 @@ def _domain_of(rule: CrushRule) -> str | None:
 
 
 def _osds_are_coming(snapshot: ClusterSnapshot) -> bool:
-    """Without waiting for them, the first OSD of the second host would get a replica of everything."""
+    """Without waiting for them, the first OSD of the second host would get a replica of
+    everything."""
     return any(
         isinstance(it, Step) and it.key not in snapshot.failures for it in osds.steps(snapshot)
     )
@@ -134,7 +135,7 @@ def _edit(snapshot: ClusterSnapshot, crush: Crush, rule: CrushRule, domain: str)
     edited = parse([take, {"op": op, "num": 0, "type": domain}, emit], crush)
     plan = Plan(
         kind="osd_map",
-        headline=f"Placing {words(domain)} in {snapshot.name}",
+        headline=f"Placing {describe(domain)} in {snapshot.name}",
         commands=[("calamari crush edit", {"rule": {"id": rule.rule_id, "steps": edited}})],
         expect=[CrushRuleIs(id=rule.rule_id, steps=edited)],
         about=["crush_rule", str(rule.rule_id)],

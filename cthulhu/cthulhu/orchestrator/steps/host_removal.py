@@ -1,4 +1,4 @@
-"""Hosts that leave: their keys are revoked, and the cluster forgets what a dead one had."""
+"""Removes hosts: revokes their cephx keys, and purges the daemons of a dead one."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from ...osds.commands import ending
 from ..snapshot import ClusterSnapshot, HostState
 from .monitors import gone
-from .step import Finding, Fulfilled, Wait, by_monitors, on_host
+from .step import Finding, Finished, Wait, by_monitors, on_host
 
 
 def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
@@ -44,7 +44,7 @@ def _leave(snapshot: ClusterSnapshot, host: HostState) -> Iterator[Finding]:
     ]
     other = next((each for each in able if each.online), None)
     if revoke in snapshot.done or not able:
-        yield Fulfilled(host.desired)
+        yield Finished(host.desired)
     elif other is None:
         yield Wait(host.name, f"No online host can revoke the cephx key of {host.name}")
     else:
@@ -62,13 +62,14 @@ def _leave(snapshot: ClusterSnapshot, host: HostState) -> Iterator[Finding]:
 
 
 def _left_behind(snapshot: ClusterSnapshot, host: HostState) -> Iterator[Finding]:
-    """What the maps still say of a host that is dead."""
+    """Steps that remove a dead host's daemons from the maps."""
     for mon in snapshot.mons:
         if mon.host == host.name:
             in_quorum = sum(other.in_quorum for other in snapshot.mons if other is not mon)
             if in_quorum * 2 <= len(snapshot.mons) - 1:
                 yield Wait(
-                    host.name, f"mon.{mon.name} stays in the monmap: the others would have no quorum"
+                    host.name,
+                    f"mon.{mon.name} stays in the monmap: the others would have no quorum",
                 )
             else:
                 yield gone(snapshot, mon.name)

@@ -1,7 +1,7 @@
 """A host's `location` reaches the CRUSH map.
 
-A starting OSD creates the buckets that are missing, but never moves a host that is there. Moving one
-moves data, so it is done once for each time that somebody gives the location, and not because
+A starting OSD creates the buckets that are missing, but never moves a host that is there. Moving
+one moves data, so it is done once for each time that somebody gives the location, and not because
 the two differ: an operator may have moved the bucket.
 """
 
@@ -13,10 +13,10 @@ from itertools import pairwise
 from ...cluster.crush import Crush, CrushBucket
 from ...requests.plan import Command, Plan
 from ..snapshot import ClusterSnapshot, HostState
-from .step import Finding, Fulfilled, Wait, by_monitors
+from .step import Finding, Finished, Wait, by_monitors
 
 KEY = "location "
-"""With a host's name, noted until its bucket is where it was asked to be."""
+"""Prefix of a host's annotation, kept until its bucket has been moved."""
 ASKED = "asked"
 Level = tuple[str, str]
 """A bucket's type and name."""
@@ -32,14 +32,16 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
     for key in [key for key in snapshot.cluster.annotations if key.startswith(KEY)]:
         host = snapshot.hosts.get(key.removeprefix(KEY))
         if host is None or not host.desired.location or is_in_place(snapshot, host):
-            yield Fulfilled(key)
+            yield Finished(key)
         elif is_misplaced(snapshot, host):
             try:
                 commands = _moves(snapshot, snapshot.osd_map.crush, host)
             except CannotMove as why:
-                yield Wait(host.name, f"{host.name} is not moved to {words(snapshot, host)}: {why}")
+                yield Wait(
+                    host.name, f"{host.name} is not moved to {describe(snapshot, host)}: {why}"
+                )
                 continue
-            headline = f"Moving {host.name} to {words(snapshot, host)} in the CRUSH map"
+            headline = f"Moving {host.name} to {describe(snapshot, host)} in the CRUSH map"
             plan = Plan(
                 kind="osd_map", headline=headline, commands=commands, about=["host", host.name]
             )
@@ -56,20 +58,20 @@ def misplaced(snapshot: ClusterSnapshot) -> list[HostState]:
 
 def is_misplaced(snapshot: ClusterSnapshot, host: HostState) -> bool:
     """A host that has no bucket yet is neither this nor in place: its first OSD puts it there."""
-    return _lies_in_its_location(snapshot, host) is False
+    return _matches_location(snapshot, host) is False
 
 
 def is_in_place(snapshot: ClusterSnapshot, host: HostState) -> bool:
-    return _lies_in_its_location(snapshot, host) is True
+    return _matches_location(snapshot, host) is True
 
 
-def words(snapshot: ClusterSnapshot, host: HostState) -> str:
+def describe(snapshot: ClusterSnapshot, host: HostState) -> str:
     """`rack=r1 zone=a`."""
     assert snapshot.osd_map is not None
     return " ".join(_arguments(_levels(snapshot.osd_map.crush, host)))
 
 
-def _lies_in_its_location(snapshot: ClusterSnapshot, host: HostState) -> bool | None:
+def _matches_location(snapshot: ClusterSnapshot, host: HostState) -> bool | None:
     bucket = _bucket(snapshot.osd_map.crush, host.name) if snapshot.osd_map else None
     if bucket is None or snapshot.osd_map is None:
         return None
@@ -78,11 +80,11 @@ def _lies_in_its_location(snapshot: ClusterSnapshot, host: HostState) -> bool | 
 
 
 def _moves(snapshot: ClusterSnapshot, crush: Crush, host: HostState) -> list[Command]:
-    """Ceph moves only the bucket that is named, and creates those that are missing above it. From the
-    top down, so that the host is below its root at every moment. Raises CannotMove."""
+    """Ceph moves only the bucket that is named, and creates those that are missing above it.
+    From the top down, so that the host is below its root at every moment. Raises CannotMove."""
     own, named = crush.node_by_id[crush.id_by_name[host.name]], _levels(crush, host)
     rank = crush.type_by_name
-    # What the location does not say stays: a host in another root than `default` keeps it
+    # Keep the levels that the location omits, such as a root other than `default`
     kept = [level for level in _above(crush, own) if rank[level[0]] > rank[named[-1][0]]]
     path = [(own.type_name, own.name), *named, *kept]
     types = {bucket.name: bucket.type_name for bucket in crush.nodes}

@@ -1,8 +1,7 @@
-"""Daemons of a host in maintenance are stopped, those that use others first, and started afterwards.
+"""Stops the daemons of a host in maintenance, dependent ones first, and starts them afterwards.
 
-Its OSDs have the flag `noout` from before they stop until they are up again, so that no data are
-copied because of them: after a long maintenance the monitors would mark them out at once. A flag
-that was set before the maintenance stays after it.
+Its OSDs have `noout` from before they stop until they are up again; otherwise the monitors would
+mark them out and data would move. A flag that was set before the maintenance stays set.
 """
 
 from __future__ import annotations
@@ -12,14 +11,14 @@ from collections.abc import Iterable, Iterator
 from ...cluster.osd_map import OsdMap
 from ...flags.places import Place
 from ..snapshot import ClusterSnapshot, HostState
-from .step import Finding, Fulfilled, Step, Wait, on_host
+from .step import Finding, Finished, Step, Wait, on_host
 
 REASON = "Maintenance of the host"
 LAST = ("mgr", "osd", "mon")
 """In this order, after all others; they start the other way round."""
 ACTIVE = ("running", "starting")
 STARTED, OWN_FLAG = "started", "own-flag"
-"""Noted of a daemon until the maintenance has ended."""
+"""A daemon's annotations until the maintenance has ended."""
 
 
 def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
@@ -34,10 +33,12 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
 
 
 def flags_to_keep(snapshot: ClusterSnapshot, host: HostState, names: list[str]) -> list[str]:
-    """What to note before a maintenance that stops these daemons: its flags that are set already."""
+    """Annotation keys for the flags that are already set before these daemons are stopped."""
     osd_map = snapshot.osd_map
     places = _places(osd_map, host, names) if osd_map else []
-    return [_note(host, place.id) for place in places if osd_map and place.is_set(osd_map)]
+    return [
+        _annotation_key(host, place.id) for place in places if osd_map and place.is_set(osd_map)
+    ]
 
 
 def _enter(snapshot: ClusterSnapshot, host: HostState, names: list[str]) -> Iterator[Finding]:
@@ -56,20 +57,20 @@ def _exit(snapshot: ClusterSnapshot, host: HostState, names: list[str]) -> Itera
     if not host.online:
         return
     # Waiting for one OSD can take days: what somebody stops meanwhile is not started again
-    noted = {name: _noted(snapshot, host, name) for name in names}
+    recorded = {name: _annotation(snapshot, host, name) for name in names}
     down = [
         name
         for name in reversed(names)
-        if _state(snapshot, host, name) == "stopped" and STARTED not in noted[name]
+        if _state(snapshot, host, name) == "stopped" and STARTED not in recorded[name]
     ]
     starts = [_do(snapshot, host, "start", name) for name in down]
     yield from starts
     osd_map = snapshot.osd_map
     # An OSD may have moved since the flags were set: a starting one returns to its host's bucket
     places = {_of_host(host), *(_places(osd_map, host, names) if osd_map else ())}
-    places |= {_of_osd(osd) for osd in _osd_ids(names) if OWN_FLAG in noted[f"osd.{osd}"]}
+    places |= {_of_osd(osd) for osd in _osd_ids(names) if OWN_FLAG in recorded[f"osd.{osd}"]}
     has_osds = bool(_osd_ids(names))
-    ours = [place for place in places if not _noted(snapshot, host, place.id)]
+    ours = [place for place in places if not _annotation(snapshot, host, place.id)]
     flagged = sorted(place for place in ours if has_osds and osd_map and place.is_set(osd_map))
     if flagged and osd_map:
         waits = list(_osds_not_back(snapshot, osd_map, host, names, flagged))
@@ -77,25 +78,27 @@ def _exit(snapshot: ClusterSnapshot, host: HostState, names: list[str]) -> Itera
         if snapshot.current and not waits:
             yield from (_flag(snapshot, host, place, False) for place in flagged)
         return
-    # What was begun before the maintenance ended may still stop a daemon, or set a flag
-    is_under_way = host.name in snapshot.doing.values() or any(
-        _key(place) in snapshot.doing for place in places
+    # A step started during the maintenance may still stop a daemon or set a flag
+    is_under_way = host.name in snapshot.in_progress.values() or any(
+        _key(place) in snapshot.in_progress for place in places
     )
-    # An OSD that does not start, and holds no flag, has been given up
+    # Do not wait for an OSD that fails to start and holds no flag
     is_starting = any(
         not (step.about.startswith("osd.") and step.key in snapshot.failures) for step in starts
     )
     if not (is_under_way or is_starting or (has_osds and not snapshot.current)):
-        yield Fulfilled(host.desired)
-        yield from (Fulfilled(_note(host, name)) for name in names if noted[name])
+        yield Finished(host.desired)
+        yield from (Finished(_annotation_key(host, name)) for name in names if recorded[name])
         yield from _forget_kept(snapshot, host, places)
 
 
 def _forget_kept(
     snapshot: ClusterSnapshot, host: HostState, places: Iterable[Place]
-) -> Iterator[Fulfilled]:
+) -> Iterator[Finished]:
     return (
-        Fulfilled(_note(host, place.id)) for place in places if _noted(snapshot, host, place.id)
+        Finished(_annotation_key(host, place.id))
+        for place in places
+        if _annotation(snapshot, host, place.id)
     )
 
 
@@ -106,7 +109,7 @@ def _osds_not_back(
     names: list[str],
     flagged: list[Place],
 ) -> Iterator[Wait]:
-    """The map alone does not tell: it may be from before the OSD stopped."""
+    """The map alone is not enough: it may be from before the OSD stopped."""
     for number in _osd_ids(names):
         osd, name = osd_map.osd_by_id.get(number), f"osd.{number}"
         daemon = snapshot.daemon(host.name, name)
@@ -154,9 +157,13 @@ def _key(place: Place) -> str:
     return f"flag {place.id}"
 
 
-def _flag(snapshot: ClusterSnapshot, host: HostState, place: Place, wanted: bool) -> Step:
+def _flag(snapshot: ClusterSnapshot, host: HostState, place: Place, desired: bool) -> Step:
     return Step(
-        _key(place), "", place.plan(wanted, snapshot.name, REASON), host.name, flag=(place, wanted)
+        _key(place),
+        "",
+        place.plan(desired, snapshot.name, REASON),
+        host.name,
+        flag=(place, desired),
     )
 
 
@@ -164,20 +171,20 @@ def _do(snapshot: ClusterSnapshot, host: HostState, verb: str, name: str) -> Ste
     headline = f"{'Stopping' if verb == 'stop' else 'Starting'} {name} on {host.name}"
     key = f"{verb} {host.name} {name}"
     step = on_host(snapshot, host, verb, {"name": name}, headline, key=key, about=name)
-    words = _noted(snapshot, host, name) - {STARTED}
+    marks = _annotation(snapshot, host, name) - {STARTED}
     if verb == "start":
-        words.add(STARTED)
+        marks.add(STARTED)
     elif snapshot.osd_map and {*_places(snapshot.osd_map, host, [name])} - {_of_host(host)}:
-        words.add(OWN_FLAG)
-    return step.noting(_note(host, name), " ".join(sorted(words)) or None)
+        marks.add(OWN_FLAG)
+    return step.annotating(_annotation_key(host, name), " ".join(sorted(marks)) or None)
 
 
-def _note(host: HostState, name: str) -> str:
+def _annotation_key(host: HostState, name: str) -> str:
     return f"maintenance {host.name} {name}"
 
 
-def _noted(snapshot: ClusterSnapshot, host: HostState, name: str) -> set[str]:
-    return set(snapshot.cluster.annotations.get(_note(host, name), "").split())
+def _annotation(snapshot: ClusterSnapshot, host: HostState, name: str) -> set[str]:
+    return set(snapshot.cluster.annotations.get(_annotation_key(host, name), "").split())
 
 
 def _rank(name: str) -> int:

@@ -1,6 +1,6 @@
-"""Calamari's module is on each host with a manager, in this server's version, and is switched on.
+"""Installs this server's version of the mgr module on each manager's host, and enables it.
 
-Whoever switches it off with `ceph` is not overruled, until it is installed or upgraded again.
+If an operator disables it with `ceph`, it stays disabled until the next install or upgrade.
 """
 
 from __future__ import annotations
@@ -9,21 +9,21 @@ from collections.abc import Iterator
 from typing import Any
 
 from ..snapshot import ClusterSnapshot, HostState
-from .access import why_not_yet
+from .access import why_unavailable
 from .step import Finding, Step, Wait, on_host
 
 ABOUT = "mgr module"
-"""Also the name under which is noted what was switched on."""
+"""Also the annotation that records what was enabled."""
 
 
 def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
-    wanted = snapshot.cluster.mgr_module
-    if wanted is None or wanted["state"] == "by_hand":
+    desired = snapshot.cluster.mgr_module
+    if desired is None or desired["state"] == "by_hand":
         return
-    if any(key.startswith(ABOUT) for key in snapshot.doing):
+    if snapshot.has_step(ABOUT):
         return
-    if wanted["state"] == "leaving":
-        yield from _leave(snapshot, wanted["former_backend"])
+    if desired["state"] == "leaving":
+        yield from _leave(snapshot, desired["former_backend"])
     else:
         yield from _install(snapshot)
 
@@ -38,10 +38,10 @@ def is_gone(snapshot: ClusterSnapshot) -> bool:
 
 
 def lacks(snapshot: ClusterSnapshot, host: HostState) -> bool:
-    """Whether a manager on this host would miss a module that is wanted."""
-    wanted = snapshot.cluster.mgr_module
+    """Whether this host still needs the current module."""
+    desired = snapshot.cluster.mgr_module
     return (
-        bool(wanted and wanted["state"] == "installed")
+        bool(desired and desired["state"] == "installed")
         and _code(snapshot, host) != snapshot.module.code
     )
 
@@ -53,7 +53,7 @@ def put(snapshot: ClusterSnapshot, host: HostState) -> Step:
 def _install(snapshot: ClusterSnapshot) -> Iterator[Finding]:
     lacking = [host for host, _ in snapshot.daemons("mgr") if lacks(snapshot, host)]
     for host in lacking:
-        if why := why_not_yet(host):
+        if why := why_unavailable(host):
             yield Wait(ABOUT, why)
         elif host.has_access(snapshot.fsid):
             yield put(snapshot, host)
@@ -63,23 +63,21 @@ def _install(snapshot: ClusterSnapshot) -> Iterator[Finding]:
         yield Wait(ABOUT, snapshot.module.why)
     elif worker := _worker(snapshot):
         step = _do(snapshot, worker, "enable", "Making Calamari the backend of ceph orch", "link")
-        yield step.noting(ABOUT, snapshot.module.code + snapshot.module.link)
+        yield step.annotating(ABOUT, snapshot.module.code + snapshot.module.link)
 
 
 def _leave(snapshot: ClusterSnapshot, backend: str) -> Iterator[Finding]:
     if snapshot.cluster.annotations.get(ABOUT) != "":
         if worker := _worker(snapshot):
-            step = _do(
-                snapshot, worker, "disable", "Disabling the mgr module", backend=backend
-            )
-            yield step.noting(ABOUT, "")
+            step = _do(snapshot, worker, "disable", "Disabling the mgr module", backend=backend)
+            yield step.annotating(ABOUT, "")
         else:
             yield Wait(ABOUT, "No managed host of this cluster reports")
         return
     for host in snapshot.hosts.values():
         if _code(snapshot, host):
             step = _do(snapshot, host, "remove", f"Removing the mgr module from {host.name}")
-            yield step if host.online else Wait(ABOUT, why_not_yet(host))
+            yield step if host.online else Wait(ABOUT, why_unavailable(host))
 
 
 def _code(snapshot: ClusterSnapshot, host: HostState) -> str:

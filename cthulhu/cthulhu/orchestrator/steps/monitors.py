@@ -1,8 +1,8 @@
-"""Monitors come and go one at a time, and only while all others are in quorum.
+"""Adds and removes monitors one at a time, and only while all others are in quorum.
 
-A new one is tried on its host first: ports, disk, memory, clock, and the way to the others. Its name
-is written down before it is made, and no name is used twice: what an old one has left behind, in a
-map or on a disk, is never taken for the new one.
+A preflight check on the host covers ports, disk, memory, clock and connectivity. A name is reserved
+before deployment and never reused, so that what an old monitor left in a map or on a disk is never
+taken for the new one.
 """
 
 from __future__ import annotations
@@ -11,11 +11,11 @@ from collections.abc import Iterator, Set
 from string import ascii_lowercase
 
 from ...requests.plan import Plan
-from ..addresses import address_of, why_no_address
-from ..host_runner import Question
+from ..addresses import address_of, first_of, why_no_address
+from ..host_runner import PreliminaryCall
 from ..scheduler import Place, schedule
 from ..snapshot import ClusterSnapshot, HostState, MonState
-from .access import why_not_yet
+from .access import why_unavailable
 from .packages import install
 from .step import Finding, Wait, by_monitors, on_host
 
@@ -25,36 +25,38 @@ PORTS = (3300, 6789)
 
 
 def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
-    wish = snapshot.wish("mon")
-    if wish is None or wish.spec.unmanaged or not snapshot.mons:
+    applied = snapshot.service("mon")
+    if applied is None or applied.spec.unmanaged or not snapshot.mons:
         return
     if not snapshot.current:
         yield Wait("mon", "No monitor is in contact: the quorum is unknown")
         return
-    if any(key.startswith("mon ") for key in snapshot.doing):
+    if snapshot.has_step("mon "):
         return
     if coming := joining(snapshot):
         yield Wait("mon", f"{', '.join(coming)} is not in the monmap yet")
         return
-    at_home = {mon.host for mon in snapshot.mons if mon.host}
-    unfit = unfit_hosts(snapshot)
-    places = schedule(snapshot, wish.spec, unfit)
+    occupied = {mon.host for mon in snapshot.mons if mon.host}
+    failed = failed_hosts(snapshot)
+    places = schedule(snapshot, applied.spec, failed)
     chosen = {place.host.name for place in places.chosen}
-    new = [place for place in places.chosen if place.host.name not in at_home]
+    new = [place for place in places.chosen if place.host.name not in occupied]
     spare = [mon for mon in snapshot.mons if mon.host and mon.host not in chosen]
     out = [mon.name for mon in snapshot.mons if not mon.in_quorum]
-    count = wish.spec.placement.count
+    count = applied.spec.placement.count
     if count and len(snapshot.mons) - len(spare) >= count:
-        new = []  # monitors on hosts that only report count, too
+        new = []  # monitors on unmanaged hosts count too
     has_room = (len(snapshot.mons) - len(out)) * 2 > len(snapshot.mons) + 1
     if new and has_room and len(out) == len(lost(snapshot)):
         out = []
     if out and (new or spare):
         names = ", ".join(f"mon.{name}" for name in out)
-        yield Wait("mon", f"{names} is not in the quorum: no monitor is added or removed until it is")
+        yield Wait(
+            "mon", f"{names} is not in the quorum: no monitor is added or removed until it is"
+        )
     elif new:
         yield from add(snapshot, new[0])
-    elif spare and chosen and not (unfit and places.why):
+    elif spare and chosen and not (failed and places.why):
         mon = spare[-1]
         assert mon.host is not None
         host = snapshot.hosts[mon.host]
@@ -75,18 +77,18 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
 
 
 def come_first(snapshot: ClusterSnapshot) -> bool:
-    """Whether a cluster without OSDs is still getting its monitors. What a starting daemon tells them
-    during an election can stay a "slow op" for ever."""
-    wish = snapshot.wish("mon")
+    """Whether a cluster without OSDs is still getting its monitors. A message that a starting
+    daemon sends during an election can remain a "slow op" forever."""
+    applied = snapshot.service("mon")
     if (
-        not wish
-        or wish.spec.unmanaged
+        not applied
+        or applied.spec.unmanaged
         or snapshot.failures
         or (snapshot.osd_map and snapshot.osd_map.osds)
     ):
         return False
-    homes = sum(place.host.online for place in schedule(snapshot, wish.spec).chosen)
-    return sum(mon.in_quorum for mon in snapshot.mons) < homes
+    placed_on = sum(place.host.online for place in schedule(snapshot, applied.spec).chosen)
+    return sum(mon.in_quorum for mon in snapshot.mons) < placed_on
 
 
 def joining(snapshot: ClusterSnapshot) -> list[str]:
@@ -98,17 +100,17 @@ def joining(snapshot: ClusterSnapshot) -> list[str]:
 
 def add(snapshot: ClusterSnapshot, place: Place) -> Iterator[Finding]:
     host = place.host
-    if why := why_not_yet(host):
+    if why := why_unavailable(host):
         yield Wait("mon", why)
         return
     if not host.has_access(snapshot.fsid):
-        return  # it is given first
+        return  # `access` comes first
     if missing := install(snapshot, host, "mon"):
         yield missing
         return
     number = next_number(snapshot)
     name = name_of(number)
-    networks = wish.spec.networks if (wish := snapshot.wish("mon")) else []
+    networks = applied.spec.networks if (applied := snapshot.service("mon")) else []
     if not (address := address_of(snapshot, host, place, networks)):
         yield Wait("mon", why_no_address(host, networks))
         return
@@ -129,10 +131,10 @@ def add(snapshot: ClusterSnapshot, place: Place) -> Iterator[Finding]:
         key=f"mon on {host.name}",
         about=f"mon.{name}",
         mon_number=number,
-        first=Question(
+        first=PreliminaryCall(
             minion=host.desired.minion_id,
             function="ceph_daemon.trial",
-            arguments=trial_of(snapshot, address),
+            arguments=preflight_arguments(snapshot, address),
         ),
     )
 
@@ -140,24 +142,25 @@ def add(snapshot: ClusterSnapshot, place: Place) -> Iterator[Finding]:
 def _location(snapshot: ClusterSnapshot, host: HostState) -> dict[str, object]:
     """A stretched cluster admits no monitor without one."""
     kind = snapshot.cluster.policy.get("spread") or ""
-    is_told = snapshot.cluster.policy.get("arbiter") and kind in host.desired.location
-    return {"location": {kind: host.desired.location[kind]}} if is_told else {}
+    is_needed = snapshot.cluster.policy.get("arbiter") and kind in host.desired.location
+    return {"location": {kind: host.desired.location[kind]}} if is_needed else {}
 
 
-def trial_of(snapshot: ClusterSnapshot, address: str) -> dict[str, object]:
+def preflight_arguments(snapshot: ClusterSnapshot, address: str) -> dict[str, object]:
     """The arguments of `ceph_daemon.trial`."""
-    peers = [list(peer) for mon in snapshot.mons if mon.in_quorum for peer in _peers(mon.addresses)]
+    found = (first_of(mon.addresses) for mon in snapshot.mons if mon.in_quorum)
+    peers = [[ip, int(port)] for ip, port in found if port.isdigit()]
     return {"address": address, "bytes": STORE, "peers": peers, "server_time": 0}
 
 
-def unfit_hosts(snapshot: ClusterSnapshot) -> frozenset[str]:
+def failed_hosts(snapshot: ClusterSnapshot) -> frozenset[str]:
     return frozenset(
         key.removeprefix("mon on ") for key in snapshot.failures if key.startswith("mon on ")
     )
 
 
 def lost(snapshot: ClusterSnapshot) -> list[MonState]:
-    """Those that have been away for longer than the cluster's document allows."""
+    """Monitors that have been out of quorum for longer than `replace_after`."""
     limit = snapshot.cluster.policy.get("replace_after")
     return [
         mon
@@ -167,7 +170,7 @@ def lost(snapshot: ClusterSnapshot) -> list[MonState]:
 
 
 def gone(snapshot: ClusterSnapshot, mon: str) -> Finding:
-    """Take a monitor out of the map whose host will not come back."""
+    """Remove a monitor from the monmap whose host will not come back."""
     plan = Plan(
         kind="rados",
         headline=f"Removing mon.{mon} from the monitor map of {snapshot.name}",
@@ -183,7 +186,7 @@ def quorum_without(snapshot: ClusterSnapshot, hosts: Set[str]) -> bool:
 
 
 def next_number(snapshot: ClusterSnapshot) -> int:
-    """Of the next name; beyond all that are in the map, which somebody else may have made."""
+    """Skips names in the monmap, which somebody else may have deployed."""
     taken = {mon.name for mon in snapshot.mons}
     number = snapshot.cluster.mons_made
     while name_of(number) in taken:
@@ -210,11 +213,3 @@ def mon_address(snapshot: ClusterSnapshot, host: HostState, address: str = "") -
         v2, v1 = v2 + 1, v1 + 1
     quoted = f"[{address}]" if ":" in address else address
     return f"[v2:{quoted}:{v2},v1:{quoted}:{v1}]"
-
-
-def _peers(addresses: str) -> Iterator[tuple[str, int]]:
-    """Address and port of the newer protocol, where a monitor speaks it."""
-    first = addresses.strip("[]").split(",")[0].removeprefix("v2:").removeprefix("v1:")
-    address, _, port = first.partition("/")[0].rpartition(":")
-    if port.isdigit():
-        yield address.strip("[]"), int(port)

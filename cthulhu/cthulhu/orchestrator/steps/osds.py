@@ -1,4 +1,4 @@
-"""OSDs out of the disks that a drive group takes, one at a time on each host."""
+"""Creates OSDs on the disks that a drive group selects, one at a time per host."""
 
 from __future__ import annotations
 
@@ -13,27 +13,27 @@ from ..reports import is_among
 from ..scheduler import matching
 from ..snapshot import AppliedSpec, ClusterSnapshot, HostState
 from ..specs import DriveGroupSpec
-from .access import why_not_yet
+from .access import why_unavailable
 from .packages import install
-from .step import Finding, Fulfilled, Step, Wait, on_host
+from .step import Finding, Finished, Step, Wait, on_host
 
 
 def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
-    for wish in snapshot.services:
-        if not isinstance(wish.spec, DriveGroupSpec):
+    for applied in snapshot.services:
+        if not isinstance(applied.spec, DriveGroupSpec):
             continue
-        if wish.service.deleting:
-            yield Fulfilled(wish.service)  # its OSDs stay: they hold data
-        elif not wish.spec.unmanaged:
-            for host in matching(wish.spec.placement, list(snapshot.hosts.values())):
-                yield from _on(snapshot, wish, wish.spec, host)
+        if applied.service.deleting:
+            yield Finished(applied.service)  # its OSDs stay: they hold data
+        elif not applied.spec.unmanaged:
+            for host in matching(applied.spec.placement, list(snapshot.hosts.values())):
+                yield from _on(snapshot, applied, applied.spec, host)
 
 
 def _on(
-    snapshot: ClusterSnapshot, wish: AppliedSpec, group: DriveGroupSpec, host: HostState
+    snapshot: ClusterSnapshot, applied: AppliedSpec, group: DriveGroupSpec, host: HostState
 ) -> Iterator[Finding]:
-    if why := why_not_yet(host):
-        yield Wait(wish.name, why)
+    if why := why_unavailable(host):
+        yield Wait(applied.name, why)
         return
     if not host.takes_daemons or not host.has_access(snapshot.fsid):
         return
@@ -46,11 +46,11 @@ def _on(
         return
     chosen = choice_on(snapshot, group, host).osds
     if chosen:
-        yield create(snapshot, host, wish.name, chosen[0])
+        yield create(snapshot, host, applied.name, chosen[0])
 
 
 def choice_on(snapshot: ClusterSnapshot, group: DriveGroupSpec, host: HostState) -> Choice:
-    """What becomes of the disks of a host now."""
+    """The OSDs that the group would create on this host now."""
     claims = [int(each) for each in group.osd_id_claims.get(host.name, ())]
     destroyed = [osd_id for osd_id in claims if _is_destroyed(snapshot, osd_id)]
     there = osds_of(snapshot, host, group.service_name())
@@ -64,8 +64,8 @@ def osds_of(snapshot: ClusterSnapshot, host: HostState, service: str) -> list[in
 
 
 def disks_for(snapshot: ClusterSnapshot, host: HostState) -> list[Device]:
-    """The host's disks as this cluster may count on them. Numbers of OSDs are used again, and by each
-    cluster: what is not an OSD of this one now is nameless, and a disk of another has no room."""
+    """The host's disks as this cluster sees them. OSD ids are reused, also across clusters, so
+    any other OSD is anonymous, and another cluster's disk has no free space."""
     assert host.report is not None
     uuids = {d.id: d.uuid for d in host.daemons(snapshot.fsid) if d.type == "osd"}
 
@@ -93,8 +93,9 @@ def disks_for(snapshot: ClusterSnapshot, host: HostState) -> list[Device]:
 def free_disks(
     snapshot: ClusterSnapshot, host: HostState, claimed: Sequence[int] = ()
 ) -> Sequence[Device]:
-    """What drive groups may choose from: not what an OSD was taken off for good. While an OSD is being
-    replaced, its old disk and all new ones are kept for it, unless the group has `claimed` its id."""
+    """What drive groups may choose from: not the disks in `kept_empty`. While an OSD is being
+    replaced, its old disk and all new ones are kept for it, unless the group has `claimed` its
+    id."""
     removals = [r for r in snapshot.removals if r.host == host.name and r.osd_id not in claimed]
     waiting = [removal for removal in removals if removal.replace and not removal.new_disk]
 
@@ -120,10 +121,8 @@ def create(
     osd: NewOsd,
     replaces: str | None = None,
 ) -> Step:
-    """Make an OSD. The uuid makes a repetition find the one that the first attempt has begun.
-
-    `replaces` is the uuid of the destroyed OSD whose DB and WAL make room.
-    """
+    """The uuid lets a retry find the OSD that the first attempt started. `replaces` is the uuid
+    of the destroyed OSD whose DB and WAL space is reused."""
     assert host.report is not None
     devices = [host.report.device(path) for path in (osd.data, osd.db, osd.wal) if path]
     what = f"osd.{osd.id}" if osd.id is not None else "an OSD"

@@ -1,4 +1,4 @@
-"""A host has Ceph's packages before it gets a daemon that needs them, in the cluster's version.
+"""Installs the cluster's version of Ceph's packages before a daemon needs them.
 
 Where a security update has replaced that version, the host takes a later one of the same release.
 """
@@ -14,10 +14,10 @@ from .step import Step, on_host
 
 
 def install(snapshot: ClusterSnapshot, host: HostState, kind: str) -> Step | None:
-    """What is missing for daemons of this type; None when all is there."""
+    """The step that installs the packages for this daemon type; None if none is missing."""
     assert host.report is not None
     missing = [name for name in type_of(kind).packages if name not in host.report.packages]
-    # Packages of before an upgrade would make a daemon that is older than its cluster
+    # Packages from before an upgrade would give a daemon older than its cluster
     first = type_of(kind).packages[0]
     there = host.report.packages.get(first)
     if (

@@ -1,12 +1,11 @@
-"""OSDs that shall go: emptied, stopped, taken out of the cluster, and perhaps replaced.
+"""Drains, stops and removes OSDs, and optionally replaces them.
 
     draining ─► stopping ─► ending ─► cleaning ─► gone
                                          └─► waiting_for_disk ─► creating ─► gone   (replace)
 
-The phase is not written down: it follows from the OSD map and what the host reports. So a removal
-goes on from where it is, whoever did the last step, and however long ago. `replace` keeps the id and
-the place in the CRUSH map; a disk that the host did not have when the removal began is taken by
-itself if it is the only one.
+The phase is not stored: it follows from the OSD map and the host's report, so a removal resumes
+wherever it is. `replace` keeps the id and the CRUSH position. If exactly one disk was added to the
+host since the removal began, it is used automatically.
 """
 
 from __future__ import annotations
@@ -21,7 +20,7 @@ from ..drives import Device
 from ..reports import DaemonReport
 from ..snapshot import ClusterSnapshot, HostState
 from .replacements import layout_of, new_disks, replace_on
-from .step import Finding, Fulfilled, Wait, by_monitors, on_host
+from .step import Finding, Finished, Wait, by_monitors, on_host
 
 
 class Phase(StrEnum):
@@ -40,7 +39,7 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
 
 
 def phase_of(snapshot: ClusterSnapshot, removal: OsdRemoval) -> Phase:
-    """Where it stands. With an OSD map that is missing, at the beginning."""
+    """DRAINING while the OSD map is unknown."""
     osd = snapshot.osd_map.osd_by_id.get(removal.osd_id) if snapshot.osd_map else None
     if snapshot.osd_map is None:
         return Phase.DRAINING
@@ -50,7 +49,11 @@ def phase_of(snapshot: ClusterSnapshot, removal: OsdRemoval) -> Phase:
         return Phase.STOPPING if osd.up or _runs(snapshot, removal) else Phase.ENDING
     if osd is not None and not osd.destroyed:
         return Phase.GONE if osd.up and osd.in_ else Phase.CREATING
-    if _left_on_host(snapshot, removal) or _to_wipe(snapshot, removal) or _doubt(snapshot, removal):
+    if (
+        _left_on_host(snapshot, removal)
+        or _to_wipe(snapshot, removal)
+        or _why_wipe_unknown(snapshot, removal)
+    ):
         return Phase.CLEANING
     if osd is None or not removal.replace:
         return Phase.GONE
@@ -59,7 +62,7 @@ def phase_of(snapshot: ClusterSnapshot, removal: OsdRemoval) -> Phase:
 
 
 def draining(snapshot: ClusterSnapshot) -> Iterator[OsdRemoval]:
-    """Those of which the cluster must say whether anything would be missed."""
+    """The removals that wait for `safe-to-destroy`."""
     for removal in snapshot.removals:
         if not removal.force and phase_of(snapshot, removal) is Phase.DRAINING:
             yield removal
@@ -99,7 +102,7 @@ def _next(snapshot: ClusterSnapshot, removal: OsdRemoval) -> Iterator[Finding]:
         case Phase.CREATING:
             yield from _create(snapshot, removal, host, name)
         case Phase.GONE:
-            yield Fulfilled(removal)
+            yield Finished(removal)
 
 
 def _drain(snapshot: ClusterSnapshot, removal: OsdRemoval, name: str) -> Iterator[Finding]:
@@ -111,8 +114,8 @@ def _drain(snapshot: ClusterSnapshot, removal: OsdRemoval, name: str) -> Iterato
         plan = plan_marking(osd, f"{snapshot.name}-{name}", False)
         yield by_monitors(plan, key=f"out {name}", about=name)
         return
-    told = snapshot.safe.get(removal.osd_id)
-    yield Wait(name, (told.reason if told else None) or "Checking safe-to-destroy")
+    verdict = snapshot.safe.get(removal.osd_id)
+    yield Wait(name, (verdict.reason if verdict else None) or "Checking safe-to-destroy")
 
 
 def _clean(
@@ -139,7 +142,7 @@ def _clean(
             resource="disk",
         )
     else:
-        yield Wait(name, f"{name} is not wiped: {_doubt(snapshot, removal)}")
+        yield Wait(name, f"{name} is not wiped: {_why_wipe_unknown(snapshot, removal)}")
 
 
 def _create(
@@ -158,24 +161,18 @@ def _create(
         yield Wait(name, f"{name} waits for a new disk in {removal.host}")
     elif len(disks) > 1 and not removal.new_disk:
         paths = ", ".join(disk.path for disk in disks)
-        yield Wait(
-            name, f"{removal.host} has several new disks ({paths}): choose one for {name}"
-        )
+        yield Wait(name, f"{removal.host} has several new disks ({paths}): choose one for {name}")
     else:
         yield replace_on(snapshot, removal, host, disks[0])
 
 
 def _is_safe(snapshot: ClusterSnapshot, removal: OsdRemoval) -> bool:
-    told = snapshot.safe.get(removal.osd_id)
-    return told is not None and told.safe
+    verdict = snapshot.safe.get(removal.osd_id)
+    return verdict is not None and verdict.safe
 
 
 def _daemon(snapshot: ClusterSnapshot, removal: OsdRemoval) -> DaemonReport | None:
-    host = snapshot.hosts.get(removal.host)
-    for daemon in host.daemons(snapshot.fsid) if host else ():
-        if daemon.name == f"osd.{removal.osd_id}":
-            return daemon
-    return None
+    return snapshot.daemon(removal.host, f"osd.{removal.osd_id}")
 
 
 def _runs(snapshot: ClusterSnapshot, removal: OsdRemoval) -> DaemonReport | None:
@@ -190,14 +187,14 @@ def _left_on_host(snapshot: ClusterSnapshot, removal: OsdRemoval) -> bool:
 
 
 def _has_successor(snapshot: ClusterSnapshot, removal: OsdRemoval) -> bool:
-    """The host may tell of the next OSD with this id before the map does."""
+    """The host may report the next OSD with this id before the map shows it."""
     daemon = _daemon(snapshot, removal)
     return daemon is not None and daemon.uuid not in (None, removal.uuid)
 
 
 def _to_wipe(snapshot: ClusterSnapshot, removal: OsdRemoval) -> list[Device]:
-    """The disks that still hold something of it; that with its data last, since its tags may be all
-    that tells of the others. A replacement takes over the room of DB and WAL itself."""
+    """The disks with parts of the OSD. The data disk is last, since only its tags may identify
+    the others. A replacement reuses the DB and WAL space itself."""
     host = snapshot.hosts.get(removal.host)
     disks = host.report.disks if removal.zap and host and host.report else ()
     kept = {"db", "wal"} if removal.replace else set()
@@ -205,8 +202,7 @@ def _to_wipe(snapshot: ClusterSnapshot, removal: OsdRemoval) -> list[Device]:
     return sorted(found, key=lambda disk: bool(disk.roles_of(removal.uuid) - {"db", "wal"}))
 
 
-def _doubt(snapshot: ClusterSnapshot, removal: OsdRemoval) -> str:
-    """Why it is not known that nothing is left to wipe."""
+def _why_wipe_unknown(snapshot: ClusterSnapshot, removal: OsdRemoval) -> str:
     host = snapshot.hosts.get(removal.host)
     if not removal.zap or host is None or host.report is None:
         return ""

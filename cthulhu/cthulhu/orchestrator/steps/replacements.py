@@ -1,4 +1,4 @@
-"""The OSD that replaces a destroyed one: which disk it takes, and that it is laid out alike."""
+"""Replaces a destroyed OSD: chooses the disk, and keeps the layout."""
 
 from __future__ import annotations
 
@@ -22,8 +22,8 @@ from .step import Finding, Wait
 def layout_of(snapshot: ClusterSnapshot, removal: OsdRemoval) -> OsdLayout:
     """What the host had seen of the old OSD, else what its drive group asks for.
 
-    Where neither tells, the new one is encrypted rather than not. Removals of format 2 have stored
-    nothing: theirs is encrypted if any OSD of the host is.
+    If neither is known, the new OSD is encrypted. Removals of format 2 have stored nothing: theirs
+    is encrypted if any OSD of the host is.
     """
     host, group = snapshot.hosts.get(removal.host), _group(snapshot, removal)
     seen = host.report.osd_layouts if host and host.report else ()
@@ -32,12 +32,12 @@ def layout_of(snapshot: ClusterSnapshot, removal: OsdRemoval) -> OsdLayout:
         found = msgspec.convert(removal.layout, OsdLayout)
     if found is None and group is None:
         return OsdLayout(encrypted=removal.layout == {} or any(each.encrypted for each in seen))
-    wanted = OsdLayout.of(group) if group else OsdLayout()
-    return msgspec.structs.replace(found, slots=found.slots or wanted.slots) if found else wanted
+    desired = OsdLayout.of(group) if group else OsdLayout()
+    return msgspec.structs.replace(found, slots=found.slots or desired.slots) if found else desired
 
 
 def old_disk(snapshot: ClusterSnapshot, removal: OsdRemoval) -> str:
-    """Its path now: somebody will pull that disk. Empty when its former name means another OSD's."""
+    """The current path of the disk to pull. Empty if its former path is now another OSD's."""
     host = snapshot.hosts.get(removal.host)
     if host is None or host.report is None:
         return removal.disk
@@ -50,14 +50,15 @@ def old_disk(snapshot: ClusterSnapshot, removal: OsdRemoval) -> str:
 
 
 def has_room(snapshot: ClusterSnapshot, removal: OsdRemoval, disk: Device) -> bool:
-    """Whether the new OSD fits: on an empty disk, or beside others of its cluster that share one."""
+    """Whether the new OSD fits: on an empty disk, or beside others of its cluster that share
+    one."""
     slots = layout_of(snapshot, removal).slots or 1
     shared = all((part.fsid, part.role) == (snapshot.fsid, "block") for part in disk.osd_parts)
     return bool(disk.available or (slots > 1 and disk.free and shared and has_slot(disk, slots)))
 
 
 def new_disks(snapshot: ClusterSnapshot, removal: OsdRemoval) -> list[Device]:
-    """The disks that may replace the old one: the one that was named, or those that have come."""
+    """Candidates for the replacement: the chosen disk, or newly added ones."""
     host = snapshot.hosts.get(removal.host)
     if host is None or host.report is None or not host.online:
         return []
@@ -72,7 +73,7 @@ def new_disks(snapshot: ClusterSnapshot, removal: OsdRemoval) -> list[Device]:
         and not (group and Selecting(group, [disk], ()).is_only_for_fast_parts(disk))
         and (
             not is_among(disk, removal.known_disks)
-            # What is empty in the old one's place, and was not wiped by us, is another one
+            # An empty disk at the old path that Calamari did not wipe is a new one
             or (disk.path == removal.disk and not removal.zap and not disk.device_id)
         )
     ]
@@ -81,16 +82,16 @@ def new_disks(snapshot: ClusterSnapshot, removal: OsdRemoval) -> list[Device]:
 def replace_on(
     snapshot: ClusterSnapshot, removal: OsdRemoval, host: HostState, disk: Device
 ) -> Finding:
-    """The step that creates the new OSD. The old DB and WAL go in that same step: until then the old
-    disk can still be read, and no other OSD takes their room."""
+    """The step that creates the new OSD. The old DB and WAL go in that same step: until then the
+    old disk can still be read, and no other OSD takes their room."""
     name, layout = f"osd.{removal.osd_id}", layout_of(snapshot, removal)
     places: dict[str, tuple[str | None, int | None]] = {"db": (None, None), "wal": (None, None)}
     for role in ("wal", "db"):
         if old := getattr(layout, role):
             place = _fast_place(snapshot, removal, host, disk, role, old)
             if place is None:
-                why = f"{name} had its {role.upper()} on another disk, and {host.name} has none with room for it"
-                return Wait(name, why)
+                why = f"{name} had its {role.upper()} on another disk"
+                return Wait(name, f"{why}, and {host.name} has none with room for it")
             places[role] = place
     new = NewOsd(
         data=disk.path,
@@ -133,5 +134,5 @@ def _fast_place(
 
 
 def _group(snapshot: ClusterSnapshot, removal: OsdRemoval) -> DriveGroupSpec | None:
-    wanted = snapshot.wish(removal.service)
-    return wanted.spec if wanted and isinstance(wanted.spec, DriveGroupSpec) else None
+    desired = snapshot.service(removal.service)
+    return desired.spec if desired and isinstance(desired.spec, DriveGroupSpec) else None

@@ -1,4 +1,4 @@
-"""The `config` of services and documents stands in Ceph's configuration database, for as long as they have it."""
+"""Keeps the `config` of service and cluster specs in Ceph's configuration database."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
 
 
 def missing(snapshot: ClusterSnapshot) -> Iterator[Step]:
-    """Of an option that is wanted twice, the service's value holds."""
+    """If both specs set an option, the service's value wins."""
     gone = {key for key in snapshot.cluster.annotations if key.startswith(KEY)}
     for about, who, name, value in {each[1:3]: each for each in desired(snapshot)}.values():
         key = f"{KEY}{who} {name}"
@@ -28,21 +28,21 @@ def missing(snapshot: ClusterSnapshot) -> Iterator[Step]:
         mark = sha256(value.encode()).hexdigest()[:16]  # some values are secrets
         if snapshot.cluster.annotations.get(key) != mark:
             command = ("config set", {"who": who, "name": name, "value": value})
-            yield _step(f"Setting {name} of {who}", command, key, about).noting(key, mark)
+            yield _step(f"Setting {name} of {who}", command, key, about).annotating(key, mark)
     for key in sorted(gone):
         _, who, name = key.split(" ", 2)
         command = ("config rm", {"who": who, "name": name})
-        yield _step(f"Unsetting {name} of {who}", command, key, "config").noting(key, None)
+        yield _step(f"Unsetting {name} of {who}", command, key, "config").annotating(key, None)
 
 
 def desired(snapshot: ClusterSnapshot) -> Iterator[tuple[str, str, str, str]]:
     """Service, section, option and value. The section `mds.home` holds for `mds.home.n1`."""
     for who, options in snapshot.cluster.policy.get("config", {}).items():
         yield from (("config", who, name, value) for name, value in options.items())
-    for wish in snapshot.services:
-        who = type_of(wish.spec.service_type).entity(wish.spec.service_id or "").rstrip(".")
-        for name, value in wish.spec.config.items():
-            yield wish.name, who, name, as_text(value)
+    for applied in snapshot.services:
+        who = type_of(applied.spec.service_type).entity(applied.spec.service_id or "").rstrip(".")
+        for name, value in applied.spec.config.items():
+            yield applied.name, who, name, as_text(value)
 
 
 def as_text(value: object) -> str:

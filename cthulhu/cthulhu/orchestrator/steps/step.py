@@ -1,4 +1,4 @@
-"""What a concern yields: a step that can be done, a reason to wait, or a wish that is fulfilled."""
+"""What `steps` yields: a step to run, a reason to wait, or a finished item."""
 
 from __future__ import annotations
 
@@ -8,17 +8,18 @@ from typing import Any
 
 import msgspec
 
+from ...aliases import ON_SUCCESS
 from ...flags.places import Place
 from ...persistence.orchestrator import DaemonAction, DesiredHost, DesiredService, OsdRemoval
 from ...requests.plan import Plan
-from ..host_runner import KIND, HostNote, Question
+from ..host_runner import KIND, HostNote, PreliminaryCall
 from ..snapshot import ClusterSnapshot, HostState
 
 
 @dataclass(frozen=True)
 class Step:
-    """`key` names what is done, the same for as long as it is the same: it is never done twice at
-    once, and not again soon after it has failed. `host` is empty for commands to the monitors."""
+    """`key` identifies the step: it never runs twice at once, and backs off after a failure.
+    `host` is empty for monitor commands."""
 
     key: str
     host: str
@@ -26,41 +27,39 @@ class Step:
     about: str
     """The service, daemon or host that it is for."""
     mon_number: int | None = None
-    """Of a new monitor: which name it takes, to be remembered before anything is done."""
+    """The number of a new monitor's name, reserved before the step starts."""
     flag: tuple[Place, bool] | None = None
     """The flag that `plan` sets (true) or unsets. FlagKeeper does it, to record the reason."""
-    note_first: tuple[str, str] | None = None
-    """Name and value for `DesiredCluster.noted`, which has them before anything is done."""
+    annotate_first: tuple[str, str] | None = None
+    """An annotation to store before the step starts."""
 
-    def noting(self, name: str, value: str | None) -> Step:
-        """When it has succeeded, `DesiredCluster.noted` says so; None takes the name out."""
-        self.plan.note = {**self.plan.note, "noting": [name, value]}
+    def annotating(self, name: str, value: str | None) -> Step:
+        """Store this annotation when the step succeeds; None deletes it."""
+        self.plan.note = {**self.plan.note, ON_SUCCESS: [name, value]}
         return self
 
 
 @dataclass(frozen=True)
 class Wait:
-    """Why nothing is done about something now."""
-
     about: str
     why: str
     asks: str = ""
-    """A daemon of which Ceph is to be asked whether it may stop."""
+    """A daemon for which `ok-to-stop` is to be checked."""
 
 
 @dataclass(frozen=True)
-class Fulfilled:
-    """Nothing is left to do for this wish: it can be forgotten."""
+class Finished:
+    """An item of the desired state that can be dropped."""
 
-    wish: DesiredService | DesiredHost | OsdRemoval | DaemonAction | str
-    """A text: what is noted under that name, or `UPGRADE`."""
+    item: DesiredService | DesiredHost | OsdRemoval | DaemonAction | str
+    """A string is an annotation's name, or `UPGRADE`."""
 
 
-Finding = Step | Wait | Fulfilled
+Finding = Step | Wait | Finished
 
 UPGRADE = "upgrade"
-OF_THE_HOST = frozenset({"install", "light", "rescan", "trial", "zap"})
-"""Functions that are about the host alone, whatever clusters have daemons there."""
+HOST_WIDE = frozenset({"install", "light", "rescan", "trial", "zap"})
+"""Functions that take no fsid."""
 
 
 def on_host(
@@ -72,7 +71,7 @@ def on_host(
     *,
     key: str,
     about: str,
-    first: Question | None = None,
+    first: PreliminaryCall | None = None,
     resource: str = "daemon",
     mon_number: int | None = None,
     encloses: str = "",
@@ -81,7 +80,7 @@ def on_host(
     note = HostNote(
         host=host.name, minion=host.desired.minion_id, step=key, first=first, encloses=encloses
     )
-    whose = {} if function in OF_THE_HOST else {"fsid": snapshot.fsid}
+    whose = {} if function in HOST_WIDE else {"fsid": snapshot.fsid}
     plan = Plan(
         kind=KIND,
         headline=headline,
@@ -93,6 +92,5 @@ def on_host(
 
 
 def by_monitors(plan: Plan, *, key: str, about: str) -> Step:
-    """Commands to the monitors."""
     plan.note = {**plan.note, "step": key}
     return Step(key, "", plan, about)

@@ -1,4 +1,4 @@
-"""Two zones with data and an arbiter: Ceph's stretch mode, once all monitors and OSDs are there."""
+"""Enables stretch mode (two data zones and an arbiter) once all monitors and OSDs exist."""
 
 from __future__ import annotations
 
@@ -20,13 +20,13 @@ def is_due(snapshot: ClusterSnapshot) -> bool:
 
 
 def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
-    wish, kind = snapshot.wish("mon"), snapshot.cluster.policy.get("spread") or ""
+    applied, kind = snapshot.service("mon"), snapshot.cluster.policy.get("spread") or ""
     if (
         not is_due(snapshot)
         or not snapshot.current
         or not snapshot.osd_map
-        or not wish
-        or snapshot.doing
+        or not applied
+        or snapshot.in_progress
     ):
         return
     zones = {
@@ -35,17 +35,11 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
         if mon.host and mon.in_quorum
     }
     arbiters = [name for name, zone in zones.items() if zone == snapshot.cluster.policy["arbiter"]]
-    if len(zones) != wish.spec.placement.count or not arbiters or any(osds.steps(snapshot)):
+    if len(zones) != applied.spec.placement.count or not arbiters or any(osds.steps(snapshot)):
         yield Wait("mon", "Stretch mode begins when all monitors and OSDs are deployed")
         return
     if why := _why_no_sites(snapshot, snapshot.osd_map, kind):
         yield Wait("mon", f"Stretch mode begins when {why}")
-        return
-    # The manager creates its pool just now, and one of the same epoch would not be stretched
-    if not snapshot.osd_map.pools:
-        yield Wait(
-            "mon", "Stretch mode begins when there is a pool: the manager's, or one of yours"
-        )
         return
     commands: list[Command] = [("mon set election_strategy", {"strategy": "connectivity"})]
     commands += [
@@ -67,18 +61,23 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
 
 
 def _why_no_sites(snapshot: ClusterSnapshot, osd_map: OsdMap, kind: str) -> str:
-    """Its rule would leave out the OSDs of a host that is in no site."""
+    """What stretch mode waits for. Its rule would leave out the OSDs of a host in no site."""
     for host in locations.misplaced(snapshot):
-        cure = (
-            "" if host in locations.to_move(snapshot) else ": apply the cluster spec again to move it"
+        remedy = (
+            ""
+            if host in locations.to_move(snapshot)
+            else ": apply the cluster spec again to move it"
         )
-        return f"{host.name} is in {locations.words(snapshot, host)} in the CRUSH map{cure}"
+        return f"{host.name} is in {locations.describe(snapshot, host)} in the CRUSH map{remedy}"
     sites = sum(node.type == kind for node in osd_map.tree.nodes)
-    return "" if sites >= 2 else f"two CRUSH buckets of type {kind} have OSDs"
+    if sites < 2:
+        return f"two CRUSH buckets of type {kind} have OSDs"
+    # The manager is creating its pool, and a pool of the same epoch would not be stretched
+    return "" if osd_map.pools else "there is a pool: the manager's, or one of yours"
 
 
 def _rule(osd_map: OsdMap, kind: str) -> Command:
-    """Two copies on different hosts in each site."""
+    """Two replicas on different hosts in each site."""
     steps: list[dict[str, object]] = [
         {"op": "take", "item_name": "default"},
         {"op": "choose_firstn", "num": 0, "type": kind},

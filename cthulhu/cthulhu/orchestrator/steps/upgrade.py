@@ -1,8 +1,8 @@
-"""A newer Ceph: type by type, failure domain by failure domain, one daemon at a time.
+"""Upgrades Ceph: type by type, failure domain by failure domain, one daemon at a time.
 
 A host gets the packages just before the first of its daemons is restarted. A step that fails pauses
-the upgrade, with its reason (`Engine`). Before each step the release's prerequisites are checked again,
-and every daemon that the upgrade has restarted has to be back.
+the upgrade, with its reason (`Engine`). Before each step the release's prerequisites are checked
+again, and every daemon that the upgrade has restarted has to be back.
 """
 
 from __future__ import annotations
@@ -18,26 +18,23 @@ from ..reports import DaemonReport
 from ..snapshot import ClusterSnapshot, HostState, service_of
 from ..versions import RELEASES, numbers
 from . import upgrade_cephfs
-from .access import why_not_yet
+from .access import why_unavailable
 from .interruptions import KEY, key_of, when_safe
-from .step import UPGRADE, Finding, Fulfilled, Step, Wait, by_monitors, on_host
+from .step import UPGRADE, Finding, Finished, Step, Wait, by_monitors, on_host
 
 ORDER = ("mon", "mgr", "crash", "osd", "mds", "rgw", "rbd-mirror")
 RESTARTED = "upgraded "
-"""Noted of each daemon, with the version: some never tell theirs."""
+"""Annotation of each daemon, with the version: some daemons never report theirs."""
 BEGUN = " begun"
-"""Follows that version from before the restart until it has succeeded."""
+"""Suffix of that version, from before the restart until it has succeeded."""
 Placed = tuple[HostState, DaemonReport]
 
 
 def all_daemons(snapshot: ClusterSnapshot) -> list[Placed]:
     """In the order in which they are upgraded."""
-    found = [
-        (h, d) for h in snapshot.hosts.values() for d in h.daemons(snapshot.fsid) if d.type in ORDER
-    ]
-    active = upgrade_cephfs.active(
-        snapshot
-    )  # after the standbys, so that each rank moves only once
+    found = [(h, d) for h, d in snapshot.all_daemons() if d.type in ORDER]
+    # After the standbys, so that each rank moves only once
+    active = upgrade_cephfs.active(snapshot)
     return sorted(
         found,
         key=lambda it: (
@@ -54,7 +51,7 @@ def outdated(snapshot: ClusterSnapshot, version: str) -> list[Placed]:
 
 
 def chosen(snapshot: ClusterSnapshot, upgrade: Upgrade) -> list[Placed]:
-    """Those that this upgrade still has to do."""
+    """The daemons that this upgrade still has to restart."""
     found = [
         (host, daemon)
         for host, daemon in outdated(snapshot, upgrade["version"])
@@ -94,13 +91,13 @@ def _is_old(snapshot: ClusterSnapshot, host: HostState, daemon: DaemonReport, ve
 
 
 def _was_restarted(snapshot: ClusterSnapshot, daemon: DaemonReport, version: str) -> bool:
-    """By the upgrade, whatever came of it."""
+    """By the upgrade, successfully or not."""
     return snapshot.cluster.annotations.get(RESTARTED + daemon.name) in (version, version + BEGUN)
 
 
 def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
     upgrade = snapshot.cluster.upgrade
-    if any(key.startswith((UPGRADE, KEY)) for key in snapshot.doing):
+    if snapshot.has_step(UPGRADE, KEY):
         return
     left = chosen(snapshot, upgrade) if upgrade else []
     if not any(daemon.type == "mds" for _, daemon in left):
@@ -141,7 +138,8 @@ def _why_not_now(snapshot: ClusterSnapshot, version: str) -> str:
         if host.online and daemon.state == "error":
             return f"{where} has failed ({daemon.why}): start or stop it"
     if snapshot.health and snapshot.health.level == "HEALTH_ERR":
-        return f"The cluster is in HEALTH_ERR ({', '.join(snapshot.health.checks)}): repair or mute that"
+        checks = ", ".join(snapshot.health.checks)
+        return f"The cluster is in HEALTH_ERR ({checks}): repair or mute that"
     return ""
 
 
@@ -165,7 +163,7 @@ def _next(
     snapshot: ClusterSnapshot, host: HostState, daemon: DaemonReport, version: str
 ) -> Iterator[Finding]:
     name = daemon.name
-    if why := why_not_yet(host):
+    if why := why_unavailable(host):
         yield Wait(name, why)
     elif types := old_packages(host, version):
         headline = f"Installing Ceph {version} on {host.name}"
@@ -182,7 +180,7 @@ def _next(
     elif snapshot.cluster.annotations.get(RESTARTED + name) == version:
         yield Wait(
             name,
-            f"{name} was restarted, and still runs {daemon.version}: is its binary from the packages?",
+            f"{name} still runs {daemon.version} after its restart: is it run from the packages?",
         )
     elif first := upgrade_cephfs.prepare(snapshot, daemon):
         yield first
@@ -198,8 +196,8 @@ def _next(
             about=UPGRADE,
             resource="orchestrator",
         )
-        step = replace(step, note_first=(RESTARTED + name, version + BEGUN))
-        yield from when_safe(snapshot, host, daemon, step.noting(RESTARTED + name, version))
+        step = replace(step, annotate_first=(RESTARTED + name, version + BEGUN))
+        yield from when_safe(snapshot, host, daemon, step.annotating(RESTARTED + name, version))
 
 
 def _end(snapshot: ClusterSnapshot, version: str) -> Finding:
@@ -209,7 +207,7 @@ def _end(snapshot: ClusterSnapshot, version: str) -> Finding:
         or snapshot.osd_map.require_osd_release == release
         or outdated(snapshot, version)
     ):
-        return Fulfilled(UPGRADE)
+        return Finished(UPGRADE)
     runs = {int(d.id) for _, d in all_daemons(snapshot) if d.type == "osd" and d.state == "running"}
     if any(osd.id in runs and not osd.up for osd in snapshot.osd_map.osds):
         return Wait(UPGRADE, "Not all OSDs are up again")

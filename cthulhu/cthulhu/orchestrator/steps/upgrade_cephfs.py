@@ -1,7 +1,7 @@
-"""CephFS during an upgrade: metadata servers of two versions must never work on one file system.
+"""CephFS during an upgrade: MDS daemons of two versions must never serve one file system.
 
-Before the first of them restarts, each file system goes down to one rank without standby-replay. What it
-had is in the database before it is changed, and is restored however the upgrade ends.
+Before the first of them restarts, each file system goes down to one rank without standby-replay.
+What it had is in the database before it is changed, and is restored however the upgrade ends.
 """
 
 from __future__ import annotations
@@ -13,15 +13,16 @@ from ...requests.plan import Command, Plan
 from ..reports import DaemonReport
 from ..snapshot import ClusterSnapshot
 from ..versions import numbers
-from .step import UPGRADE, Finding, Fulfilled, Step, Wait, by_monitors
+from .step import UPGRADE, Finding, Finished, Step, Wait, by_monitors
 
 SAVED = "before upgrade "
-"""Noted of each setting that is to be restored, with its value."""
+"""Annotation of each setting to restore, with its value."""
 DURING = {"allow_standby_replay": "false", "max_mds": "1"}
 """In the order in which they are set."""
 SKIP_SANITY = "mon_mds_skip_sanity"
 LAST_OLD_MAP = (16, 2, 5)
-"""Later monitors abort on the file system map of this version and older ones, unless they skip a check."""
+"""Later monitors abort on the file system map of this version and older ones, unless they skip a
+check."""
 
 
 @dataclass(frozen=True)
@@ -79,7 +80,7 @@ def prepare(snapshot: ClusterSnapshot, daemon: DaemonReport) -> Finding | None:
         # The old monitors do not know the option
         given = {"who": "mon", "name": SKIP_SANITY, "value": "true", "force": True}
         step = _step(f"Setting {SKIP_SANITY}", "rados", ("config set", given))
-        return step.noting(SAVED + SKIP_SANITY, "false")
+        return step.annotating(SAVED + SKIP_SANITY, "false")
     if daemon.type != "mds":
         return None
     if snapshot.mds_map is None:
@@ -87,7 +88,7 @@ def prepare(snapshot: ClusterSnapshot, daemon: DaemonReport) -> Finding | None:
     for setting in settings(snapshot):
         if setting.is_in_the_way:
             step = _set("Setting", setting, DURING[setting.name])
-            return replace(step, note_first=(setting.key, setting.value))
+            return replace(step, annotate_first=(setting.key, setting.value))
     for ranks in (system.mdsmap for system in snapshot.mds_map.filesystems):
         states = [mds.state for mds in ranks.info.values()]
         if len(ranks.in_) > 1 or states not in ([], ["up:active"]):
@@ -97,7 +98,7 @@ def prepare(snapshot: ClusterSnapshot, daemon: DaemonReport) -> Finding | None:
 
 
 def restore(snapshot: ClusterSnapshot) -> Iterator[Finding]:
-    """For when no metadata server is left to restart."""
+    """For when no MDS is left to restart."""
     saved = {
         key: value for key, value in snapshot.cluster.annotations.items() if key.startswith(SAVED)
     }
@@ -105,7 +106,9 @@ def restore(snapshot: ClusterSnapshot) -> Iterator[Finding]:
         return
     if saved.pop(SAVED + SKIP_SANITY, None) and not _needs_skip_sanity(snapshot):
         command = ("config rm", {"who": "mon", "name": SKIP_SANITY})
-        yield _step(f"Unsetting {SKIP_SANITY}", "rados", command).noting(SAVED + SKIP_SANITY, None)
+        yield _step(f"Unsetting {SKIP_SANITY}", "rados", command).annotating(
+            SAVED + SKIP_SANITY, None
+        )
     servers = _daemons(snapshot, "mds")
     versions = sorted({each.version for each in servers if each.version}, key=numbers)
     for setting in reversed(settings(snapshot)):
@@ -113,25 +116,20 @@ def restore(snapshot: ClusterSnapshot) -> Iterator[Finding]:
         if before is None or any(each.state == "starting" for each in servers):
             continue
         if setting.value not in (before, DURING[setting.name]):
-            yield Fulfilled(setting.key)  # an operator has chosen another value since
+            yield Finished(setting.key)  # an operator has chosen another value since
         elif len(versions) <= 1:
-            yield _set("Restoring", setting, before).noting(setting.key, None)
+            yield _set("Restoring", setting, before).annotating(setting.key, None)
         elif setting.value != before:
             yield Wait(
                 UPGRADE,
                 f"{setting.name} of {setting.fs_name} is restored to {before} when the metadata "
                 f"servers run one version, not {' and '.join(versions)}: upgrade the rest of them",
             )
-    yield from map(Fulfilled, saved)  # of file systems that are gone
+    yield from map(Finished, saved)  # of file systems that are gone
 
 
 def _daemons(snapshot: ClusterSnapshot, *types: str) -> list[DaemonReport]:
-    return [
-        d
-        for host in snapshot.hosts.values()
-        for d in host.daemons(snapshot.fsid)
-        if d.type in types
-    ]
+    return [d for _, d in snapshot.all_daemons() if d.type in types]
 
 
 def _has_old_map(snapshot: ClusterSnapshot) -> bool:

@@ -1,4 +1,4 @@
-"""Disks become OSDs one by one, and a removal or a draining is changed or ended on its way."""
+"""Creating OSDs, and changing or stopping a removal or a drain that is in progress."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ def test_a_disk_s_light_is_switched_and_a_used_disk_becomes_no_second_osd(there,
         write("POST", f"disk/{disk}/command/polish")
 
 
-def test_a_replacement_is_given_its_disk_and_told_not_to_wait(there, write):
+def test_a_replacement_is_given_its_disk_and_forced(there, write):
     write("POST", "osd_removal", osd=2, replace=True)
     with pytest.raises(Conflict, match="already"):
         write("POST", "osd_removal", osd=2)
@@ -91,8 +91,8 @@ def test_also_when_it_is_being_marked_out_at_that_moment(there, write, slow_out,
     write("POST", "osd_removal", osd=0)
     assert sent.wait(30)
     with monkeypatch.context() as hurried:
-        hurried.setattr("cthulhu.orchestrator.actions.osds.STEP_PATIENCE", 0)
-        with pytest.raises(Conflict, match="is under way"):
+        hurried.setattr("cthulhu.orchestrator.actions.osds.STEP_TIMEOUT", 0)
+        with pytest.raises(Conflict, match="is in progress"):
             write("DELETE", "osd_removal/0")
     gevent.spawn_later(0.1, arrives.set)
     write("DELETE", "osd_removal/0")
@@ -106,14 +106,14 @@ def test_the_rest_of_a_draining_host_stays_though_one_osd_has_gone(there, write)
     wait_for(lambda: not (osds[0]["in"] or osds[1]["in"]) and at_rest(there))
     there.orchestrator.pause()
     del osds[0]
-    there.tell_maps()
+    there.send_maps()
     wait_for(lambda: there.service.get("osd_removal/0", FSID)["phase"] == "cleaning")
     write("POST", "host/n2/command/stop_draining")
     assert [row["osd"] for row in there.service.get("osd_removal", FSID)] == [0]
     wait_for(lambda: osds[1]["in"])
 
 
-def test_a_host_that_its_document_names_again_keeps_its_osd(there, write, slow_out):
+def test_a_host_that_its_spec_lists_again_keeps_its_osd(there, write, slow_out):
     def declare(*hosts):
         document = {"fsid": FSID, "hosts": hosts, "mon": {"count": 1}, "mgr": {"count": 1}}
         there.service.write("PUT", "cluster_spec/lab", document=json.dumps(document))
@@ -141,7 +141,7 @@ def test_a_disk_is_wiped_by_its_identity_and_not_while_its_osd_is_in_the_map(the
     used, empty = disks(there, "n3")
     with pytest.raises(Conflict, match=r"holds osd\.2: remove that OSD first"):
         write("POST", f"disk/{used}/command/zap")
-    with pytest.raises(Conflict, match="look at its disks again"):
+    with pytest.raises(Conflict, match="list its disks again"):
         write("POST", f"disk/{empty}/command/zap", identity="another")
     write("POST", f"disk/{empty}/command/zap")
     wait_for(lambda: there.called[-1] == ("n3", "zap", {"path": "/dev/sdc", "identity": ""}))

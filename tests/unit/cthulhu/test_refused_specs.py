@@ -1,4 +1,4 @@
-"""What cannot be wanted of hosts and clusters is refused with the reason, and nothing is done."""
+"""Invalid hosts, service specs and cluster specs are refused with a reason, and change nothing."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ def test_hosts(there):
         there.service.server_says(name)
     there.manager.gateway.keys = lambda _=None: [{"id": "new.demo", "status": "accepted"}]
     for path, body, words in (
-        ("host", {"name": "n1"}, "is there already"),
+        ("host", {"name": "n1"}, "has already been added"),
         ("host", {"name": "twin"}, "twin.east, twin.west"),
         ("host", {"name": "new"}, "has not reported yet"),
         ("host/n1/command/polish", {}, "not valid"),
@@ -60,12 +60,12 @@ def test_hosts(there):
     assert [row["status"] for row in there.service.get("host")] == ["ok"] * 3
 
 
-def test_documents(there):
+def test_cluster_specs(there):
     there.service.write("PUT", "cluster_spec/lab", document=json.dumps(LAB))
     for name, document, words in (
         ("other", LAB, "declared as lab already"),
         ("lab", {"fsid": FSID, "external": True}, "Release lab first"),
-        ("lab", {**LAB, "external": True}, "only connected"),
+        ("lab", {**LAB, "external": True}, "only monitored"),
         ("lab", {**LAB, "hosts": ["n1", "n9"]}, "No host called n9"),
     ):
         with pytest.raises(CalamariError, match=words):
@@ -73,7 +73,7 @@ def test_documents(there):
     assert [row["version"] for row in there.service.get("cluster_spec")] == [1]
 
 
-def test_an_external_cluster_only_loses_its_document_when_it_is_deleted(there):
+def test_an_external_cluster_only_loses_its_spec_when_it_is_deleted(there):
     document = json.dumps({"fsid": FSID, "external": True})
     there.service.write("PUT", "cluster_spec/far", document=document)
     there.service.write("DELETE", "cluster_spec/far")

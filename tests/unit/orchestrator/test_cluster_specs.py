@@ -1,4 +1,4 @@
-"""A cluster's document, as people write and save it."""
+"""Parsing and validating cluster specs."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ def test_it_means_the_same_however_it_was_saved(saved: str | bytes) -> None:
         ({"external": True}, "fsid", "needs its fsid"),
     ],
 )
-def test_what_is_wrong_is_named_with_its_cure(change: dict, field: str, words: str) -> None:
+def test_what_is_wrong_is_named_with_a_remedy(change: dict, field: str, words: str) -> None:
     with pytest.raises(Invalid) as refused:
         declared_model(yaml.safe_load(TEXT) | change)
     assert refused.value.field == field
@@ -65,7 +65,7 @@ def test_what_is_wrong_is_named_with_its_cure(change: dict, field: str, words: s
     "value",
     [None, -1, 0, 1.5, True, "", "x y", [], [[]], [None], [3], {}, {1: 2}, {"a": {"b": []}}],
 )
-def test_any_value_in_any_place_is_taken_or_refused_by_its_field(value: object) -> None:
+def test_any_value_in_any_place_is_accepted_or_refused_by_its_field(value: object) -> None:
     changes = [{name: value} for name in Cluster.__struct_fields__]
     changes += [{"mon": {name: value}} for name in Monitors.__struct_fields__]
     changes += [

@@ -1,4 +1,4 @@
-"""A declared cluster on the model of hosts: made, bereft of a monitor, upgraded."""
+"""A declared cluster on the model of hosts: bootstrap, monitor failover and upgrade."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def model() -> Model:
 
 
 @pytest.mark.thorough
-def test_a_hundred_times_whatever_is_lost_on_the_way_the_same_cluster_comes_of_it(
+def test_a_hundred_bootstraps_with_crashes_converge_on_the_same_cluster(
     model: Model,
 ) -> None:
     for seed in range(100):
@@ -34,28 +34,30 @@ def test_a_hundred_times_whatever_is_lost_on_the_way_the_same_cluster_comes_of_i
             step, noted, death = chance.choice(steps), shaken.cluster.annotations, chance.random()
             shaken.fails = lambda _, death=death: "before the host began" if death < 0.2 else None
             shaken.do(step)
-            if death < 0.4:  # all that cthulhu had not written down yet
+            if death < 0.4:  # all that cthulhu had not stored yet
                 shaken.cluster.annotations, shaken.done, shaken.failures = noted, set(), {}
             assert len(shaken.mons()) <= 3, seed
         assert shape(shaken) == shape(model), seed
         assert pending_changes(shaken.snapshot()) == [], seed
 
 
-def test_a_lost_monitor_leaves_the_map_between_the_trial_and_its_successor(model: Model) -> None:
+def test_a_lost_monitor_leaves_the_map_between_the_preflight_check_and_its_successor(
+    model: Model,
+) -> None:
     model.hosts["n3"].online, model.away_for = False, 599
     assert model.settle() == []
     model.away_for = 601
     assert [line for line in model.settle() if "mon." in line] == [
-        "Trying n4 for a monitor in the place of mon.c",
+        "Checking whether n4 can replace mon.c",
         "Removing mon.c from the monitor map of ceph",
-        "Creating mon.d on n4",
+        "Deploying mon.d on n4",
     ]
     model.hosts["n3"].online = True
     assert "Removing what mon.c left on n3" in model.settle()
     assert [mon.host for mon in model.mons()] == ["n1", "n2", "n4"]
 
 
-def test_it_stays_in_the_map_when_no_host_passes_the_trial(model: Model) -> None:
+def test_it_stays_in_the_map_when_no_host_passes_the_preflight_check(model: Model) -> None:
     model.hosts["n3"].online, model.away_for = False, 601
     model.fails = lambda _: "/var is full"
     model.settle()
@@ -75,9 +77,9 @@ def test_two_of_five_monitors_are_replaced_one_after_the_other() -> None:
     model.hosts["n2"].online = model.hosts["n3"].online = False
     model.away_for = 601
     assert [line.split()[0] for line in model.settle() if "mon." in line] == [
-        "Trying",
+        "Checking",
         "Removing",
-        "Creating",
+        "Deploying",
     ] * 2
 
 
@@ -102,12 +104,12 @@ def test_a_version_that_cannot_follow_is_refused(model: Model, version: str, wor
 
 def test_all_monitors_are_there_before_any_other_daemon_starts() -> None:
     made = [
-        line for line in declared_model(TEXT).settle() if line.startswith(("Creat", "Making an"))
+        line for line in declared_model(TEXT).settle() if line.startswith(("Deploying", "Creating"))
     ]
-    assert made[:2] == ["Creating mon.b on n2", "Creating mon.c on n3"]
+    assert made[:2] == ["Deploying mon.b on n2", "Deploying mon.c on n3"]
 
 
-def test_what_waits_for_a_silent_host_is_not_called_done() -> None:
+def test_what_waits_for_an_offline_host_is_not_marked_done() -> None:
     model = declared_model(TEXT)
     plan = pending_changes(model.snapshot())
     model.hosts["n4"].online = False
@@ -118,9 +120,7 @@ def test_what_waits_for_a_silent_host_is_not_called_done() -> None:
 
 
 @pytest.mark.parametrize(("state", "words"), [("starting", "is starting"), ("error", "has failed")])
-def test_an_upgrade_waits_for_a_daemon_that_is_not_well(
-    model: Model, state: str, words: str
-) -> None:
+def test_an_upgrade_waits_for_a_failed_daemon(model: Model, state: str, words: str) -> None:
     declared_model(f"{TEXT}ceph_version: 18.2.7", model)
     model._stop(model.hosts["n1"], {"name": "mgr.n1"}, state)
     assert not [line for line in model.settle() if "18.2.7" in line]

@@ -54,7 +54,7 @@ def fast(*more):
 
 def world_of(disks, *, group=None, layout=LAYOUT, report=None, daemons=(), **how):
     """osd.3 is destroyed, or purged, and has left its host."""
-    model = Model(1).born()
+    model = Model(1).bootstrapped()
     host = model.hosts["n1"]
     host.disks = disks
     for number, uuid in daemons:
@@ -62,7 +62,7 @@ def world_of(disks, *, group=None, layout=LAYOUT, report=None, daemons=(), **how
             FSID, "osd", str(number), "osd.a", True, uuid=uuid
         )
     if group:
-        model.want(
+        model.apply(
             {"service_type": "osd", "service_id": "a", "placement": {"hosts": ["n1"]}, **group}
         )
     if how.get("replace"):
@@ -107,7 +107,7 @@ def test_an_attempt_after_the_old_db_is_gone_finds_its_disk_by_identity():
     assert next_of(world_of([disk("sdc", "new"), fast()], replace=True))["db"] == "/dev/nvme0n1"
 
 
-def test_without_a_place_for_the_db_no_osd_is_made_without_one():
+def test_without_a_place_for_the_db_no_osd_is_created_without_one():
     assert "had its DB on another disk" in next_of(world_of([disk("sdc", "new")], replace=True))
 
 
@@ -141,7 +141,7 @@ def test_the_second_half_of_a_new_disk_is_for_the_second_replacement():
         (None, None, (), False),
     ],
 )
-def test_where_the_layout_is_not_known_a_doubt_means_encrypted(layout, group, seen, encrypted):
+def test_an_unknown_layout_means_encrypted(layout, group, seen, encrypted):
     snapshot = world_of(
         [disk("sdc", "new")], group=group, layout=layout, report={"osd_layouts": seen}, replace=True
     )
@@ -155,7 +155,7 @@ def test_the_chosen_disk_and_the_old_one_are_followed_to_their_new_names():
     assert old_disk(snapshot, snapshot.removals[0]) == "/dev/sdc"
 
 
-def test_a_pulled_disk_s_name_is_not_told_when_it_is_another_osd_s_now():
+def test_a_pulled_disk_s_name_is_not_shown_when_it_is_another_osd_s_now():
     snapshot = world_of([disk("sdb", "used", OsdPart(NEIGHBOUR, FSID, 4))], replace=True)
     assert old_disk(snapshot, snapshot.removals[0]) == ""
 
