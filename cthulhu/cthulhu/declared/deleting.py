@@ -36,11 +36,8 @@ def delete(registry: Registry, name: str, confirmation: str | None, user: str) -
                 f"Calamari did not deploy {daemon.name} on {host.name} and cannot remove it:"
                 " use `release` to drop only the cluster spec"
             )
-    if (
-        confirmation is None
-        and not bootstrap.is_due(snapshot)
-        and (why := _data(engine, snapshot.fsid))
-    ):
+    must_be_empty = confirmation is None and not bootstrap.is_due(snapshot)
+    if must_be_empty and (why := _data(engine, snapshot.fsid)):
         raise HoldsData(f"{why}. To destroy it anyway, confirm with the cluster's name")
     snapshot.cluster.annotate(deletion.DELETING, user)
     engine.save_cluster(snapshot.cluster)

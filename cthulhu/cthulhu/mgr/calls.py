@@ -100,8 +100,7 @@ class Calls:
             return self.answer(name, {**given, "refresh": False})
         why = self._api.available()[1] or "A host has not yet answered a Salt job"
         raise OrchestratorError(
-            f"{why}. The operation continues: repeat the command for the result",
-            -errno.EINPROGRESS,
+            f"{why}. The operation continues: repeat the command for the result", -errno.EINPROGRESS
         )
 
     def progress(self) -> dict[str, Any]:

@@ -128,11 +128,11 @@ class HostInventory:
         if held is not None and minion_id in self._current and taken.sent_at < held.sent_at:
             return
         self._reports[minion_id] = taken
-        is_changed = minion_id not in self._current or held is None or held.digest != taken.digest
-        self._current.add(minion_id)
-        if held is None or held.digest != taken.digest:
+        is_new = held is None or held.digest != taken.digest
+        if is_new:
             self._store.later(table.save, HostReportRow(minion_id, dict(report)))
-        if is_changed:
+        if is_new or minion_id not in self._current:
+            self._current.add(minion_id)
             self._notify_about(minion_id)
 
     def ask(

@@ -61,13 +61,7 @@ def pending_changes(snapshot: ClusterSnapshot) -> list[PlannedRow]:
     rows = []
     if bootstrap.is_due(snapshot):
         host = snapshot.cluster.policy[BOOTSTRAP_HOST]
-        rows.append(
-            PlannedRow(
-                f"Bootstrap the cluster on {host}",
-                service="mon",
-                host=host,
-            )
-        )
+        rows.append(PlannedRow(f"Bootstrap the cluster on {host}", service="mon", host=host))
         for kind in ("mon", "mgr"):
             snapshot = snapshot if snapshot.daemons(kind) else _with(snapshot, kind, [host])
     rows += [
@@ -94,10 +88,9 @@ def pending_changes(snapshot: ClusterSnapshot) -> list[PlannedRow]:
         rows += steps
     rows += _crush(snapshot, {step.host for step in rows if step.headline.startswith(NEW_OSD)})
     rows += _other_changes(snapshot)
-    return [
-        *rows,
-        *(of_upgrade(snapshot, snapshot.cluster.upgrade) if snapshot.cluster.upgrade else ()),
-    ]
+    if snapshot.cluster.upgrade:
+        rows += of_upgrade(snapshot, snapshot.cluster.upgrade)
+    return rows
 
 
 def stored_plan(declaration: Declaration) -> list[PlannedRow]:

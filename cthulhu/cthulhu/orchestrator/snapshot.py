@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 
 from ..cluster.maps import Health, MdsMap
-from ..cluster.osd_map import OsdMap
+from ..cluster.osd_map import Osd, OsdMap
 from ..osds.safety import SafeToDestroyRow
 from ..persistence.orchestrator import DesiredCluster, DesiredHost, DesiredService, OsdRemoval
 from .reports import DaemonReport, HostReport
@@ -136,6 +136,9 @@ class ClusterSnapshot:
     def daemon(self, host: str, name: str) -> DaemonReport | None:
         there = self.hosts[host].daemons(self.fsid) if host in self.hosts else ()
         return next((daemon for daemon in there if daemon.name == name), None)
+
+    def osd(self, osd_id: int) -> Osd | None:
+        return self.osd_map.osd_by_id.get(osd_id) if self.osd_map else None
 
     def all_daemons(self) -> list[tuple[HostState, DaemonReport]]:
         return [(host, each) for host in self.hosts.values() for each in host.daemons(self.fsid)]

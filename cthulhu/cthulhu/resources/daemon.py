@@ -15,7 +15,7 @@ from cthulhu.orchestrator.actions import daemons
 from cthulhu.orchestrator.actions.lookup import find_daemon
 from cthulhu.orchestrator.reports import DaemonReport
 from cthulhu.orchestrator.snapshot import HostState, service_of
-from cthulhu.orchestrator.steps.daemon_actions import VERB_HEADLINES
+from cthulhu.orchestrator.steps.step import VERB_HEADLINES
 from cthulhu.resource import Caller, Query, Result
 from cthulhu.wire import RequestAccepted
 

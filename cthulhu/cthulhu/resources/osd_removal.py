@@ -130,11 +130,9 @@ def _row(manager: Manager, snapshot: ClusterSnapshot, removal: OsdRemoval) -> Os
 
 def _pgs_on(manager: Manager, snapshot: ClusterSnapshot, osd_id: int) -> int | None:
     """By the last summary of the placement groups; None: there is none."""
-    held = (
-        manager.cluster(snapshot.fsid).sync_objects.peek(SyncType.PG_SUMMARY)
-        if snapshot.current
-        else None
-    )
+    if not snapshot.current:
+        return None
+    held = manager.cluster(snapshot.fsid).sync_objects.peek(SyncType.PG_SUMMARY)
     return sum(held.data.by_osd.get(str(osd_id), {}).values()) if held else None
 
 

@@ -73,7 +73,7 @@ def test_but_not_while_two_versions_would_share_the_file_system(model: Upgrading
     model.settle_until("Restarting mds.home.n1")
     upgrade, model.cluster.upgrade = model.cluster.upgrade, None
     assert model.settle() == []
-    assert "max_mds of home is restored to 2 when the metadata servers run one" in model.why()
+    assert "max_mds of home is restored to 2 when the MDS daemons run one" in model.why()
     model.cluster.upgrade = upgrade
     model.settle()
     assert (model.max_mds, model.standby_replay) == (2, True)

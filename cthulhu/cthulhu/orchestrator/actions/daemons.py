@@ -13,9 +13,8 @@ from ..reports import DaemonReport
 from ..scheduler import schedule
 from ..snapshot import ClusterSnapshot, HostState
 from ..specs import ServiceSpec
-from ..steps.daemon_actions import VERB_HEADLINES
 from ..steps.monitors import quorum_without
-from ..steps.step import on_host
+from ..steps.step import on_daemon
 from . import services
 from .lookup import find_daemon, managed_host, require_online
 
@@ -39,8 +38,7 @@ def act(
         and (why := why_not_stop(engine, snapshot, host, daemon))
     ):
         raise Conflict(f"{why} (set force: true to override)", field="force")
-    headline = f"{VERB_HEADLINES[action]} {name} on {host.name}"
-    step = on_host(snapshot, host, action, {"name": name}, headline, key="", about=name)
+    step = on_daemon(snapshot, host, action, name, key="")
     return engine.requests.submit(fsid, step.plan, caller)
 
 

@@ -119,9 +119,7 @@ def attributes_of(spec: HostSpec, explicit: Container[str] = ()) -> dict[str, An
 def rescan(engine: Engine, fsid: str, name: str, caller: Caller) -> str:
     """Returns the request. Raises NotFound, NotAdded."""
     host, headline = managed_host(engine, fsid, name), f"Rescanning the disks of {name}"
-    step = on_host(
-        engine.snapshot(fsid), host, "rescan", {}, headline, key="", about=name, resource="host"
-    )
+    step = on_host(engine.snapshot(fsid), host, "rescan", {}, headline, key="")
     return engine.requests.submit(fsid, step.plan, caller)
 
 
@@ -168,8 +166,8 @@ def _server(engine: Engine, name: str) -> ServerState:
 def _cluster(engine: Engine, attributes: dict[str, Any]) -> str | None:
     """The cluster to add the host to; by default the only one. None: no cluster yet."""
     if "cluster" in attributes:
-        desired = attributes["cluster"]
-        return None if desired is None else engine.cluster_of(str(desired)).fsid
+        fsid = attributes["cluster"]
+        return None if fsid is None else engine.cluster_of(str(fsid)).fsid
     clusters = [cluster.fsid for cluster in engine.clusters()]
     known = clusters or [cluster.fsid for cluster in engine.monitors.all()]
     return known[0] if len(known) == 1 else None

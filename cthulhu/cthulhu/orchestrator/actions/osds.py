@@ -55,7 +55,7 @@ def _removal(
     snapshot: ClusterSnapshot, given: str, attributes: dict[str, Any], caller: Caller
 ) -> tuple[OsdRemoval, Device | None]:
     fsid, osd_id = snapshot.fsid, int(given) if given.isdecimal() else -1
-    osd = snapshot.osd_map.osd_by_id.get(osd_id) if snapshot.osd_map else None
+    osd = snapshot.osd(osd_id)
     if snapshot.osd_map is None or osd is None:
         raise NotFound(f"There is no osd.{given}")
     if any(removal.osd_id == osd_id for removal in snapshot.removals):
@@ -133,7 +133,7 @@ def stop_removal(engine: Engine, removal: OsdRemoval, caller: Caller) -> str | N
         own = {identity_of(disk) for disk in host.report.devices() if disk.roles_of(removal.uuid)}
         host.desired.kept_empty = sorted(set(host.desired.kept_empty) - own)
         engine.hosts.save(host.desired)
-    osd = snapshot.osd_map.osd_by_id.get(removal.osd_id) if snapshot.osd_map else None
+    osd = snapshot.osd(removal.osd_id)
     if osd is None or osd.destroyed or osd.in_:
         return None
     plan = plan_marking(osd, f"{snapshot.name}-osd.{osd.id}", True)

@@ -23,11 +23,7 @@ class CalamariOrchestrator(ServiceAdapter, DaemonAdapter, UpgradeAdapter):
         snapshot = self._full_snapshot()
         online = sum(host.online for host in snapshot.hosts.values())
         if not online or not snapshot.current:
-            return (
-                False,
-                "No monitor host reports to Calamari: is salt-master running?",
-                {},
-            )
+            return (False, "No monitor host reports to Calamari: is salt-master running?", {})
         return True, "", {"workers": online, "paused": snapshot.cluster.paused}
 
     def pause(self) -> None:

@@ -17,7 +17,7 @@ from ..interface.services import ACTIONS, daemon_named
 from ..reports import DaemonReport
 from ..snapshot import HostState, service_of
 from ..specs import DriveGroupSpec, ServiceSpec
-from ..steps.daemon_actions import VERB_HEADLINES
+from ..steps.step import VERB_HEADLINES
 from .base import translate_errors
 from .osds import OsdAdapter
 
@@ -35,12 +35,12 @@ class DaemonAdapter(OsdAdapter):
         refresh: bool = False,
     ) -> Completion[list[DaemonDescription]]:
         """Hosts report each change within seconds, so there is nothing to refresh."""
-        desired = (service_name, daemon_type, daemon_id, host)
+        filters = (service_name, daemon_type, daemon_id, host)
 
         def found() -> Iterator[DaemonDescription]:
             for there, daemon in self._full_snapshot().all_daemons():
                 fields = (service_of(daemon) or daemon.type, daemon.type, daemon.id, there.name)
-                if all(asked in (None, has) for asked, has in zip(desired, fields, strict=True)):
+                if all(asked in (None, has) for asked, has in zip(filters, fields, strict=True)):
                     yield _description(there, daemon)
 
         return self._read(lambda: list(found()))

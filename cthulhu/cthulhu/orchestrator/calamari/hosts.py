@@ -114,8 +114,7 @@ class HostAdapter(AdapterBase):
 
     def enter_host_maintenance(self, hostname: str, force: bool = False) -> Completion[str]:
         def enter() -> str:
-            desired = self._host(hostname).desired
-            hosts.enter_maintenance(self._engine, desired, force)
+            hosts.enter_maintenance(self._engine, self._host(hostname).desired, force)
             return f"Host {hostname} enters maintenance mode"
 
         def progress() -> float:
@@ -148,11 +147,11 @@ class HostAdapter(AdapterBase):
     ) -> Completion[list[InventoryHost]]:
         """With `refresh`, hosts rescan their disks; one that does not answer keeps its last
         report."""
-        desired = host_filter or InventoryFilter()
+        chosen = host_filter or InventoryFilter()
 
         def hosts_now() -> list[HostState]:
             known = self._snapshot().hosts.values()
-            return [host for host in known if desired.takes(host.name, host.desired.labels)]
+            return [host for host in known if chosen.takes(host.name, host.desired.labels)]
 
         def inventory() -> list[InventoryHost]:
             return [_inventory(host) for host in hosts_now()]

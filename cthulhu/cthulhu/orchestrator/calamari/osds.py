@@ -61,8 +61,8 @@ class OsdAdapter(AdapterBase):
         return self._read(stop)
 
     def _removals(self, osd_ids: list[str]) -> list[OsdRemoval]:
-        desired = {str(osd) for osd in osd_ids}
-        return [removal for removal in self._snapshot().removals if str(removal.osd_id) in desired]
+        ids = {str(osd) for osd in osd_ids}
+        return [removal for removal in self._snapshot().removals if str(removal.osd_id) in ids]
 
     def remove_osds_status(self) -> Completion[list[OsdRemovalStatus]]:
         def status() -> list[OsdRemovalStatus]:

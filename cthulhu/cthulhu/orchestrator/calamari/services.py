@@ -65,10 +65,7 @@ class ServiceAdapter(HostAdapter):
         return self.apply(specs)
 
     def set_unmanaged_flag(
-        self,
-        unmanaged_flag: bool,
-        service_type: str = "osd",
-        service_name: str | None = None,
+        self, unmanaged_flag: bool, service_type: str = "osd", service_name: str | None = None
     ) -> Completion[str]:
         def change() -> str:
             given = service_type, service_name, unmanaged_flag

@@ -29,11 +29,10 @@ class UpgradeAdapter(AdapterBase):
             if image:
                 raise OrchestratorValidationError(f"{NO_IMAGE}: leave out --image")
             row = available.row_of(self._engine, self.fsid)
+            show_all = tags or show_all_versions
             every = [each.version for each in row.versions]
             return {
-                "tags" if tags else "versions": every
-                if tags or show_all_versions
-                else row.available,
+                "tags" if tags else "versions": every if show_all else row.available,
                 "running": row.running,
                 "details": msgspec.to_builtins(row.versions),
                 "hosts": msgspec.to_builtins(row.hosts),

@@ -31,8 +31,6 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
                 {},
                 f"Copying ceph.conf and keyrings of {snapshot.name} to {host.name}",
                 key=f"access {host.name}",
-                about=host.name,
-                resource="host",
                 first=PreliminaryCall(
                     minion=donor.desired.minion_id,
                     function="ceph_daemon.give_access",

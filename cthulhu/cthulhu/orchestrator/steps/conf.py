@@ -33,8 +33,6 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
                 {"mon_host": mon_host},
                 f"Updating mon_host of {snapshot.name} on {host.name}",
                 key=f"conf {host.name} {mon_host}",
-                about=host.name,
-                resource="host",
             )
 
 

@@ -10,17 +10,7 @@ from ..snapshot import AppliedSpec, ClusterSnapshot
 from ..specs import ServiceSpec
 from . import daemons, monitors
 from .interruptions import key_of, when_safe
-from .step import Finding, Finished, Wait, on_host
-
-VERB_HEADLINES = {
-    "start": "Starting",
-    "stop": "Stopping",
-    "restart": "Restarting",
-    "reconfigure": "Reconfiguring",
-    "redeploy": "Redeploying",
-    "remove": "Removing",
-}
-"""Each is a function of `ceph_daemon`."""
+from .step import Finding, Finished, Wait, on_daemon
 
 
 def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
@@ -62,8 +52,5 @@ def _restart(snapshot: ClusterSnapshot, action: DaemonAction) -> Iterator[Findin
         yield Wait(name, f"{name} is starting")
     else:
         host = snapshot.hosts[action["host"]]
-        headline = f"{VERB_HEADLINES[verb]} {name} on {host.name}"
-        step = on_host(
-            snapshot, host, verb, {"name": name}, headline, key=key_of(daemon), about=name
-        )
+        step = on_daemon(snapshot, host, verb, name, key=key_of(daemon))
         yield from when_safe(snapshot, host, daemon, step)

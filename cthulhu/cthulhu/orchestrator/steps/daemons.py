@@ -19,7 +19,7 @@ from . import mgr_module
 from .access import why_unavailable
 from .interruptions import key_of, when_safe
 from .packages import install
-from .step import Finding, Finished, Step, Wait, on_host
+from .step import Finding, Finished, Step, Wait, on_daemon, on_host
 
 SEPARATE = ("mon", "osd")
 
@@ -176,15 +176,7 @@ def _remove(
     if not host.online:
         yield Wait(applied.name, f"{daemon.name} is to be removed, but {host.name} does not report")
         return
-    yield on_host(
-        snapshot,
-        host,
-        "remove",
-        {"name": daemon.name},
-        f"Removing {daemon.name} from {host.name}",
-        key=f"{applied.name} off {host.name}",
-        about=daemon.name,
-    )
+    yield on_daemon(snapshot, host, "remove", daemon.name, key=f"{applied.name} off {host.name}")
 
 
 def daemon_id(applied: AppliedSpec, place: Place, number: int = 0) -> str:

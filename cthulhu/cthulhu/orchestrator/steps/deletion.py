@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ..snapshot import ClusterSnapshot
-from .step import Finding, Wait, on_host
+from .step import Finding, Wait, on_daemon, on_host
 
 DELETING = "deleting"
 LAST = ("mds", "osd", "mgr", "mon")
@@ -32,15 +32,8 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
     first = min((rank(daemon.type) for _, daemon in left), default=None)
     for host, daemon in left:
         if rank(daemon.type) == first:
-            name, given = daemon.name, {"name": daemon.name, "last": True}
-            yield on_host(
-                snapshot,
-                host,
-                "remove",
-                given,
-                f"Removing {name} from {host.name}",
-                key=f"end {name}",
-                about=name,
+            yield on_daemon(
+                snapshot, host, "remove", daemon.name, key=f"end {daemon.name}", last=True
             )
     for host in hosts:
         if not host.online:
@@ -50,13 +43,4 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
         elif not left and host.report and snapshot.fsid in host.report.clusters:
             given = {"disks": snapshot.cluster.policy.get("wipe_disks", False)}
             headline = f"Erasing {snapshot.name} from {host.name}"
-            yield on_host(
-                snapshot,
-                host,
-                "erase",
-                given,
-                headline,
-                key=f"erase {host.name}",
-                about=host.name,
-                resource="host",
-            )
+            yield on_host(snapshot, host, "erase", given, headline, key=f"erase {host.name}")

@@ -28,8 +28,6 @@ def _leave(snapshot: ClusterSnapshot, host: HostState) -> Iterator[Finding]:
             {},
             f"Removing {host.name} from {snapshot.name}",
             key=f"leave {host.name}",
-            about=host.name,
-            resource="host",
         )
         return
     left = list(_left_behind(snapshot, host))

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator
 from ...cluster.osd_map import OsdMap
 from ...flags.places import Place
 from ..snapshot import ClusterSnapshot, HostState
-from .step import Finding, Finished, Step, Wait, on_host
+from .step import Finding, Finished, Step, Wait, on_daemon
 
 REASON = "Maintenance of the host"
 LAST = ("mgr", "osd", "mon")
@@ -168,9 +168,7 @@ def _flag(snapshot: ClusterSnapshot, host: HostState, place: Place, desired: boo
 
 
 def _do(snapshot: ClusterSnapshot, host: HostState, verb: str, name: str) -> Step:
-    headline = f"{'Stopping' if verb == 'stop' else 'Starting'} {name} on {host.name}"
-    key = f"{verb} {host.name} {name}"
-    step = on_host(snapshot, host, verb, {"name": name}, headline, key=key, about=name)
+    step = on_daemon(snapshot, host, verb, name, key=f"{verb} {host.name} {name}")
     marks = _annotation(snapshot, host, name) - {STARTED}
     if verb == "start":
         marks.add(STARTED)

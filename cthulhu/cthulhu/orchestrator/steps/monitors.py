@@ -17,7 +17,7 @@ from ..scheduler import Place, schedule
 from ..snapshot import ClusterSnapshot, HostState, MonState
 from .access import why_unavailable
 from .packages import install
-from .step import Finding, Wait, by_monitors, on_host
+from .step import Finding, Wait, by_monitors, on_daemon, on_host
 
 STORE = 5 << 30
 """Bytes that a monitor's disk must have free."""
@@ -63,15 +63,7 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
         if not host.online:
             yield Wait("mon", f"mon.{mon.name} is to be removed, but {host.name} does not report")
         else:
-            yield on_host(
-                snapshot,
-                host,
-                "remove",
-                {"name": f"mon.{mon.name}"},
-                f"Removing mon.{mon.name} from {host.name}",
-                key=f"mon off {host.name}",
-                about=f"mon.{mon.name}",
-            )
+            yield on_daemon(snapshot, host, "remove", f"mon.{mon.name}", key=f"mon off {host.name}")
     elif places.why:
         yield Wait("mon", places.why)
 

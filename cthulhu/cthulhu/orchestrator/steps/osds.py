@@ -52,7 +52,7 @@ def _on(
 def choice_on(snapshot: ClusterSnapshot, group: DriveGroupSpec, host: HostState) -> Choice:
     """The OSDs that the group would create on this host now."""
     claims = [int(each) for each in group.osd_id_claims.get(host.name, ())]
-    destroyed = [osd_id for osd_id in claims if _is_destroyed(snapshot, osd_id)]
+    destroyed = [osd_id for osd_id in claims if (osd := snapshot.osd(osd_id)) and osd.destroyed]
     there = osds_of(snapshot, host, group.service_name())
     return choose(group, free_disks(snapshot, host, destroyed), osds=there, claims=destroyed)
 
@@ -144,8 +144,3 @@ def create(
         about=what if osd.id is not None else service,
         resource="disk",
     )
-
-
-def _is_destroyed(snapshot: ClusterSnapshot, osd_id: int) -> bool:
-    osd = snapshot.osd_map.osd_by_id.get(osd_id) if snapshot.osd_map else None
-    return osd is not None and osd.destroyed

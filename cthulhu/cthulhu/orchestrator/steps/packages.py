@@ -39,6 +39,4 @@ def install(snapshot: ClusterSnapshot, host: HostState, kind: str) -> Step | Non
         {"types": [kind], "version": version, "or_newer": True},
         f"Installing {what} on {host.name}",
         key=f"install {kind} {host.name}",
-        about=host.name,
-        resource="host",
     )

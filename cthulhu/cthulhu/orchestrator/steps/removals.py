@@ -20,7 +20,7 @@ from ..drives import Device
 from ..reports import DaemonReport
 from ..snapshot import ClusterSnapshot, HostState
 from .replacements import layout_of, new_disks, replace_on
-from .step import Finding, Finished, Wait, by_monitors, on_host
+from .step import Finding, Finished, Wait, by_monitors, on_daemon, on_host
 
 
 class Phase(StrEnum):
@@ -40,7 +40,7 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
 
 def phase_of(snapshot: ClusterSnapshot, removal: OsdRemoval) -> Phase:
     """DRAINING while the OSD map is unknown."""
-    osd = snapshot.osd_map.osd_by_id.get(removal.osd_id) if snapshot.osd_map else None
+    osd = snapshot.osd(removal.osd_id)
     if snapshot.osd_map is None:
         return Phase.DRAINING
     if osd is not None and not osd.destroyed and osd.uuid == removal.uuid:
@@ -82,11 +82,7 @@ def _next(snapshot: ClusterSnapshot, removal: OsdRemoval) -> Iterator[Finding]:
         case Phase.STOPPING:
             daemon = _runs(snapshot, removal)
             if host is not None and host.online and daemon is not None:
-                headline = f"Stopping {name} on {host.name}"
-                given = {"name": name}
-                yield on_host(
-                    snapshot, host, "stop", given, headline, key=f"stop {name}", about=name
-                )
+                yield on_daemon(snapshot, host, "stop", name, key=f"stop {name}")
             else:
                 yield Wait(name, f"{name} is still up in the OSD map")
         case Phase.ENDING:

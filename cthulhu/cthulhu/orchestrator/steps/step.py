@@ -58,6 +58,15 @@ class Finished:
 Finding = Step | Wait | Finished
 
 UPGRADE = "upgrade"
+VERB_HEADLINES = {
+    "start": "Starting",
+    "stop": "Stopping",
+    "restart": "Restarting",
+    "reconfigure": "Reconfiguring",
+    "redeploy": "Redeploying",
+    "remove": "Removing",
+}
+"""Each is a function of `ceph_daemon`."""
 HOST_WIDE = frozenset({"install", "light", "rescan", "trial", "zap"})
 """Functions that take no fsid."""
 
@@ -70,13 +79,15 @@ def on_host(
     headline: str,
     *,
     key: str,
-    about: str,
+    about: str | None = None,
     first: PreliminaryCall | None = None,
     resource: str = "daemon",
     mon_number: int | None = None,
     encloses: str = "",
 ) -> Step:
-    """A function of `ceph_daemon` on one host."""
+    """A function of `ceph_daemon` on one host. Without `about`, it is about the host."""
+    if about is None:
+        resource, about = "host", host.name
     note = HostNote(
         host=host.name, minion=host.desired.minion_id, step=key, first=first, encloses=encloses
     )
@@ -89,6 +100,14 @@ def on_host(
         about=[resource, about],
     )
     return Step(key, host.name, plan, about, mon_number)
+
+
+def on_daemon(
+    snapshot: ClusterSnapshot, host: HostState, verb: str, name: str, *, key: str, **more: Any
+) -> Step:
+    """One of VERB_HEADLINES on a daemon; `more` are further arguments of the function."""
+    headline = f"{VERB_HEADLINES[verb]} {name} {'from' if verb == 'remove' else 'on'} {host.name}"
+    return on_host(snapshot, host, verb, {"name": name, **more}, headline, key=key, about=name)
 
 
 def by_monitors(plan: Plan, *, key: str, about: str) -> Step:

@@ -32,11 +32,10 @@ Placed = tuple[HostState, DaemonReport]
 
 def all_daemons(snapshot: ClusterSnapshot) -> list[Placed]:
     """In the order in which they are upgraded."""
-    found = [(h, d) for h, d in snapshot.all_daemons() if d.type in ORDER]
     # After the standbys, so that each rank moves only once
     active = upgrade_cephfs.active(snapshot)
     return sorted(
-        found,
+        (it for it in snapshot.all_daemons() if it[1].type in ORDER),
         key=lambda it: (
             ORDER.index(it[1].type),
             it[1].name in active,
@@ -151,9 +150,8 @@ def _why_not_back(snapshot: ClusterSnapshot, host: HostState, daemon: DaemonRepo
         return f"has failed ({daemon.why})" if daemon.state == "error" else "does not run"
     if daemon.type == "mon" and any(m.name == daemon.id and not m.in_quorum for m in snapshot.mons):
         return "is not in the quorum"
-    if daemon.type == "osd" and snapshot.osd_map:
-        osd = snapshot.osd_map.osd_by_id.get(int(daemon.id))
-        return "is not up" if osd and not osd.up else ""
+    if daemon.type == "osd" and (osd := snapshot.osd(int(daemon.id))) and not osd.up:
+        return "is not up"
     if daemon.type == "mds" and snapshot.mds_map and daemon.id not in snapshot.mds_map.daemons:
         return "is not known to the monitors"
     return ""

@@ -122,8 +122,8 @@ def restore(snapshot: ClusterSnapshot) -> Iterator[Finding]:
         elif setting.value != before:
             yield Wait(
                 UPGRADE,
-                f"{setting.name} of {setting.fs_name} is restored to {before} when the metadata "
-                f"servers run one version, not {' and '.join(versions)}: upgrade the rest of them",
+                f"{setting.name} of {setting.fs_name} is restored to {before} when the MDS "
+                f"daemons run one version, not {' and '.join(versions)}: upgrade the rest of them",
             )
     yield from map(Finished, saved)  # of file systems that are gone
 
