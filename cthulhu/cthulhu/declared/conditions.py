@@ -116,7 +116,7 @@ def _problems(snapshot: ClusterSnapshot, left: Sequence[PlannedRow], part: str) 
             )
     yield from ((step.host, f"Pending: {step.headline}") for step in left if belongs(step.service))
     for applied in snapshot.services:
-        is_counted = part != "osd" and not applied.spec.unmanaged and not applied.service.deleting
+        is_counted = part != "osd" and applied.is_managed
         if belongs(applied.name) and is_counted and (why := schedule(snapshot, applied.spec).why):
             yield "", f"{applied.name}: {why}"
     if part == "osd":

@@ -176,13 +176,8 @@ class SpecController:
         external = self.document.cluster.external
         left = [] if external else pending_changes(snapshot)
         waits = self._engine.reconciler(snapshot.fsid).waits
-        rows = conditions(
-            with_unmanaged(snapshot, self._engine.hosts.servers),
-            left,
-            waits,
-            self.row.version,
-            external,
-        )
+        seen = with_unmanaged(snapshot, self._engine.hosts.servers)
+        rows = conditions(seen, left, waits, self.row.version, external)
         for row in rows:
             if row.holds is not None:
                 held, _, row.since = snapshot.cluster.annotations.get(row.type, "").partition(" ")

@@ -202,14 +202,8 @@ def _host(given: Any) -> HostSpec:
 
 
 def _osds(given: Any) -> ServiceSpec:
-    return _service(
-        {
-            "service_type": "osd",
-            "service_id": "all",
-            "placement": {"host_pattern": "*"},
-            **named(given),
-        }
-    )
+    defaults = {"service_type": "osd", "service_id": "all", "placement": {"host_pattern": "*"}}
+    return _service(defaults | named(given))
 
 
 def _service(given: Any) -> ServiceSpec:

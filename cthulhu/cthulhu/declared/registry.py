@@ -78,7 +78,7 @@ class Registry:
         return self._controllers[name]
 
     def versions(self, name: str) -> list[Declaration]:
-        """The oldest first."""
+        """Oldest first."""
         return self._versions.get(name, [])
 
     def fsids(self) -> dict[str, str]:
@@ -121,15 +121,8 @@ class Registry:
             "No host reports this cluster",
             "Leave it out to create a new cluster",
         )
-        row = Declaration(
-            name,
-            former.version + 1 if former else 1,
-            fsid,
-            json.dumps(data, default=str),
-            [],
-            now(),
-            caller.user,
-        )
+        version, text = former.version + 1 if former else 1, json.dumps(data, default=str)
+        row = Declaration(name, version, fsid, text, [], now(), caller.user)
         require(
             "\\u0000" not in row.document, "document", "It contains a NUL character", "Remove it"
         )

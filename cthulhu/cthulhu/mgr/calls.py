@@ -72,8 +72,7 @@ ARGUMENTS: dict[str, Callable[[Any], Any]] = {
 
 
 class Calls:
-    """For one cluster. A call that times out keeps running; repeating it returns its result
-    instead of running it twice."""
+    """A call that times out keeps running; repeating it returns its result."""
 
     def __init__(self, api: CalamariOrchestrator, store: Store, eventer: Eventer) -> None:
         self._store = store

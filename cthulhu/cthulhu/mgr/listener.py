@@ -20,7 +20,6 @@ log = logging.getLogger(__name__)
 MAX_BODY = 4 << 20
 MAX_CONNECTIONS = 500
 IDLE_TIMEOUT = 30.0
-"""Seconds."""
 UNKNOWN_TOKEN = "Calamari does not know this token: run `calamari-ctl mgr-module install` there"
 
 

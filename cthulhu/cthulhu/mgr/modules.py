@@ -49,8 +49,7 @@ class Modules:
         self.orchestrator = orchestrator
         self.tickets = Tickets()
         self.last_seen: dict[str, tuple[str, bool, float]] = {}
-        """fsid to the manager that called last, whether it had a monitor, and when (epoch
-        seconds)."""
+        """By fsid: the last manager to call, whether it had a monitor, and the epoch time."""
         self.why = "Calamari does not listen for managers yet"
         self._config = config
         self._store = store

@@ -24,8 +24,7 @@ def checks(engine: Engine, fsid: str) -> dict[str, Any]:
     ]
     failed = [
         f"{daemon.name} on {host.name}: {daemon.why}"
-        for host in snapshot.hosts.values()
-        for daemon in host.daemons(fsid)
+        for host, daemon in snapshot.all_daemons()
         if host.online and daemon.state == "error"
     ]
     paused = ["Run `ceph orch resume` to continue"] if snapshot.cluster.paused else []
@@ -60,8 +59,7 @@ def status(engine: Engine, fsid: str, url: str, error: str) -> dict[str, Any]:
 
 
 def web_url(config: Config) -> str:
-    """Behind nginx where the server has a name of its own; the module's option `web_url`
-    corrects it."""
+    """Assumes nginx if the server has a host name; the module's `web_url` overrides it."""
     names = [name for name in config.allowed_hosts if name not in LOOPBACK and name[0] not in "*."]
     return f"https://{names[0]}" if names else f"http://{config.web_bind}"
 

@@ -294,6 +294,7 @@ class Engine:
     def snapshot(self, fsid: str) -> ClusterSnapshot:
         reconciler = self.reconciler(fsid)
         hosts = {host.name: self.host_state(host) for host in self.hosts.all(fsid)}
+        mons = [(h.name, d) for h in hosts.values() for d in h.daemons(fsid) if d.type == "mon"]
         under_way = self.requests.under_way(fsid)
         time_now = time.monotonic()
         facts: dict[str, Any] = {"name": "ceph"}
@@ -305,7 +306,7 @@ class Engine:
             facts = {
                 "name": cluster.name,
                 "current": not cluster.stale,
-                "mons": _mons(cluster, hosts, reconciler.out_since),
+                "mons": _mons(cluster, {d.id: host for host, d in mons}, reconciler.out_since),
             }
             for kind in (SyncType.OSD_MAP, SyncType.MDS_MAP, SyncType.HEALTH):
                 if held := cluster.view.sync_objects.peek(kind):
@@ -325,7 +326,7 @@ class Engine:
             hosts=hosts,
             services=self.services(fsid),
             removals=self.removals(fsid),
-            version=_version(fsid, hosts),
+            version=min((d.version for _, d in mons if d.version), key=numbers, default=None),
             safe=reconciler.safety_checks.safe,
             not_ok_to_stop=reconciler.safety_checks.not_ok_to_stop,
             failures={
@@ -358,7 +359,7 @@ def _read(service: DesiredService) -> AppliedSpec:
 
 
 def _mons(
-    cluster: ClusterMonitor, hosts: dict[str, HostState], out_since: dict[str, float]
+    cluster: ClusterMonitor, placed_on: dict[str, str], out_since: dict[str, float]
 ) -> list[MonState]:
     view = cluster.view
     held = view.sync_objects.peek(SyncType.MON_MAP)
@@ -373,12 +374,6 @@ def _mons(
             out_since.pop(mon.name, None)
         else:
             out_since.setdefault(mon.name, time_now)
-    placed_on = {
-        daemon.id: host.name
-        for host in hosts.values()
-        for daemon in host.daemons(cluster.fsid)
-        if daemon.type == "mon"
-    }
     return [
         MonState(
             mon.name,
@@ -389,14 +384,3 @@ def _mons(
         )
         for mon in sorted(held.data.mons, key=lambda mon: mon.rank)
     ]
-
-
-def _version(fsid: str, hosts: dict[str, HostState]) -> str | None:
-    """The oldest version among managed monitors: a new daemon must not be newer."""
-    versions = [
-        daemon.version
-        for host in hosts.values()
-        for daemon in host.daemons(fsid)
-        if daemon.type == "mon" and daemon.version
-    ]
-    return min(versions, key=numbers, default=None)

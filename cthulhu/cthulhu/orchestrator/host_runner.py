@@ -82,7 +82,6 @@ class HostRunner(JournalledRunner):
             super()._submit()
 
     def _call_first(self, call: PreliminaryCall) -> bool:
-        """Whether the main job may start."""
         if not self._hosts.is_in_contact(call.minion):
             self._say(self.request, f"Waiting for contact with {call.minion}")
             self._wait_for_news()

@@ -35,6 +35,7 @@ from .steps.osds import choice_on
 DEPLOY = "Deploy"
 NEW_OSD = "Create an OSD on"
 FIRST = ("mon", "mgr", "osd")
+RECONNECT = "Its clients have to reconnect"
 RESTARTS = {
     "mon": "The other monitors keep the quorum",
     "mgr": "Clients do not notice",
@@ -77,11 +78,7 @@ def pending_changes(snapshot: ClusterSnapshot) -> list[PlannedRow]:
     ]
     later = snapshot
     for applied in sorted(snapshot.services, key=_rank):
-        steps = list(
-            _osds(later, applied)
-            if applied.spec.service_type == "osd"
-            else _daemons(later, applied)
-        )
+        steps = list((_osds if applied.spec.service_type == "osd" else _daemons)(later, applied))
         later = _with(
             later, applied.name, [step.host for step in steps if step.headline.startswith(DEPLOY)]
         )
@@ -149,67 +146,52 @@ def _with(snapshot: ClusterSnapshot, service: str, names: list[str]) -> ClusterS
 
 def _daemons(snapshot: ClusterSnapshot, applied: AppliedSpec) -> Iterator[PlannedRow]:
     name, there = applied.name, snapshot.daemons(applied.name)
-    effect = RESTARTS.get(applied.spec.service_type, "Its clients have to reconnect")
+    effect = RESTARTS.get(applied.spec.service_type, RECONNECT)
+    effect = "The service stops; its data is kept" if applied.service.deleting else effect
+
+    def interrupt(headline: str, host: str) -> PlannedRow:
+        return PlannedRow(headline, "interrupts", effect, name, host)
+
     if applied.service.deleting:
-        for host, daemon in there:
-            yield PlannedRow(
-                f"Remove {daemon.name} from {host.name}",
-                "interrupts",
-                "The service stops; its data is kept",
-                name,
-                host.name,
-            )
+        yield from (interrupt(f"Remove {d.name} from {h.name}", h.name) for h, d in there)
         return
     changes = preview(snapshot, applied.spec)
     for each in changes.adds:
         yield PlannedRow(f"{DEPLOY} {name} on {each.host}", service=name, host=each.host)
     for each in changes.removes:
-        yield PlannedRow(
-            f"Remove {each.daemon} from {each.host}", "interrupts", effect, name, each.host
-        )
+        yield interrupt(f"Remove {each.daemon} from {each.host}", each.host)
     for host, daemon in there:
         if not applied.spec.unmanaged and is_outdated(applied.spec, daemon):
-            yield PlannedRow(
-                f"Restart {daemon.name} with its new options", "interrupts", effect, name, host.name
-            )
+            yield interrupt(f"Restart {daemon.name} with its new options", host.name)
 
 
 def _osds(snapshot: ClusterSnapshot, applied: AppliedSpec) -> Iterator[PlannedRow]:
-    if (
-        not isinstance(applied.spec, DriveGroupSpec)
-        or applied.spec.unmanaged
-        or applied.service.deleting
-    ):
+    if not isinstance(applied.spec, DriveGroupSpec) or not applied.is_managed:
         return
-    has_data = bool(snapshot.osd_map and snapshot.osd_map.pools and snapshot.osd_map.osds)
-    effect = "The empty disk is formatted" + (
-        ", and gets its share of the data" if has_data else ""
-    )
+    impact = _rebalancing(snapshot)
+    formats = "The empty disk is formatted"
+    formats += "" if impact == "none" else ", and gets its share of the data"
     for host in matching(applied.spec.placement, list(snapshot.hosts.values())):
         if not host.takes_daemons or host.report is None:
             continue
         if not host.report.disks and (host.report.disks_at is None or host.report.disks_error):
+            effect = "Empty disks that match become OSDs"
             yield PlannedRow(
-                f"Scan the disks of {host.name}",
-                "none",
-                "Empty disks that match become OSDs",
-                applied.name,
-                host.name,
+                f"Scan the disks of {host.name}", "none", effect, applied.name, host.name
             )
         elif any(disk.available for disk in host.report.disks):
             for osd in choice_on(snapshot, applied.spec, host).osds:
-                yield PlannedRow(
-                    f"{NEW_OSD} {host.name}:{osd.data}",
-                    "moves_data" if has_data else "none",
-                    effect,
-                    applied.name,
-                    host.name,
-                )
+                headline = f"{NEW_OSD} {host.name}:{osd.data}"
+                yield PlannedRow(headline, impact, formats, applied.name, host.name)
+
+
+def _rebalancing(snapshot: ClusterSnapshot) -> str:
+    has_data = snapshot.osd_map and snapshot.osd_map.pools and snapshot.osd_map.osds
+    return "moves_data" if has_data else "none"
 
 
 def _crush(snapshot: ClusterSnapshot, getting_osds: set[str]) -> Iterator[PlannedRow]:
-    has_data = bool(snapshot.osd_map and snapshot.osd_map.pools and snapshot.osd_map.osds)
-    impact = "moves_data" if has_data else "none"
+    impact = _rebalancing(snapshot)
     if domain := failure_domain.planned(snapshot, getting_osds):
         effect = f"Pools of the default CRUSH rule survive the loss of one {domain}"
         if domain == failure_domain.OSD:
@@ -225,30 +207,17 @@ def _crush(snapshot: ClusterSnapshot, getting_osds: set[str]) -> Iterator[Planne
 
 
 def _other_changes(snapshot: ClusterSnapshot) -> Iterator[PlannedRow]:
-    for host in snapshot.hosts.values():
-        for daemon in () if host.keeps_daemons else host.daemons(snapshot.fsid):
-            if daemon.type == "osd":
-                effect = "Its data is moved to other OSDs first"
-                yield PlannedRow(
-                    f"Drain and remove {daemon.name} on {host.name}",
-                    "moves_data",
-                    effect,
-                    "osd",
-                    host.name,
-                )
+    for host, daemon in snapshot.all_daemons():
+        if daemon.type == "osd" and not host.keeps_daemons:
+            headline = f"Drain and remove {daemon.name} on {host.name}"
+            effect = "Its data is moved to other OSDs first"
+            yield PlannedRow(headline, "moves_data", effect, "osd", host.name)
     if stretch.is_due(snapshot):
-        yield PlannedRow(
-            "Enable stretch mode",
-            "moves_data",
-            "Every pool gets four replicas, two in each site; this cannot be undone",
-        )
+        effect = "Every pool gets four replicas, two in each site; this cannot be undone"
+        yield PlannedRow("Enable stretch mode", "moves_data", effect)
     for desired in mirroring.missing(snapshot):
-        yield PlannedRow(
-            f"Mirror the pool {desired['pool']} with {desired['peer']}",
-            "moves_data",
-            "Its images are copied here",
-            "rbd-mirror",
-        )
+        headline = f"Mirror the pool {desired['pool']} with {desired['peer']}"
+        yield PlannedRow(headline, "moves_data", "Its images are copied here", "rbd-mirror")
     module = snapshot.cluster.mgr_module
     if module and module["state"] == "installed" and not mgr_module.is_on(snapshot):
         yield PlannedRow(
@@ -276,7 +245,7 @@ def of_upgrade(snapshot: ClusterSnapshot, desired: Upgrade) -> Iterator[PlannedR
                 host=host.name,
             )
         seen.add(host.name)
-        effect = RESTARTS.get(daemon.type, "Its clients have to reconnect")
+        effect = RESTARTS.get(daemon.type, RECONNECT)
         if daemon.type == "mon" and len(snapshot.mons) < 3:
             effect = "The cluster is unavailable until it is back"
         if daemon.state != "stopped":

@@ -45,7 +45,6 @@ class ServicePlanRow(msgspec.Struct):
 
 
 def drained(snapshot: ClusterSnapshot, names: Set[str]) -> ClusterSnapshot:
-    """The snapshot with these hosts drained."""
     hosts = dict(snapshot.hosts)
     for name in names & hosts.keys():
         host = hosts[name]

@@ -117,7 +117,6 @@ def _in_open_domains(
 def _desired_count(
     spec: ServiceSpec, placement: PlacementSpec, candidates: Sequence[HostState], each: int
 ) -> int:
-    """The number of hosts that should run the service."""
     if placement.count is not None:
         return -(-placement.count // each)
     default = type_of(spec.service_type).default_count

@@ -48,7 +48,6 @@ class HostState:
 
     @property
     def keeps_daemons(self) -> bool:
-        """Whether what runs here may stay."""
         return not self.desired.deleting and NO_SCHEDULE not in self.desired.labels
 
     def daemons(self, fsid: str) -> list[DaemonReport]:
@@ -97,6 +96,11 @@ class AppliedSpec:
     def name(self) -> str:
         return self.service.name
 
+    @property
+    def is_managed(self) -> bool:
+        """Whether its daemons are deployed automatically."""
+        return not self.spec.unmanaged and not self.service.deleting
+
 
 @dataclass(frozen=True)
 class ClusterSnapshot:
@@ -115,7 +119,7 @@ class ClusterSnapshot:
     current: bool = False
     """A monitor's host confirms the maps. Otherwise nothing may be removed."""
     version: str | None = None
-    """Of the running monitors."""
+    """The oldest among the monitors: a new daemon must not be newer."""
     safe: Mapping[int, SafeToDestroyRow] = field(default_factory=dict)
     """The `safe-to-destroy` results of OSDs that are being removed."""
     not_ok_to_stop: Mapping[str, str] = field(default_factory=dict)

@@ -42,7 +42,7 @@ class Sources:
         self._slots = BoundedSemaphore(AT_ONCE)
 
     def offers(self, hosts: Collection[HostState]) -> dict[str, Offer]:
-        """By the hosts' names."""
+        """By host name."""
         found = {host.name: Offer(None, why=why_unavailable(host)) for host in hosts}
         asked = {host.name: host.desired.minion_id for host in hosts if not found[host.name].why}
         for minion_id in asked.values():

@@ -22,7 +22,7 @@ def plain(version: str) -> str:
 
 
 def running(snapshot: ClusterSnapshot) -> list[str]:
-    """The oldest first."""
+    """Oldest first."""
     found = {d.version for _, d in snapshot.all_daemons() if d.version}
     return sorted(found, key=numbers)
 

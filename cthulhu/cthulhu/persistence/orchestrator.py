@@ -1,7 +1,4 @@
-"""The desired state in the database. These functions run in the database thread.
-
-Each class here is one table; its first fields, as many as `KEYS` says, tell its rows apart.
-"""
+"""The desired state in the database. These functions run in the database thread."""
 
 from __future__ import annotations
 
@@ -153,8 +150,7 @@ class DesiredService:
 
 @dataclass
 class OsdRemoval:
-    """`known_disks` are those that its host had when the removal began: a new one is none of
-    them."""
+    """`known_disks`: the host's disks when the removal began, to recognize a new one."""
 
     fsid: str
     osd_id: int
@@ -181,47 +177,36 @@ Row = TypeVar(
     "Row", DesiredHost, HostReportRow, DesiredCluster, DesiredService, OsdRemoval, Declaration
 )
 
-TABLES: dict[type, type[models.Model]] = {
-    DesiredHost: WantedHostRecord,
-    HostReportRow: HostReportRecord,
-    DesiredCluster: WantedClusterRecord,
-    DesiredService: WantedServiceRecord,
-    Declaration: DeclarationRecord,
-    OsdRemoval: OsdRemovalRecord,
+TABLES: dict[type, tuple[type[models.Model], int]] = {
+    DesiredHost: (WantedHostRecord, 1),
+    HostReportRow: (HostReportRecord, 1),
+    DesiredCluster: (WantedClusterRecord, 1),
+    DesiredService: (WantedServiceRecord, 2),
+    Declaration: (DeclarationRecord, 2),
+    OsdRemoval: (OsdRemovalRecord, 2),
 }
-KEYS = {
-    DesiredHost: 1,
-    HostReportRow: 1,
-    DesiredCluster: 1,
-    DesiredService: 2,
-    OsdRemoval: 2,
-    Declaration: 2,
-}
+"""The model of each class, and how many of its first fields are the key."""
 
 
 def load(kind: type[Row]) -> list[Row]:
     """All rows of a table, in the order of their keys."""
-    names = [each.name for each in fields(kind)]
-    records = TABLES[kind]._default_manager.order_by(*names[: KEYS[kind]])
-    return [kind(*(getattr(record, _column(name)) for name in names)) for record in records]
+    manager, key = _table(kind)
+    columns = [COLUMNS.get(each.name, each.name) for each in fields(kind)]
+    return [kind(*(getattr(it, name) for name in columns)) for it in manager.order_by(*key)]
 
 
 def save(row: Row) -> None:
-    """Insert, or update the one of its key."""
-    values = {_column(name): value for name, value in asdict(row).items()}
-    TABLES[type(row)]._default_manager.update_or_create(
-        **{name: values.pop(name) for name in _key(row)}, defaults=values
-    )
+    """Insert or update."""
+    manager, key = _table(type(row))
+    values = {COLUMNS.get(name, name): value for name, value in asdict(row).items()}
+    manager.update_or_create(**{name: values.pop(name) for name in key}, defaults=values)
 
 
 def drop(row: Row) -> None:
-    key = {name: getattr(row, name) for name in _key(row)}
-    TABLES[type(row)]._default_manager.filter(**key).delete()
+    manager, key = _table(type(row))
+    manager.filter(**{name: getattr(row, name) for name in key}).delete()
 
 
-def _column(name: str) -> str:
-    return COLUMNS.get(name, name)
-
-
-def _key(row: Row) -> list[str]:
-    return [each.name for each in fields(row)][: KEYS[type(row)]]
+def _table(kind: type[Row]) -> tuple[models.Manager[models.Model], list[str]]:
+    model, length = TABLES[kind]
+    return model._default_manager, [each.name for each in fields(kind)][:length]

@@ -31,8 +31,7 @@ class DiskContent(msgspec.Struct):
     """Something that a disk holds."""
 
     kind: Annotated[str, one_of(*KINDS)]
-    """`osd_group`: an empty volume group for OSDs; `lvm`: any other; `mapping`: a device mapped
-    onto the disk"""
+    """`osd_group`: an empty volume group for OSDs; `lvm`: any other; `mapping`: device mapper"""
     path: str
     """The disk, or its partition or volume"""
     text: str
@@ -45,8 +44,7 @@ class DiskContent(msgspec.Struct):
     """What it is to the OSD: `block`, `db` or `wal`; of FileStore, `data` or `journal`"""
     encrypted: bool = False
     in_map: bool | None = None
-    """Whether the cluster still has this OSD; null: no OSD, or of a cluster whose map is not
-    known"""
+    """Whether the OSD is still in its cluster's map; null: no OSD, or the map is unknown"""
 
 
 class DiskRow(msgspec.Struct):

@@ -90,8 +90,7 @@ class OrchestratorResource(TypedResource):
         arguments: dict[str, Any],
         caller: Caller,
     ) -> Result:
-        """`retry` ends all backoffs. `link` and `redeem` have no URL in the API: calamari-ctl
-        and `/enter` call them."""
+        """`retry` ends all backoffs. `link` (calamari-ctl) and `redeem` (`/enter`) have no URL."""
         if command == "redeem":
             return Result(200, {"page": manager.modules.tickets.redeem(arguments["token"])})
         fsid = _find(manager, identifier).fsid

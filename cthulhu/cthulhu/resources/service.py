@@ -40,8 +40,7 @@ class DaemonServiceRow(msgspec.Struct):
     why: str
     """What is waited for, or has failed"""
     spec: dict[str, Any]
-    """The spec in the format of `ceph orch`. Secrets are redacted; submitting `(hidden)` keeps
-    the stored value"""
+    """As in `ceph orch`. Secrets are redacted; submitting `(hidden)` keeps the stored value"""
     text: str
     """The same in YAML"""
     created_at: Time | None

@@ -32,10 +32,7 @@ class OsdMaps:
 
 
 def disk_of(host: HostState, path: str, identity: str | None = None) -> Device:
-    """The disk, partition or logical volume. `identity` is the one that the caller has seen there.
-
-    Raises Invalid, Conflict.
-    """
+    """`identity` is the one that the caller last saw at `path`. Raises Invalid, Conflict."""
     found = host.report.device(path) if host.report else None
     if found is None:
         known = ", ".join(disk.path for disk in (host.report.disks if host.report else ()))

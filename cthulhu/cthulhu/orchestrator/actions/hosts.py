@@ -88,8 +88,7 @@ def is_managed(engine: Engine, minion_id: str) -> bool:
 
 
 def update(engine: Engine, host: DesiredHost, attributes: dict[str, Any]) -> DesiredHost:
-    """A new location also moves its CRUSH bucket. Forms send the old one back: that moves
-    nothing."""
+    """A changed location also moves the CRUSH bucket; resubmitting the old one does not."""
     check(host, attributes)
     former = host.location
     _take(host, attributes)
@@ -204,8 +203,7 @@ def stop_draining(engine: Engine, host: DesiredHost, caller: Caller, wait: bool 
 
 
 def enter_maintenance(engine: Engine, host: DesiredHost, force: bool) -> None:
-    """Raises NotManaged, NotControllable; and unless forced, Conflict when data or the quorum would
-    not be available meanwhile."""
+    """Raises NotManaged, NotControllable; unless forced, also as `check_to_stop`."""
     with _ONE_AT_A_TIME:  # two hosts may each be ok to stop, but not together
         if host.maintenance:
             return
@@ -247,8 +245,7 @@ def _daemons_to_stop(engine: Engine, host: DesiredHost, force: bool) -> list[Dae
 
 
 def check_to_stop(engine: Engine, host: DesiredHost) -> None:
-    """Raises Conflict when data or the quorum would not be available without the host, and without
-    those that are in maintenance already."""
+    """Raises Conflict unless it is ok to stop, together with the hosts in maintenance."""
     for fsid in host.clusters:
         snapshot = engine.snapshot(fsid)
         absent = snapshot.in_maintenance | {host.name}

@@ -142,7 +142,7 @@ def stop_removal(engine: Engine, removal: OsdRemoval, caller: Caller) -> str | N
 
 
 def choose_disk(engine: Engine, removal: OsdRemoval, path: str) -> OsdRemoval:
-    """Set the replacement disk. Raises Invalid, Conflict."""
+    """Raises Invalid, Conflict."""
     if not removal.replace:
         raise Conflict(f"osd.{removal.osd_id} is not to be replaced")
     snapshot = engine.snapshot(removal.fsid)

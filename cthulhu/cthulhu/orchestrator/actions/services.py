@@ -19,7 +19,6 @@ from ..snapshot import AppliedSpec, ClusterSnapshot, HostState, service_of
 from ..specs import DriveGroupSpec, ServiceSpec, read_specs
 
 ALWAYS = ("mon", "mgr")
-"""Services that cannot be removed."""
 
 
 def checked(given: dict[str, Any] | str) -> ServiceSpec:

@@ -36,8 +36,7 @@ def validate(
 def plan(
     engine: Engine, fsid: str, specs: Sequence[AnySpec], caller: Caller, without: Sequence[str] = ()
 ) -> list[ServicePlanRow]:
-    """What `apply` would do for each service, with the hosts `without` drained. Raises as
-    `apply`."""
+    """What `apply` would do, with the hosts in `without` drained. Raises as `apply`."""
     _, checked = validate(engine, fsid, specs, caller)
     snapshot = drained(engine.snapshot(fsid), set(without))
     return [preview(snapshot, spec) for spec in checked]

@@ -64,10 +64,7 @@ def check_version(
 def checked(
     engine: Engine, snapshot: ClusterSnapshot, given: Mapping[str, Any], field: str = "version"
 ) -> Upgrade:
-    """`hosts` may name failure domains, too. `field`: what the caller calls the version.
-
-    Raises Invalid, Conflict.
-    """
+    """`hosts` may name failure domains; `field` names the version. Raises Invalid, Conflict."""
     version = str(given["version"])
     check_version(engine, snapshot, version, field)
     places = {h.name: {h.name, *h.desired.location.values()} for h in snapshot.hosts.values()}

@@ -145,8 +145,7 @@ class HostAdapter(AdapterBase):
     def get_inventory(
         self, host_filter: InventoryFilter | None = None, refresh: bool = False
     ) -> Completion[list[InventoryHost]]:
-        """With `refresh`, hosts rescan their disks; one that does not answer keeps its last
-        report."""
+        """With `refresh`, hosts rescan; one that does not answer keeps its last report."""
         chosen = host_filter or InventoryFilter()
 
         def hosts_now() -> list[HostState]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from functools import partial
 
 from ...persistence.orchestrator import OsdRemoval
 from ..actions import disks, osds
@@ -90,17 +91,8 @@ class OsdAdapter(AdapterBase):
         texts = [f"Set {ident_fault} light for {at.host}: {word}" for at in locations]
 
         def submit() -> list[str]:
-            return [
-                disks.light(
-                    self._engine,
-                    self.fsid,
-                    self._host(at.host),
-                    at.path or at.dev,
-                    given,
-                    self.caller,
-                )
-                for at in locations
-            ]
+            light = partial(disks.light, self._engine, self.fsid, given=given, caller=self.caller)
+            return [light(self._host(at.host), at.path or at.dev) for at in locations]
 
         return self._ask(f"Switching {ident_fault} lights {word}", submit, texts)
 

@@ -23,25 +23,11 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
             yield Wait(host.name, _NO_DONOR)
         else:
             assert host.report is not None
-            donor = donors[0]
-            yield on_host(
-                snapshot,
-                host,
-                "take_access",
-                {},
-                f"Copying ceph.conf and keyrings of {snapshot.name} to {host.name}",
-                key=f"access {host.name}",
-                first=PreliminaryCall(
-                    minion=donor.desired.minion_id,
-                    function="ceph_daemon.give_access",
-                    arguments={
-                        "fsid": snapshot.fsid,
-                        "host": host.name,
-                        "public_key": host.report.public_key,
-                    },
-                    gives=True,
-                ),
-            )
+            given = {"fsid": snapshot.fsid, "host": host.name, "public_key": host.report.public_key}
+            donor, key = donors[0].desired.minion_id, f"access {host.name}"
+            first = PreliminaryCall(donor, "ceph_daemon.give_access", given, gives=True)
+            headline = f"Copying ceph.conf and keyrings of {snapshot.name} to {host.name}"
+            yield on_host(snapshot, host, "take_access", {}, headline, key=key, first=first)
 
 
 def is_needed(snapshot: ClusterSnapshot, host: HostState) -> bool:

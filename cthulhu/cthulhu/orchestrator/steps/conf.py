@@ -26,14 +26,9 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
         if not held.ours and (not _are_managed(snapshot) or leads_to(held.mon_host, snapshot.mons)):
             continue
         if addresses(held.mon_host) != addresses(mon_host):
-            yield on_host(
-                snapshot,
-                host,
-                "configure",
-                {"mon_host": mon_host},
-                f"Updating mon_host of {snapshot.name} on {host.name}",
-                key=f"conf {host.name} {mon_host}",
-            )
+            headline = f"Updating mon_host of {snapshot.name} on {host.name}"
+            key = f"conf {host.name} {mon_host}"
+            yield on_host(snapshot, host, "configure", {"mon_host": mon_host}, headline, key=key)
 
 
 def _are_changing(snapshot: ClusterSnapshot) -> bool:

@@ -23,12 +23,7 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
         return
     yield from _tidy(snapshot)
     lost = monitors.lost(snapshot)
-    if (
-        lost
-        and applied is not None
-        and not applied.spec.unmanaged
-        and not monitors.joining(snapshot)
-    ):
+    if lost and applied and not applied.spec.unmanaged and not monitors.joining(snapshot):
         yield from _replace(snapshot, applied, lost[0])
 
 

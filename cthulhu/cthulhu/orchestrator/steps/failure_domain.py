@@ -108,8 +108,7 @@ def _domain_of(rule: CrushRule) -> str | None:
 
 
 def _osds_are_coming(snapshot: ClusterSnapshot) -> bool:
-    """Without waiting for them, the first OSD of the second host would get a replica of
-    everything."""
+    """Wait for them, or the second host's first OSD would get a replica of everything."""
     return any(
         isinstance(it, Step) and it.key not in snapshot.failures for it in osds.steps(snapshot)
     )

@@ -21,18 +21,11 @@ def _leave(snapshot: ClusterSnapshot, host: HostState) -> Iterator[Finding]:
         yield Wait(host.name, "No monitor is in contact")
         return
     if host.online and host.report and snapshot.fsid in host.report.clusters:
-        yield on_host(
-            snapshot,
-            host,
-            "leave",
-            {},
-            f"Removing {host.name} from {snapshot.name}",
-            key=f"leave {host.name}",
-        )
+        headline = f"Removing {host.name} from {snapshot.name}"
+        yield on_host(snapshot, host, "leave", {}, headline, key=f"leave {host.name}")
         return
-    left = list(_left_behind(snapshot, host))
-    if left:
-        yield left[0]
+    if first := next(_left_behind(snapshot, host), None):
+        yield first
         return
     revoke = f"revoke {host.name} {host.desired.added_at.timestamp()}"
     able = [
@@ -60,7 +53,6 @@ def _leave(snapshot: ClusterSnapshot, host: HostState) -> Iterator[Finding]:
 
 
 def _left_behind(snapshot: ClusterSnapshot, host: HostState) -> Iterator[Finding]:
-    """Steps that remove a dead host's daemons from the maps."""
     for mon in snapshot.mons:
         if mon.host == host.name:
             in_quorum = sum(other.in_quorum for other in snapshot.mons if other is not mon)
@@ -83,7 +75,7 @@ def _left_behind(snapshot: ClusterSnapshot, host: HostState) -> Iterator[Finding
 
 
 def osds_on(snapshot: ClusterSnapshot, host: str) -> list[int]:
-    """The OSDs below the CRUSH bucket of a host."""
+    """The OSDs in the host's CRUSH bucket."""
     nodes = snapshot.osd_map.tree.nodes if snapshot.osd_map else ()
     return sorted(
         child for node in nodes if node.name == host for child in node.children if child >= 0

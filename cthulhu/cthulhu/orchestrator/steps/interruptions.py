@@ -10,7 +10,6 @@ from .access import why_unavailable
 from .step import Finding, Step, Wait
 
 KEY = "interrupt "
-"""The prefix of such steps' keys."""
 
 
 def key_of(daemon: DaemonReport) -> str:
@@ -39,8 +38,7 @@ def when_safe(
 
 
 def _needs_ok_to_stop(snapshot: ClusterSnapshot, daemon: DaemonReport) -> bool:
-    """Ceph never lets one of fewer than three monitors stop: there, clients wait for the
-    restart."""
+    """With fewer than three monitors `ok-to-stop` always refuses, so it is not checked."""
     if daemon.type == "mon":
         return len(snapshot.mons) > 2 or not all(mon.in_quorum for mon in snapshot.mons)
     return daemon.type == "osd"

@@ -38,7 +38,6 @@ def is_gone(snapshot: ClusterSnapshot) -> bool:
 
 
 def lacks(snapshot: ClusterSnapshot, host: HostState) -> bool:
-    """Whether this host still needs the current module."""
     desired = snapshot.cluster.mgr_module
     return (
         bool(desired and desired["state"] == "installed")

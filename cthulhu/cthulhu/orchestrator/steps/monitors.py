@@ -72,12 +72,8 @@ def come_first(snapshot: ClusterSnapshot) -> bool:
     """Whether a cluster without OSDs is still getting its monitors. A message that a starting
     daemon sends during an election can remain a "slow op" forever."""
     applied = snapshot.service("mon")
-    if (
-        not applied
-        or applied.spec.unmanaged
-        or snapshot.failures
-        or (snapshot.osd_map and snapshot.osd_map.osds)
-    ):
+    has_osds = snapshot.osd_map and snapshot.osd_map.osds
+    if not applied or applied.spec.unmanaged or snapshot.failures or has_osds:
         return False
     placed_on = sum(place.host.online for place in schedule(snapshot, applied.spec).chosen)
     return sum(mon.in_quorum for mon in snapshot.mons) < placed_on

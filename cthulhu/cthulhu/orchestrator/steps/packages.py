@@ -30,13 +30,7 @@ def install(snapshot: ClusterSnapshot, host: HostState, kind: str) -> Step | Non
         missing.append(first)
     if not missing:
         return None
-    what = ", ".join(missing)
     version = snapshot.version and plain(snapshot.version)
-    return on_host(
-        snapshot,
-        host,
-        "install",
-        {"types": [kind], "version": version, "or_newer": True},
-        f"Installing {what} on {host.name}",
-        key=f"install {kind} {host.name}",
-    )
+    given = {"types": [kind], "version": version, "or_newer": True}
+    headline = f"Installing {', '.join(missing)} on {host.name}"
+    return on_host(snapshot, host, "install", given, headline, key=f"install {kind} {host.name}")

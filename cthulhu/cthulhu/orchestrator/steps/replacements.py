@@ -50,8 +50,7 @@ def old_disk(snapshot: ClusterSnapshot, removal: OsdRemoval) -> str:
 
 
 def has_room(snapshot: ClusterSnapshot, removal: OsdRemoval, disk: Device) -> bool:
-    """Whether the new OSD fits: on an empty disk, or beside others of its cluster that share
-    one."""
+    """The disk is empty, or has a free slot beside other OSDs of this cluster."""
     slots = layout_of(snapshot, removal).slots or 1
     shared = all((part.fsid, part.role) == (snapshot.fsid, "block") for part in disk.osd_parts)
     return bool(disk.available or (slots > 1 and disk.free and shared and has_slot(disk, slots)))

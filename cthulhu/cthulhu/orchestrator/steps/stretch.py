@@ -21,13 +21,8 @@ def is_due(snapshot: ClusterSnapshot) -> bool:
 
 def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
     applied, kind = snapshot.service("mon"), snapshot.cluster.policy.get("spread") or ""
-    if (
-        not is_due(snapshot)
-        or not snapshot.current
-        or not snapshot.osd_map
-        or not applied
-        or snapshot.in_progress
-    ):
+    is_idle = snapshot.current and not snapshot.in_progress
+    if not (is_due(snapshot) and is_idle and snapshot.osd_map and applied):
         return
     zones = {
         mon.name: snapshot.hosts[mon.host].desired.location.get(kind)
@@ -48,12 +43,8 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
     ]
     if RULE not in snapshot.osd_map.rule_by_name:
         commands.append(_rule(snapshot.osd_map, kind))
-    commands.append(
-        (
-            "mon enable_stretch_mode",
-            {"tiebreaker_mon": arbiters[0], "new_crush_rule": RULE, "dividing_bucket": kind},
-        )
-    )
+    given = {"tiebreaker_mon": arbiters[0], "new_crush_rule": RULE, "dividing_bucket": kind}
+    commands.append(("mon enable_stretch_mode", given))
     plan = Plan(
         kind="osd_map", headline=f"Enabling stretch mode in {snapshot.name}", commands=commands
     )

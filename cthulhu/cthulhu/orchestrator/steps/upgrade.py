@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
+from functools import partial
 
 from ...persistence.orchestrator import Upgrade
 from ...requests.plan import Plan
@@ -161,20 +162,13 @@ def _next(
     snapshot: ClusterSnapshot, host: HostState, daemon: DaemonReport, version: str
 ) -> Iterator[Finding]:
     name = daemon.name
+    run = partial(on_host, snapshot, host, about=UPGRADE, resource="orchestrator")
     if why := why_unavailable(host):
         yield Wait(name, why)
     elif types := old_packages(host, version):
         headline = f"Installing Ceph {version} on {host.name}"
-        yield on_host(
-            snapshot,
-            host,
-            "install",
-            {"types": types, "version": version},
-            headline,
-            key=f"{UPGRADE} {host.name}",
-            about=UPGRADE,
-            resource="orchestrator",
-        )
+        given = {"types": types, "version": version}
+        yield run("install", given, headline, key=f"{UPGRADE} {host.name}")
     elif snapshot.cluster.annotations.get(RESTARTED + name) == version:
         yield Wait(
             name,
@@ -184,16 +178,7 @@ def _next(
         yield first
     else:
         headline = f"Restarting {name} on {host.name} with Ceph {version}"
-        step = on_host(
-            snapshot,
-            host,
-            "restart",
-            {"name": name},
-            headline,
-            key=key_of(daemon),
-            about=UPGRADE,
-            resource="orchestrator",
-        )
+        step = run("restart", {"name": name}, headline, key=key_of(daemon))
         step = replace(step, annotate_first=(RESTARTED + name, version + BEGUN))
         yield from when_safe(snapshot, host, daemon, step.annotating(RESTARTED + name, version))
 

@@ -21,8 +21,7 @@ DURING = {"allow_standby_replay": "false", "max_mds": "1"}
 """In the order in which they are set."""
 SKIP_SANITY = "mon_mds_skip_sanity"
 LAST_OLD_MAP = (16, 2, 5)
-"""Later monitors abort on the file system map of this version and older ones, unless they skip a
-check."""
+"""Later monitors abort on an FSMap this old, unless they skip the sanity check."""
 
 
 @dataclass(frozen=True)
