@@ -1,4 +1,4 @@
-"""A cluster's document, and what can be seen to be wrong with it without asking anybody."""
+"""Parses a cluster spec, and validates what needs no knowledge of the hosts."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from ..orchestrator.specs.hosts import check_location
 from ..orchestrator.specs.making import Record, named
 from ..orchestrator.steps.settings import as_text
 
-MOST_MONS = 9
+MAX_MONS = 9
 Name = Annotated[str, msgspec.Meta(pattern=r"\A[A-Za-z0-9][A-Za-z0-9_.-]{0,63}\Z")]
 
 
@@ -119,13 +119,13 @@ class Document:
             require(
                 re.fullmatch(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", top.fsid),
                 "fsid",
-                "This is no fsid",
+                "This is not an fsid",
                 "See `ceph fsid`",
             )
         if top.external:
             require(top.fsid, "fsid", "An external cluster needs its fsid", "See `ceph fsid`")
             for field in sorted(named(data).keys() - {"name", "fsid", "external"}):
-                require(False, field, "An external cluster is only connected", "Leave this out")
+                require(False, field, "An external cluster is only monitored", "Leave this out")
         else:
             self._check(mons.placement.count or 0)
 
@@ -154,7 +154,7 @@ class Document:
         ):
             name, times = Counter(names).most_common(1)[0]
             require(
-                times == 1, field, f"{name} is there twice", "Keep one, or name them differently"
+                times == 1, field, f"{name} is listed twice", "Keep one, or name them differently"
             )
         for who in self.cluster.config:
             require(
@@ -167,7 +167,7 @@ class Document:
             require(
                 self.cluster.fsid,
                 "mon.unmanaged" if self.mon.unmanaged else "mgr.unmanaged",
-                "This is for a cluster that was adopted",
+                "This is only for adopted clusters",
                 "Leave it out",
             )
         if not self.mon.unmanaged:
@@ -175,43 +175,35 @@ class Document:
                 mons % 2,
                 "mon.count",
                 f"{mons} monitors survive no more failures than {mons - 1}",
-                "Take an odd number",
+                "Use an odd number",
             )
             require(
-                mons <= MOST_MONS,
+                mons <= MAX_MONS,
                 "mon.count",
-                f"More than {MOST_MONS} monitors only slow a cluster down",
-                "Take 3 or 5",
+                f"More than {MAX_MONS} monitors only slow a cluster down",
+                "Use 3 or 5",
             )
         if self.mon.arbiter:
             require(
                 self.mon.spread,
                 "mon.spread",
                 "An arbiter is one of three failure domains",
-                "Say of which type, such as zone",
+                "Name their bucket type, such as zone",
             )
-            require(
-                mons in (3, 5), "mon.count", "A stretched cluster has 3 or 5 monitors", "Take 5"
-            )
+            require(mons in (3, 5), "mon.count", "A stretched cluster has 3 or 5 monitors", "Use 5")
 
 
 def _host(given: Any) -> HostSpec:
     host = HostSpec.from_json({"hostname": given} if isinstance(given, str) else given)
     host.validate()
-    require(not host.status, "status", "Maintenance is no part of a document", "Leave it out")
+    require(not host.status, "status", "Maintenance is not part of a cluster spec", "Leave it out")
     check_location(host.location)
     return host
 
 
 def _osds(given: Any) -> ServiceSpec:
-    return _service(
-        {
-            "service_type": "osd",
-            "service_id": "all",
-            "placement": {"host_pattern": "*"},
-            **named(given),
-        }
-    )
+    defaults = {"service_type": "osd", "service_id": "all", "placement": {"host_pattern": "*"}}
+    return _service(defaults | named(given))
 
 
 def _service(given: Any) -> ServiceSpec:
@@ -241,14 +233,14 @@ def _each(field: str, given: list[Any], read: Any) -> list[Any]:
     return found
 
 
-def require(holds: object, field: str, cause: str, cure: str) -> None:
+def require(holds: object, field: str, cause: str, remedy: str) -> None:
     if not holds:
-        raise SpecInvalid(cause, cure, field=field)
+        raise SpecInvalid(cause, remedy, field=field)
 
 
 @contextmanager
 def inside(field: str) -> Iterator[None]:
-    """What is refused in here is a matter of this field."""
+    """Prefix the field of any Invalid raised inside."""
     try:
         yield
     except Invalid as error:

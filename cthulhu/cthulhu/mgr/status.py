@@ -1,4 +1,4 @@
-"""What only Calamari knows of a cluster, for `ceph health` and `ceph calamari status`."""
+"""Health checks for `ceph health`, and the output of `ceph calamari status`."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from ..config import Config
 from ..orchestrator.engine import Engine
 
 LOOPBACK = ("localhost", "127.0.0.1", "[::1]")
-MOST_DETAILS = 50
+MAX_DETAILS = 50
 
 
 def checks(engine: Engine, fsid: str) -> dict[str, Any]:
@@ -24,17 +24,16 @@ def checks(engine: Engine, fsid: str) -> dict[str, Any]:
     ]
     failed = [
         f"{daemon.name} on {host.name}: {daemon.why}"
-        for host in snapshot.hosts.values()
-        for daemon in host.daemons(fsid)
+        for host, daemon in snapshot.all_daemons()
         if host.online and daemon.state == "error"
     ]
-    paused = ["`ceph orch resume` lets it go on"] if snapshot.cluster.paused else []
+    paused = ["Run `ceph orch resume` to continue"] if snapshot.cluster.paused else []
     return {
         code: {
             "severity": "warning",
             "summary": summary,
             "count": len(lines),
-            "detail": lines[:MOST_DETAILS],
+            "detail": lines[:MAX_DETAILS],
         }
         for code, summary, lines in (
             ("CALAMARI_HOST_SILENT", f"{len(silent)} host(s) do not report to Calamari", silent),
@@ -45,12 +44,12 @@ def checks(engine: Engine, fsid: str) -> dict[str, Any]:
     }
 
 
-def status(engine: Engine, fsid: str, url: str, trouble: str) -> dict[str, Any]:
+def status(engine: Engine, fsid: str, url: str, error: str) -> dict[str, Any]:
     servers = _servers(engine, fsid)
     return {
         "version": __version__,
         "url": url,
-        "trouble": trouble,
+        "trouble": error,
         "paused": engine.cluster(fsid).paused,
         "hosts": len(servers),
         "problems": {server.hostname: found for server in servers if (found := _problems(server))},
@@ -60,7 +59,7 @@ def status(engine: Engine, fsid: str, url: str, trouble: str) -> dict[str, Any]:
 
 
 def web_url(config: Config) -> str:
-    """Behind nginx where the server has a name of its own; the module's option `web_url` corrects it."""
+    """Assumes nginx if the server has a host name; the module's `web_url` overrides it."""
     names = [name for name in config.allowed_hosts if name not in LOOPBACK and name[0] not in "*."]
     return f"https://{names[0]}" if names else f"http://{config.web_bind}"
 

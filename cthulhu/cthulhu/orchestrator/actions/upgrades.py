@@ -1,4 +1,4 @@
-"""Upgrades: begun, paused, resumed and stopped; what one would do, and how far it is."""
+"""Starting, pausing, resuming and stopping upgrades, and their status."""
 
 from __future__ import annotations
 
@@ -18,13 +18,13 @@ from ..unmanaged_hosts import with_unmanaged
 
 
 class UpgradeRow(msgspec.Struct):
-    """An upgrade of Ceph that is under way."""
+    """A Ceph upgrade in progress."""
 
     version: str
     done: int
     """Daemons that have been restarted"""
     left: list[str]
-    """Those still to do, in their order"""
+    """Daemons still to upgrade, in order"""
     paused: bool
     why: str
     """Why it is paused, or what it waits for"""
@@ -49,7 +49,7 @@ def row_of(engine: Engine, snapshot: ClusterSnapshot) -> UpgradeRow | None:
 def check_version(
     engine: Engine, snapshot: ClusterSnapshot, version: str, field: str = "version"
 ) -> None:
-    """Whether the cluster may go to this version. Raises Invalid, Conflict."""
+    """Raises Invalid or Conflict unless the cluster may be upgraded to this version."""
     versions.check(snapshot, version, field)
     if others := sorted(
         with_unmanaged(snapshot, engine.hosts.servers).hosts.keys() - snapshot.hosts.keys()
@@ -64,22 +64,19 @@ def check_version(
 def checked(
     engine: Engine, snapshot: ClusterSnapshot, given: Mapping[str, Any], field: str = "version"
 ) -> Upgrade:
-    """`hosts` may name failure domains, too. `field`: what the caller calls the version.
-
-    Raises Invalid, Conflict.
-    """
+    """`hosts` may name failure domains; `field` names the version. Raises Invalid, Conflict."""
     version = str(given["version"])
     check_version(engine, snapshot, version, field)
     places = {h.name: {h.name, *h.desired.location.values()} for h in snapshot.hosts.values()}
     known = {
         "types": set(steps.ORDER),
         "hosts": {name for names in places.values() for name in names},
-        "services": {wish.name for wish in snapshot.services},
+        "services": {applied.name for applied in snapshot.services},
     }
     lists = {key: list(given.get(key) or ()) for key in known}
     for key, names in lists.items():
         if wrong := set(names) - known[key]:
-            raise Invalid(f"{min(wrong)} is none of the cluster's {key}", field=key)
+            raise Invalid(f"{min(wrong)} is not one of the cluster's {key}", field=key)
     hosts = [host for host, names in places.items() if names & set(lists["hosts"])]
     upgrade = Upgrade(
         version=version,
@@ -96,7 +93,8 @@ def checked(
     for _, daemon in steps.outdated(snapshot, version):
         if daemon.version and daemon.name not in chosen and steps.ORDER.index(daemon.type) < last:
             raise Invalid(
-                f"{daemon.name} has to be upgraded before these: the order is {', '.join(steps.ORDER)}",
+                f"{daemon.name} has to be upgraded before these:"
+                f" the order is {', '.join(steps.ORDER)}",
                 field="types",
             )
     return {**upgrade, "limit": given.get("limit")}
@@ -107,7 +105,7 @@ def start(engine: Engine, fsid: str, given: Mapping[str, Any]) -> None:
     snapshot = engine.snapshot(fsid)
     cluster, upgrade = snapshot.cluster, checked(engine, snapshot, given)
     if cluster.upgrade is not None and cluster.upgrade["version"] != upgrade["version"]:
-        raise Conflict(f"An upgrade to {cluster.upgrade['version']} is under way: stop it first")
+        raise Conflict(f"An upgrade to {cluster.upgrade['version']} is in progress: stop it first")
     cluster.upgrade = upgrade
     cluster.annotations = {
         key: value
@@ -117,11 +115,11 @@ def start(engine: Engine, fsid: str, given: Mapping[str, Any]) -> None:
     engine.save_cluster(cluster)
 
 
-def steer(engine: Engine, fsid: str, verb: str, user: str) -> None:
-    """`pause`, `resume` or `stop`; the step that is under way goes on. Raises Conflict."""
+def control(engine: Engine, fsid: str, verb: str, user: str) -> None:
+    """`pause`, `resume` or `stop`; the step that is in progress goes on. Raises Conflict."""
     cluster = engine.cluster(fsid)
     if cluster.upgrade is None:
-        raise Conflict("No upgrade is under way")
+        raise Conflict("No upgrade is in progress")
     paused = f"{user} has paused it" if verb == "pause" else ""
     cluster.upgrade = None if verb == "stop" else {**cluster.upgrade, "paused": paused}
     engine.save_cluster(cluster)

@@ -1,8 +1,9 @@
-"""OSDs: made, removed, replaced; and their disks."""
+"""The OSD and disk methods of the orchestrator interface."""
 
 from __future__ import annotations
 
 import re
+from functools import partial
 
 from ...persistence.orchestrator import OsdRemoval
 from ..actions import disks, osds
@@ -18,13 +19,13 @@ LIGHTS = ("ident", "fault")
 
 class OsdAdapter(AdapterBase):
     def create_osds(self, drive_group: DriveGroupSpec) -> Completion[str]:
-        """Says of each disk what becomes of it. An id that is claimed comes back with its place."""
-        told: list[str] = []
+        """Reports the outcome for each disk. A claimed id keeps its CRUSH position."""
+        report: list[str] = []
 
         def submit() -> list[str]:
-            return osds.create_from(self._engine, self.fsid, drive_group, told, self.caller)
+            return osds.create_from(self._engine, self.fsid, drive_group, report, self.caller)
 
-        return self._ask("Creating OSDs", submit, told).then(lines)
+        return self._ask("Creating OSDs", submit, report).then(lines)
 
     def remove_osds(
         self,
@@ -55,14 +56,14 @@ class OsdAdapter(AdapterBase):
     def stop_remove_osds(self, osd_ids: list[str]) -> Completion[str]:
         def stop() -> str:
             for removal in self._removals(osd_ids):
-                osds.stay(self._engine, removal, self.caller)
+                osds.stop_removal(self._engine, removal, self.caller)
             return "Stopped OSD(s) removal"
 
         return self._read(stop)
 
     def _removals(self, osd_ids: list[str]) -> list[OsdRemoval]:
-        wanted = {str(osd) for osd in osd_ids}
-        return [removal for removal in self._snapshot().removals if str(removal.osd_id) in wanted]
+        ids = {str(osd) for osd in osd_ids}
+        return [removal for removal in self._snapshot().removals if str(removal.osd_id) in ids]
 
     def remove_osds_status(self) -> Completion[list[OsdRemovalStatus]]:
         def status() -> list[OsdRemovalStatus]:
@@ -85,29 +86,20 @@ class OsdAdapter(AdapterBase):
         self, ident_fault: str, on: bool, locations: list[DeviceLightLoc]
     ) -> Completion[list[str]]:
         if ident_fault not in LIGHTS:
-            raise OrchestratorValidationError(f"{ident_fault} is none of {', '.join(LIGHTS)}")
+            raise OrchestratorValidationError(f"{ident_fault} is not one of {', '.join(LIGHTS)}")
         word, given = "on" if on else "off", {"light": ident_fault, "on": on}
         texts = [f"Set {ident_fault} light for {at.host}: {word}" for at in locations]
 
         def submit() -> list[str]:
-            return [
-                disks.light(
-                    self._engine,
-                    self.fsid,
-                    self._host(at.host),
-                    at.path or at.dev,
-                    given,
-                    self.caller,
-                )
-                for at in locations
-            ]
+            light = partial(disks.light, self._engine, self.fsid, given=given, caller=self.caller)
+            return [light(self._host(at.host), at.path or at.dev) for at in locations]
 
         return self._ask(f"Switching {ident_fault} lights {word}", submit, texts)
 
 
 def _status(snapshot: ClusterSnapshot, removal: OsdRemoval) -> OsdRemovalStatus:
-    told = snapshot.safe.get(removal.osd_id)
-    counted = re.search(r"(\d+) pgs", (told.reason or "") if told else "")
+    verdict = snapshot.safe.get(removal.osd_id)
+    counted = re.search(r"(\d+) pgs", (verdict.reason or "") if verdict else "")
     return OsdRemovalStatus(
         osd_id=removal.osd_id,
         hostname=removal.host,

@@ -1,4 +1,4 @@
-"""Upgrades, by the hosts' own packages."""
+"""The upgrade methods of the orchestrator interface. Upgrades use the hosts' packages."""
 
 from __future__ import annotations
 
@@ -29,11 +29,10 @@ class UpgradeAdapter(AdapterBase):
             if image:
                 raise OrchestratorValidationError(f"{NO_IMAGE}: leave out --image")
             row = available.row_of(self._engine, self.fsid)
+            show_all = tags or show_all_versions
             every = [each.version for each in row.versions]
             return {
-                "tags" if tags else "versions": every
-                if tags or show_all_versions
-                else row.available,
+                "tags" if tags else "versions": every if show_all else row.available,
                 "running": row.running,
                 "details": msgspec.to_builtins(row.versions),
                 "hosts": msgspec.to_builtins(row.hosts),
@@ -83,18 +82,18 @@ class UpgradeAdapter(AdapterBase):
         return self._write(f"Upgrading to {version}", start, progress)
 
     def upgrade_pause(self) -> Completion[str]:
-        return self._steer("pause", "Paused the upgrade")
+        return self._control("pause", "Paused the upgrade")
 
     def upgrade_resume(self) -> Completion[str]:
-        return self._steer("resume", "Resumed the upgrade")
+        return self._control("resume", "Resumed the upgrade")
 
     def upgrade_stop(self) -> Completion[str]:
-        return self._steer("stop", "Stopped the upgrade")
+        return self._control("stop", "Stopped the upgrade")
 
-    def _steer(self, verb: str, words: str) -> Completion[str]:
+    def _control(self, verb: str, message: str) -> Completion[str]:
         return self._read(
-            lambda: upgrades.steer(self._engine, self.fsid, verb, self.caller.user)
-        ).then(lambda _: words)
+            lambda: upgrades.control(self._engine, self.fsid, verb, self.caller.user)
+        ).then(lambda _: message)
 
     def upgrade_status(self) -> Completion[UpgradeStatusSpec]:
         def status() -> UpgradeStatusSpec:

@@ -1,12 +1,14 @@
-"""A cluster ends: first the daemons that use others, last the monitors, then all that is left on the
-hosts. No step needs the cluster to answer, and nothing else is done meanwhile."""
+"""Deletes a cluster: dependent daemons first, monitors last, then its files on the hosts.
+
+No step needs the cluster to respond, and no other step runs meanwhile.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
 from ..snapshot import ClusterSnapshot
-from .step import Finding, Wait, on_host
+from .step import Finding, Wait, on_daemon, on_host
 
 DELETING = "deleting"
 LAST = ("mds", "osd", "mgr", "mon")
@@ -17,7 +19,7 @@ def is_due(snapshot: ClusterSnapshot) -> bool:
 
 
 def is_done(snapshot: ClusterSnapshot) -> bool:
-    return not snapshot.doing and not any(steps(snapshot))
+    return not snapshot.in_progress and not any(steps(snapshot))
 
 
 def rank(kind: str) -> int:
@@ -30,15 +32,8 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
     first = min((rank(daemon.type) for _, daemon in left), default=None)
     for host, daemon in left:
         if rank(daemon.type) == first:
-            name, given = daemon.name, {"name": daemon.name, "last": True}
-            yield on_host(
-                snapshot,
-                host,
-                "remove",
-                given,
-                f"Removing {name} from {host.name}",
-                key=f"end {name}",
-                about=name,
+            yield on_daemon(
+                snapshot, host, "remove", daemon.name, key=f"end {daemon.name}", last=True
             )
     for host in hosts:
         if not host.online:
@@ -48,13 +43,4 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
         elif not left and host.report and snapshot.fsid in host.report.clusters:
             given = {"disks": snapshot.cluster.policy.get("wipe_disks", False)}
             headline = f"Erasing {snapshot.name} from {host.name}"
-            yield on_host(
-                snapshot,
-                host,
-                "erase",
-                given,
-                headline,
-                key=f"erase {host.name}",
-                about=host.name,
-                resource="host",
-            )
+            yield on_host(snapshot, host, "erase", given, headline, key=f"erase {host.name}")

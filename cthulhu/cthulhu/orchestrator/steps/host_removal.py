@@ -1,4 +1,4 @@
-"""Hosts that leave: their keys are revoked, and the cluster forgets what a dead one had."""
+"""Removes hosts: revokes their cephx keys, and purges the daemons of a dead one."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from ...osds.commands import ending
 from ..snapshot import ClusterSnapshot, HostState
 from .monitors import gone
-from .step import Finding, Fulfilled, Wait, by_monitors, on_host
+from .step import Finding, Finished, Wait, by_monitors, on_host
 
 
 def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
@@ -21,20 +21,11 @@ def _leave(snapshot: ClusterSnapshot, host: HostState) -> Iterator[Finding]:
         yield Wait(host.name, "No monitor is in contact")
         return
     if host.online and host.report and snapshot.fsid in host.report.clusters:
-        yield on_host(
-            snapshot,
-            host,
-            "leave",
-            {},
-            f"Taking {host.name} out of {snapshot.name}",
-            key=f"leave {host.name}",
-            about=host.name,
-            resource="host",
-        )
+        headline = f"Removing {host.name} from {snapshot.name}"
+        yield on_host(snapshot, host, "leave", {}, headline, key=f"leave {host.name}")
         return
-    left = list(_left_behind(snapshot, host))
-    if left:
-        yield left[0]
+    if first := next(_left_behind(snapshot, host), None):
+        yield first
         return
     revoke = f"revoke {host.name} {host.desired.added_at.timestamp()}"
     able = [
@@ -44,11 +35,11 @@ def _leave(snapshot: ClusterSnapshot, host: HostState) -> Iterator[Finding]:
     ]
     other = next((each for each in able if each.online), None)
     if revoke in snapshot.done or not able:
-        yield Fulfilled(host.desired)
+        yield Finished(host.desired)
     elif other is None:
-        yield Wait(host.name, f"No host reports that could revoke the key of {host.name}")
+        yield Wait(host.name, f"No online host can revoke the cephx key of {host.name}")
     else:
-        headline = f"Revoking the key of {host.name}"
+        headline = f"Revoking the cephx key of {host.name}"
         yield on_host(
             snapshot,
             other,
@@ -62,13 +53,13 @@ def _leave(snapshot: ClusterSnapshot, host: HostState) -> Iterator[Finding]:
 
 
 def _left_behind(snapshot: ClusterSnapshot, host: HostState) -> Iterator[Finding]:
-    """What the maps still say of a host that is dead."""
     for mon in snapshot.mons:
         if mon.host == host.name:
             in_quorum = sum(other.in_quorum for other in snapshot.mons if other is not mon)
             if in_quorum * 2 <= len(snapshot.mons) - 1:
                 yield Wait(
-                    host.name, f"mon.{mon.name} stays in the map: the others are no majority"
+                    host.name,
+                    f"mon.{mon.name} stays in the monmap: the others would have no quorum",
                 )
             else:
                 yield gone(snapshot, mon.name)
@@ -84,7 +75,7 @@ def _left_behind(snapshot: ClusterSnapshot, host: HostState) -> Iterator[Finding
 
 
 def osds_on(snapshot: ClusterSnapshot, host: str) -> list[int]:
-    """The OSDs below the CRUSH bucket of a host."""
+    """The OSDs in the host's CRUSH bucket."""
     nodes = snapshot.osd_map.tree.nodes if snapshot.osd_map else ()
     return sorted(
         child for node in nodes if node.name == host for child in node.children if child >= 0
