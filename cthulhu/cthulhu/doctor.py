@@ -164,7 +164,7 @@ class _Diagnosis:
         try:
             return _Reply(
                 self._manager.jobs.run(
-                    self._minion_id, function, arguments, None, limit, patient=False
+                    self._minion_id, function, arguments, None, limit, adaptive=False
                 )
             )
         except NoAnswer:

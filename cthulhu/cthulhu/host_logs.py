@@ -5,7 +5,7 @@ from __future__ import annotations
 import msgspec
 
 from .cluster.log_queries import line_count
-from .cluster.queries import ask_minion
+from .cluster.queries import call_minion
 from .errors import AgentFailed, NoReply, NotFound
 from .manager import Manager
 
@@ -43,4 +43,4 @@ def _call_agent(manager: Manager, fqdn: str, function: str, *arguments: object) 
     minion_id = manager.servers.get(fqdn).minion_id
     if minion_id is None:
         raise NoReply(f"No agent runs on {fqdn}")
-    return ask_minion(manager.jobs, minion_id, function, list(arguments), None, TIMEOUT)
+    return call_minion(manager.jobs, minion_id, function, list(arguments), None, TIMEOUT)

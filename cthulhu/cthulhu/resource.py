@@ -230,7 +230,7 @@ AnyResource = ClusterResource | ServiceResource
 
 def discover(resource_path: Sequence[Path]) -> dict[str, AnyResource]:
     """All resources by name. Raises DiscoveryError."""
-    discovery.require_twins(resource_path)
+    discovery.require_pairs(resource_path)
     found: dict[str, AnyResource] = {}
     for name, resource in discovery.load(discovery.SERVICE, resource_path).items():
         if not isinstance(resource, AnyResource):

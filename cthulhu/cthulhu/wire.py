@@ -79,7 +79,7 @@ class BulkSummary(msgspec.Struct):
 
 
 class StreamMessage(msgspec.Struct):
-    """One message of the stream (docs/wire.md, section 5)."""
+    """One message of the stream (docs/stream.md)."""
 
     id: str
     type: str

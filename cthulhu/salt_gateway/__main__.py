@@ -11,7 +11,7 @@ from typing import Any
 import salt.config
 
 from cthulhu.config import Config, ConfigError
-from cthulhu.plugins.found import find, function_of
+from cthulhu.plugins.discovery import find, function_of
 
 from . import allowed
 from .errors import GatewayStartError

@@ -206,7 +206,7 @@ class Demonstration:
         return watched + [_watch(ceph.directory, name) for name in ceph.daemons()]
 
     def _describe(self) -> None:
-        """Write demo.json (docs/wire.md, section 6)."""
+        """Write demo.json (docs/hosts-demo.md)."""
         content = {
             "url": self.server.url,
             "username": ADMIN,

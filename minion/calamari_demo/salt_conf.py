@@ -66,7 +66,7 @@ def master_settings(directory: Path, address: str, publish_port: int) -> dict[st
 def minion_settings(
     directory: Path, host: Named, master: str, publish_port: int, agent: Mapping[str, Any]
 ) -> dict[str, Any]:
-    """`agent` is the minion's `calamari:` section (docs/wire.md, section 3)."""
+    """`agent` is the minion's `calamari:` section (docs/agent.md)."""
     return {
         **_places(directory, "minion"),
         "id": host.fqdn,

@@ -1,1 +1,1 @@
-"""Diamond on a Ceph host: collectors, handler and configuration (docs/metrics.md, section 3)."""
+"""Diamond on a Ceph host: collectors, handler and configuration (docs/metrics-internals.md)."""

@@ -1,4 +1,4 @@
-"""A cluster's metrics, from `status`, `df detail` and `pg dump` (docs/metrics.md, section 2)."""
+"""A cluster's metrics, from `status`, `df detail` and `pg dump` (docs/metric-names.md)."""
 
 from __future__ import annotations
 

@@ -18,7 +18,7 @@ HISTOGRAM = 16
 # Ceph's priorities (PerfCountersBuilder): 10 critical, 8 interesting, 5 useful, below: debugging.
 USEFUL = 5
 
-# Needed by the graphs, the lists of the slowest and the table of successors in docs/metrics.md,
+# Needed by the graphs, the lists of the slowest and the table of successors in docs/migration.md,
 # whatever their priority.
 ALWAYS = frozenset(
     {

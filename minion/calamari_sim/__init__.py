@@ -5,6 +5,6 @@ salt-gateway, cthulhu and the REST API are real. What can be tested on a real cl
 tests/integration instead.
 
 Simulated are the minions (Salt's own channel and authentication classes, with one shared RSA key),
-the `ceph` module (docs/wire.md, section 3), the watch (section 4), and the commands that Calamari
+the `ceph` module and the watch (docs/agent.md), and the commands that Calamari
 sends. Placement groups recover at once, and nothing happens unless commanded or scripted.
 """

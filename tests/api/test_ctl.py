@@ -308,7 +308,7 @@ def test_old_keys_of_the_configuration_are_named(
     config.write_text(config.read_text() + "rpc_url = tcp://127.0.0.1:5050\n")
     cthulhu.script("GET", "/v1/key", [])
     assert run("key", "list") == 0
-    assert "[cthulhu] rpc_url is of the original Calamari" in capsys.readouterr().err
+    assert "[cthulhu] rpc_url is obsolete" in capsys.readouterr().err
 
 
 def test_devmode_comes_before_the_command(db: None, state: Path) -> None:

@@ -25,7 +25,7 @@ def service(
     tmp_path: Path, transactional_db: None, monkeypatch: pytest.MonkeyPatch
 ) -> Iterator[Service]:
     # As if it had been started a while ago
-    monkeypatch.setattr(contacts, "FIRST_WORD", 0.0)
+    monkeypatch.setattr(contacts, "FIRST_HEARTBEAT_WAIT", 0.0)
     service = Service(tmp_path)
     yield service
     service.manager.eventer.flush(5)

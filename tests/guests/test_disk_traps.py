@@ -113,7 +113,7 @@ def test_a_step_that_was_planned_before_the_names_changed_is_refused(server, hos
     wait_for(lambda: disks(server, fsid).get(f"disk{BY_HAND}", {}).get("path") == row["path"])
     for command in ("zap", "make_osd"):
         reply = server.admin.post(f"{path}/{command}", {"identity": row["identity"]})
-        assert "look at its disks again" in outcome(server, reply)
+        assert "list its disks again" in outcome(server, reply)
 
 
 def test_of_two_calls_at_once_for_one_disk_only_one_formats_it(server, host, fsid):

@@ -57,7 +57,7 @@ def test_a_service_follows_a_label_and_is_removed(orch: Grown) -> None:
     [
         ("orch host add n9", "run the bootstrap script"),
         ("orch host rm n1", "drain it first"),
-        ("orch apply mgr 'n1 n7'", "n7 is no host of this cluster"),
+        ("orch apply mgr 'n1 n7'", "n7 is not a host of this cluster"),
         ("orch device zap n2 {disk} --force", "remove that OSD first"),
         *(
             pytest.param(line, words, marks=pytest.mark.long)
@@ -73,7 +73,7 @@ def test_a_service_follows_a_label_and_is_removed(orch: Grown) -> None:
                 ("orch daemon rm mds.none", "not found"),
                 ("orch daemon redeploy mon.a some/image", "image"),
                 ("orch osd rm 99 --replace", "no osd.99"),
-                ("orch stop mon", "there is no cluster"),
+                ("orch stop mon", "would stop the cluster"),
             )
         ),
     ],

@@ -14,7 +14,7 @@ def test_it_is_ready_and_each_step_of_its_plan_is_done(grown: Grown) -> None:
     assert all(step["done"] for step in grown.declared()["plan"])
     first = grown.admin.get("cluster_spec/lab/history").json()[-1]["plan"]
     (planned,) = [step["host"] for step in first if step["service"] == "mds.home"]
-    assert f"Creating mds.home.{planned} on {planned}" in grown.headlines()
+    assert f"Deploying mds.home.{planned} on {planned}" in grown.headlines()
     holding = {each["type"] for each in grown.declared()["conditions"] if each["holds"]}
     assert holding == {"Ready", "Connected", "MonsReady", "MgrReady", "OsdsReady", "ServicesReady"}
 

@@ -188,7 +188,7 @@ def test_a_program_that_died_with_its_keeper_is_not_said_to_have_failed(
         if b"async_programs" in Path(f"/proc/{process.pid}/cmdline").read_bytes():
             processes.send(process.pid, signal.SIGKILL)
     calamari.wait_for(lambda: not programs(), 10)
-    said = "may have been carried out in part"
+    said = "may have been partly executed"
     calamari.wait_for(lambda: said in request(calamari, request_id)["status"], 60)
     assert request(calamari, request_id)["phase"] == "unknown"
     calamari.admin.post(f"request/{request_id}/cancel")

@@ -61,7 +61,7 @@ def test_a_removal_shows_what_is_left_and_a_cancel_ends_the_flush(
         row = calamari.admin.post(f"request/{request_id}/cancel").json()
         assert (row["phase"], row["status"].partition(" on ")[0]) == (
             "submitted",
-            "Ending the flush",
+            "Stopping the flush",
         )
         row = calamari.wait_for_request(request_id, 90)
         assert (row["phase"], row["error_code"]) == ("cancelled", "cancelled"), row

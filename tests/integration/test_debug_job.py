@@ -71,6 +71,8 @@ def test_a_key_that_begins_to_wait_is_an_event(calamari: Calamari) -> None:
         # What salt-master says when a minion asks to be let in, from a real bus, by a real restart:
         # the list of keys is read again.
         calamari.restart("salt-gateway")
-        calamari.wait_for(lambda: f"Key of minion {name} waits" in calamari.admin.get("event").text)
+        calamari.wait_for(
+            lambda: f"Key of minion {name} is pending" in calamari.admin.get("event").text
+        )
     finally:
         salt.salt_key("-d", name, "-y")

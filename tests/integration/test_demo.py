@@ -93,7 +93,9 @@ def test_ceph_orch_answers_at_once(running: Demo) -> None:
     words = ["ceph", "-c", running.described()["ceph_conf"][0], "orch"]
     assert "Reports only" in processes.run([*words, "host", "ls"]).stdout
     assert "3/3" in processes.run([*words, "ls"]).stdout
-    assert "only reports" in processes.run([*words, "daemon", "stop", "osd.0"], check=False).stderr
+    assert (
+        "is not managed" in processes.run([*words, "daemon", "stop", "osd.0"], check=False).stderr
+    )
 
 
 @pytest.mark.long

@@ -157,7 +157,10 @@ def test_a_silent_host_an_old_agent_and_a_key_that_waits(
         with replaced(settings, yaml.safe_dump(old)):
             salt.start_minion(host)
             waiting = calamari.wait_for(
-                lambda: (r := examine(calamari, host)) and "waits" in r["summary"] and r, 30
+                lambda: (
+                    (r := examine(calamari, host)) and "pending acceptance" in r["summary"] and r
+                ),
+                30,
             )
             calamari.admin.patch(f"key/{host.fqdn}", {"status": "accepted"})
             outdated = calamari.wait_for(
@@ -170,7 +173,7 @@ def test_a_silent_host_an_old_agent_and_a_key_that_waits(
 
     assert took < 9
     assert (
-        f"Key of minion {host.fqdn} waits to be accepted"
+        f"Key of minion {host.fqdn} is pending acceptance"
         in calamari.admin.get("event?page_size=50").text
     )
     assert silent["broken"] == "contact"
@@ -178,7 +181,7 @@ def test_a_silent_host_an_old_agent_and_a_key_that_waits(
     assert link(silent, "keyring")["state"] == "unknown"
     assert "restart salt-minion" in link(silent, "contact")["fix"]
     assert unknown["broken"] == "key"
-    assert "No key" in link(unknown, "key")["message"]
+    assert "No minion key" in link(unknown, "key")["message"]
     assert waiting["broken"] == "key"
     assert "key accept" in link(waiting, "key")["fix"]
     assert link(waiting, "contact")["state"] == "skipped"

@@ -52,5 +52,5 @@ def test_it_starts_and_each_process_names_the_keys_that_have_no_effect(
     for name in ("cthulhu", "web"):
         log = (server.log_dir / f"{name}.log").read_text()
         for key in ("[cthulhu] rpc_url", "[calamari_web] db_engine", "[graphite] root"):
-            assert f"{key} is of the original Calamari and has no effect" in log, (name, key)
+            assert f"{key} is obsolete and has no effect" in log, (name, key)
         assert "old-secret" not in log

@@ -77,7 +77,7 @@ def test_what_the_cluster_does_not_take_is_a_failure_in_its_own_words(
     row = calamari.wait_for_request(reply.json()["request_id"])
     assert (row["phase"], row["error"], row["error_code"]) == ("failed", True, "command_failed")
     assert "must only be stored on bluestore" in row["error_message"]
-    assert f"not undone: ceph osd pool create {pool_name} 4 erasure" in row["error_message"]
+    assert f"not rolled back: ceph osd pool create {pool_name} 4 erasure" in row["error_message"]
     calamari.wait_for(lambda: pool_named(calamari, pool_name), why="the pool that is left is shown")
 
 

@@ -126,9 +126,9 @@ def test_an_osd_whose_data_has_nowhere_to_go_is_kept_after_all(ctl):
 
 def test_an_upgrade_is_steered(ctl):
     """To a version that no package source has: it never gets to a daemon."""
-    assert "No upgrade is under way" in ctl.refuses("upgrade pause")
+    assert "No upgrade is in progress" in ctl.refuses("upgrade pause")
     assert "the order is" in ctl.refuses("upgrade start 17.2.99 --types osd")
-    assert "none of the cluster's hosts" in ctl.refuses("upgrade start 17.2.99 --hosts n9")
+    assert "not one of the cluster's hosts" in ctl.refuses("upgrade start 17.2.99 --hosts n9")
     assert ctl("upgrade start 17.2.99").startswith("To Ceph 17.2.99: 0 done")
     assert "stop it first" in ctl.refuses("upgrade start 17.2.98")
     assert "Paused:" in ctl("upgrade pause")

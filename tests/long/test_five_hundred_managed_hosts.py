@@ -40,7 +40,7 @@ def test_from_a_report_to_its_step_takes_two_seconds_and_300_megabytes(new_path:
                 1,
             )
             (request,) = stack.admin.get(f"{path}/request?page_size=1").json()["results"]
-            assert request["headline"] == f"Making an OSD of /dev/sim20 on {name}"
+            assert request["headline"] == f"Creating an OSD on {name}:/dev/sim20"
             seconds.append(datetime.fromisoformat(request["requested_at"]).timestamp() - began)
         memory = psutil.Process(stage.pids()["cthulhu"]).memory_info().rss / 1e6
         print(f"to the step: {sorted(seconds)} s; cthulhu: {memory:.0f} MB")

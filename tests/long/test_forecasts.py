@@ -15,7 +15,7 @@ from calamari_demo import ports
 from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.cluster_spec import ClusterSpec, PoolSpec
 from calamari_demo.processes import wait_until
-from cthulhu.osds.moving import Changes, Preview, Sums, build_preview, changes_of
+from cthulhu.osds.preview import Changes, Preview, Sums, build_preview, changes_of
 from cthulhu.requests.plan import Command
 from tests.fixtures.agent import LoadAgent
 from tests.fixtures.ceph import NewPath

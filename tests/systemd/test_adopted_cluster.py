@@ -108,7 +108,7 @@ def test_maintenance_is_refused_while_a_daemon_runs_outside_of_any_unit(server: 
 
 def test_maintenance_stops_its_daemons_also_over_a_reboot(server: Server) -> None:
     host = server.guest
-    assert "no majority" in server.admin.post("host/ceph1/enter_maintenance").text
+    assert "would lose quorum" in server.admin.post("host/ceph1/enter_maintenance").text
     server.ctl("host", "enter-maintenance", "ceph1", "--force")
     until_daemons_are(server, mon="stopped", mgr="stopped", osd="stopped")
     host.shut_down()

@@ -100,7 +100,7 @@ def test_a_new_operator_is_told_what_is_missing_and_accepts_the_first_host(
         fix = broken.get_by_role("group", name="What to do about: Contact")
         expect(fix).to_contain_text("systemctl restart salt-minion")
         # What holds is shown to who wants to see it.
-        accepted = links.get_by_role("listitem").filter(has_text="The key is accepted")
+        accepted = links.get_by_role("listitem").filter(has_text="The minion key is accepted")
         expect(accepted).to_have_count(0)
         page.get_by_role("button", name="Show all checks").click()
         expect(accepted).to_contain_text("ok")

@@ -33,7 +33,7 @@ def test_a_cluster_is_adopted_with_an_empty_plan_and_no_restart(ui: Ui, calamari
     ui.confirm("Adopt")
     ui.page.get_by_role("link", name="old", exact=True).click(timeout=PATIENCE)
     expect(ui.card("Plan")).to_contain_text("Nothing to do", timeout=PATIENCE)
-    expect(ui.card("Conditions")).to_contain_text("node1 only reports")
+    expect(ui.card("Conditions")).to_contain_text("node1 is not managed")
     ui.button("Check the repositories").click()
     expect(ui.card("Ceph versions")).to_contain_text("node1 is unknown", timeout=PATIENCE)
     # These hosts only report, so this reply stands for that of managed ones

@@ -86,7 +86,7 @@ def test_the_doctor_names_the_failed_check_and_sees_it_fixed(
     with frozen(calamari, lambda process: process.name == minion_name(host)):
         ui.open(f"hosts/{host.fqdn}?tab=doctor")
         expect(contact).to_contain_text("failed", timeout=DONE)
-        expect(contact).to_contain_text("does not answer within")
+        expect(contact).to_contain_text("did not respond within")
         # What to type, ready to be copied.
         fix = contact.get_by_role("group", name="What to do about: Contact")
         expect(fix).to_contain_text("systemctl restart salt-minion")

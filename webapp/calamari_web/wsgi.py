@@ -11,14 +11,14 @@ from django.conf import settings
 from django.core.wsgi import get_wsgi_application
 from django.urls import get_resolver
 
-from cthulhu.rpc.discovery import DiscoveryError, require_twins
+from cthulhu.rpc.discovery import DiscoveryError, require_pairs
 
 from .configuration import read_secret_key
 
 if read_secret_key(settings.CONFIG.secret_key_path) is None:
     sys.exit(f"There is no {settings.CONFIG.secret_key_path}: run `calamari-ctl initialize` first")
 try:
-    require_twins(settings.CALAMARI_RESOURCE_PATH)
+    require_pairs(settings.CALAMARI_RESOURCE_PATH)
     application = get_wsgi_application()
     # Import the URL patterns now: an error in them should stop the start, not the first request.
     _ = get_resolver().url_patterns

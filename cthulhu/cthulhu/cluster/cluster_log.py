@@ -75,7 +75,7 @@ class _WireLog(msgspec.Struct):
 
 
 class ClusterLog:
-    """Caches the latest lines of one cluster's log (docs/wire.md, section 3)."""
+    """Caches the latest lines of one cluster's log (docs/agent.md)."""
 
     def __init__(self, fsid: str, stream: Stream) -> None:
         self._fsid = fsid

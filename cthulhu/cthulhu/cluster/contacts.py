@@ -12,7 +12,7 @@ from .host_clock import HostClock
 
 DEFAULT_PERIOD = 10.0
 SHORTEST_PERIOD = 5.0
-FIRST_WORD = 12.0
+FIRST_HEARTBEAT_WAIT = 12.0
 """Seconds after cthulhu's start within which a live host has reported."""
 STALE_PERIODS = 3.0
 LATE_PERIODS = 2.0
@@ -74,7 +74,7 @@ class Contacts:
 
     def awaits_first_heartbeat(self) -> bool:
         """Whether cthulhu has just started and no host has reported yet."""
-        return not self._by_minion and self._monotonic() - self._started < FIRST_WORD
+        return not self._by_minion and self._monotonic() - self._started < FIRST_HEARTBEAT_WAIT
 
     def has_leader(self) -> bool:
         return any(contact.leader for _, contact in self._in_contact())

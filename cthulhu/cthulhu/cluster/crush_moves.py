@@ -83,7 +83,7 @@ def _present_weight(crush: Crush, osd_id: int) -> int:
     return next(item.weight for item in parent.items if item.id == osd_id)
 
 
-def taking_out(crush: Crush, identifier: int, name: str) -> Command:
+def removal_command(crush: Crush, identifier: int, name: str) -> Command:
     """The command that removes an item from the named bucket. An empty bucket is deleted; any other
     becomes a root, so that its items are kept."""
     if identifier >= 0:

@@ -39,7 +39,7 @@ def unpack(data: bytes, pause: Pause) -> bytes:
 
 
 def spliced(old: bytes, change: dict[str, Any], pause: Pause) -> bytes:
-    """`old` with an agent's delta applied (docs/wire.md, section 3).
+    """`old` with an agent's delta applied (docs/agent.md).
 
     Raises ValueError if the delta has another base; KeyError, TypeError, zlib.error.
     """

@@ -17,12 +17,12 @@ from .sync_objects import SyncType, Version
 
 log = logging.getLogger(__name__)
 
-LEAST = 20.0
+MIN_TIMEOUT = 20.0
 """Seconds after which a reply is late, unless the agent is known to be slow."""
-LOOK = 1.0
-LONGEST = 600.0
+POLL_INTERVAL = 1.0
+MAX_TIMEOUT = 600.0
 """Seconds after which a job without a reply is abandoned."""
-FIRST_PAUSE, LONGEST_PAUSE = 5.0, 60.0
+FIRST_BACKOFF, MAX_BACKOFF = 5.0, 60.0
 """Backoff in seconds before fetching the same map from the same agent again."""
 
 ERRORS = (NoAnswer, JobFailed, GatewayUnavailable, GatewayError)
@@ -122,7 +122,7 @@ class Fetcher:
         self, lane: _Lane, sync_type: SyncType, order: AsyncResult[Version], error: Exception
     ) -> None:
         failures = lane.backoffs.get(sync_type, (0.0, 0))[1] + 1
-        pause = backoff(failures, FIRST_PAUSE, LONGEST_PAUSE)
+        pause = backoff(failures, FIRST_BACKOFF, MAX_BACKOFF)
         lane.backoffs[sync_type] = time.monotonic() + pause, failures
         order.set_exception(error)
 
@@ -169,11 +169,11 @@ class Fetcher:
         self._require_open()
         jid = self._jobs.publish(minion_id, function, arguments)
         began = time.monotonic()
-        timeout = self._jobs.patience(minion_id, LEAST)
+        timeout = self._jobs.timeout_for(minion_id, MIN_TIMEOUT)
         probe: gevent.Greenlet[..., bool] | None = None
         while True:
             try:
-                reply = self._jobs.wait(jid, minion_id, LOOK if probe else timeout)
+                reply = self._jobs.wait(jid, minion_id, POLL_INTERVAL if probe else timeout)
                 break
             except NoAnswer as error:
                 self._require_open()
@@ -187,9 +187,9 @@ class Fetcher:
                 elif probe.ready():
                     if not probe.value:
                         # It may have finished just now.
-                        reply = self._jobs.wait(jid, minion_id, 0.0, True, patient=False)
+                        reply = self._jobs.wait(jid, minion_id, 0.0, True, adaptive=False)
                         break
-                    if time.monotonic() - began > LONGEST:
+                    if time.monotonic() - began > MAX_TIMEOUT:
                         raise
                     lane.stuck, probe, timeout = True, None, 2 * timeout
         self._require_open()

@@ -1,4 +1,4 @@
-"""The `ceph/server` event of a minion, typed and checked (docs/wire.md, section 3)."""
+"""The `ceph/server` event of a minion, typed and checked (docs/agent.md)."""
 
 from __future__ import annotations
 

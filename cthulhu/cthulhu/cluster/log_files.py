@@ -14,7 +14,7 @@ log = logging.getLogger(__name__)
 
 TIMEOUT = 5.0
 MAX_HOSTS = 2
-MOST_LINES = 10_000
+MAX_LINES = 10_000
 """The agent's limit. Most lines of a file are the mgr's reports at level debug."""
 _LINE = re.compile(
     r"(?P<stamp>\d{4}-\d\d-\d\d[T ]\S+) (?P<who>\S+) \([^)]*\) (?P<seq>\d+) : "
@@ -30,7 +30,7 @@ def read_files(view: ClusterView, channel: str) -> list[LogEntryRow]:
         try:
             for path in paths:
                 found = view.call(
-                    "log_tail.tail", path, MOST_LINES, timeout=TIMEOUT, minion_id=minion_id
+                    "log_tail.tail", path, MAX_LINES, timeout=TIMEOUT, minion_id=minion_id
                 )
                 if isinstance(found, dict):
                     return rows_of_text(str(found.get("lines", "")))

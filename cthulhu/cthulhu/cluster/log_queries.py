@@ -9,7 +9,7 @@ from .single_flight import is_unavailable
 from .view import ClusterView
 
 DEFAULT_LINES = 40
-MOST_LINES = 1000
+MAX_LINES = 1000
 MAX_AGE = 3.0
 TIMEOUT = 10.0
 CHANNELS = ("cluster", "audit", "*")
@@ -32,7 +32,7 @@ def log_query(query: dict[str, list[str]]) -> tuple[int, str, str]:
     level = query.get("level", ["info"])[-1]
     if level not in LEVELS:
         raise Invalid(f"level must be one of {', '.join(LEVELS)}", field="level")
-    return min(lines, MOST_LINES), channel, level
+    return min(lines, MAX_LINES), channel, level
 
 
 def last_lines(

@@ -8,11 +8,11 @@ from ..errors import Invalid
 from ..persistence.listing import moment
 from .cluster_log import FILE_CHANNELS, ClusterLog, LogEntryRow, merged
 from .log_files import read_files
-from .log_queries import MOST_LINES, last_lines, log_query
+from .log_queries import MAX_LINES, last_lines, log_query
 from .view import ClusterView
 
 
-def asked_lines(
+def query_lines(
     view: ClusterView, log: ClusterLog, query: dict[str, list[str]]
 ) -> tuple[list[LogEntryRow], bool]:
     """The last lines that match a query, and whether a mon confirmed them.
@@ -24,8 +24,8 @@ def asked_lines(
     since, until = _moment(query, "since"), _moment(query, "until")
     if since is None and until is None:
         return last_lines(view, log, count, channel, level)
-    rows, confirmed = last_lines(view, log, MOST_LINES, channel, level)
-    if len(rows) >= MOST_LINES and _begins_after(rows, since):
+    rows, confirmed = last_lines(view, log, MAX_LINES, channel, level)
+    if len(rows) >= MAX_LINES and _begins_after(rows, since):
         channels = FILE_CHANNELS if channel == "*" else (channel,)
         written = [row for name in channels for row in read_files(view, name)]
         rows = merged([*written, *rows], level)

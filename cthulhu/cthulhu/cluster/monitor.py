@@ -155,7 +155,7 @@ class ClusterMonitor:
     # Heartbeats and maps
 
     def on_heartbeat(self, minion_id: str, payload: dict[str, Any]) -> None:
-        """A `ceph/cluster/<fsid>` event (docs/wire.md, section 3)."""
+        """A `ceph/cluster/<fsid>` event (docs/agent.md)."""
         now = time.time()
         contact = self._contacts.observe(minion_id, payload, now)
         before, self._confirmed = self._confirmed, now

@@ -12,7 +12,7 @@ Command = tuple[str, dict[str, Any]]
 """A mon command: its prefix and its arguments, as `ceph -h json` names them."""
 
 
-ASK_TIMEOUT = 20.0
+QUERY_TIMEOUT = 20.0
 
 
 class QueryClient:
@@ -46,7 +46,7 @@ class QueryClient:
         self,
         function: str,
         *arguments: Any,
-        timeout: float = ASK_TIMEOUT,
+        timeout: float = QUERY_TIMEOUT,
         minion_id: str | None = None,
         resume: bool = True,
         **keywords: Any,
@@ -57,9 +57,9 @@ class QueryClient:
         NoReply, AgentFailed, GatewayUnavailable.
         """
         chosen = minion_id or self.minion()
-        return ask_minion(self._jobs, chosen, function, list(arguments), keywords, timeout, resume)
+        return call_minion(self._jobs, chosen, function, list(arguments), keywords, timeout, resume)
 
-    def ask(self, commands: Sequence[Command], timeout: float = ASK_TIMEOUT) -> list[Any]:
+    def ask(self, commands: Sequence[Command], timeout: float = QUERY_TIMEOUT) -> list[Any]:
         """One decoded result for each command.
 
         Raises CommandRefused at the first that fails, and what `call` raises.
@@ -78,20 +78,20 @@ class QueryClient:
         return list(answer.get("results") or [])
 
 
-def ask_minion(
+def call_minion(
     jobs: Jobs,
     minion_id: str,
     function: str,
     arguments: list[Any],
     keywords: dict[str, Any] | None = None,
-    timeout: float = ASK_TIMEOUT,
+    timeout: float = QUERY_TIMEOUT,
     resume: bool = True,
 ) -> Any:
     """Run a function on one minion, with the errors of `QueryClient.call`. A caller is waiting, so
     slow agents get no extra time; a late reply serves the next call."""
     try:
         return jobs.run(
-            minion_id, function, arguments, keywords, timeout, patient=False, resume=resume
+            minion_id, function, arguments, keywords, timeout, adaptive=False, resume=resume
         )
     except NoAnswer as error:
         raise NoReply(f"{minion_id} did not respond within {timeout:.0f} s") from error

@@ -160,7 +160,7 @@ class ServerMonitor:
         self.generation += 1
 
     def on_heartbeat(self, minion_id: str, payload: dict[str, Any]) -> None:
-        """A `ceph/server` event (docs/wire.md, section 3). A bad one is logged and ignored."""
+        """A `ceph/server` event (docs/agent.md). A bad one is logged and ignored."""
         try:
             heartbeat = parse(minion_id, payload)
         except BadHeartbeat as error:

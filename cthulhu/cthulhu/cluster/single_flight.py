@@ -9,7 +9,7 @@ import gevent
 
 from ..errors import CalamariError
 
-PATIENCE = 10.0
+STALE_TIMEOUT = 10.0
 """Seconds after which callers with an older result get that instead of waiting."""
 MAX_BACKOFF = 10.0
 """Maximum seconds before a cluster that did not respond is queried again."""
@@ -47,7 +47,7 @@ class SingleFlight:
                 self._began = time.monotonic()
                 in_flight = self._in_flight = gevent.spawn(self._run, ask, mark)
             in_flight.join(
-                max(0.0, self._began + PATIENCE - time.monotonic()) if has_older else None
+                max(0.0, self._began + STALE_TIMEOUT - time.monotonic()) if has_older else None
             )
             if not in_flight.ready():
                 return False

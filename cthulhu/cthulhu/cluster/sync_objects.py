@@ -81,7 +81,7 @@ class SyncObject:
         former: SyncObject | None = None,
     ) -> SyncObject:
         """From an agent's `{"version", "encoding", "data"}`, or from a delta to `former`
-        (docs/wire.md, section 3). Raises BadSyncObject."""
+        (docs/agent.md). Raises BadSyncObject."""
         try:
             kind = SyncType(sync_type)
             version = payload["version"]

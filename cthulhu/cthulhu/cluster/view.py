@@ -10,7 +10,7 @@ from .health_log import HealthLog
 from .maps import Config, Health, MonMap, MonStatus, PgSummary
 from .osd_map import OsdMap
 from .placement_groups import PlacementGroups
-from .queries import ASK_TIMEOUT, Command, QueryClient
+from .queries import QUERY_TIMEOUT, Command, QueryClient
 from .servers import ServerMonitor
 from .sync_objects import SyncObject, SyncObjects, SyncType, Version
 
@@ -47,7 +47,7 @@ class ClusterView:
             raise ClusterUnavailable(f"The cluster {self.name} cannot be queried")
         return self._asker
 
-    def ask(self, commands: Sequence[Command], timeout: float = ASK_TIMEOUT) -> list[Any]:
+    def ask(self, commands: Sequence[Command], timeout: float = QUERY_TIMEOUT) -> list[Any]:
         """Run read-only mon commands: see `QueryClient.ask`."""
         return self.asker.ask(commands, timeout)
 

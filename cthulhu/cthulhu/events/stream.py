@@ -1,4 +1,4 @@
-"""cthulhu's stream of changes (docs/wire.md, section 5)."""
+"""cthulhu's stream of changes (docs/stream.md)."""
 
 from __future__ import annotations
 

@@ -22,7 +22,7 @@ from ..persistence.flags import FlagHold
 from ..persistence.store import Store
 from ..requests.caller import Caller
 from ..requests.collection import RequestCollection
-from .places import Place
+from .scopes import ScopedFlag
 
 log = logging.getLogger(__name__)
 
@@ -31,7 +31,7 @@ RETRY = 60.0
 """Seconds before retrying to unset an expired flag that the monitors refused to unset."""
 CALAMARI = Caller(user="calamari")
 
-Key = tuple[str, Place]
+Key = tuple[str, ScopedFlag]
 
 
 class FlagKeeper:
@@ -69,17 +69,22 @@ class FlagKeeper:
         hooks.on_restore.append(self.restore)
         hooks.on_forget_cluster.append(self.forget_cluster)
 
-    def hold(self, fsid: str, scoped: Place) -> FlagHold | None:
+    def hold(self, fsid: str, scoped: ScopedFlag) -> FlagHold | None:
         return self._holds.get((fsid, scoped))
 
-    def holds(self, fsid: str) -> dict[Place, FlagHold]:
+    def holds(self, fsid: str) -> dict[ScopedFlag, FlagHold]:
         return {scoped: hold for (of, scoped), hold in self._holds.items() if of == fsid}
 
     def is_pending(self, hold: FlagHold) -> bool:
         return self._phase(hold.set_request) == "pending"
 
     def set(
-        self, fsid: str, scoped: Place, reason: str, expires_at: datetime | None, caller: Caller
+        self,
+        fsid: str,
+        scoped: ScopedFlag,
+        reason: str,
+        expires_at: datetime | None,
+        caller: Caller,
     ) -> str:
         """Set a flag, or take over one that is set; returns the id of the request."""
         with self._new_request() as identifier:
@@ -98,7 +103,7 @@ class FlagKeeper:
                     self._save(before)
                 raise
 
-    def unset(self, fsid: str, scoped: Place, caller: Caller) -> str:
+    def unset(self, fsid: str, scoped: ScopedFlag, caller: Caller) -> str:
         """Unset a flag; returns the id of the request. The hold ends with the flag."""
         with self._new_request() as identifier:
             hold = self._holds.get((fsid, scoped))
@@ -215,4 +220,4 @@ class FlagKeeper:
 
 
 def _key(hold: FlagHold) -> Key:
-    return hold.fsid, Place(hold.flag, hold.scope, hold.target)
+    return hold.fsid, ScopedFlag(hold.flag, hold.scope, hold.target)

@@ -15,7 +15,7 @@ class HealthMuting(Kind):
     """Complete when the health report shows the change. Stores user and reason: Ceph does not."""
 
     name = "health_mute"
-    looks_at = SyncType.HEALTH
+    refreshes = SyncType.HEALTH
 
     def verdict(self, request: UserRequest, view: ClusterView) -> Verdict:
         note = request.plan.note

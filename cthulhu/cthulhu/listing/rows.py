@@ -130,13 +130,15 @@ def _test(condition: Filter, field: FieldType) -> Predicate:
         case "contains" | "startswith":
             return _text_test(condition, field)
     if first is None or field.kind == "bool":
-        raise Invalid(f"{'.'.join(condition.path)} has no order", field=condition.name)
+        raise Invalid(
+            f"{'.'.join(condition.path)} cannot be compared with lt or gt", field=condition.name
+        )
     return _order_test(condition.operator, first)
 
 
 def _text_test(condition: Filter, field: FieldType) -> Predicate:
     if field.kind not in ("str", "any"):
-        raise Invalid(f"{'.'.join(condition.path)} is not a text", field=condition.name)
+        raise Invalid(f"{'.'.join(condition.path)} is not a text field", field=condition.name)
     part = condition.values[0].casefold()
     if condition.operator == "startswith":
         return lambda value: isinstance(value, str) and value.casefold().startswith(part)
@@ -287,7 +289,7 @@ def _place(
 ) -> int:
     """Number of rows that come before the place; the row of the key itself need not exist."""
     if len(cursor.key) != len(sort) + 1:
-        raise Invalid("cursor is not one that this list gave out", field="cursor")
+        raise Invalid("cursor is not valid for this list", field="cursor")
     low, high = 0, len(rows)
     try:
         if isinstance(rows, Placed) and not sort:
@@ -300,7 +302,7 @@ def _place(
             else:
                 high = middle
     except TypeError:
-        raise Invalid("cursor is not one that this list gave out", field="cursor") from None
+        raise Invalid("cursor is not valid for this list", field="cursor") from None
     return low
 
 

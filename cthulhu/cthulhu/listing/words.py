@@ -178,7 +178,7 @@ def _cursor(text: str) -> Cursor:
         raw = base64.b64decode(text + "=" * (-len(text) % 4), altchars=b"-_", validate=True)
         order, key, backwards = msgspec.json.decode(raw, type=tuple[str, list[Any], bool])
     except (ValueError, binascii.Error, msgspec.DecodeError, RecursionError):
-        raise Invalid("cursor is not one that this list gave out", field="cursor") from None
+        raise Invalid("cursor is not valid for this list", field="cursor") from None
     return Cursor(order, tuple(_frozen(value) for value in key), backwards)
 
 

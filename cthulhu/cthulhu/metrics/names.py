@@ -1,4 +1,4 @@
-"""Parts of series names (docs/metrics.md, section 2)."""
+"""Parts of series names (docs/metric-names.md)."""
 
 from __future__ import annotations
 

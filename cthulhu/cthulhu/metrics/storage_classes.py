@@ -1,4 +1,4 @@
-"""Retention and aggregation of series (docs/metrics.md, section 4). Carbon's configuration is
+"""Retention and aggregation of series (docs/metrics.md). Carbon's configuration is
 generated from this, and `calamari-ctl metrics check` compares the whisper files with it."""
 
 from __future__ import annotations

@@ -21,7 +21,7 @@ from ..cluster.sync_objects import SyncType
 from ..errors import CalamariError, NotFound
 from ..events.stream import Stream
 from ..flags.keeper import FlagKeeper
-from ..flags.places import Place
+from ..flags.scopes import ScopedFlag
 from ..hooks import Hooks, Listeners
 from ..persistence import orchestrator as table
 from ..persistence.orchestrator import (
@@ -208,7 +208,7 @@ class Engine:
             else:
                 self.hosts.save(item)
 
-    def set_flag(self, fsid: str, place: Place, value: bool, caller: Caller) -> None:
+    def set_flag(self, fsid: str, place: ScopedFlag, value: bool, caller: Caller) -> None:
         if value:
             self._flags.set(fsid, place, REASON, None, caller)
         else:

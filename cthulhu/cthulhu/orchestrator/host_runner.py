@@ -67,24 +67,24 @@ class HostRunner(JournalledRunner):
     def _minion(self) -> str | None:
         return self._note.minion if self._hosts.is_in_contact(self._note.minion) else None
 
-    def _wait_for_news(self) -> None:
+    def _wait_for_change(self) -> None:
         self._hosts.wait_for_change(driver.RETRY)
 
     def _clock_of(self, minion_id: str) -> float:
         return self._hosts.clock_of(minion_id)
 
-    def _patience(self) -> float:
+    def _return_timeout(self) -> float:
         return TIMEOUT
 
     def _submit(self) -> None:
-        self._take_turn()
+        self._acquire_slot()
         if self._minion() is None or self._note.first is None or self._call_first(self._note.first):
             super()._submit()
 
     def _call_first(self, call: PreliminaryCall) -> bool:
         if not self._hosts.is_in_contact(call.minion):
-            self._say(self.request, f"Waiting for contact with {call.minion}")
-            self._wait_for_news()
+            self._set_status(self.request, f"Waiting for contact with {call.minion}")
+            self._wait_for_change()
             return False
         arguments = dict(call.arguments)
         if "server_time" in arguments:
@@ -92,14 +92,16 @@ class HostRunner(JournalledRunner):
         try:
             answer = self._jobs.run(call.minion, call.function, [arguments], timeout=TIMEOUT)
         except (NoAnswer, GatewayError) as error:
-            self._say(self.request, f"{call.minion} does not answer {call.function}: {error}")
+            self._set_status(
+                self.request, f"{call.minion} does not answer {call.function}: {error}"
+            )
             gevent.sleep(driver.RETRY)
             return False
         except JobFailed as error:
             self._fail("agent_error", f"{call.minion}: {error}")
             return False
         if not isinstance(answer, dict) or answer.get("error") is not False:
-            self._refused(answer if isinstance(answer, dict) else {"error_status": repr(answer)})
+            self._fail_with(answer if isinstance(answer, dict) else {"error_status": repr(answer)})
             return False
         if call.gives:
             self._given = dict(answer["results"][0])
@@ -130,14 +132,14 @@ class HostRunner(JournalledRunner):
                 self._hosts.ask(self._note.minion)
         super()._executed(result)
 
-    def _decide(self, why: str) -> None:
+    def _resolve_interrupted(self, why: str) -> None:
         if self.request.record.attempt >= MAX_ATTEMPTS:
             self._fail("interrupted", f"Not finished after {MAX_ATTEMPTS} attempts: {why}")
         else:
-            self._move(State.NEW, status=f"{why}; trying again")
+            self._move(State.NEW, status=f"{why}; retrying")
             gevent.sleep(driver.RETRY)
 
-    def _refused(self, result: Mapping[str, Any]) -> None:
+    def _fail_with(self, result: Mapping[str, Any]) -> None:
         problem = result.get("problem") or {}
         code = str(problem.get("code") or "command_failed")[:64]
         self._fail(code, str(result.get("error_status") or problem.get("message") or "no reason"))

@@ -1,4 +1,4 @@
-"""A managed host's report: the `ceph/host` event (docs/wire.md, section 3)."""
+"""A managed host's report: the `ceph/host` event (docs/agent.md)."""
 
 from __future__ import annotations
 

@@ -95,10 +95,10 @@ def _checked_removal(
         why = reason_not_to_destroy(view, osd.id)
         if why is not None:
             raise Conflict(f"{why} (force: true overrides this)", field="force")
-    return ending(osd, name, command, force)
+    return plan_removal(osd, name, command, force)
 
 
-def ending(osd: Osd, name: str, command: str, force: bool) -> Plan:
+def plan_removal(osd: Osd, name: str, command: str, force: bool) -> Plan:
     """`destroy` or `purge` of an OSD that is down."""
     command_arguments: dict[str, Any] = {"id": osd.id, "__target__": ["mgr"]}
     if force:

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import msgspec
 
-from ..cluster.answers import typed
+from ..cluster.command_output import typed
 from ..errors import CommandRefused
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ from typing import Any
 import msgspec
 
 from ..clock import iso
-from ..cluster.answers import typed
+from ..cluster.command_output import typed
 from ..formats import Time
 
 STAMP = "%Y%m%d-%H%M%S"

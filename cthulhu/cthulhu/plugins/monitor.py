@@ -15,12 +15,12 @@ import msgspec
 from gevent.pool import Pool
 
 from ..clock import iso, now
-from ..cluster.queries import ask_minion
+from ..cluster.queries import call_minion
 from ..errors import CalamariError
 from ..formats import Time
 from ..hooks import Hooks
 from ..remote.jobs import Jobs
-from .found import PROCESSOR, find, function_of
+from .discovery import PROCESSOR, find, function_of
 
 log = logging.getLogger(__name__)
 
@@ -140,7 +140,7 @@ class PluginMonitor:
     def _check(self, plugin: Plugin, fqdn: str, minion_id: str, timeout: float) -> None:
         answer = plugin.answers.setdefault(fqdn, _Answer())
         try:
-            answer.value = ask_minion(
+            answer.value = call_minion(
                 self._jobs, minion_id, function_of(plugin.name), [], None, timeout
             )
             answer.when, answer.error = now(), None

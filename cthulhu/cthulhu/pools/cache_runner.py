@@ -7,14 +7,14 @@ from typing import Any
 from ..errors import CalamariError
 from ..remote.jobs import JobFailed, NoAnswer
 from ..requests import driver
-from ..requests.ending_runner import EndingRunner
+from ..requests.cancellable_runner import CancellableRunner
 from ..requests.user_request import State
 
 SLICE = 1.0
 """Seconds between checks for a cancel."""
 
 
-class CacheRunner(EndingRunner):
+class CacheRunner(CancellableRunner):
     """The status shows how many objects are left in the cache. A cancel stops the flush; unflushed
     objects stay in the cache, where clients find them."""
 
@@ -26,19 +26,19 @@ class CacheRunner(EndingRunner):
         while True:
             try:
                 return self._jobs.wait(
-                    record.jid or "", minion_id, SLICE, self._look_back, patient=False
+                    record.jid or "", minion_id, SLICE, self._cache_first, adaptive=False
                 )
             except NoAnswer:
                 waited += SLICE
-                patience = self._jobs.patience(minion_id, driver.RETURN_TIMEOUT)
-                if self._is_being_cancelled or waited >= patience:
+                timeout_for = self._jobs.timeout_for(minion_id, driver.RETURN_TIMEOUT)
+                if self._is_being_cancelled or waited >= timeout_for:
                     raise
 
-    def _ask(self, raised: str | None = None) -> None:
+    def _query_outcome(self, raised: str | None = None) -> None:
         if self._is_being_cancelled:
             self._end()
             return
-        super()._ask(raised)
+        super()._query_outcome(raised)
         if self.request.state is State.SUBMITTED:
             self._report_progress()
 
@@ -52,9 +52,9 @@ class CacheRunner(EndingRunner):
             record.progress = {**record.progress, "objects": total}
             self._commit(self.request, {"progress": record.progress})
         self.request.reached((total - left, total) if total else None)
-        self._say(self.request, f"Emptying the cache: {left} of {total} objects are left")
+        self._set_status(self.request, f"Emptying the cache: {left} of {total} objects are left")
 
-    def _left_behind(self) -> str:
+    def _interrupted_status(self) -> str:
         left = self._objects_left()
         objects = "what it had not written back is" if left is None else f"{left} objects are"
         return f"the flush was ended, and {objects} still in the cache, which takes no new ones"
@@ -67,7 +67,7 @@ class CacheRunner(EndingRunner):
         """Objects in the cache pool as last reported, without hit sets; None: unknown."""
         try:
             (dump,) = self._cluster.view.ask(
-                [("pg dump", {"dumpcontents": ["pools"]})], driver.ASK_TIMEOUT
+                [("pg dump", {"dumpcontents": ["pools"]})], driver.QUERY_TIMEOUT
             )
         except (CalamariError, NoAnswer, JobFailed):
             return None

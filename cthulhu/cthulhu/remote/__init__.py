@@ -1,1 +1,1 @@
-"""The client of salt-gateway (docs/wire.md, section 2)."""
+"""The client of salt-gateway (docs/wire.md)."""

@@ -1,4 +1,4 @@
-"""Gateway: cthulhu's connection to salt-gateway (docs/wire.md, section 2)."""
+"""Gateway: cthulhu's connection to salt-gateway (docs/wire.md)."""
 
 from __future__ import annotations
 

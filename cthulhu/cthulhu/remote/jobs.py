@@ -22,7 +22,7 @@ POLL = 3.0
 """Seconds between two polls of the job cache: the event bus can drop a return."""
 MAX_KEPT = 200
 """The limit of unclaimed returns, and of abandoned jobs."""
-JUST_NOW = 10.0
+LATE_RETURN_TTL = 10.0
 """Seconds for which a late return can still be used."""
 LOST_FACTOR = 2.0
 """An abandoned job counts as lost after this multiple of its timeout."""
@@ -60,7 +60,7 @@ class Jobs:
         self._abandoned: OrderedDict[str, _Job] = OrderedDict()
         """Jobs whose callers gave up, and which may still be running."""
         self._times = ResponseTimes()
-        self.patience = self._times.patience
+        self.timeout_for = self._times.timeout_for
         self._last_jid = 0
 
     def new_jid(self) -> str:
@@ -90,17 +90,17 @@ class Jobs:
         jid: str,
         minion_id: str,
         timeout: float,
-        look_back: bool = False,
-        patient: bool = True,
+        cache_first: bool = False,
+        adaptive: bool = True,
     ) -> Any:
         """The function's return value. Raises NoAnswer after `timeout` seconds, or JobFailed.
 
-        `look_back`: check the job cache first, for jobs published before a restart.
-        `patient`: extend the timeout for a slow agent.
+        `cache_first`: check the job cache first, for jobs published before a restart.
+        `adaptive`: extend the timeout for a slow agent.
         """
         if jid in self._unclaimed:
             return _value(self._unclaimed.pop(jid)[0])
-        if look_back:
+        if cache_first:
             returned = self._cached(jid, minion_id)
             if returned is not None:
                 return _value(returned)
@@ -108,7 +108,7 @@ class Jobs:
         began = time.monotonic()
         try:
             while True:
-                limit = self.patience(minion_id, timeout) if patient else timeout
+                limit = self.timeout_for(minion_id, timeout) if adaptive else timeout
                 left = began + limit - time.monotonic()
                 # Not `get`, which would mistake a caller's gevent.Timeout for its own.
                 waiting.wait(timeout=max(0.0, min(left, POLL)))
@@ -140,7 +140,7 @@ class Jobs:
         keywords: dict[str, Any] | None = None,
         timeout: float = 30.0,
         *,
-        patient: bool = True,
+        adaptive: bool = True,
         resume: bool = False,
     ) -> Any:
         """Publish and wait, for functions that are safe to repeat.
@@ -155,7 +155,7 @@ class Jobs:
             jid = self.publish(minion_id, function, arguments, keywords)
             job = _Job(jid, minion_id, time.monotonic())
         try:
-            return self.wait(job.jid, minion_id, timeout, patient=patient)
+            return self.wait(job.jid, minion_id, timeout, adaptive=adaptive)
         except (NoAnswer, gevent.Timeout, gevent.GreenletExit):
             if resume:
                 self._abandoned[key] = job
@@ -169,8 +169,8 @@ class Jobs:
             return None
         now = time.monotonic()
         if job.jid in self._unclaimed:
-            return job if now - self._unclaimed[job.jid][1] <= JUST_NOW else None
-        is_lost = now - job.at > LOST_FACTOR * self.patience(job.minion_id, timeout)
+            return job if now - self._unclaimed[job.jid][1] <= LATE_RETURN_TTL else None
+        is_lost = now - job.at > LOST_FACTOR * self.timeout_for(job.minion_id, timeout)
         return None if is_lost else job
 
     def still_runs(self, jid: str, minion_id: str, timeout: float) -> bool:

@@ -31,7 +31,7 @@ class ResponseTimes:
             took = self._took.setdefault(minion_id, deque(maxlen=SAMPLES))
             took.append(self._monotonic() - began)
 
-    def patience(self, minion_id: str, least: float) -> float:
+    def timeout_for(self, minion_id: str, least: float) -> float:
         """`least` seconds, or more for a slow agent."""
         took = self._took.get(minion_id)
         return max(least, MARGIN * statistics.median(took)) if took else least

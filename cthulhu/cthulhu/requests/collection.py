@@ -28,9 +28,9 @@ from ..remote.gateway import Gateway
 from ..remote.jobs import Jobs
 from . import salt_runner
 from .caller import Caller
+from .cancellable_runner import CancellableRunner
 from .detail import RequestRow, detail_of
 from .driver import Driver
-from .ending_runner import EndingRunner
 from .journalled_runner import may_still_begin
 from .kind import AsyncCommand, Kind, MdsMapModifying, OsdMapModifying
 from .output import OutputRow, output_of
@@ -197,7 +197,7 @@ class RequestCollection:
         if request.finished:  # its final state is being committed
             greenlet.join()
             return self.get(identifier, fsid)
-        if isinstance(runner, EndingRunner) and runner.must_stop_on_minion:
+        if isinstance(runner, CancellableRunner) and runner.must_stop_on_minion:
             self._commit(request, runner.cancel())
             return request.row()
         unsettled = request.state in (State.SUBMITTED, State.UNKNOWN)
@@ -206,7 +206,7 @@ class RequestCollection:
         self._commit(request, changes)
         self._forget(request)
         if unsettled:
-            gevent.spawn(self._abort, request, isinstance(runner, EndingRunner))
+            gevent.spawn(self._abort, request, isinstance(runner, CancellableRunner))
         return request.row()
 
     def forget_cluster(self, fsid: str) -> None:
@@ -251,7 +251,7 @@ class RequestCollection:
 
     def _start(self, request: UserRequest) -> None:
         driver = self._driver_of(request.plan)
-        runner = driver(request, self._gateway, self._jobs, self._commit, self._say)
+        runner = driver(request, self._gateway, self._jobs, self._commit, self._set_status)
         self._committed[request.id] = request.row()
         greenlet = gevent.spawn(self._run, request, runner)
         self._active[request.id] = _Active(request, runner, greenlet)
@@ -267,7 +267,7 @@ class RequestCollection:
                 runner.run()
             except Exception:  # a bug says nothing about what was executed, so retry
                 log.exception("Internal error in request %s", request.id)
-                self._say(request, "Internal error (see cthulhu's log); retrying")
+                self._set_status(request, "Internal error (see cthulhu's log); retrying")
                 gevent.sleep(BROKEN_RETRY)
         self._forget(request)
 
@@ -300,7 +300,7 @@ class RequestCollection:
             message = f"Failed: {headline} ({request.record.error_message})"
         self._eventer.emit(severity, message, fsid=request.record.fsid)
 
-    def _say(self, request: UserRequest, status: str) -> None:
+    def _set_status(self, request: UserRequest, status: str) -> None:
         """Change the status text within a state, without waiting for the database."""
         if request.record.status != status:
             request.record.status = status

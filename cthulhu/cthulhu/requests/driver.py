@@ -15,7 +15,7 @@ from .user_request import State, UserRequest
 
 RETURN_TIMEOUT = 6.0
 """Seconds to wait for a return before querying the minion for the outcome."""
-ASK_TIMEOUT = 8.0
+QUERY_TIMEOUT = 8.0
 RETRY = 2.0
 
 Commit = Callable[[UserRequest, dict[str, Any]], None]
@@ -37,7 +37,7 @@ class Driver(ABC):
         self._gateway = gateway
         self._jobs = jobs
         self._commit = commit
-        self._say = set_status
+        self._set_status = set_status
 
     @abstractmethod
     def _steps(self) -> Mapping[State, Callable[[], None]]:
@@ -49,7 +49,7 @@ class Driver(ABC):
             try:
                 steps[self.request.state]()
             except (GatewayUnavailable, GatewayError) as error:
-                self._say(self.request, f"Waiting for salt-gateway: {error}")
+                self._set_status(self.request, f"Waiting for salt-gateway: {error}")
                 gevent.sleep(RETRY)
 
     @property
@@ -68,6 +68,6 @@ class Driver(ABC):
     def _set_unknown(self, why: str) -> None:
         """The outcome is unknown, which is neither success nor failure."""
         if self.request.state is State.UNKNOWN:
-            self._say(self.request, why)
+            self._set_status(self.request, why)
         else:
             self._move(State.UNKNOWN, status=why)

@@ -58,14 +58,14 @@ class JournalledRunner(Driver):
         self._has_slot = False
         self._lost = False
         """The process of this request has disappeared from the minion."""
-        self._look_back = request.state is State.SUBMITTED
+        self._cache_first = request.state is State.SUBMITTED
 
     @abstractmethod
     def _minion(self) -> str | None:
         """The minion to execute it now."""
 
     @abstractmethod
-    def _wait_for_news(self) -> None:
+    def _wait_for_change(self) -> None:
         """Sleep briefly, or until something relevant changes."""
 
     @abstractmethod
@@ -77,18 +77,18 @@ class JournalledRunner(Driver):
         """Publish the job to the record's minion."""
 
     @abstractmethod
-    def _decide(self, why: str) -> None:
+    def _resolve_interrupted(self, why: str) -> None:
         """Handle an attempt that started but has no known result."""
 
     @abstractmethod
-    def _refused(self, result: Mapping[str, Any]) -> None:
+    def _fail_with(self, result: Mapping[str, Any]) -> None:
         """Fail the request with the minion's error."""
 
     @abstractmethod
     def _verify(self) -> None:
         """Complete an executed request once its effect is visible."""
 
-    def _patience(self) -> float:
+    def _return_timeout(self) -> float:
         return driver.RETURN_TIMEOUT
 
     def _effect_is_visible(self) -> bool:
@@ -109,9 +109,9 @@ class JournalledRunner(Driver):
             State.VERIFYING: self._verify,
         }
 
-    def _take_turn(self) -> None:
+    def _acquire_slot(self) -> None:
         if not self._has_slot and not self._slots.acquire(blocking=False):
-            self._say(self.request, "Queued behind other requests")
+            self._set_status(self.request, "Queued behind other requests")
             self._slots.acquire()
         self._has_slot = True
 
@@ -126,16 +126,16 @@ class JournalledRunner(Driver):
             self._release_slot()
 
     def _submit(self) -> None:
-        self._take_turn()
+        self._acquire_slot()
         minion_id = self._minion()
         if minion_id is None:
-            self._say(self.request, self.no_contact_status)
-            self._wait_for_news()
+            self._set_status(self.request, self.no_contact_status)
+            self._wait_for_change()
             return
         if self._gateway.error is not None:
             raise GatewayUnavailable(self._gateway.error)
         jid = self._jobs.new_jid()
-        valid = self._jobs.patience(minion_id, VALID)
+        valid = self._jobs.timeout_for(minion_id, VALID)
         # Commit the job id before publishing, so that the job can be found after a crash.
         self._move(
             State.SUBMITTED,
@@ -145,7 +145,7 @@ class JournalledRunner(Driver):
             progress={**self.request.record.progress, "valid": valid},
             status="Running",
         )
-        self._look_back = False
+        self._cache_first = False
         try:
             self._publish(jid)
         except GatewayError as refused:
@@ -160,19 +160,19 @@ class JournalledRunner(Driver):
         try:
             result = self._wait()
         except NoAnswer:
-            self._ask()
+            self._query_outcome()
         except FunctionMissing as error:
             self._fail("agent_error", f"{record.minion_id}: {error}")
         except JobFailed as error:
             # Only the minion's journal shows whether anything was executed.
-            self._ask(raised=f"{record.minion_id}: {error}")
+            self._query_outcome(raised=f"{record.minion_id}: {error}")
         else:
             self._returned(result)
 
     def _wait(self) -> Any:
         """The return of our job. Raises NoAnswer or JobFailed."""
         jid = self.request.record.jid or ""
-        return self._jobs.wait(jid, self._minion_id, self._patience(), self._look_back)
+        return self._jobs.wait(jid, self._minion_id, self._return_timeout(), self._cache_first)
 
     def _returned(self, result: Any) -> None:
         self._executed(result)
@@ -181,11 +181,11 @@ class JournalledRunner(Driver):
         if not may_still_begin(self.request) and self._effect_is_visible():
             self._move(State.VERIFYING, status="The change is visible; verifying")
             return
-        self._ask()
+        self._query_outcome()
         if self.request.state is State.UNKNOWN:
-            self._wait_for_news()
+            self._wait_for_change()
 
-    def _ask(self, raised: str | None = None) -> None:
+    def _query_outcome(self, raised: str | None = None) -> None:
         """Query the minion's journal. An attempt unknown to it is forbidden there, so that a
         delayed job cannot run later.
 
@@ -206,7 +206,7 @@ class JournalledRunner(Driver):
             self._move(State.NEW, status=f"Not executed by {minion_id}; retrying")
         elif state == "started" and (self._lost or raised is not None):
             # The journal tracks the process; Salt's job list can miss one that still runs.
-            self._decide(f"The agent on {minion_id} died while executing this request")
+            self._resolve_interrupted(f"The agent on {minion_id} died while executing this request")
         elif state == "started" and self.request.state is State.UNKNOWN:
             self._move(State.SUBMITTED, status="Running")
 
@@ -216,7 +216,7 @@ class JournalledRunner(Driver):
             minion_id,
             "ceph.request_outcome",
             [self.request.key, True],  # and forbid it if it is absent
-            timeout=driver.ASK_TIMEOUT,
+            timeout=driver.QUERY_TIMEOUT,
             resume=True,
         )
         if not isinstance(answer, dict) or "state" not in answer:
@@ -230,9 +230,11 @@ class JournalledRunner(Driver):
         elif result.get("error_code") == errno.ECANCELED:
             self._move(State.NEW, status="Not executed; retrying")
         elif result["error"] and result.get("error_code") in INDETERMINATE:
-            self._decide(str(result.get("error_status") or "The mons did not respond in time"))
+            self._resolve_interrupted(
+                str(result.get("error_status") or "The mons did not respond in time")
+            )
         elif result["error"]:
-            self._refused(result)
+            self._fail_with(result)
         else:
             progress = {
                 **self.request.record.progress,

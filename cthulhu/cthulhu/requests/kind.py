@@ -42,7 +42,7 @@ class Kind:
     name = "rados"
     follows_osd_map = False
     """Waits for the OSD map that contains the effect."""
-    looks_at: SyncType | None = None
+    refreshes: SyncType | None = None
     """A map that is refreshed before each verdict, because the version to wait for is unknown."""
 
     def verdict(self, request: UserRequest, view: ClusterView) -> Verdict:
@@ -71,7 +71,7 @@ class MdsMapModifying(Kind):
     """Complete when we hold an MDS map from after the change."""
 
     name = "mds_map"
-    looks_at = SyncType.MDS_MAP
+    refreshes = SyncType.MDS_MAP
 
 
 class AsyncCommand(Kind):

@@ -8,7 +8,7 @@ import msgspec
 
 from ..cluster.queries import Command as Command
 from .expectations import Expectation
-from .query_expectations import Asked
+from .query_expectations import QueryExpectation
 
 
 class Warned(msgspec.Struct, frozen=True):
@@ -35,7 +35,7 @@ class Plan(msgspec.Struct, kw_only=True):
     headline: str
     commands: list[Command]
     expect: list[Expectation] = []
-    asks: list[Asked] = []
+    asks: list[QueryExpectation] = []
     repeatable: bool = True
     note: dict[str, Any] = {}
     about: list[str] = []

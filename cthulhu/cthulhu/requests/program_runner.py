@@ -10,7 +10,7 @@ from gevent.event import Event
 from ..errors import GatewayError
 from ..remote.jobs import JobFailed, NoAnswer
 from . import driver
-from .ending_runner import EndingRunner
+from .cancellable_runner import CancellableRunner
 from .user_request import State
 
 log = logging.getLogger(__name__)
@@ -21,7 +21,7 @@ LAST_OUTPUT = 64 * 1024
 """Bytes at the end of the output that are kept in our journal."""
 
 
-class ProgramRunner(EndingRunner):
+class ProgramRunner(CancellableRunner):
     """The request stays `submitted` while the program runs.
 
     The program starts at most once per attempt id and survives a restart of the minion. Its output
@@ -70,20 +70,20 @@ class ProgramRunner(EndingRunner):
     def _returned(self, result: Any) -> None:
         started = isinstance(result, dict) and result.get("state") == "started"
         if not started or result.get("lost"):
-            self._ask()
+            self._query_outcome()
 
     def _await_start(self) -> None:
         super()._await_return()
         if self.request.state is State.SUBMITTED:
             self._started = True
             self._release_slot()  # it may run for hours: free the slot
-            self._say(self.request, f"Running on {self.request.record.minion_id}")
+            self._set_status(self.request, f"Running on {self.request.record.minion_id}")
 
     def _follow(self) -> None:
         self._wakeup.wait(POLL_INTERVAL)
         self._wakeup.clear()
         if not self._is_being_cancelled:
-            self._ask()
+            self._query_outcome()
 
     def _executed(self, result: Any) -> None:
         ended = _ending(result)
@@ -103,7 +103,7 @@ class ProgramRunner(EndingRunner):
                 self._minion_id,
                 "ceph.program_output",
                 [self.request.key, max(0, total - LAST_OUTPUT), LAST_OUTPUT],
-                timeout=driver.ASK_TIMEOUT,
+                timeout=driver.QUERY_TIMEOUT,
             )
         except (NoAnswer, JobFailed, GatewayError) as error:
             log.info("Cannot fetch the output of request %s: %s", self.request.id, error)

@@ -59,10 +59,12 @@ class ModuleIs(msgspec.Struct, frozen=True, tag="mgr_module"):
         return (self.name in answer.get("modules", [])) == self.enabled
 
 
-Asked = DeviceClassExists | OptionIs | ModuleIs
+QueryExpectation = DeviceClassExists | OptionIs | ModuleIs
 
 
-def all_confirmed(asked: Sequence[Asked], ask: Callable[[list[Command]], list[Any]]) -> bool:
+def all_confirmed(
+    asked: Sequence[QueryExpectation], ask: Callable[[list[Command]], list[Any]]
+) -> bool:
     """Whether all hold, running each distinct query once. Raises what `ask` raises."""
     queries: list[Command] = []
     for expectation in asked:

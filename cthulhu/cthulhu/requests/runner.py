@@ -47,7 +47,7 @@ class Runner(JournalledRunner):
     def _minion(self) -> str | None:
         return self._cluster.command_minion()
 
-    def _wait_for_news(self) -> None:
+    def _wait_for_change(self) -> None:
         self._cluster.wait_for_change(driver.RETRY)
 
     def _clock_of(self, minion_id: str) -> float:
@@ -62,7 +62,7 @@ class Runner(JournalledRunner):
             {"request_key": self.request.key, "not_after": self._not_after()},
         )
 
-    def _decide(self, why: str) -> None:
+    def _resolve_interrupted(self, why: str) -> None:
         """Check the current maps for the effect. Without it, a repeatable request is retried, and
         any other stays `unknown`."""
         plan = self.request.plan
@@ -91,7 +91,7 @@ class Runner(JournalledRunner):
         """Whether the expectations that need a query hold. Raises CalamariError."""
         view = self._cluster.view
         return all_confirmed(
-            self.request.plan.asks, lambda asked: view.ask(asked, driver.ASK_TIMEOUT)
+            self.request.plan.asks, lambda asked: view.ask(asked, driver.QUERY_TIMEOUT)
         )
 
     def _effect_is_visible(self) -> bool:
@@ -109,7 +109,7 @@ class Runner(JournalledRunner):
             log.info("Request %s: cannot query the cluster: %s", self.request.id, error)
             return False
 
-    def _refused(self, result: Mapping[str, Any]) -> None:
+    def _fail_with(self, result: Mapping[str, Any]) -> None:
         why = str(result.get("error_status") or "the command failed")
         done = len(result.get("results") or [])
         self._fail("command_failed", failure_message(self.request.plan, done, why))
@@ -125,7 +125,7 @@ class Runner(JournalledRunner):
                 self._fail("not_effective", verdict.message)
             else:
                 self.request.reached(verdict.share)
-                self._say(self.request, verdict.status)
+                self._set_status(self.request, verdict.status)
                 if verdict.wants is not None:
                     self._cluster.ensure_version(*verdict.wants, self.request.record.minion_id)
                 self._cluster.wait_for_change(driver.RETRY)
@@ -136,8 +136,8 @@ class Runner(JournalledRunner):
                 # The agent did not report the epoch with the effect: use the current one.
                 version = self._cluster.refresh(SyncType.OSD_MAP)
                 self._commit(self.request, self.request.wait_for(SyncType.OSD_MAP, version))
-            if kind.looks_at is not None:
-                self._cluster.refresh(kind.looks_at)
+            if kind.refreshes is not None:
+                self._cluster.refresh(kind.refreshes)
             return kind.verdict(self.request, self._cluster.view)
         except NotReady as missing:
             return Waiting(str(missing))

@@ -24,7 +24,7 @@ KIND = "salt"
 class SaltRunner(Driver):
     def __init__(self, *arguments: Any) -> None:
         super().__init__(*arguments)
-        self._look_back = self.request.state is not State.NEW
+        self._cache_first = self.request.state is not State.NEW
 
     def _steps(self) -> Mapping[State, Callable[[], None]]:
         return {
@@ -50,10 +50,10 @@ class SaltRunner(Driver):
     def _await_return(self) -> None:
         jid, minion_id = self.request.record.jid or "", self._minion_id
         try:
-            result = self._jobs.wait(jid, minion_id, driver.RETURN_TIMEOUT, self._look_back)
+            result = self._jobs.wait(jid, minion_id, driver.RETURN_TIMEOUT, self._cache_first)
         except NoAnswer:
-            self._look_back = True
-            self._ask(minion_id)
+            self._cache_first = True
+            self._query_outcome(minion_id)
         except JobFailed as error:
             self._settle()
             self._fail("agent_error", f"{minion_id}: {error}")
@@ -67,13 +67,13 @@ class SaltRunner(Driver):
         if self.request.state is State.UNKNOWN:
             self._move(State.SUBMITTED, status="Running")
 
-    def _ask(self, minion_id: str) -> None:
+    def _query_outcome(self, minion_id: str) -> None:
         try:
             running = self._jobs.run(
                 minion_id,
                 "saltutil.find_job",
                 [self.request.record.jid],
-                timeout=driver.ASK_TIMEOUT,
+                timeout=driver.QUERY_TIMEOUT,
             )
         except (NoAnswer, JobFailed) as error:
             self._set_unknown(f"Cannot get the job's state from {minion_id}: {error}")

@@ -7,7 +7,7 @@ from typing import Any
 
 import msgspec
 
-from cthulhu.cluster.answers import typed
+from cthulhu.cluster.command_output import typed
 from cthulhu.errors import Invalid
 from cthulhu.manager import Manager
 from cthulhu.programs import Program, checked, parse

@@ -9,7 +9,7 @@ from typing import Any
 import msgspec
 
 from cthulhu.clock import iso
-from cthulhu.cluster.answers import typed
+from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.formats import Time

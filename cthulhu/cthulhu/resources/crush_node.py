@@ -13,9 +13,9 @@ from cthulhu.cluster.crush_moves import (
     checked_items,
     placing,
     raw,
+    removal_command,
     same,
     staying,
-    taking_out,
 )
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
@@ -28,7 +28,7 @@ from cthulhu.requests.crush_expectations import (
 from cthulhu.requests.expectations import Expectation
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Command, Plan
-from cthulhu.requests.query_expectations import Asked, OptionIs
+from cthulhu.requests.query_expectations import OptionIs, QueryExpectation
 from cthulhu.resource import ClusterResource
 
 COMMANDS = ("move", "rename", "reweight")
@@ -108,7 +108,7 @@ class CrushNodeRequestFactory(RequestFactory):
         if "items" in attributes:
             above = (bucket_id, *crush.ancestors(bucket_id))
             items = checked_items(osd_map, attributes["items"], above)
-        commands += [taking_out(crush, item, name) for item in present if item not in items]
+        commands += [removal_command(crush, item, name) for item in present if item not in items]
         for item, weight in items.items():
             command = placing(crush, item, weight, f"{kind}={name}", bucket)
             if command is not None:
@@ -182,7 +182,9 @@ class CrushNodeRequestFactory(RequestFactory):
         expect: list[Expectation],
         pins: Sequence[Command] = (),
     ) -> Plan:
-        asks: list[Asked] = [OptionIs(to["who"], to["name"], to.get("value")) for _, to in pins]
+        asks: list[QueryExpectation] = [
+            OptionIs(to["who"], to["name"], to.get("value")) for _, to in pins
+        ]
         headline = f"{verb} CRUSH node in {self.view.name}"
         return Plan(kind="osd_map", headline=headline, commands=commands, expect=expect, asks=asks)
 

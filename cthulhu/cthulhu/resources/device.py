@@ -7,7 +7,7 @@ from typing import Any
 
 import msgspec
 
-from cthulhu.cluster.answers import typed
+from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
 from cthulhu.formats import Time

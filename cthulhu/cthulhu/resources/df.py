@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import msgspec
 
-from cthulhu.cluster.answers import typed
+from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import ClusterResource
 

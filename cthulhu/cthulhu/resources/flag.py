@@ -12,7 +12,7 @@ from cthulhu.clock import iso, now
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Invalid, MethodNotAllowed
-from cthulhu.flags.places import Place, flags_in, validated_flag
+from cthulhu.flags.scopes import ScopedFlag, flags_in, validated_flag
 from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
 from cthulhu.persistence.flags import FlagHold
@@ -88,7 +88,9 @@ class FlagResource(ListedResource):
             return Result(202, RequestAccepted(known))
         row = self.get(manager, fsid, identifier)
         view.asker.minion()
-        return Result(202, RequestAccepted(manager.flags.unset(fsid, Place.of_id(row.id), caller)))
+        return Result(
+            202, RequestAccepted(manager.flags.unset(fsid, ScopedFlag.of_id(row.id), caller))
+        )
 
     def commands_for(
         self,
@@ -100,11 +102,11 @@ class FlagResource(ListedResource):
     ) -> Sequence[str]:
         view, _ = _view(manager, fsid)
         on = method == "POST"
-        scoped = _requested(manager, view, attributes) if on else Place.of_id(rest[0])
+        scoped = _requested(manager, view, attributes) if on else ScopedFlag.of_id(rest[0])
         return command_lines(scoped.plan(on, view.name))
 
 
-def _requested(manager: Manager, view: ClusterView, attributes: dict[str, Any]) -> Place:
+def _requested(manager: Manager, view: ClusterView, attributes: dict[str, Any]) -> ScopedFlag:
     """Raises Invalid."""
     scope = str(attributes.get("scope", "cluster"))
     target = str(attributes.get("target") or "")
@@ -124,7 +126,7 @@ def _is_pending(manager: Manager, hold: FlagHold) -> bool:
     return hold.unset_request is None and manager.flags.is_pending(hold)
 
 
-def _row(scoped: Place, hold: FlagHold | None, in_map: bool) -> FlagRow:
+def _row(scoped: ScopedFlag, hold: FlagHold | None, in_map: bool) -> FlagRow:
     state = "set" if in_map else "setting"
     if hold is not None and hold.unset_request is not None:
         state = "unsetting"

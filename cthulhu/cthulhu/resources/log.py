@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from cthulhu.cluster.log_range import asked_lines
+from cthulhu.cluster.log_range import query_lines
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound, NotReady
 from cthulhu.host_logs import Lines
@@ -20,7 +20,7 @@ class LogResource(ServiceResource):
         if fsid is None:
             raise NotFound("log is below a cluster only")
         cluster = manager.cluster(fsid)
-        rows, confirmed = asked_lines(cluster.view, cluster.log, query)
+        rows, confirmed = query_lines(cluster.view, cluster.log, query)
         text = Lines("\n".join(row.text(address_of(cluster.view, row.who)) for row in rows))
         return text if confirmed else LastKnown(text)
 

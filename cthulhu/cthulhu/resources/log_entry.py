@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 from cthulhu.cluster.cluster_log import LogEntryRow
-from cthulhu.cluster.log_queries import MOST_LINES
-from cthulhu.cluster.log_range import asked_lines
+from cthulhu.cluster.log_queries import MAX_LINES
+from cthulhu.cluster.log_range import query_lines
 from cthulhu.errors import NotFound
 from cthulhu.manager import Manager
 from cthulhu.resource import LastKnown, Query, ServiceResource
@@ -23,7 +23,7 @@ class LogEntryResource(ServiceResource):
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> LogEntryRow:
         """Raises NotFound for a line that is no longer among the last ones."""
-        query = {"lines": [str(MOST_LINES)], "channel": ["*"], "level": ["debug"]}
+        query = {"lines": [str(MAX_LINES)], "channel": ["*"], "level": ["debug"]}
         for row in _lines(manager, fsid, query)[0]:
             if row.id == identifier:
                 return row
@@ -34,7 +34,7 @@ def _lines(manager: Manager, fsid: str | None, query: Query) -> tuple[list[LogEn
     if fsid is None:
         raise NotFound("log_entry is below a cluster only")
     cluster = manager.cluster(fsid)
-    return asked_lines(cluster.view, cluster.log, query)
+    return query_lines(cluster.view, cluster.log, query)
 
 
 RESOURCE = LogEntryResource()

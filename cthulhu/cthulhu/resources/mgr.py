@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 import msgspec
 
-from cthulhu.cluster.answers import typed
+from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource_bases import NamedResource
 

@@ -7,7 +7,7 @@ from typing import Any
 
 import msgspec
 
-from cthulhu.cluster.answers import typed
+from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.view import ClusterView
 from cthulhu.configuration.options import is_secret, text_of
 from cthulhu.errors import Conflict, Invalid, NotFound

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 import gevent
 import msgspec
 
-from cthulhu.cluster.answers import typed
+from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import CalamariError
 from cthulhu.osds.counters import counters_of

@@ -8,10 +8,10 @@ from typing import Any, cast
 
 import msgspec
 
-from cthulhu.cluster.answers import typed
+from cthulhu.cluster.command_output import typed
 from cthulhu.errors import NotFound
 from cthulhu.manager import Manager
-from cthulhu.osds.moving import Preview, Sums, build_preview, changes_of, moves_pools
+from cthulhu.osds.preview import Preview, Sums, build_preview, changes_of, moves_pools
 from cthulhu.requests.plan import Command, Warned
 from cthulhu.resource import Caller, ClusterResource, Result, plan_call
 from cthulhu.resource_bases import PostOnlyResource

@@ -8,7 +8,7 @@ from weakref import WeakKeyDictionary
 
 from cthulhu import host_logs
 from cthulhu.cluster.osd_map import OsdMap
-from cthulhu.cluster.queries import ask_minion
+from cthulhu.cluster.queries import call_minion
 from cthulhu.cluster.server_state import HostRow, ServerState
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
@@ -149,7 +149,7 @@ def grains_of(manager: Manager, fqdn: str) -> dict[str, Any]:
     minion_id = manager.servers.get(fqdn).minion_id
     if minion_id is None:
         raise NoReply(f"No agent runs on {fqdn}")
-    grains = ask_minion(manager.jobs, minion_id, "grains.items", [], None, GRAINS_TIMEOUT)
+    grains = call_minion(manager.jobs, minion_id, "grains.items", [], None, GRAINS_TIMEOUT)
     if not isinstance(grains, dict):
         raise AgentFailed(f"{fqdn} answered {grains!r:.200}")
     return grains

@@ -6,7 +6,7 @@ from typing import Any
 
 import msgspec
 
-from cthulhu.cluster.answers import typed
+from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import ClusterResource
 

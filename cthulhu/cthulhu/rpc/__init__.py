@@ -1,1 +1,1 @@
-"""cthulhu's RPC client, and resource discovery (docs/wire.md, section 1)."""
+"""cthulhu's RPC client, and resource discovery (docs/wire.md)."""

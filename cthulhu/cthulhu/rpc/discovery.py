@@ -51,7 +51,7 @@ def find(side: Side, resource_path: Sequence[Path] = ()) -> dict[str, Path]:
     return found
 
 
-def require_twins(resource_path: Sequence[Path] = ()) -> None:
+def require_pairs(resource_path: Sequence[Path] = ()) -> None:
     """Raises DiscoveryError unless every backend has an endpoint and vice versa."""
     service, rest = find(SERVICE, resource_path), find(REST, resource_path)
     unpaired = [

@@ -1,4 +1,4 @@
-"""The RPC server: HTTP over a unix socket (docs/wire.md, section 1)."""
+"""The RPC server: HTTP over a unix socket (docs/wire.md)."""
 
 from __future__ import annotations
 

@@ -21,7 +21,7 @@ MAX_STATES = 1000
 
 class V1View(CalamariView):
     schema = None
-    """v1 is for old programs; its description is docs/api.md."""
+    """v1 is for old programs; its description is docs/migration.md."""
 
 
 class ClustersView(V1View):

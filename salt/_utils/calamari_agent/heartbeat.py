@@ -1,4 +1,4 @@
-"""The payloads of `ceph/server` and `ceph/cluster/<fsid>` (docs/wire.md, section 3)."""
+"""The payloads of `ceph/server` and `ceph/cluster/<fsid>` (docs/agent.md)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A minion and the way to it, simulated: what docs/wire.md sections 2 and 3 promise, and faults.
+"""A minion and the way to it, simulated: what docs/wire.md and docs/agent.md promise, and faults.
 
 The parts under test are real: RequestCollection, Runner, Jobs, ClusterMonitor, SyncObjects. Only
 what lies beyond the gateway's socket, and the database, are simulated, because their faults must

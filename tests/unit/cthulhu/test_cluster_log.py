@@ -11,7 +11,7 @@ import pytest
 from cthulhu.cluster.cluster_log import ClusterLog, rows_of_reply
 from cthulhu.cluster.heartbeat import ServiceKey
 from cthulhu.cluster.log_queries import last_lines
-from cthulhu.cluster.log_range import asked_lines
+from cthulhu.cluster.log_range import query_lines
 from cthulhu.cluster.server_state import ServerState
 from cthulhu.cluster.server_state import Service as Daemon
 from cthulhu.cluster.sync_objects import SyncType
@@ -159,7 +159,7 @@ def test_the_file_is_served_as_unconfirmed_while_no_mon_responds() -> None:
 
 def between(monitor: Monitor, told: ClusterLog, **query: str) -> list[str]:
     words = {name: [text] for name, text in query.items()}
-    rows, _ = asked_lines(cast(ClusterView, monitor), told, words)
+    rows, _ = query_lines(cast(ClusterView, monitor), told, words)
     return [row.message for row in rows]
 
 

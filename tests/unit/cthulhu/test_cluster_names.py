@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-from cthulhu.flags.places import Place
+from cthulhu.flags.scopes import ScopedFlag
 from cthulhu.persistence import clusters
 from tests.unit.orchestrator.model import FSID
 
@@ -39,7 +39,9 @@ def test_agents_and_the_database_keep_the_name_of_the_conf(there: FakeHosts) -> 
     gateway: Any = there.manager.gateway
     sent: list[Any] = []
     gateway.publish = lambda _minion, _function, arguments, *_, **__: sent.append(arguments)
-    there.manager.flags.set(FSID, Place("noout", "host", "n1"), "", None, there.orchestrator.caller)
+    there.manager.flags.set(
+        FSID, ScopedFlag("noout", "host", "n1"), "", None, there.orchestrator.caller
+    )
     wait_for(lambda: any(FSID in arguments for arguments in sent))
     assert next(arguments for arguments in sent if FSID in arguments)[:2] == [FSID, "ceph"]
     assert [stored.name for stored in there.manager.store.run(clusters.load)] == ["ceph"]

@@ -76,7 +76,7 @@ def put(outside: Path, service: str | None, rest: str | None, name: str = "flavo
 
 
 def test_every_resource_has_a_backend_and_an_endpoint() -> None:
-    discovery.require_twins()
+    discovery.require_pairs()
     assert set(discovery.find(SERVICE)) == set(discovery.find(REST))
     assert {"osd", "pool", "osd_config", "request", "sync_object"} <= set(discovery.find(SERVICE))
 

@@ -14,7 +14,7 @@ from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.errors import Invalid, NotFound
 from cthulhu.flags import keeper as module
 from cthulhu.flags.keeper import FlagKeeper
-from cthulhu.flags.places import Place, flags_in, validated_flag
+from cthulhu.flags.scopes import ScopedFlag, flags_in, validated_flag
 from cthulhu.persistence import flags as table
 from cthulhu.requests.collection import RequestCollection
 from cthulhu.requests.plan import Plan
@@ -23,7 +23,7 @@ from cthulhu.resource import Caller
 from .maps_only import Maps
 from .world import FSID, World, as_osd_map, osd_map
 
-NOOUT = Place("noout", "cluster", "")
+NOOUT = ScopedFlag("noout", "cluster", "")
 ADMIN = Caller("admin")
 
 
@@ -259,7 +259,7 @@ def test_every_flag_of_the_map_is_found() -> None:
         "noup.class.hdd",
         "noin.osd.1",
     ]
-    assert [Place.of_id(text).id for text in found] == found
+    assert [ScopedFlag.of_id(text).id for text in found] == found
 
 
 @pytest.mark.parametrize(

@@ -81,7 +81,7 @@ def test_a_return_that_came_before_anybody_waited_is_not_lost(jobs: Jobs) -> Non
 def test_a_job_of_before_a_restart_is_looked_up_first(jobs: Jobs, gateway: FakeGateway) -> None:
     gateway.cache["1"] = {"return": 10, "success": True}
     with gevent.Timeout(1):
-        assert jobs.wait("1", MINION, 60.0, look_back=True) == 10
+        assert jobs.wait("1", MINION, 60.0, cache_first=True) == 10
 
 
 def test_silence_is_no_answer(jobs: Jobs) -> None:
@@ -92,7 +92,7 @@ def test_silence_is_no_answer(jobs: Jobs) -> None:
 def test_a_job_times_out_while_the_gateway_is_down(jobs: Jobs, gateway: FakeGateway) -> None:
     gateway.down = True
     with pytest.raises(NoAnswer):
-        jobs.wait("1", MINION, 0.05, look_back=True)
+        jobs.wait("1", MINION, 0.05, cache_first=True)
 
 
 def test_an_abandoned_job_is_resumed_instead_of_repeated(jobs: Jobs, gateway: FakeGateway) -> None:
@@ -120,7 +120,7 @@ def test_an_answer_that_came_long_ago_is_none(
     with pytest.raises(NoAnswer):
         jobs.run(MINION, "ceph.x", [], None, 0.01, resume=True)
     jobs.on_return(gateway.jids[0], {"return": 12, "success": True})
-    monkeypatch.setattr(module, "JUST_NOW", -1.0)
+    monkeypatch.setattr(module, "LATE_RETURN_TTL", -1.0)
     with pytest.raises(NoAnswer):
         jobs.run(MINION, "ceph.x", [], None, 0.01, resume=True)
     assert len(gateway.jids) == 2

@@ -34,7 +34,7 @@ class Agent(Jobs):
         self.newest = made(1)
         self.fetched = 0
 
-    def patience(self, _: str, least: float) -> float:
+    def timeout_for(self, _: str, least: float) -> float:
         return least
 
     def publish(self, *_: Any, **__: Any) -> str:

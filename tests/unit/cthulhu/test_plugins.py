@@ -8,7 +8,7 @@ from typing import Any
 import gevent
 import pytest
 
-from cthulhu.plugins.found import find, function_of
+from cthulhu.plugins.discovery import find, function_of
 from cthulhu.plugins.monitor import PluginMonitor
 from cthulhu.remote.jobs import NoAnswer
 
@@ -79,7 +79,7 @@ def test_a_host_that_does_not_answer_has_an_error_and_the_others_do_not(tmp_path
     made, _ = monitor(tmp_path, {"a": NoAnswer("silent"), "b": 2})
     (silent,), (well,) = made.of_host("a.example.com"), made.of_host("b.example.com")
     assert (silent.value, silent.when) == (None, None)
-    assert "has not answered" in (silent.error or "")
+    assert "did not respond" in (silent.error or "")
     assert well.error is None
 
 

@@ -12,7 +12,12 @@ import pytest
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.errors import NoReply
 from cthulhu.requests.plan import Plan
-from cthulhu.requests.query_expectations import Asked, DeviceClassExists, OptionIs, all_confirmed
+from cthulhu.requests.query_expectations import (
+    DeviceClassExists,
+    OptionIs,
+    QueryExpectation,
+    all_confirmed,
+)
 from cthulhu.requests.user_request import State
 
 from .simulated_minion import SimulatedWorld
@@ -48,7 +53,7 @@ def answers(questions: Sequence[tuple[str, dict[str, Any]]]) -> list[Any]:
     ],
     ids=repr,
 )
-def test_an_expectation_is_checked_against_the_reply(asked: Asked, so: bool) -> None:
+def test_an_expectation_is_checked_against_the_reply(asked: QueryExpectation, so: bool) -> None:
     assert all_confirmed([asked], answers) is so
 
 

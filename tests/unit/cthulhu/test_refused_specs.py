@@ -28,12 +28,15 @@ def test_services(there):
     for spec, words in (
         ({"service_type": "snmp-gateway"}, "`snmp_version` is missing"),
         (SNMP, "needs more credentials"),
-        ({**PUBLIC, "engine_id": "abc"}, "is no engine id"),
+        ({**PUBLIC, "engine_id": "abc"}, "is not a valid engine id"),
         (PUBLIC, "where notifications go"),
         ({"service_type": "alertmanager", "port": 9094}, "talk to each other"),
         ({"service_type": "mgr", "preview_only": True}, "`preview_only` cannot be applied"),
-        ({"service_type": "mgr", "placement": {"hosts": [{"host": "n1"}]}}, "has the texts"),
-        ({"service_type": "mgr", "hostname": "n1"}, "is no field"),
+        (
+            {"service_type": "mgr", "placement": {"hosts": [{"host": "n1"}]}},
+            "has the string fields",
+        ),
+        ({"service_type": "mgr", "hostname": "n1"}, "is not a field"),
         (osds(":"), "neither end"),
         (osds("10:40G"), "has no unit"),
         (osds("40G:10G"), "begins above its end"),

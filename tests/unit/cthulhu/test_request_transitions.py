@@ -13,7 +13,7 @@ from django.db import OperationalError
 
 from cthulhu.clock import now
 from cthulhu.cluster import fetching
-from cthulhu.orchestrator.host_runner import HostNote, Question
+from cthulhu.orchestrator.host_runner import HostNote, PreliminaryCall
 from cthulhu.persistence.models import UserRequestRecord
 from cthulhu.remote import jobs
 from cthulhu.requests import collection, driver, journalled_runner, runner
@@ -45,10 +45,10 @@ CREATE = Plan(
 def impatient(monkeypatch: pytest.MonkeyPatch) -> None:
     """Seconds become hundredths: the simulation answers within a millisecond."""
     for module, names in {
-        driver: {"RETURN_TIMEOUT": 0.03, "ASK_TIMEOUT": 0.03, "RETRY": 0.003},
+        driver: {"RETURN_TIMEOUT": 0.03, "QUERY_TIMEOUT": 0.03, "RETRY": 0.003},
         journalled_runner: {"VALID": 0.03, "CLOCK_ERROR": 0.0},
         jobs: {"POLL": 0.01},
-        fetching: {"LEAST": 0.03, "LOOK": 0.01, "FIRST_PAUSE": 0.003},
+        fetching: {"MIN_TIMEOUT": 0.03, "POLL_INTERVAL": 0.01, "FIRST_BACKOFF": 0.003},
         collection: {"COMMIT_RETRY": 0.003, "BROKEN_RETRY": 0.003},
     }.items():
         for name, value in names.items():
@@ -76,7 +76,9 @@ def cancelled_before_it_is_sent(world: SimulatedWorld) -> None:
 
 
 def the_host_says_beforehand_that_it_cannot(world: SimulatedWorld) -> None:
-    question = Question(minion=MINION, function="ceph_daemon.trial", arguments={"server_time": 0})
+    question = PreliminaryCall(
+        minion=MINION, function="ceph_daemon.trial", arguments={"server_time": 0}
+    )
     note = HostNote(host=MINION, minion=MINION, first=question)
     plan = Plan(
         kind="host",

@@ -18,10 +18,10 @@ def test_slow_agents_get_longer_timeouts_but_one_long_job_does_not_count() -> No
             clock.advance(seconds)
             response_times.end(jid, minion_id)
 
-    assert response_times.patience("slow", 20.0) == 20.0
+    assert response_times.timeout_for("slow", 20.0) == 20.0
     answers("slow", 30.0)
     answers("quick", 0.5, 600.0, 0.4, 0.6)
-    assert response_times.patience("slow", 20.0) > 60.0
-    assert response_times.patience("quick", 20.0) == 20.0
+    assert response_times.timeout_for("slow", 20.0) > 60.0
+    assert response_times.timeout_for("quick", 20.0) == 20.0
     answers("slow", 0.5, 0.5, 0.5)
-    assert response_times.patience("slow", 20.0) == 20.0
+    assert response_times.timeout_for("slow", 20.0) == 20.0

@@ -83,9 +83,9 @@ class BusyHosts:
 @pytest.fixture(autouse=True)
 def _fiftieths(monkeypatch: pytest.MonkeyPatch) -> None:
     for module, names in {
-        fetching: ("LEAST", "LOOK", "LONGEST", "FIRST_PAUSE", "LONGEST_PAUSE"),
+        fetching: ("MIN_TIMEOUT", "POLL_INTERVAL", "MAX_TIMEOUT", "FIRST_BACKOFF", "MAX_BACKOFF"),
         monitor: ("LEADER_FIRST",),
-        jobs: ("POLL", "JUST_NOW"),
+        jobs: ("POLL", "LATE_RETURN_TTL"),
     }.items():
         for name in names:
             monkeypatch.setattr(module, name, getattr(module, name) * SECOND)

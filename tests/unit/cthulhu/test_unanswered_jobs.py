@@ -17,7 +17,7 @@ from .fake_hosts import wait_for
 @pytest.fixture
 def answers(there, monkeypatch):
     """By function; what is not in it gets none."""
-    for name in ("RETURN_TIMEOUT", "ASK_TIMEOUT", "RETRY"):
+    for name in ("RETURN_TIMEOUT", "QUERY_TIMEOUT", "RETRY"):
         monkeypatch.setattr(driver, name, 0.02)
     monkeypatch.setattr(host_runner, "TIMEOUT", 0.02)
     answers = {}
@@ -39,7 +39,7 @@ def test_a_function_of_salt_s_is_unknown_unless_the_host_says_that_it_runs(there
         if told is not None:
             answers["saltutil.find_job"] = told
         wait_for(lambda phase=phase: requests.get(request).phase == phase)
-    assert "does not run this" in requests.get(request).status
+    assert "The job is not running" in requests.get(request).status
     answers["saltutil.kill_job"] = ""
     assert requests.cancel(request).phase == "cancelled"
 

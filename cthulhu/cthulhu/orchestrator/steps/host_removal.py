@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ...osds.commands import ending
+from ...osds.commands import plan_removal
 from ..snapshot import ClusterSnapshot, HostState
 from .monitors import gone
 from .step import Finding, Finished, Wait, by_monitors, on_host
@@ -70,7 +70,7 @@ def _left_behind(snapshot: ClusterSnapshot, host: HostState) -> Iterator[Finding
         if osd.up:
             yield Wait(host.name, f"osd.{osd_id} is up")
         else:
-            plan = ending(osd, f"{snapshot.name}-osd.{osd_id}", "purge", force=True)
+            plan = plan_removal(osd, f"{snapshot.name}-osd.{osd_id}", "purge", force=True)
             yield by_monitors(plan, key=f"purge osd.{osd_id}", about=f"osd.{osd_id}")
 
 

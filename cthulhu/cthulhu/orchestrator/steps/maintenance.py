@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from ...cluster.osd_map import OsdMap
-from ...flags.places import Place
+from ...flags.scopes import ScopedFlag
 from ..snapshot import ClusterSnapshot, HostState
 from .step import Finding, Finished, Step, Wait, on_daemon
 
@@ -93,7 +93,7 @@ def _exit(snapshot: ClusterSnapshot, host: HostState, names: list[str]) -> Itera
 
 
 def _forget_kept(
-    snapshot: ClusterSnapshot, host: HostState, places: Iterable[Place]
+    snapshot: ClusterSnapshot, host: HostState, places: Iterable[ScopedFlag]
 ) -> Iterator[Finished]:
     return (
         Finished(_annotation_key(host, place.id))
@@ -107,7 +107,7 @@ def _osds_not_back(
     osd_map: OsdMap,
     host: HostState,
     names: list[str],
-    flagged: list[Place],
+    flagged: list[ScopedFlag],
 ) -> Iterator[Wait]:
     """The map alone is not enough: it may be from before the OSD stopped."""
     for number in _osd_ids(names):
@@ -118,12 +118,12 @@ def _osds_not_back(
         why = f" ({daemon.why})" if daemon and daemon.why else ""
         yield Wait(
             host.name,
-            f"{flagged[0].words} stays until {name} is up{why}. If it will not come back, mark it"
+            f"{flagged[0].label} stays until {name} is up{why}. If it will not come back, mark it"
             f" out (`ceph osd out {number}`), or replace it",
         )
 
 
-def _places(osd_map: OsdMap, host: HostState, names: list[str]) -> list[Place]:
+def _places(osd_map: OsdMap, host: HostState, names: list[str]) -> list[ScopedFlag]:
     """The host's bucket, and each OSD that lies elsewhere in the CRUSH map."""
     inside = {
         child for node in osd_map.tree.nodes if node.name == host.name for child in node.children
@@ -136,12 +136,12 @@ def _places(osd_map: OsdMap, host: HostState, names: list[str]) -> list[Place]:
     return list(dict.fromkeys(places))
 
 
-def _of_host(host: HostState) -> Place:
-    return Place("noout", "host", host.name)
+def _of_host(host: HostState) -> ScopedFlag:
+    return ScopedFlag("noout", "host", host.name)
 
 
-def _of_osd(number: int) -> Place:
-    return Place("noout", "osd", str(number))
+def _of_osd(number: int) -> ScopedFlag:
+    return ScopedFlag("noout", "osd", str(number))
 
 
 def _osd_ids(names: list[str]) -> list[int]:
@@ -153,11 +153,11 @@ def _state(snapshot: ClusterSnapshot, host: HostState, name: str) -> str | None:
     return daemon.state if daemon else None
 
 
-def _key(place: Place) -> str:
+def _key(place: ScopedFlag) -> str:
     return f"flag {place.id}"
 
 
-def _flag(snapshot: ClusterSnapshot, host: HostState, place: Place, desired: bool) -> Step:
+def _flag(snapshot: ClusterSnapshot, host: HostState, place: ScopedFlag, desired: bool) -> Step:
     return Step(
         _key(place),
         "",

@@ -14,7 +14,7 @@ from collections.abc import Iterator
 from enum import StrEnum
 
 from ...osds.changes import plan_marking
-from ...osds.commands import ending
+from ...osds.commands import plan_removal
 from ...persistence.orchestrator import OsdRemoval
 from ..drives import Device
 from ..reports import DaemonReport
@@ -89,7 +89,7 @@ def _next(snapshot: ClusterSnapshot, removal: OsdRemoval) -> Iterator[Finding]:
             assert snapshot.osd_map is not None
             osd = snapshot.osd_map.osd_by_id[removal.osd_id]
             verb = "destroy" if removal.replace else "purge"
-            plan = ending(osd, f"{snapshot.name}-{name}", verb, removal.force)
+            plan = plan_removal(osd, f"{snapshot.name}-{name}", verb, removal.force)
             yield by_monitors(plan, key=f"{verb} {name}", about=name)
         case Phase.CLEANING:
             yield from _clean(snapshot, removal, host, name)

@@ -9,7 +9,7 @@ from typing import Any
 import msgspec
 
 from ...aliases import ON_SUCCESS
-from ...flags.places import Place
+from ...flags.scopes import ScopedFlag
 from ...persistence.orchestrator import DaemonAction, DesiredHost, DesiredService, OsdRemoval
 from ...requests.plan import Plan
 from ..host_runner import KIND, HostNote, PreliminaryCall
@@ -28,7 +28,7 @@ class Step:
     """The service, daemon or host that it is for."""
     mon_number: int | None = None
     """The number of a new monitor's name, reserved before the step starts."""
-    flag: tuple[Place, bool] | None = None
+    flag: tuple[ScopedFlag, bool] | None = None
     """The flag that `plan` sets (true) or unsets. FlagKeeper does it, to record the reason."""
     annotate_first: tuple[str, str] | None = None
     """An annotation to store before the step starts."""

@@ -1,4 +1,4 @@
-"""Cluster-wide metrics, published by the quorum leader's host (docs/metrics.md, section 2)."""
+"""Cluster-wide metrics, published by the quorum leader's host (docs/metric-names.md)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-/** Messages of `/api/v2/stream`; docs/wire.md, section 5, is the contract. */
+/** Messages of `/api/v2/stream`; docs/stream.md is the contract. */
 
 import type { ClusterRow, EventRow, RequestRow, ServerRow } from "@/api/types";
 import type { LogLine } from "./logLines";

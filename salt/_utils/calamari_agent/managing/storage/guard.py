@@ -153,7 +153,7 @@ def require_unused(device: Device) -> None:
 
 
 def changed(what: str) -> AgentError:
-    fix = "Device names can change when a host reboots: look at its disks again"
+    fix = "Device names can change when a host reboots: list its disks again"
     return refusal("disk_changed", what, fix, errno.ESTALE)
 
 

@@ -15,7 +15,7 @@ from .user_request import State, cancellation
 END_TIMEOUT = 20.0
 
 
-class EndingRunner(Runner):
+class CancellableRunner(Runner):
     """A cancellation is journalled and retried until the minion confirms that it has stopped."""
 
     what = "program"
@@ -63,12 +63,12 @@ class EndingRunner(Runner):
         elif state == "forbidden":
             self._cancelled(f"the {self.what} was never started")
         elif state == "started" and answer.get("lost"):
-            self._cancelled(self._left_behind())
+            self._cancelled(self._interrupted_status())
         else:
             self._set_unknown(f"Stopping the {self.what} on {minion_id}; it has not exited yet")
             gevent.sleep(driver.RETRY)
 
-    def _left_behind(self) -> str:
+    def _interrupted_status(self) -> str:
         """The status after an interruption."""
         return f"the {self.what} has been killed"
 

@@ -57,7 +57,7 @@ class Cluster:
 
 @pytest.fixture
 def silent(monkeypatch: pytest.MonkeyPatch) -> Cluster:
-    monkeypatch.setattr(single_flight, "PATIENCE", 3600.0)
+    monkeypatch.setattr(single_flight, "STALE_TIMEOUT", 3600.0)
     cluster = Cluster()
     monkeypatch.setattr(single_flight, "time", cluster)
     return cluster
@@ -66,9 +66,9 @@ def silent(monkeypatch: pytest.MonkeyPatch) -> Cluster:
 @contextmanager
 def patience_running_out(cluster: Cluster) -> Iterator[None]:
     """Within, it is short. Who waited anew afterwards would outlast the test."""
-    with mock.patch.object(single_flight, "PATIENCE", 0.05):
+    with mock.patch.object(single_flight, "STALE_TIMEOUT", 0.05):
         yield
-    cluster.now += single_flight.PATIENCE
+    cluster.now += single_flight.STALE_TIMEOUT
 
 
 def settle(question: SingleFlight, cluster: Cluster, **words: Any) -> bool:

@@ -31,7 +31,7 @@ SCOPES = ("cluster", "host", "bucket", "class", "osd")
 _ID = re.compile(r"([a-z-]{1,32})(?:\.(host|bucket|class|osd)\.([A-Za-z0-9_.-]{1,255}))?")
 
 
-class Place(NamedTuple):
+class ScopedFlag(NamedTuple):
     """`target` is the name of a CRUSH bucket (scope `host`, or `bucket` for other types) or device
     class, an OSD id, or empty for the whole cluster."""
 
@@ -52,7 +52,7 @@ class Place(NamedTuple):
         )
 
     @classmethod
-    def of_id(cls, identifier: str) -> Place:
+    def of_id(cls, identifier: str) -> ScopedFlag:
         """Raises NotFound."""
         match = _ID.fullmatch(identifier)
         if match is None:
@@ -84,25 +84,27 @@ class Place(NamedTuple):
         return PartFlagIs(self.flag, self.scope, self.target, on)
 
 
-def flags_in(osd_map: OsdMap, host_type: str) -> Iterator[Place]:
+def flags_in(osd_map: OsdMap, host_type: str) -> Iterator[ScopedFlag]:
     """Every flag that is set in the map, the cluster's own first."""
     for flag in CLUSTER_FLAGS:
         if FlagIs(flag, True).holds(osd_map):
-            yield Place(flag, "cluster", "")
+            yield ScopedFlag(flag, "cluster", "")
     types = osd_map.bucket_types
     for name, flags in sorted(osd_map.crush_node_flags.items()):
         scope = "host" if types.get(name) == host_type else "bucket"
         for flag in sorted(flags):
-            yield Place(flag, scope, name)
+            yield ScopedFlag(flag, scope, name)
     for name, flags in sorted(osd_map.device_class_flags.items()):
         for flag in sorted(flags):
-            yield Place(flag, "class", name)
+            yield ScopedFlag(flag, "class", name)
     for osd in sorted(osd_map.osds, key=lambda osd: osd.id):
         for flag in sorted(PART_FLAGS.intersection(osd.state)):
-            yield Place(flag, "osd", str(osd.id))
+            yield ScopedFlag(flag, "osd", str(osd.id))
 
 
-def validated_flag(flag: str, scope: str, target: str, osd_map: OsdMap, host_type: str) -> Place:
+def validated_flag(
+    flag: str, scope: str, target: str, osd_map: OsdMap, host_type: str
+) -> ScopedFlag:
     """Validate a flag and its target against the map. Raises Invalid."""
     known = CLUSTER_FLAGS if scope == "cluster" else sorted(PART_FLAGS)
     if scope not in SCOPES:
@@ -113,9 +115,9 @@ def validated_flag(flag: str, scope: str, target: str, osd_map: OsdMap, host_typ
     if scope == "cluster":
         if target:
             raise Invalid("Must be empty for the whole cluster", field="target")
-        return Place(flag, scope, "")
+        return ScopedFlag(flag, scope, "")
     if scope == "osd":
-        return Place(flag, scope, _osd_id(target, osd_map))
+        return ScopedFlag(flag, scope, _osd_id(target, osd_map))
     types = osd_map.bucket_types
     if scope == "class":
         classes = {node.device_class for node in osd_map.osd_node_by_id.values()}
@@ -125,11 +127,11 @@ def validated_flag(flag: str, scope: str, target: str, osd_map: OsdMap, host_typ
             raise Invalid(
                 f"{target} is also a CRUSH bucket, which Ceph would prefer", field="target"
             )
-        return Place(flag, scope, target)
+        return ScopedFlag(flag, scope, target)
     if target not in types or (scope == "host") != (types[target] == host_type):
         kind = "host" if scope == "host" else "CRUSH bucket other than a host"
         raise Invalid(f"The CRUSH map has no {kind} {target!r}", field="target")
-    return Place(flag, scope, target)
+    return ScopedFlag(flag, scope, target)
 
 
 def _osd_id(target: str, osd_map: OsdMap) -> str:
