@@ -113,7 +113,7 @@ class AgentKeeper:
 
     def on_report(self, minion_id: str, version: str | None) -> None:
         if version != self.version:
-            self.version = self._shipped()  # an upgrade may be under way
+            self.version = self._shipped()  # an upgrade may be in progress
         sync = self._syncs.get(minion_id)
         if version == self.version:
             if sync is not None:

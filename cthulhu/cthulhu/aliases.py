@@ -38,6 +38,7 @@ MODULES = {
 }
 """What resources outside the source tree may import, to where it is now."""
 NAMES = {
+    "Asked": "QueryExpectation",
     "Asker": "QueryClient",
     "Breath": "Yielder",
     "breathe": "yield_now",

@@ -68,7 +68,7 @@ class DaemonWatch:
         found: dict[Path, DaemonState] = {}
         for socket in admin_socket.find(*self._run_dirs):
             known = self._known.get(socket.path)
-            if known is None or known.socket.born != socket.born:
+            if known is None or known.socket.incarnation != socket.incarnation:
                 # The daemon has restarted: its old counters are not comparable
                 known = DaemonState(socket, fsid=known.fsid if known else "")
             found[socket.path] = known

@@ -53,7 +53,7 @@ def test_initialize_makes_a_server_that_lets_its_superuser_in(state: Path) -> No
     before = key.read_text()
     again = subprocess.run(command, env=env, capture_output=True, text=True, check=False)
     assert again.returncode == 0
-    assert "is there already" in again.stdout
+    assert "already exists" in again.stdout
     assert key.read_text() == before
     assert PASSWORD not in first.stdout + again.stdout
 

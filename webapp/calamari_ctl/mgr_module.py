@@ -12,7 +12,7 @@ from cthulhu.config import Config
 from .errors import CommandError
 from .orchestrator import LOOK, AddCommand, Calls, commands_below
 
-PATIENCE = 300.0
+TIMEOUT = 300.0
 
 
 def install(options: argparse.Namespace, config: Config) -> None:
@@ -45,7 +45,7 @@ def status(options: argparse.Namespace, config: Config) -> None:
 
 def _bring_about(calls: Calls, command: str, body: Any, state: str) -> Any:
     """Raises CommandError."""
-    fsid, deadline = calls.cluster(), time.monotonic() + PATIENCE
+    fsid, deadline = calls.cluster(), time.monotonic() + TIMEOUT
     told = calls.client.apply("orchestrator", fsid, command, body, caller=calls.caller).decode()
     said: set[str] = set()
     while (row := told["mgr_module"])["state"] != state:

@@ -38,7 +38,7 @@ class AdminSocket:
     cluster: str
     type: str
     id: str
-    born: tuple[int, int] = (0, 0)
+    incarnation: tuple[int, int] = (0, 0)
     """Inode and creation time (epoch ns); changes when the daemon restarts."""
 
     @property
@@ -49,7 +49,7 @@ class AdminSocket:
     @property
     def started(self) -> float:
         """When the daemon started, in epoch seconds."""
-        return self.born[1] / 1e9
+        return self.incarnation[1] / 1e9
 
 
 def find(*run_dirs: Path) -> list[AdminSocket]:
@@ -73,14 +73,14 @@ def _in(place: Path) -> Iterator[AdminSocket]:
         return
     for name in names:
         match = _NAME.match(name)
-        born = _incarnation(place / name) if match else None
-        if match and born:
+        incarnation = _incarnation(place / name) if match else None
+        if match and incarnation:
             yield AdminSocket(
                 path=place / name,
                 cluster=match["cluster"] or "ceph",
                 type="rgw" if match["type"].startswith("client.") else match["type"],
                 id=match["id"],
-                born=born,
+                incarnation=incarnation,
             )
 
 
@@ -182,7 +182,7 @@ def _decode(path: Path, prefix: str, raw: bytes) -> Any:
 
 
 def _incarnation(path: Path) -> tuple[int, int] | None:
-    """See `AdminSocket.born`; None if it is not a socket."""
+    """See `AdminSocket.incarnation`; None if it is not a socket."""
     try:
         facts = path.stat()
     except OSError:

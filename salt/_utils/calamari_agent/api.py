@@ -73,7 +73,7 @@ def is_current(place: Path) -> bool:
             and place in Path(__file__).resolve().parents
             and code_stamps() == IMPORTED
         )
-    except OSError:  # a sync is under way
+    except OSError:  # a sync is in progress
         return False
 
 

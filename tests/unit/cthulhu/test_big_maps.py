@@ -168,7 +168,7 @@ class Answers(Jobs):
     def __init__(self, *wires: dict[str, Any]) -> None:
         self._wires = list(wires)
 
-    def patience(self, _: str, least: float) -> float:
+    def timeout_for(self, _: str, least: float) -> float:
         return least
 
     def publish(self, *_: Any, **__: Any) -> str:

@@ -53,7 +53,7 @@ def done(arg: list[Any]) -> dict[str, Any]:
 
 
 def bulk(cthulhu: CthulhuProcess, objects: list[Any], verb: str = "PATCH", **words: Any) -> Any:
-    reply = cthulhu.rpc_server.bulk("osd", verb, objects, **({"fsid": FSID} | words))
+    reply = cthulhu.rpc.bulk("osd", verb, objects, **({"fsid": FSID} | words))
     assert reply.status == 202
     return reply.decode()
 

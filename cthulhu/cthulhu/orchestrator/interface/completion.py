@@ -1,4 +1,4 @@
-"""Completion: an operation under way, and what is to be done with its result."""
+"""Completion: an operation in progress, and what is to be done with its result."""
 
 from __future__ import annotations
 

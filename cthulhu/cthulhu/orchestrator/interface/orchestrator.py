@@ -45,7 +45,7 @@ class Orchestrator(HostMethods, ServiceMethods, OsdMethods, UpgradeMethods):
             completion.advance()
 
     def cancel_completions(self) -> None:
-        """Give up what is under way."""
+        """Give up what is in progress."""
         raise NotImplementedError
 
     def pause(self) -> None:
