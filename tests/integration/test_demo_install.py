@@ -78,6 +78,9 @@ def test_root_installs_them_without_services_and_leaves_no_setting_behind(tree: 
 
 def test_ctrl_c_ends_what_it_does_in_the_background_too(tree: Path) -> None:
     (tree / "bin/dpkg-query").write_text("#!/bin/sh\necho installed\n")
+    # Without it, cat's complaint could share a line with the one that is waited for
+    (tree / "requirements").mkdir()
+    (tree / "requirements/build.txt").touch()
     # The first program that the work in the background calls
     slow = tree / "bin/sha256sum"
     slow.write_text("#!/bin/sh\necho working >&2\nexec sleep 100\n")
