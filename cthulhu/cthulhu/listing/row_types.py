@@ -8,6 +8,7 @@ import typing
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import cache
+from operator import attrgetter
 from typing import Any
 
 import msgspec
@@ -164,18 +165,29 @@ def _chain(steps: list[Callable[[Any], Any]], many: bool) -> Callable[[Any], Any
     return get_all
 
 
-def project(value: Any, tree: dict[str, Any]) -> Any:
-    """`value` with only the fields of the tree, in its order; an empty tree is the whole."""
-    if not tree or value is None:
+def project(rows: Sequence[Any], tree: dict[str, Any]) -> list[Any]:
+    """The rows with only the fields of the tree, in its order."""
+    kinds = set(map(type, rows))
+    if len(kinds) != 1 or not _is_struct(kind := kinds.pop()):
+        return [_project(row, tree) for row in rows]
+    # Column by column is several times faster than row by row.
+    projected: list[dict[str, Any]] = [{} for _ in rows]
+    for name, inner in tree.items():
+        values = map(attrgetter(_encoded_names(kind)[name]), rows)
+        for row, value in zip(projected, values, strict=True):
+            row[name] = _project(value, inner) if inner else value
+    return projected
+
+
+def _project(value: Any, tree: dict[str, Any]) -> Any:
+    """An empty tree selects the whole value."""
+    if not tree:
         return value
     if isinstance(value, list | tuple):
-        return [project(each, tree) for each in value]
+        return project(value, tree)
     if isinstance(value, dict):
-        return {name: project(value.get(name), inner) for name, inner in tree.items()}
-    if not isinstance(value, msgspec.Struct):
-        return None
-    names = _encoded_names(type(value))
-    return {name: project(getattr(value, names[name]), inner) for name, inner in tree.items()}
+        return {name: _project(value.get(name), inner) for name, inner in tree.items()}
+    return project([value], tree)[0] if isinstance(value, msgspec.Struct) else None
 
 
 @cache

@@ -2,15 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+import operator
+from collections.abc import Callable, Iterator, Sequence
+from functools import partial
+from itertools import islice
 from typing import Any, Protocol, runtime_checkable
 
-from ..breathing import BIG, breathe, breathing
+from ..breathing import BIG, Breath, breathe, breathing
 from ..errors import Invalid
 from .row_types import FieldType, UnknownField, field_of, project, tree_of
 from .words import Cursor, Filter, Listing, Order, Path, finite, integer
 
 MAX_ORDERS = 4
+CHUNK = 100
+COMPARISONS = {"lt": operator.lt, "lte": operator.le, "gt": operator.gt, "gte": operator.ge}
 
 Orders = dict[str, Sequence[Any]]
 """Rows that do not change any more, in the orders that were asked for last."""
@@ -62,8 +67,8 @@ def query_rows(
     _check_fields(listing, row_type)
     if listing.sort or listing.limit is not None:
         rows = _ordered(listing, rows, id_of, row_type, orders)
-    if predicates:
-        rows = [row for row in breathing(rows) if all(test(row) for test in predicates)]
+    for predicate in predicates:
+        rows = [row for chunk in _chunks(rows) for row in filter(predicate, chunk)]
     if listing.limit is not None:
         page = _around_cursor(listing, rows, id_of, row_type)
     elif listing.page is not None:
@@ -83,7 +88,15 @@ def chosen(listing: Listing, rows: Sequence[Any]) -> Any:
         return rows
     _check_fields(listing, type(rows[0]))
     tree = tree_of(listing.fields)
-    return [project(row, tree) for row in breathing(rows)]
+    return [row for chunk in _chunks(rows) for row in project(chunk, tree)]
+
+
+def _chunks(rows: Sequence[Any]) -> Iterator[list[Any]]:
+    """Yields to other greenlets between chunks, which costs less than a generator step per row."""
+    pause, rest = Breath(), iter(rows)
+    while chunk := list(islice(rest, CHUNK)):
+        yield chunk
+        pause()
 
 
 def _check_fields(listing: Listing, row_type: type | None) -> None:
@@ -118,20 +131,23 @@ def _test(condition: Filter, field: FieldType) -> Predicate:
         raise Invalid(
             f"{'.'.join(condition.path)} is an object: name one of its fields", field=condition.name
         )
-    wanted = [_value(text, condition.name, field) for text in condition.values]
-    first = wanted[0] if wanted else None
+    operands = [_value(text, condition.name, field) for text in condition.values]
+    first = operands[0] if operands else None
+    same = _same if field.kind == "any" else operator.eq
     match condition.operator:
         case "eq":
-            return lambda value: _same(value, first)
+            return partial(same, first)
         case "ne":
-            return lambda value: not _same(value, first)
+            return lambda value: not same(first, value)
+        case "in" if field.kind != "any":
+            return operands.__contains__
         case "in":
-            return lambda value: any(_same(value, each) for each in wanted)
+            return lambda value: any(_same(each, value) for each in operands)
         case "contains" | "startswith":
             return _text_test(condition, field)
     if first is None or field.kind == "bool":
         raise Invalid(f"{'.'.join(condition.path)} has no order", field=condition.name)
-    return _order_test(condition.operator, first)
+    return _order_test(COMPARISONS[condition.operator], first)
 
 
 def _text_test(condition: Filter, field: FieldType) -> Predicate:
@@ -143,14 +159,7 @@ def _text_test(condition: Filter, field: FieldType) -> Predicate:
     return lambda value: isinstance(value, str) and part in value.casefold()
 
 
-def _order_test(operator: str, limit: Any) -> Predicate:
-    compare: Callable[[Any, Any], bool] = {
-        "lt": lambda a, b: a < b,
-        "lte": lambda a, b: a <= b,
-        "gt": lambda a, b: a > b,
-        "gte": lambda a, b: a >= b,
-    }[operator]
-
+def _order_test(compare: Callable[[Any, Any], bool], limit: Any) -> Predicate:
     def test(value: Any) -> bool:
         other = _like(value, limit)
         return value is not None and other is not None and compare(value, other)
@@ -162,24 +171,24 @@ class _Unparsed(str):
     """What a value of no fixed type is compared with: taken as whatever the value is."""
 
 
-def _like(value: Any, wanted: Any) -> Any:
-    """`wanted` as the type of `value`; None when it cannot be that."""
-    if not isinstance(wanted, _Unparsed):
-        return wanted
+def _like(value: Any, operand: Any) -> Any:
+    """`operand` as the type of `value`; None when it cannot be that."""
+    if not isinstance(operand, _Unparsed):
+        return operand
     if isinstance(value, bool):
-        return {"true": True, "false": False}.get(wanted.lower())
+        return {"true": True, "false": False}.get(operand.lower())
     if isinstance(value, int | float):
         try:
-            return float(wanted)
+            return float(operand)
         except ValueError:
             return None
-    return str(wanted) if isinstance(value, str) else None
+    return str(operand) if isinstance(value, str) else None
 
 
-def _same(value: Any, wanted: Any) -> bool:
-    if value is None or wanted is None:
-        return value is wanted
-    return bool(value == _like(value, wanted))
+def _same(operand: Any, value: Any) -> bool:
+    if value is None or operand is None:
+        return value is operand
+    return bool(value == _like(value, operand))
 
 
 def _value(text: str, name: str, field: FieldType) -> Any:
