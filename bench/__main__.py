@@ -3,6 +3,10 @@
 from __future__ import annotations
 
 import sys
+import time
+from collections.abc import Callable
+from functools import partial
+from pathlib import Path
 
 from calamari_demo.big_cluster import create_big_cluster
 from calamari_demo.ceph_cluster import CephCluster
@@ -25,91 +29,66 @@ from . import (
 )
 from .dashboard import Dashboard
 from .report import Report
-from .stack import calamari, scratch
+from .stack import Stack, calamari, scratch
 
-SMALL = {
+SMALL: dict[str, Callable[[Stack], Report]] = {
     "event_latency": event_latency.run,
     "pool_create": pool_create.run,
     "mgr_module": mgr_module.run,
+    "ui_pages": lambda stack: ui_pages.run(stack, _dashboard(stack)),
+}
+BIG: dict[str, Callable[[Stack], Report]] = {
+    "osd_change": osd_change.run,
+    "big_lists": lambda stack: big_lists.run(stack, _dashboard(stack)),
+    "metrics_api": metrics_api.run,
+}
+STANDALONE: dict[str, Callable[[], Report]] = {
+    "many_hosts": many_hosts.run,
+    "ui_maps": ui_maps.run,
+    "carbon_load": carbon_load.run,
+    "host_cost": host_cost.run,
+    "idle_host": idle_host.run,
+    "graphite_render": graphite_render.run,
 }
 DASHBOARD_OFFSET = 520
 
 
-def on_small_cluster(names: set[str]) -> list[Report]:
-    wanted = [run for name, run in SMALL.items() if name in names]
-    if not wanted and "ui_pages" not in names:
-        return []
-    with scratch() as (directory, port):
-        cluster = CephCluster.create(directory / "ceph", ClusterSpec(base_port=port))
-        cluster.wait_for_health()
-        with calamari(cluster, directory, port) as stack:
-            reports = [_done(run(stack)) for run in wanted]
-            if "ui_pages" in names:
-                dashboard = Dashboard(cluster, port + DASHBOARD_OFFSET)
-                reports.append(_done(ui_pages.run(stack, dashboard)))
-            return reports
+def _dashboard(stack: Stack) -> Dashboard:
+    return Dashboard(stack.cluster, stack.cluster.spec.base_port + DASHBOARD_OFFSET)
 
 
-def on_big_cluster(names: set[str]) -> list[Report]:
-    if not names & {"big_lists", "metrics_api", "osd_change"}:
-        return []
-    with scratch() as (directory, port):
-        cluster = create_big_cluster(directory / "ceph", port, say=print)
-        with calamari(cluster, directory, port) as stack:
-            reports = []
-            if "osd_change" in names:
-                reports.append(_done(osd_change.run(stack)))
-            if "big_lists" in names:
-                dashboard = Dashboard(cluster, port + DASHBOARD_OFFSET)
-                reports.append(_done(big_lists.run(stack, dashboard)))
-            if "metrics_api" in names:
-                reports.append(_done(metrics_api.run(stack)))
-            return reports
+def _small_cluster(directory: Path, port: int) -> CephCluster:
+    cluster = CephCluster.create(directory, ClusterSpec(base_port=port))
+    cluster.wait_for_health()
+    return cluster
 
 
-def on_simulated_hosts(names: set[str]) -> list[Report]:
-    return [_done(many_hosts.run())] if "many_hosts" in names else []
-
-
-def in_browser(names: set[str]) -> list[Report]:
-    return [_done(ui_maps.run())] if "ui_maps" in names else []
-
-
-def _done(report: Report) -> Report:
+def _run(benchmark: Callable[[], Report]) -> bool:
+    """Whether it met all its aims."""
+    began = time.monotonic()
+    report = benchmark()
     report.show()
     report.save()
-    return report
+    print(f"  took {time.monotonic() - began:.0f} s", flush=True)
+    return all(report.verdicts.values())
 
 
 def main() -> int:
-    known = {
-        *SMALL,
-        "big_lists",
-        "metrics_api",
-        "many_hosts",
-        "carbon_load",
-        "host_cost",
-        "idle_host",
-        "osd_change",
-        "graphite_render",
-        "ui_maps",
-        "ui_pages",
-    }
+    known = {*SMALL, *BIG, *STANDALONE}
     names = set(sys.argv[1:]) or known
     if names - known:
         print(f"Unknown: {', '.join(sorted(names - known))}. There are: {', '.join(sorted(known))}")
         return 2
-    reports = on_small_cluster(names) + on_big_cluster(names) + on_simulated_hosts(names)
-    reports += in_browser(names)
-    if "carbon_load" in names:
-        reports.append(_done(carbon_load.run()))
-    if "host_cost" in names:
-        reports.append(_done(host_cost.run()))
-    if "idle_host" in names:
-        reports.append(_done(idle_host.run()))
-    if "graphite_render" in names:
-        reports.append(_done(graphite_render.run()))
-    return 0 if all(all(report.verdicts.values()) for report in reports) else 1
+    met = []
+    for group, create in ((SMALL, _small_cluster), (BIG, partial(create_big_cluster, say=print))):
+        if selected := [run for name, run in group.items() if name in names]:
+            with (
+                scratch() as (directory, port),
+                calamari(create(directory / "ceph", port), directory, port) as stack,
+            ):
+                met += [_run(partial(run, stack)) for run in selected]
+    met += [_run(run) for name, run in STANDALONE.items() if name in names]
+    return 0 if all(met) else 1
 
 
 raise SystemExit(main())

@@ -34,11 +34,11 @@ PG_QUERIES = (
     "cluster/{fsid}/pg?limit=100&sort=-acting_primary",
 )
 PAIRS = {"osd": "/api/osd", "pool": "/api/pool"}
-LEAST_GROUPS = 30_000
+MIN_PGS = 30_000
 MAPS = 20
 MAP_TIMEOUT = 30
 RECENT = 60
-"""Seconds that cthulhu's figures of its turns look back."""
+"""Window of cthulhu's event loop statistics, in seconds."""
 
 
 def run(stack: Stack, dashboard: Dashboard) -> Report:
@@ -60,25 +60,25 @@ def run(stack: Stack, dashboard: Dashboard) -> Report:
         report.rows[f"{name}: times faster"] = round(ratio, 1)
         report.aim(f"{name}: >= 50 x faster", ratio >= 50)
         report.aim(f"{name}: 304 p50 <= 3 ms", Timing.of(unchanged).p50 <= 3)
-    groups = _groups(stack, report)
+    names = _cluster_facts(stack, report)
     cthulhu = RpcClient(stack.server.directory / "run" / "cthulhu.sock")
-    _pages(stack, report, cthulhu, groups)
+    _pages(stack, report, cthulhu, names)
     _maps(stack, report, cthulhu)
-    _turns(report, cthulhu)
+    _event_loop(report, cthulhu)
     cthulhu.close()
     return report
 
 
-def _groups(stack: Stack, report: Report) -> dict[str, str]:
-    """What the cluster really holds, told by its own tool, and names to put into queries."""
+def _cluster_facts(stack: Stack, report: Report) -> dict[str, str]:
+    """Record the cluster's size according to `ceph`; returns values for the queries."""
     summary = json.loads(stack.ceph("pg", "stat", "-f", "json"))["pg_summary"]
     states = {each["name"]: each["num"] for each in summary["num_pg_by_state"]}
     osds = json.loads(stack.ceph("osd", "stat", "-f", "json"))
     report.rows["the cluster: placement groups by state (`ceph pg stat`)"] = states
     report.rows["the cluster: OSDs in the map (`ceph osd stat`)"] = osds["num_osds"]
     report.aim(
-        f"at least {LEAST_GROUPS} placement groups, each reported by a real OSD",
-        summary["num_pgs"] >= LEAST_GROUPS and "unknown" not in states,
+        f"at least {MIN_PGS} placement groups, each reported by a real OSD",
+        summary["num_pgs"] >= MIN_PGS and "unknown" not in states,
     )
     pool = stack.api.get(f"cluster/{stack.fsid}/pool")[0]["id"]
     row = stack.api.get(f"cluster/{stack.fsid}/pg?limit=1")["results"][0]
@@ -95,16 +95,16 @@ def _pages(stack: Stack, report: Report, cthulhu: RpcClient, names: dict[str, st
         try:
             took, _ = _series(lambda url=url: stack.api.time_of(url), PAGE_CALLS)
         except RuntimeError as error:
-            report.rows[f"{path}: no answer"] = str(error)[:100]
+            report.rows[f"{path}: failed"] = str(error)[:100]
             continue
         timings[path] = report.rows[path] = Timing.of(took)
-    _tell(report, "lists", _hub(cthulhu))
+    _recent_delays(report, "lists", _hub(cthulhu))
     slow = [path for path, timing in timings.items() if timing.p50 > 50]
     report.aim(f"{len(timings)} lists: p50 of a page of 100 <= 50 ms", not slow)
 
 
 def _maps(stack: Stack, report: Report, cthulhu: RpcClient) -> None:
-    """New maps arrive one after the other, and somebody looks at the OSDs of each."""
+    """New maps arrive one after the other, and a client lists the OSDs of each."""
     time.sleep(RECENT)
     took = []
     for number in range(MAPS):
@@ -118,38 +118,38 @@ def _maps(stack: Stack, report: Report, cthulhu: RpcClient) -> None:
         took.append(time.perf_counter() - began)
         stack.api.call("GET", f"cluster/{stack.fsid}/osd")
     report.rows[f"{MAPS} maps: from the command until REST shows it"] = Timing.of(took)
-    _tell(report, "maps", _hub(cthulhu))
+    _recent_delays(report, "maps", _hub(cthulhu))
 
 
-def _turns(report: Report, cthulhu: RpcClient) -> None:
-    """The longest since its start: the first map, its first lists, and everything above."""
+def _event_loop(report: Report, cthulhu: RpcClient) -> None:
+    """Maxima since cthulhu started: the first map, the first lists, and everything above."""
     hub = _hub(cthulhu)
-    report.rows["cthulhu, since its start: longest computing without a pause, ms"] = round(
+    report.rows["cthulhu, since its start: longest CPU time without yielding, ms"] = round(
         hub.longest_cpu * 1000, 1
     )
     report.rows["cthulhu, since its start: that was in"] = hub.where
-    report.rows["cthulhu, since its start: longest wait for a turn, ms"] = round(
+    report.rows["cthulhu, since its start: longest event loop delay, ms"] = round(
         hub.longest * 1000, 1
     )
-    report.aim("cthulhu: never computes longer than 50 ms without a pause", hub.longest_cpu <= 0.05)
+    report.aim("cthulhu: never runs longer than 50 ms without yielding", hub.longest_cpu <= 0.05)
 
 
-def _tell(report: Report, during: str, hub: HubStatus) -> None:
+def _recent_delays(report: Report, during: str, hub: HubStatus) -> None:
     for text, seconds in (
-        ("longest wait for a turn", hub.recent),
-        ("longest computing without a pause", hub.recent_cpu),
+        ("longest event loop delay", hub.recent),
+        ("longest CPU time without yielding", hub.recent_cpu),
     ):
         report.rows[f"cthulhu, {during}: {text}, ms"] = round(seconds * 1000, 1)
 
 
 def _hub(cthulhu: RpcClient) -> HubStatus:
     hub = cthulhu.status().hub
-    assert hub is not None, "this cthulhu tells nothing of its hub"
+    assert hub is not None, "cthulhu reports no event loop statistics"
     return hub
 
 
 def _lists(api: Api) -> list[str]:
-    """Every list that can come in pages, by the schema."""
+    """Every paginated list in the OpenAPI schema."""
     found = []
     for path, item in api.get("schema")["paths"].items():
         operation = item.get("get", {})

@@ -1,4 +1,4 @@
-"""One carbon-cache and the series of 10,000 OSDs: does it keep up, and what does it take?
+"""One carbon-cache and the series of 10,000 OSDs: does it keep up, and at what cost?
 
 No hosts and no Ceph: a load generator speaks the line protocol as Diamond does. Everything behind
 it is real: carbon with this server's own configuration, whisper files of the daemons' class.
@@ -30,9 +30,9 @@ OSDS = 10_000
 ROUNDS = 2
 INTERVAL = 60
 CONNECTIONS = 50
-"""One for each host would be 500; what comes in at a time is the same."""
+"""One per host would be 500; the rate of points is the same."""
 STEPS = 600
-"""Parts of a round: the hosts do not send all at once."""
+"""Batches per round: the hosts do not all send at once."""
 RESERVE = 10 * 2**30
 FSID = "00000000-0000-4000-8000-000000000000"
 COUNTERS = (
@@ -99,7 +99,7 @@ def start_carbon(directory: Path, port: int) -> Carbon:
 
 
 class Load:
-    """The series, each with a place in the round, and the connections that send them."""
+    """The series, each with a slot in the round, and the connections that send them."""
 
     def __init__(self, carbon: Carbon, osds: int) -> None:
         self.names = [
@@ -113,8 +113,8 @@ class Load:
         for connection in self._sockets:
             connection.close()
 
-    def parts(self) -> Iterator[range]:
-        """The series, in as many parts as a round has."""
+    def batches(self) -> Iterator[range]:
+        """The series, in STEPS batches."""
         size = -(-len(self.names) // STEPS)
         for begin in range(0, len(self.names), size):
             yield range(begin, min(begin + size, len(self.names)))
@@ -127,7 +127,7 @@ class Load:
         """Send a point of each series, evenly over so many seconds; returns when each was sent."""
         sent: list[float] = []
         began = time.time()
-        for number, part in enumerate(self.parts()):
+        for number, part in enumerate(self.batches()):
             time.sleep(max(0.0, began + number * seconds / STEPS - time.time()))
             self.send(part, stamp)
             sent += [time.time()] * len(part)
@@ -138,7 +138,7 @@ class Load:
         return sum(map(os.path.exists, self.paths))
 
     def points_at(self, stamps: list[int]) -> int:
-        """How many points of these moments are in the files."""
+        """How many points with these timestamps are in the files."""
         found = 0
         for path in self.paths:
             (start, _, step), values = whisper.fetch(path, stamps[0] - INTERVAL, stamps[-1])
@@ -147,7 +147,7 @@ class Load:
         return found
 
 
-def most_waiting(sent: list[float], written: list[float]) -> int:
+def max_pending(sent: list[float], written: list[float]) -> int:
     """The most points that had been sent and were not on disk yet, at any moment."""
     moments = sorted([(at, 1) for at in sent] + [(at, -1) for at in written])
     most = waiting = 0
@@ -164,29 +164,29 @@ def run(osds: int = OSDS) -> Report:
         room = (shutil.disk_usage(directory).free - RESERVE) // (one.file_bytes + 8192)
         if room < osds * len(COUNTERS):
             osds = max(1, room // len(COUNTERS))
-            report.rows["OSDs fewer than asked, for want of room on the disk"] = osds
+            report.rows["OSDs, reduced for lack of disk space"] = osds
         try:
             measure(start_carbon(directory, port), osds, report)
         finally:
             processes.end(directory, ["carbon-cache"], timeout=60)
-            # more files than the guard of `scratch` is given time for
+            # too many files for the timeout of `scratch`
             shutil.rmtree(directory / "graphite", ignore_errors=True)
     return report
 
 
 def measure(carbon: Carbon, osds: int, report: Report) -> None:
-    """Fill in a report: all series made at once, then minutes of what 10,000 OSDs send."""
+    """Fill in a report: all series created at once, then minutes of what 10,000 OSDs send."""
     load = Load(carbon, osds)
     total = len(load.names)
     one = class_of(storage_classes(INTERVAL), load.names[0])
     report.rows["series"] = f"{total:,} of {osds:,} OSDs"
-    report.rows["kept"] = f"{retentions(one.archives)}, {one.file_bytes:,} bytes a file"
+    report.rows["retention"] = f"{retentions(one.archives)}, {one.file_bytes:,} bytes a file"
     minute = int(time.time()) // INTERVAL * INTERVAL
     began = time.monotonic()
     load.round(minute - INTERVAL, 0)
     processes.wait_until(lambda: load.on_disk() == total, 1200, 2)
     took = time.monotonic() - began
-    report.rows["all files made"] = f"in {took:.0f} s, {total / took:,.0f} files/s"
+    report.rows["all files created"] = f"in {took:.0f} s, {total / took:,.0f} files/s"
     stamps, sent = [], []
     cpu, began = carbon.cpu_seconds(), time.monotonic()
     for number in range(ROUNDS):
@@ -202,7 +202,7 @@ def measure(carbon: Carbon, osds: int, report: Report) -> None:
     report.rows["from sent to on disk"] = (
         f"p50 {lags[total // 2]:.1f} s, p99 {lags[total * 99 // 100]:.1f} s, longest {lags[-1]:.1f} s"
     )
-    waiting = most_waiting(sent, written)
+    waiting = max_pending(sent, written)
     report.rows["most points in memory"] = f"{waiting:,}"
     report.rows["last point on disk after the last was sent"] = f"{max(written) - last:.1f} s"
     found = load.points_at(stamps)

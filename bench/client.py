@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import queue
 import threading
 import time
@@ -46,14 +45,14 @@ class Api:
         return took, size
 
     def finish(self, request_id: str, timeout: float = 120) -> dict[str, Any]:
-        """Wait for a request to end; asks often, since this is a measurement."""
+        """Wait for a request to complete; polls often, since this is a measurement."""
         deadline = time.monotonic() + timeout
         while time.monotonic() < deadline:
             row: dict[str, Any] = self.get(f"request/{request_id}")
             if row["state"] == "complete":
                 return row
             time.sleep(0.02)
-        raise RuntimeError(f"The request {request_id} did not end: {row}")
+        raise RuntimeError(f"The request {request_id} did not complete: {row}")
 
 
 class Listener:
@@ -73,15 +72,15 @@ class Listener:
         while not self._queue.empty():
             self._queue.get_nowait()
 
-    def wait_for(self, wanted: Callable[[str], bool], timeout: float) -> float | None:
-        """The time at which a line that is `wanted` arrived; None if none came in time."""
+    def wait_for(self, matches: Callable[[str], bool], timeout: float) -> float | None:
+        """The time at which a matching line arrived; None if none came in time."""
         deadline = time.perf_counter() + timeout
         while (left := deadline - time.perf_counter()) > 0:
             try:
                 stamp, line = self._queue.get(timeout=left)
             except queue.Empty:
                 return None
-            if wanted(line):
+            if matches(line):
                 return stamp
         return None
 
@@ -101,8 +100,3 @@ def sse_lines(api: Api) -> Any:
         for line in lines:
             if line.startswith(b"data:"):
                 yield line[5:].strip()
-
-
-def parsed(line: str) -> dict[str, Any]:
-    value: dict[str, Any] = json.loads(line)
-    return value

@@ -1,4 +1,4 @@
-"""The Ceph Dashboard of the same cluster, as the peer: enabled, logged in, asked."""
+"""The Ceph Dashboard of the same cluster, for comparison."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ ACCEPT = "application/vnd.ceph.api.v1.0+json"
 
 
 class Dashboard:
-    """Keep-alive calls with the dashboard's own kind of token."""
+    """Enables the dashboard, logs in, and calls it over one keep-alive connection."""
 
     def __init__(self, cluster: CephCluster, port: int) -> None:
         self._cluster = cluster
@@ -32,10 +32,10 @@ class Dashboard:
             ("ssl", "false"),
         ):
             cluster.ceph("config", "set", "mgr", f"mgr/dashboard/{name}", value, "--force")
-        self._patiently("mgr", "module", "enable", "dashboard")
+        self._retry("mgr", "module", "enable", "dashboard")
         secret = cluster.directory / "dashboard-password"
         secret.write_text(PASSWORD)
-        self._patiently(
+        self._retry(
             "dashboard", "ac-user-create", "bench", "-i", str(secret), "administrator",
             "--force-password",
         )  # fmt: skip
@@ -51,8 +51,8 @@ class Dashboard:
             raise RuntimeError(f"Dashboard {path}: {reply.status}")
         return took, size
 
-    def _patiently(self, *words: str) -> None:
-        """A module that was just enabled takes a while until it answers."""
+    def _retry(self, *words: str) -> None:
+        """A module that was just enabled takes a while to respond."""
         deadline = time.monotonic() + 90
         while True:
             try:
@@ -76,5 +76,5 @@ class Dashboard:
             except urllib3.exceptions.HTTPError:
                 pass
             if time.monotonic() > deadline:
-                raise RuntimeError("The dashboard does not answer")
+                raise RuntimeError("The dashboard does not respond")
             time.sleep(1)

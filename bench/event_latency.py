@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import json
 import subprocess
 import time
 
-from .client import Listener, parsed, sse_lines
+from .client import Listener, sse_lines
 from .report import Report, Timing
 from .stack import Stack
 
@@ -14,7 +15,7 @@ TRIES = 30
 
 def run(stack: Stack) -> Report:
     """Each try: `ceph osd out 0` (or `in 0`), timed from the moment the command is started."""
-    report = Report("event_latency", "`ceph osd out 0` in a shell until the event is there")
+    report = Report("event_latency", "`ceph osd out 0` in a shell until the event arrives")
     watch = subprocess.Popen(
         ["ceph", "-c", str(stack.ceph_conf), "-w", "--watch-debug"],
         stdout=subprocess.PIPE,
@@ -36,7 +37,7 @@ def run(stack: Stack) -> Report:
             start = time.perf_counter()
             stack.ceph("osd", verb, "0")
             command.append(time.perf_counter() - start)
-            got = browser.wait_for(lambda line, wanted=in_: shows(line, wanted), 15)
+            got = browser.wait_for(lambda line, in_=in_: shows(line, in_), 15)
             printed = shell.wait_for(lambda line: "osdmap e" in line, 15)
             if got is None or printed is None:
                 lost += 1
@@ -59,7 +60,7 @@ def run(stack: Stack) -> Report:
 
 
 def shows(line: str, in_: bool) -> bool:
-    message = parsed(line)
+    message = json.loads(line)
     if message["type"] != "map" or message["data"]["map"] != "osd_map":
         return False
     changed = message["data"]["summary"]["changed"]

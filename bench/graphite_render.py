@@ -35,7 +35,7 @@ Get = Callable[[str], bytes]
 
 
 def run() -> Report:
-    """One client; calls to the two take turns, so that whatever else the machine does meets both."""
+    """One client; calls alternate between the two, so that other load affects both."""
     report = Report(
         "graphite_render", "/graphite/render of 24 h (1,440 points) beside graphite-web 1.1.10"
     )
@@ -47,7 +47,7 @@ def run() -> Report:
             graphite_web(directory / "peer", files, port + PEER) as url,
         ):
             theirs = _getter(url, {})
-            assert wait_until(lambda: _answers(theirs), 60, 0.2), "graphite-web does not start"
+            assert wait_until(lambda: _responds(theirs), 60, 0.2), "graphite-web does not start"
             for form in FORMATS:
                 for count, calls in CALLS.items():
                     _compare(report, ours, theirs, names[:count], form, calls)
@@ -82,7 +82,7 @@ def _compare(
 
 
 def _same(ours: Get, theirs: Get, path: str) -> None:
-    """What is not the same answer must not be compared."""
+    """Only equal responses are comparable."""
     first, second = ours(path), theirs(path)
     if first.startswith(b"\x89PNG"):
         assert second.startswith(b"\x89PNG")
@@ -91,12 +91,12 @@ def _same(ours: Get, theirs: Get, path: str) -> None:
 
 
 def _light_calls(report: Report, ours: Get, theirs: Get, names: list[str]) -> None:
-    """How long a small question takes while somebody else has the largest graph drawn all the time."""
+    """Latency of a small call while another client keeps rendering the largest graph."""
     heavy = "/render?" + urlencode({"target": names, "from": "-24h", "noCache": 1}, doseq=True)
     timings = {}
     for who, get in (("Calamari", ours), ("graphite-web", theirs)):
         done = threading.Event()
-        other = threading.Thread(target=_again_and_again, args=(get, heavy, done))
+        other = threading.Thread(target=_repeat, args=(get, heavy, done))
         other.start()
         took = []
         try:
@@ -112,17 +112,17 @@ def _light_calls(report: Report, ours: Get, theirs: Get, names: list[str]) -> No
         timings[who] = Timing.of(took)
         report.rows[f"/version while 100 are drawn, {who}"] = timings[who]
     met = timings["Calamari"].p95 <= timings["graphite-web"].p50 / 10
-    report.aim("others wait for a tenth of what they wait for graphite-web", met)
+    report.aim("other calls wait at most a tenth as long as with graphite-web", met)
 
 
-def _again_and_again(get: Get, path: str, done: threading.Event) -> None:
+def _repeat(get: Get, path: str, done: threading.Event) -> None:
     while not done.is_set():
         get(path)
 
 
 @contextmanager
 def _calamari(directory: Path, storage: Path, port: int) -> Iterator[Get]:
-    """The web process alone: metrics need nothing of the others."""
+    """The web process alone: metrics need no other service."""
     settings = {
         "graphite": {"storage_path": str(storage), "carbon_query": ""},
         "calamari_web": {"workers": "1"},
@@ -151,7 +151,7 @@ def _getter(url: str, headers: dict[str, str]) -> Get:
     return get
 
 
-def _answers(get: Get) -> bool:
+def _responds(get: Get) -> bool:
     try:
         return bool(get("/render?format=json"))
     except (urllib3.exceptions.HTTPError, RuntimeError):

@@ -1,4 +1,4 @@
-"""The peer: graphite-web 1.1.10 as it comes, in its own gunicorn, with the Django that it asks for."""
+"""Stock graphite-web 1.1.10 for comparison, in its own gunicorn, with the Django it requires."""
 
 from __future__ import annotations
 
@@ -24,11 +24,11 @@ TIME_ZONE = "UTC"
 
 
 def install() -> None:
-    """Make its virtual environment, once."""
+    """Create its virtual environment, once."""
     stamp = ENVIRONMENT / ".stamp"
     if stamp.exists():
         return
-    print("Installing graphite-web beside ours, to compare with", flush=True)
+    print("Installing graphite-web for comparison", flush=True)
     subprocess.run(["/usr/bin/python3", "-m", "venv", "--clear", str(ENVIRONMENT)], check=True)
     pip = [str(ENVIRONMENT / "bin" / "python"), "-m", "pip", "install", "-q"]
     pip += ["--disable-pip-version-check"]

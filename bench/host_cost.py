@@ -1,4 +1,4 @@
-"""What all collectors cost on a Ceph host with 24 OSDs, beside Diamond's own way of running them."""
+"""What all collectors cost on a Ceph host with 24 OSDs, in our runner and in stock Diamond."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from pathlib import Path
 from calamari_demo import ports, processes
 from calamari_diamond import config
 
-from . import spent
+from . import usage
 from .report import Report
 from .stack import scratch
 
@@ -21,12 +21,17 @@ RECORDING = Path(__file__).resolve().parents[1] / "tests/fixtures/recorded/osd_1
 OSDS = 24
 INTERVAL = 60
 INTERVALS = 3
-MOST_CPU_PERCENT = 2.0
-MOST_MEMORY_MB = 150
+MAX_CPU_PERCENT = 2.0
+MAX_MEMORY_MB = 150
+DIAMOND = str(Path(sys.executable).with_name("diamond"))
+PROGRAMS = {
+    "ours": ["-m", "calamari_diamond", "--config"],
+    "diamond": [DIAMOND, "-f", "--skip-pidfile", "--skip-change-user", "-c"],
+}
 
 
 class Receiver(socketserver.ThreadingTCPServer):
-    """Takes points as carbon does, and counts them."""
+    """Receives points as carbon does, and counts them."""
 
     allow_reuse_address = True
     daemon_threads = True
@@ -56,9 +61,10 @@ def receiver(port: int) -> Iterator[Receiver]:
 
 
 def run() -> Report:
-    """First our runner, then Diamond's own program with the very same files."""
+    """Both run at the same time, with the same configuration and each with its own receiver."""
     report = Report("host_cost", f"all collectors of a host with {OSDS} OSDs, every {INTERVAL} s")
-    with scratch() as (directory, port), receiver(port) as carbon:
+    with scratch() as (directory, port), receiver(port) as first, receiver(port + 1) as second:
+        carbons = (first, second)
         sockets = directory / "asok"
         simulated = ["-m", "calamari_sim.perf_sockets", str(sockets), str(RECORDING)]
         processes.spawn(
@@ -69,40 +75,34 @@ def run() -> Report:
         )
         last = sockets / f"ceph-osd.{OSDS - 1}.asok"
         processes.wait_until(last.exists, 20)
-        host = config.HostConfig(
-            fqdn="node1.example.com",
-            carbon_port=port,
-            interval=INTERVAL,
-            spool_dir=directory / "spool",
-            run_dirs=[str(sockets)],
-        )
-        config.write(host, directory / "etc")
-        conf = str(directory / "etc/diamond.conf")
-        ours = [sys.executable, "-m", "calamari_diamond", "--config", conf]
-        cpu, memory = _measure(report, "ours", ours, directory, carbon)
-        diamond = str(Path(sys.executable).with_name("diamond"))
-        theirs = [sys.executable, diamond, "-f", "--skip-pidfile", "--skip-change-user"]
-        _measure(report, "diamond itself", [*theirs, "-c", conf], directory, carbon)
-    report.aim(f"<= {MOST_CPU_PERCENT:g} % of one core", cpu <= MOST_CPU_PERCENT)
-    report.aim(f"<= {MOST_MEMORY_MB} MB RSS, all processes added up", memory <= MOST_MEMORY_MB)
+        for (name, argv), carbon in zip(PROGRAMS.items(), carbons, strict=True):
+            host = config.HostConfig(
+                fqdn="node1.example.com",
+                carbon_port=carbon.server_address[1],
+                interval=INTERVAL,
+                spool_dir=directory / name / "spool",
+                run_dirs=[str(sockets)],
+            )
+            config.write(host, directory / name)
+            argv = [sys.executable, *argv, str(directory / name / "diamond.conf")]
+            processes.spawn(directory, name, argv, log=directory / f"{name}.log")
+        time.sleep(INTERVAL)  # startup is not measured
+        points = [carbon.points for carbon in carbons]
+        before, began = [usage.cpu_seconds(directory, name) for name in PROGRAMS], time.monotonic()
+        time.sleep(INTERVAL * INTERVALS)
+        took, cpu, rss, pss = time.monotonic() - began, {}, {}, {}
+        for number, name in enumerate(PROGRAMS):
+            cpu[name] = (usage.cpu_seconds(directory, name) - before[number]) / took * 100
+            pids = usage.pids(directory, name)
+            rss[name], pss[name] = map(sum, zip(*map(usage.memory, pids), strict=True))
+            sent = carbons[number].points - points[number]
+            report.rows[f"{name}: processes"] = len(pids)
+            report.rows[f"{name}: CPU, % of one core"] = round(cpu[name], 2)
+            report.rows[f"{name}: PSS, MB"] = round(pss[name], 1)
+            report.rows[f"{name}: points per interval"] = sent // INTERVALS
+    # A sum of RSS counts shared pages once per process: it bounds ours, but compares nothing.
+    report.rows["ours: RSS, MB"] = round(rss["ours"], 1)
+    report.aim(f"<= {MAX_CPU_PERCENT:g} % of one core", cpu["ours"] <= MAX_CPU_PERCENT)
+    report.aim(f"<= {MAX_MEMORY_MB} MB RSS", rss["ours"] <= MAX_MEMORY_MB)
+    report.aim("less PSS than stock Diamond", pss["ours"] < pss["diamond"])
     return report
-
-
-def _measure(
-    report: Report, name: str, argv: list[str], directory: Path, carbon: Receiver
-) -> tuple[float, float]:
-    """CPU in percent of one core over whole intervals after the start, and RSS in MB at the end."""
-    processes.spawn(directory, name, argv, log=directory / f"{name}.log")
-    time.sleep(INTERVAL)  # what the start costs is paid once
-    points, before, began = carbon.points, spent.cpu_seconds(directory, name), time.monotonic()
-    time.sleep(INTERVAL * INTERVALS)
-    cpu = (spent.cpu_seconds(directory, name) - before) / (time.monotonic() - began) * 100
-    pids = spent.pids(directory, name)
-    rss, pss = (sum(parts) for parts in zip(*map(spent.memory, pids), strict=True))
-    processes.end(directory, [name])
-    report.rows[f"{name}: processes"] = len(pids)
-    report.rows[f"{name}: CPU, % of one core"] = round(cpu, 2)
-    report.rows[f"{name}: RSS added up, MB"] = round(rss, 1)
-    report.rows[f"{name}: PSS, MB"] = round(pss, 1)
-    report.rows[f"{name}: points an interval"] = (carbon.points - points) // INTERVALS
-    return cpu, rss

@@ -1,4 +1,4 @@
-"""What all of Calamari costs a Ceph host on which nothing happens: the minion, its agent, Diamond."""
+"""What Calamari costs on an idle Ceph host: the minion, its agent and Diamond."""
 
 from __future__ import annotations
 
@@ -13,21 +13,21 @@ from calamari_demo.diamond_hosts import DiamondHosts, diamond_name
 from calamari_demo.salt_cluster import SaltCluster, minion_name
 from calamari_demo.salt_master import PROGRAMS
 
-from . import spent
+from . import usage
 from .report import Report
 from .stack import CARBON_OFFSET, SALT_OFFSET, calamari, scratch
 
 OSDS = 12
 INTERVAL = 60
-SETTLES = 40
+SETTLE = 40
 MEASURED = 2 * INTERVAL
-LOOK = 0.25
+POLL = 0.25
 MEMORY_EVERY = 5.0
-MOST_CPU_PERCENT, MOST_MEMORY_MB = 1.0, 150
+MAX_CPU_PERCENT, MAX_MEMORY_MB = 1.0, 150
 
 
 def run() -> Report:
-    """As shipped, and with Salt's own salt-minion in the place of ours."""
+    """As shipped, and with the stock salt-minion instead of ours."""
     report = Report("idle_host", f"an idle host with a monitor and {OSDS} OSDs: all of Calamari")
     with scratch() as (directory, port):
         spec = ClusterSpec(base_port=port, mons=1, osds=OSDS, hosts=1, osd_size=GIB)
@@ -45,40 +45,40 @@ def run() -> Report:
             salt.stop_minion(host)
             with patch.dict(PROGRAMS, clear=True):
                 salt.start_minion(host)
-            _measure(report, "Salt's own program: ", names)
+            _measure(report, "stock salt-minion: ", names)
             diamond.stop()
-    report.aim(f"<= {MOST_CPU_PERCENT:g} % of one core", cpu <= MOST_CPU_PERCENT)
-    report.aim(f"<= {MOST_MEMORY_MB} MB PSS between heartbeats", memory <= MOST_MEMORY_MB)
-    report.aim("no new process but a heartbeat's each minute", started <= MEASURED // INTERVAL)
+    report.aim(f"<= {MAX_CPU_PERCENT:g} % of one core", cpu <= MAX_CPU_PERCENT)
+    report.aim(f"<= {MAX_MEMORY_MB} MB PSS between heartbeats", memory <= MAX_MEMORY_MB)
+    report.aim("at most one new process a minute (the heartbeat)", started <= MEASURED // INTERVAL)
     return report
 
 
-def _measure(report: Report, what: str, names: dict[str, Path]) -> tuple[float, float, int]:
+def _measure(report: Report, label: str, names: dict[str, Path]) -> tuple[float, float, int]:
     """CPU in percent of one core, PSS in MB, and how many processes were started."""
-    time.sleep(SETTLES)
+    time.sleep(SETTLE)
 
     def found() -> set[int]:
-        return {pid for name, directory in names.items() for pid in spent.pids(directory, name)}
+        return {pid for name, directory in names.items() for pid in usage.pids(directory, name)}
 
     began, next_memory = time.monotonic(), 0.0
-    before = {name: spent.cpu_seconds(directory, name) for name, directory in names.items()}
+    before = {name: usage.cpu_seconds(directory, name) for name, directory in names.items()}
     seen = at_first = found()
-    held = []
+    samples = []
     while time.monotonic() < began + MEASURED:
-        time.sleep(LOOK)
+        time.sleep(POLL)
         now = found()
         seen = seen | now
         if time.monotonic() > next_memory and now <= at_first:
             next_memory = time.monotonic() + MEMORY_EVERY
-            held.append(sum(spent.memory(pid)[1] for pid in now))
+            samples.append(sum(usage.memory(pid)[1] for pid in now))
     took = time.monotonic() - began
     cpu = {
-        name: (spent.cpu_seconds(directory, name) - before[name]) / took * 100
+        name: (usage.cpu_seconds(directory, name) - before[name]) / took * 100
         for name, directory in names.items()
     }
-    memory, started = statistics.median(held), len(seen - at_first)
+    memory, started = statistics.median(samples), len(seen - at_first)
     for name, percent in cpu.items():
-        report.rows[f"{what}{name.partition('.')[0]}, CPU, % of one core"] = round(percent, 2)
-    report.rows[f"{what}PSS between heartbeats, MB"] = round(memory, 1)
-    report.rows[f"{what}processes started in {MEASURED} s"] = started
+        report.rows[f"{label}{name.partition('.')[0]}, CPU, % of one core"] = round(percent, 2)
+    report.rows[f"{label}PSS between heartbeats, MB"] = round(memory, 1)
+    report.rows[f"{label}processes started in {MEASURED} s"] = started
     return sum(cpu.values()), memory, started

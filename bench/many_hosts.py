@@ -23,7 +23,7 @@ START_TIMEOUT = 600
 
 
 def run() -> Report:
-    """Admission, idle cost, and a change's way through the simulated hosts."""
+    """Time to accept all hosts, idle cost, and the latency of a change."""
     report = Report("many_hosts", "300 simulated hosts, 3 clusters, 1,200 OSDs: what it costs")
     with scratch() as (directory, port):
         stage = Stage(directory, port, SHAPE, say=print)
@@ -54,11 +54,11 @@ def measure(stage: Stage, report: Report) -> None:
     report.aim("every host is managed", len([row for row in servers if row["managed"]]) == 300)
     status = stage.tell("status")
     report.rows["events sent by the hosts"] = status["sent"]
-    report.aim("the master took every event", status["not_taken"] == 0)
+    report.aim("salt-master received every event", status["not_taken"] == 0)
 
 
 def idle_cost(stage: Stage, seconds: float) -> dict[str, tuple[float, int]]:
-    """Process to percent of one core and resident MiB, while nobody asks for anything."""
+    """Process to percent of one core and resident MiB, without any API calls."""
     pids = {name: pid for name, pid in stage.pids().items() if pid is not None}
     before = {name: _cpu_seconds(pid) for name, pid in pids.items()}
     began = time.monotonic()

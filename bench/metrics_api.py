@@ -1,4 +1,4 @@
-"""The API of metrics over 10,000 OSDs: catalogue, latest values, and lists of what stands out."""
+"""The metrics API with 10,000 OSDs: catalogue, latest values, and top lists."""
 
 from __future__ import annotations
 
@@ -33,10 +33,10 @@ def run(stack: Stack) -> Report:
     cold, _ = stack.api.time_of(path)
     done.set()
     watcher.join()
-    report.rows["list of the slowest, first time, ms"] = round(cold * 1000, 1)
+    report.rows["slowest OSDs, first call, ms"] = round(cold * 1000, 1)
     report.rows["other calls meanwhile"] = Timing.of(others)
     cached = Timing.of([stack.api.time_of(path)[0] for _ in range(CALLS)])
-    report.rows["list of the slowest, kept"] = cached
+    report.rows["slowest OSDs, cached"] = cached
     report.aim("a list over 10,000 OSDs: p50 <= 50 ms", cached.p50 <= 50)
     report.aim("others wait <= 100 ms while it is computed", Timing.of(others).p95 <= 100)
     for name, url in {
@@ -50,7 +50,7 @@ def run(stack: Stack) -> Report:
 
 
 def _fill(stack: Stack, osds: list[int]) -> int:
-    """The files that carbon would have written, with values up to now; how many."""
+    """Write the whisper files that carbon would have; returns their number."""
     root = Path(stack.server.directory / "graphite" / "whisper")
     step = METRICS_INTERVAL
     last = int(time.time()) // step * step
@@ -62,14 +62,14 @@ def _fill(stack: Stack, osds: list[int]) -> int:
             if not path.exists():
                 whisper.create(str(path), [(step, 360)], sparse=True)
             points = [(last - step * back, random.random()) for back in range(POINTS)]
-            # Some minutes ahead: the whole run shall find them fresh.
+            # Some minutes ahead, so that they stay fresh for the whole run.
             points += [(last + step * ahead, random.random()) for ahead in range(1, POINTS)]
             whisper.update_many(str(path), points, now=last + step * POINTS)
     return len(osds) * len(SERIES)
 
 
 def _others(stack: Stack, took: list[float], done: threading.Event) -> None:
-    """What a second browser feels."""
+    """The latency that a second client sees."""
     api = stack.another_api()
     while not done.is_set():
         took.append(api.time_of(f"cluster/{stack.fsid}")[0])

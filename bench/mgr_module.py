@@ -1,4 +1,4 @@
-"""The module in ceph-mgr: how soon a change is at a client by it alone, and whether it grows."""
+"""The mgr module: event latency without the agent, and whether it leaks memory."""
 
 from __future__ import annotations
 
@@ -17,16 +17,16 @@ from .stack import Stack
 TRIES = 30
 CALLS, AT_ONCE = 100_000, 1000
 NOISE = 2.0
-"""MB by which two runs of the same differ."""
+"""MB by which two identical runs differ."""
 CALLER = """
 from mgr_module import MgrModule
 
 class Module(MgrModule):
-    COMMANDS = [{"cmd": "caller name=whom,type=CephString name=times,type=CephInt", "desc": "", "perm": "r"}]
+    COMMANDS = [{"cmd": "caller name=target,type=CephString name=times,type=CephInt", "desc": "", "perm": "r"}]
 
     def handle_command(self, inbuf, cmd):
         for _ in range(cmd["times"]):
-            if cmd["whom"] == "calamari":
+            if cmd["target"] == "calamari":
                 assert self.remote("calamari", "get_hosts").result
                 self.remote("calamari", "notify", "health", "")
             else:
@@ -38,11 +38,11 @@ class Module(MgrModule):
 
 
 def run(stack: Stack) -> Report:
-    report = Report("mgr_module", "Calamari's module in ceph-mgr")
-    place = stack.cluster.directory / "mgr_modules/caller"
-    place.mkdir()
-    (place / "__init__.py").write_text("from .module import Module\n")
-    (place / "module.py").write_text(CALLER)
+    report = Report("mgr_module", "Calamari's mgr module")
+    path = stack.cluster.directory / "mgr_modules/caller"
+    path.mkdir()
+    (path / "__init__.py").write_text("from .module import Module\n")
+    (path / "module.py").write_text(CALLER)
     stack.ceph("mgr", "module", "enable", "caller", "--force")
     time.sleep(15)
     watch, without = _latency(stack), _growth(stack, "nobody")
@@ -57,8 +57,8 @@ def run(stack: Stack) -> Report:
     grown = _growth(stack, "calamari")
     report.rows["after the monitor's reply, by the agent's watch"] = watch
     report.rows["after the monitor's reply, by the module alone"] = module
-    report.rows["MB that the manager grows by 100,000 calls and notifications"] = grown
-    report.rows["the same to a module of Ceph's, without ours"] = without
+    report.rows["mgr growth over 100,000 calls and notifications, MB"] = grown
+    report.rows["the same with Ceph's status module, without ours"] = without
     report.aim("p50 <= 100 ms", module.p50 <= 100)
     report.aim("no more growth than without it", grown <= without + NOISE)
     return report
@@ -74,18 +74,18 @@ def _latency(stack: Stack) -> Timing:
             browser.drain()
             command("osd in" if in_ else "osd out", ids=["0"])
             replied = time.perf_counter()
-            got = browser.wait_for(lambda line, wanted=in_: shows(line, wanted), 15)
+            got = browser.wait_for(lambda line, in_=in_: shows(line, in_), 15)
             seconds.append(15.0 if got is None else got - replied)
             time.sleep(1)
     return Timing.of(seconds)
 
 
-def _growth(stack: Stack, whom: str) -> float:
-    """After a tenth as many, in which buffers fill."""
-    manager, sizes = psutil.Process(stack.cluster.pids()["mgr.x"]), []
+def _growth(stack: Stack, target: str) -> float:
+    """RSS growth in MB, after a warm-up of a tenth as many calls."""
+    mgr, sizes = psutil.Process(stack.cluster.pids()["mgr.x"]), []
     with stack.cluster.commands() as command:
         for calls in (CALLS // 10, CALLS):
             for _ in range(calls // AT_ONCE):
-                command.mgr("caller", whom=whom, times=AT_ONCE)
-            sizes.append(manager.memory_info().rss)
+                command.mgr("caller", target=target, times=AT_ONCE)
+            sizes.append(mgr.memory_info().rss)
     return round((sizes[1] - sizes[0]) / 1e6, 1)

@@ -1,4 +1,4 @@
-"""One OSD of 10,000 is marked out or in: what the agent and cthulhu compute for it."""
+"""One OSD of 10,000 is marked out or in: the CPU time of the agent and cthulhu."""
 
 from __future__ import annotations
 
@@ -6,18 +6,18 @@ import time
 
 from calamari_demo.salt_cluster import minion_name
 
-from . import spent
+from . import usage
 from .report import Report
 from .stack import Stack
 
 CHANGES = 8
 PAUSE = 12.0
-"""Seconds for each: a map is stored every ten."""
-MOST_SECONDS = 0.5
+"""Seconds per change: a map is stored every ten."""
+MAX_SECONDS = 0.5
 
 
 def run(stack: Stack) -> Report:
-    """What an idle time of the same length costs is taken off."""
+    """The CPU time of an idle period of the same length is subtracted."""
     report = Report("osd_change", "one OSD of 10,000 changes: CPU seconds for it")
     host = stack.cluster.hosts[0]  # the monitor's
     salt = stack.server.directory / "salt"
@@ -29,7 +29,7 @@ def run(stack: Stack) -> Report:
     }
 
     def used() -> dict[str, float]:
-        return {who: spent.cpu_seconds(*where) for who, where in names.items()}
+        return {who: usage.cpu_seconds(*where) for who, where in names.items()}
 
     time.sleep(2 * PAUSE)
     start = used()
@@ -45,12 +45,12 @@ def run(stack: Stack) -> Report:
     costs = {who: (end[who] - idle[who] - 2 * (idle[who] - start[who])) / CHANGES for who in names}
     for who, seconds in costs.items():
         report.rows[f"{who}, s"] = round(seconds, 3)
-        report.rows[f"{who} when nothing changes, % of one core"] = round(
+        report.rows[f"{who} idle, % of one core"] = round(
             (idle[who] - start[who]) / (CHANGES / 2 * PAUSE) * 100, 1
         )
     both = costs["agent"] + costs["cthulhu"]
     report.rows["agent and cthulhu together, s"] = round(both, 3)
-    report.aim(f"agent and cthulhu together <= {MOST_SECONDS:g} s", both <= MOST_SECONDS)
+    report.aim(f"agent and cthulhu together <= {MAX_SECONDS:g} s", both <= MAX_SECONDS)
     return report
 
 
@@ -58,5 +58,5 @@ def _wait_until_shown(stack: Stack, osd: int, in_: bool) -> None:
     deadline = time.monotonic() + PAUSE
     while stack.api.get(f"cluster/{stack.fsid}/osd/{osd}")["in"] is not in_:
         if time.monotonic() > deadline:
-            raise RuntimeError(f"osd.{osd} was not shown as it is within {PAUSE:g} s")
+            raise RuntimeError(f"The API did not show the change of osd.{osd} within {PAUSE:g} s")
         time.sleep(0.2)

@@ -1,4 +1,4 @@
-"""Figures, how they are summed up, printed and kept."""
+"""Results: summarized, printed and saved."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is measured: a whole Calamari on a real cluster, started for this run and ended after it."""
+"""The system under test: a whole Calamari on a real cluster, started and stopped for one run."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-from calamari_demo import mon_commands, ports, processes, reaper
+from calamari_demo import ports, processes, reaper
 from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.salt_cluster import SaltCluster
 from calamari_demo.server import ADMIN, CalamariServer
@@ -42,23 +42,13 @@ class Stack:
         command = ["ceph", "-c", str(self.ceph_conf), *words]
         return subprocess.run(command, check=True, capture_output=True, text=True).stdout
 
-    def pool_is_active(self, name: str, pg_num: int) -> bool:
-        """Are all placement groups of the pool active? Asked over librados."""
-        with mon_commands.connect(self.ceph_conf) as command:
-            pools = {pool["poolname"]: pool["poolnum"] for pool in command("osd lspools")}
-            brief = command.mgr("pg dump", dumpcontents=["pgs_brief"])
-        stats = brief["pg_stats"] if isinstance(brief, dict) else brief
-        prefix = f"{pools.get(name)}."
-        states = [pg["state"] for pg in stats if pg["pgid"].startswith(prefix)]
-        return len(states) >= pg_num and all("active" in state.split("+") for state in states)
-
 
 @contextmanager
 def scratch() -> Iterator[tuple[Path, int]]:
-    """A short-named directory and the first of a band of free ports; what runs there is ended."""
+    """A directory with a short path, and the base of a free port range; kills its processes."""
     directory = Path(tempfile.mkdtemp(prefix="cal-bench-", dir="/tmp"))
     guard = reaper.guard(directory)
-    # Playwright and Lighthouse start browsers of their own: those inherit what the guard looks for.
+    # Playwright and Lighthouse start their own browsers, which inherit the marks for the reaper.
     marks = processes.marks(directory, "bench")
     os.environ.update(marks)
     band = ports.claim_band(PORTS)

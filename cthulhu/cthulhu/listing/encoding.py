@@ -1,4 +1,4 @@
-"""Lists as JSON, piece by piece where they are long."""
+"""JSON encoding of lists, in chunks when they are long."""
 
 from __future__ import annotations
 
@@ -12,21 +12,21 @@ from ..breathing import BIG, Breath
 
 
 def encode(value: Any) -> bytes:
-    """The JSON of a value; while that of a long list is made, others have their turn."""
+    """The JSON of a value; yields to other greenlets while it encodes a long list."""
     if not isinstance(value, list) or len(value) <= BIG:
         return msgspec.json.encode(value)
-    return b"[" + b",".join(_pieces(value)) + b"]"
+    return b"[" + b",".join(_chunks(value)) + b"]"
 
 
 def etag_of(body: bytes) -> str:
-    """An entity tag made of the content: equal bodies have equal tags, also after a restart."""
+    """A hash of the content: equal bodies have equal tags, also after a restart."""
     return f'"{hashlib.blake2b(body, digest_size=12).hexdigest()}"'
 
 
-def _pieces(rows: Sequence[Any]) -> list[bytes]:
+def _chunks(rows: Sequence[Any]) -> list[bytes]:
     pause = Breath()
-    pieces = []
+    chunks = []
     for start in range(0, len(rows), BIG):
-        pieces.append(msgspec.json.encode(rows[start : start + BIG])[1:-1])
+        chunks.append(msgspec.json.encode(rows[start : start + BIG])[1:-1])
         pause()
-    return pieces
+    return chunks

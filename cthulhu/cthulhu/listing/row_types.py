@@ -16,7 +16,7 @@ import msgspec
 from .words import Path
 
 SCALARS = ("bool", "int", "float", "str")
-MAX_REMEMBERED = 500
+MAX_CACHED = 500
 
 
 @dataclass(frozen=True)
@@ -34,14 +34,14 @@ class FieldType:
 
 
 class UnknownField(Exception):
-    """The rows have no such field; the text names it."""
+    """The rows have no such field; the message is its path."""
 
 
 def field_of(row_type: type, path: Path) -> FieldType:
     """Raises UnknownField."""
     found = _fields(row_type).get(path)
     if found is None:
-        if len(_fields(row_type)) > MAX_REMEMBERED:
+        if len(_fields(row_type)) > MAX_CACHED:
             _fields(row_type).clear()
         found = _fields(row_type)[path] = _field_of(row_type, path)
     return found
@@ -49,7 +49,7 @@ def field_of(row_type: type, path: Path) -> FieldType:
 
 @cache
 def _fields(row_type: type) -> dict[Path, FieldType]:
-    """Paths that were asked for before; those into dicts are the caller's choice, so no @cache."""
+    """Cache of resolved paths. Clients choose the paths into dicts, so it must be bounded."""
     return {}
 
 
@@ -58,7 +58,7 @@ def _field_of(row_type: type, path: Path) -> FieldType:
     many = nullable = False
     steps: list[Callable[[Any], Any]] = []
     for number, name in enumerate(path):
-        annotation, several, null = _bare(annotation)
+        annotation, several, null = _unwrap(annotation)
         if several:
             many = True
             steps.append(_each)
@@ -77,7 +77,7 @@ def _field_of(row_type: type, path: Path) -> FieldType:
             annotation = Any
         else:
             raise UnknownField(".".join(path[: number + 1]))
-    annotation, several, null = _bare(annotation)
+    annotation, several, null = _unwrap(annotation)
     if several:
         many = True
         steps.append(_each)
@@ -88,7 +88,7 @@ def _is_struct(annotation: Any) -> bool:
     return isinstance(annotation, type) and issubclass(annotation, msgspec.Struct)
 
 
-def _bare(annotation: Any) -> tuple[Any, bool, bool]:
+def _unwrap(annotation: Any) -> tuple[Any, bool, bool]:
     """The type without `| None` and without the list around it: (type, was a list, had None)."""
     nullable = False
     origin = typing.get_origin(annotation)
@@ -136,7 +136,7 @@ def _item(name: str) -> Callable[[Any], Any]:
 
 
 def _each(value: Any) -> Any:
-    raise AssertionError("stands for the elements of a list in a chain of steps")
+    raise AssertionError("a marker for the elements of a list in a chain of steps")
 
 
 def _chain(steps: list[Callable[[Any], Any]], many: bool) -> Callable[[Any], Any]:

@@ -1,4 +1,4 @@
-"""Carries out a Listing on rows that are in memory, without holding up other greenlets."""
+"""Applies a Listing to rows in memory, without blocking other greenlets."""
 
 from __future__ import annotations
 
@@ -18,21 +18,21 @@ CHUNK = 100
 COMPARISONS = {"lt": operator.lt, "lte": operator.le, "gt": operator.gt, "gte": operator.ge}
 
 Orders = dict[str, Sequence[Any]]
-"""Rows that do not change any more, in the orders that were asked for last."""
+"""Cache of immutable rows in the most recently requested sort orders."""
 Predicate = Callable[[Any], bool]
 
 
 @runtime_checkable
 class Placed(Protocol):
-    """Rows that are fetched when they are read, and know where one is without fetching any."""
+    """Lazily fetched rows that can tell a row's position without fetching."""
 
     def place_of(self, identifier: Any) -> int:
-        """Number of rows before the one with this id. Raises TypeError for what is no id."""
+        """Number of rows before the one with this id. Raises TypeError for an invalid id."""
         ...
 
 
 class InMemory(Protocol):
-    """Rows that were fetched, all of them, and the orders in which they were asked for."""
+    """All rows, fetched, and their cached sort orders."""
 
     @property
     def rows(self) -> Sequence[Any]: ...
@@ -42,7 +42,7 @@ class InMemory(Protocol):
 
 @runtime_checkable
 class Scanned(Protocol):
-    """Rows that are fetched when they are read, and may be kept for those who need all of them."""
+    """Lazily fetched rows that can also be fetched whole and cached."""
 
     def scan(self) -> InMemory: ...
 
@@ -57,7 +57,7 @@ def query_rows(
     """A list, or `{"count", "results"}` for a page, with `next` and `previous` for a cursor's.
 
     `row_type` is the Struct of the rows; None, or no rows: nothing is known about their fields.
-    Raises Invalid for fields that the rows have not, and for values of another type.
+    Raises Invalid for unknown fields and for values of the wrong type.
     """
     if row_type is None and rows:
         row_type = type(rows[0])
@@ -83,7 +83,7 @@ def query_rows(
 
 
 def chosen(listing: Listing, rows: Sequence[Any]) -> Any:
-    """The rows with the fields that the listing names. Raises Invalid for one that is none."""
+    """The rows with only the listing's fields. Raises Invalid for an unknown field."""
     if not listing.fields or not rows:
         return rows
     _check_fields(listing, type(rows[0]))
@@ -105,11 +105,11 @@ def _check_fields(listing: Listing, row_type: type | None) -> None:
             _field(row_type, path, "fields")
 
 
-def _field(row_type: type, path: Path, word: str) -> FieldType:
+def _field(row_type: type, path: Path, parameter: str) -> FieldType:
     try:
         return field_of(row_type, path)
     except UnknownField as error:
-        raise Invalid(f"There is no field {error}", field=word) from None
+        raise Invalid(f"There is no field {error}", field=parameter) from None
 
 
 # Filtering
@@ -161,18 +161,18 @@ def _text_test(condition: Filter, field: FieldType) -> Predicate:
 
 def _order_test(compare: Callable[[Any, Any], bool], limit: Any) -> Predicate:
     def test(value: Any) -> bool:
-        other = _like(value, limit)
+        other = _coerce(value, limit)
         return value is not None and other is not None and compare(value, other)
 
     return test
 
 
 class _Unparsed(str):
-    """What a value of no fixed type is compared with: taken as whatever the value is."""
+    """An operand for an untyped field: it is converted to the type of each value."""
 
 
-def _like(value: Any, operand: Any) -> Any:
-    """`operand` as the type of `value`; None when it cannot be that."""
+def _coerce(value: Any, operand: Any) -> Any:
+    """`operand` as the type of `value`; None if it does not convert."""
     if not isinstance(operand, _Unparsed):
         return operand
     if isinstance(value, bool):
@@ -188,11 +188,11 @@ def _like(value: Any, operand: Any) -> Any:
 def _same(operand: Any, value: Any) -> bool:
     if value is None or operand is None:
         return value is operand
-    return bool(value == _like(value, operand))
+    return bool(value == _coerce(value, operand))
 
 
 def _value(text: str, name: str, field: FieldType) -> Any:
-    """The text as the field's type; `null` is None where the field can be that."""
+    """The text as the field's type; `null` is None for a nullable field."""
     if text == "null" and field.nullable:
         return None
     match field.kind:
@@ -248,7 +248,7 @@ def _sort_key(order: Order, row_type: type | None) -> Callable[[Any], Any]:
 def _sorted(rows: Sequence[Any], key: Callable[[Any], Any], descending: bool) -> list[Any]:
     """Stable. The keys are bare values, which the interpreter compares fastest."""
     if not isinstance(rows, list):
-        rows = list(breathing(rows))  # one that fetches its rows finds them slowly one by one
+        rows = list(breathing(rows))  # indexing lazily fetched rows is slow
     keys = [key(row) for row in breathing(rows)]
     there = [number for number, value in enumerate(keys) if value is not None]
     try:
@@ -274,7 +274,7 @@ def _around_cursor(
 
     start, end = 0, listing.limit
     if listing.cursor is not None:
-        place = _place(listing.cursor, rows, key_of, listing.sort)
+        place = _position(listing.cursor, rows, key_of, listing.sort)
         start, end = place, place + listing.limit
         if listing.cursor.backwards:
             start, end = max(0, place - listing.limit), place
@@ -288,13 +288,13 @@ def _around_cursor(
     return {"count": len(rows), "next": after, "previous": before, "results": page}
 
 
-def _place(
+def _position(
     cursor: Cursor,
     rows: Sequence[Any],
     key_of: Callable[[Any], tuple[Any, ...]],
     sort: Sequence[Order],
 ) -> int:
-    """Number of rows that come before the place; the row of the key itself need not exist."""
+    """Number of rows that come before the cursor; the row of the key itself need not exist."""
     if len(cursor.key) != len(sort) + 1:
         raise Invalid("cursor is not one that this list gave out", field="cursor")
     low, high = 0, len(rows)

@@ -1,7 +1,7 @@
-"""The words of a list's query string, parsed: what to keep, in which order, which page.
+"""Parses the query parameters of a list: filters, sort order, fields and page.
 
 On the RPC a filter is always `<field>__<operator>=<value>`, so that it can never be taken for a
-parameter that a resource understands by itself (such as `pool` of the OSDs).
+parameter that a resource handles itself (such as `pool` of the OSDs).
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ class Order:
 
 @dataclass(frozen=True)
 class Cursor:
-    """A place between two rows: just after, or (`backwards`) just before the row of this key."""
+    """A position between two rows: just after, or (`backwards`) just before the row of this key."""
 
     order: str
     key: tuple[Any, ...]
@@ -59,7 +59,7 @@ class Cursor:
 
 @dataclass(frozen=True)
 class Listing:
-    """What a query asks of a list. `page` and `limit` exclude each other."""
+    """A parsed list query. `page` and `limit` exclude each other."""
 
     filters: tuple[Filter, ...] = ()
     sort: tuple[Order, ...] = ()
@@ -97,9 +97,9 @@ def finite(text: str, name: str) -> float:
 
 
 def parse(query: dict[str, list[str]]) -> Listing | None:
-    """None when the query has none of these words. Raises Invalid, naming the parameter."""
+    """None when the query has no list parameter. Raises Invalid, naming the parameter."""
     filters = tuple(_filters(query))
-    if not filters and not any(word in query for word in LIST_WORDS):
+    if not filters and not any(param in query for param in LIST_WORDS):
         return None
     sort = tuple(
         Order(_path("sort", name.removeprefix("-")), name.startswith("-"))
@@ -111,9 +111,9 @@ def parse(query: dict[str, list[str]]) -> Listing | None:
     fields = tuple(dict.fromkeys(_path("fields", name) for name in _names(query, "fields")))
     page = limit = cursor = None
     if "limit" in query or "cursor" in query:
-        for word in ("page", "page_size"):
-            if word in query:
-                raise Invalid(f"{word} does not go together with limit and cursor", field=word)
+        for param in ("page", "page_size"):
+            if param in query:
+                raise Invalid(f"{param} cannot be combined with limit or cursor", field=param)
         limit = min(_positive(query, "limit", DEFAULT_LIMIT), MAX_LIMIT)
         cursor = _cursor(query["cursor"][-1]) if "cursor" in query else None
     elif "page" in query or "page_size" in query:
@@ -129,8 +129,8 @@ def parse(query: dict[str, list[str]]) -> Listing | None:
 
 def between(query: dict[str, list[str]], field: str) -> dict[str, list[str]]:
     """The query with `since` (inclusive) and `until` (exclusive) as filters of a time."""
-    words = {"since": f"{field}__gte", "until": f"{field}__lt"}
-    return {words.get(name, name): texts for name, texts in query.items()}
+    filters = {"since": f"{field}__gte", "until": f"{field}__lt"}
+    return {filters.get(name, name): texts for name, texts in query.items()}
 
 
 def _filters(query: dict[str, list[str]]) -> Iterable[Filter]:
@@ -139,7 +139,7 @@ def _filters(query: dict[str, list[str]]) -> Iterable[Filter]:
         field, _, operator = plain.rpartition("__")
         if not field or operator not in LIST_OPERATORS:
             continue
-        # The REST API's `up=true` comes as `up__eq=true`: the client shall read its own word.
+        # The REST API's `up=true` comes as `up__eq=true`: errors use the name the client sent.
         name = field if operator == "eq" else name
         path = _path(name, field)
         if operator != "in":
@@ -150,19 +150,19 @@ def _filters(query: dict[str, list[str]]) -> Iterable[Filter]:
             yield from (Filter(name, path, operator, tuple(text.split(","))) for text in texts)
 
 
-def _names(query: dict[str, list[str]], word: str) -> list[str]:
-    """The comma-separated names of a word; an empty one is the same as none."""
-    text = ",".join(query.get(word, []))
+def _names(query: dict[str, list[str]], param: str) -> list[str]:
+    """The comma-separated names in a parameter; an empty parameter is the same as none."""
+    text = ",".join(query.get(param, []))
     names = [name.strip() for name in text.split(",")] if text else []
     if len(names) > MAX_NAMES:
-        raise Invalid(f"{word} names more than {MAX_NAMES} fields", field=word)
+        raise Invalid(f"{param} names more than {MAX_NAMES} fields", field=param)
     return names
 
 
-def _path(word: str, text: str) -> Path:
+def _path(param: str, text: str) -> Path:
     path = tuple(text.split("."))
     if not all(path) or len(path) > 5:
-        raise Invalid(f"{text!r:.80} is not the name of a field", field=word)
+        raise Invalid(f"{text!r:.80} is not the name of a field", field=param)
     return path
 
 

@@ -1,4 +1,4 @@
-"""A long list is encoded piece by piece, to the same bytes."""
+"""A long list is encoded in chunks, to the same bytes."""
 
 from __future__ import annotations
 
@@ -16,17 +16,17 @@ class Row(msgspec.Struct):
 
 
 @pytest.mark.parametrize("size", [0, 1, 999, 1000, 1001, 2000, 2001, 12_345])
-def test_the_bytes_are_those_of_one_go(size: int) -> None:
+def test_chunked_encoding_gives_the_same_bytes(size: int) -> None:
     rows = [Row(number, f'"{number}", [') for number in range(size)]
     assert encode(rows) == msgspec.json.encode(rows)
 
 
 @pytest.mark.parametrize("value", [None, {"count": 1}, Row(1, "a"), "text", (1, 2)])
-def test_what_is_no_list_is_encoded_as_it_is(value: object) -> None:
+def test_other_values_are_encoded_whole(value: object) -> None:
     assert encode(value) == msgspec.json.encode(value)
 
 
-def test_others_have_their_turn_meanwhile(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_encoding_yields_to_other_greenlets(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(breathing, "BUDGET", 0.0)
     turns = 0
 
@@ -42,5 +42,5 @@ def test_others_have_their_turn_meanwhile(monkeypatch: pytest.MonkeyPatch) -> No
     assert turns > 3
 
 
-def test_a_tag_is_that_of_the_content() -> None:
+def test_the_etag_follows_the_content() -> None:
     assert etag_of(b"[1]") == etag_of(b"[1]") != etag_of(b"[2]")

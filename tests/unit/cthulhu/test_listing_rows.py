@@ -45,20 +45,20 @@ ROWS = [
 ]
 
 
-def ask(rows: list[Row] = ROWS, **words: str | list[str]) -> Any:
-    query = {name: [text] if isinstance(text, str) else text for name, text in words.items()}
-    listing = parse(query)
+def query(rows: list[Row] = ROWS, **params: str | list[str]) -> Any:
+    parsed = {name: [text] if isinstance(text, str) else text for name, text in params.items()}
+    listing = parse(parsed)
     assert listing is not None
     return msgspec.to_builtins(query_rows(listing, rows, lambda row: row.id, Row))
 
 
-def ids(rows: list[Row] = ROWS, **words: Any) -> list[int]:
-    answer = ask(rows, **words)
+def ids(rows: list[Row] = ROWS, **params: Any) -> list[int]:
+    answer = query(rows, **params)
     return [row["id"] for row in (answer["results"] if isinstance(answer, dict) else answer)]
 
 
 @pytest.mark.parametrize(
-    ("word", "text", "expected"),
+    ("param", "text", "expected"),
     [
         ("up__eq", "false", [1]),
         ("up__eq", "1", [0, 2, 3]),
@@ -90,8 +90,8 @@ def ids(rows: list[Row] = ROWS, **words: Any) -> list[int]:
         ("anything__lt", "8", [2]),
     ],
 )
-def test_a_filter_keeps_the_rows_that_are_so(word: str, text: str, expected: list[int]) -> None:
-    assert ids(**{word: text}) == expected
+def test_a_filter_keeps_the_matching_rows(param: str, text: str, expected: list[int]) -> None:
+    assert ids(**{param: text}) == expected
 
 
 def test_several_ids_can_be_given_as_the_original_takes_them() -> None:
@@ -120,17 +120,17 @@ def test_a_sort_puts_null_last_and_ties_by_id(sort: str, expected: list[int]) ->
     assert ids(list(reversed(ROWS)), sort=sort) == expected
 
 
-def test_only_the_fields_that_were_asked_for_come() -> None:
-    assert ask(fields="in,agent.state,services.type", id__eq="0") == [
+def test_only_the_requested_fields_are_returned() -> None:
+    assert query(fields="in,agent.state,services.type", id__eq="0") == [
         {"in": True, "agent": {"state": "ok"}, "services": [{"type": "osd"}]}
     ]
-    assert ask(fields="agent,agent.state", id__eq="0") == [
+    assert query(fields="agent,agent.state", id__eq="0") == [
         {"agent": {"state": "ok", "period": None}}
     ]
 
 
 @pytest.mark.parametrize(
-    ("words", "field"),
+    ("params", "field"),
     [
         ({"nosuch__eq": "1"}, "nosuch"),
         ({"agent.nosuch__eq": "1"}, "agent.nosuch"),
@@ -166,24 +166,24 @@ def test_only_the_fields_that_were_asked_for_come() -> None:
     ],
 )
 @pytest.mark.parametrize("rows", [ROWS, []], ids=["rows", "no rows"])
-def test_what_makes_no_sense_is_refused_with_its_parameter(
-    words: dict[str, str], field: str, rows: list[Row]
+def test_an_invalid_query_is_rejected_and_the_parameter_named(
+    params: dict[str, str], field: str, rows: list[Row]
 ) -> None:
     with pytest.raises(Invalid) as caught:
-        ask(rows, **words)
+        query(rows, **params)
     assert caught.value.field == field
 
 
 def test_values_without_a_common_order_cannot_be_sorted() -> None:
     with pytest.raises(Invalid) as caught:
-        ask(sort="anything")
+        query(sort="anything")
     assert caught.value.field == "sort"
 
 
 def test_a_numbered_page_says_how_many_there_are() -> None:
-    assert ask(page="2", page_size="3", fields="id") == {"count": 4, "results": [{"id": 3}]}
-    assert ask([], page="1") == {"count": 0, "results": []}
-    assert ask(up__eq="true", page="1", page_size="1", fields="id") == {
+    assert query(page="2", page_size="3", fields="id") == {"count": 4, "results": [{"id": 3}]}
+    assert query([], page="1") == {"count": 0, "results": []}
+    assert query(up__eq="true", page="1", page_size="1", fields="id") == {
         "count": 3,
         "results": [{"id": 0}],
     }
@@ -192,11 +192,11 @@ def test_a_numbered_page_says_how_many_there_are() -> None:
 @pytest.mark.parametrize("sort", ["", "weight", "-weight", "name", "-name", "up,-weight"])
 @pytest.mark.parametrize("limit", [1, 2, 3, 4, 5])
 def test_cursors_lead_through_all_rows_and_back(sort: str, limit: int) -> None:
-    words = {"limit": str(limit)} | ({"sort": sort} if sort else {})
+    params = {"limit": str(limit)} | ({"sort": sort} if sort else {})
     whole = ids(sort=sort or "id")
     seen, pages, cursor = [], [], {}
     while True:
-        page = ask(**words, **cursor)
+        page = query(**params, **cursor)
         assert page["count"] == 4
         pages.append([row["id"] for row in page["results"]])
         seen += pages[-1]
@@ -205,22 +205,22 @@ def test_cursors_lead_through_all_rows_and_back(sort: str, limit: int) -> None:
         cursor = {"cursor": page["next"]}
     assert seen == whole
     for expected in reversed(pages[:-1]):
-        page = ask(**words, cursor=page["previous"])
+        page = query(**params, cursor=page["previous"])
         assert [row["id"] for row in page["results"]] == expected
     assert page["previous"] is None
 
 
 def test_a_cursor_stays_right_when_rows_come_and_go() -> None:
-    page = ask(limit="2", sort="-weight")  # 1 and 3
+    page = query(limit="2", sort="-weight")  # 1 and 3
     assert [row["id"] for row in page["results"]] == [1, 3]
     changed = [Row(9, weight=0.9), ROWS[0], ROWS[1], ROWS[2], Row(8, weight=0.3)]  # 3 is gone
     assert ids(changed, limit="9", sort="-weight", cursor=page["next"]) == [0, 8, 2]
 
 
 def test_a_cursor_of_another_order_is_refused() -> None:
-    cursor = ask(limit="2", sort="weight")["next"]
+    cursor = query(limit="2", sort="weight")["next"]
     with pytest.raises(Invalid, match="another sort"):
-        ask(limit="2", sort="-weight", cursor=cursor)
+        query(limit="2", sort="-weight", cursor=cursor)
 
 
 def test_rows_that_have_been_sorted_once_are_not_sorted_again() -> None:
@@ -235,7 +235,7 @@ def test_rows_that_have_been_sorted_once_are_not_sorted_again() -> None:
     assert query_rows(listing, ROWS, never, Row, orders) == first
 
 
-def test_a_big_list_does_not_hold_up_other_greenlets() -> None:
+def test_a_big_list_does_not_block_other_greenlets() -> None:
     rows = [Row(n, f"name-{n * 7919 % 30_011}", weight=n / 30_000) for n in range(30_000)]
     gaps: list[float] = []
 
@@ -250,7 +250,7 @@ def test_a_big_list_does_not_hold_up_other_greenlets() -> None:
     watcher = gevent.spawn(watch)
     gevent.sleep(0)
     start = time.thread_time()
-    ask(rows, sort="name", name__contains="1", fields="id,name", page="1")
+    query(rows, sort="name", name__contains="1", fields="id,name", page="1")
     busy = time.thread_time() - start
     watcher.kill()
     # Of the time it takes, no more than a part is in one piece, however slow the machine is.
@@ -258,5 +258,5 @@ def test_a_big_list_does_not_hold_up_other_greenlets() -> None:
     assert max(gaps) < max(0.05, busy / 2)
 
 
-def test_a_query_without_our_words_is_left_to_the_resource() -> None:
+def test_a_query_without_list_parameters_is_left_to_the_resource() -> None:
     assert parse({"pool": ["3"], "defaults": ["1"], "_": ["123"], "format": ["json"]}) is None

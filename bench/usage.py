@@ -1,4 +1,4 @@
-"""What processes of ours compute and hold."""
+"""CPU and memory usage of our processes."""
 
 from __future__ import annotations
 
@@ -10,19 +10,19 @@ from calamari_demo import processes
 
 
 def pids(directory: Path, name: str) -> list[int]:
-    """The processes started as `name` of `directory`, and all that these have forked."""
+    """The processes started as `name` of `directory`, and their descendants."""
     return [process.pid for process in processes.find(directory) if process.name == name]
 
 
 def cpu_seconds(directory: Path, name: str) -> float:
-    """What they have computed, with their children that have ended."""
+    """Their CPU time, including that of children that have exited."""
     return sum(map(processes.cpu_seconds, pids(directory, name)))
 
 
 def memory(pid: int) -> tuple[float, float]:
     """RSS and PSS in MB; zeros when the process has ended."""
     try:
-        held = psutil.Process(pid).memory_full_info()
+        info = psutil.Process(pid).memory_full_info()
     except psutil.Error:
         return 0.0, 0.0
-    return held.rss / 2**20, held.pss / 2**20
+    return info.rss / 2**20, info.pss / 2**20
