@@ -165,12 +165,7 @@ def run(osds: int = OSDS) -> Report:
         if room < osds * len(COUNTERS):
             osds = max(1, room // len(COUNTERS))
             report.rows["OSDs, reduced for lack of disk space"] = osds
-        try:
-            measure(start_carbon(directory, port), osds, report)
-        finally:
-            processes.end(directory, ["carbon-cache"], timeout=60)
-            # too many files for the timeout of `scratch`
-            shutil.rmtree(directory / "graphite", ignore_errors=True)
+        measure(start_carbon(directory, port), osds, report)
     return report
 
 

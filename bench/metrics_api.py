@@ -11,6 +11,7 @@ import whisper
 
 from calamari_demo.server import METRICS_INTERVAL
 
+from .client import Api
 from .report import Report, Timing
 from .stack import Stack
 
@@ -28,7 +29,9 @@ def run(stack: Stack) -> Report:
     path = LIST.replace("{fsid}", stack.fsid)
     others: list[float] = []
     done = threading.Event()
-    watcher = threading.Thread(target=_others, args=(stack, others, done))
+    second = stack.another_api()
+    second.get(f"cluster/{stack.fsid}")  # logging in takes as long as the list
+    watcher = threading.Thread(target=_others, args=(second, stack.fsid, others, done))
     watcher.start()
     cold, _ = stack.api.time_of(path)
     done.set()
@@ -68,9 +71,8 @@ def _fill(stack: Stack, osds: list[int]) -> int:
     return len(osds) * len(SERIES)
 
 
-def _others(stack: Stack, took: list[float], done: threading.Event) -> None:
+def _others(api: Api, fsid: str, took: list[float], done: threading.Event) -> None:
     """The latency that a second client sees."""
-    api = stack.another_api()
     while not done.is_set():
-        took.append(api.time_of(f"cluster/{stack.fsid}")[0])
+        took.append(api.time_of(f"cluster/{fsid}")[0])
         time.sleep(0.01)

@@ -10,14 +10,19 @@ from . import usage
 from .report import Report
 from .stack import Stack
 
-CHANGES = 8
+CHANGES = 10
 PAUSE = 12.0
 """Seconds per change: a map is stored every ten."""
 MAX_SECONDS = 0.5
 
 
 def run(stack: Stack) -> Report:
-    """The CPU time of an idle period of the same length is subtracted."""
+    """The CPU time of an idle period of the same length is subtracted. Both periods are whole
+    minutes, so that periodic work falls into them equally.
+
+    The mgr requests the missing metadata of each simulated OSD after every new map, so the agent
+    also reads 10,000 audit log lines per change that a real cluster does not write.
+    """
     report = Report("osd_change", "one OSD of 10,000 changes: CPU seconds for it")
     host = stack.cluster.hosts[0]  # the monitor's
     salt = stack.server.directory / "salt"

@@ -58,7 +58,7 @@ def scratch() -> Iterator[tuple[Path, int]]:
         band.release()
         for mark in marks:
             del os.environ[mark]
-        guard.communicate(timeout=60)
+        guard.communicate()  # no timeout: deleting whisper files can take minutes
 
 
 @contextmanager
