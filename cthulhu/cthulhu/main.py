@@ -19,7 +19,7 @@ log = logging.getLogger(__name__)
 
 
 def main() -> int:
-    """Runs until SIGTERM or SIGINT. Returns the exit status; 2 for a start that cannot be."""
+    """Runs until SIGTERM or SIGINT. Returns the exit status: 2 if cthulhu cannot start."""
     try:
         config = Config.load()
     except ConfigError as error:
@@ -36,48 +36,47 @@ def main() -> int:
 
     # These use the models, so Django must be set up first.
     from .manager import Manager
-    from .metrics.housekeeper import Housekeeper
-    from .metrics.own_health import OwnHealth
     from .metrics.sender import Sender
+    from .own_metrics import OwnMetrics
+    from .resource import discover
     from .rpc.discovery import DiscoveryError
-    from .rpc.server import RpcServer
+    from .rpc_server.server import RpcServer
 
     stop = Event()
     for number in (signal.SIGTERM, signal.SIGINT):
         gevent.signal_handler(number, stop.set)
     try:
-        manager = Manager(config)
+        manager = Manager(config, discover(config.resource_path))
         server = RpcServer(config, manager)
         manager.start()
         _freeze()
         server.start()
-        Housekeeper(manager).start()
         health = None
         if config.carbon_line is not None:
             sender = Sender(config.carbon_line)
-            health = OwnHealth(manager, server.times, server.hub_watch.status, sender)
+            health = OwnMetrics(manager, server.times, server.hub_watch.status, sender)
             health.start()
     except (DiscoveryError, OSError) as error:
         log.error("cthulhu cannot start: %s", error)
         return 2
     except DatabaseError as error:
-        log.error("cthulhu cannot start: %s (calamari-ctl initialize prepares a database)", error)
+        log.error("cthulhu cannot start: %s (calamari-ctl initialize creates the database)", error)
         return 2
-    log.info("cthulhu listens on %s", config.rpc_socket)
+    log.info("cthulhu is listening on %s", config.rpc_socket)
     stop.wait()
-    log.info("cthulhu stops")
+    log.info("cthulhu is stopping")
     server.stop()
     if health is not None:
         health.stop()
     for cluster in manager.clusters():
-        cluster.remember()
+        cluster.save()
     manager.eventer.flush(5)
     manager.store.close()
     return 0
 
 
 def _freeze() -> None:
-    """Nothing of what a start leaves behind ever goes. Left to the garbage collector, it would be
-    looked through again and again, 50 ms each time, in which no greenlet has its turn."""
+    """Exclude start-up objects, which are never freed, from garbage collection: scanning them
+    blocks all greenlets for 50 ms each time."""
     gc.collect()
     gc.freeze()

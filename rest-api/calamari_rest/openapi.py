@@ -1,9 +1,9 @@
-"""The OpenAPI schema of the resources follows from their faces."""
+"""Derives the OpenAPI schema from the endpoints."""
 
 from __future__ import annotations
 
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from django.conf import settings
 from drf_spectacular.extensions import OpenApiAuthenticationExtension
@@ -14,50 +14,50 @@ from rest_framework import serializers
 from rest_framework.fields import Field
 
 from .bulk import bulk_serializer
+from .faces import ResourceFace
+from .inputs import Parameter
 from .rows import described
-
-if TYPE_CHECKING:
-    from .faces import ResourceFace
-    from .inputs import Parameter
 
 
 class ProblemSerializer(serializers.Serializer[Any]):
-    """What went wrong (RFC 9457). The names of offending fields are also keys at the top level."""
+    """An error (RFC 9457). The names of invalid fields are also top-level keys."""
 
     type = serializers.CharField()
     title = serializers.CharField()
     status = serializers.IntegerField()
-    code = serializers.CharField(help_text="Stable, for programs")
-    detail = serializers.CharField(help_text="For people")
-    field = serializers.CharField(allow_null=True, help_text="The first offending field")
+    code = serializers.CharField(help_text="Stable, machine-readable error code")
+    detail = serializers.CharField(help_text="Human-readable message")
+    field = serializers.CharField(allow_null=True, help_text="The first invalid field")
     errors = serializers.DictField(  # type: ignore[assignment]
         child=serializers.ListField(child=serializers.CharField()),
         allow_null=True,
-        help_text="Every offending field to its messages",
+        help_text="The messages for each invalid field",
     )
 
 
 class RequestAcceptedSerializer(serializers.Serializer[Any]):
-    """The change has been written down and will be carried out; watch `request/<request_id>`."""
+    """The change is saved and will be applied; follow it at `request/<request_id>`."""
 
     request_id = serializers.UUIDField()
 
 
 class BulkResultSerializer(serializers.Serializer[Any]):
-    id = serializers.JSONField(help_text="As it was given")
-    status = serializers.IntegerField(help_text="What the same call on this one object answers")
+    id = serializers.JSONField(help_text="As submitted")
+    status = serializers.IntegerField(
+        help_text="HTTP status that the call would return for this object alone"
+    )
     request_id = serializers.UUIDField(required=False, help_text="With 202")
     error = ProblemSerializer(required=False, help_text="With 4xx and 5xx")
 
 
 class BulkSummarySerializer(serializers.Serializer[Any]):
-    """What became of each object of a bulk call."""
+    """The outcome for each object of a bulk call."""
 
-    count = serializers.IntegerField(help_text="Objects that were given")
-    accepted = serializers.IntegerField(help_text="Status 2xx: done, or a request was made of it")
-    unchanged = serializers.IntegerField(help_text="Status 304: it is so already")
+    count = serializers.IntegerField(help_text="Objects submitted")
+    accepted = serializers.IntegerField(help_text="Status 2xx: applied, or a request was created")
+    unchanged = serializers.IntegerField(help_text="Status 304: nothing to change")
     failed = serializers.IntegerField(help_text="Status 4xx and 5xx")
-    results = BulkResultSerializer(many=True, help_text="In the order in which they were given")
+    results = BulkResultSerializer(many=True, help_text="In the order submitted")
 
 
 class CommandsSerializer(serializers.Serializer[Any]):
@@ -65,7 +65,7 @@ class CommandsSerializer(serializers.Serializer[Any]):
     more_commands = serializers.ListField(
         child=serializers.CharField(),
         required=False,
-        help_text="Of an OSD: those that the original did not have",
+        help_text="For an OSD: commands that the original Calamari did not have",
     )
 
 
@@ -78,13 +78,13 @@ UNCHANGED = OpenApiResponse(description="Nothing would change; no body")
 NOT_MODIFIED = OpenApiResponse(description="The client's ETag is still current; no body")
 
 IF_NONE_MATCH = OpenApiParameter(
-    "If-None-Match", str, OpenApiParameter.HEADER, description="ETag of what the client has"
+    "If-None-Match", str, OpenApiParameter.HEADER, description="ETag of the client's cached reply"
 )
 IDEMPOTENCY_KEY = OpenApiParameter(
     "Idempotency-Key",
     str,
     OpenApiParameter.HEADER,
-    description="A retry with the same key and body returns the first request",
+    description="A retry with the same idempotency key and body returns the first request",
 )
 
 _TITLES = {
@@ -92,27 +92,27 @@ _TITLES = {
     "retrieve": "Get one",
     "named_view": "Get",
     "create": "Create",
-    "partial_update": "Change",
+    "partial_update": "Update",
     "replace": "Create or replace",
-    "update_singleton": "Change",
+    "update_singleton": "Update",
     "destroy": "Delete",
-    "commands": "Names of all commands",
-    "valid_commands": "Commands that can be applied now",
-    "command_is_valid": "Whether the command can be applied now",
-    "apply": "Apply a command",
-    "bulk_update": "Change several",
-    "bulk_destroy": "Delete several",
+    "commands": "List commands",
+    "valid_commands": "List the commands that are valid now",
+    "command_is_valid": "Check whether a command is valid now",
+    "apply": "Run a command",
+    "bulk_update": "Bulk update",
+    "bulk_destroy": "Bulk delete",
 }
 _READS = ("list", "retrieve", "named_view", "commands", "valid_commands", "command_is_valid")
 
 
-class FaceSchema(AutoSchema):
-    """Reads everything from `view.face` and `view.action`."""
+class EndpointSchema(AutoSchema):
+    """Derived from `view.endpoint` and `view.action`."""
 
     @property
-    def _face(self) -> ResourceFace:
-        face: ResourceFace = self.view.face  # type: ignore[attr-defined]
-        return face
+    def _endpoint(self) -> ResourceFace:
+        endpoint: ResourceFace = self.view.endpoint  # type: ignore[attr-defined]
+        return endpoint
 
     @property
     def _action(self) -> str:
@@ -120,56 +120,55 @@ class FaceSchema(AutoSchema):
         return action
 
     def get_tags(self) -> list[str]:
-        return [self._face.name]
+        return [self._endpoint.name]
 
     @property
     def _tail(self) -> str:
-        """The last word of the path; of a method of its own that ends in an argument, its name."""
+        """The last path segment, or the name of a custom action whose path ends in an argument."""
         tail = self.path.rpartition("/")[2]
         return self._action if self._is_own and tail.startswith("{") else tail
 
     def get_summary(self) -> str:
-        if self._action == "named_view" or self._tail in self._face.posts or self._is_own:
+        if self._action == "named_view" or self._tail in self._endpoint.posts or self._is_own:
             return self._tail.replace("_", " ").capitalize()
         return _TITLES[self._action]
 
     @property
     def _is_own(self) -> bool:
-        """Is this a method of the resource's own ViewSet (`more_routes`)?"""
+        """Whether the action belongs to a custom ViewSet (`more_routes`)."""
         return self._action not in _TITLES
 
     def get_description(self) -> str:  # type: ignore[override]
-        return self._face.help
+        return self._endpoint.help
 
     def get_operation_id(self) -> str:
         scope = ["cluster"] if "{fsid}" in self.path else []
         if "{parent}" in self.path:
             scope = [self.path.split("/")[-3]]
         action = self._action
-        if action == "named_view" or self._tail in self._face.posts or self._is_own:
+        if action == "named_view" or self._tail in self._endpoint.posts or self._is_own:
             action = self._tail
             if self._is_own and "{id}" not in self.path:
                 action = f"list_{action}"
-        return "_".join([*scope, self._face.name, action])
+        return "_".join([*scope, self._endpoint.name, action])
 
     def get_override_parameters(self) -> list[Any]:
         parameters: list[Any] = []
-        if self._action in ("list", "retrieve", "named_view") and not self._face.paginated:
+        if self._action in ("list", "retrieve", "named_view") and not self._endpoint.paginated:
             parameters.append(IF_NONE_MATCH)
         if self._action not in _READS and self.method != "GET":
             parameters.append(IDEMPOTENCY_KEY)
         if self._action == "list":
             parameters += [
                 self._query_parameter(parameter)
-                for parameter in self._face.parameters
+                for parameter in self._endpoint.parameters
                 if not parameter.flag
             ]
-        if self._is_own:
-            told = self._face.detail_query.get(self._action, ())
-            parameters += [self._query_parameter(parameter) for parameter in told]
-        if self._action == "named_view":
-            told = self._face.detail_query.get(self._tail, ())
-            parameters += [self._query_parameter(parameter) for parameter in told]
+        if self._is_own or self._action == "named_view":
+            declared = self._endpoint.detail_query.get(
+                self._action if self._is_own else self._tail, ()
+            )
+            parameters += [self._query_parameter(parameter) for parameter in declared]
         return parameters
 
     def _query_parameter(self, parameter: Parameter) -> OpenApiParameter:
@@ -188,23 +187,21 @@ class FaceSchema(AutoSchema):
 
     def get_request_serializer(self) -> Any:
         if self._action == "create":
-            return self._face.create
+            return self._endpoint.create
         if self._action == "apply":
-            return self._face.arguments.get(self._tail)
+            return self._endpoint.arguments.get(self._tail)
         if self._action in ("partial_update", "update_singleton"):
-            return self._face.update
+            return self._endpoint.update
         if self._action == "replace":
-            return self._face.replace
-        if self._action == "bulk_update" and self._face.update:
-            return bulk_serializer(self._face.name, self._face.id_pattern, self._face.update)(
-                many=True
-            )
+            return self._endpoint.replace
+        if self._action == "bulk_update" and self._endpoint.update:
+            return bulk_serializer(self._endpoint, self._endpoint.update)(many=True)
         if self._action == "bulk_destroy":
-            return bulk_serializer(self._face.name, self._face.id_pattern, None)(many=True)
+            return bulk_serializer(self._endpoint, None)(many=True)
         return None
 
     def _get_request_body(self, direction: Any = "request") -> Any:
-        # The superclass knows of no DELETE with a body.
+        # The superclass does not support DELETE with a body.
         method, self.method = (
             self.method,
             "PATCH" if self._action == "bulk_destroy" else self.method,
@@ -225,30 +222,36 @@ class FaceSchema(AutoSchema):
         return field if isinstance(field, serializers.Serializer) else self._schema_of(field)
 
     def _success(self) -> dict[str, Any]:
-        row = self._face.row
+        row = self._endpoint.row
         accepted = {"202": RequestAcceptedSerializer}
-        told = self._face.replies.get(self._tail) or self._face.replies.get(self._action)
-        if told is not None:
-            return dict(told)
+        declared = self._endpoint.replies.get(self._tail) or self._endpoint.replies.get(
+            self._action
+        )
+        if declared is not None:
+            return dict(declared)
         match self._action:
-            case "list" if self._face.singleton:
+            case "list" if self._endpoint.singleton:
                 return {"200": row, "304": NOT_MODIFIED}
-            case "list" if self._face.paginated:
-                return {"200": page_of(self._face)}
+            case "list" if self._endpoint.paginated:
+                return {"200": page_of(self._endpoint)}
             case "list":
-                return {"200": self._list_or_page(), "304": NOT_MODIFIED}
+                return {"200": list_or_page(self, self._endpoint), "304": NOT_MODIFIED}
             case "retrieve":
                 return {"200": row, "304": NOT_MODIFIED}
             case "named_view":
-                return {"200": self._face.details[self._tail], "304": NOT_MODIFIED}
+                return {"200": self._endpoint.details[self._tail], "304": NOT_MODIFIED}
             case "commands":
                 return {"200": list[str]}
             case "valid_commands":
                 return {"200": serializers.DictField(child=CommandsSerializer())}
             case "command_is_valid":
                 return {"200": CommandValiditySerializer}
-            case "apply" if self._face.posts:
+            case "apply" if self._endpoint.posts and self._endpoint.is_global:
                 return {"200": row}
+            case "destroy" if self._endpoint.is_global or "201" in self._endpoint.replies.get(
+                "create", {}
+            ):
+                return {"204": EMPTY}  # Calamari's own data: no request is needed
             case "create" | "apply":
                 return dict(accepted)
             case "bulk_update" | "bulk_destroy":
@@ -257,33 +260,30 @@ class FaceSchema(AutoSchema):
                 return {**accepted, "204": EMPTY, "304": UNCHANGED}
         return {**accepted, "204": EMPTY}
 
-    def _list_or_page(self) -> dict[str, Any]:
-        """A list, or an object with a page of it for whoever asks for a page."""
-        page = self.resolve_serializer(page_of(self._face), "response")
-        return {"oneOf": [dict(page.schema["properties"]["results"]), page.ref]}
-
     def _is_list_view(self, serializer: Any = None) -> bool:
-        # Lists are told apart by _success(); the superclass would wrap them once more.
+        # _success() handles lists; the superclass would wrap them again.
         return False
 
 
+def list_or_page(schema: AutoSchema, endpoint: ResourceFace) -> dict[str, Any]:
+    page = schema.resolve_serializer(page_of(endpoint), "response")
+    return {"oneOf": [dict(page.schema["properties"]["results"]), page.ref]}
+
+
 @cache
-def page_of(face: ResourceFace) -> Any:
-    title = "".join(part.title() for part in face.name.split("_"))
+def page_of(endpoint: ResourceFace) -> Any:
     return inline_serializer(
-        f"{title}Page",
+        f"{endpoint.title}Page",
         {
             "count": serializers.IntegerField(help_text="Rows on all pages"),
             "next": serializers.URLField(allow_null=True),
             "previous": serializers.URLField(allow_null=True),
-            "results": described(face.listed or face.row, many=True),
+            "results": described(endpoint.listed or endpoint.row, many=True),
         },
     )
 
 
 class AuthenticationScheme(OpenApiAuthenticationExtension):  # type: ignore[no-untyped-call]
-    """The two ways to say who one is."""
-
     target_class = "calamari_rest.authentication.CalamariAuthentication"
     name = ["session", "token"]
 
@@ -293,8 +293,8 @@ class AuthenticationScheme(OpenApiAuthenticationExtension):  # type: ignore[no-u
                 "type": "apiKey",
                 "in": "cookie",
                 "name": settings.SESSION_COOKIE_NAME,
-                "description": "Cookie from auth/login. Writing also needs the header "
-                "X-XSRF-TOKEN with the value of the cookie XSRF-TOKEN.",
+                "description": "Cookie from auth/login. Writes also need the header X-XSRF-TOKEN, set to the "
+                "value of the cookie XSRF-TOKEN.",
             },
             {
                 "type": "apiKey",
@@ -312,12 +312,22 @@ def drop_suffixed(endpoints: list[tuple[str, str, str, Any]], **_: Any) -> list[
 
 def add_problems(result: dict[str, Any], **_: Any) -> dict[str, Any]:
     """POSTPROCESSING_HOOKS: any operation can end with a problem."""
-    # The faces' operations have brought the component into the document.
+    # The endpoints' operations have already registered this component.
     problem = {"$ref": "#/components/schemas/Problem"}
     for item in result["paths"].values():
         for operation in item.values():
             operation["responses"]["default"] = {
-                "description": "A problem",
+                "description": "An error",
                 "content": {"application/json": {"schema": problem}},
             }
     return result
+
+
+def tagged(tag: str) -> AutoSchema:
+    """One class per tag: `extend_schema` instantiates it again without arguments."""
+
+    class Tagged(AutoSchema):
+        def get_tags(self) -> list[str]:
+            return [tag]
+
+    return Tagged()

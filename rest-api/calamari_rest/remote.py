@@ -1,15 +1,20 @@
-"""The web process's one RPC client, and what it says about who is asking."""
+"""The web process's RPC client, and the caller's identity that it passes on."""
 
 from __future__ import annotations
 
 import ipaddress
+from collections import OrderedDict
+from collections.abc import Callable, Hashable
 from functools import cache
+from typing import Any
 
+import msgspec
 from django.conf import settings
 from django.http import HttpRequest
 from rest_framework.request import Request
 
-from cthulhu.rpc.client import RpcClient, Sender
+from cthulhu import wire
+from cthulhu.rpc.client import Reply, RpcClient, Sender
 
 from .problems import ProblemError
 
@@ -21,10 +26,43 @@ def rpc() -> RpcClient:
     return RpcClient(settings.CALAMARI_RPC_SOCKET)
 
 
-def remote_address(request: HttpRequest) -> str:
-    """The client's address. A proxy is believed only when it runs on this host.
+class DecodedReplies:
+    """The latest decoded replies, revalidated by ETag: maps of a large cluster decode slowly."""
 
-    Our nginx configuration overwrites X-Forwarded-For, so its last entry is the proxy's word.
+    def __init__(self, size: int) -> None:
+        self._size = size
+        self.entries: OrderedDict[Hashable, tuple[str, Any]] = OrderedDict()
+
+    def get(
+        self, key: Hashable, fetch: Callable[[str | None], Reply], decode: Callable[[bytes], Any]
+    ) -> Any:
+        etag, cached = self.entries.get(key, (None, None))
+        reply = fetch(etag)
+        if reply.status == 304:
+            return cached
+        found = decode(reply.body)
+        if etag := reply.headers.get(wire.ETAG):
+            self.entries[key] = (etag, found)
+            self.entries.move_to_end(key)
+        while len(self.entries) > self._size:
+            self.entries.popitem(last=False)
+        return found
+
+    def raw_map(self, fsid: str, name: str, kind: Any, caller: Sender) -> Any:
+        """A cluster map decoded as `kind`; None until it has been received."""
+        return self.get(
+            (fsid, name, kind),
+            lambda etag: rpc().get(
+                "sync_object", name, fsid=fsid, caller=caller, if_none_match=etag
+            ),
+            lambda body: msgspec.json.decode(body, type=kind | None),
+        )
+
+
+def remote_address(request: HttpRequest) -> str:
+    """The client's address. Only a proxy on this host is trusted.
+
+    Our nginx configuration overwrites X-Forwarded-For, so its last entry comes from the proxy.
     """
     peer = str(request.META.get("REMOTE_ADDR", ""))
     forwarded = request.META.get("HTTP_X_FORWARDED_FOR", "").rpartition(",")[2].strip()
@@ -38,7 +76,7 @@ def remote_address(request: HttpRequest) -> str:
 
 
 def caller_of(request: Request) -> Sender:
-    """Raises ProblemError for an Idempotency-Key that cannot be one."""
+    """Raises ProblemError for an invalid Idempotency-Key."""
     key = request.headers.get("Idempotency-Key")
     if key is not None and not (
         key.isascii() and key.isprintable() and 0 < len(key) <= MAX_IDEMPOTENCY_KEY
@@ -48,5 +86,5 @@ def caller_of(request: Request) -> Sender:
             "invalid_idempotency_key",
             f"Idempotency-Key must be 1 to {MAX_IDEMPOTENCY_KEY} printable ASCII characters",
         )
-    only_asks = getattr(request, "only_asks", False)
-    return Sender(request.user.get_username(), remote_address(request._request), key, only_asks)
+    dry_run = getattr(request, "dry_run", False)
+    return Sender(request.user.get_username(), remote_address(request._request), key, dry_run)

@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import parse_qsl, unquote, urlsplit
 
-from calamari_rest.faces import all_faces
+from calamari_rest.faces import all_endpoints
 
 FSID = "12345678-90ab-cdef-1234-567890abcdef"
 REQUEST_ID = "34b86742-0000-4000-8000-000000000000"
@@ -155,8 +155,12 @@ class FakeCthulhu:
         if call.method != "GET":
             return Scripted(202, {"request_id": REQUEST_ID})
         tail = call.path.rpartition("/")[2]
-        faces = {face.name: face for face in all_faces()}
-        if tail in faces and not faces[tail].singleton and "defaults" not in dict(call.query):
+        endpoints = {endpoint.name: endpoint for endpoint in all_endpoints()}
+        if (
+            tail in endpoints
+            and not endpoints[tail].singleton
+            and "defaults" not in dict(call.query)
+        ):
             paged = {"page", "limit", "cursor"} & {name for name, _ in call.query}
             return Scripted(200, {"count": 0, "results": []} if paged else [], dict(FRESH))
         if tail == "command":

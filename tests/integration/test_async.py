@@ -107,7 +107,7 @@ def test_a_command_that_fails_fails_with_its_last_words(calamari: Calamari) -> N
 def test_it_is_ended_when_its_time_is_over(calamari: Calamari, image: str) -> None:
     words = ["rbd", "bench", "--io-type", "write", "--io-size", "512", "--io-total", "100G", image]
     row = calamari.wait_for_request(start(calamari, *words, timeout=3))
-    assert (row["phase"], row["error_message"]) == ("failed", "It did not end within 3 s")
+    assert (row["phase"], row["error_message"]) == ("failed", "Timed out after 3 s")
     assert programs() == []
 
 
@@ -188,7 +188,7 @@ def test_a_program_that_died_with_its_keeper_is_not_said_to_have_failed(
         if b"async_programs" in Path(f"/proc/{process.pid}/cmdline").read_bytes():
             processes.send(process.pid, signal.SIGKILL)
     calamari.wait_for(lambda: not programs(), 10)
-    said = "may have been carried out in part"
+    said = "may have been partly executed"
     calamari.wait_for(lambda: said in request(calamari, request_id)["status"], 60)
     assert request(calamari, request_id)["phase"] == "unknown"
     calamari.admin.post(f"request/{request_id}/cancel")

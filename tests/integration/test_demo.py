@@ -93,7 +93,9 @@ def test_ceph_orch_answers_at_once(running: Demo) -> None:
     words = ["ceph", "-c", running.described()["ceph_conf"][0], "orch"]
     assert "Reports only" in processes.run([*words, "host", "ls"]).stdout
     assert "3/3" in processes.run([*words, "ls"]).stdout
-    assert "only reports" in processes.run([*words, "daemon", "stop", "osd.0"], check=False).stderr
+    assert (
+        "is not managed" in processes.run([*words, "daemon", "stop", "osd.0"], check=False).stderr
+    )
 
 
 @pytest.mark.long
@@ -140,7 +142,7 @@ def test_a_killed_cthulhu_is_started_again_and_that_is_said(running: Demo) -> No
     assert processes.wait_until(
         lambda: running.described()["pids"]["cthulhu"] not in (killed, None), 20
     )
-    assert "cthulhu has ended; it is started again" in running.log()
+    assert "cthulhu has exited; restarting" in running.log()
     fsid = running.described()["fsids"][0]
     client = running.client()
     assert processes.wait_until(
@@ -151,7 +153,7 @@ def test_a_killed_cthulhu_is_started_again_and_that_is_said(running: Demo) -> No
 @pytest.mark.long
 def test_a_stopped_osd_stays_down_until_it_is_started(running: Demo) -> None:
     assert running("daemon", "kill", "osd.1").returncode == 0
-    assert processes.wait_until(lambda: "osd.1 has ended" in running.log(), 10)
+    assert processes.wait_until(lambda: "osd.1 has exited" in running.log(), 10)
     assert re.search(r"osd\.1 +not running", running("status").stdout)
     assert running("daemon", "start", "osd.1").returncode == 0
     assert re.search(r"osd\.1 +pid \d+", running("status").stdout)

@@ -1,4 +1,4 @@
-"""The lines of the cluster's log between two moments."""
+"""The lines of the cluster log within a time range."""
 
 from __future__ import annotations
 
@@ -6,37 +6,34 @@ from datetime import datetime
 
 from ..errors import Invalid
 from ..persistence.listing import moment
-from .asking_log import MOST_LINES, last_lines, log_query
-from .cluster_log import FILED, ClusterLog, LogEntryRow, is_at_least
+from .cluster_log import FILE_CHANNELS, ClusterLog, LogEntryRow, merged
 from .log_files import read_files
+from .log_queries import MAX_LINES, last_lines, log_query
 from .view import ClusterView
 
 
-def asked_lines(
-    view: ClusterView, told: ClusterLog, query: dict[str, list[str]]
+def query_lines(
+    view: ClusterView, log: ClusterLog, query: dict[str, list[str]]
 ) -> tuple[list[LogEntryRow], bool]:
-    """The last lines that a query asks for, and whether a monitor has confirmed that they are.
+    """The last lines that match a query, and whether a mon confirmed them.
 
-    `since` (inclusive) and `until` (exclusive) choose among all that is known; where the last lines
-    do not reach back so far, the end of a monitor's file is read (`log_files.MOST_LINES`).
-    Raises Invalid, and what `last_lines` raises.
+    `since` is inclusive, `until` exclusive. If the last lines do not reach back far enough, a mon's
+    log file is read. Raises Invalid, and what `last_lines` raises.
     """
     count, channel, level = log_query(query)
     since, until = _moment(query, "since"), _moment(query, "until")
     if since is None and until is None:
-        return last_lines(view, told, count, channel, level)
-    rows, confirmed = last_lines(view, told, MOST_LINES, channel, level)
-    if len(rows) >= MOST_LINES and _begins_after(rows, since):
-        channels = FILED if channel == "*" else (channel,)
+        return last_lines(view, log, count, channel, level)
+    rows, confirmed = last_lines(view, log, MAX_LINES, channel, level)
+    if len(rows) >= MAX_LINES and _begins_after(rows, since):
+        channels = FILE_CHANNELS if channel == "*" else (channel,)
         written = [row for name in channels for row in read_files(view, name)]
-        by_id = {row.id: row for row in (*written, *rows) if is_at_least(row.level, level)}
-        rows = sorted(by_id.values(), key=lambda row: row.stamp or "")
+        rows = merged([*written, *rows], level)
     found = [row for row in rows if _within(row, since, until)]
     return found[-count:] if count else [], confirmed
 
 
 def _begins_after(rows: list[LogEntryRow], since: datetime | None) -> bool:
-    """Older lines may belong to it."""
     first = _when(rows[0])
     return since is None or first is None or first > since
 

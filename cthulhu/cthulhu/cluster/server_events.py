@@ -1,4 +1,4 @@
-"""The events about servers, in words (severities and messages: the original Calamari's)."""
+"""Events about servers, with the original Calamari's severities and messages."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from ..events.eventer import Eventer
 from .heartbeat import AgentProblem
 from .server_state import ServerState
 
-_SERVICE_WORDS = {
+_SERVICE_NAMES = {
     "mon": ("monitor service", "monitor services"),
     "osd": ("OSD", "OSDs"),
     "mds": ("MDS", "MDSs"),
@@ -21,7 +21,7 @@ _SERVICE_WORDS = {
 
 
 class ServerEvents:
-    """Beyond the original's: problems of agents, and clashes of names."""
+    """Additions to the original's: agent problems and name conflicts."""
 
     def __init__(self, eventer: Eventer) -> None:
         self._eventer = eventer
@@ -32,17 +32,13 @@ class ServerEvents:
         self._emit(Severity.INFO, server, message, "added")
         for other in all_servers:
             if other is not server and other.managed and other.hostname == server.hostname:
-                self._emit(
-                    Severity.WARNING,
-                    server,
-                    f"Servers {server.fqdn} and {other.fqdn} have the same host name"
-                    f" {server.hostname}",
-                )
+                message = f"Servers {server.fqdn} and {other.fqdn} have the same host name"
+                self._emit(Severity.WARNING, server, f"{message} {server.hostname}")
 
     def name_taken(self, fqdn: str, holder: str | None, minion_id: str) -> None:
         self._eventer.emit(
             Severity.WARNING,
-            f"Minions {holder} and {minion_id} both call themselves {fqdn};"
+            f"Minions {holder} and {minion_id} both report the FQDN {fqdn};"
             f" the latter is shown as {minion_id}",
             fqdn=minion_id,
         )
@@ -59,20 +55,16 @@ class ServerEvents:
         self._emit(Severity.INFO, server, message, "package/changed")
 
     def late(self, server: ServerState) -> None:
-        self._emit(
-            Severity.WARNING,
-            server,
-            f"Server {server.fqdn} is late reporting in, last report at {iso(server.last_contact)}",
-            "lateReporting",
-            "contact",
-        )
+        last = iso(server.last_contact)
+        message = f"Server {server.fqdn} is late reporting in, last report at {last}"
+        self._emit(Severity.WARNING, server, message, "lateReporting", "contact")
 
     def regained(self, server: ServerState) -> None:
         message = f"Server {server.fqdn} regained contact"
         self._emit(Severity.RECOVERY, server, message, "regainedContact", "contact")
 
     def problems_changed(self, server: ServerState, former: list[AgentProblem]) -> None:
-        """One event for each code that came or went; other words of the same code make none."""
+        """One event for each code that appeared or cleared; none for a changed message."""
         before, after = _by_code(former), _by_code(server.problems)
         for code in after.keys() - before.keys():
             message = f"Problem on {server.fqdn}: {after[code]}"
@@ -99,10 +91,10 @@ def _services(server: ServerState) -> str:
     """` with 1 monitor service, 4 OSDs`, or nothing when none runs."""
     counts = Counter(key.type for key, service in server.services.items() if service.running)
     words = []
-    for service_type in [*_SERVICE_WORDS, *sorted(counts.keys() - _SERVICE_WORDS.keys())]:
+    for service_type in [*_SERVICE_NAMES, *sorted(counts.keys() - _SERVICE_NAMES.keys())]:
         count = counts[service_type]
         if count:
-            one, many = _SERVICE_WORDS.get(service_type, (service_type, service_type))
+            one, many = _SERVICE_NAMES.get(service_type, (service_type, service_type))
             words.append(f"{count} {one if count == 1 else many}")
     return f" with {', '.join(words)}" if words else ""
 

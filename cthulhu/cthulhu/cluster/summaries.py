@@ -1,4 +1,4 @@
-"""What the stream says of a new map, so that a browser can often do without fetching it."""
+"""Summaries of new maps for the stream, which often save a browser from fetching them."""
 
 from __future__ import annotations
 
@@ -8,11 +8,11 @@ from .maps import Health, PgSummary
 from .osd_map import OsdMap
 from .sync_objects import SyncObject
 
-MOST_CHANGES = 100
+MAX_CHANGES = 100
 
 
 def summary_of(old: SyncObject | None, new: SyncObject) -> dict[str, Any]:
-    """The `summary` of a `map` message (docs/wire.md, section 5)."""
+    """The `summary` of a `map` message (docs/stream.md)."""
     data = new.data
     if isinstance(data, OsdMap):
         return _osd_map(old.data if old else None, data)
@@ -35,5 +35,5 @@ def _osd_map(old: OsdMap | None, new: OsdMap) -> dict[str, Any]:
         "num_osds": len(new.osds),
         "num_up": sum(1 for osd in new.osds if osd.up),
         "num_in": sum(1 for osd in new.osds if osd.in_),
-        "changed": changed[:MOST_CHANGES],
+        "changed": changed[:MAX_CHANGES],
     }

@@ -1,21 +1,18 @@
-"""ClusterView: what one cluster looks like at one moment, for resources and RequestFactories."""
+"""ClusterView: the current state of one cluster, for resources and RequestFactories."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from ..errors import ClusterUnavailable
-from ..requests.plan import Command
-from .asking import ASK_TIMEOUT, Asker
+from .health_log import HealthLog
 from .maps import Config, Health, MonMap, MonStatus, PgSummary
 from .osd_map import OsdMap
 from .placement_groups import PlacementGroups
+from .queries import QUERY_TIMEOUT, Command, QueryClient
+from .servers import ServerMonitor
 from .sync_objects import SyncObject, SyncObjects, SyncType, Version
-
-if TYPE_CHECKING:
-    from .health_log import HealthLog
-    from .servers import ServerMonitor
 
 
 class ClusterView:
@@ -27,14 +24,14 @@ class ClusterView:
         name: str,
         sync_objects: SyncObjects,
         servers: ServerMonitor,
-        asker: Asker | None = None,
+        asker: QueryClient | None = None,
         health_log: HealthLog | None = None,
     ) -> None:
         self.fsid = fsid
         self.conf_name = name
-        """What hosts call it: the stem of its ceph.conf, and of its log files."""
+        """Ceph's cluster name: the stem of its ceph.conf and log files."""
         self.name = name
-        """What people call it: as its document does, if it has one."""
+        """The display name: that of its cluster spec, if it has one."""
         self.sync_objects = sync_objects
         self.servers = servers
         self._asker = asker
@@ -44,18 +41,18 @@ class ClusterView:
         """None for a view without a cluster."""
 
     @property
-    def asker(self) -> Asker:
-        """For what the maps do not hold. Raises ClusterUnavailable for a view without a cluster."""
+    def asker(self) -> QueryClient:
+        """For live queries. Raises ClusterUnavailable for a view without a cluster."""
         if self._asker is None:
-            raise ClusterUnavailable(f"The cluster {self.name} cannot be asked")
+            raise ClusterUnavailable(f"The cluster {self.name} cannot be queried")
         return self._asker
 
-    def ask(self, commands: Sequence[Command], timeout: float = ASK_TIMEOUT) -> list[Any]:
-        """Reading commands, carried out now: see `Asker.ask`."""
+    def ask(self, commands: Sequence[Command], timeout: float = QUERY_TIMEOUT) -> list[Any]:
+        """Run read-only mon commands: see `QueryClient.ask`."""
         return self.asker.ask(commands, timeout)
 
     def call(self, function: str, *arguments: Any, **keywords: Any) -> Any:
-        """A function of a minion's module, now: see `Asker.call`."""
+        """Run a Salt function on a minion: see `QueryClient.call`."""
         return self.asker.call(function, *arguments, **keywords)
 
     def object(self, sync_type: SyncType) -> SyncObject:

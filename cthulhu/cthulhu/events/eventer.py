@@ -1,4 +1,4 @@
-"""Eventer: tells the database and the stream what happened. What counts is said in `rules`."""
+"""Eventer: stores events and publishes them on the stream."""
 
 from __future__ import annotations
 
@@ -6,7 +6,6 @@ import logging
 from collections import deque
 from collections.abc import Callable
 from itertools import islice
-from typing import TYPE_CHECKING
 
 import gevent
 import msgspec
@@ -14,50 +13,47 @@ from django.db import Error as DatabaseError
 from django.db import InterfaceError, OperationalError
 from gevent.event import Event
 
-from ..breathing import Pause, breathing, go_on
 from ..clock import now
 from ..persistence import events as table
 from ..persistence.events import NewEvent
 from ..persistence.store import Store
 from .event import Severity, row_of
-from .rules import findings_of_map
+from .salt_bus import SaltBus
 from .stream import Stream
-
-if TYPE_CHECKING:
-    from ..cluster.sync_objects import SyncObject
-    from ..cluster.view import ClusterView
-    from .salt_bus import SaltBus
 
 log = logging.getLogger(__name__)
 
 BATCH = 500
 ATTEMPTS = 3
 RETRY = 1.0
-MOST_WAITING = 50_000
-"""Events that are kept while the database is away; what comes then is in the log and the stream only."""
+MAX_QUEUED = 50_000
+"""Events queued during a database outage; further ones go only to the log and the stream."""
 
 __all__ = ["Eventer", "Severity"]
 
 
 class Eventer:
-    """Events keep their order. Each is committed before it goes onto the stream with its id.
+    """Events keep their order. Each is committed, in batches, and then published with its id.
 
-    A burst (a rack of OSDs going down) is committed in batches, not one by one. While the database
-    is away events wait for it, but not the stream: there they have ids below zero then.
+    During a database outage, events are queued and published at once with negative ids.
     """
 
-    def __init__(self, store: Store, stream: Stream) -> None:
-        self.salt_bus: SaltBus | None = None
-        """Gets the events that the original sent there."""
-        self.on_stored: Callable[[], None] = lambda: None
-        """Called when there are new events in the database."""
+    def __init__(
+        self,
+        store: Store,
+        stream: Stream,
+        salt_bus: SaltBus | None = None,
+        on_stored: Callable[[], None] = lambda: None,
+    ) -> None:
+        self._salt_bus = salt_bus
+        self._on_stored = on_stored
         self._store = store
         self._stream = stream
         self._waiting: deque[NewEvent] = deque()
         self._stored = Event()
         self._stored.set()
-        self._ahead = False
-        """All that waits is on the stream already."""
+        self._published_early = False
+        """All queued events have been published already."""
         self._provisional = 0
         self._dropped = 0
         self._writer: gevent.Greenlet[[], None] | None = None
@@ -76,23 +72,22 @@ class Eventer:
         ends: Severity | None = None,
         matter: str | None = None,
     ) -> None:
-        """Returns at once; never blocks or switches greenlets.
+        """Never blocks or yields.
 
-        `ends` says of a RECOVERY how severe that was which is over, when it was no WARNING.
-        `matter` is the same for the beginning and the end of something, such as `osd.3`.
-        `topic` is the event's tag on Salt's event bus, without the prefix; None: it is not sent
-        there, as the original did not know it.
+        `ends`: for a RECOVERY, the severity of the problem that it ends, unless that was a WARNING.
+        `matter`: a subject shared by a problem and its recovery, such as `osd.3`.
+        `topic`: the tag on Salt's event bus, without prefix; only the original's events have one.
         """
         log.info("%s: %s", severity.name, message)
         self._emitted += 1
         event = NewEvent(
             now(), int(severity), message, fsid, fqdn, service_type, service_id, ends, matter
         )
-        if self.salt_bus is not None and topic is not None:
-            self.salt_bus.send(topic, event)
-        if self._ahead:
-            self._tell_ahead(event)
-        if len(self._waiting) >= MOST_WAITING:
+        if self._salt_bus is not None and topic is not None:
+            self._salt_bus.send(topic, event)
+        if self._published_early:
+            self._publish_unstored(event)
+        if len(self._waiting) >= MAX_QUEUED:
             self._dropped += 1
             return
         self._waiting.append(event)
@@ -101,53 +96,20 @@ class Eventer:
             self._writer = gevent.spawn(self._write)
 
     def take_count(self) -> int:
-        """Events since the last time this was asked."""
+        """The number of events since the last call."""
         taken, self._emitted = self._emitted, 0
         return taken
 
     def on_start(self) -> None:
         self.emit(Severity.INFO, "Calamari server started", topic="ceph/calamari/started")
 
-    def on_map(
-        self, view: ClusterView, old: SyncObject | None, new: SyncObject, pause: Pause = go_on
-    ) -> bool:
-        """Emit what `new` changed; says whether that was anything. The first map of a type (`old`
-        is None) changed nothing."""
-        if old is None:
-            return False
-        found = False
-        for finding in breathing(findings_of_map(view, old, new), pause):
-            self.emit(
-                finding.severity,
-                finding.message,
-                fsid=view.fsid,
-                fqdn=finding.fqdn,
-                service_type=finding.service_type,
-                service_id=finding.service_id,
-                topic=finding.topic,
-                ends=finding.ends,
-                matter=finding.matter,
-            )
-            found = True
-        return found
-
-    def on_contact(self, view_name: str, fsid: str, late: bool) -> None:
-        """The cluster named `view_name` went silent (`late`), or is heard again."""
-        if late:
-            severity, what, topic = Severity.WARNING, "is late reporting in", "lateReporting"
-        else:
-            severity, what, topic = Severity.RECOVERY, "regained contact", "regainedContact"
-        message = f"Cluster '{view_name}' {what}"
-        self.emit(severity, message, fsid=fsid, topic=f"ceph/cluster/{topic}", matter="contact")
-
     def prune(self, days: float) -> None:
-        """Forget events older than that."""
         self._store.later(table.forget_before, days)
 
     def flush(self, timeout: float | None = None) -> None:
         """Wait until everything emitted so far is stored and on the stream."""
         if not self._stored.wait(timeout):
-            log.error("%d events are not stored: the database is away", len(self._waiting))
+            log.error("%d events are not stored: the database is unavailable", len(self._waiting))
 
     def _write(self) -> None:
         """Runs until nothing is left to write; `emit` starts it again."""
@@ -162,42 +124,42 @@ class Eventer:
                 if failures < ATTEMPTS:
                     gevent.sleep(RETRY)
                 elif isinstance(error, InterfaceError | OperationalError):
-                    self._go_ahead()
+                    self._publish_queue()
                     gevent.sleep(RETRY)
                 elif size > 1:
-                    size = 1  # one of them is refused for what it says: find it
+                    size = 1  # the database rejects one of them: find it
                 else:
-                    log.error("An event is lost: %s", batch[0].message)
+                    log.error("Dropped an event that cannot be stored: %s", batch[0].message)
                     self._waiting.popleft()
                     size, failures = BATCH, 0
                 continue
             failures = 0
             for identifier, event in zip(identifiers, batch, strict=True):
                 self._waiting.popleft()
-                if not self._ahead:
-                    self._tell(identifier, event)
-            self.on_stored()
+                if not self._published_early:
+                    self._publish(identifier, event)
+            self._on_stored()
             if not self._waiting and self._dropped:
-                self._tell_of_dropped()
-        self._ahead = False
+                self._report_dropped()
+        self._published_early = False
         self._stored.set()
 
-    def _go_ahead(self) -> None:
-        if not self._ahead:
-            self._ahead = True
+    def _publish_queue(self) -> None:
+        if not self._published_early:
+            self._published_early = True
             for event in self._waiting:
-                self._tell_ahead(event)
+                self._publish_unstored(event)
 
-    def _tell_ahead(self, event: NewEvent) -> None:
+    def _publish_unstored(self, event: NewEvent) -> None:
         self._provisional -= 1
-        self._tell(self._provisional, event)
+        self._publish(self._provisional, event)
 
-    def _tell(self, identifier: int, event: NewEvent) -> None:
+    def _publish(self, identifier: int, event: NewEvent) -> None:
         self._stream.publish("event", event.fsid, msgspec.to_builtins(row_of(identifier, event)))
 
-    def _tell_of_dropped(self) -> None:
+    def _report_dropped(self) -> None:
         dropped, self._dropped = self._dropped, 0
         self.emit(
             Severity.WARNING,
-            f"Events are missing here ({dropped}): the database was away. cthulhu's log has them",
+            f"Events not stored while the database was unavailable: {dropped}. See cthulhu's log",
         )

@@ -8,8 +8,8 @@ from functools import partial
 from itertools import islice
 from typing import Any, Protocol, runtime_checkable
 
-from ..breathing import BIG, Breath, breathe, breathing
 from ..errors import Invalid
+from ..yielding import BIG, Yielder, yield_now, yielding
 from .row_types import FieldType, UnknownField, field_of, project, tree_of
 from .words import Cursor, Filter, Listing, Order, Path, finite, integer
 
@@ -93,7 +93,7 @@ def chosen(listing: Listing, rows: Sequence[Any]) -> Any:
 
 def _chunks(rows: Sequence[Any]) -> Iterator[list[Any]]:
     """Yields to other greenlets between chunks, which costs less than a generator step per row."""
-    pause, rest = Breath(), iter(rows)
+    pause, rest = Yielder(), iter(rows)
     while chunk := list(islice(rest, CHUNK)):
         yield chunk
         pause()
@@ -146,13 +146,15 @@ def _test(condition: Filter, field: FieldType) -> Predicate:
         case "contains" | "startswith":
             return _text_test(condition, field)
     if first is None or field.kind == "bool":
-        raise Invalid(f"{'.'.join(condition.path)} has no order", field=condition.name)
+        raise Invalid(
+            f"{'.'.join(condition.path)} cannot be compared with lt or gt", field=condition.name
+        )
     return _order_test(COMPARISONS[condition.operator], first)
 
 
 def _text_test(condition: Filter, field: FieldType) -> Predicate:
     if field.kind not in ("str", "any"):
-        raise Invalid(f"{'.'.join(condition.path)} is not a text", field=condition.name)
+        raise Invalid(f"{'.'.join(condition.path)} is not a text field", field=condition.name)
     part = condition.values[0].casefold()
     if condition.operator == "startswith":
         return lambda value: isinstance(value, str) and value.casefold().startswith(part)
@@ -227,7 +229,7 @@ def _ordered(
     found = _sorted(rows, id_of, False)
     for order in reversed(listing.sort):
         if len(rows) > BIG:
-            breathe()
+            yield_now()
         found = _sorted(found, _sort_key(order, row_type), order.descending)
     if orders is not None:
         orders[listing.order] = found
@@ -248,8 +250,8 @@ def _sort_key(order: Order, row_type: type | None) -> Callable[[Any], Any]:
 def _sorted(rows: Sequence[Any], key: Callable[[Any], Any], descending: bool) -> list[Any]:
     """Stable. The keys are bare values, which the interpreter compares fastest."""
     if not isinstance(rows, list):
-        rows = list(breathing(rows))  # indexing lazily fetched rows is slow
-    keys = [key(row) for row in breathing(rows)]
+        rows = list(yielding(rows))  # indexing lazily fetched rows is slow
+    keys = [key(row) for row in yielding(rows)]
     there = [number for number, value in enumerate(keys) if value is not None]
     try:
         there.sort(key=keys.__getitem__, reverse=descending)
@@ -296,7 +298,7 @@ def _position(
 ) -> int:
     """Number of rows that come before the cursor; the row of the key itself need not exist."""
     if len(cursor.key) != len(sort) + 1:
-        raise Invalid("cursor is not one that this list gave out", field="cursor")
+        raise Invalid("cursor is not valid for this list", field="cursor")
     low, high = 0, len(rows)
     try:
         if isinstance(rows, Placed) and not sort:
@@ -309,7 +311,7 @@ def _position(
             else:
                 high = middle
     except TypeError:
-        raise Invalid("cursor is not one that this list gave out", field="cursor") from None
+        raise Invalid("cursor is not valid for this list", field="cursor") from None
     return low
 
 

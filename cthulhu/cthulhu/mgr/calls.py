@@ -1,18 +1,23 @@
-"""Calls of `ceph orch`: JSON to the Python interface and back, within a time that a manager can wait."""
+"""Runs `ceph orch` calls on the Python interface, within the mgr module's timeout."""
 
 from __future__ import annotations
 
 import errno
 import inspect
+import time
 from collections import deque
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from typing import Any
 
 import gevent
 import msgspec
+from django.db import Error as DatabaseError
 from gevent.event import AsyncResult
 
-from ..events.eventer import Severity
+from ..clock import now
+from ..errors import CalamariError, DatabaseUnavailable
+from ..events.eventer import Eventer, Severity
 from ..orchestrator.calamari import CalamariOrchestrator
 from ..orchestrator.interface import (
     Completion,
@@ -26,11 +31,14 @@ from ..orchestrator.interface.completion import raise_if_exception
 from ..orchestrator.specs import HostSpec, ServiceSpec
 from ..orchestrator.specs.making import plain
 from ..orchestrator.times import to_text
+from ..persistence import audit
+from ..persistence.store import Store
+from ..redaction import redacted
 
-PATIENCE = 1.3
+TIMEOUT = 1.3
 """Seconds; the module waits a little longer."""
 KEPT = 20.0
-"""Seconds for which an outcome that came late waits for the same call."""
+"""Seconds for which a late result is kept for a repeat of the same call."""
 FOLLOWED = 50
 READS = (
     "available",
@@ -64,10 +72,11 @@ ARGUMENTS: dict[str, Callable[[Any], Any]] = {
 
 
 class Calls:
-    """Of one cluster. A call that has to ask a host may take too long: it goes on, and the same call
-    again gets its outcome instead of doing it twice."""
+    """A call that times out keeps running; repeating it returns its result."""
 
-    def __init__(self, api: CalamariOrchestrator) -> None:
+    def __init__(self, api: CalamariOrchestrator, store: Store, eventer: Eventer) -> None:
+        self._store = store
+        self._eventer = eventer
         self._api = api
         self._late: dict[bytes, AsyncResult[Any]] = {}
         self._followed: deque[ProgressReference] = deque(maxlen=FOLLOWED)
@@ -79,26 +88,22 @@ class Calls:
         key = msgspec.json.encode([name, given])
         outcome = self._late.pop(key, None)
         if outcome is None:
-            arguments, outcome = self._arguments(name, given), AsyncResult()
-            gevent.spawn(self._run, name, arguments, outcome)
-        outcome.wait(PATIENCE)
+            outcome = AsyncResult()
+            gevent.spawn(self._run, name, given, outcome)
+        outcome.wait(TIMEOUT)
         if outcome.ready():
             return outcome.get()
         self._late[key] = outcome
         outcome.rawlink(lambda late: gevent.spawn_later(KEPT, self._forget, key, late))
         if given.get("refresh"):
             return self.answer(name, {**given, "refresh": False})
-        why = (
-            self._api.available()[1]
-            or "A host has been asked through salt-master, and has not answered yet"
-        )
+        why = self._api.available()[1] or "A host has not yet answered a Salt job"
         raise OrchestratorError(
-            f"{why}. Calamari goes on with it: repeat the command for the outcome",
-            -errno.EINPROGRESS,
+            f"{why}. The operation continues: repeat the command for the result", -errno.EINPROGRESS
         )
 
     def progress(self) -> dict[str, Any]:
-        """Of the changes that are not effective yet; a failure is told once."""
+        """Progress of the changes that are not effective yet. A failure is reported once."""
         for reference in list(self._followed):
             reference.update()
         open_ones = [each for each in self._followed if not each.effective]
@@ -129,14 +134,45 @@ class Calls:
             if key in known and value is not None
         }
 
-    def _run(self, name: str, arguments: dict[str, Any], outcome: AsyncResult[Any]) -> None:
+    def _run(self, name: str, given: dict[str, Any], outcome: AsyncResult[Any]) -> None:
         try:
-            result = getattr(self._api, name)(**arguments)
-            if isinstance(result, Completion):
-                result = self._finish(result)
-            outcome.set(_json(result) if name.startswith(READS) else self._taken(name, result))
-        except Exception as error:  # raised again where somebody waits for it
+            if name.startswith(READS) or (name.startswith("apply") and _is_dry_run(given)):
+                outcome.set(_json(self._call(name, given)))
+                return
+            with self._audited(name, given):
+                result = self._accepted(name, self._call(name, given))
+            outcome.set(result)
+        except Exception as error:  # re-raised in the waiting greenlet
             outcome.set_exception(error)
+
+    def _call(self, name: str, given: dict[str, Any]) -> Any:
+        arguments = self._arguments(name, given)
+        result = getattr(self._api, name)(**arguments)
+        return self._finish(result) if isinstance(result, Completion) else result
+
+    @contextmanager
+    def _audited(self, name: str, given: dict[str, Any]) -> Iterator[None]:
+        """As for the API, the row is written first, and without it nothing is changed."""
+        caller, body = self._api.caller, msgspec.json.encode(redacted(given)).decode()
+        record = audit.AuditRecord(source=audit.ORCH, method="ORCH", when=now(), user=caller.user)
+        record.path = audit.clean(f"{self._api.fsid}/{name}", 1024)
+        record.remote_address, record.body = caller.remote, audit.clean(body, audit.MAX_BODY)
+        try:
+            self._store.run(record.save)
+        except DatabaseError as error:
+            raise DatabaseUnavailable(
+                "The audit trail cannot be written; nothing was changed"
+            ) from error
+        started = time.monotonic()
+        try:
+            yield
+            record.status = 0
+        except Exception as error:
+            record.status, record.summary = 1, audit.clean(str(error), audit.MAX_SUMMARY)
+            raise
+        finally:
+            record.duration = round(time.monotonic() - started, 4)
+            self._store.later(record.save)
 
     def _finish(self, completion: Completion[Any]) -> Any:
         completion.advance()
@@ -149,14 +185,23 @@ class Calls:
             self._followed = deque([*others, new], FOLLOWED)
         return result
 
-    def _taken(self, name: str, result: Any) -> Any:
-        """A change is an event; its caller hears when nothing can come of it for now."""
+    def _accepted(self, name: str, result: Any) -> Any:
+        """Emit an event for a change, and warn the caller if it cannot proceed now."""
         api, lines = self._api, result if isinstance(result, list) else [result or name]
-        api.manager.eventer.emit(Severity.INFO, f"ceph orch: {'; '.join(lines)}", fsid=api.fsid)
+        self._eventer.emit(Severity.INFO, f"ceph orch: {'; '.join(lines)}", fsid=api.fsid)
         _, why, more = api.available()
         if why := why or ("The orchestrator is paused" if more["paused"] else ""):
-            lines = [*lines, f"It has to wait. {why}"]
+            lines = [*lines, f"The change is pending. {why}"]
         return lines if isinstance(result, list) else "\n".join(lines)
+
+
+def _is_dry_run(given: dict[str, Any]) -> bool:
+    """`--dry-run` calls `apply` or `apply_*` with `preview_only`, which then stores nothing."""
+    try:
+        specs = _specs(given.get("specs") or [given.get("spec") or {}])
+    except CalamariError:
+        return False
+    return any(isinstance(spec, ServiceSpec) and spec.preview_only for spec in specs)
 
 
 def _json(result: Any) -> Any:

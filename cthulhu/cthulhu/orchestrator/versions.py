@@ -1,14 +1,14 @@
-"""Versions of Ceph, and which may follow which."""
+"""Ceph versions, and the valid upgrades between them."""
 
 from __future__ import annotations
 
 import re
 
 from ..errors import Invalid
-from .world import World
+from .snapshot import ClusterSnapshot
 
 RELEASES = {15: "octopus", 16: "pacific", 17: "quincy", 18: "reef", 19: "squid", 20: "tentacle"}
-LONGEST_JUMP = 2
+MAX_JUMP = 2
 
 
 def numbers(version: str) -> tuple[int, ...]:
@@ -21,32 +21,31 @@ def plain(version: str) -> str:
     return ".".join(map(str, numbers(version)))
 
 
-def running(world: World) -> list[str]:
-    """The oldest first."""
-    found = {
-        d.version for host in world.hosts.values() for d in host.daemons(world.fsid) if d.version
-    }
+def running(snapshot: ClusterSnapshot) -> list[str]:
+    """Oldest first."""
+    found = {d.version for _, d in snapshot.all_daemons() if d.version}
     return sorted(found, key=numbers)
 
 
-def check(world: World, version: str, field: str) -> None:
+def check(snapshot: ClusterSnapshot, version: str, field: str) -> None:
     """Raises Invalid."""
     if (
         not re.fullmatch(r"\d{2}\.\d{1,2}\.\d{1,3}", version, re.ASCII)
         or numbers(version)[0] not in RELEASES
     ):
         raise Invalid(
-            f"{version} is no version of Ceph {min(RELEASES)} to {max(RELEASES)}: write it like 18.2.7",
+            f"{version} is not a version of Ceph {min(RELEASES)} to {max(RELEASES)}:"
+            " write it like 18.2.7",
             field=field,
         )
-    for there in running(world):
+    for there in running(snapshot):
         if numbers(there) > numbers(version):
-            newest = plain(running(world)[-1])
+            newest = plain(running(snapshot)[-1])
             raise Invalid(
                 f"Ceph {there} runs, and cannot go back to {version}: ask for {newest} or later",
                 field=field,
             )
-        if numbers(version)[0] > (last := numbers(there)[0] + LONGEST_JUMP):
+        if numbers(version)[0] > (last := numbers(there)[0] + MAX_JUMP):
             raise Invalid(
                 f"Ceph {there} cannot skip so many releases: go to {last} first", field=field
             )

@@ -1,4 +1,4 @@
-"""Health checks in the database. These functions run in the database thread (Store)."""
+"""The history and the mutes of health checks."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ from .models import HealthCheckRecord, HealthMuteRecord
 
 
 @dataclass(frozen=True)
-class Appearance:
-    """A check that is there. `since` is when we first saw it with this severity."""
+class ActiveCheck:
+    """An active check. `since` is when it was first seen with this severity."""
 
     code: str
     severity: str
@@ -33,20 +33,22 @@ class MuteNote:
     since: datetime
 
 
-def load(fsid: str) -> tuple[list[Appearance], list[MuteNote]]:
-    """The checks that were there when we last looked, and the notes on muted ones."""
+def load(fsid: str) -> tuple[list[ActiveCheck], list[MuteNote]]:
+    """The checks that were last active, and the notes on muted ones."""
     open_checks = HealthCheckRecord.objects.filter(fsid=fsid, until=None).order_by("since", "id")
     notes = HealthMuteRecord.objects.filter(fsid=fsid)
     return (
-        [Appearance(r.code, r.severity, r.message, r.since) for r in open_checks],
+        [ActiveCheck(r.code, r.severity, r.message, r.since) for r in open_checks],
         [MuteNote(r.code, r.user, r.reason, r.since) for r in notes],
     )
 
 
-def record(fsid: str, gone: list[tuple[str, str]], came: list[Appearance], when: datetime) -> None:
-    """One commit: close those that have gone (code and last message), open those that came."""
+def record(
+    fsid: str, cleared: list[tuple[str, str]], raised: list[ActiveCheck], when: datetime
+) -> None:
+    """Close the cleared checks (code and last message) and open the raised ones, in one commit."""
     with transaction.atomic():
-        for code, message in gone:
+        for code, message in cleared:
             HealthCheckRecord.objects.filter(fsid=fsid, code=code, until=None).update(
                 until=when, message=message
             )
@@ -54,7 +56,7 @@ def record(fsid: str, gone: list[tuple[str, str]], came: list[Appearance], when:
             HealthCheckRecord(
                 fsid=fsid, code=c.code, severity=c.severity, message=c.message, since=c.since
             )
-            for c in came
+            for c in raised
         )
 
 
@@ -81,7 +83,7 @@ TABLE = Table(
 
 
 def page(fsid: str, listing: Listing | None) -> Page:
-    """Appearances of one cluster, newest first unless asked otherwise."""
+    """The history of one cluster, newest first by default."""
     return query_table(listing, TABLE, HealthCheckRecord.objects.filter(fsid=fsid))
 
 
@@ -90,7 +92,7 @@ def get(fsid: str, identifier: int) -> HealthCheckRecord | None:
 
 
 def forget_before(days: float) -> int:
-    """Drop appearances that ended more than `days` ago; says how many."""
+    """Delete checks that cleared more than `days` ago; returns their number."""
     limit = now() - timedelta(days=days)
     return HealthCheckRecord.objects.filter(until__lt=limit).delete()[0]
 

@@ -1,4 +1,4 @@
-"""What survives a restart: requests, events, servers, and the last maps of every cluster."""
+"""What survives a restart."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ class UserRequestRecord(models.Model):
     headline = models.TextField()
     state = models.CharField(max_length=16, db_index=True)
     call = models.JSONField(null=True)
-    """The call of the API that asked for it, without secrets (`requests.asked.RequestCall`)."""
+    """The API call that submitted it, without secrets (`requests.caller.RequestCall`)."""
     params = models.JSONField()
-    """What the kind needs to go on after a restart: commands, expectations."""
+    """The Plan: all that is needed to resume after a restart."""
     progress = models.JSONField(default=dict)
-    """How far it has come: step, results so far, versions waited for."""
+    """Step, results so far, and the map versions that it waits for."""
     jid = models.CharField(max_length=20, null=True)
     minion_id = models.CharField(max_length=255, null=True)
     attempt = models.IntegerField(default=0)
@@ -35,7 +35,6 @@ class UserRequestRecord(models.Model):
     completed_at = models.DateTimeField(null=True)
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_user_request"
         constraints = [
             models.UniqueConstraint(
@@ -55,17 +54,15 @@ class EventRecord(models.Model):
     service_type = models.CharField(max_length=16, null=True)
     service_id = models.CharField(max_length=255, null=True)
     ends = models.IntegerField(null=True)
-    """Of a RECOVERY: how severe that was which is over. None: a WARNING."""
+    """See `events.NewEvent`, also for `matter`."""
     matter = models.TextField(null=True)
-    """What it is about: `osd.3` both when that goes down and when it comes up. None: just itself."""
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_event"
 
 
 class ServerRecord(models.Model):
-    """The last known state of a server (one host), so that a restart still knows it."""
+    """The last known state of a server (one host)."""
 
     fqdn = models.CharField(max_length=255, primary_key=True)
     hostname = models.CharField(max_length=255)
@@ -77,24 +74,20 @@ class ServerRecord(models.Model):
     """Services, agent state and problems, as ServerMonitor keeps them."""
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_server"
 
 
 class ClusterRecord(models.Model):
-    """A cluster that we have heard of."""
-
     fsid = models.CharField(max_length=36, primary_key=True)
     name = models.CharField(max_length=255)
     update_time = models.DateTimeField()
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_cluster"
 
 
 class SyncObjectRecord(models.Model):
-    """A cluster map as a mon gave it: JSON, zlib-compressed. The newest of each type is kept."""
+    """One version of a cluster map, as zlib-compressed JSON."""
 
     fsid = models.CharField(max_length=36)
     sync_type = models.CharField(max_length=32)
@@ -103,24 +96,22 @@ class SyncObjectRecord(models.Model):
     data = models.BinaryField()
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_sync_object"
         indexes = [models.Index(fields=["fsid", "sync_type", "when"])]
 
 
 class HealthCheckRecord(models.Model):
-    """One appearance of a health check: from when we first saw it until we saw it gone."""
+    """One occurrence of a health check, from raised to cleared."""
 
     fsid = models.CharField(max_length=36)
     code = models.CharField(max_length=64)
     severity = models.CharField(max_length=16)
     message = models.TextField()
-    """Its summary; of one that has gone, the last that it had."""
+    """Its summary; once cleared, the last one."""
     since = models.DateTimeField()
     until = models.DateTimeField(null=True)
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_health_check"
         indexes = [
             models.Index(fields=["fsid", "since"], name="cthulhu_health_since"),
@@ -129,7 +120,7 @@ class HealthCheckRecord(models.Model):
 
 
 class HealthMuteRecord(models.Model):
-    """Why a health check is muted, and by whom: Ceph itself keeps only that it is."""
+    """Who muted a health check and why, which Ceph does not record."""
 
     fsid = models.CharField(max_length=36)
     code = models.CharField(max_length=64)
@@ -138,7 +129,6 @@ class HealthMuteRecord(models.Model):
     since = models.DateTimeField()
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_health_mute"
         constraints = [
             models.UniqueConstraint(fields=["fsid", "code"], name="one_note_per_muted_check")
@@ -146,7 +136,7 @@ class HealthMuteRecord(models.Model):
 
 
 class FlagHoldRecord(models.Model):
-    """Why a flag of OSDs is set and until when: Ceph itself keeps only that it is."""
+    """Why an OSD flag is set and until when, which Ceph does not record."""
 
     fsid = models.CharField(max_length=36)
     flag = models.CharField(max_length=32)
@@ -161,7 +151,6 @@ class FlagHoldRecord(models.Model):
     unset_request = models.CharField(max_length=36, null=True)
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_flag_hold"
         constraints = [
             models.UniqueConstraint(
@@ -171,7 +160,7 @@ class FlagHoldRecord(models.Model):
 
 
 class NotificationTargetRecord(models.Model):
-    """Somebody who is told of events, and how far that has come (`notifications.courier`)."""
+    """A notification target and its delivery state (`notifications.worker`)."""
 
     name = models.CharField(max_length=100, unique=True)
     kind = models.CharField(max_length=16)
@@ -181,9 +170,9 @@ class NotificationTargetRecord(models.Model):
     clusters = models.JSONField()
     settings = models.JSONField()
     secrets = models.JSONField()
-    """What no reply of ours ever contains."""
+    """Never included in a reply."""
     series = models.CharField(max_length=32)
-    """How the ids of its messages begin."""
+    """The prefix of its message ids."""
     told_until = models.BigIntegerField()
     sending_until = models.BigIntegerField(null=True)
     last_sent = models.DateTimeField(null=True)
@@ -193,7 +182,6 @@ class NotificationTargetRecord(models.Model):
     error = models.TextField(default="")
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_notification_target"
 
 
@@ -211,12 +199,11 @@ class AlertRuleRecord(models.Model):
     enabled = models.BooleanField()
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_alert_rule"
 
 
 class AlertRecord(models.Model):
-    """An alert that fires, so that a restart neither begins it anew nor forgets to end it."""
+    """A firing alert, stored so that a restart neither repeats it nor fails to end it."""
 
     rule = models.BigIntegerField()
     fsid = models.CharField(max_length=36)
@@ -226,7 +213,6 @@ class AlertRecord(models.Model):
     seen = models.DateTimeField()
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_alert"
         constraints = [
             models.UniqueConstraint(fields=["rule", "fsid", "object"], name="one_alert_per_object")
@@ -234,7 +220,7 @@ class AlertRecord(models.Model):
 
 
 class AlertMuteRecord(models.Model):
-    """Why nobody is told of an alert, or of any by a rule, and until when (`alerts.mutes`)."""
+    """The mute of one alert or of a whole rule (`alerts.mutes`)."""
 
     rule = models.BigIntegerField()
     fsid = models.CharField(max_length=36)
@@ -246,7 +232,6 @@ class AlertMuteRecord(models.Model):
     since = models.DateTimeField()
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_alert_mute"
         constraints = [
             models.UniqueConstraint(
@@ -256,10 +241,10 @@ class AlertMuteRecord(models.Model):
 
 
 class WantedHostRecord(models.Model):
-    """A host on which Calamari may run daemons, and what is wanted of it."""
+    """The desired state of a managed host."""
 
     name = models.CharField(max_length=255, primary_key=True)
-    """As the host calls itself, and CRUSH calls its bucket."""
+    """The host name, which is also the name of its CRUSH bucket."""
     fqdn = models.CharField(max_length=255)
     minion_id = models.CharField(max_length=255)
     addr = models.CharField(max_length=64)
@@ -274,28 +259,26 @@ class WantedHostRecord(models.Model):
     added_by = models.CharField(max_length=150)
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_wanted_host"
 
 
 class HostReportRecord(models.Model):
-    """What a managed host last said of itself, so that a restart need not ask all of them."""
+    """The last report of a managed host, so that a restart need not query every host."""
 
     minion_id = models.CharField(max_length=255, primary_key=True)
     report = models.JSONField()
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_host_report"
 
 
 class WantedClusterRecord(models.Model):
-    """A cluster whose daemons Calamari runs."""
+    """The desired state of a cluster whose daemons Calamari deploys."""
 
     fsid = models.CharField(max_length=36, primary_key=True)
     paused = models.BooleanField()
     mons_made = models.IntegerField()
-    """Names of monitors that have been given away: none is used again."""
+    """The number of mon names allocated so far; none is reused."""
     errands = models.JSONField(default=list)
     noted = models.JSONField(default=dict)
     mgr_module = models.JSONField(default=None, null=True)
@@ -303,12 +286,11 @@ class WantedClusterRecord(models.Model):
     policy = models.JSONField(default=dict)
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_wanted_cluster"
 
 
 class DeclarationRecord(models.Model):
-    """One version of the document that declares a cluster."""
+    """One version of a cluster spec."""
 
     name = models.CharField(max_length=64)
     version = models.IntegerField()
@@ -320,7 +302,6 @@ class DeclarationRecord(models.Model):
     changed_by = models.CharField(max_length=150)
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_declaration"
         constraints = [
             models.UniqueConstraint(fields=["name", "version"], name="one_declaration_a_version")
@@ -328,19 +309,18 @@ class DeclarationRecord(models.Model):
 
 
 class WantedServiceRecord(models.Model):
-    """A service of a cluster: what runs, and where."""
+    """The desired state of a service."""
 
     fsid = models.CharField(max_length=36)
     name = models.CharField(max_length=255)
     spec = models.JSONField()
-    """As Ceph's own orchestrators write it."""
+    """The service spec, in Ceph's format."""
     leaving = models.BooleanField()
     created_at = models.DateTimeField()
     changed_at = models.DateTimeField()
     changed_by = models.CharField(max_length=150)
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_wanted_service"
         constraints = [
             models.UniqueConstraint(fields=["fsid", "name"], name="one_service_per_name")
@@ -348,7 +328,7 @@ class WantedServiceRecord(models.Model):
 
 
 class OsdRemovalRecord(models.Model):
-    """An OSD that shall go, for good or until its host has a new disk."""
+    """An OSD that is being removed or replaced."""
 
     fsid = models.CharField(max_length=36)
     osd_id = models.IntegerField()
@@ -368,7 +348,6 @@ class OsdRemovalRecord(models.Model):
     user = models.CharField(max_length=150)
 
     class Meta:
-        app_label = "cthulhu"
         db_table = "cthulhu_osd_removal"
         constraints = [
             models.UniqueConstraint(fields=["fsid", "osd_id"], name="one_removal_per_osd")

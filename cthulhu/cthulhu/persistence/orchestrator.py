@@ -1,7 +1,4 @@
-"""What is wanted of hosts and clusters, in the database. These functions run in the database thread.
-
-Each class here is one table; its first fields, as many as `KEYS` says, tell its rows apart.
-"""
+"""The desired state in the database. These functions run in the database thread."""
 
 from __future__ import annotations
 
@@ -11,6 +8,7 @@ from typing import Any, NotRequired, TypedDict, TypeVar
 
 from django.db import models
 
+from ..aliases import COLUMNS
 from .models import (
     DeclarationRecord,
     HostReportRecord,
@@ -22,7 +20,7 @@ from .models import (
 
 
 @dataclass
-class WantedHost:
+class DesiredHost:
     """A host on which daemons may run."""
 
     name: str
@@ -40,9 +38,9 @@ class WantedHost:
     maintenance: bool = False
     stopped: list[list[str]] = field(default_factory=list)
     """fsid and name of the daemons that ran when the maintenance began."""
-    leaving: bool = False
+    deleting: bool = False
     kept_empty: list[str] = field(default_factory=list)
-    """Disks that no drive group takes: an OSD was taken off them for good."""
+    """Disks that no drive group takes: their OSD was removed without replacement."""
 
 
 @dataclass
@@ -51,8 +49,8 @@ class HostReportRow:
     report: dict[str, Any]
 
 
-class Errand(TypedDict):
-    """Something to be done once with one daemon."""
+class DaemonAction(TypedDict):
+    """A one-off action on one daemon."""
 
     verb: str
     """`create`, `restart`, `reconfigure` or `redeploy`"""
@@ -60,24 +58,22 @@ class Errand(TypedDict):
     host: str
     daemon: NotRequired[str]
     pid: NotRequired[int | None]
-    """The daemon's when this was asked for: with another one it is done."""
+    """The daemon's pid when this was queued; another pid means it is done."""
     spec: NotRequired[dict[str, Any]]
-    """Of what is created."""
+    """The service spec, for `create`."""
 
 
-class WantedModule(TypedDict):
-    """Calamari's module in the cluster's managers."""
-
+class DesiredModule(TypedDict):
     state: str
-    """`installed`, `leaving`, or `by_hand`: somebody else puts it in place"""
+    """`installed`, `leaving` (being removed) or `by_hand` (installed manually)"""
     nonce: str
-    """Its token follows from this and the server's key."""
+    """The token is derived from this and the server's private key."""
     former_backend: str
     """The orchestrator that it has replaced."""
 
 
 class Upgrade(TypedDict):
-    """A newer Ceph, for all daemons or for those that the lists leave."""
+    """An upgrade of all daemons, or of those that the lists select."""
 
     version: str
     types: list[str]
@@ -85,17 +81,17 @@ class Upgrade(TypedDict):
     services: list[str]
     limit: int | None
     paused: str
-    """Why; empty: it goes on."""
+    """The reason; empty while it runs."""
 
 
 class Policy(TypedDict, total=False):
-    """What a cluster's document wants beside hosts and services."""
+    """What a cluster spec sets besides hosts and services."""
 
     name: str
     version: str | None
-    """Of Ceph, for a cluster that is to be made."""
+    """The Ceph version to bootstrap with."""
     cradle: str
-    """The host of its first monitor; none for a cluster that was there before."""
+    """The bootstrap host (`aliases.BOOTSTRAP_HOST`); absent for an adopted cluster."""
     config: dict[str, dict[str, str]]
     replace_after: int | None
     spread: str | None
@@ -104,14 +100,14 @@ class Policy(TypedDict, total=False):
     preferred: dict[str, list[str]]
     """Service to the hosts that the plan has named."""
     hosts: dict[str, list[str]]
-    """Those that a document has named, with the labels that it gave them."""
+    """The hosts that the spec has listed, with the labels that it gave them."""
     services: list[str]
     wipe_disks: bool
 
 
 @dataclass
 class Declaration:
-    """One version of a cluster's document, and the steps that it was to take."""
+    """One version of a cluster spec, with its plan."""
 
     name: str
     version: int
@@ -123,38 +119,38 @@ class Declaration:
 
 
 @dataclass
-class WantedCluster:
+class DesiredCluster:
     fsid: str
     paused: bool = False
     mons_made: int = 0
-    errands: list[Errand] = field(default_factory=list)
-    noted: dict[str, str] = field(default_factory=dict)
-    """What steps have done that no map or report shows (`Step.noting`)."""
-    mgr_module: WantedModule | None = None
+    daemon_actions: list[DaemonAction] = field(default_factory=list)
+    annotations: dict[str, str] = field(default_factory=dict)
+    """What steps have done that no map or report shows (`Step.annotating`)."""
+    mgr_module: DesiredModule | None = None
     upgrade: Upgrade | None = None
     policy: Policy = field(default_factory=lambda: Policy())
 
-    def note(self, name: str, value: str | None) -> None:
+    def annotate(self, name: str, value: str | None) -> None:
         """In a new dictionary: the database's thread may be reading the old one."""
-        noted = {**self.noted, name: value}
-        self.noted = {key: kept for key, kept in noted.items() if kept is not None}
+        recorded = {**self.annotations, name: value}
+        self.annotations = {key: kept for key, kept in recorded.items() if kept is not None}
 
 
 @dataclass
-class WantedService:
+class DesiredService:
     fsid: str
     name: str
     spec: dict[str, Any]
     created_at: datetime
     changed_at: datetime
     changed_by: str
-    leaving: bool = False
-    """It goes as soon as its last daemon has."""
+    deleting: bool = False
+    """It is dropped once its last daemon is removed."""
 
 
 @dataclass
 class OsdRemoval:
-    """`known_disks` are those that its host had when the removal began: a new one is none of them."""
+    """`known_disks`: the host's disks when the removal began, to recognize a new one."""
 
     fsid: str
     osd_id: int
@@ -166,7 +162,7 @@ class OsdRemoval:
     replace: bool = False
     zap: bool = False
     force: bool = False
-    """Do not wait until its data are elsewhere."""
+    """Do not wait for `safe-to-destroy`."""
     known_disks: list[str] = field(default_factory=list)
     new_disk: str = ""
     device_class: str = ""
@@ -178,46 +174,39 @@ class OsdRemoval:
 
 
 Row = TypeVar(
-    "Row", WantedHost, HostReportRow, WantedCluster, WantedService, OsdRemoval, Declaration
+    "Row", DesiredHost, HostReportRow, DesiredCluster, DesiredService, OsdRemoval, Declaration
 )
 
-TABLES: dict[type, type[models.Model]] = {
-    WantedHost: WantedHostRecord,
-    HostReportRow: HostReportRecord,
-    WantedCluster: WantedClusterRecord,
-    WantedService: WantedServiceRecord,
-    Declaration: DeclarationRecord,
-    OsdRemoval: OsdRemovalRecord,
+TABLES: dict[type, tuple[type[models.Model], int]] = {
+    DesiredHost: (WantedHostRecord, 1),
+    HostReportRow: (HostReportRecord, 1),
+    DesiredCluster: (WantedClusterRecord, 1),
+    DesiredService: (WantedServiceRecord, 2),
+    Declaration: (DeclarationRecord, 2),
+    OsdRemoval: (OsdRemovalRecord, 2),
 }
-KEYS = {
-    WantedHost: 1,
-    HostReportRow: 1,
-    WantedCluster: 1,
-    WantedService: 2,
-    OsdRemoval: 2,
-    Declaration: 2,
-}
+"""The model of each class, and how many of its first fields are the key."""
 
 
 def load(kind: type[Row]) -> list[Row]:
     """All rows of a table, in the order of their keys."""
-    names = [each.name for each in fields(kind)]
-    records = TABLES[kind]._default_manager.order_by(*names[: KEYS[kind]])
-    return [kind(**{name: getattr(record, name) for name in names}) for record in records]
+    manager, key = _table(kind)
+    columns = [COLUMNS.get(each.name, each.name) for each in fields(kind)]
+    return [kind(*(getattr(it, name) for name in columns)) for it in manager.order_by(*key)]
 
 
 def save(row: Row) -> None:
-    """Insert, or update the one of its key."""
-    values = asdict(row)
-    TABLES[type(row)]._default_manager.update_or_create(
-        **{name: values.pop(name) for name in _key(row)}, defaults=values
-    )
+    """Insert or update."""
+    manager, key = _table(type(row))
+    values = {COLUMNS.get(name, name): value for name, value in asdict(row).items()}
+    manager.update_or_create(**{name: values.pop(name) for name in key}, defaults=values)
 
 
 def drop(row: Row) -> None:
-    key = {name: getattr(row, name) for name in _key(row)}
-    TABLES[type(row)]._default_manager.filter(**key).delete()
+    manager, key = _table(type(row))
+    manager.filter(**{name: getattr(row, name) for name in key}).delete()
 
 
-def _key(row: Row) -> list[str]:
-    return [each.name for each in fields(row)][: KEYS[type(row)]]
+def _table(kind: type[Row]) -> tuple[models.Manager[models.Model], list[str]]:
+    model, length = TABLES[kind]
+    return model._default_manager, [each.name for each in fields(kind)][:length]

@@ -1,4 +1,4 @@
-"""Jobs: running a function of the `ceph` module on a minion and getting its return."""
+"""Jobs: runs a Salt function on a minion and waits for its return."""
 
 from __future__ import annotations
 
@@ -14,26 +14,26 @@ from gevent.event import AsyncResult
 
 from ..errors import GatewayError, GatewayUnavailable
 from .gateway import Gateway
-from .pace import Pace
+from .response_times import ResponseTimes
 
 log = logging.getLogger(__name__)
 
 POLL = 3.0
-"""Seconds after which the job cache is asked: the event bus can drop a return."""
-KEPT = 200
-"""Returns without an asker, and questions without an answer, of which we know at most."""
-JUST_NOW = 10.0
-"""Seconds for which an answer that came too late is still the answer."""
-LOST = 2.0
-"""Times the patience with an agent after which what it was asked is taken for lost."""
+"""Seconds between two polls of the job cache: the event bus can drop a return."""
+MAX_KEPT = 200
+"""The limit of unclaimed returns, and of abandoned jobs."""
+LATE_RETURN_TTL = 10.0
+"""Seconds for which a late return can still be used."""
+LOST_FACTOR = 2.0
+"""An abandoned job counts as lost after this multiple of its timeout."""
 
 
 class NoAnswer(Exception):
-    """The minion has not answered in time. Whether it has done anything is not known."""
+    """The minion did not respond in time; the job may or may not have run."""
 
 
 class JobFailed(Exception):
-    """The function raised, or does not exist on that minion; the text says which."""
+    """The function raised, or does not exist on that minion."""
 
 
 class FunctionMissing(JobFailed):
@@ -41,8 +41,8 @@ class FunctionMissing(JobFailed):
 
 
 @dataclass
-class _Asked:
-    """A question that was published, and when (monotonic seconds)."""
+class _Job:
+    """A published job; `at` is in monotonic seconds."""
 
     jid: str
     minion_id: str
@@ -50,61 +50,57 @@ class _Asked:
 
 
 class Jobs:
-    """Hands the returns that come over the event bus to those who wait for them.
-
-    Times to wait are least times: an agent that lately needed longer is given longer.
-    """
+    """Delivers returns from the event bus to their callers. Slow agents get longer timeouts."""
 
     def __init__(self, gateway: Gateway) -> None:
         self._gateway = gateway
         self._waiting: dict[str, AsyncResult[dict[str, Any]]] = {}
         self._unclaimed: OrderedDict[str, tuple[dict[str, Any], float]] = OrderedDict()
-        """Returns that nobody waited for, and when they came."""
-        self._left: OrderedDict[str, _Asked] = OrderedDict()
-        """Questions whose askers have left without an answer: the agent may still work on them."""
-        self._pace = Pace()
-        self.patience = self._pace.patience
+        """Returns that nobody waited for, and when they arrived."""
+        self._abandoned: OrderedDict[str, _Job] = OrderedDict()
+        """Jobs whose callers gave up, and which may still be running."""
+        self._times = ResponseTimes()
+        self.timeout_for = self._times.timeout_for
         self._last_jid = 0
 
     def new_jid(self) -> str:
-        """A job id of Salt's form, never the same twice."""
+        """A unique job id in Salt's format."""
         self._last_jid = max(self._last_jid + 1, int(datetime.now().strftime("%Y%m%d%H%M%S%f")))
         jid = str(self._last_jid)
-        self._pace.begin(jid)
+        self._times.begin(jid)
         return jid
 
     def on_return(self, jid: str, data: dict[str, Any]) -> None:
-        """A return arrived on the event bus."""
-        self._pace.end(jid, str(data.get("id", "")))
+        self._times.end(jid, str(data.get("id", "")))
         waiting = self._waiting.get(jid)
         if waiting is not None:
             waiting.set(data)
             return
         self._unclaimed[jid] = data, time.monotonic()
-        while len(self._unclaimed) > KEPT:
+        while len(self._unclaimed) > MAX_KEPT:
             self._unclaimed.popitem(last=False)
 
     def on_start(self, minion_id: str) -> None:
-        """The minion has started: what it was asked before got lost."""
-        for key in [key for key, asked in self._left.items() if asked.minion_id == minion_id]:
-            del self._left[key]
+        """The minion has restarted, so its earlier jobs are lost."""
+        for key in [key for key, job in self._abandoned.items() if job.minion_id == minion_id]:
+            del self._abandoned[key]
 
     def wait(
         self,
         jid: str,
         minion_id: str,
         timeout: float,
-        look_back: bool = False,
-        patient: bool = True,
+        cache_first: bool = False,
+        adaptive: bool = True,
     ) -> Any:
         """The function's return value. Raises NoAnswer after `timeout` seconds, or JobFailed.
 
-        `look_back` asks the job cache first: the job was published before this process started.
-        Without `patient` an agent that is known to be slow is not given longer.
+        `cache_first`: check the job cache first, for jobs published before a restart.
+        `adaptive`: extend the timeout for a slow agent.
         """
         if jid in self._unclaimed:
             return _value(self._unclaimed.pop(jid)[0])
-        if look_back:
+        if cache_first:
             returned = self._cached(jid, minion_id)
             if returned is not None:
                 return _value(returned)
@@ -112,15 +108,15 @@ class Jobs:
         began = time.monotonic()
         try:
             while True:
-                limit = self.patience(minion_id, timeout) if patient else timeout
+                limit = self.timeout_for(minion_id, timeout) if adaptive else timeout
                 left = began + limit - time.monotonic()
-                # Not `get`, which would take the time limit of an asker for its own.
+                # Not `get`, which would mistake a caller's gevent.Timeout for its own.
                 waiting.wait(timeout=max(0.0, min(left, POLL)))
                 returned = waiting.value if waiting.ready() else self._cached(jid, minion_id)
                 if returned is not None:
                     return _value(returned)
                 if left <= POLL:
-                    raise NoAnswer(f"{minion_id} has not answered job {jid}")
+                    raise NoAnswer(f"{minion_id} did not return job {jid}")
         finally:
             self._waiting.pop(jid, None)
 
@@ -131,10 +127,7 @@ class Jobs:
         arguments: list[Any],
         keywords: dict[str, Any] | None = None,
     ) -> str:
-        """The id of a job that somebody is going to `wait` for.
-
-        Raises GatewayUnavailable or GatewayError.
-        """
+        """Returns the jid to `wait` for. Raises GatewayUnavailable or GatewayError."""
         jid = self.new_jid()
         self._gateway.publish(minion_id, function, arguments, jid, keywords)
         return jid
@@ -147,44 +140,41 @@ class Jobs:
         keywords: dict[str, Any] | None = None,
         timeout: float = 30.0,
         *,
-        patient: bool = True,
+        adaptive: bool = True,
         resume: bool = False,
     ) -> Any:
-        """Publish and wait. For functions that change nothing: a lost answer is just asked again.
+        """Publish and wait, for functions that are safe to repeat.
 
-        With `resume` a question that the agent still works on, because its asker has left, is not
-        put to it once more: its answer is waited for, or taken when it has just come. That is for
-        answers that may be from a moment before this call.
-
-        Raises NoAnswer, JobFailed, GatewayUnavailable or GatewayError.
+        `resume` reuses an identical abandoned job that is still running or has just returned, so
+        the result may be slightly older than this call. Raises NoAnswer, JobFailed,
+        GatewayUnavailable or GatewayError.
         """
         key = repr((minion_id, function, arguments, keywords))
-        asked = self._resumed(key, timeout) if resume else None
-        if asked is None:
+        job = self._resumed(key, timeout) if resume else None
+        if job is None:
             jid = self.publish(minion_id, function, arguments, keywords)
-            asked = _Asked(jid, minion_id, time.monotonic())
+            job = _Job(jid, minion_id, time.monotonic())
         try:
-            return self.wait(asked.jid, minion_id, timeout, patient=patient)
+            return self.wait(job.jid, minion_id, timeout, adaptive=adaptive)
         except (NoAnswer, gevent.Timeout, gevent.GreenletExit):
             if resume:
-                self._left[key] = asked
-                while len(self._left) > KEPT:
-                    self._left.popitem(last=False)
+                self._abandoned[key] = job
+                while len(self._abandoned) > MAX_KEPT:
+                    self._abandoned.popitem(last=False)
             raise
 
-    def _resumed(self, key: str, timeout: float) -> _Asked | None:
-        """The same question, if it is still under way or its answer has just come."""
-        asked = self._left.pop(key, None)
-        if asked is None:
+    def _resumed(self, key: str, timeout: float) -> _Job | None:
+        job = self._abandoned.pop(key, None)
+        if job is None:
             return None
         now = time.monotonic()
-        if asked.jid in self._unclaimed:
-            return asked if now - self._unclaimed[asked.jid][1] <= JUST_NOW else None
-        is_lost = now - asked.at > LOST * self.patience(asked.minion_id, timeout)
-        return None if is_lost else asked
+        if job.jid in self._unclaimed:
+            return job if now - self._unclaimed[job.jid][1] <= LATE_RETURN_TTL else None
+        is_lost = now - job.at > LOST_FACTOR * self.timeout_for(job.minion_id, timeout)
+        return None if is_lost else job
 
     def still_runs(self, jid: str, minion_id: str, timeout: float) -> bool:
-        """Does any process on the minion work on that job? No answer counts as yes."""
+        """Whether the job is still running on the minion; no reply counts as yes."""
         try:
             return bool(
                 self.run(minion_id, "saltutil.find_job", [jid], timeout=timeout, resume=True)
@@ -203,11 +193,11 @@ class Jobs:
 def _value(data: dict[str, Any]) -> Any:
     value = data.get("return")
     failed = data.get("success") is False or (data.get("retcode") or 0) != 0
-    # A function that raised returns text. Salt also calls every dict with a false `result` in it
-    # a failure, as in the answer of request_outcome for a request that has no result yet.
+    # A function that raised returns text. Salt also flags any dict with a false `result` as failed,
+    # such as the reply of request_outcome for a request without a result.
     if failed and not isinstance(value, dict | list):
         text = str(value).strip().splitlines()[-1] if value else "the function failed"
-        # Salt's words for a function, and for a module, that it does not have.
+        # Salt's messages for a missing function and a missing module.
         if text.endswith("is not available.") or "__virtual__ returned False" in text:
             raise FunctionMissing(text)
         raise JobFailed(text)

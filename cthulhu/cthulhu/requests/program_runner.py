@@ -1,4 +1,4 @@
-"""ProgramRunner: drives a request that is a program on a minion, which may run for hours."""
+"""ProgramRunner: drives a request that runs a program on a minion, possibly for hours."""
 
 from __future__ import annotations
 
@@ -10,45 +10,43 @@ from gevent.event import Event
 from ..errors import GatewayError
 from ..remote.jobs import JobFailed, NoAnswer
 from . import driver
-from .ending_runner import EndingRunner
+from .cancellable_runner import CancellableRunner
 from .user_request import State
 
 log = logging.getLogger(__name__)
 
-LOOK = 15.0
-"""Seconds between two questions how it goes, besides what the minion tells by itself."""
+POLL_INTERVAL = 15.0
+"""Seconds between two polls, in addition to the minion's events."""
 LAST_OUTPUT = 64 * 1024
-"""Bytes of the output's end that stay in our journal."""
+"""Bytes at the end of the output that are kept in our journal."""
 
 
-class ProgramRunner(EndingRunner):
-    """The request is `submitted` for as long as the program runs.
+class ProgramRunner(CancellableRunner):
+    """The request stays `submitted` while the program runs.
 
-    The program is started under the request's key, exactly as commands are executed; it does not
-    need the minion to go on. What it says is not kept here but on the minion, except the end of it.
+    The program starts at most once per attempt id and survives a restart of the minion. Its output
+    stays on the host, except for the tail.
     """
 
     def __init__(self, *arguments: Any) -> None:
         super().__init__(*arguments)
         self._started = False
-        self._news = Event()
+        self._wakeup = Event()
 
     def wake(self) -> None:
-        """The minion has told something that may be the program's end."""
-        self._news.set()
+        """The program may have exited."""
+        self._wakeup.set()
 
     def cancel(self) -> dict[str, Any]:
-        """Remember that it shall be ended; returns the columns to commit."""
         changes = super().cancel()
-        self._news.set()
+        self._wakeup.set()
         return changes
 
     def _publish(self, jid: str) -> None:
-        record = self.request.record
         self._started = False
         tool, options = self.request.plan.commands[0]
         self._gateway.publish(
-            record.minion_id or "",
+            self._minion_id,
             "ceph.start_program",
             [self._cluster.fsid, tool, options["args"], options["limit"]],
             jid,
@@ -63,60 +61,62 @@ class ProgramRunner(EndingRunner):
         else:
             self._await_start()
 
-    def _find_out(self) -> None:
+    def _resolve_unknown(self) -> None:
         cancelled = self._is_being_cancelled
-        super()._find_out()
+        super()._resolve_unknown()
         if self.request.state is State.UNKNOWN and self._lost and not cancelled:
-            self._news.wait(LOOK)  # nothing can come but a cancel
+            self._wakeup.wait(POLL_INTERVAL)  # only a cancel can change anything
 
     def _returned(self, result: Any) -> None:
         started = isinstance(result, dict) and result.get("state") == "started"
         if not started or result.get("lost"):
-            self._ask()
+            self._query_outcome()
 
     def _await_start(self) -> None:
         super()._await_return()
         if self.request.state is State.SUBMITTED:
             self._started = True
-            self._end_turn()  # it may run for hours: others get their turn
-            self._say(self.request, f"Running on {self.request.record.minion_id}")
+            self._release_slot()  # it may run for hours: free the slot
+            self._set_status(self.request, f"Running on {self.request.record.minion_id}")
 
     def _follow(self) -> None:
-        self._news.wait(LOOK)
-        self._news.clear()
+        self._wakeup.wait(POLL_INTERVAL)
+        self._wakeup.clear()
         if not self._is_being_cancelled:
-            self._ask()
+            self._query_outcome()
 
     def _executed(self, result: Any) -> None:
         ended = _ending(result)
         if ended is not None:
             self._keep_output(result)
         if ended == "cancelled":
-            self._cancelled("what the program had done by then is not undone")
+            self._cancelled("changes that the program has made are not rolled back")
         else:
             super()._executed(result)
 
     def _keep_output(self, result: dict[str, Any]) -> None:
-        """Exit status and, as a best effort, the end of what it said: they outlive the minion."""
+        """Journal the exit status and, if possible, the tail of the output."""
         record = self.request.record
         total = int(result["results"][0].get("total") or 0)
         try:
-            told = self._jobs.run(
-                record.minion_id or "",
+            output = self._jobs.run(
+                self._minion_id,
                 "ceph.program_output",
                 [self.request.key, max(0, total - LAST_OUTPUT), LAST_OUTPUT],
-                timeout=driver.ASK_TIMEOUT,
+                timeout=driver.QUERY_TIMEOUT,
             )
         except (NoAnswer, JobFailed, GatewayError) as error:
-            log.info("The output of %s: %s", self.request.id, error)
-            told = {}
-        kept = {name: told[name] for name in ("offset", "text", "next", "total") if name in told}
+            log.info("Cannot fetch the output of request %s: %s", self.request.id, error)
+            output = {}
+        kept = {
+            name: output[name] for name in ("offset", "text", "next", "total") if name in output
+        }
         ending = {"status": result["results"][0].get("status"), **kept}
         record.progress = {**record.progress, "output": ending}
         self._commit(self.request, {"progress": record.progress})
 
 
 def _ending(result: Any) -> str | None:
-    """Why a program ended, by its result: "", `cancelled` or `time limit`; None: it did not run."""
+    """Why a program ended: "", `cancelled` or `time limit`; None if it did not run."""
     results = result.get("results") if isinstance(result, dict) else None
     return str(results[0].get("ended") or "") if results else None

@@ -1,41 +1,42 @@
-"""Runner: drives one UserRequest of commands to the monitors through its states."""
+"""Runner: drives a UserRequest that consists of mon commands."""
 
 from __future__ import annotations
 
 import logging
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import gevent
 from gevent.lock import Semaphore
 
+from ..cluster.monitor import ClusterMonitor
 from ..cluster.sync_objects import SyncType
 from ..errors import CalamariError, GatewayError, NotReady
 from ..remote.jobs import JobFailed, NoAnswer
 from . import driver
-from .asked_expectations import all_told
-from .detail import told_failure
+from .detail import failure_message
 from .expectations import all_hold
 from .journalled_runner import JournalledRunner
 from .kind import Done, Failed, Kind, Verdict, Waiting
-from .kinds import KINDS
+from .query_expectations import all_confirmed
 from .user_request import TRANSITIONS, State, UserRequest
-
-if TYPE_CHECKING:
-    from ..cluster.monitor import ClusterMonitor
 
 log = logging.getLogger(__name__)
 
 
 class Runner(JournalledRunner):
-    """Drives a request that is commands to the monitors, carried out by a minion of the cluster."""
-
-    nobody = "Waiting for contact with a monitor's host"
+    no_contact_status = "Waiting for contact with a mon host"
 
     def __init__(
-        self, request: UserRequest, cluster: ClusterMonitor, turns: Semaphore, *arguments: Any
+        self,
+        request: UserRequest,
+        kind: Kind,
+        cluster: ClusterMonitor,
+        slots: Semaphore,
+        *arguments: Any,
     ) -> None:
-        super().__init__(request, turns, *arguments)
+        super().__init__(request, slots, *arguments)
+        self._kind = kind
         self._cluster = cluster
 
     def _move(self, state: State, **changes: Any) -> None:
@@ -46,25 +47,24 @@ class Runner(JournalledRunner):
     def _minion(self) -> str | None:
         return self._cluster.command_minion()
 
-    def _wait_for_news(self) -> None:
+    def _wait_for_change(self) -> None:
         self._cluster.wait_for_change(driver.RETRY)
 
     def _clock_of(self, minion_id: str) -> float:
         return self._cluster.clock_of(minion_id)
 
     def _publish(self, jid: str) -> None:
-        record = self.request.record
         self._gateway.publish(
-            record.minion_id or "",
+            self._minion_id,
             "ceph.rados_commands",
             [self._cluster.fsid, self._cluster.view.conf_name, self.request.plan.commands],
             jid,
             {"request_key": self.request.key, "not_after": self._not_after()},
         )
 
-    def _decide(self, why: str) -> None:
-        """The map as it is now decides. A repeatable request whose effect is not there is carried
-        out again; of any other we cannot tell."""
+    def _resolve_interrupted(self, why: str) -> None:
+        """Check the current maps for the effect. Without it, a repeatable request is retried, and
+        any other stays `unknown`."""
         plan = self.request.plan
         if plan.expect or plan.asks:
             try:
@@ -72,52 +72,51 @@ class Runner(JournalledRunner):
                     self._cluster.refresh(SyncType.OSD_MAP)
                 held = self._cluster.view.sync_objects.peek(SyncType.OSD_MAP)
                 there = held is not None and all_hold(plan.expect, held.data)
-                there = there and self._cluster_tells()
+                there = there and self._queries_confirm()
             except (NoAnswer, JobFailed, CalamariError) as error:
-                self._doubt(
-                    f"{why}; the cluster of now is needed to see whether it is done: {error}"
-                )
+                self._set_unknown(f"{why}; cannot check the cluster for the outcome: {error}")
                 return
             if there:
-                self._move(State.VERIFYING, status="The effect is there; checking")
+                self._move(State.VERIFYING, status="The change is visible; verifying")
                 return
         if plan.repeatable:
-            self._move(State.NEW, status=f"{why}; trying again")
+            self._move(State.NEW, status=f"{why}; retrying")
             gevent.sleep(driver.RETRY)
         else:
-            self._doubt(
-                f"{why}; it may have been carried out in part. Look, then cancel this request"
+            self._set_unknown(
+                f"{why}; it may have been partly executed. Check, then cancel this request"
             )
 
-    def _cluster_tells(self) -> bool:
-        """Whether that part of the effect is there which no map shows. Raises CalamariError."""
+    def _queries_confirm(self) -> bool:
+        """Whether the expectations that need a query hold. Raises CalamariError."""
         view = self._cluster.view
-        return all_told(self.request.plan.asks, lambda asked: view.ask(asked, driver.ASK_TIMEOUT))
+        return all_confirmed(
+            self.request.plan.asks, lambda asked: view.ask(asked, driver.QUERY_TIMEOUT)
+        )
 
-    def _effect_is_there(self) -> bool:
+    def _effect_is_visible(self) -> bool:
         expect, asks = self.request.plan.expect, self.request.plan.asks
         if not expect and not asks:
             return False
         held = self._cluster.view.sync_objects.peek(SyncType.OSD_MAP)
         submitted = self.request.record.submitted_at
-        # A map from before the request was sent proves nothing about it.
+        # A map from before the request was sent proves nothing.
         if held is None or submitted is None or held.when <= submitted.timestamp():
             return False
         try:
-            return all_hold(expect, held.data) and self._cluster_tells()
+            return all_hold(expect, held.data) and self._queries_confirm()
         except CalamariError as error:
-            log.info("Request %s: the cluster does not tell: %s", self.request.id, error)
+            log.info("Request %s: cannot query the cluster: %s", self.request.id, error)
             return False
 
-    def _refused(self, result: Mapping[str, Any]) -> None:
+    def _fail_with(self, result: Mapping[str, Any]) -> None:
         why = str(result.get("error_status") or "the command failed")
         done = len(result.get("results") or [])
-        self._fail("command_failed", told_failure(self.request.plan, done, why))
+        self._fail("command_failed", failure_message(self.request.plan, done, why))
 
     def _verify(self) -> None:
-        kind = KINDS[self.request.plan.kind]
         while self.request.state is State.VERIFYING:
-            verdict = self._verdict(kind)
+            verdict = self._verdict(self._kind)
             if isinstance(verdict, Done):
                 self._cluster.store_maps()
                 remark = f" ({verdict.remark})" if verdict.remark else ""
@@ -126,19 +125,19 @@ class Runner(JournalledRunner):
                 self._fail("not_effective", verdict.message)
             else:
                 self.request.reached(verdict.share)
-                self._say(self.request, verdict.status)
+                self._set_status(self.request, verdict.status)
                 if verdict.wants is not None:
-                    self._cluster.want(*verdict.wants, self.request.record.minion_id)
+                    self._cluster.ensure_version(*verdict.wants, self.request.record.minion_id)
                 self._cluster.wait_for_change(driver.RETRY)
 
     def _verdict(self, kind: Kind) -> Verdict:
         try:
             if kind.follows_osd_map and self.request.version_of(SyncType.OSD_MAP) is None:
-                # The agent could not say which map contains the effect: the one of now does.
+                # The agent did not report the epoch with the effect: use the current one.
                 version = self._cluster.refresh(SyncType.OSD_MAP)
                 self._commit(self.request, self.request.wait_for(SyncType.OSD_MAP, version))
-            if kind.looks_at is not None:
-                self._cluster.refresh(kind.looks_at)
+            if kind.refreshes is not None:
+                self._cluster.refresh(kind.refreshes)
             return kind.verdict(self.request, self._cluster.view)
         except NotReady as missing:
             return Waiting(str(missing))

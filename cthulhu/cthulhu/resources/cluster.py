@@ -1,8 +1,8 @@
-"""Clusters: every cluster that an agent has told us of."""
+"""The clusters that agents have reported."""
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import msgspec
 
@@ -10,36 +10,34 @@ from cthulhu.clock import iso
 from cthulhu.cluster.maps import Health
 from cthulhu.cluster.monitor import ClusterMonitor
 from cthulhu.cluster.sync_objects import SyncType
+from cthulhu.ctl_commands import TypedResource
 from cthulhu.formats import Time, one_of
+from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions.clusters import bootstrap
-from cthulhu.orchestrator.command_lines import TypedResource
 from cthulhu.resource import Caller, Query, Result
-from cthulhu.rpc.wire import RequestAccepted
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
+from cthulhu.wire import RequestAccepted
 
 
 class ClusterRow(msgspec.Struct):
-    """A Ceph cluster, and how current our knowledge of it is."""
+    """A Ceph cluster, and how current Calamari's data about it is."""
 
     id: str
     """FSID"""
     name: str
     """What its hosts call it, as in `ceph --cluster`: mostly `ceph`"""
     display_name: str
-    """What pages, tasks and events call it: the name of its document, else `name`"""
+    """The name in pages, requests and events: that of its cluster spec, else `name`"""
     update_time: Time | None
-    """When a monitor last confirmed what we know of the cluster"""
+    """When a monitor last confirmed the cluster's state"""
     age: float | None
     """Seconds since then"""
     stale: bool
-    """What we know may not hold any more"""
+    """The data may be out of date"""
     health: Annotated[str, one_of("HEALTH_OK", "HEALTH_WARN", "HEALTH_ERR")] | None
     error: str | None
-    """Why our knowledge does not get newer"""
+    """Why the data is not being updated"""
     orchestrated: bool
-    """Calamari runs its daemons"""
+    """Calamari manages its daemons"""
 
 
 class ClusterListResource(TypedResource):
@@ -54,10 +52,10 @@ class ClusterListResource(TypedResource):
     def create(
         self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
     ) -> Result:
-        """A new cluster: its first monitor and manager on one host."""
+        """Bootstrap a cluster: its first monitor and manager on one host."""
         known = manager.requests.known(caller)
         if known is None:
-            known = bootstrap(manager, attributes, caller)
+            known = bootstrap(manager.orchestrator, attributes, caller)
         return Result(202, RequestAccepted(known))
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:

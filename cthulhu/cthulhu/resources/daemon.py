@@ -1,24 +1,23 @@
-"""Daemons on the hosts that Calamari manages."""
+"""The daemons of a cluster, on managed and unmanaged hosts."""
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import msgspec
 
 from cthulhu.clock import from_epoch, iso
+from cthulhu.ctl_commands import TypedResource
 from cthulhu.errors import CommandNotValid, MethodNotAllowed
 from cthulhu.formats import Time, one_of
+from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import daemons
-from cthulhu.orchestrator.command_lines import TypedResource
+from cthulhu.orchestrator.actions.lookup import find_daemon
 from cthulhu.orchestrator.reports import DaemonReport
-from cthulhu.orchestrator.steps.errands import WORDS
-from cthulhu.orchestrator.world import HostNow, service_of
+from cthulhu.orchestrator.snapshot import HostState, service_of
+from cthulhu.orchestrator.steps.step import VERB_HEADLINES
 from cthulhu.resource import Caller, Query, Result
-from cthulhu.rpc.wire import RequestAccepted
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
+from cthulhu.wire import RequestAccepted
 
 
 class DaemonRow(msgspec.Struct):
@@ -30,11 +29,11 @@ class DaemonRow(msgspec.Struct):
     daemon_id: str
     host: str
     service: str | None
-    """The service that it belongs to; null: Calamari has not made it"""
+    """The service that it belongs to; null: Calamari did not deploy it"""
     state: Annotated[str, one_of("running", "starting", "stopped", "error", "unknown")]
     """unknown: its host does not report"""
     why: str
-    """The last words of one that fails"""
+    """The last log lines of a failed daemon"""
     since: Time | None
     """When it was started"""
     version: str | None
@@ -42,19 +41,18 @@ class DaemonRow(msgspec.Struct):
     """Bytes"""
     ports: list[int]
     commands: list[str]
-    """What can be done with it now"""
+    """The commands that are valid now"""
 
 
 class DaemonResource(TypedResource):
     name = "daemon"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[DaemonRow]:
-        world = manager.orchestrator.look(fsid or "")
-        found = [(h, d) for h in world.hosts.values() for d in h.daemons(world.fsid)]
-        return [_row(host, daemon) for host, daemon in sorted(found, key=_order)]
+        snapshot = manager.orchestrator.full_snapshot(fsid or "")
+        return [_row(host, daemon) for host, daemon in sorted(snapshot.all_daemons(), key=_order)]
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> DaemonRow:
-        return _row(*daemons.find(manager.orchestrator.look(fsid or ""), identifier))
+        return _row(*find_daemon(manager.orchestrator.full_snapshot(fsid or ""), identifier))
 
     def apply(
         self,
@@ -66,35 +64,35 @@ class DaemonResource(TypedResource):
         caller: Caller,
     ) -> Result:
         if fsid is None:
-            raise MethodNotAllowed("Daemons are those of one cluster")
-        if command not in WORDS:
+            raise MethodNotAllowed("Daemons belong to a cluster")
+        if command not in VERB_HEADLINES:
             raise CommandNotValid(f"{command} not valid on {identifier}")
         known = manager.requests.known(caller)
         if known is None:
             force = bool(arguments.get("force"))
-            known = daemons.act(manager, fsid, identifier, command, caller, force)
+            known = daemons.act(manager.orchestrator, fsid, identifier, command, caller, force)
         return Result(202, RequestAccepted(known))
 
 
-def _order(found: tuple[HostNow, DaemonReport]) -> tuple[str, int, str]:
+def _order(found: tuple[HostState, DaemonReport]) -> tuple[str, int, str]:
     daemon = found[1]
     return daemon.type, int(daemon.id) if daemon.id.isdigit() else -1, daemon.id
 
 
-def _row(host: HostNow, daemon: DaemonReport) -> DaemonRow:
+def _row(host: HostState, daemon: DaemonReport) -> DaemonRow:
     return DaemonRow(
         id=daemon.name,
         type=daemon.type,
         daemon_id=daemon.id,
         host=host.name,
         service=service_of(daemon),
-        state=daemon.state if host.online else "unknown",
+        state=host.state_of(daemon),
         why=daemon.why,
         since=iso(from_epoch(daemon.since)) if daemon.since else None,
         version=daemon.version,
         memory=daemon.memory,
         ports=list(daemon.ports),
-        commands=list(daemons.commands_for(daemon, host.online)),
+        commands=list(daemons.commands_for(host, daemon)),
     )
 
 

@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from cthulhu.errors import NotFound
 from cthulhu.events.event import EventRow, row_of, severity_of
 from cthulhu.listing.words import between, parse
+from cthulhu.manager import Manager
 from cthulhu.persistence import events as table
 from cthulhu.resource import Query, ServiceResource
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
 
 
 class EventResource(ServiceResource):
@@ -20,7 +18,7 @@ class EventResource(ServiceResource):
     queries_itself = True
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> Any:
-        """`?severity=WARNING` (that or more severe), `?fqdn=` (of one server), `?since=`, `?until=`."""
+        """`?severity=WARNING` (or more severe), `?fqdn=`, `?since=`, `?until=`."""
         severity = severity_of(query)
         fqdn = query.get("fqdn", [None])[-1]
         listing = parse(between(query, "when"))

@@ -1,28 +1,26 @@
-"""The end of the cluster's log, as text, in the form that programs written for the original know."""
+"""The tail of the cluster log as text, in the original's format."""
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from cthulhu.cluster.log_range import asked_lines
+from cthulhu.cluster.log_range import query_lines
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound, NotReady
 from cthulhu.host_logs import Lines
+from cthulhu.manager import Manager
 from cthulhu.resource import LastKnown, Query, ServiceResource
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
 
 
 class LogResource(ServiceResource):
     name = "log"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> Any:
-        """`?lines=40&channel=cluster|audit|*&level=info&since=&until=`; raises ClusterUnavailable, NoReply."""
+        """`?lines=40&channel=cluster|audit|*&level=info&since=&until=`."""
         if fsid is None:
             raise NotFound("log is below a cluster only")
         cluster = manager.cluster(fsid)
-        rows, confirmed = asked_lines(cluster.view, cluster.log, query)
+        rows, confirmed = query_lines(cluster.view, cluster.log, query)
         text = Lines("\n".join(row.text(address_of(cluster.view, row.who)) for row in rows))
         return text if confirmed else LastKnown(text)
 
@@ -31,7 +29,7 @@ class LogResource(ServiceResource):
 
 
 def address_of(view: ClusterView, who: str) -> str:
-    """Of a monitor or an OSD, as the maps have it; empty for others."""
+    """The address of a monitor or OSD in the maps; empty for others."""
     kind, _, name = who.partition(".")
     try:
         if kind == "mon":

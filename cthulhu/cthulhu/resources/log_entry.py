@@ -1,34 +1,29 @@
-"""The cluster's log, line by line."""
+"""The cluster log as rows."""
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from cthulhu.cluster.asking_log import MOST_LINES
 from cthulhu.cluster.cluster_log import LogEntryRow
-from cthulhu.cluster.log_range import asked_lines
+from cthulhu.cluster.log_queries import MAX_LINES
+from cthulhu.cluster.log_range import query_lines
 from cthulhu.errors import NotFound
+from cthulhu.manager import Manager
 from cthulhu.resource import LastKnown, Query, ServiceResource
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
 
 
 class LogEntryResource(ServiceResource):
     name = "log_entry"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> Any:
-        """The last lines, oldest first: `?lines=40&channel=cluster|audit|*&level=info`,
-        and of these with `since` and `until` those between two moments.
-
-        When no monitor answers, those that are known from elsewhere, as stale.
-        """
+        """The last lines, oldest first; query as for `log`. If no monitor answers, the lines
+        already known are served as stale."""
         rows, confirmed = _lines(manager, fsid, query)
         return rows if confirmed else LastKnown(rows)
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> LogEntryRow:
-        """Raises NotFound for a line that is not among the last ones any more."""
-        query = {"lines": [str(MOST_LINES)], "channel": ["*"], "level": ["debug"]}
+        """Raises NotFound for a line that is no longer among the last ones."""
+        query = {"lines": [str(MAX_LINES)], "channel": ["*"], "level": ["debug"]}
         for row in _lines(manager, fsid, query)[0]:
             if row.id == identifier:
                 return row
@@ -39,7 +34,7 @@ def _lines(manager: Manager, fsid: str | None, query: Query) -> tuple[list[LogEn
     if fsid is None:
         raise NotFound("log_entry is below a cluster only")
     cluster = manager.cluster(fsid)
-    return asked_lines(cluster.view, cluster.log, query)
+    return query_lines(cluster.view, cluster.log, query)
 
 
 RESOURCE = LogEntryResource()

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Any
 
-from cthulhu.breathing import BIG, breathe, breathing
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
@@ -17,11 +16,10 @@ from cthulhu.osds.safety import OkToStopRow, SafeToDestroyRow
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import ClusterResource, Query, integer_of
+from cthulhu.yielding import BIG, yield_now, yielding
 
 
 class OsdRequestFactory(RequestFactory):
-    """Changes OSDs, starts scrubs and repairs, and ends the lives of those that are down."""
-
     def update(self, osd_id: int, attributes: dict[str, Any]) -> Plan | None:
         return changes.plan_change(self.view, self.view.osd_map.osd_by_id[osd_id], attributes)
 
@@ -44,10 +42,10 @@ class OsdResource(ClusterResource):
 
     def rows(self, view: ClusterView) -> Sequence[OsdRow]:
         rows = []
-        osd_map = view.osd_map  # this one to the end, though a newer may come while we breathe
+        osd_map = view.osd_map  # keep this one: a newer map may arrive while we yield
         if osd_map.pools_by_osd and len(osd_map.osds) > BIG:
-            breathe()  # that was the longest part
-        for osd in breathing(sorted(osd_map.osds, key=lambda osd: osd.id)):
+            yield_now()  # that was the longest part
+        for osd in yielding(sorted(osd_map.osds, key=lambda osd: osd.id)):
             rows.append(row_of(view, osd_map, osd))
         return rows
 
@@ -59,17 +57,15 @@ class OsdResource(ClusterResource):
                 raise NotFound.of("pool", pool_id)
             rows = [row for row in rows if pool_id in row.pools]
         if "id__in[]" in query:
-            wanted = {integer_of("id__in[]", text) for text in query["id__in[]"]}
-            rows = [row for row in rows if row.id in wanted]
+            ids = {integer_of("id__in[]", text) for text in query["id__in[]"]}
+            rows = [row for row in rows if row.id in ids]
         return rows
 
     def detail(
         self, view: ClusterView, identifier: str, name: str, query: Query
     ) -> CountersRow | SafeToDestroyRow | OkToStopRow | dict[str, Any]:
-        """`metadata` and `counters` of one; `safe_to_destroy` and `ok_to_stop` of one or of several (`1,2`).
-
-        Asked of the cluster now.
-        """
+        """Live queries: `metadata`, `counters`; `safe_to_destroy` and `ok_to_stop` also of
+        `1,2`."""
         osd_ids = [self.parse_id(text) for text in identifier.split(",")]
         for osd_id in osd_ids:
             if osd_id not in view.osd_map.osd_by_id:

@@ -1,51 +1,49 @@
-"""OSDs that are being removed, for good or until their host has a new disk."""
+"""OSDs that are being removed or replaced."""
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import msgspec
 
 from cthulhu.clock import iso
 from cthulhu.cluster.sync_objects import SyncType
+from cthulhu.ctl_commands import TypedResource
 from cthulhu.errors import MethodNotAllowed, NotFound
 from cthulhu.formats import Time, one_of
+from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import osds
-from cthulhu.orchestrator.command_lines import TypedResource
+from cthulhu.orchestrator.snapshot import ClusterSnapshot
 from cthulhu.orchestrator.steps.removals import Phase, phase_of
 from cthulhu.orchestrator.steps.replacements import layout_of, new_disks, old_disk
-from cthulhu.orchestrator.world import World
 from cthulhu.persistence.orchestrator import OsdRemoval
 from cthulhu.resource import Caller, Query, Result
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
 
 PHASES = [str(phase) for phase in Phase]
 
 
 class OsdRemovalRow(msgspec.Struct):
-    """An OSD on its way out."""
+    """An OSD that is being removed or replaced."""
 
     osd: int
     host: str
     disk: str
     """The disk that it is or was on, by its name now; empty: not known"""
     replace: bool
-    """It keeps its id and its place, and comes back on a new disk"""
+    """It keeps its id and CRUSH position, and is recreated on a new disk"""
     zap: bool
     """The disk is wiped"""
     force: bool
-    """Nobody waits until its data are elsewhere"""
+    """The removal does not wait until the OSD is safe to destroy"""
     phase: Annotated[str, one_of(*PHASES)]
     status: str
-    """What is waited for, in words"""
+    """What the removal is waiting for"""
     pgs: int | None
-    """Placement groups that are still on it, while it is emptied"""
+    """Placement groups that are still on it, while it is draining"""
     new_disk: str
     """The disk that was chosen for it; empty: the one that is new in its host"""
     new_disks: list[str]
-    """Empty disks that have come since"""
+    """Empty disks added since the removal began"""
     started_at: Time | None
     user: str
     """Who asked for it"""
@@ -60,20 +58,24 @@ class OsdRemovalResource(TypedResource):
         return row.osd
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[OsdRemovalRow]:
-        world = manager.orchestrator.look(fsid or "")
-        return [_row(manager, world, removal) for removal in world.removals]
+        snapshot = manager.orchestrator.snapshot(fsid or "")
+        return [_row(manager, snapshot, removal) for removal in snapshot.removals]
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> OsdRemovalRow:
-        world = manager.orchestrator.look(fsid or "")
-        return _row(manager, world, _find(manager, fsid, identifier))
+        snapshot = manager.orchestrator.snapshot(fsid or "")
+        return _row(manager, snapshot, _find(manager, fsid, identifier))
 
     def create(
         self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
     ) -> Result:
+        """calamari-ctl sends several, as `osds`."""
         if fsid is None:
-            raise MethodNotAllowed("OSDs are those of one cluster")
-        removal = osds.remove(manager, fsid, int(attributes["osd"]), attributes, caller)
-        return Result(201, _row(manager, manager.orchestrator.look(fsid), removal))
+            raise MethodNotAllowed("OSDs belong to a cluster")
+        ids = attributes.get("osds") or [attributes["osd"]]
+        removals = osds.remove(manager.orchestrator, fsid, ids, attributes, caller)
+        snapshot = manager.orchestrator.snapshot(fsid)
+        rows = [_row(manager, snapshot, removal) for removal in removals]
+        return Result(201, rows if "osds" in attributes else rows[0])
 
     def update(
         self,
@@ -85,16 +87,16 @@ class OsdRemovalResource(TypedResource):
     ) -> Result:
         removal = _find(manager, fsid, identifier)
         if "new_disk" in attributes:
-            osds.choose_disk(manager, removal, str(attributes["new_disk"]))
+            osds.choose_disk(manager.orchestrator, removal, str(attributes["new_disk"]))
         if attributes.keys() & {"force", "zap"}:
             removal.force = bool(attributes.get("force", removal.force))
             removal.zap = removal.zap and bool(attributes.get("zap", True))
             manager.orchestrator.save_removal(removal)
-        return Result(200, _row(manager, manager.orchestrator.look(removal.fsid), removal))
+        return Result(200, _row(manager, manager.orchestrator.snapshot(removal.fsid), removal))
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
-        """The OSD stays. Raises Conflict when it is gone."""
-        osds.stay(manager, _find(manager, fsid, identifier), caller)
+        """Stop the removal. Raises Conflict if the OSD is already removed."""
+        osds.stop_removal(manager.orchestrator, _find(manager, fsid, identifier), caller)
         return Result(204)
 
 
@@ -104,35 +106,33 @@ def _find(manager: Manager, fsid: str | None, identifier: str) -> OsdRemoval:
     return manager.orchestrator.removal(fsid or "", int(identifier))
 
 
-def _row(manager: Manager, world: World, removal: OsdRemoval) -> OsdRemovalRow:
+def _row(manager: Manager, snapshot: ClusterSnapshot, removal: OsdRemoval) -> OsdRemovalRow:
     name = f"osd.{removal.osd_id}"
-    phase = phase_of(world, removal)
-    waits = manager.orchestrator.reconciler(world.fsid).waits
+    phase = phase_of(snapshot, removal)
+    waits = manager.orchestrator.reconciler(snapshot.fsid).waits
     return OsdRemovalRow(
         osd=removal.osd_id,
         host=removal.host,
-        disk=old_disk(world, removal),
+        disk=old_disk(snapshot, removal),
         replace=removal.replace,
         zap=removal.zap,
         force=removal.force,
         phase=str(phase),
         status="; ".join(wait.why for wait in waits if wait.about == name),
-        pgs=_pgs_on(manager, world, removal.osd_id) if phase is Phase.DRAINING else None,
+        pgs=_pgs_on(manager, snapshot, removal.osd_id) if phase is Phase.DRAINING else None,
         new_disk=removal.new_disk,
-        new_disks=[disk.path for disk in new_disks(world, removal)],
+        new_disks=[disk.path for disk in new_disks(snapshot, removal)],
         started_at=iso(removal.started_at),
         user=removal.user,
-        encrypted=removal.replace and layout_of(world, removal).encrypted,
+        encrypted=removal.replace and layout_of(snapshot, removal).encrypted,
     )
 
 
-def _pgs_on(manager: Manager, world: World, osd_id: int) -> int | None:
+def _pgs_on(manager: Manager, snapshot: ClusterSnapshot, osd_id: int) -> int | None:
     """By the last summary of the placement groups; None: there is none."""
-    held = (
-        manager.cluster(world.fsid).sync_objects.peek(SyncType.PG_SUMMARY)
-        if world.current
-        else None
-    )
+    if not snapshot.current:
+        return None
+    held = manager.cluster(snapshot.fsid).sync_objects.peek(SyncType.PG_SUMMARY)
     return sum(held.data.by_osd.get(str(osd_id), {}).values()) if held else None
 
 

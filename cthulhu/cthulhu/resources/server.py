@@ -1,14 +1,14 @@
-"""Servers: the hosts of the clusters, with what runs on them and how their agents are."""
+"""Servers: the clusters' hosts, their services and the state of their agents."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 from weakref import WeakKeyDictionary
 
 from cthulhu import host_logs
-from cthulhu.cluster.asking import ask_minion
 from cthulhu.cluster.osd_map import OsdMap
+from cthulhu.cluster.queries import call_minion
 from cthulhu.cluster.server_state import HostRow, ServerState
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
@@ -16,15 +16,12 @@ from cthulhu.doctor import Doctor, examine_server
 from cthulhu.errors import AgentFailed, CommandNotValid, Invalid, NoReply, NotFound
 from cthulhu.formats import SOMETIMES
 from cthulhu.host_logs import Lines
+from cthulhu.manager import Manager
 from cthulhu.plugins.monitor import PluginResultRow
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.salt_runner import KIND as SALT_KIND
 from cthulhu.resource import Caller, Query, Result, ServiceResource
-from cthulhu.rpc.wire import RequestAccepted
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
-
+from cthulhu.wire import RequestAccepted
 
 GRAINS_TIMEOUT = 15.0
 Addresses = tuple[str | None, str | None, str | None, str | None]
@@ -52,9 +49,8 @@ class ServerResource(ServiceResource):
             ClusterView, tuple[tuple[Any, ...], dict[str, Addresses]]
         ] = WeakKeyDictionary()
 
-    def id_of(self, row: Any) -> str:
-        fqdn: str = row.fqdn
-        return fqdn
+    def id_of(self, row: HostRow) -> str:
+        return row.fqdn
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[Any]:
         servers = manager.servers.servers(fsid)
@@ -76,7 +72,7 @@ class ServerResource(ServiceResource):
     def _addresses_of(
         self, manager: Manager, view: ClusterView
     ) -> Callable[[ServerState], Addresses]:
-        """Looks up a server's addresses; they are worked out once for each state of the maps."""
+        """A lookup of a server's addresses, cached per version of the maps."""
         held = (view.sync_objects.peek(kind) for kind in (SyncType.OSD_MAP, SyncType.MON_MAP))
         state = (manager.servers.generation, *(o.version if o else None for o in held))
         known = self._known.get(view)
@@ -94,8 +90,8 @@ class ServerResource(ServiceResource):
     def detail(
         self, manager: Manager, fsid: str | None, identifier: str, name: str, query: Query
     ) -> Doctor | Lines | Sequence[PluginResultRow] | Sequence[str] | dict[str, Any]:
-        """`doctor`: why its agent does not report, link by link. `log`: its log files, `log/<path>`:
-        the end of one. `grains`: what Salt knows of it. `plugin`: what plugins say."""
+        """`doctor`: why its agent does not report. `log`: its log files; `log/<path>`: the tail of
+        one. `grains`: its Salt grains. `plugin`: the plugins' results."""
         if name == "doctor":
             return examine_server(manager, identifier)
         if name == "plugin":
@@ -153,7 +149,7 @@ def grains_of(manager: Manager, fqdn: str) -> dict[str, Any]:
     minion_id = manager.servers.get(fqdn).minion_id
     if minion_id is None:
         raise NoReply(f"No agent runs on {fqdn}")
-    grains = ask_minion(manager.jobs, minion_id, "grains.items", [], None, GRAINS_TIMEOUT)
+    grains = call_minion(manager.jobs, minion_id, "grains.items", [], None, GRAINS_TIMEOUT)
     if not isinstance(grains, dict):
         raise AgentFailed(f"{fqdn} answered {grains!r:.200}")
     return grains
@@ -186,7 +182,7 @@ def _held_osd_map(view: ClusterView) -> OsdMap | None:
 def _networks(
     server: ServerState, osd_ids: list[int], view: ClusterView
 ) -> tuple[str | None, str | None]:
-    """Of its first OSD that has some; a host with only a mon has no backend address."""
+    """From its first OSD with an address; a mon-only host has no backend address."""
     osd_map = _held_osd_map(view)
     for osd_id in osd_ids:
         osd = osd_map.osd_by_id.get(osd_id) if osd_map else None

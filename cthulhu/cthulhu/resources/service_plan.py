@@ -1,16 +1,15 @@
-"""What services would change, before they are wanted."""
+"""Previews of service specs."""
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from cthulhu.errors import MethodNotAllowed
+from cthulhu.manager import Manager
+from cthulhu.orchestrator.actions import specs
 from cthulhu.orchestrator.actions.services import checked
 from cthulhu.orchestrator.preview import ServicePlanRow, drained, preview
 from cthulhu.resource import Caller, Query, Result, ServiceResource
-
-if TYPE_CHECKING:
-    from cthulhu.manager import Manager
 
 __all__ = ["RESOURCE", "ServicePlanRow"]
 
@@ -28,11 +27,11 @@ class ServicePlanResource(ServiceResource):
         self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
     ) -> Result:
         """200: nothing is changed. Without `specs` it is about all services that there are."""
-        world = manager.orchestrator.look(fsid or "")
-        specs = [checked(spec) for spec in attributes.get("specs") or ()]
-        wanted = specs or [wish.spec for wish in world.services]
-        without = set(attributes.get("without") or ())
-        return Result(200, [preview(drained(world, without), spec) for spec in wanted])
+        engine, without = manager.orchestrator, attributes.get("without") or ()
+        if given := [checked(spec) for spec in attributes.get("specs") or ()]:
+            return Result(200, specs.plan(engine, fsid or "", given, caller, without))
+        snapshot = drained(engine.snapshot(fsid or ""), set(without))
+        return Result(200, [preview(snapshot, applied.spec) for applied in snapshot.services])
 
 
 RESOURCE = ServicePlanResource()

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import msgspec
 
-from cthulhu.cluster.answers import typed
+from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import ClusterResource
 
@@ -17,7 +17,7 @@ class StatsRow(msgspec.Struct):
     kb_used: int
     kb_avail: int
     num_objects: int
-    """Objects in all pools, without their copies"""
+    """Objects in all pools, not counting replicas"""
 
 
 class _Total(msgspec.Struct):

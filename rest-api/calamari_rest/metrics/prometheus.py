@@ -1,8 +1,7 @@
-"""`/metrics/prometheus`: our own processes and the main figures of the clusters, for Prometheus.
+"""`/metrics/prometheus`: metrics of Calamari's processes and the main cluster metrics.
 
-A scrape asks no cluster: it shows what cthulhu holds and what the metrics store has. What is not known is
-left out. The number of samples is bounded: pools beyond MOST_POOLS and states of placement groups
-beyond MOST_STATES are not shown.
+A scrape queries no cluster: it exports cthulhu's cache and the metrics store, and omits unknown
+values. MAX_POOLS and MAX_STATES bound the number of samples.
 """
 
 from __future__ import annotations
@@ -33,55 +32,55 @@ from .exposition import CONTENT_TYPE, Exposition
 from .objects import Objects
 from .web_counters import BUCKETS, counters
 
-MOST_CLUSTERS: Final = 50
-MOST_POOLS: Final = 1000
-MOST_STATES: Final = 100
+MAX_CLUSTERS: Final = 50
+MAX_POOLS: Final = 1000
+MAX_STATES: Final = 100
 HEALTH: Final = {"HEALTH_OK": 0, "HEALTH_WARN": 1, "HEALTH_ERR": 2}
 
 OF_CLUSTER: Final = {
-    "df.total_bytes": ("ceph_space_total_bytes", "Raw space"),
-    "df.total_used_raw_bytes": ("ceph_space_used_bytes", "Raw space used"),
-    "df.total_avail_bytes": ("ceph_space_free_bytes", "Raw space free"),
-    "client_io.read_op_per_sec": ("ceph_client_read_ops", "Reads of clients a second"),
-    "client_io.write_op_per_sec": ("ceph_client_write_ops", "Writes of clients a second"),
-    "client_io.read_bytes_sec": ("ceph_client_read_bytes", "Bytes that clients read a second"),
-    "client_io.write_bytes_sec": ("ceph_client_write_bytes", "Bytes that clients write a second"),
-    "recovery.bytes_sec": ("ceph_recovery_bytes", "Bytes recovered a second"),
-    "recovery.objects_sec": ("ceph_recovery_objects", "Objects recovered a second"),
-    "pg.objects_degraded": ("ceph_objects_degraded", "Missing copies of objects"),
-    "pg.objects_misplaced": ("ceph_objects_misplaced", "Objects that must move"),
-    "pg.objects_unfound": ("ceph_objects_unfound", "Objects of which no copy is found"),
+    "df.total_bytes": ("ceph_space_total_bytes", "Raw capacity"),
+    "df.total_used_raw_bytes": ("ceph_space_used_bytes", "Raw capacity used"),
+    "df.total_avail_bytes": ("ceph_space_free_bytes", "Raw capacity available"),
+    "client_io.read_op_per_sec": ("ceph_client_read_ops", "Client reads per second"),
+    "client_io.write_op_per_sec": ("ceph_client_write_ops", "Client writes per second"),
+    "client_io.read_bytes_sec": ("ceph_client_read_bytes", "Client bytes read per second"),
+    "client_io.write_bytes_sec": ("ceph_client_write_bytes", "Client bytes written per second"),
+    "recovery.bytes_sec": ("ceph_recovery_bytes", "Bytes recovered per second"),
+    "recovery.objects_sec": ("ceph_recovery_objects", "Objects recovered per second"),
+    "pg.objects_degraded": ("ceph_objects_degraded", "Degraded object replicas"),
+    "pg.objects_misplaced": ("ceph_objects_misplaced", "Misplaced objects"),
+    "pg.objects_unfound": ("ceph_objects_unfound", "Unfound objects"),
     "health.checks": ("ceph_health_checks", "Health checks raised"),
     "mons.total": ("ceph_mons", "Monitors"),
     "mons.in_quorum": ("ceph_mons_in_quorum", "Monitors in quorum"),
 }
-"""Series below `ceph.cluster.<fsid>` to names and what they are."""
+"""Series below `ceph.cluster.<fsid>`, to metric name and help."""
 OF_POOL: Final = {
-    "stored": ("ceph_pool_stored_bytes", "Stored, without copies"),
-    "bytes_used": ("ceph_pool_used_bytes", "Stored, with all copies"),
-    "max_avail": ("ceph_pool_free_bytes", "Can still be written"),
+    "stored": ("ceph_pool_stored_bytes", "Bytes stored, before replication"),
+    "bytes_used": ("ceph_pool_used_bytes", "Raw bytes used, including replicas"),
+    "max_avail": ("ceph_pool_free_bytes", "Bytes available (MAX AVAIL)"),
     "objects": ("ceph_pool_objects", "Objects"),
-    "num_read": ("ceph_pool_read_ops", "Reads a second"),
-    "num_write": ("ceph_pool_write_ops", "Writes a second"),
+    "num_read": ("ceph_pool_read_ops", "Reads per second"),
+    "num_write": ("ceph_pool_write_ops", "Writes per second"),
 }
 OF_SERVICE: Final = {
-    "rss_bytes": ("cthulhu_resident_bytes", "Memory of the service"),
+    "rss_bytes": ("cthulhu_resident_bytes", "Resident memory of cthulhu"),
     "rpc.requests": (
         "cthulhu_calls",
-        "Calls of the web process to the service in the last interval",
+        "RPC calls to cthulhu in the last interval",
     ),
     "rpc.seconds": ("cthulhu_call_seconds", "Seconds that those calls took"),
-    "requests.new": ("cthulhu_requests_new", "Requests that wait"),
-    "requests.submitted": ("cthulhu_requests_submitted", "Requests handed to a host"),
-    "requests.running": ("cthulhu_requests_running", "Requests under way"),
-    "requests.complete": ("cthulhu_requests_complete", "Requests that have ended well"),
-    "requests.failed": ("cthulhu_requests_failed", "Requests that have failed"),
-    "hub.longest_stall_ms": ("cthulhu_stall_ms", "Longest wait for a turn in the last interval"),
-    "gateway.connected": ("cthulhu_gateway_connected", "The service reaches the Salt gateway"),
+    "requests.new": ("cthulhu_requests_new", "Queued requests"),
+    "requests.submitted": ("cthulhu_requests_submitted", "Requests submitted to a host"),
+    "requests.running": ("cthulhu_requests_running", "Requests in progress"),
+    "requests.complete": ("cthulhu_requests_complete", "Requests that succeeded"),
+    "requests.failed": ("cthulhu_requests_failed", "Requests that failed"),
+    "hub.longest_stall_ms": ("cthulhu_stall_ms", "Longest event loop stall in the last interval"),
+    "gateway.connected": ("cthulhu_gateway_connected", "cthulhu is connected to salt-gateway"),
     "carbon.dropped": ("cthulhu_points_dropped", "Points that could not be sent to the store"),
-    "streams": ("cthulhu_streams", "Streams of changes that the service serves"),
-    "journal.queue": ("cthulhu_journal_queue", "Entries that wait for the database"),
-    "gateway.queue": ("cthulhu_gateway_queue", "Calls that wait for the Salt gateway"),
+    "streams": ("cthulhu_streams", "Open streams of cthulhu"),
+    "journal.queue": ("cthulhu_journal_queue", "Journal entries queued for the database"),
+    "gateway.queue": ("cthulhu_gateway_queue", "Calls queued for salt-gateway"),
     "events.count": ("cthulhu_events", "Events in the last interval"),
 }
 OF_CALLS: Final = {
@@ -91,11 +90,11 @@ OF_CALLS: Final = {
 }
 SERVICE: Final = "calamari.cthulhu"
 FRESH: Final = 3
-"""Intervals after which a point is too old to be shown as the present."""
+"""Points older than this many intervals are not exported."""
 
 
 class BearerAuthentication(CalamariAuthentication):
-    """`Authorization: Bearer <token>` too: Prometheus says it so."""
+    """Also accepts `Authorization: Bearer <token>`, which Prometheus sends."""
 
     def authenticate(self, request: Request) -> tuple[User, Any] | None:
         scheme, _, token = request.META.get("HTTP_AUTHORIZATION", "").partition(" ")
@@ -105,7 +104,7 @@ class BearerAuthentication(CalamariAuthentication):
 
 
 class PrometheusView(CalamariView):
-    """For Prometheus' own scrapes: see docs/metrics.md, section 6."""
+    """The Prometheus scrape target; see docs/metrics.md."""
 
     resource = "metrics"
     schema = None
@@ -113,109 +112,108 @@ class PrometheusView(CalamariView):
     content_negotiation_class = JsonForErrors
 
     def get(self, request: Request) -> HttpResponse:
-        shown = Exposition()
-        shown.gauge("calamari_info", "Version of Calamari", 1, {"version": __version__})
-        _web(shown)
-        clusters = _service(shown, request)
-        _from_store(shown, request, clusters)
+        out = Exposition()
+        out.gauge("calamari_info", "Version of Calamari", 1, {"version": __version__})
+        _web(out)
+        clusters = _service(out, request)
+        _from_store(out, request, clusters)
         self.headers["Cache-Control"] = "no-store"
-        return HttpResponse(shown.text(), content_type=CONTENT_TYPE)
+        return HttpResponse(out.text(), content_type=CONTENT_TYPE)
 
 
-def _web(shown: Exposition) -> None:
+def _web(out: Exposition) -> None:
     """Of all worker processes together."""
     name = "calamari_web_requests_total"
-    shown.family(name, "counter", "Requests answered by the web process")
+    out.family(name, "counter", "HTTP requests served by the web process")
     for (method, status), count in counters.requests().items():
-        shown.add(name, count, {"method": method, "status": status})
+        out.add(name, count, {"method": method, "status": status})
     name = "calamari_web_request_duration_seconds"
-    shown.family(name, "histogram", "How long answers took (of a stream: until it began)")
+    out.family(name, "histogram", "Response time (for a stream: until it started)")
     counts, seconds = counters.durations()
     for bound, count in zip((*map(str, BUCKETS), "+Inf"), counts, strict=True):
-        shown.add(name, count, {"le": bound}, "_bucket")
-    shown.add(name, seconds, suffix="_sum")
-    shown.add(name, counts[-1], suffix="_count")
+        out.add(name, count, {"le": bound}, "_bucket")
+    out.add(name, seconds, suffix="_sum")
+    out.add(name, counts[-1], suffix="_count")
 
 
-def _service(shown: Exposition, request: Request) -> list[dict[str, Any]]:
-    """What cthulhu tells of itself and of what it holds of the clusters; their rows."""
+def _service(out: Exposition, request: Request) -> list[dict[str, Any]]:
+    """Export cthulhu's status and its cached cluster state; return the cluster rows."""
     try:
         status = rpc().status()
-        clusters = rpc().list("cluster", caller=caller_of(request)).decode()[:MOST_CLUSTERS]
+        clusters = rpc().list("cluster", caller=caller_of(request)).decode()[:MAX_CLUSTERS]
     except (LostRemote, RpcError):
-        shown.gauge("calamari_cthulhu_up", "The service answers", 0)
+        out.gauge("calamari_cthulhu_up", "cthulhu responds", 0)
         return []
-    shown.gauge("calamari_cthulhu_up", "The service answers", 1)
-    shown.gauge(
+    out.gauge("calamari_cthulhu_up", "cthulhu responds", 1)
+    out.gauge(
         "calamari_cthulhu_start_time_seconds",
-        "When the service was started, seconds since 1970",
+        "Start time of cthulhu, seconds since 1970",
         datetime.fromisoformat(status.started).timestamp(),
     )
-    shown.gauge(
-        "calamari_gateway_connected", "The Salt gateway is there", int(status.gateway.connected)
+    out.gauge(
+        "calamari_gateway_connected", "salt-gateway is connected", int(status.gateway.connected)
     )
     if status.hub is not None:
         for name, value, what in (
-            ("recent", status.hub.recent, "Longest wait for a turn in the last minute"),
-            ("longest", status.hub.longest, "Longest wait for a turn since the start"),
-            ("recent_cpu", status.hub.recent_cpu, "Longest own computing in the last minute"),
+            ("recent", status.hub.recent, "Longest event loop stall in the last minute"),
+            ("longest", status.hub.longest, "Longest event loop stall since startup"),
+            ("recent_cpu", status.hub.recent_cpu, "Longest CPU-bound stall in the last minute"),
         ):
-            shown.gauge(f"calamari_cthulhu_stall_{name}_seconds", what, value)
+            out.gauge(f"calamari_cthulhu_stall_{name}_seconds", what, value)
     for row in clusters:
-        _cluster(shown, request, row)
+        _cluster(out, request, row)
     return list(clusters)
 
 
-def _cluster(shown: Exposition, request: Request, row: dict[str, Any]) -> None:
-    """Out of the maps that cthulhu holds."""
+def _cluster(out: Exposition, request: Request, row: dict[str, Any]) -> None:
     fsid = row["id"]
     labels = {"cluster": fsid}
-    shown.gauge("ceph_cluster_info", "Clusters", 1, {**labels, "name": row["name"]})
-    shown.gauge("ceph_state_age_seconds", "Age of what is known of the cluster", row["age"], labels)
-    shown.gauge("ceph_state_stale", "The cluster is out of contact", int(row["stale"]), labels)
+    out.gauge("ceph_cluster_info", "Clusters", 1, {**labels, "name": row["name"]})
+    out.gauge("ceph_state_age_seconds", "Age of the cached cluster state", row["age"], labels)
+    out.gauge("ceph_state_stale", "The cluster is out of contact", int(row["stale"]), labels)
     health = HEALTH.get(row["health"] or "")
-    shown.gauge("ceph_health_status", "0: HEALTH_OK, 1: HEALTH_WARN, 2: HEALTH_ERR", health, labels)
+    out.gauge("ceph_health_status", "0: HEALTH_OK, 1: HEALTH_WARN, 2: HEALTH_ERR", health, labels)
     objects = Objects(request, fsid)
     try:
         osds = objects.osd_counts()
         states = objects.pg_states()
     except (LostRemote, RpcError):
-        return  # Not held yet, or gone meanwhile: what is not known is not shown.
+        return  # Not cached yet, or just deleted.
     for state, count in osds.items():
-        shown.gauge("ceph_osds", "OSDs: all, up, in", count, {**labels, "state": state})
-    for state, count in sorted(states.items(), key=lambda item: -item[1])[:MOST_STATES]:
-        shown.gauge("ceph_pgs", "Placement groups by state", count, {**labels, "state": state})
+        out.gauge("ceph_osds", "OSDs: all, up, in", count, {**labels, "state": state})
+    for state, count in sorted(states.items(), key=lambda item: -item[1])[:MAX_STATES]:
+        out.gauge("ceph_pgs", "Placement groups by state", count, {**labels, "state": state})
 
 
-def _from_store(shown: Exposition, request: Request, clusters: list[dict[str, Any]]) -> None:
+def _from_store(out: Exposition, request: Request, clusters: list[dict[str, Any]]) -> None:
     """The newest points, read once an interval."""
     pools: dict[str, dict[str, str]] = {}
     for row in clusters:
         try:
-            found = Objects(request, row["id"]).pools()[:MOST_POOLS]
+            found = Objects(request, row["id"]).pools()[:MAX_POOLS]
         except (LostRemote, RpcError):
             found = []
         pools[row["id"]] = {str(pool.id): pool.name for pool in found}
     root = Path(settings.CALAMARI_WHISPER_PATH)
     interval: int = settings.CALAMARI_METRICS_INTERVAL
-    wanted = tuple((fsid, tuple(sorted(ids))) for fsid, ids in pools.items())
-    key = (str(root), "prometheus", wanted)
+    pool_ids = tuple((fsid, tuple(sorted(ids))) for fsid, ids in pools.items())
+    key = (str(root), "prometheus", pool_ids)
     up = "calamari_metrics_store_up"
     try:
-        points = computed.get(key, interval, partial(_read, root, wanted, interval)).value
+        points = computed.get(key, interval, partial(_read, root, pool_ids, interval)).value
     except StoreUnavailable:
-        shown.gauge(up, "The metrics store can be read", 0)
+        out.gauge(up, "The metrics store can be read", 0)
         return
-    shown.gauge(up, "The metrics store can be read", 1)
-    _shown_table(shown, points, SERVICE, OF_SERVICE, {}, "calamari_")
+    out.gauge(up, "The metrics store can be read", 1)
+    _add_gauges(out, points, SERVICE, OF_SERVICE, {}, "calamari_")
     for prefix in _resources(points):
         labels: dict[str, object] = {"resource": prefix.rpartition(".")[2]}
-        _shown_table(shown, points, prefix, OF_CALLS, labels, "calamari_")
+        _add_gauges(out, points, prefix, OF_CALLS, labels, "calamari_")
     for fsid, names in pools.items():
         prefix = f"ceph.cluster.{component(fsid)}"
-        _shown_table(shown, points, prefix, OF_CLUSTER, {"cluster": fsid})
+        _add_gauges(out, points, prefix, OF_CLUSTER, {"cluster": fsid})
         newest = max((at for name, (at, _) in points.items() if name.startswith(prefix)), default=0)
-        shown.gauge(
+        out.gauge(
             "ceph_metrics_age_seconds",
             "Seconds since the newest point of the cluster in the metrics store",
             max(0.0, time.time() - newest) if newest else None,
@@ -223,16 +221,16 @@ def _from_store(shown: Exposition, request: Request, clusters: list[dict[str, An
         )
         for pool, name in names.items():
             labels = {"cluster": fsid, "pool_id": pool, "pool": name}
-            _shown_table(shown, points, f"{prefix}.pool.{pool}", OF_POOL, labels)
+            _add_gauges(out, points, f"{prefix}.pool.{pool}", OF_POOL, labels)
 
 
 def _read(
-    root: Path, wanted: Iterable[tuple[str, tuple[str, ...]]], interval: int
+    root: Path, pool_ids: Iterable[tuple[str, tuple[str, ...]]], interval: int
 ) -> dict[str, Point]:
     names = [f"{SERVICE}.{name}" for name in OF_SERVICE]
     for resource in names_below(root, f"{SERVICE}.rpc"):
         names += [f"{resource}.{name}" for name in OF_CALLS]
-    for fsid, pools in wanted:
+    for fsid, pools in pool_ids:
         prefix = f"ceph.cluster.{component(fsid)}"
         names += [f"{prefix}.{name}" for name in OF_CLUSTER]
         names += [f"{prefix}.pool.{pool}.{name}" for pool in pools for name in OF_POOL]
@@ -246,8 +244,8 @@ def _resources(points: dict[str, Point]) -> list[str]:
     return sorted(found - {prefix[:-1]})
 
 
-def _shown_table(
-    shown: Exposition,
+def _add_gauges(
+    out: Exposition,
     points: dict[str, Point],
     prefix: str,
     table: dict[str, tuple[str, str]],
@@ -256,4 +254,4 @@ def _shown_table(
 ) -> None:
     for series, (name, what) in table.items():
         point = points.get(f"{prefix}.{series}")
-        shown.gauge(f"{begin}{name}", what, point[1] if point else None, labels)
+        out.gauge(f"{begin}{name}", what, point[1] if point else None, labels)

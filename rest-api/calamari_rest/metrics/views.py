@@ -16,6 +16,7 @@ from rest_framework.response import Response
 
 from calamari_rest.base import CalamariView, json_response
 from calamari_rest.inputs import Parameter, WholeNumber, read_parameters
+from calamari_rest.openapi import tagged
 from calamari_rest.problems import ProblemError
 from calamari_rest.remote import caller_of, rpc
 from cthulhu.metrics.measures import (
@@ -30,15 +31,14 @@ from cthulhu.metrics.measures import (
 from cthulhu.metrics.names import component
 from cthulhu.metrics.readings import StoreUnavailable
 
-from ..tagged import tagged
-from . import documents, forecast, latest
+from . import forecast, latest, schemas
 from .catalogue import GRAPH, GRAPHS
 from .graph_data import filled, graph_data
 from .graphs.graph import Graph
 from .objects import Objects
 from .times import RANGE_PARAMETERS, read_range
 
-MOST_ROWS: Final = 1000
+MAX_ROWS: Final = 1000
 DEFAULT_ROWS: Final = 10
 
 _object = Parameter(
@@ -50,28 +50,28 @@ _object = Parameter(
 _window = Parameter(
     "window",
     WholeNumber(max_value=latest.WINDOWS[-1]),
-    "Mean over so many seconds, rounded up to one of "
+    "Averaging window in seconds, rounded up to one of "
     f"{', '.join(map(str, latest.WINDOWS[1:]))}; 0: the newest point",
 )
 LIMIT: Final = Parameter(
     "limit",
-    WholeNumber(min_value=1, max_value=MOST_ROWS),
-    f"Rows at most, {DEFAULT_ROWS} by default",
+    WholeNumber(min_value=1, max_value=MAX_ROWS),
+    f"Maximum number of rows, {DEFAULT_ROWS} by default",
 )
 _scope = Parameter(
     "scope",
     serializers.ChoiceField([str(scope) for scope in SCOPES]),
-    "Of which objects: cluster (by default), pool, osd or host",
+    "Object type: cluster (the default), pool, osd or host",
 )
 _names = Parameter(
     "measures",
     serializers.CharField(max_length=500),
-    "Names of measures of that scope, separated by commas; all by default",
+    "Comma-separated measures of that scope; all by default",
 )
 
 
 def described(*parameters: Parameter) -> list[OpenApiParameter]:
-    """Query parameters for the API's description."""
+    """The query parameters, for OpenAPI."""
     return [
         OpenApiParameter(each.name, _schema_of(each), OpenApiParameter.QUERY, description=each.help)
         for each in parameters
@@ -90,7 +90,7 @@ def _schema_of(parameter: Parameter) -> dict[str, Any]:
 
 
 class MetricsView(CalamariView):
-    """Encodes fast what has many numbers, and says when the store cannot be read."""
+    """Encodes replies with msgspec, and returns 503 if the store cannot be read."""
 
     resource = "metrics"
     schema = tagged("metrics")
@@ -100,22 +100,22 @@ class MetricsView(CalamariView):
             exc = unavailable(exc)
         return super().handle_exception(exc)
 
-    def answer(self, request: Request, data: Any) -> HttpResponseBase:
+    def respond(self, request: Request, data: Any) -> HttpResponseBase:
         if request.accepted_renderer.format == "api":
             return Response(msgspec.to_builtins(data))
         return json_response(msgspec.json.encode(data))
 
 
 class CatalogueView(MetricsView):
-    """Every graph that there is of this cluster and its objects, and the objects themselves."""
+    """All graphs of this cluster and its objects, and the list of those objects."""
 
     @extend_schema(
-        operation_id="cluster_metrics", responses=documents.CatalogueSerializer, summary="Catalogue"
+        operation_id="cluster_metrics", responses=schemas.CatalogueSerializer, summary="Catalogue"
     )
     def get(self, request: Request, fsid: str) -> HttpResponseBase:
         objects = Objects(request, fsid)
         objects.check_cluster()
-        return self.answer(
+        return self.respond(
             request,
             {
                 "interval": settings.CALAMARI_METRICS_INTERVAL,
@@ -141,37 +141,37 @@ class CatalogueView(MetricsView):
 
 
 class GraphView(MetricsView):
-    """The data of one graph. What is missing is said: `state` and `message`."""
+    """The data of one graph. `state` and `message` explain missing data."""
 
     @extend_schema(
         operation_id="cluster_metrics_graph",
         parameters=described(_object, *RANGE_PARAMETERS),
-        responses=documents.GraphDataSerializer,
-        summary="Data of a graph",
+        responses=schemas.GraphDataSerializer,
+        summary="Graph data",
     )
     def get(self, request: Request, fsid: str, id: str) -> HttpResponseBase:
-        asked = dict(read_parameters(request, (_object, *RANGE_PARAMETERS)))
+        params = dict(read_parameters(request, (_object, *RANGE_PARAMETERS)))
         now = time.time()
-        start, until = read_range(asked, now)
+        start, until = read_range(params, now)
         objects = Objects(request, fsid)
         objects.check_cluster()
-        given = asked.get("object")
-        data = graph_of(objects, id, given, start, until, points_of(asked), now)
-        return self.answer(request, data)
+        given = params.get("object")
+        data = graph_of(objects, id, given, start, until, points_of(params), now)
+        return self.respond(request, data)
 
 
 class HostCatalogueView(MetricsView):
-    """Every graph that there is of a host."""
+    """All graphs of a host."""
 
     @extend_schema(
         operation_id="server_metrics",
-        responses=documents.HostCatalogueSerializer,
+        responses=schemas.HostCatalogueSerializer,
         summary="Catalogue",
     )
     def get(self, request: Request, parent: str) -> HttpResponseBase:
         rpc().get("server", parent, caller=caller_of(request))
         graphs = [graph for graph in GRAPHS if graph.scope is Scope.HOST]
-        return self.answer(
+        return self.respond(
             request,
             {
                 "interval": settings.CALAMARI_METRICS_INTERVAL,
@@ -186,36 +186,37 @@ class HostGraphView(MetricsView):
     @extend_schema(
         operation_id="server_metrics_graph",
         parameters=described(*RANGE_PARAMETERS),
-        responses=documents.GraphDataSerializer,
-        summary="Data of a graph",
+        responses=schemas.GraphDataSerializer,
+        summary="Graph data",
     )
     def get(self, request: Request, parent: str, id: str) -> HttpResponseBase:
-        asked = dict(read_parameters(request, RANGE_PARAMETERS))
+        params = dict(read_parameters(request, RANGE_PARAMETERS))
         now = time.time()
-        start, until = read_range(asked, now)
+        start, until = read_range(params, now)
         rpc().get("server", parent, caller=caller_of(request))
         graph = _graph(id)
         if graph.scope is not Scope.HOST:
             raise _no_graph(id)
         names = {"host": component(parent)}
-        data = graph_data(graph, names, parent, start, until, points_of(asked), now)
-        return self.answer(request, data)
+        data = graph_data(graph, names, parent, start, until, points_of(params), now)
+        return self.respond(request, data)
 
 
 class LatestView(MetricsView):
-    """The newest values of all objects of a kind, a list a measure: for maps of 10,000 OSDs."""
+    """The latest values of all objects of a scope, as one list per measure, compact enough for
+    10,000 OSDs."""
 
     @extend_schema(
         operation_id="cluster_metrics_latest",
         parameters=described(_scope, _names, _window),
-        responses=documents.LatestSerializer,
+        responses=schemas.LatestSerializer,
         summary="Latest values",
     )
     def get(self, request: Request, fsid: str) -> HttpResponseBase:
-        asked = dict(read_parameters(request, (_scope, _names, _window)))
-        scope = Scope(asked.get("scope", str(Scope.CLUSTER)))
+        params = dict(read_parameters(request, (_scope, _names, _window)))
+        scope = Scope(params.get("scope", str(Scope.CLUSTER)))
         known = {measure.name: measure for measure in measures_of(scope)}
-        names = asked["measures"].split(",") if "measures" in asked else list(known)
+        names = params["measures"].split(",") if "measures" in params else list(known)
         unknown = [name for name in names if name not in known]
         if unknown:
             raise ValidationError(
@@ -223,52 +224,52 @@ class LatestView(MetricsView):
             )
         objects = Objects(request, fsid)
         objects.check_cluster()
-        window = latest.rounded(int(asked.get("window", "0")))
+        window = latest.rounded(int(params.get("window", "0")))
         measures = [known[name] for name in dict.fromkeys(names)]
-        return self.answer(request, latest.table(objects, scope, measures, window))
+        return self.respond(request, latest.table(objects, scope, measures, window))
 
 
 class TopListsView(MetricsView):
-    """The lists of objects that stand out."""
+    """The available top lists."""
 
     @extend_schema(
         operation_id="cluster_metrics_top_lists",
-        responses=documents.TopListSerializer(many=True),
-        summary="Lists of what stands out",
+        responses=schemas.TopListSerializer(many=True),
+        summary="Top lists",
     )
     def get(self, request: Request, fsid: str) -> HttpResponseBase:
         Objects(request, fsid).check_cluster()
-        return self.answer(request, [_top_row(each) for each in TOP_LISTS])
+        return self.respond(request, [_top_row(each) for each in TOP_LISTS])
 
 
 class TopView(MetricsView):
-    """The objects with the highest values, such as the slowest OSDs: computed once an interval."""
+    """The objects with the highest values, such as the slowest OSDs; computed once per interval."""
 
     @extend_schema(
         operation_id="cluster_metrics_top",
         parameters=described(LIMIT, _window),
-        responses=documents.TopSerializer,
-        summary="What stands out",
+        responses=schemas.TopSerializer,
+        summary="Top list",
     )
     def get(self, request: Request, fsid: str, id: str) -> HttpResponseBase:
-        asked = dict(read_parameters(request, (LIMIT, _window)))
+        params = dict(read_parameters(request, (LIMIT, _window)))
         objects = Objects(request, fsid)
         objects.check_cluster()
-        return self.answer(request, top_of(objects, id, asked))
+        return self.respond(request, top_of(objects, id, params))
 
 
 class ForecastView(MetricsView):
-    """When the cluster will be nearfull, if it goes on as it did: a straight line through the past."""
+    """When the cluster will be nearfull, from a linear fit of past usage."""
 
     @extend_schema(
         operation_id="cluster_metrics_forecast",
-        responses=documents.ForecastSerializer,
-        summary="When space runs out",
+        responses=schemas.ForecastSerializer,
+        summary="Capacity forecast",
     )
     def get(self, request: Request, fsid: str) -> HttpResponseBase:
         objects = Objects(request, fsid)
         objects.check_cluster()
-        return self.answer(request, forecast.forecast(objects))
+        return self.respond(request, forecast.forecast(objects))
 
 
 def unavailable(error: StoreUnavailable) -> ProblemError:
@@ -297,18 +298,18 @@ def graph_of(
     return graph_data(graph, names, identifier, start, until, points, now)
 
 
-def top_of(objects: Objects, id: str, asked: dict[str, str]) -> dict[str, Any]:
-    """A list of what stands out. Raises ProblemError (404), StoreUnavailable."""
+def top_of(objects: Objects, id: str, params: dict[str, str]) -> dict[str, Any]:
+    """One top list. Raises ProblemError (404), StoreUnavailable."""
     found = TOP_LIST.get(id)
     if found is None:
         raise ProblemError(404, "not_found", f"There is no list {id}")
-    window = latest.rounded(int(asked["window"])) if "window" in asked else found.window
-    limit = int(asked.get("limit", str(DEFAULT_ROWS)))
+    window = latest.rounded(int(params["window"])) if "window" in params else found.window
+    limit = int(params.get("limit", str(DEFAULT_ROWS)))
     return latest.top(objects, found, window, limit)
 
 
 def _row(graph: Graph, names: dict[str, str]) -> dict[str, Any]:
-    """`names` are filled into the targets, other braces stay open."""
+    """Substitutes `names` in the targets and leaves other placeholders."""
     targets = [
         {"legend": target.legend, "target": filled(target.expression, names)}
         for target in graph.targets
@@ -349,15 +350,17 @@ def _no_graph(identifier: str) -> ProblemError:
 
 
 def _identifier(graph: Graph, given: str | None) -> str | None:
-    """Raises ValidationError for an object that is missing or makes no sense."""
+    """Raises ValidationError for a missing or unexpected object."""
     if not graph.scope.has_objects:
         if given is not None:
             raise ValidationError({"object": [f"{graph.id} has no object"]})
         return None
     if given is None:
-        raise ValidationError({"object": [f"{graph.id} is of one {graph.scope}: say which"]})
+        raise ValidationError(
+            {"object": [f"Required: the {graph.scope} that {graph.id} should show"]}
+        )
     return given
 
 
-def points_of(asked: dict[str, str]) -> int | None:
-    return int(asked["max_points"]) if "max_points" in asked else None
+def points_of(params: dict[str, str]) -> int | None:
+    return int(params["max_points"]) if "max_points" in params else None

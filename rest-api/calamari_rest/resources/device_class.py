@@ -1,29 +1,26 @@
-"""Device classes."""
-
 from __future__ import annotations
 
 from rest_framework import serializers
 
 from calamari_rest.faces import ResourceFace, Scope
+from calamari_rest.fields import CRUSH_NAME
 from calamari_rest.inputs import InputSerializer
 from cthulhu.resources.device_class import DeviceClassRow
 
-NAME = r"\A[A-Za-z0-9_.-]+\Z"
-
 
 class DeviceClassUpdate(InputSerializer):
-    name = serializers.RegexField(NAME, max_length=64, required=False)
+    name = serializers.RegexField(CRUSH_NAME, max_length=64, required=False)
 
 
 class DeviceClassCreate(InputSerializer):
-    name = serializers.RegexField(NAME, max_length=64)
+    name = serializers.RegexField(CRUSH_NAME, max_length=64)
 
 
 FACE = ResourceFace(
     name="device_class",
     scope=Scope.CRUSH,
-    help="Device classes, such as hdd and ssd, by which CRUSH rules choose among OSDs. One that an OSD "
-    "has, or a rule is limited to, cannot be deleted.",
+    help="Device classes, such as hdd and ssd, by which CRUSH rules select OSDs. A class that an "
+    "OSD or a rule uses cannot be deleted.",
     row=DeviceClassRow,
     in_cluster=True,
     id_pattern=r"[A-Za-z0-9_.-]{1,64}",

@@ -8,22 +8,15 @@ from calamari_rest.faces import FSID, HOST, ResourceFace, Scope
 from calamari_rest.inputs import InputSerializer
 from cthulhu.resources.host import HostRow
 
-LABEL = r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}\Z"
-BUCKET = r"^[A-Za-z0-9_.-]{1,64}\Z"
-
 
 class HostUpdate(InputSerializer):
     addr = serializers.CharField(max_length=64, required=False, allow_blank=True)
-    labels = serializers.ListField(
-        child=serializers.RegexField(LABEL), required=False, max_length=100
-    )
-    location = serializers.DictField(child=serializers.RegexField(BUCKET), required=False)
+    labels = serializers.ListField(child=serializers.CharField(), required=False, max_length=100)
+    location = serializers.DictField(child=serializers.CharField(), required=False)
 
 
 class HostCreate(HostUpdate):
-    name = serializers.RegexField(
-        rf"^{HOST}\Z", help_text="Its name, its full name, or the id of its minion"
-    )
+    name = serializers.RegexField(rf"^{HOST}\Z", help_text="Host name, FQDN or minion id")
     cluster = serializers.RegexField(
         rf"^{FSID}\Z",
         required=False,
@@ -33,16 +26,16 @@ class HostCreate(HostUpdate):
 
 class Maintenance(InputSerializer):
     force = serializers.BooleanField(
-        required=False, help_text="Also when data or the quorum are not available meanwhile"
+        required=False, help_text="Even if data becomes unavailable or the monitors lose quorum"
     )
 
 
 FACE = ResourceFace(
     name="host",
     scope=Scope.ORCHESTRATOR,
-    help="Hosts on which Calamari may run daemons. `drain` empties one: its OSDs are removed, other "
-    "daemons move. `enter_maintenance` stops its daemons until `exit_maintenance`. An empty host can be "
-    "deleted; `give_up` takes out one that will never come back, with all that it had.",
+    help="Managed hosts, on which Calamari deploys daemons. `drain` removes a host's OSDs; its other "
+    "daemons move. `enter_maintenance` stops its daemons until `exit_maintenance`. A drained host can be "
+    "deleted; `give_up` removes one that is lost for good, with its daemons.",
     row=HostRow,
     is_global=True,
     in_cluster=True,

@@ -1,5 +1,3 @@
-"""Keys of Salt minions: which hosts may report to us."""
-
 from __future__ import annotations
 
 from typing import Any
@@ -14,8 +12,8 @@ from calamari_rest.faces import HOST, ResourceFace, Route, Scope
 from calamari_rest.inputs import InputSerializer
 from calamari_rest.openapi import EMPTY
 from calamari_rest.viewsets import ResourceViewSet
+from cthulhu import wire
 from cthulhu.resources.key import Doctor, KeyRow
-from cthulhu.rpc import wire
 from cthulhu.rpc.client import Reply, RpcError
 
 TARGETS = ("accepted", "rejected")
@@ -24,7 +22,9 @@ TARGETS = ("accepted", "rejected")
 class KeyUpdate(InputSerializer):
     status = serializers.ChoiceField(TARGETS)
     fingerprint = serializers.CharField(
-        max_length=200, required=False, help_text="Refuse when the key has another one"
+        max_length=200,
+        required=False,
+        help_text="Refuse unless the minion key has this fingerprint",
     )
 
     def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
@@ -36,7 +36,7 @@ class KeyUpdate(InputSerializer):
 class KeyViewSet(ResourceViewSet):
     """The original's bulk forms: a list of `{id, status}` to PATCH, of `{id}` to DELETE.
 
-    All or nothing, and 204 without a body when it is done.
+    All or nothing; success is a 204.
     """
 
     def passed(self, request: Request, reply: Reply) -> HttpResponseBase:
@@ -52,7 +52,7 @@ class KeyViewSet(ResourceViewSet):
 FACE = ResourceFace(
     name="key",
     scope=Scope.KEY,
-    help="Keys of Salt minions. A host may report once its key is accepted.",
+    help="Salt minion keys. A host can report once its minion key is accepted.",
     row=KeyRow,
     is_global=True,
     id_pattern=HOST,
@@ -66,6 +66,6 @@ FACE = ResourceFace(
             {"get": "retrieve", "patch": "partial_update", "delete": "destroy"},
         ),
     ),
-    replies={"bulk_update": {"204": EMPTY}, "bulk_destroy": {"204": EMPTY}},
+    replies={it: {"204": EMPTY} for it in ("partial_update", "bulk_update", "bulk_destroy")},
     view=KeyViewSet,
 )

@@ -2,21 +2,18 @@
 
 from __future__ import annotations
 
-from collections import OrderedDict
 from datetime import datetime
 from typing import Any, TypeVar
 
 import msgspec
 from rest_framework.request import Request
 
-from calamari_rest.remote import caller_of, rpc
-from cthulhu.rpc import wire
+from calamari_rest.remote import DecodedReplies, caller_of, rpc
 from cthulhu.rpc.client import RpcError
 
 T = TypeVar("T")
 
 UNAVAILABLE = 503
-MAPS_KEPT = 16
 
 
 class OsdEntry(msgspec.Struct):
@@ -71,10 +68,9 @@ class FsMap(msgspec.Struct):
 
 
 class Cluster:
-    """One cluster as its caller may see it. RpcError (404) comes with the first question."""
+    """One cluster as the caller may see it. The first query raises RpcError (404) if unknown."""
 
-    _maps: OrderedDict[tuple[str, str, type], tuple[str, Any]] = OrderedDict()
-    """The latest decoded maps by ETag: that of a big cluster takes long to decode."""
+    _maps = DecodedReplies(16)
 
     def __init__(self, request: Request, fsid: str) -> None:
         self.fsid = fsid
@@ -89,7 +85,7 @@ class Cluster:
         return rpc().list(resource, fsid=self.fsid, caller=self._caller).decode()
 
     def rows_if_any(self, resource: str) -> Any:
-        """None when the cluster cannot tell now: it is not in contact, or has not answered."""
+        """None if the cluster is out of contact or has not replied."""
         try:
             return self.rows(resource)
         except RpcError as error:
@@ -98,21 +94,9 @@ class Cluster:
             return None
 
     def map(self, name: str, kind: type[T], keep: bool = True) -> T | None:
-        """A raw map; None while it has not been received. `keep` its decoded form for the next."""
-        key = (self.fsid, name, kind)
-        etag, known = self._maps.get(key, (None, None))
-        reply = rpc().get(
-            "sync_object", name, fsid=self.fsid, caller=self._caller, if_none_match=etag
-        )
-        if reply.status == 304:
-            return known
-        found: T | None = msgspec.json.decode(reply.body, type=kind | None)
-        etag = reply.headers.get(wire.ETAG)
-        if keep and etag:
-            self._maps[key] = (etag, found)
-            self._maps.move_to_end(key)
-        while len(self._maps) > MAPS_KEPT:
-            self._maps.popitem(last=False)
+        """A raw map; None until it has been received. `keep` caches the decoded form."""
+        maps = self._maps if keep else DecodedReplies(0)
+        found: T | None = maps.raw_map(self.fsid, name, kind, self._caller)
         return found
 
 

@@ -1,5 +1,3 @@
-"""What anybody may know about this server."""
-
 from __future__ import annotations
 
 import socket
@@ -11,10 +9,9 @@ from rest_framework import serializers
 from rest_framework.request import Request
 from rest_framework.response import Response
 
+from calamari_rest.openapi import tagged
 from calamari_rest.views.auth import OpenView
 from cthulhu import __version__
-
-from ..tagged import tagged
 
 NOT_AVAILABLE = "N/A"
 
@@ -42,7 +39,7 @@ def _names() -> tuple[str, str, str]:
 
 
 class InfoView(OpenView):
-    """The server's version and names, and how a host is made to report to it."""
+    """The server's version and host names, and the commands that connect a host to it."""
 
     schema = tagged("info")
 

@@ -1,4 +1,4 @@
-"""The commands that calls would run, before they are made."""
+"""Dry run of API calls: the commands that they would run."""
 
 from __future__ import annotations
 
@@ -17,14 +17,13 @@ from rest_framework.response import Response
 
 from calamari_rest.base import CalamariView
 from calamari_rest.fields import Strings
-from calamari_rest.inputs import InputSerializer
+from calamari_rest.inputs import InputSerializer, read_body
+from calamari_rest.openapi import tagged
 from calamari_rest.permissions import permits
 from calamari_rest.roles import role_of_request
 from calamari_rest.viewsets import ResourceViewSet
 
-from ..tagged import tagged
-
-MOST = 1000
+MAX_ITEMS = 1000
 
 
 class CallInput(InputSerializer):
@@ -32,40 +31,36 @@ class CallInput(InputSerializer):
     path = serializers.CharField(
         max_length=1000, help_text="Below /api/v2/, such as cluster/<fsid>/pool/3"
     )
-    body = serializers.JSONField(required=False, help_text="As that call takes it")
+    body = serializers.JSONField(required=False, help_text="Body of that call")
 
 
 class CallsInput(InputSerializer):
     changes = CallInput(  # type: ignore[call-arg]
-        many=True, allow_empty=False, max_length=MOST, help_text="The calls, in their order"
+        many=True, allow_empty=False, max_length=MAX_ITEMS, help_text="The API calls, in order"
     )
 
 
 class CommandsToldSerializer(serializers.Serializer[Any]):
     commands = Strings(
-        help_text="For a shell on a host of the cluster; secrets are hidden. Empty: nothing would change"
+        help_text="Shell commands for a cluster host, with secrets redacted. Empty if nothing "
+        "would change"
     )
 
 
 class PreviewCommandsView(CalamariView):
-    """Each call is checked, and allowed, as it would be by itself; nothing is changed."""
+    """Dry run: each API call is validated and authorized as usual, but nothing is changed."""
 
+    resource = "preview_commands"
     schema = tagged("preview")
-
-    @property
-    def resource(self) -> str:
-        return "preview_commands"
 
     @extend_schema(
         request=CallsInput,
         responses=CommandsToldSerializer,
-        summary="The commands that calls would run",
+        summary="Preview the commands of API calls",
     )
     def post(self, request: Request) -> Response:
-        calls = CallsInput(data=request.data, context={"request": request})
-        calls.is_valid(raise_exception=True)
         commands: list[str] = []
-        for number, call in enumerate(calls.validated_data["changes"]):
+        for number, call in enumerate(read_body(request, CallsInput)["changes"]):
             try:
                 commands += _commands_of(request, call)
             except ValidationError as error:
@@ -74,32 +69,34 @@ class PreviewCommandsView(CalamariView):
 
 
 def _commands_of(request: Request, call: dict[str, Any]) -> list[str]:
-    """Raises ValidationError for what is no call, PermissionDenied, and what the call itself raises."""
+    """Raises ValidationError for an invalid call, PermissionDenied, or the call's own errors."""
     try:
         found = resolve(f"/api/v2/{unquote(call['path'])}")
     except Resolver404:
-        raise ValidationError({"path": ["There is no such address"]}) from None
+        raise ValidationError({"path": ["There is no such API path"]}) from None
     route: Any = found.func  # as_view gives it the class, its methods and their arguments
     kind = getattr(route, "cls", None)
     if kind is None or not issubclass(kind, ResourceViewSet):
-        raise ValidationError({"path": ["No command does the same"]})
+        raise ValidationError({"path": ["This call has no equivalent command"]})
     action = route.actions.get(call["method"].lower(), "")
     if not action or action.startswith("bulk_"):
-        raise ValidationError({"method": [f"{call['method']} is not possible on one object there"]})
+        raise ValidationError(
+            {"method": [f"{call['method']} is not supported for a single object here"]}
+        )
     view = kind(**route.initkwargs)
     view.request, view.kwargs = request, found.kwargs
     view.action, view.action_map = action, route.actions
     if not permits(role_of_request(request), view, call["method"]):
         raise PermissionDenied
-    reply = getattr(view, action)(_Question(request, call), **found.kwargs)
+    reply = getattr(view, action)(_DryRun(request, call), **found.kwargs)
     commands: list[str] = json.loads(reply.content)["commands"]
     return commands
 
 
-class _Question(Request):
-    """A call as its view would get it; `only_asks` goes along to cthulhu, which then changes nothing."""
+class _DryRun(Request):
+    """The request of one call. `dry_run` is passed to cthulhu, which then changes nothing."""
 
-    only_asks = True
+    dry_run = True
 
     def __init__(self, request: Request, call: dict[str, Any]) -> None:
         made = copy(request._request)

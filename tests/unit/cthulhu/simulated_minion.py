@@ -1,4 +1,4 @@
-"""A minion and the way to it, simulated: what docs/wire.md sections 2 and 3 promise, and faults.
+"""A minion and the way to it, simulated: what docs/wire.md and docs/agent.md promise, and faults.
 
 The parts under test are real: RequestCollection, Runner, Jobs, ClusterMonitor, SyncObjects. Only
 what lies beyond the gateway's socket, and the database, are simulated, because their faults must
@@ -12,6 +12,7 @@ import json
 import time
 import zlib
 from collections.abc import Callable
+from functools import partial
 from typing import Any, cast
 
 import gevent
@@ -23,11 +24,13 @@ from cthulhu.config import Config
 from cthulhu.errors import GatewayError, GatewayUnavailable
 from cthulhu.events.eventer import Eventer
 from cthulhu.events.stream import Stream
-from cthulhu.orchestrator.hosts import HostBook
+from cthulhu.orchestrator.host_runner import HostRunner
+from cthulhu.orchestrator.hosts import HostInventory
 from cthulhu.persistence import clusters, health
 from cthulhu.persistence import requests as journal
 from cthulhu.persistence.models import UserRequestRecord
 from cthulhu.persistence.store import Store
+from cthulhu.pools import kinds as pool_kinds
 from cthulhu.remote.gateway import Gateway
 from cthulhu.remote.jobs import Jobs
 from cthulhu.requests.collection import RequestCollection
@@ -82,7 +85,7 @@ class SimulatedCeph:
 
 
 class SimulatedMinion:
-    """The `ceph` module with its journal. Dead, it hears nothing, and what it ran is cut off."""
+    """The `ceph` module with its journal. Once dead, it receives nothing, and what it ran is cut off."""
 
     def __init__(self, ceph: SimulatedCeph) -> None:
         self.ceph = ceph
@@ -188,7 +191,7 @@ class _Raised(Exception):
 
 
 class SimulatedGateway:
-    """Publishes to the minion and keeps the job cache; loses and delays what it is told to."""
+    """Publishes to the minion and keeps the job cache; loses and delays on demand."""
 
     def __init__(self, minion: SimulatedMinion) -> None:
         self.minion = minion
@@ -330,12 +333,8 @@ class QuietEventer:
     def __init__(self) -> None:
         self.messages: list[str] = []
 
-    def emit(self, _severity: Any, message: str, **_: Any) -> None:
+    def emit(self, severity: Any, message: str, **_: Any) -> None:
         self.messages.append(message)
-
-    def on_map(self, *_: Any) -> None: ...
-
-    def on_contact(self, *_: Any) -> None: ...
 
 
 class HostsInContact:
@@ -387,14 +386,16 @@ class SimulatedWorld:
             cast(Gateway, self.gateway),
             self.jobs,
             lambda _: self.monitor,
-            cast(HostBook, HostsInContact()),
         )
+        pool_kinds.register(self.requests)
+        hosts = cast(HostInventory, HostsInContact())
+        self.requests.drivers["host"] = partial(HostRunner, hosts=hosts, turns={})
         maps = list(self.store.maps.values())
         self.monitor.restore(clusters.StoredCluster(FSID, "ceph", now(), maps))
         self.heartbeat()
 
     def heartbeat(self) -> None:
-        """A monitor's host says which versions there are (another host than the minion's)."""
+        """A mon host announces its versions (another host than the minion's)."""
         versions = self.ceph.versions()
         self.monitor.on_heartbeat(MINION, {"versions": versions, "period": 1000, "leader": True})
 

@@ -14,11 +14,11 @@ from cthulhu.orchestrator.reconciler import decide
 from cthulhu.orchestrator.reports import DaemonReport
 from tests.unit.orchestrator.model import FSID, ModelHost
 
-from .pretend_hosts import PretendHosts, wait_for
+from .fake_hosts import FakeHosts, wait_for
 from .world import OTHER_FSID, service
 
 
-class AdoptedHosts(PretendHosts):
+class AdoptedHosts(FakeHosts):
     """n1 has the monitor and a key; n2 has a metadata server and none. Neither has been added."""
 
     def __init__(self, directory: Path) -> None:
@@ -34,10 +34,10 @@ class AdoptedHosts(PretendHosts):
             self.say(host)
 
     def say(self, host: ModelHost) -> None:
-        minion_id, report = host.wanted.minion_id, self.report_of(host)
+        minion_id, report = host.desired.minion_id, self.report_of(host)
         running = [service(each.type, each.id, each.fsid) for each in host.daemons.values()]
         self.service.server_says(minion_id, *running, manage=True, host_digest=report["digest"])
-        self.manager._on_event("ceph/host", {"id": minion_id, "data": report})
+        self.manager.hooks.dispatch("ceph/host", {"id": minion_id, "data": report})
 
     def report_of(self, host: ModelHost) -> dict[str, Any]:
         report = super().report_of(host)
@@ -67,13 +67,13 @@ def old(tmp_path: Path, transactional_db: None) -> Iterator[AdoptedHosts]:
 
 def test_adopting_it_leaves_no_step_to_do(old: AdoptedHosts) -> None:
     adopted = old.adopt()
-    world = old.manager.orchestrator.look(FSID)
+    world = old.manager.orchestrator.snapshot(FSID)
     assert (list(world.hosts), world.current) == (["n1", "n2"], True)
     assert (adopted.plan, decide(world)[0]) == ([], [])
     assert not [note for note in adopted.notes if "not managed" in note]
 
 
-def test_a_host_gets_its_key_when_a_service_is_wanted(old: AdoptedHosts) -> None:
+def test_a_host_gets_its_keyring_when_a_service_is_applied(old: AdoptedHosts) -> None:
     old.adopt()
     old.post("service", fsid=FSID, spec={"service_type": "crash"})
     wait_for(lambda: old.model.hosts["n2"].access)
@@ -101,7 +101,7 @@ def test_maintenance_stops_and_starts_its_daemons(old: AdoptedHosts) -> None:
 
 def test_maintenance_is_refused_without_its_only_monitor(old: AdoptedHosts) -> None:
     old.adopt()
-    with pytest.raises(Conflict, match="no majority"):
+    with pytest.raises(Conflict, match="would lose quorum"):
         old.post("host/n1/command/enter_maintenance")
 
 
@@ -117,10 +117,12 @@ def test_maintenance_is_refused_for_a_daemon_in_a_container_even_by_force(
     assert (refusal.value.code, old.service.get("host/n2")["status"]) == ("not_controllable", "ok")
 
 
-def test_maintenance_names_the_daemon_of_a_cluster_that_would_run_on(old: AdoptedHosts) -> None:
+def test_maintenance_names_the_daemon_of_a_cluster_that_would_keep_running(
+    old: AdoptedHosts,
+) -> None:
     old.adopt()
     host = old.model.hosts["n2"]
     host.daemons["osd.7"] = DaemonReport(OTHER_FSID, "osd", "7")
     old.say(host)
-    with pytest.raises(Conflict, match=f"osd.7 of cluster {OTHER_FSID} would run on"):
+    with pytest.raises(Conflict, match=f"osd.7 of cluster {OTHER_FSID} would keep running"):
         old.post("host/n2/command/enter_maintenance")

@@ -6,7 +6,7 @@ import gevent
 import msgspec
 import pytest
 
-from cthulhu import breathing
+from cthulhu import yielding
 from cthulhu.listing.encoding import encode, etag_of
 
 
@@ -27,7 +27,7 @@ def test_other_values_are_encoded_whole(value: object) -> None:
 
 
 def test_encoding_yields_to_other_greenlets(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(breathing, "BUDGET", 0.0)
+    monkeypatch.setattr(yielding, "BUDGET", 0.0)
     turns = 0
 
     def take_turns() -> None:

@@ -11,8 +11,8 @@ from gevent import socket
 from gevent.server import StreamServer
 
 from cthulhu.metrics import sender as module
-from cthulhu.metrics.calls import CallTimes
 from cthulhu.metrics.sender import Sender
+from cthulhu.rpc_server.call_times import CallTimes
 
 
 class Carbon:
@@ -57,7 +57,7 @@ def wait_for(condition: Callable[[], object], timeout: float = 10) -> None:
 
 @pytest.fixture
 def carbon(monkeypatch: pytest.MonkeyPatch) -> Iterator[Carbon]:
-    monkeypatch.setattr(module, "FIRST_PAUSE", 0.05)
+    monkeypatch.setattr(module, "MIN_BACKOFF", 0.05)
     made = Carbon()
     made.start()
     yield made

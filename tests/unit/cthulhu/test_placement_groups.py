@@ -23,7 +23,7 @@ SIZES = {1: 10_000, 3: 100, 4: 200, 9: 9_000}
 
 
 class Agent:
-    """`ceph.pg_brief` as docs/wire.md promises it, with a note of what it was asked for."""
+    """`ceph.pg_brief` as docs/agent.md promises it, with a note of what it was asked for."""
 
     def __init__(self) -> None:
         self.asked: list[list[int]] = []
@@ -52,7 +52,9 @@ class Agent:
 
 @pytest.fixture
 def agent(monkeypatch: pytest.MonkeyPatch) -> Agent:
-    monkeypatch.setattr(placement_groups, "SHARE", 0.0)  # what a fetch costs makes nothing fresh
+    monkeypatch.setattr(
+        placement_groups, "COST_FACTOR", 0.0
+    )  # what a fetch costs makes nothing fresh
     return Agent()
 
 
@@ -143,7 +145,7 @@ def test_a_group_that_nobody_has_reported_yet_is_not_said_to_be_missing(
     assert maps.view.placement_groups.one("3.6")[0].pgid == "3.6"
 
 
-def test_a_pool_of_which_the_manager_told_only_some_groups_is_asked_for_again_soon(
+def test_a_partly_reported_pool_is_fetched_again_soon(
     maps: Maps, agent: Agent, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     now = time.time()
@@ -161,7 +163,7 @@ def test_a_pool_of_which_the_manager_told_only_some_groups_is_asked_for_again_so
 
 
 def test_what_is_kept_is_bounded(maps: Maps, agent: Agent, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(placement_groups, "KEPT_BYTES", 1)
+    monkeypatch.setattr(placement_groups, "MAX_BYTES", 1)
     groups: PlacementGroups = maps.view.placement_groups
     groups.one("3.0")
     groups.one("4.0")
@@ -189,7 +191,7 @@ def test_sorting_reads_each_block_once(maps: Maps, monkeypatch: pytest.MonkeyPat
     assert len(read) == 3 + 1 + 1 + 3
 
 
-def test_what_was_searched_once_is_kept_until_it_is_fetched_anew(maps: Maps, agent: Agent) -> None:
+def test_a_search_is_cached_until_the_next_fetch(maps: Maps, agent: Agent) -> None:
     first = every(maps).scan()
     assert len(first.rows) == sum(SIZES.values())
     assert every(maps).scan() is first
@@ -202,6 +204,6 @@ def test_what_was_searched_once_is_kept_until_it_is_fetched_anew(maps: Maps, age
 def test_more_than_can_be_kept_is_searched_all_the_same(
     maps: Maps, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(placement_groups, "KEPT_ROWS", 1000)
+    monkeypatch.setattr(placement_groups, "MAX_SCAN_ROWS", 1000)
     assert every(maps).scan().rows == list(every(maps))
     assert not maps.view.placement_groups.scans

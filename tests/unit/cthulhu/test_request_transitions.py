@@ -13,10 +13,10 @@ from django.db import OperationalError
 
 from cthulhu.clock import now
 from cthulhu.cluster import fetching
+from cthulhu.orchestrator.host_runner import HostNote, PreliminaryCall
 from cthulhu.persistence.models import UserRequestRecord
 from cthulhu.remote import jobs
 from cthulhu.requests import collection, driver, journalled_runner, runner
-from cthulhu.requests.host_runner import HostNote, Question
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.pool_expectations import PoolExists
 from cthulhu.requests.user_request import TRANSITIONS, IllegalTransition, State, UserRequest
@@ -45,10 +45,10 @@ CREATE = Plan(
 def impatient(monkeypatch: pytest.MonkeyPatch) -> None:
     """Seconds become hundredths: the simulation answers within a millisecond."""
     for module, names in {
-        driver: {"RETURN_TIMEOUT": 0.03, "ASK_TIMEOUT": 0.03, "RETRY": 0.003},
+        driver: {"RETURN_TIMEOUT": 0.03, "QUERY_TIMEOUT": 0.03, "RETRY": 0.003},
         journalled_runner: {"VALID": 0.03, "CLOCK_ERROR": 0.0},
         jobs: {"POLL": 0.01},
-        fetching: {"LEAST": 0.03, "LOOK": 0.01, "FIRST_PAUSE": 0.003},
+        fetching: {"MIN_TIMEOUT": 0.03, "POLL_INTERVAL": 0.01, "FIRST_BACKOFF": 0.003},
         collection: {"COMMIT_RETRY": 0.003, "BROKEN_RETRY": 0.003},
     }.items():
         for name, value in names.items():
@@ -76,7 +76,9 @@ def cancelled_before_it_is_sent(world: SimulatedWorld) -> None:
 
 
 def the_host_says_beforehand_that_it_cannot(world: SimulatedWorld) -> None:
-    question = Question(minion=MINION, function="ceph_daemon.trial", arguments={"server_time": 0})
+    question = PreliminaryCall(
+        minion=MINION, function="ceph_daemon.trial", arguments={"server_time": 0}
+    )
     note = HostNote(host=MINION, minion=MINION, first=question)
     plan = Plan(
         kind="host",
@@ -325,14 +327,18 @@ def test_a_refusal_of_the_gateway_is_tried_again(world: SimulatedWorld) -> None:
     world.gateway.refuses = True
     request = submit(world)
     world.wait_for(lambda: world.store.steps.count((SUBMITTED, NEW)) >= 2)
-    assert "refuses" in world.requests.get(request).status
+    assert "Rejected by" in world.requests.get(request).status
     assert world.finish(request) is COMPLETE
     assert world.ceph.creations == ["p"]
 
 
-def test_start_and_end_are_told_as_events(world: SimulatedWorld) -> None:
+def test_start_and_end_emit_events(world: SimulatedWorld) -> None:
     nothing_goes_wrong(world)
-    assert world.eventer.messages == ["Started: Creating pool 'p'", "Succeeded: Creating pool 'p'"]
+    assert world.eventer.messages == [
+        "Started: Creating pool 'p'",
+        "pool ceph.1 added to cluster ceph",
+        "Succeeded: Creating pool 'p'",
+    ]
 
 
 def test_a_slow_job_that_salt_does_not_list_is_waited_for_and_not_repeated(

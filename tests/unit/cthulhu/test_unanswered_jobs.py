@@ -1,24 +1,25 @@
-"""A host that leaves a job unanswered: nothing is called failed, and it can be called off."""
+"""A host that leaves a job unanswered: nothing is called failed, and it can be cancelled."""
 
 from __future__ import annotations
 
 import pytest
 
+from cthulhu.orchestrator import host_runner
 from cthulhu.orchestrator.specs import PlacementSpec, ServiceSpec
-from cthulhu.requests import driver, host_runner, salt_runner
+from cthulhu.requests import driver, salt_runner
 from cthulhu.requests.user_request import Plan
 from cthulhu.resource import Caller
 from tests.unit.orchestrator.model import FSID
 
-from .pretend_hosts import wait_for
+from .fake_hosts import wait_for
 
 
 @pytest.fixture
 def answers(there, monkeypatch):
     """By function; what is not in it gets none."""
-    for name in ("RETURN_TIMEOUT", "ASK_TIMEOUT", "RETRY"):
+    for name in ("RETURN_TIMEOUT", "QUERY_TIMEOUT", "RETRY"):
         monkeypatch.setattr(driver, name, 0.02)
-    monkeypatch.setattr(host_runner, "PATIENCE", 0.02)
+    monkeypatch.setattr(host_runner, "TIMEOUT", 0.02)
     answers = {}
 
     def publish(minion_id, function, _arguments, jid, _keywords=None):
@@ -38,12 +39,12 @@ def test_a_function_of_salt_s_is_unknown_unless_the_host_says_that_it_runs(there
         if told is not None:
             answers["saltutil.find_job"] = told
         wait_for(lambda phase=phase: requests.get(request).phase == phase)
-    assert "does not run this" in requests.get(request).status
+    assert "The job is not running" in requests.get(request).status
     answers["saltutil.kill_job"] = ""
     assert requests.cancel(request).phase == "cancelled"
 
 
-def test_a_monitor_waits_for_the_trial_of_its_host_until_all_is_cancelled(there, request):
+def test_a_monitor_waits_for_the_preflight_check_of_its_host_until_all_is_cancelled(there, request):
     api, requests = there.orchestrator, there.manager.requests
     wait_for(lambda: all(host.access for host in there.model.hosts.values()))
     wait_for(lambda: not requests.under_way(FSID))

@@ -7,6 +7,7 @@ from typing import Any
 
 import msgspec
 
+from cthulhu.cluster.map_events import emit_changes
 from cthulhu.cluster.maps import MonMap
 from cthulhu.cluster.osd_map import OsdMap
 from cthulhu.cluster.servers import ServerMonitor
@@ -22,7 +23,7 @@ OTHER_FSID = "5c3aa5c4-d5d4-4d0a-b8a0-b2a6f3a5d002"
 
 
 class Clock:
-    """Monotonic seconds that pass when told to."""
+    """Monotonic seconds that advance on demand."""
 
     def __init__(self) -> None:
         self.time = 1000.0
@@ -99,7 +100,7 @@ def service(
 
 
 def heartbeat(fqdn: str, *services: dict[str, Any], **facts: Any) -> dict[str, Any]:
-    """`ceph/server` of docs/wire.md, section 3."""
+    """`ceph/server` of docs/agent.md."""
     facts.pop("minion_id", None)
     return {
         "fqdn": fqdn,
@@ -238,4 +239,4 @@ class ClusterState:
             self.world.servers.on_mon_map(FSID, new.data)
         elif sync_type is SyncType.MDS_MAP:
             self.world.servers.on_mds_map(FSID, new.data)
-        self.world.eventer.on_map(self.view, old, new)
+        emit_changes(self.world.eventer, self.view, old, new)

@@ -1,4 +1,4 @@
-"""A document for the model of hosts."""
+"""Applies a cluster spec to the model of hosts."""
 
 from __future__ import annotations
 
@@ -7,10 +7,10 @@ from typing import Any
 import msgspec
 
 from cthulhu.clock import now
-from cthulhu.declared import fitting
+from cthulhu.declared import validation
+from cthulhu.declared.desired_state import desired_snapshot
 from cthulhu.declared.document import Document
-from cthulhu.declared.wishes import wished
-from cthulhu.orchestrator.outlook import outlook
+from cthulhu.orchestrator.pending_changes import pending_changes
 from cthulhu.orchestrator.specs.files import read_document
 from cthulhu.persistence.orchestrator import Declaration
 
@@ -18,20 +18,20 @@ from .model import FSID, Model
 
 
 def declared_model(given: Any, model: Model | None = None) -> Model:
-    """With the rows that the document writes. Raises Invalid."""
+    """With the desired state that the spec sets. Raises Invalid."""
     model = model or Model()
     document = Document(given if isinstance(given, dict) else read_document(given))
     row = Declaration("lab", 1, FSID, "", [], now(), "me")
-    then = wished(model.world(), row, document, {}, {})
-    fitting.check(model.world(), then, document, {})
-    row.plan = msgspec.to_builtins(outlook(then))
-    then = wished(model.world(), row, document, {}, {})
+    target = desired_snapshot(model.snapshot(), row, document, {}, {})
+    validation.check(model.snapshot(), target, document, {})
+    row.plan = msgspec.to_builtins(pending_changes(target))
+    target = desired_snapshot(model.snapshot(), row, document, {}, {})
     model.cluster, model.services = (
-        then.cluster,
-        {wish.name: wish.service for wish in then.services},
+        target.cluster,
+        {each.name: each.service for each in target.services},
     )
-    for name, host in then.hosts.items():
-        model.hosts[name].wanted = host.wanted
+    for name, host in target.hosts.items():
+        model.hosts[name].desired = host.desired
     return model
 
 

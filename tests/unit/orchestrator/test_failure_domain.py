@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from cthulhu.orchestrator.outlook import outlook
+from cthulhu.orchestrator.pending_changes import pending_changes
 from cthulhu.orchestrator.steps import failure_domain
 
 from .crush_model import CrushModel
@@ -24,7 +24,7 @@ def declare(model: CrushModel, chooseleaf: int | None = None) -> list[str]:
     }
     if chooseleaf is not None:
         document["config"] = {"global": {"osd crush chooseleaf type": chooseleaf}}
-    return [step.headline for step in outlook(declared_model(document, model).world())]
+    return [step.headline for step in pending_changes(declared_model(document, model).snapshot())]
 
 
 @pytest.fixture
@@ -37,7 +37,7 @@ def model() -> CrushModel:
 
 def test_one_host_keeps_replicas_on_different_osds(model: CrushModel) -> None:
     assert model.choose == {"op": "choose_firstn", "num": 0, "type": "osd"}
-    assert (outlook(model.world()), model.waits) == ([], [])
+    assert (pending_changes(model.snapshot()), model.waits) == ([], [])
 
 
 def test_replicas_go_to_different_hosts_once_a_second_host_has_all_its_osds(
@@ -45,10 +45,10 @@ def test_replicas_go_to_different_hosts_once_a_second_host_has_all_its_osds(
 ) -> None:
     model.add_host("n2", disks=3)
     assert "Place replicas on different hosts" in declare(model)
-    done = [line for line in model.settle() if line.startswith(("Making an OSD", "Placing"))]
+    done = [line for line in model.settle() if line.startswith(("Creating an OSD", "Placing"))]
     assert (len(done), done[-1]) == (4, ON_HOSTS)
     assert model.choose == {"op": "chooseleaf_firstn", "num": 0, "type": "host"}
-    assert outlook(model.world()) == []
+    assert pending_changes(model.snapshot()) == []
 
 
 def test_a_second_host_without_osds_changes_nothing(model: CrushModel) -> None:
@@ -106,8 +106,8 @@ def test_growing_with_the_option_at_0_is_pointed_out_until_it_is_taken_out() -> 
 def test_a_cluster_created_on_one_host_with_the_option_at_0_still_follows_its_hosts() -> None:
     model = CrushModel(hosts=1)
     settings = {"global": {"osd_crush_chooseleaf_type": "0"}}
-    model.cluster.note(failure_domain.KEY, failure_domain.initial_note(settings))
-    model.born().want(
+    model.cluster.annotate(failure_domain.KEY, failure_domain.initial_state(settings))
+    model.bootstrapped().apply(
         {
             "service_type": "osd",
             "service_id": "all",
@@ -126,12 +126,12 @@ def test_a_rule_that_an_operator_has_changed_stays(model: CrushModel) -> None:
     model.add_host("n2")
     declare(model)
     model.settle()
-    assert (model.choose["type"], outlook(model.world())) == ("rack", [])
+    assert (model.choose["type"], pending_changes(model.snapshot())) == ("rack", [])
 
 
 def test_the_rule_of_a_cluster_that_was_there_is_never_changed() -> None:
     model = CrushModel(hosts=1, disks=3)
-    model.born()
+    model.bootstrapped()
     declare(model, 0)
     model.settle()
     assert model.choose["type"] == "host"

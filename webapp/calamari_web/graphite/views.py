@@ -1,8 +1,7 @@
-"""The gate: who may see metrics, and what a refusal looks like. graphite-web is behind it (engine.py)."""
+"""Authorization and error replies for the Graphite API. graphite-web runs in engine.py."""
 
 from __future__ import annotations
 
-import re
 from typing import Any
 
 from django.http import HttpResponse, QueryDict
@@ -17,18 +16,18 @@ from calamari_rest.negotiation import JsonForErrors
 from calamari_rest.permissions import permits
 from calamari_rest.problems import ProblemError
 from calamari_rest.roles import role_of_request
+from calamari_web.middleware import accepts_gzip
 
 from .evaluate import MetricsError, ask
 from .wire import Answer, Expand, Find, Functions, Index, Job, Render
 
 GRAPHITE_VERSION = "1.1.10"
-_ACCEPTS_GZIP = re.compile(r"\bgzip\b(?!\s*;\s*q=0(?:\.0*)?(?:,|\s|$))")
 
 
 class MayRead(BasePermission):
-    """Whoever may read metrics; a POST reads, too: some clients send long targets in a form.
+    """Requires read permission on metrics, for POST too: clients send long targets in a form.
 
-    With a session a POST needs the CSRF token all the same, with a token it does not.
+    With a session, a POST still needs the CSRF token.
     """
 
     def has_permission(self, request: Request, view: APIView) -> bool:
@@ -45,8 +44,8 @@ class _AlwaysJson(JsonForErrors):
         return next((parser for parser in parsers if parser.media_type == kind), None)
 
 
-class GateView(CalamariView):
-    """A page of graphite-web for whoever may read."""
+class GraphiteView(CalamariView):
+    """One graphite-web URL."""
 
     resource = "metrics"
     permission_classes = [MayRead]
@@ -55,7 +54,7 @@ class GateView(CalamariView):
     schema = None
 
     def job(self, request: Request, **names: str) -> Job:
-        """What an engine is asked. Unless it says otherwise: this page does not exist."""
+        """The engine's job for this request."""
         raise NotFound
 
     def get(self, request: Request, **names: str) -> HttpResponse:
@@ -72,7 +71,7 @@ class GateView(CalamariView):
         return response
 
 
-class FormView(GateView):
+class FormView(GraphiteView):
     """Takes the same parameters in the body of a POST."""
 
     def post(self, request: Request, **names: str) -> HttpResponse:
@@ -83,8 +82,7 @@ class RenderView(FormView):
     """`/render`."""
 
     def job(self, request: Request, **names: str) -> Job:
-        accepts = request.META.get("HTTP_ACCEPT_ENCODING", "")
-        return Render(_pairs(request), gzip=bool(_ACCEPTS_GZIP.search(accepts)))
+        return Render(_pairs(request), gzip=accepts_gzip(request))
 
 
 class FindView(FormView):
@@ -108,7 +106,7 @@ class IndexView(FormView):
         return Index()
 
 
-class FunctionsView(GateView):
+class FunctionsView(GraphiteView):
     """`/functions` and `/functions/<name>`."""
 
     def job(self, request: Request, **names: str) -> Job:
@@ -116,7 +114,7 @@ class FunctionsView(GateView):
 
 
 class TagsView(FormView):
-    """`/tags…`: there are no tagged series, and Grafana's editor asks for some at every turn."""
+    """`/tags…`: there are no tagged series, and Grafana's editor keeps asking for them."""
 
     def get(self, request: Request, **names: str) -> HttpResponse:
         tag = names.get("tag")
@@ -124,15 +122,15 @@ class TagsView(FormView):
         return HttpResponse(body, content_type="application/json")
 
 
-class VersionView(GateView):
+class VersionView(GraphiteView):
     """`/version`: which graphite-web's functions these are."""
 
     def get(self, request: Request, **names: str) -> HttpResponse:
         return HttpResponse(GRAPHITE_VERSION, content_type="text/plain; charset=UTF-8")
 
 
-class NothingView(FormView):
-    """Every other page of graphite-web: not here, which only who may read is told."""
+class NotFoundView(FormView):
+    """Every other graphite-web URL: 404 for authorized users."""
 
 
 def _pairs(request: Request) -> list[tuple[str, str]]:

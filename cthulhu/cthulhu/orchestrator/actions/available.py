@@ -1,22 +1,17 @@
-"""The versions of Ceph that the hosts' package sources offer, and whether the cluster may go there."""
+"""The Ceph versions that the hosts' package sources offer, and which are valid upgrades."""
 
 from __future__ import annotations
-
-from typing import TYPE_CHECKING
 
 import msgspec
 
 from ...clock import iso, now
 from ...errors import Conflict, Invalid
 from ...formats import Time
+from ..engine import Engine
+from ..snapshot import ClusterSnapshot
 from ..sources import Offer
 from ..versions import numbers, running
-from ..watched import with_watched
-from ..world import World
 from .upgrades import check_version
-
-if TYPE_CHECKING:
-    from ...manager import Manager
 
 
 class CephVersionRow(msgspec.Struct):
@@ -30,9 +25,9 @@ class CephVersionRow(msgspec.Struct):
     missing_on: list[str]
     """Hosts whose sources lack it"""
     allowed: bool
-    """The cluster may go there"""
+    """The cluster may be upgraded to it"""
     why: str
-    """Why it may not, with the cure"""
+    """Why not, and how to fix that"""
 
 
 class HostSourcesRow(msgspec.Struct):
@@ -49,7 +44,7 @@ class HostSourcesRow(msgspec.Struct):
 
 
 class CephVersionsRow(msgspec.Struct):
-    """Versions of Ceph for a cluster; each list of them has the newest first."""
+    """The Ceph versions of a cluster. Each list has the newest first."""
 
     running: list[str]
     available: list[str]
@@ -58,13 +53,15 @@ class CephVersionsRow(msgspec.Struct):
     hosts: list[HostSourcesRow]
 
 
-def row_of(manager: Manager, fsid: str) -> CephVersionsRow:
-    """Asks the hosts, which takes seconds. Those that only report are not known."""
-    seen = with_watched(manager.orchestrator.look(fsid), manager.servers)
-    offers = manager.sources.offers(seen.hosts.values())
-    world = manager.orchestrator.look(fsid)
+def row_of(engine: Engine, fsid: str) -> CephVersionsRow:
+    """Queries the managed hosts, which takes seconds."""
+    seen = engine.full_snapshot(fsid)
+    offers = engine.sources.offers(seen.hosts.values())
+    snapshot = engine.snapshot(fsid)
     found = {version for offer in offers.values() for version in offer.versions or ()}
-    rows = [_version(manager, world, it, offers) for it in sorted(found, key=numbers, reverse=True)]
+    rows = [
+        _version(engine, snapshot, it, offers) for it in sorted(found, key=numbers, reverse=True)
+    ]
     return CephVersionsRow(
         running(seen)[::-1],
         [row.version for row in rows if row.newer and row.offered and row.allowed],
@@ -74,17 +71,17 @@ def row_of(manager: Manager, fsid: str) -> CephVersionsRow:
 
 
 def _version(
-    manager: Manager, world: World, version: str, offers: dict[str, Offer]
+    engine: Engine, snapshot: ClusterSnapshot, version: str, offers: dict[str, Offer]
 ) -> CephVersionRow:
     known = {name: offer.versions for name, offer in offers.items() if offer.versions is not None}
     missing = sorted(name for name, versions in known.items() if version not in versions)
     offered = None if not missing and len(known) < len(offers) else not missing
     try:
-        check_version(manager, world, version)
+        check_version(engine, snapshot, version)
         why = ""
     except (Invalid, Conflict) as error:
         why = error.detail
-    newer = any(numbers(each) < numbers(version) for each in running(world))
+    newer = any(numbers(each) < numbers(version) for each in running(snapshot))
     return CephVersionRow(version, newer, offered, missing, not why, why)
 
 

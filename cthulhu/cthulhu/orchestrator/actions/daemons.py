@@ -1,74 +1,135 @@
-"""Daemons: started, stopped, configured anew, and removed."""
+"""Deploying, starting, stopping, reconfiguring and removing daemons."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
 
-from ...errors import Conflict, NotFound
+from ...errors import Conflict, Invalid
 from ...osds.safety import ok_to_stop
-from ...persistence.orchestrator import Errand
-from ...resource import Caller
+from ...persistence.orchestrator import DaemonAction
+from ...requests.caller import Caller
+from ..engine import Engine
 from ..reports import DaemonReport
-from ..steps.errands import WORDS
+from ..scheduler import schedule
+from ..snapshot import ClusterSnapshot, HostState
+from ..specs import ServiceSpec
 from ..steps.monitors import quorum_without
-from ..steps.step import on_host
-from ..world import HostNow, World
-
-if TYPE_CHECKING:
-    from ...manager import Manager
+from ..steps.step import on_daemon
+from . import services
+from .lookup import find_daemon, managed_host, require_online
 
 INTERRUPTING = ("stop", "restart", "redeploy", "remove")
-
-
-def find(world: World, name: str) -> tuple[HostNow, DaemonReport]:
-    """Raises NotFound."""
-    for host in world.hosts.values():
-        for daemon in host.daemons(world.fsid):
-            if daemon.name == name:
-                return host, daemon
-    raise NotFound.of("daemon", name)
+ESSENTIAL = ("mon", "mgr", "osd")
 
 
 def act(
-    manager: Manager, fsid: str, name: str, action: str, caller: Caller, force: bool = False
+    engine: Engine, fsid: str, name: str, action: str, caller: Caller, force: bool = False
 ) -> str:
-    """Do it on the daemon's host; returns the request. Raises NotFound, Conflict."""
-    world = manager.orchestrator.look(fsid)
-    host, daemon = find(world, name)
-    if not host.online:
-        raise Conflict(f"{host.name} does not report, so nothing can be done there now")
+    """Returns the request. Raises NotFound, Conflict."""
+    snapshot = engine.snapshot(fsid)
+    host, daemon = _controllable(engine, fsid, name)
     if not daemon.ours and action not in ("start", "stop", "restart"):
-        raise Conflict(f"Calamari has not made {name}: it can be started, stopped and restarted")
-    if action in INTERRUPTING and not force and (why := missed(manager, world, host, daemon)):
-        raise Conflict(f"{why} (force: true does it all the same)", field="force")
-    headline = f"{WORDS[action]} {name} on {host.name}"
-    step = on_host(world, host, action, {"name": name}, headline, key="", about=name)
-    return manager.requests.submit(fsid, step.plan, caller)
+        raise Conflict(
+            f"Calamari did not deploy {name}: it can only be started, stopped and restarted"
+        )
+    if (
+        action in INTERRUPTING
+        and not force
+        and (why := why_not_stop(engine, snapshot, host, daemon))
+    ):
+        raise Conflict(f"{why} (set force: true to override)", field="force")
+    step = on_daemon(snapshot, host, action, name, key="")
+    return engine.requests.submit(fsid, step.plan, caller)
 
 
-def send_on(manager: Manager, fsid: str, errands: Sequence[Errand]) -> None:
-    """Have these done in their order, whoever crashes meanwhile."""
-    cluster = manager.orchestrator.cluster(fsid)
-    cluster.errands += [errand for errand in errands if errand not in cluster.errands]
-    manager.orchestrator.save_cluster(cluster)
+def act_on_all(
+    engine: Engine, fsid: str, names: Sequence[str], action: str, caller: Caller
+) -> list[str]:
+    """As `act`; all names are looked up before the first request."""
+    for name in names:
+        _controllable(engine, fsid, name)
+    return [act(engine, fsid, name, action, caller) for name in names]
 
 
-def missed(manager: Manager, world: World, host: HostNow, daemon: DaemonReport) -> str | None:
-    """What would not be available without this daemon; None: nothing."""
+def _controllable(engine: Engine, fsid: str, name: str) -> tuple[HostState, DaemonReport]:
+    host, daemon = find_daemon(engine.full_snapshot(fsid), name)
+    require_online(host if host.managed else managed_host(engine, fsid, host.name))
+    return host, daemon
+
+
+def check_service_action(service: str, action: str) -> None:
+    """Raises Invalid."""
+    if action == "stop" and service.partition(".")[0] in ESSENTIAL:
+        raise Invalid(f"Stopping {service} would stop the cluster. Stop single daemons")
+
+
+def members(engine: Engine, fsid: str, service: str) -> Sequence[tuple[HostState, DaemonReport]]:
+    """Raises Invalid when there are none."""
+    if found := engine.snapshot(fsid).daemons(service):
+        return found
+    raise Invalid(f"There are no daemons of {service} on managed hosts")
+
+
+def roll(engine: Engine, fsid: str, service: str, verb: str) -> list[DaemonAction]:
+    """One daemon after the other, each as soon as it is ok to stop. Raises Invalid."""
+    actions = [
+        DaemonAction(verb=verb, service=service, host=host.name, daemon=daemon.name, pid=daemon.pid)
+        for host, daemon in members(engine, fsid, service)
+    ]
+    return _enqueue(engine, fsid, actions)
+
+
+def deploy(engine: Engine, fsid: str, given: ServiceSpec, caller: Caller) -> list[DaemonAction]:
+    """One daemon on each host of the placement that has none. An unknown service is stored as
+    unmanaged. Raises Invalid, Conflict."""
+    snapshot, spec = engine.snapshot(fsid), services.checked(given.to_json())
+    name = spec.service_name()
+    known = snapshot.service(name)
+    if known is not None and not known.spec.unmanaged:
+        raise Conflict(
+            f"{name} is managed: change its placement instead, or apply it with --unmanaged first"
+        )
+    services.check_hosts(snapshot, spec)
+    services.refuse_previews([spec])
+    places = schedule(snapshot, spec)
+    there = {host.name for host, _ in snapshot.daemons(name)}
+    hosts = [place.host.name for place in places.chosen if place.host.name not in there]
+    if not hosts:
+        raise Invalid(places.why or f"Each of these hosts has a daemon of {name}")
+    if known is None:
+        services.store(
+            engine, fsid, services.checked({**spec.to_json(), "unmanaged": True}), caller
+        )
+    actions = [
+        DaemonAction(verb="create", service=name, host=host, spec=spec.to_json()) for host in hosts
+    ]
+    return _enqueue(engine, fsid, actions)
+
+
+def _enqueue(engine: Engine, fsid: str, actions: list[DaemonAction]) -> list[DaemonAction]:
+    """Store the actions, so that they run in order even after a restart."""
+    cluster = engine.cluster(fsid)
+    cluster.daemon_actions += [it for it in actions if it not in cluster.daemon_actions]
+    engine.save_cluster(cluster)
+    return actions
+
+
+def why_not_stop(
+    engine: Engine, snapshot: ClusterSnapshot, host: HostState, daemon: DaemonReport
+) -> str | None:
+    """What would be unavailable without this daemon, or None."""
     if daemon.state not in ("running", "starting"):
         return None
-    if daemon.type == "mon" and not quorum_without(world, {host.name} | world.resting):
-        return f"Without {daemon.name} the monitors are no majority, and the cluster stands still"
+    if daemon.type == "mon" and not quorum_without(snapshot, {host.name} | snapshot.in_maintenance):
+        return f"Without {daemon.name} the monitors would lose quorum"
     if daemon.type == "osd":
-        told = ok_to_stop(manager.cluster(world.fsid).view, [int(daemon.id)])
-        return None if told.ok_to_stop else told.reason or "Data would not be available"
+        verdict = ok_to_stop(engine.cluster_of(snapshot.fsid).view, [int(daemon.id)])
+        return None if verdict.ok_to_stop else verdict.reason or "Data would not be available"
     return None
 
 
-def commands_for(daemon: DaemonReport, online: bool) -> Sequence[str]:
-    """What can be done with it now."""
-    if not online:
+def commands_for(host: HostState, daemon: DaemonReport) -> Sequence[str]:
+    if not (host.online and host.managed):
         return ()
     running = daemon.state in ("running", "starting")
     names = ["restart", "stop"] if running else ["start"]

@@ -1,26 +1,25 @@
-"""Disks: found by any of their names, and wiped."""
+"""Finding and wiping disks, and switching their lights."""
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import Any
 
 from ...cluster.sync_objects import SyncType
 from ...errors import Conflict, Invalid
-from ...resource import Caller
+from ...requests.caller import Caller
 from ..drives.devices import Device, OsdPart
+from ..engine import Engine
+from ..snapshot import HostState
 from ..steps.step import on_host
-from ..world import HostNow
-
-if TYPE_CHECKING:
-    from ...manager import Manager
+from .lookup import require_online
 
 
 class OsdMaps:
     """The OSDs of all clusters: a disk may hold one of any."""
 
-    def __init__(self, manager: Manager) -> None:
+    def __init__(self, engine: Engine) -> None:
         self.clusters: dict[str, set[str] | None] = {}
-        for cluster in manager.clusters():
+        for cluster in engine.monitors.all():
             held = cluster.view.sync_objects.peek(SyncType.OSD_MAP)
             uuids = {osd.uuid for osd in held.data.osds if not osd.destroyed} if held else None
             self.clusters[cluster.fsid] = uuids
@@ -32,49 +31,62 @@ class OsdMaps:
         return None if self.clusters.get(part.fsid) is None else False
 
 
-def disk_of(host: HostNow, path: str, identity: str | None = None) -> Device:
-    """The disk, partition or logical volume. `identity` is the one that the caller has seen there.
-
-    Raises Invalid, Conflict.
-    """
+def disk_of(host: HostState, path: str, identity: str | None = None) -> Device:
+    """`identity` is the one that the caller last saw at `path`. Raises Invalid, Conflict."""
     found = host.report.device(path) if host.report else None
     if found is None:
         known = ", ".join(disk.path for disk in (host.report.disks if host.report else ()))
         raise Invalid(f"{host.name} has no disk {path}; it has {known or 'none'}", field="disk")
     if identity and identity != found.identity:
         raise Conflict(
-            f"{path} on {host.name} is {found.identity} now, not {identity}: look at its disks again",
+            f"{path} on {host.name} is {found.identity} now, not {identity}: list its disks again",
             field="identity",
         )
     return found
 
 
 def wipe(
-    manager: Manager, fsid: str, host: HostNow, disk: Device, uuid: str | None, caller: Caller
+    engine: Engine, fsid: str, host: HostState, disk: Device, uuid: str | None, caller: Caller
 ) -> str:
-    """Wipe the OSDs on a disk, or the one with `uuid`; returns the request. The host refuses all else
-    that is there. Raises Invalid, Conflict."""
+    """Wipe the OSDs on a disk, or the one with `uuid`; returns the request. The host refuses to
+    wipe anything else. Raises Invalid, Conflict."""
+    require_online(host)
     parts = [part for part in disk.osd_parts if uuid in (None, part.uuid)]
     if uuid is not None and not parts:
         raise Invalid(f"{disk.path} on {host.name} holds nothing of the OSD {uuid}", field="uuid")
-    # The host asks the monitors too, but only those of clusters that it has a key for
-    maps = OsdMaps(manager)
+    # The host asks the monitors too, but only those of clusters that it has a keyring for
+    maps = OsdMaps(engine)
     for part in parts:
         if maps.have(part) or (maps.have(part) is None and part.fsid in maps.clusters):
             name = f"osd.{part.id}" if part.id is not None else f"the OSD {part.uuid}"
             whose = "" if part.fsid in ("", fsid) else f" of cluster {part.fsid}"
             raise Conflict(f"{disk.path} holds {name}{whose}: remove that OSD first", field="disk")
-    step = on_host(
-        manager.orchestrator.look(fsid),
-        host,
-        "zap",
-        {"path": disk.path, "identity": disk.identity, **({"uuid": uuid} if uuid else {})},
-        f"Wiping {disk.path} on {host.name}",
-        key="",
-        about=id_of(host.name, disk.path),
-        resource="disk",
-    )
-    return manager.requests.submit(fsid, step.plan, caller)
+    given = {"identity": disk.identity, **({"uuid": uuid} if uuid else {})}
+    return _submit(engine, fsid, host, disk.path, "zap", given, "Wiping", caller)
+
+
+def light(
+    engine: Engine, fsid: str, host: HostState, path: str, given: dict[str, Any], caller: Caller
+) -> str:
+    """`given` has `light` and `on`. Returns the request. Raises Conflict."""
+    require_online(host)
+    return _submit(engine, fsid, host, path, "light", given, "Switching a light of", caller)
+
+
+def _submit(
+    engine: Engine,
+    fsid: str,
+    host: HostState,
+    path: str,
+    function: str,
+    given: dict[str, Any],
+    verb: str,
+    caller: Caller,
+) -> str:
+    headline, about = f"{verb} {path} on {host.name}", id_of(host.name, path)
+    snapshot, given = engine.snapshot(fsid), {"path": path, **given}
+    step = on_host(snapshot, host, function, given, headline, key="", about=about, resource="disk")
+    return engine.requests.submit(fsid, step.plan, caller)
 
 
 def id_of(host: str, path: str) -> str:

@@ -1,46 +1,39 @@
-"""Hosts: added, labelled, emptied, put into maintenance, and removed."""
+"""Adding, labelling, draining and removing hosts, and maintenance mode."""
 
 from __future__ import annotations
 
+from collections.abc import Container
 from contextlib import ExitStack
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from gevent.lock import Semaphore
 
 from ...clock import now
+from ...cluster.server_state import ServerState
 from ...errors import Conflict, GatewayError, GatewayUnavailable, Invalid, NoReply
 from ...osds.safety import ok_to_stop
-from ...persistence.orchestrator import WantedHost
+from ...persistence.orchestrator import DesiredHost
 from ...remote.jobs import FunctionMissing, JobFailed, NoAnswer
-from ...resource import Caller
+from ...requests.caller import Caller
+from ..engine import Engine
 from ..reports import DaemonReport
+from ..snapshot import NO_SCHEDULE
+from ..specs import HostSpec
+from ..specs.hosts import check_labels, check_location
 from ..steps import locations
-from ..steps.leaving import osds_on
+from ..steps.host_removal import osds_on
 from ..steps.maintenance import ACTIVE, flags_to_keep
 from ..steps.monitors import quorum_without
-from ..world import NO_SCHEDULE
+from ..steps.step import on_host
 from . import osds
-
-if TYPE_CHECKING:
-    from ...cluster.server_state import ServerState
-    from ...manager import Manager
+from .lookup import MANAGE, NotManaged, managed_host
 
 REPORT_TIMEOUT = 15.0
 _ONE_AT_A_TIME = Semaphore()
-MANAGE = (
-    "It only reports. To let Calamari run daemons there, set `calamari: manage: true` in its minion's"
-    " configuration (the bootstrap script does it with --manage), and restart salt-minion"
-)
-
-
-class NotManaged(Conflict):
-    """The host's own configuration does not let Calamari run daemons there."""
-
-    code, title = "not_managed", "The host only reports"
 
 
 class NotAdmitted(Conflict):
-    """The key of the host's minion has not been accepted."""
+    """The host's minion key has not been accepted."""
 
     code, title = "not_admitted", "The host is not admitted"
 
@@ -51,61 +44,85 @@ class NotControllable(Conflict):
     code, title = "not_controllable", "Calamari cannot stop a daemon of this host"
 
 
-def add(manager: Manager, attributes: dict[str, Any], caller: Caller) -> WantedHost:
+def add(engine: Engine, attributes: dict[str, Any], caller: Caller) -> DesiredHost:
     """Raises Invalid, Conflict, NotManaged, NotAdmitted, NotFound (the cluster)."""
     name = str(attributes["name"])
-    server = _server(manager, name)
-    known = manager.hosts.peek(server.hostname)
-    fsid = _cluster(manager, attributes)
+    server = _server(engine, name)
+    known = engine.hosts.peek(server.hostname)
+    fsid = _cluster(engine, attributes)
     if known is not None and (fsid is None or fsid in known.clusters):
-        raise Conflict(f"{known.name} is there already", field="name")
-    host = newcomer(manager, name, caller)
-    host.leaving = False
+        raise Conflict(f"{known.name} has already been added", field="name")
+    host = candidate(engine, name, caller)
+    check(host, attributes)
+    host.deleting = False
     if fsid is not None:
         host.clusters = [*host.clusters, fsid]
-    return update(manager, host, attributes)
+    return update(engine, host, attributes)
 
 
-def newcomer(manager: Manager, name: str, caller: Caller) -> WantedHost:
-    """A host that could be added; nothing is written down. Raises as `add`."""
-    server = _server(manager, name)
+def candidate(engine: Engine, name: str, caller: Caller) -> DesiredHost:
+    """A host that could be added; stores nothing. Raises as `add`."""
+    server = _server(engine, name)
     assert server.minion_id is not None
-    if not is_managed(manager, server.minion_id):
+    if not is_managed(engine, server.minion_id):
         raise NotManaged(f"{server.fqdn}: {MANAGE}", field="name")
-    known = manager.hosts.peek(server.hostname)
+    known = engine.hosts.peek(server.hostname)
     if known is not None and known.minion_id != server.minion_id:
         raise Conflict(
             f"{known.fqdn} is called {known.name} already: rename one of them", field="name"
         )
-    return known or WantedHost(server.hostname, server.fqdn, server.minion_id, now(), caller.user)
+    return known or DesiredHost(server.hostname, server.fqdn, server.minion_id, now(), caller.user)
 
 
-def is_managed(manager: Manager, minion_id: str) -> bool:
-    """One that has just been admitted, or whose setting has just been made, has not told yet."""
-    report = manager.hosts.report(minion_id)
+def is_managed(engine: Engine, minion_id: str) -> bool:
+    """Queries a host that was just admitted or reconfigured, and has not reported since."""
+    report = engine.hosts.report(minion_id)
     if report is None or not report.manage:
         try:
-            report = manager.hosts.ask(minion_id, REPORT_TIMEOUT)
+            report = engine.hosts.ask(minion_id, REPORT_TIMEOUT)
         except FunctionMissing:
             return False
         except (NoAnswer, JobFailed, GatewayError, GatewayUnavailable) as error:
-            raise NoReply(f"{minion_id} does not say whether it may be managed: {error}") from error
+            raise NoReply(f"{minion_id} did not report whether it is managed: {error}") from error
     return report is not None and report.manage
 
 
-def update(manager: Manager, host: WantedHost, attributes: dict[str, Any]) -> WantedHost:
-    """A new location also moves its CRUSH bucket. Forms send the old one back: that moves nothing."""
-    engine, former = manager.orchestrator, host.location
+def update(engine: Engine, host: DesiredHost, attributes: dict[str, Any]) -> DesiredHost:
+    """A changed location also moves the CRUSH bucket; resubmitting the old one does not."""
+    check(host, attributes)
+    former = host.location
     _take(host, attributes)
     engine.save_host(host)
     for fsid in host.clusters if host.location != former else ():
         cluster = engine.cluster(fsid)
-        cluster.note(locations.KEY + host.name, locations.ASKED)
+        cluster.annotate(locations.KEY + host.name, locations.ASKED)
         engine.save_cluster(cluster)
     return host
 
 
-def _take(host: WantedHost, attributes: dict[str, Any]) -> None:
+def check(host: DesiredHost, attributes: dict[str, Any]) -> None:
+    """What the host has already stays valid, whichever release stored it. Raises SpecInvalid."""
+    check_labels({*attributes.get("labels", ())} - {*host.labels})
+    if attributes.get("location", host.location) != host.location:
+        check_location(attributes["location"])
+
+
+def attributes_of(spec: HostSpec, explicit: Container[str] = ()) -> dict[str, Any]:
+    """What a host spec changes. An empty field changes nothing unless it is among `explicit`:
+    Ceph's own parser fills in the missing ones before Calamari sees a spec."""
+    addr = "" if spec.addr == spec.hostname else spec.addr
+    fields = {"labels": spec.labels, "location": spec.location, "addr": addr}
+    return {name: value for name, value in fields.items() if value or name in explicit}
+
+
+def rescan(engine: Engine, fsid: str, name: str, caller: Caller) -> str:
+    """Returns the request. Raises NotFound, NotAdded."""
+    host, headline = managed_host(engine, fsid, name), f"Rescanning the disks of {name}"
+    step = on_host(engine.snapshot(fsid), host, "rescan", {}, headline, key="")
+    return engine.requests.submit(fsid, step.plan, caller)
+
+
+def _take(host: DesiredHost, attributes: dict[str, Any]) -> None:
     if "addr" in attributes:
         host.addr = str(attributes["addr"])
     if "labels" in attributes:
@@ -114,18 +131,18 @@ def _take(host: WantedHost, attributes: dict[str, Any]) -> None:
         host.location = {str(kind): str(name) for kind, name in attributes["location"].items()}
 
 
-def _server(manager: Manager, name: str) -> ServerState:
-    """The server of that host name, FQDN or minion id. Says what is missing when there is none."""
-    servers = [server for server in manager.servers.servers() if server.minion_id is not None]
+def _server(engine: Engine, name: str) -> ServerState:
+    """By host name, FQDN or minion id. If there is none, the error says what to do."""
+    servers = [server for server in engine.hosts.servers.servers() if server.minion_id is not None]
     found = [server for server in servers if name in (server.fqdn, server.minion_id)]
     found = found or [server for server in servers if server.hostname == name]
     if len(found) == 1:
         return found[0]
     if found:
         names = ", ".join(server.fqdn for server in found)
-        raise Invalid(f"Several hosts are called {name}: say which ({names})", field="name")
+        raise Invalid(f"Several hosts are called {name}: specify one ({names})", field="name")
     try:
-        known = manager.gateway.keys()
+        known = engine.hosts.gateway.keys()
     except (GatewayError, GatewayUnavailable):
         known = []
     for key in known:
@@ -133,8 +150,8 @@ def _server(manager: Manager, name: str) -> ServerState:
         if name in (minion_id, minion_id.partition(".")[0]):
             if status != "accepted":
                 raise NotAdmitted(
-                    f"The key of {minion_id} is not accepted ({status}): compare its fingerprint, then"
-                    f" run `calamari-ctl key accept {minion_id}`",
+                    f"The minion key of {minion_id} is not accepted ({status}): compare its"
+                    f" fingerprint, then run `calamari-ctl key accept {minion_id}`",
                     field="name",
                 )
             raise Conflict(f"{minion_id} is admitted, and has not reported yet", field="name")
@@ -145,124 +162,120 @@ def _server(manager: Manager, name: str) -> ServerState:
     )
 
 
-def _cluster(manager: Manager, attributes: dict[str, Any]) -> str | None:
-    """The cluster that gets the host; without a word the only one that there is. None: none yet."""
+def _cluster(engine: Engine, attributes: dict[str, Any]) -> str | None:
+    """The cluster to add the host to; by default the only one. None: no cluster yet."""
     if "cluster" in attributes:
-        wanted = attributes["cluster"]
-        return None if wanted is None else manager.cluster(str(wanted)).fsid
-    clusters = [cluster.fsid for cluster in manager.orchestrator.clusters()]
-    known = clusters or [cluster.fsid for cluster in manager.clusters()]
+        fsid = attributes["cluster"]
+        return None if fsid is None else engine.cluster_of(str(fsid)).fsid
+    clusters = [cluster.fsid for cluster in engine.clusters()]
+    known = clusters or [cluster.fsid for cluster in engine.monitors.all()]
     return known[0] if len(known) == 1 else None
 
 
-def drain(manager: Manager, host: WantedHost, caller: Caller) -> None:
-    """No new daemons, those that can run elsewhere go there, and its OSDs are emptied and removed."""
+def drain(engine: Engine, host: DesiredHost, caller: Caller) -> None:
+    """Schedule nothing here, move daemons elsewhere, and drain and remove the OSDs."""
     host.labels = sorted({*host.labels, NO_SCHEDULE})
-    manager.orchestrator.save_host(host)
-    empty_osds(manager, host, caller)
+    engine.save_host(host)
+    drain_osds(engine, host, caller)
 
 
-def empty_osds(manager: Manager, host: WantedHost, caller: Caller) -> None:
+def drain_osds(engine: Engine, host: DesiredHost, caller: Caller) -> None:
     for fsid in host.clusters:
-        world = manager.orchestrator.look(fsid)
-        going = {removal.osd_id for removal in world.removals}
-        for osd_id in osds_on(world, host.name):
-            if osd_id not in going:
-                osds.remove(manager, fsid, osd_id, {}, caller)
+        snapshot = engine.snapshot(fsid)
+        going = {removal.osd_id for removal in snapshot.removals}
+        left = [osd_id for osd_id in osds_on(snapshot, host.name) if osd_id not in going]
+        osds.remove(engine, fsid, left, {}, caller)
 
 
-def stop_draining(manager: Manager, host: WantedHost, caller: Caller, wait: bool = True) -> None:
-    """What has gone is gone; the rest stays. Raises Conflict, as `osds.halted`."""
-    engine, removals = manager.orchestrator, []
+def stop_draining(engine: Engine, host: DesiredHost, caller: Caller, wait: bool = True) -> None:
+    """Removed daemons do not come back. Raises Conflict, as `osds.halted`."""
+    removals = []
     with ExitStack() as halts:
         for fsid in sorted(host.clusters):
             own = [it for it in engine.removals(fsid) if it.host == host.name and not it.replace]
-            halts.enter_context(osds.halted(manager, fsid, own, wait))
-            world = engine.look(fsid)
-            removals += [removal for removal in own if not osds.is_gone(world, removal)]
+            halts.enter_context(osds.halted(engine, fsid, own, wait))
+            snapshot = engine.snapshot(fsid)
+            removals += [removal for removal in own if not osds.is_gone(snapshot, removal)]
         host.labels = [label for label in host.labels if label != NO_SCHEDULE]
         engine.save_host(host)
         for removal in removals:
-            osds.stay(manager, removal, caller)
+            osds.stop_removal(engine, removal, caller)
 
 
-def enter_maintenance(manager: Manager, host: WantedHost, force: bool) -> None:
-    """Raises NotManaged, NotControllable; and unless forced, Conflict when data or the quorum would
-    not be available meanwhile."""
-    with _ONE_AT_A_TIME:  # each of two hosts could rest, both together could not
+def enter_maintenance(engine: Engine, host: DesiredHost, force: bool) -> None:
+    """Raises NotManaged, NotControllable; unless forced, also as `check_to_stop`."""
+    with _ONE_AT_A_TIME:  # two hosts may each be ok to stop, but not together
         if host.maintenance:
             return
-        daemons = _daemons_to_stop(manager, host, force)
+        daemons = _daemons_to_stop(engine, host, force)
         if not force:
-            check_to_stop(manager, host)
+            check_to_stop(engine, host)
         for fsid in set(host.clusters) - {fsid for fsid, _ in host.stopped}:
-            world = manager.orchestrator.look(fsid)
+            snapshot = engine.snapshot(fsid)
             its = [daemon.name for daemon in daemons if daemon.fsid == fsid]
-            for key in flags_to_keep(world, world.hosts[host.name], its):
-                manager.orchestrator.note(fsid, key, "kept")
+            for key in flags_to_keep(snapshot, snapshot.hosts[host.name], its):
+                engine.annotate(fsid, key, "kept")
         # The last maintenance may not have started all of its daemons yet
         names = [[daemon.fsid, daemon.name] for daemon in daemons]
         host.stopped = [*host.stopped, *(name for name in names if name not in host.stopped)]
         host.maintenance = True
-        manager.orchestrator.save_host(host)
+        engine.save_host(host)
 
 
-def _daemons_to_stop(manager: Manager, host: WantedHost, force: bool) -> list[DaemonReport]:
-    """Whoever begins a maintenance is about to switch the host off: nothing may run on unnoticed."""
-    report = manager.hosts.report(host.minion_id)
+def _daemons_to_stop(engine: Engine, host: DesiredHost, force: bool) -> list[DaemonReport]:
+    """The host is about to be switched off, so no daemon may keep running unnoticed."""
+    report = engine.hosts.report(host.minion_id)
     if report is None or not report.manage:
         raise NotManaged(f"{host.fqdn}: {MANAGE}")
     active = [daemon for daemon in report.daemons if daemon.state in ACTIVE]
     daemons = [daemon for daemon in active if daemon.fsid in host.clusters]
     if names := [daemon.name for daemon in daemons if not daemon.controllable]:
         raise NotControllable(
-            f"Calamari cannot stop {', '.join(names)} on {host.name}: it controls its own daemons and"
-            " those in the units of Ceph's packages, not those in containers or started by hand. Use"
-            " what runs them, such as cephadm's `ceph orch host maintenance enter`"
+            f"Calamari cannot stop {', '.join(names)} on {host.name}: it controls its own daemons"
+            " and those in the units of Ceph's packages, not those in containers or started by"
+            " hand. Use what runs them, such as cephadm's `ceph orch host maintenance enter`"
         )
     others = [daemon for daemon in active if daemon.fsid not in host.clusters]
     if others and not force:
         raise Conflict(
-            f"{others[0].name} of cluster {others[0].fsid} would run on, without noout: add"
+            f"{others[0].name} of cluster {others[0].fsid} would keep running, without noout: add"
             f" {host.name} to that cluster first"
         )
     return daemons
 
 
-def check_to_stop(manager: Manager, host: WantedHost) -> None:
-    """Raises Conflict when data or the quorum would not be available without the host, and without
-    those that are in maintenance already."""
+def check_to_stop(engine: Engine, host: DesiredHost) -> None:
+    """Raises Conflict unless it is ok to stop, together with the hosts in maintenance."""
     for fsid in host.clusters:
-        world = manager.orchestrator.look(fsid)
-        absent = world.resting | {host.name}
-        gone = [daemon for name in absent for daemon in world.hosts[name].daemons(fsid)]
-        if any(daemon.type == "mon" for daemon in gone) and not quorum_without(world, absent):
-            raise Conflict(f"Without {host.name} the monitors of {world.name} are no majority")
+        snapshot = engine.snapshot(fsid)
+        absent = snapshot.in_maintenance | {host.name}
+        gone = [daemon for name in absent for daemon in snapshot.hosts[name].daemons(fsid)]
+        if any(daemon.type == "mon" for daemon in gone) and not quorum_without(snapshot, absent):
+            raise Conflict(f"Without {host.name} the monitors of {snapshot.name} would lose quorum")
         numbers = sorted(int(daemon.id) for daemon in gone if daemon.type == "osd")
-        told = ok_to_stop(manager.cluster(fsid).view, numbers) if numbers else None
-        if told is not None and not told.ok_to_stop:
-            raise Conflict(told.reason or f"Data would not be available without {host.name}")
+        verdict = ok_to_stop(engine.cluster_of(fsid).view, numbers) if numbers else None
+        if verdict is not None and not verdict.ok_to_stop:
+            raise Conflict(verdict.reason or f"Data would not be available without {host.name}")
 
 
-def exit_maintenance(manager: Manager, host: WantedHost) -> None:
-    """Its daemons are started again."""
+def exit_maintenance(engine: Engine, host: DesiredHost) -> None:
     host.maintenance = False
-    manager.orchestrator.save_host(host)
+    engine.save_host(host)
 
 
-def remove(manager: Manager, host: WantedHost, force: bool) -> None:
-    """Raises Conflict while daemons are there. `force`: of a host that is dead, with all it had."""
-    in_contact = manager.hosts.is_in_contact(host.minion_id)
+def remove(engine: Engine, host: DesiredHost, force: bool) -> None:
+    """Raises Conflict while it has daemons. `force` removes a dead host with its daemons."""
+    in_contact = engine.hosts.is_in_contact(host.minion_id)
     for fsid in host.clusters:
-        world = manager.orchestrator.look(fsid)
-        names = [daemon.name for daemon in world.hosts[host.name].daemons(fsid)]
-        names += [f"osd.{osd_id}" for osd_id in osds_on(world, host.name)]
+        snapshot = engine.snapshot(fsid)
+        names = [daemon.name for daemon in snapshot.hosts[host.name].daemons(fsid)]
+        names += [f"osd.{osd_id}" for osd_id in osds_on(snapshot, host.name)]
         if names and (in_contact or not force):
-            told = ", ".join(sorted(set(names))[:5])
-            cure = "drain it first" if in_contact else "if it will never come back, use force"
-            raise Conflict(f"{host.name} still has {told}: {cure}")
+            listed = ", ".join(sorted(set(names))[:5])
+            remedy = "drain it first" if in_contact else "if it will never come back, use force"
+            raise Conflict(f"{host.name} still has {listed}: {remedy}")
     if not host.clusters:
-        manager.hosts.drop(host)
+        engine.hosts.drop(host)
         return
-    host.leaving = True
-    manager.orchestrator.save_host(host)
+    host.deleting = True
+    engine.save_host(host)

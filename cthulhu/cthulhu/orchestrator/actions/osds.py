@@ -1,51 +1,66 @@
-"""OSDs: made of a disk, removed, replaced."""
+"""Creating, removing and replacing OSDs."""
 
 from __future__ import annotations
 
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import gevent
 import msgspec
 
 from ...clock import now
-from ...errors import Conflict, NotFound
+from ...errors import Conflict, Invalid, NotFound
 from ...osds.changes import plan_marking
 from ...persistence.orchestrator import OsdRemoval
-from ...resource import Caller
+from ...requests.caller import Caller
 from ..drives import Device, NewOsd
 from ..drives.layout import OsdLayout
+from ..engine import Engine
 from ..reports import identity_of
-from ..steps.osds import create
+from ..scheduler import matching
+from ..snapshot import ClusterSnapshot, HostState
+from ..specs import DriveGroupSpec
+from ..steps.access import why_unavailable
+from ..steps.osds import choice_on, create
 from ..steps.packages import install
 from ..steps.removals import Phase, changing_steps, phase_of
 from ..steps.replacements import has_room
-from ..world import HostNow, World
 from .disks import disk_of
+from .lookup import require_online
 
-if TYPE_CHECKING:
-    from ...manager import Manager
-
-STEP_PATIENCE = 10.0
-"""Seconds for which the end of a removal waits for its step that is under way."""
+STEP_TIMEOUT = 10.0
+"""Seconds that stopping a removal waits for its running step."""
 
 
 def remove(
-    manager: Manager, fsid: str, osd_id: int, attributes: dict[str, Any], caller: Caller
-) -> OsdRemoval:
-    """Empty an OSD, then remove it; with `replace` its id and place wait for a new disk.
+    engine: Engine, fsid: str, ids: Sequence[int | str], attributes: dict[str, Any], caller: Caller
+) -> list[OsdRemoval]:
+    """Drain OSDs, then remove them; with `replace`, id and CRUSH place wait for a new disk. All or
+    none. Raises NotFound, Conflict."""
+    snapshot = engine.snapshot(fsid)
+    planned = [_removal(snapshot, it, attributes, caller) for it in dict.fromkeys(map(str, ids))]
+    for removal, disk in planned:
+        if disk is not None and removal.zap:
+            # Otherwise its drive group would at once create the next OSD on it
+            host = snapshot.hosts[removal.host].desired
+            host.kept_empty = sorted({*host.kept_empty, identity_of(disk)})
+            engine.hosts.save(host)
+        engine.save_removal(removal)
+    return [removal for removal, _ in planned]
 
-    Raises NotFound, Conflict.
-    """
-    world = manager.orchestrator.look(fsid)
-    osd = world.osd_map.osd_by_id.get(osd_id) if world.osd_map else None
-    if world.osd_map is None or osd is None:
-        raise NotFound.of("osd", osd_id)
-    if any(removal.osd_id == osd_id for removal in world.removals):
+
+def _removal(
+    snapshot: ClusterSnapshot, given: str, attributes: dict[str, Any], caller: Caller
+) -> tuple[OsdRemoval, Device | None]:
+    fsid, osd_id = snapshot.fsid, int(given) if given.isdecimal() else -1
+    osd = snapshot.osd(osd_id)
+    if snapshot.osd_map is None or osd is None:
+        raise NotFound(f"There is no osd.{given}")
+    if any(removal.osd_id == osd_id for removal in snapshot.removals):
         raise Conflict(f"osd.{osd_id} is being removed already", field="osd")
-    host = home_of(world, osd_id)
+    host = host_of(snapshot, osd_id)
     if host is None:
         raise Conflict(
             f"osd.{osd_id} is on no host that Calamari manages: add its host first", field="osd"
@@ -57,8 +72,8 @@ def remove(
     )
     if layout is None and disk and not disk.lvs:
         layout = OsdLayout(osd.uuid)
-    daemon = next((d for d in host.daemons(fsid) if d.name == f"osd.{osd_id}"), None)
-    node = world.osd_map.osd_node_by_id.get(osd_id)
+    daemon = snapshot.daemon(host.name, f"osd.{osd_id}")
+    node = snapshot.osd_map.osd_node_by_id.get(osd_id)
     replace = bool(attributes.get("replace", False))
     removal = OsdRemoval(
         fsid=fsid,
@@ -76,92 +91,117 @@ def remove(
         service=(daemon.service if daemon else None) or "osd",
         layout=msgspec.to_builtins(layout) if layout else {},
     )
-    if disk is not None and removal.zap:
-        # Otherwise the drive group that made it would make the next one of it at once
-        host.wanted.kept_empty = sorted({*host.wanted.kept_empty, identity_of(disk)})
-        manager.hosts.save(host.wanted)
-    manager.orchestrator.save_removal(removal)
-    return removal
+    return removal, disk
 
 
 @contextmanager
 def halted(
-    manager: Manager, fsid: str, removals: Sequence[OsdRemoval], wait: bool = True
+    engine: Engine, fsid: str, removals: Sequence[OsdRemoval], wait: bool = True
 ) -> Iterator[None]:
-    """Within, nothing is done to these OSDs, so the map tells what there is to undo. Raises Conflict."""
+    """Block steps on these OSDs, so that the map shows what to undo. Raises Conflict."""
     keys = {key for removal in removals for key in changing_steps(removal)}
-    deadline = time.monotonic() + STEP_PATIENCE
-    with manager.orchestrator.reconciler(fsid).passing:
-        for request in manager.requests.under_way(fsid):
+    deadline = time.monotonic() + STEP_TIMEOUT
+    with engine.reconciler(fsid).passing:
+        for request in engine.requests.under_way(fsid):
             while request.plan.note.get("step") in keys and not request.finished:
                 if not wait or time.monotonic() > deadline:
                     raise Conflict(
-                        f"The task '{request.plan.headline}' is under way: let it end, or cancel it, and ask again"
+                        f"The request '{request.plan.headline}' is in progress: wait for it or"
+                        " cancel it, then try again"
                     )
                 gevent.sleep(0.05)
         yield
 
 
-def is_gone(world: World, removal: OsdRemoval) -> bool:
-    return phase_of(world, removal) not in (Phase.DRAINING, Phase.STOPPING, Phase.ENDING)
+def is_gone(snapshot: ClusterSnapshot, removal: OsdRemoval) -> bool:
+    return phase_of(snapshot, removal) not in (Phase.DRAINING, Phase.STOPPING, Phase.ENDING)
 
 
-def stay(manager: Manager, removal: OsdRemoval, caller: Caller) -> str | None:
-    """End a removal; what was marked out is marked in again. Returns the request that does it.
-
-    Raises Conflict when the OSD is gone already, or something that is done to it does not end.
-    """
-    with halted(manager, removal.fsid, [removal]):
-        world = manager.orchestrator.look(removal.fsid)
-        gone = is_gone(world, removal)
+def stop_removal(engine: Engine, removal: OsdRemoval, caller: Caller) -> str | None:
+    """Mark the OSD in again if it is out, and return that request. Raises Conflict if the OSD is
+    already removed, or a step on it does not finish."""
+    with halted(engine, removal.fsid, [removal]):
+        snapshot = engine.snapshot(removal.fsid)
+        gone = is_gone(snapshot, removal)
         if gone and not removal.replace:
-            raise Conflict(f"osd.{removal.osd_id} is gone: it can no longer stay")
-        manager.orchestrator.drop_removal(removal)
-    host = world.hosts.get(removal.host)
+            raise Conflict(
+                f"osd.{removal.osd_id} is already removed: its removal cannot be stopped"
+            )
+        engine.drop_removal(removal)
+    host = snapshot.hosts.get(removal.host)
     if removal.zap and not gone and host and host.report:
         own = {identity_of(disk) for disk in host.report.devices() if disk.roles_of(removal.uuid)}
-        host.wanted.kept_empty = sorted(set(host.wanted.kept_empty) - own)
-        manager.hosts.save(host.wanted)
-    osd = world.osd_map.osd_by_id.get(removal.osd_id) if world.osd_map else None
+        host.desired.kept_empty = sorted(set(host.desired.kept_empty) - own)
+        engine.hosts.save(host.desired)
+    osd = snapshot.osd(removal.osd_id)
     if osd is None or osd.destroyed or osd.in_:
         return None
-    plan = plan_marking(osd, f"{world.name}-osd.{osd.id}", True)
+    plan = plan_marking(osd, f"{snapshot.name}-osd.{osd.id}", True)
     plan.about = ["osd", str(osd.id)]
-    return manager.requests.submit(removal.fsid, plan, caller)
+    return engine.requests.submit(removal.fsid, plan, caller)
 
 
-def choose_disk(manager: Manager, removal: OsdRemoval, path: str) -> OsdRemoval:
-    """Say which disk replaces the old one. Raises Invalid, Conflict."""
+def choose_disk(engine: Engine, removal: OsdRemoval, path: str) -> OsdRemoval:
+    """Raises Invalid, Conflict."""
     if not removal.replace:
         raise Conflict(f"osd.{removal.osd_id} is not to be replaced")
-    world = manager.orchestrator.look(removal.fsid)
-    disk = disk_of(_reporting(world, removal.host), path)
-    if not has_room(world, removal, disk):
+    snapshot = engine.snapshot(removal.fsid)
+    disk = disk_of(_reporting(snapshot, removal.host), path)
+    if not has_room(snapshot, removal, disk):
         raise _cannot_be_used(disk)
     removal.new_disk, removal.new_identity = disk.path, disk.identity
-    manager.orchestrator.save_removal(removal)
+    engine.save_removal(removal)
     return removal
 
 
-def make(
-    manager: Manager, fsid: str, host_name: str, new: NewOsd, service: str, caller: Caller
+def create_osd(
+    engine: Engine, fsid: str, host_name: str, new: NewOsd, service: str, caller: Caller
 ) -> str:
-    """Make an OSD of a disk now; returns the request. Raises NotFound, Invalid, Conflict."""
-    world = manager.orchestrator.look(fsid)
-    host = _reporting(world, host_name)
+    """Returns the request. Raises NotFound, Invalid, Conflict."""
+    snapshot = engine.snapshot(fsid)
+    host = _reporting(snapshot, host_name)
+    require_online(host)
     disk = disk_of(host, new.data)
     if not disk.available and not (new.slots > 1 and disk.free):
         raise _cannot_be_used(disk)
-    if missing := install(world, host, "osd"):
+    if missing := install(snapshot, host, "osd"):
         raise Conflict(
-            f"{missing.plan.headline} comes first: add a service of OSDs, or install them"
+            f"{missing.plan.headline} comes first: apply an OSD service, or install the packages"
         )
-    step = create(world, host, service, new)
-    return manager.requests.submit(fsid, step.plan, caller)
+    step = create(snapshot, host, service, new)
+    return engine.requests.submit(fsid, step.plan, caller)
 
 
-def _reporting(world: World, host_name: str) -> HostNow:
-    host = world.hosts.get(host_name)
+def create_from(
+    engine: Engine, fsid: str, group: DriveGroupSpec, report: list[str], caller: Caller
+) -> list[str]:
+    """Create the OSDs of a drive group once; returns the requests, and appends to `report` what
+    becomes of each disk. Raises Invalid, Conflict."""
+    group.validate()
+    snapshot, requests, found = engine.snapshot(fsid), [], False
+    replaced = {removal.osd_id: removal for removal in snapshot.removals if removal.replace}
+    for host in matching(group.placement, list(snapshot.hosts.values())):
+        if why := why_unavailable(host):
+            report.append(why)
+            continue
+        choice = choice_on(snapshot, group, host)
+        report += [f"{host.name}: {note}" for note in choice.notes]
+        for new in choice.osds:
+            found = True
+            report.append(f"Creating an OSD on {host.name}:{new.data}")
+            if new.id is not None and new.id in replaced:  # the replacement uses this disk
+                choose_disk(engine, replaced[new.id], new.data)
+            else:
+                requests.append(
+                    create_osd(engine, fsid, host.name, new, group.service_name(), caller)
+                )
+    if not found:
+        raise Invalid("\n".join(["No OSD can be created", *(report or ["No host matches"])]))
+    return requests
+
+
+def _reporting(snapshot: ClusterSnapshot, host_name: str) -> HostState:
+    host = snapshot.hosts.get(host_name)
     if host is None or host.report is None:
         raise NotFound.of("host", host_name)
     return host
@@ -171,11 +211,11 @@ def _cannot_be_used(disk: Device) -> Conflict:
     return Conflict(f"{disk.path} cannot be used: {', '.join(disk.rejected_reasons)}", field="disk")
 
 
-def home_of(world: World, osd_id: int) -> HostNow | None:
-    """The host whose agent has that OSD, or below whose bucket it is."""
-    for host in world.hosts.values():
-        if any(daemon.name == f"osd.{osd_id}" for daemon in host.daemons(world.fsid)):
+def host_of(snapshot: ClusterSnapshot, osd_id: int) -> HostState | None:
+    """The host that reports the OSD, or whose CRUSH bucket holds it."""
+    for host, daemon in snapshot.all_daemons():
+        if daemon.name == f"osd.{osd_id}":
             return host
-    nodes = world.osd_map.tree.nodes if world.osd_map else ()
+    nodes = snapshot.osd_map.tree.nodes if snapshot.osd_map else ()
     names = [node.name for node in nodes if osd_id in node.children]
-    return next((world.hosts[name] for name in names if name in world.hosts), None)
+    return next((snapshot.hosts[name] for name in names if name in snapshot.hosts), None)

@@ -1,39 +1,39 @@
-"""Services: wanted, changed, and given up."""
+"""Validating, applying and removing service specs."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence, Set
-from typing import TYPE_CHECKING, Any
+from dataclasses import dataclass
+from typing import Any
 
 from ...clock import now
-from ...errors import Conflict, Invalid
-from ...persistence.orchestrator import WantedService
+from ...errors import Conflict, Invalid, NotFound
+from ...persistence.orchestrator import DesiredService
 from ...redaction import HIDDEN
-from ...resource import Caller
+from ...requests.caller import Caller
 from ..daemon_types import CephDaemonType, DaemonType, type_of
-from ..specs import ServiceSpec, read_specs
-from ..world import Wish, World
-
-if TYPE_CHECKING:
-    from ...manager import Manager
+from ..engine import Engine
+from ..reports import DaemonReport
+from ..scheduler import schedule
+from ..snapshot import AppliedSpec, ClusterSnapshot, HostState, service_of
+from ..specs import DriveGroupSpec, ServiceSpec, read_specs
 
 ALWAYS = ("mon", "mgr")
-"""Without these there is no cluster."""
 
 
 def checked(given: dict[str, Any] | str) -> ServiceSpec:
-    """Of a specification's members, or of the YAML that somebody wrote. Raises SpecInvalid, Invalid."""
+    """Parse and validate a spec, given as a dict or as YAML. Raises SpecInvalid, Invalid."""
     spec = _read(given) if isinstance(given, str) else ServiceSpec.from_json(given)
     kind = type_of(spec.service_type)
     if kind.needs_service_id and not spec.service_id:
         raise Invalid(f"A service of type {kind.name} needs a name", field="service_id")
     spec.validate()
-    _check_honoured(spec, kind)
+    _check_supported(spec, kind)
     return spec
 
 
-def _check_honoured(spec: ServiceSpec, kind: DaemonType) -> None:
-    """What the daemons would not be told is refused. Raises Invalid."""
+def _check_supported(spec: ServiceSpec, kind: DaemonType) -> None:
+    """Refuse options that would have no effect. Raises Invalid."""
     if spec.config and (kind.on_disk or not isinstance(kind, CephDaemonType)):
         raise Invalid(
             f"A service of type {kind.name} has no section of its own in Ceph's configuration:"
@@ -48,20 +48,23 @@ def _check_honoured(spec: ServiceSpec, kind: DaemonType) -> None:
         if given[name] != usual.get(name):
             known = ", ".join(kind.options) or "none"
             raise Invalid(
-                f"Calamari cannot give `{name}` to {kind.name}: leave it out. Its options: {known}",
+                f"Calamari does not support `{name}` for {kind.name}: leave it out."
+                f" Its options: {known}",
                 field=name,
             )
     for name, why in kind.objections(given).items():
         raise Invalid(f"`{name}` {why}", field=name)
 
 
-def check_hosts(world: World, spec: ServiceSpec, coming: Set[str] = frozenset()) -> None:
-    """A misspelt host would take the daemon from the one that was meant. Raises Invalid."""
-    known = {*coming, *world.hosts, *(host.wanted.fqdn for host in world.hosts.values())}
+def check_hosts(
+    snapshot: ClusterSnapshot, spec: ServiceSpec, coming: Set[str] = frozenset()
+) -> None:
+    """A misspelt host name would remove the daemon from the intended host. Raises Invalid."""
+    known = {*coming, *snapshot.hosts, *(host.desired.fqdn for host in snapshot.hosts.values())}
     for asked in spec.placement.hosts or ():
         if asked.hostname not in known:
             raise Invalid(
-                f"{asked.hostname} is no host of this cluster: correct the name, or add it first"
+                f"{asked.hostname} is not a host of this cluster: correct the name, or add it first"
                 f" (calamari-ctl host add {asked.hostname})",
                 field="placement",
             )
@@ -74,23 +77,30 @@ def _read(text: str) -> ServiceSpec:
     return specs[0]
 
 
-def apply(manager: Manager, fsid: str, spec: ServiceSpec, caller: Caller) -> tuple[Wish, bool]:
-    """Want a service so; also says whether anything has changed. The same once more changes nothing."""
-    if spec.preview_only:
-        raise Invalid("A preview cannot be wanted: leave `preview_only` out", field="preview_only")
-    name, told = spec.service_name(), spec.to_json()
-    known = next((w for w in manager.orchestrator.services(fsid) if w.name == name), None)
+def refuse_previews(specs: Sequence[ServiceSpec]) -> None:
+    """Raises Invalid."""
+    if any(spec.preview_only for spec in specs):
+        raise Invalid(
+            "A spec with `preview_only` cannot be applied: leave it out", field="preview_only"
+        )
+
+
+def store(engine: Engine, fsid: str, spec: ServiceSpec, caller: Caller) -> bool:
+    """Make a validated spec the desired state; returns whether that changed anything."""
+    name, data = spec.service_name(), spec.to_json()
+    known = next((w for w in engine.services(fsid) if w.name == name), None)
     if known is not None:
-        told = with_secrets(told, known.service.spec)
-    if known is not None and known.service.spec == told and not known.service.leaving:
-        return known, False
+        data = with_secrets(data, known.service.spec)
+    if known is not None and known.service.spec == data and not known.service.deleting:
+        return False
     created = known.service.created_at if known else now()
-    service = WantedService(fsid, name, told, created, now(), caller.user)
-    return manager.orchestrator.save_service(service), True
+    service = DesiredService(fsid, name, data, created, now(), caller.user)
+    engine.save_service(service)
+    return True
 
 
 def with_secrets(given: Any, known: Any) -> Any:
-    """Secrets are shown as `(hidden)`: one that comes back so is the one that is known."""
+    """Replace each `(hidden)` with the stored secret."""
     if isinstance(given, dict) and isinstance(known, dict):
         return {key: with_secrets(value, known.get(key)) for key, value in given.items()}
     if isinstance(given, list) and isinstance(known, list):
@@ -101,16 +111,62 @@ def with_secrets(given: Any, known: Any) -> Any:
     return known if given == HIDDEN and known is not None else given
 
 
-def remove(manager: Manager, fsid: str, name: str, caller: Caller) -> Wish:
-    """Its daemons go, then itself. OSDs stay. Raises NotFound, Conflict."""
-    wish = manager.orchestrator.service(fsid, name)
+def remove(engine: Engine, fsid: str, name: str, caller: Caller) -> AppliedSpec:
+    """Remove its daemons, then the spec. OSDs stay. Raises NotFound, Conflict."""
+    applied = engine.service(fsid, name)
     if name in ALWAYS:
         raise Conflict(f"A cluster cannot be without {name}: change its placement instead")
-    service = wish.service
-    service.leaving, service.changed_at, service.changed_by = True, now(), caller.user
-    return manager.orchestrator.save_service(service)
+    service = applied.service
+    service.deleting, service.changed_at, service.changed_by = True, now(), caller.user
+    return engine.save_service(service)
 
 
-def names_of(manager: Manager, fsid: str, service: str) -> Sequence[str]:
-    """The daemons of a service."""
-    return [d.name for _, d in manager.orchestrator.look(fsid).daemons(service)]
+def set_unmanaged(
+    engine: Engine, fsid: str, kind: str, name: str | None, value: bool, caller: Caller
+) -> list[str]:
+    """Of one service, or of all of a type; returns their names. Raises NotFound."""
+    found = [
+        it
+        for it in engine.services(fsid)
+        if it.spec.service_type == kind and name in (None, it.name)
+    ]
+    if name and not found:
+        raise NotFound.of("service", name)
+    for it in found:
+        store(engine, fsid, checked({**it.spec.to_json(), "unmanaged": value}), caller)
+    return [it.name for it in found]
+
+
+@dataclass(frozen=True)
+class ServiceStatus:
+    spec: ServiceSpec
+    stored: DesiredService | None
+    """None: only its daemons exist, and `spec` says unmanaged."""
+    daemons: list[tuple[HostState, DaemonReport]]
+    size: int
+    running: int
+    """Not counting daemons whose host does not report."""
+
+
+def statuses(snapshot: ClusterSnapshot) -> dict[str, ServiceStatus]:
+    """By name. A daemon of no service counts for the service that is named as its type."""
+    specs = {applied.name: applied for applied in snapshot.services}
+    daemons = [daemon for _, daemon in snapshot.all_daemons()]
+    found = {}
+    for name in sorted(specs.keys() | {service_of(it) or it.type for it in daemons}):
+        kind, _, identifier = name.partition(".")
+        applied = specs.get(name)
+        spec = (
+            applied.spec
+            if applied
+            else ServiceSpec(service_type=kind, service_id=identifier or None, unmanaged=True)
+        )
+        own = [
+            *snapshot.daemons(name),
+            *(it for it in snapshot.daemons(None) if it[1].type == name),
+        ]
+        placed = not spec.unmanaged and not isinstance(spec, DriveGroupSpec)
+        size = len(schedule(snapshot, spec).chosen if placed else own)
+        running = sum(host.state_of(daemon) == "running" for host, daemon in own)
+        found[name] = ServiceStatus(spec, applied.service if applied else None, own, size, running)
+    return found

@@ -1,32 +1,31 @@
-"""Daemons: listed, started, stopped, made and removed one by one."""
+"""The daemon methods of the orchestrator interface."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 
 from ...clock import from_epoch
-from ...persistence.orchestrator import Errand
+from ...persistence.orchestrator import DaemonAction
 from ..actions import daemons
 from ..interface import (
     Completion,
     DaemonDescription,
     DaemonDescriptionStatus,
-    OrchestratorError,
     OrchestratorValidationError,
 )
 from ..interface.services import ACTIONS, daemon_named
 from ..reports import DaemonReport
-from ..steps.errands import WORDS
-from ..world import HostNow, service_of
-from .answering import Answering
+from ..snapshot import HostState, service_of
+from ..specs import DriveGroupSpec, ServiceSpec
+from ..steps.step import VERB_HEADLINES
+from .base import translate_errors
+from .osds import OsdAdapter
 
 VERBS = {**{action: action for action in ACTIONS}, "reconfig": "reconfigure"}
-"""Actions of the interface to those of ours."""
-TOGETHER = ("mon", "mgr", "osd")
-"""Without any daemon of these there is no cluster."""
+"""The interface's action names to Calamari's."""
 
 
-class DaemonAnswers(Answering):
+class DaemonAdapter(OsdAdapter):
     def list_daemons(
         self,
         service_name: str | None = None,
@@ -36,21 +35,15 @@ class DaemonAnswers(Answering):
         refresh: bool = False,
     ) -> Completion[list[DaemonDescription]]:
         """Hosts report each change within seconds, so there is nothing to refresh."""
-        wanted = (service_name, daemon_type, daemon_id, host)
+        filters = (service_name, daemon_type, daemon_id, host)
 
         def found() -> Iterator[DaemonDescription]:
-            for there, daemon in self._daemons():
-                told = (service_of(daemon) or daemon.type, daemon.type, daemon.id, there.name)
-                if all(want in (None, is_) for want, is_ in zip(wanted, told, strict=True)):
+            for there, daemon in self._full_snapshot().all_daemons():
+                fields = (service_of(daemon) or daemon.type, daemon.type, daemon.id, there.name)
+                if all(asked in (None, has) for asked, has in zip(filters, fields, strict=True)):
                     yield _description(there, daemon)
 
         return self._read(lambda: list(found()))
-
-    def _daemons(self) -> Iterator[tuple[HostNow, DaemonReport]]:
-        world = self._seen()
-        for host in world.hosts.values():
-            for daemon in host.daemons(world.fsid):
-                yield host, daemon
 
     def daemon_action(
         self,
@@ -64,92 +57,77 @@ class DaemonAnswers(Answering):
         """Refused while data or the quorum would not be available without the daemon."""
         name, verb = daemon_named(daemon_name, image, daemon_type, daemon_id), _verb(action)
         return self._ask(
-            f"{WORDS[verb]} {name}",
-            lambda: [self._act(name, verb)],
+            f"{VERB_HEADLINES[verb]} {name}",
+            lambda: [daemons.act(self._engine, self.fsid, name, verb, self.caller)],
             f"Scheduled to {action} {name}",
         )
 
     def remove_daemons(self, names: list[str]) -> Completion[list[str]]:
-        """A service that is managed gets others instead."""
-
-        def submit() -> list[str]:
-            world = self._world()
-            for name in names:
-                daemons.find(world, name)  # all of them, before anything is done
-            return [self._act(name, "remove") for name in names]
-
-        answer = [f"Scheduled to remove {name}" for name in names]
-        return self._ask(f"Removing {', '.join(names)}", submit, answer)
-
-    def service_action(self, action: str, service_name: str) -> Completion[list[str]]:
-        """One daemon after the other, each as soon as the cluster can do without it."""
-        verb = _verb(action)
-        kind = service_name.partition(".")[0]
-        if verb == "stop" and kind in TOGETHER:
-            raise OrchestratorValidationError(
-                f"Without {service_name} there is no cluster. Stop single daemons"
-            )
-        if verb in ("start", "stop"):
-            answer = [f"Scheduled to {action} {service_name}"]
-            return self._ask(
-                f"{WORDS[verb]} {service_name}",
-                lambda: [self._act(name, verb) for name in self._members(service_name)],
-                answer,
-            )
-        return self._send_on(
-            f"{WORDS[verb]} {service_name}", lambda: self._roll(verb, service_name)
+        """A managed service deploys replacements."""
+        return self._ask(
+            f"Removing {', '.join(names)}",
+            lambda: daemons.act_on_all(self._engine, self.fsid, names, "remove", self.caller),
+            [f"Scheduled to remove {name}" for name in names],
         )
 
-    def _send_on(self, message: str, find: Callable[[], list[Errand]]) -> Completion[list[str]]:
-        errands: list[Errand] = []
+    def add_daemon(self, spec: ServiceSpec) -> Completion[list[str]]:
+        """On each host of the placement that has none. Refused for a managed service."""
+        if isinstance(spec, DriveGroupSpec):
+            return self.create_osds(spec).then(lambda text: text.splitlines())
+        return self._enqueue(
+            f"Adding to {spec.service_name()}",
+            lambda: daemons.deploy(self._engine, self.fsid, spec, self.caller),
+        )
+
+    def service_action(self, action: str, service_name: str) -> Completion[list[str]]:
+        """Start and stop act on all daemons at once; the others are rolling."""
+        engine, verb = self._engine, _verb(action)
+        message = f"{VERB_HEADLINES[verb]} {service_name}"
+        if verb not in ("start", "stop"):
+            return self._enqueue(
+                message, lambda: daemons.roll(engine, self.fsid, service_name, verb)
+            )
+        translate_errors(lambda: daemons.check_service_action(service_name, verb))
+
+        def submit() -> list[str]:
+            names = [daemon.name for _, daemon in daemons.members(engine, self.fsid, service_name)]
+            return daemons.act_on_all(engine, self.fsid, names, verb, self.caller)
+
+        return self._ask(message, submit, [f"Scheduled to {action} {service_name}"])
+
+    def _enqueue(
+        self, message: str, find: Callable[[], list[DaemonAction]]
+    ) -> Completion[list[str]]:
+        actions: list[DaemonAction] = []
 
         def change() -> list[str]:
-            errands.extend(find())
-            daemons.send_on(self.manager, self.fsid, errands)
+            actions.extend(find())
             return [
                 f"Scheduled to {each['verb']} {each.get('daemon') or each['service']}"
                 f" on host '{each['host']}'"
-                for each in errands
+                for each in actions
             ]
 
         def progress() -> float:
-            left = self.manager.orchestrator.cluster(self.fsid).errands
-            return sum(errand not in left for errand in errands) / len(errands)
+            left = self._engine.cluster(self.fsid).daemon_actions
+            return sum(action not in left for action in actions) / len(actions)
 
         return self._write(message, change, progress)
-
-    def _members(self, service_name: str) -> list[str]:
-        """Raises OrchestratorError when there are none."""
-        names = [daemon.name for _, daemon in self._world().daemons(service_name)]
-        if not names:
-            raise OrchestratorError(f"There are no daemons of {service_name} on managed hosts")
-        return names
-
-    def _roll(self, verb: str, service: str) -> list[Errand]:
-        self._members(service)
-        return [
-            Errand(verb=verb, service=service, host=host.name, daemon=daemon.name, pid=daemon.pid)
-            for host, daemon in self._world().daemons(service)
-        ]
-
-    def _act(self, name: str, verb: str) -> str:
-        self._host(daemons.find(self._seen(), name)[0].name)
-        return daemons.act(self.manager, self.fsid, name, verb, self.caller)
 
 
 def _verb(action: str) -> str:
     if action not in VERBS:
-        raise OrchestratorValidationError(f"{action} is none of {', '.join(ACTIONS)}")
+        raise OrchestratorValidationError(f"{action} is not one of {', '.join(ACTIONS)}")
     return VERBS[action]
 
 
-def _address(host: HostNow, daemon: DaemonReport) -> str | None:
+def _address(host: HostState, daemon: DaemonReport) -> str | None:
     own = "" if daemon.type == "mon" else daemon.address
     return own or (host.report.address if host.report else None)
 
 
-def _description(host: HostNow, daemon: DaemonReport) -> DaemonDescription:
-    state = daemon.state if host.online else "unknown"
+def _description(host: HostState, daemon: DaemonReport) -> DaemonDescription:
+    state = host.state_of(daemon)
     service = service_of(daemon)
     return DaemonDescription(
         daemon_type=daemon.type,

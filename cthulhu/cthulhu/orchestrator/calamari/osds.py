@@ -1,65 +1,31 @@
-"""OSDs: made, removed, replaced; and their disks."""
+"""The OSD and disk methods of the orchestrator interface."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
-from typing import Any
+from functools import partial
 
 from ...persistence.orchestrator import OsdRemoval
 from ..actions import disks, osds
-from ..drives import NewOsd
-from ..interface import Completion, DeviceLightLoc, OrchestratorError, OrchestratorValidationError
+from ..interface import Completion, DeviceLightLoc, OrchestratorValidationError
 from ..interface.osds import OsdRemovalStatus
-from ..scheduler import matching
+from ..snapshot import ClusterSnapshot
 from ..specs import DriveGroupSpec
-from ..steps.access import why_not_yet
-from ..steps.osds import choice_on
 from ..steps.removals import phase_of
-from ..steps.step import on_host
-from ..world import HostNow, World
-from .answering import Answering, lines
+from .base import AdapterBase, lines
 
 LIGHTS = ("ident", "fault")
 
 
-class OsdAnswers(Answering):
+class OsdAdapter(AdapterBase):
     def create_osds(self, drive_group: DriveGroupSpec) -> Completion[str]:
-        """Says of each disk what becomes of it. An id that is claimed comes back with its place."""
-        told: list[str] = []
+        """Reports the outcome for each disk. A claimed id keeps its CRUSH position."""
+        report: list[str] = []
 
         def submit() -> list[str]:
-            drive_group.validate()
-            requests: list[str] = []
-            for host, new in self._chosen(drive_group, told):
-                told.append(f"Creating an OSD on {host.name}:{new.data}")
-                request = self._make(host, new, drive_group.service_name())
-                requests += [request] if request else []
-            if not any(line.startswith("Creating") for line in told):
-                raise OrchestratorError(
-                    lines(["No OSD can be made", *(told or ["No host matches"])])
-                )
-            return requests
+            return osds.create_from(self._engine, self.fsid, drive_group, report, self.caller)
 
-        return self._ask("Creating OSDs", submit, told).then(lines)
-
-    def _chosen(self, group: DriveGroupSpec, notes: list[str]) -> Iterator[tuple[HostNow, NewOsd]]:
-        world = self._world()
-        for host in matching(group.placement, list(world.hosts.values())):
-            if why := why_not_yet(host):
-                notes.append(why)
-                continue
-            choice = choice_on(world, group, host)
-            notes += [f"{host.name}: {note}" for note in choice.notes]
-            yield from ((host, new) for new in choice.osds)
-
-    def _make(self, host: HostNow, new: NewOsd, service: str) -> str | None:
-        """The request; None when the OSD's own removal goes on with the new disk."""
-        for removal in self._world().removals:
-            if removal.osd_id == new.id and removal.replace:
-                osds.choose_disk(self.manager, removal, new.data)
-                return None
-        return osds.make(self.manager, self.fsid, host.name, new, service, self.caller)
+        return self._ask("Creating OSDs", submit, report).then(lines)
 
     def remove_osds(
         self,
@@ -78,16 +44,7 @@ class OsdAnswers(Answering):
         attributes = {"replace": replace or destroy, "force": force, "zap": zap}
 
         def remove() -> str:
-            world = self._world()
-            known = world.osd_map.osd_by_id if world.osd_map else {}
-            going = [removal.osd_id for removal in world.removals]
-            for osd in osd_ids:  # all of them, before anything is done
-                if not str(osd).isdecimal() or int(osd) not in known:
-                    raise OrchestratorError(f"There is no osd.{osd}")
-                if int(osd) in going:
-                    raise OrchestratorError(f"osd.{osd} is being removed already")
-            for osd in osd_ids:
-                osds.remove(self.manager, self.fsid, int(osd), attributes, self.caller)
+            osds.remove(self._engine, self.fsid, osd_ids, attributes, self.caller)
             return "Scheduled OSD(s) for removal"
 
         return self._write(
@@ -99,19 +56,19 @@ class OsdAnswers(Answering):
     def stop_remove_osds(self, osd_ids: list[str]) -> Completion[str]:
         def stop() -> str:
             for removal in self._removals(osd_ids):
-                osds.stay(self.manager, removal, self.caller)
+                osds.stop_removal(self._engine, removal, self.caller)
             return "Stopped OSD(s) removal"
 
         return self._read(stop)
 
     def _removals(self, osd_ids: list[str]) -> list[OsdRemoval]:
-        wanted = {str(osd) for osd in osd_ids}
-        return [removal for removal in self._world().removals if str(removal.osd_id) in wanted]
+        ids = {str(osd) for osd in osd_ids}
+        return [removal for removal in self._snapshot().removals if str(removal.osd_id) in ids]
 
     def remove_osds_status(self) -> Completion[list[OsdRemovalStatus]]:
         def status() -> list[OsdRemovalStatus]:
-            world = self._world()
-            return [_status(world, removal) for removal in world.removals]
+            snapshot = self._snapshot()
+            return [_status(snapshot, removal) for removal in snapshot.removals]
 
         return self._read(status)
 
@@ -121,7 +78,7 @@ class OsdAnswers(Answering):
         def submit() -> list[str]:
             there = self._host(host)
             disk = disks.disk_of(there, path)
-            return [disks.wipe(self.manager, self.fsid, there, disk, None, self.caller)]
+            return [disks.wipe(self._engine, self.fsid, there, disk, None, self.caller)]
 
         return self._ask(headline, submit, f"{headline}...")
 
@@ -129,36 +86,20 @@ class OsdAnswers(Answering):
         self, ident_fault: str, on: bool, locations: list[DeviceLightLoc]
     ) -> Completion[list[str]]:
         if ident_fault not in LIGHTS:
-            raise OrchestratorValidationError(f"{ident_fault} is none of {', '.join(LIGHTS)}")
-        word = "on" if on else "off"
+            raise OrchestratorValidationError(f"{ident_fault} is not one of {', '.join(LIGHTS)}")
+        word, given = "on" if on else "off", {"light": ident_fault, "on": on}
         texts = [f"Set {ident_fault} light for {at.host}: {word}" for at in locations]
 
         def submit() -> list[str]:
-            return [
-                self._on_disk(at.host, at.path or at.dev, "light", text, light=ident_fault, on=on)
-                for at, text in zip(locations, texts, strict=True)
-            ]
+            light = partial(disks.light, self._engine, self.fsid, given=given, caller=self.caller)
+            return [light(self._host(at.host), at.path or at.dev) for at in locations]
 
         return self._ask(f"Switching {ident_fault} lights {word}", submit, texts)
 
-    def _on_disk(self, host: str, path: str, function: str, headline: str, **more: Any) -> str:
-        given = {"path": path, **more}
-        step = on_host(
-            self._world(),
-            self._host(host),
-            function,
-            given,
-            headline,
-            key="",
-            about=f"{host}:{path}",
-            resource="disk",
-        )
-        return self.manager.requests.submit(self.fsid, step.plan, self.caller)
 
-
-def _status(world: World, removal: OsdRemoval) -> OsdRemovalStatus:
-    told = world.safe.get(removal.osd_id)
-    counted = re.search(r"(\d+) pgs", (told.reason or "") if told else "")
+def _status(snapshot: ClusterSnapshot, removal: OsdRemoval) -> OsdRemovalStatus:
+    verdict = snapshot.safe.get(removal.osd_id)
+    counted = re.search(r"(\d+) pgs", (verdict.reason or "") if verdict else "")
     return OsdRemovalStatus(
         osd_id=removal.osd_id,
         hostname=removal.host,
@@ -166,6 +107,6 @@ def _status(world: World, removal: OsdRemoval) -> OsdRemovalStatus:
         force=removal.force,
         zap=removal.zap,
         drain_started_at=removal.started_at,
-        phase=str(phase_of(world, removal)).replace("_", " "),
+        phase=str(phase_of(snapshot, removal)).replace("_", " "),
         pgs=int(counted[1]) if counted else None,
     )

@@ -1,6 +1,8 @@
-"""Every ceph.conf that Calamari has written names the monitors that there are. So do the others on
-managed hosts, once monitors come and go by Calamari; those are left alone for as long as they lead to
-the same monitors, however they spell them."""
+"""Keeps `mon_host` current in each ceph.conf that Calamari wrote.
+
+Once Calamari manages the monitors, it also updates other ceph.conf files on managed hosts, unless
+they already lead to the same monitors in another notation.
+"""
 
 from __future__ import annotations
 
@@ -8,50 +10,44 @@ import re
 from collections.abc import Iterator, Sequence
 from ipaddress import ip_address
 
-from ..world import MonNow, World
+from ..snapshot import ClusterSnapshot, MonState
 from . import monitors
 from .step import Finding, Step, on_host
 
 
-def steps(world: World) -> Iterator[Finding]:
-    if not world.current or not world.mons or _are_changing(world):
+def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
+    if not snapshot.current or not snapshot.mons or _are_changing(snapshot):
         return
-    mon_host = ",".join(mon.addresses for mon in world.mons)
-    for host in world.hosts.values():
-        held = host.report.clusters.get(world.fsid) if host.report else None
-        if held is None or not host.online or host.wanted.leaving:
+    mon_host = ",".join(mon.addresses for mon in snapshot.mons)
+    for host in snapshot.hosts.values():
+        held = host.report.clusters.get(snapshot.fsid) if host.report else None
+        if held is None or not host.online or host.desired.deleting:
             continue
-        if not held.ours and (not _are_managed(world) or leads_to(held.mon_host, world.mons)):
+        if not held.ours and (not _are_managed(snapshot) or leads_to(held.mon_host, snapshot.mons)):
             continue
         if addresses(held.mon_host) != addresses(mon_host):
-            yield on_host(
-                world,
-                host,
-                "configure",
-                {"mon_host": mon_host},
-                f"Telling {host.name} where the monitors of {world.name} are",
-                key=f"conf {host.name} {mon_host}",
-                about=host.name,
-                resource="host",
-            )
+            headline = f"Updating mon_host of {snapshot.name} on {host.name}"
+            key = f"conf {host.name} {mon_host}"
+            yield on_host(snapshot, host, "configure", {"mon_host": mon_host}, headline, key=key)
 
 
-def _are_changing(world: World) -> bool:
-    """One monitor that answers is enough for the moment: hosts are told when all have come."""
-    if monitors.joining(world) or any(key.startswith("mon ") for key in world.doing):
+def _are_changing(snapshot: ClusterSnapshot) -> bool:
+    """One reachable monitor is enough meanwhile, so hosts are updated after the last change."""
+    if monitors.joining(snapshot) or snapshot.has_step("mon "):
         return True
-    return any(isinstance(found, Step) for found in monitors.steps(world))
+    return any(isinstance(found, Step) for found in monitors.steps(snapshot))
 
 
-def _are_managed(world: World) -> bool:
+def _are_managed(snapshot: ClusterSnapshot) -> bool:
     """An adopted cluster has a service `mon` too, which is unmanaged."""
-    wish = world.wish("mon")
-    return wish is not None and (not wish.spec.unmanaged or world.cluster.mons_made > 0)
+    applied = snapshot.service("mon")
+    return applied is not None and (not applied.spec.unmanaged or snapshot.cluster.mons_made > 0)
 
 
-def leads_to(mon_host: str, mons: Sequence[MonNow]) -> bool:
-    """Whether it names each of these monitors, and nothing else. An address without a port stands for
-    both of Ceph's; a host name is taken for another address, as it cannot be resolved here."""
+def leads_to(mon_host: str, mons: Sequence[MonState]) -> bool:
+    """Whether it names each of these monitors, and nothing else. An address without a port
+    stands for both of Ceph's; a host name is taken for another address, as it cannot be resolved
+    here."""
     entries = [
         {(ip, port)} if port else {(ip, each) for each in monitors.PORTS}
         for ip, port in addresses(mon_host)

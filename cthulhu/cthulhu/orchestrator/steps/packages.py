@@ -1,4 +1,4 @@
-"""A host has Ceph's packages before it gets a daemon that needs them, in the cluster's version.
+"""Installs the cluster's version of Ceph's packages before a daemon needs them.
 
 Where a security update has replaced that version, the host takes a later one of the same release.
 """
@@ -8,37 +8,29 @@ from __future__ import annotations
 from calamari_agent.managing.packages import is_of_ceph
 
 from ..daemon_types import type_of
+from ..snapshot import ClusterSnapshot, HostState
 from ..versions import numbers, plain
-from ..world import HostNow, World
 from .step import Step, on_host
 
 
-def install(world: World, host: HostNow, kind: str) -> Step | None:
-    """What is missing for daemons of this type; None when all is there."""
+def install(snapshot: ClusterSnapshot, host: HostState, kind: str) -> Step | None:
+    """The step that installs the packages for this daemon type; None if none is missing."""
     assert host.report is not None
     missing = [name for name in type_of(kind).packages if name not in host.report.packages]
-    # Packages of before an upgrade would make a daemon that is older than its cluster
+    # Packages from before an upgrade would give a daemon older than its cluster
     first = type_of(kind).packages[0]
     there = host.report.packages.get(first)
     if (
         there
-        and world.version
+        and snapshot.version
         and is_of_ceph(first)
-        and numbers(there)[0] < numbers(world.version)[0]
-        and not host.daemons(world.fsid)
+        and numbers(there)[0] < numbers(snapshot.version)[0]
+        and not host.daemons(snapshot.fsid)
     ):
         missing.append(first)
     if not missing:
         return None
-    what = ", ".join(missing)
-    version = world.version and plain(world.version)
-    return on_host(
-        world,
-        host,
-        "install",
-        {"types": [kind], "version": version, "or_newer": True},
-        f"Installing {what} on {host.name}",
-        key=f"install {kind} {host.name}",
-        about=host.name,
-        resource="host",
-    )
+    version = snapshot.version and plain(snapshot.version)
+    given = {"types": [kind], "version": version, "or_newer": True}
+    headline = f"Installing {', '.join(missing)} on {host.name}"
+    return on_host(snapshot, host, "install", given, headline, key=f"install {kind} {host.name}")

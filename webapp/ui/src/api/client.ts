@@ -1,16 +1,16 @@
 import createClient, { type Middleware } from "openapi-fetch";
 import { live } from "@/stream/live";
-import { askedAhead, takeAhead } from "./ahead";
+import { prefetchedAt, takePrefetched } from "./ahead";
 import { XSRF_HEADER, xsrfToken } from "./cookies";
 import { ApiProblem } from "./problem";
 import { recorder } from "./recorder";
 import type { paths } from "./schema";
 
-/** The body of a reply with what its headers say about it. */
+/** A response body with the metadata from its headers. */
 export interface Reply<T> {
   data: T;
-  /** Epoch milliseconds at which the request left. */
-  askedAt: number;
+  /** When the API call was sent, in epoch milliseconds. */
+  fetchedAt: number;
   /** Epoch milliseconds at which a monitor last confirmed what is shown; null if not cluster state. */
   confirmedAt: number | null;
   stale: boolean;
@@ -22,7 +22,7 @@ const SAFE = new Set(["GET", "HEAD", "OPTIONS"]);
 
 let signedOut: () => void = () => undefined;
 
-/** What to do when the server says that nobody is signed in. */
+/** Called when the server reports that the session has ended. */
 export function onSignedOut(handler: () => void): void {
   signedOut = handler;
 }
@@ -53,7 +53,7 @@ const session: Middleware = {
 export const api = createClient<paths>({
   baseUrl: "",
   credentials: "same-origin",
-  fetch: (request) => takeAhead(request) ?? fetch(request),
+  fetch: (request) => takePrefetched(request) ?? fetch(request),
 });
 api.use(session);
 
@@ -69,17 +69,14 @@ export async function reply<T>(
   const allow = (response.headers.get("Allow") ?? "").split(",").map((verb) => verb.trim());
   return {
     data: data as T,
-    askedAt: askedAhead(response) ?? now,
+    fetchedAt: prefetchedAt(response) ?? now,
     confirmedAt: age === null ? null : Date.now() - Number(age) * 1000,
     stale: response.headers.get("X-Calamari-Stale") === "true",
     allow: new Set(allow.filter(Boolean)),
   };
 }
 
-/**
- * The same for a list that was asked for whole: the schema knows its pages too, which come only
- * to who asks for one.
- */
+/** The same for an unpaginated list: the schema's type also includes the paginated form. */
 export function wholeList<T>(
   call: Promise<{ data?: T[] | { results: T[] }; response: Response }>,
 ): Promise<Reply<T[]>> {

@@ -8,10 +8,10 @@ import { live } from "@/stream/live";
 import { POLL } from "./client";
 import { goToLogin } from "./session";
 
-/** Milliseconds for which changes are collected before the cards are told. */
+/** Milliseconds for which changes are coalesced before cards update. */
 const COALESCE = 50;
 
-/** Where the stream stood when the server made this page (webapp/calamari_web/ui.py). */
+/** The stream's position when the server rendered this page (webapp/calamari_web/ui.py). */
 function positionOfPage(): string {
   return document.querySelector<HTMLMetaElement>("meta[name=calamari-stream]")?.content ?? "";
 }
@@ -25,22 +25,22 @@ export function startLive(client: QueryClient): void {
   const applier = new StreamApplier(client, live, stale, toasts.follow, goToLogin, position !== "");
   connectStream("/api/v2/stream", position, (signal) => {
     applier.signal(signal);
-    if (signal.kind === "message" && signal.message.type === "resync") askForEnds();
+    if (signal.kind === "message" && signal.message.type === "resync") fetchOutcomes();
   });
 
   setInterval(() => {
     if (live.get().link.state !== "polling") return;
     void client.invalidateQueries();
-    askForEnds();
+    fetchOutcomes();
   }, POLL);
 }
 
-/** How our requests went whose end the stream may have left out; a few at a time. */
-function askForEnds(): void {
+/** Fetch the outcome of our requests whose end the stream may have missed; a few at a time. */
+function fetchOutcomes(): void {
   for (const id of toasts.waiting().slice(0, 10)) {
     api.GET("/api/v2/request/{id}", { params: { path: { id } } }).then(
       ({ data }) => data && toasts.follow(data),
-      // Asked again with the next poll; the tasks' page tells it in any case.
+      // Retried with the next poll; the requests page shows it in any case.
       () => undefined,
     );
   }

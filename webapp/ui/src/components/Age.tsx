@@ -6,7 +6,7 @@ import { formatDuration, secondsSince } from "@/format/age";
 import { useNow } from "@/format/useNow";
 import { useLive } from "@/stream/live";
 
-/** Younger than this (seconds) is current: the pulse of the agents is slower than our clock. */
+/** Data younger than this (seconds) counts as current: agent heartbeats are slower than our clock. */
 const CURRENT = 30;
 
 /**
@@ -27,6 +27,6 @@ export function Age({ reply, failed }: { reply: Reply<unknown>; failed: boolean 
   if (contact?.stale) return print("ageStale", contact.confirmedAt);
   // While the stream is live, silence means that nothing changed.
   if (link.state === "live" && !outage && !failed) return null;
-  const confirmed = reply.confirmedAt ?? reply.askedAt;
+  const confirmed = reply.confirmedAt ?? reply.fetchedAt;
   return secondsSince(confirmed, now) < CURRENT ? null : print("age", confirmed);
 }

@@ -11,7 +11,7 @@ import { type DeviceHealth, deviceQueries } from "./data";
 
 type Attribute = DeviceHealth["attributes"][number];
 
-/** What a disk told of itself when it was read last. */
+/** A disk's latest SMART data. */
 export function DeviceHealthCard({ fsid, id }: { fsid: string; id: string }) {
   const { t } = useTranslation("devices");
   const query = useQuery(deviceQueries.health(fsid, id));
@@ -41,7 +41,7 @@ function Health({ health }: { health: DeviceHealth }) {
     <>
       <Facts
         facts={[
-          { label: t("health.judgement"), value: <Judgement passed={health.passed} /> },
+          { label: t("health.smartStatus"), value: <SmartStatus passed={health.passed} /> },
           { label: t("health.readAt"), value: at && format.full(at) },
           { label: t("health.temperature"), value: temperature !== null && t("health.celsius", { number: format.number(temperature) }) },
           { label: t("health.running"), value: hours !== null && format.duration(hours * 3600) },
@@ -58,9 +58,9 @@ function Health({ health }: { health: DeviceHealth }) {
   );
 }
 
-function Judgement({ passed }: { passed: boolean | null }) {
+function SmartStatus({ passed }: { passed: boolean | null }) {
   const { t } = useTranslation("devices");
-  if (passed === null) return <span className="calamari-quiet">{t("notTold")}</span>;
+  if (passed === null) return <span className="calamari-quiet">{t("notReported")}</span>;
   return <StateMark tone={passed ? "ok" : "err"} icon={passed ? "ok" : "error"}>{t(passed ? "health.passed" : "health.failing")}</StateMark>;
 }
 

@@ -13,7 +13,7 @@ interface Props {
   scene: Scene | null;
   look: Look | null;
   theme: MapTheme;
-  /** 1 for each cell that stands back. */
+  /** 1 for each dimmed cell. */
   dimmed?: Uint8Array | null;
   selected?: ReadonlySet<number>;
   /** What the map is of. */
@@ -22,7 +22,7 @@ interface Props {
   height: string;
   /** Written on a large cell. */
   text: (cell: number) => string;
-  /** Said of a cell: "osd.12, host ceph-1, down". */
+  /** A cell's description: "osd.12, host ceph-1, down". */
   describe: (cell: number) => string;
   onSize: (size: Size) => void;
   /** A click or Space; `more` when it is added to what is selected. */
@@ -30,7 +30,7 @@ interface Props {
   /** A double click or Enter. */
   onOpen?: (cell: number) => void;
   onClear?: () => void;
-  /** Without buttons: a glance, of which a larger map is elsewhere. The keys and the wheel still enlarge. */
+  /** A preview without buttons. The keys and the wheel still zoom. */
   small?: boolean;
 }
 
@@ -60,7 +60,7 @@ export function CellMap(props: Props) {
   const base = useRef<HTMLCanvasElement>(null);
   const over = useRef<HTMLCanvasElement>(null);
   const painter = useRef<MapPainter | null>(null);
-  const tellSize = useRef(onSize);
+  const reportSize = useRef(onSize);
   const size = useRef<Size>({ width: 1, height: 1 });
   const shown = useRef<Scene | null>(null);
   const hover = useRef(-1);
@@ -86,7 +86,7 @@ export function CellMap(props: Props) {
       if (width < 1 || tall < 1) return;
       size.current = { width, height: tall };
       painter.current?.setSize(size.current, Math.min(2, window.devicePixelRatio));
-      tellSize.current(size.current);
+      reportSize.current(size.current);
     });
     watcher.observe(box.current!);
     return () => {
@@ -97,7 +97,7 @@ export function CellMap(props: Props) {
   }, []);
 
   useEffect(() => {
-    tellSize.current = onSize;
+    reportSize.current = onSize;
   }, [onSize]);
 
   useEffect(() => {

@@ -14,7 +14,7 @@ import { Muted } from "./MutedCard";
 import { Objects } from "./Objects";
 import { useExplanation, WithCode } from "./words";
 
-/** One check: everything it says, everything it is about, and when it was there before. */
+/** One check: its messages, affected objects and history. */
 export default function CheckPage() {
   const { t } = useTranslation("health");
   const code = useObjectId();
@@ -54,8 +54,8 @@ function Count({ of }: { of: number }) {
 
 function Explained({ code, check }: { code: string; check: CheckRow | undefined }) {
   const { t } = useTranslation("health");
-  const told = useQuery({ ...explanationQuery(useFsid(), code), enabled: !check, retry: false });
-  const { meaning = null, advice = null } = check ?? told.data?.data ?? {};
+  const explanation = useQuery({ ...explanationQuery(useFsid(), code), enabled: !check, retry: false });
+  const { meaning = null, advice = null } = check ?? explanation.data?.data ?? {};
   const explained = useExplanation()({ id: code, meaning, advice });
   return (
     <div className={classes.page}>

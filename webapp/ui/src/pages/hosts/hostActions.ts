@@ -6,13 +6,13 @@ import type { HostView } from "./data";
 import { useHostSheets } from "./sheets";
 
 /** What its actions depend on. */
-export type HostNow = Pick<HostView, "row" | "maintenance" | "drain" | "managed">;
+export type HostContext = Pick<HostView, "row" | "maintenance" | "drain" | "managed">;
 
-/** Of a managed host: an end to what somebody has set by hand. */
+/** Kept for a managed host: ending what was set manually. */
 const LEFT = ["end", "forget"];
 
-/** What can be done to a host: by flags and OSDs alone, or with its daemons where Calamari runs them. */
-export function useHostActions(fsid: string): (host: HostNow, onGone?: () => void) => RowAction[] {
+/** A host's actions: by flags and OSD commands, or through the orchestrator if it is managed. */
+export function useHostActions(fsid: string): (host: HostContext, onGone?: () => void) => RowAction[] {
   const sheets = useHostSheets(fsid);
   const managing = useManagedHostSheets(fsid);
   const orchestrated = useOrchestrated(fsid);

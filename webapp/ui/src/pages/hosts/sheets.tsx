@@ -9,7 +9,7 @@ import { closeSheet, openForm, openSheet } from "@/components/sheets";
 import { useCan } from "@/components/useCan";
 import { flagId } from "@/pages/configuration/actions";
 import { endMaintenance, forgetHost, startMaintenance } from "./actions";
-import { leavingChecks, returnChecks, upChecks } from "./checks";
+import { maintenanceChecks, returnChecks, upChecks } from "./checks";
 import { type Drain, type FlagRow, osdsOf } from "./data";
 
 type Focus = HTMLElement | null;
@@ -21,7 +21,6 @@ const TIMES = [HOUR / 2, HOUR, 2 * HOUR, 4 * HOUR, 8 * HOUR, 24 * HOUR, 0];
 /** Stops all of Ceph's daemons on a host, and starts them. */
 const STOP = "systemctl stop ceph.target";
 
-/** Everything that can be done to a host, each as the sheet or form that asks for it. */
 export function useHostSheets(fsid: string) {
   const { t } = useTranslation("hosts");
   const can = useCan();
@@ -89,7 +88,7 @@ export function useHostSheets(fsid: string) {
               headline: t("end.headline", { host }),
               action: endMaintenance(fsid, { id: flagId({ flag: "noout", scope: "host", target: host }), target: host }),
             }),
-        checks: leavingChecks(fsid, row, t),
+        checks: maintenanceChecks(fsid, row, t),
         typed: host,
         alternatives: flag
           ? []
@@ -132,7 +131,7 @@ export function useHostSheets(fsid: string) {
         returnTo: from,
       });
 
-    /** What can be done to a host now, by who is signed in. */
+    /** The actions that the signed-in user may run now. */
     const actionsOf = (
       row: ServerRow,
       flag: FlagRow | undefined,

@@ -10,7 +10,7 @@ import { osdCommand } from "./actions";
 
 type Focus = HTMLElement | null;
 
-/** How the disk of an OSD is replaced, and an OSD removed, where Calamari runs its daemon. */
+/** Disk replacement and OSD removal on a managed host. */
 export function removalSheets(fsid: string, osd: Pick<OsdRow, "id" | "destroyed">, t: TFunction<"orchestrator">) {
   const id = osd.id ?? 0;
   const name = `osd.${id}`;
@@ -25,7 +25,7 @@ export function removalSheets(fsid: string, osd: Pick<OsdRow, "id" | "destroyed"
         text: t("removal.replace.text", { osd: name }),
         button: t("removal.replace.button"),
         headline: t("removal.replace.headline", { osd: name }),
-        wish: true,
+        desiredState: true,
         checks: osd.destroyed ? undefined : emptied,
         typed: name,
         returnTo,
@@ -41,21 +41,21 @@ export function removalSheets(fsid: string, osd: Pick<OsdRow, "id" | "destroyed"
         initial: { zap: true },
         action: ({ zap }) => removeOsd(fsid, id, { zap: Boolean(zap) }),
         headline: () => t("removal.remove.headline", { osd: name }),
-        wish: true,
+        desiredState: true,
         checks: osd.destroyed ? undefined : emptied,
         typed: name,
         returnTo,
       }),
 
-    /** Its data will not move, or cannot be read: go on without them. */
-    hurry: (returnTo: Focus) =>
+    /** Its data cannot be moved or read: continue without it. */
+    skipDrain: (returnTo: Focus) =>
       openSheet({
         actions: [changeRemoval(fsid, id, { force: true })],
-        title: t("removal.hurry.title", { osd: name }),
-        text: t("removal.hurry.text"),
-        button: t("removal.hurry.button"),
-        headline: t("removal.hurry.headline", { osd: name }),
-        wish: true,
+        title: t("removal.skipDrain.title", { osd: name }),
+        text: t("removal.skipDrain.text"),
+        button: t("removal.skipDrain.button"),
+        headline: t("removal.skipDrain.headline", { osd: name }),
+        desiredState: true,
         danger: true,
         checks: safeToDestroy(fsid, [id]),
         typed: name,
@@ -69,11 +69,11 @@ export function removalSheets(fsid: string, osd: Pick<OsdRow, "id" | "destroyed"
         text: t("removal.keep.text"),
         button: t("removal.keep.button"),
         headline: t("removal.keep.headline", { osd: name }),
-        wish: true,
+        desiredState: true,
         returnTo,
       }),
 
-    /** No new disk will come: its number is given up as well. */
+    /** No new disk will come: purge the OSD id too. */
     giveUp: (returnTo: Focus) =>
       openSheet({
         actions: [keepOsd(fsid, id), osdCommand(fsid, id, "purge")],
@@ -95,7 +95,7 @@ export function removalSheets(fsid: string, osd: Pick<OsdRow, "id" | "destroyed"
         text: t("removal.choose.text", { disk: disk.path, host: disk.host }),
         button: t("removal.choose.button"),
         headline: t("removal.choose.headline", { osd: name, disk: disk.path }),
-        wish: true,
+        desiredState: true,
         returnTo,
       }),
 

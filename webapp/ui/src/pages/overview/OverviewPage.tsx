@@ -9,11 +9,11 @@ import { KeysCard } from "./KeysCard";
 import classes from "./Overview.module.css";
 import { Tiles } from "./Tiles";
 
-const Doing = lazy(() => import("./Doing"));
-const Lasting = lazy(() => import("./Lasting"));
+const Activity = lazy(() => import("./Activity"));
+const Capacity = lazy(() => import("./Capacity"));
 const Machines = lazy(() => import("./Machines"));
 
-/** Is it OK? What is wrong? What is it doing? Will it last? In this order. */
+/** Status, problems, activity, capacity, in this order. */
 export default function OverviewPage() {
   const { t } = useTranslation("overview");
   const fsid = useFsid();
@@ -34,11 +34,11 @@ export default function OverviewPage() {
             </div>
           </div>
         </Part>
-        <Part title={t("part.doing")} room="36rem">
-          <Doing fsid={fsid} />
+        <Part title={t("part.activity")} room="36rem">
+          <Activity fsid={fsid} />
         </Part>
-        <Part title={t("part.lasting")} room="24rem">
-          <Lasting fsid={fsid} />
+        <Part title={t("part.capacity")} room="24rem">
+          <Capacity fsid={fsid} />
         </Part>
         <Part title={t("part.machines")} room="16rem">
           <Machines fsid={fsid} />
@@ -48,7 +48,7 @@ export default function OverviewPage() {
   );
 }
 
-/** A question and what answers it. `room`: it lies below the fold, and that much is kept free for it. */
+/** A section. `room`: the height reserved for one that loads below the fold. */
 function Part({ title, room, children }: { title: string; room?: string; children: ReactNode }) {
   const id = useId();
   return (

@@ -13,7 +13,6 @@ import { addTier, cacheCandidates, changeTier, formerTier, reachable, removeTier
 type Focus = HTMLElement | null;
 type T = TFunction<"pools">;
 
-/** Everything that can be done to cache tiers, each as the sheet or form that says what it means. */
 export function useTierSheets(fsid: string) {
   const { t } = useTranslation("pools");
   const client = useQueryClient();
@@ -124,13 +123,13 @@ function settingFields(t: T, modes: TierMode[]): FormField[] {
 
 /** The steps of a removal, each with why it is where it is. */
 function Order({ t, tier }: { t: T; tier: TierRow }) {
-  const copies = tier.mode === "readonly";
+  const isReadOnly = tier.mode === "readonly";
   return (
     <>
       {t("tier.order")}
       <ol>
-        <li>{t(copies ? "tier.step.off" : "tier.step.proxy")}</li>
-        {!copies && <li>{t("tier.step.flush")}</li>}
+        <li>{t(isReadOnly ? "tier.step.off" : "tier.step.proxy")}</li>
+        {!isReadOnly && <li>{t("tier.step.flush")}</li>}
         <li>{t("tier.step.overlay", { pool: tier.pool })}</li>
         <li>{t("tier.step.remove")}</li>
       </ol>
@@ -139,7 +138,7 @@ function Order({ t, tier }: { t: T; tier: TierRow }) {
   );
 }
 
-/** What the cache holds. To send clients past it (`bypass`) does harm while something was not written back. */
+/** The cache's contents. Removing the overlay (`bypass`) is unsafe while it has dirty objects. */
 function held(fsid: string, tier: TierRow, t: T, bypass: boolean) {
   return async (signal: AbortSignal): Promise<Check[]> => {
     const { data } = await api.GET("/api/v2/cluster/{fsid}/df", { params: { path: { fsid } }, signal });

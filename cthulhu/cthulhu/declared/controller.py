@@ -1,0 +1,188 @@
+"""Keeps a cluster's desired state in line with its spec, around each reconciler pass."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+from contextlib import suppress
+
+from ..clock import iso, now
+from ..errors import CalamariError, Conflict
+from ..events.eventer import Eventer, Severity
+from ..orchestrator import versions
+from ..orchestrator.actions import hosts
+from ..orchestrator.engine import Engine
+from ..orchestrator.pending_changes import PlannedRow, pending_changes
+from ..orchestrator.snapshot import NO_SCHEDULE, ClusterSnapshot, HostState
+from ..orchestrator.steps import deletion, locations
+from ..orchestrator.unmanaged_hosts import with_unmanaged
+from ..persistence.orchestrator import Declaration, DesiredCluster, DesiredHost
+from ..requests.caller import Caller
+from . import desired_state
+from .conditions import ConditionRow, conditions
+from .config_drift import ConfigDrift
+from .document import Document
+
+
+class SpecController:
+    """For one version of a spec, which is saved before any row so that a crash loses nothing."""
+
+    def __init__(
+        self,
+        row: Declaration,
+        engine: Engine,
+        eventer: Eventer,
+        fsids: Callable[[], dict[str, str]],
+    ) -> None:
+        self.row = row
+        self.document = Document(json.loads(row.document))
+        self._engine = engine
+        self._eventer = eventer
+        self._fsids = fsids
+        self._caller = Caller(user=row.changed_by)
+        self._config = ConfigDrift(self._engine, row.fsid)
+
+    def desired_snapshot(self, snapshot: ClusterSnapshot) -> ClusterSnapshot:
+        """Includes the hosts that could join now. Queries no host."""
+        candidates = dict[str, HostState]()
+        missing = {spec.hostname for spec in self.document.hosts} - snapshot.hosts.keys()
+        for minion_id, report in list(self._engine.hosts.reports().items()) if missing else ():
+            if (
+                report.hostname in missing
+                and report.manage
+                and self._engine.hosts.is_in_contact(minion_id)
+            ):
+                with suppress(CalamariError):  # reported as drift
+                    candidates[report.hostname] = self._engine.host_state(
+                        hosts.candidate(self._engine, minion_id, self._caller)
+                    )
+        return desired_state.desired_snapshot(
+            snapshot, self.row, self.document, candidates, self._fsids()
+        )
+
+    def write(self) -> None:
+        """Write the rows of a new version; later, with `drift: repair`, those that have drifted."""
+        snapshot = self._engine.snapshot(self.row.fsid)
+        if deletion.is_due(snapshot):
+            return
+        target, is_new = (
+            self.desired_snapshot(snapshot),
+            not desired_state.is_applied(snapshot, self.row),
+        )
+        begun = target.cluster.annotations.items() - snapshot.cluster.annotations.items()
+        if is_new or (self.document.cluster.drift == "repair" and not snapshot.cluster.paused):
+            for message in [] if is_new else self._repairable(snapshot, target):
+                self._eventer.emit(
+                    Severity.INFO, f"{self.row.name}: {message}; repairing it", fsid=snapshot.fsid
+                )
+            try:
+                self._write_rows(snapshot, target)
+            except Conflict:
+                return  # a draining step of a re-added host is running; its end starts a pass
+            if self._config.found:
+                self._config.repair()
+        cluster = snapshot.cluster
+        if is_new:
+            cluster.upgrade, cluster.mgr_module = target.cluster.upgrade, target.cluster.mgr_module
+            for name, value in (*begun, (desired_state.APPLIED, str(self.row.version))):
+                cluster.annotate(name, value)
+        if is_new or cluster.policy != target.cluster.policy:
+            cluster.policy = target.cluster.policy
+            self._engine.save_cluster(cluster)
+        if not cluster.paused:
+            self._remove_dropped_hosts(cluster)
+        if snapshot.current:
+            self._config.check()
+
+    def reapply(self) -> bool:
+        """Apply this version as if it were new. Returns whether that changed anything."""
+        self._engine.annotate(self.row.fsid, desired_state.APPLIED, None)
+        snapshot = self._engine.snapshot(self.row.fsid)
+        target = self.desired_snapshot(snapshot)
+        changes = bool(self._repairable(snapshot, target)) or target.cluster != snapshot.cluster
+        self.write()
+        return changes
+
+    def _write_rows(self, snapshot: ClusterSnapshot, target: ClusterSnapshot) -> None:
+        for row in list(desired_state.differing(snapshot, target)):
+            if not isinstance(row, DesiredHost):
+                self._engine.save_service(row)
+                continue
+            # Update the current row: another cluster may have changed it meanwhile
+            host = self._engine.hosts.peek(row.name) or row
+            if NO_SCHEDULE in host.labels and NO_SCHEDULE not in row.labels:
+                hosts.stop_draining(self._engine, host, self._caller, wait=False)
+            host.labels, host.location, host.addr = row.labels, row.location, row.addr
+            host.clusters = list(dict.fromkeys([*host.clusters, snapshot.fsid]))
+            self._engine.save_host(host)
+
+    def _remove_dropped_hosts(self, cluster: DesiredCluster) -> None:
+        """Drain, then remove, the hosts that the spec no longer lists."""
+        for name in cluster.policy.get("hosts", {}).keys() - {
+            spec.hostname for spec in self.document.hosts
+        }:
+            host = self._engine.hosts.peek(name)
+            if host is not None and not host.deleting and NO_SCHEDULE in host.labels:
+                hosts.drain_osds(self._engine, host, self._caller)
+                with suppress(Conflict):  # it still has daemons
+                    if all(each.host != name for each in self._engine.removals(cluster.fsid)):
+                        hosts.remove(self._engine, host, force=False)
+
+    def _repairable(self, snapshot: ClusterSnapshot, target: ClusterSnapshot) -> list[str]:
+        rows = desired_state.differing(snapshot, target)
+        found = [
+            f"The {'host' if isinstance(row, DesiredHost) else 'service'} {row.name}"
+            for row in rows
+        ]
+        found += [f"The option {option}" for option in self._config.found]
+        return [f"{what} differs from the cluster spec" for what in found]
+
+    def drift(self, snapshot: ClusterSnapshot) -> list[str]:
+        """All differences from the spec, including those that are never repaired."""
+        if self.document.cluster.external or deletion.is_due(snapshot):
+            return []
+        target, version = self.desired_snapshot(snapshot), self.document.cluster.ceph_version
+        policy, seen = target.cluster.policy, with_unmanaged(target, self._engine.hosts.servers)
+        found = self._repairable(snapshot, target)
+        found += [
+            f"The service {w.name} is not in the cluster spec"
+            for w in snapshot.services
+            if w.name not in policy["services"]
+        ]
+        found += [
+            f"The host {name} is not in the cluster spec"
+            for name in snapshot.hosts
+            if name not in policy["hosts"]
+        ]
+        found += [
+            f"The host {h.hostname} is not in the cluster"
+            for h in self.document.hosts
+            if h.hostname not in seen.hosts
+        ]
+        found += [
+            f"The host {host.name} is not in {locations.describe(target, host)} in the CRUSH map"
+            for host in locations.misplaced(target)
+        ]
+        if version and not snapshot.cluster.upgrade:
+            found += [
+                f"Ceph {it} runs, not {version}"
+                for it in versions.running(seen)
+                if versions.numbers(it) != versions.numbers(version)
+            ]
+        return found
+
+    def status(self, snapshot: ClusterSnapshot) -> tuple[list[PlannedRow], list[ConditionRow]]:
+        """Pending steps and conditions. A condition keeps its timestamp while it is unknown."""
+        external = self.document.cluster.external
+        left = [] if external else pending_changes(snapshot)
+        waits = self._engine.reconciler(snapshot.fsid).waits
+        seen = with_unmanaged(snapshot, self._engine.hosts.servers)
+        rows = conditions(seen, left, waits, self.row.version, external)
+        for row in rows:
+            if row.holds is not None:
+                held, _, row.since = snapshot.cluster.annotations.get(row.type, "").partition(" ")
+                if held != str(row.holds):
+                    row.since = iso(now())
+                    self._engine.annotate(snapshot.fsid, row.type, f"{row.holds} {row.since}")
+                    self._engine.notify(snapshot.fsid)
+        return left, rows

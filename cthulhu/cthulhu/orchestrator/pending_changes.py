@@ -1,0 +1,266 @@
+"""The steps between a cluster and its desired state, with their impact on data."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import Annotated
+
+import msgspec
+
+from ..aliases import BOOTSTRAP_HOST, HEADLINES
+from ..formats import one_of
+from ..persistence.orchestrator import Declaration, Upgrade
+from .preview import preview
+from .reports import DaemonReport
+from .scheduler import matching
+from .snapshot import AppliedSpec, ClusterSnapshot
+from .specs import DriveGroupSpec
+from .steps import (
+    bootstrap,
+    deletion,
+    failure_domain,
+    locations,
+    mgr_module,
+    mirroring,
+    settings,
+    stretch,
+    upgrade,
+    upgrade_cephfs,
+)
+from .steps.daemons import is_outdated
+from .steps.osds import choice_on
+
+DEPLOY = "Deploy"
+NEW_OSD = "Create an OSD on"
+FIRST = ("mon", "mgr", "osd")
+RECONNECT = "Its clients have to reconnect"
+RESTARTS = {
+    "mon": "The other monitors keep the quorum",
+    "mgr": "Clients do not notice",
+    "osd": "Its PGs are briefly degraded",
+    "mds": "CephFS pauses until an MDS has taken over",
+}
+
+
+class PlannedRow(msgspec.Struct):
+    """A step of a plan."""
+
+    headline: str
+    impact: Annotated[str, one_of("none", "interrupts", "moves_data", "destroys_data")] = "none"
+    effect: str = ""
+    """Its effect on data and clients"""
+    service: str = ""
+    host: str = ""
+    done: bool = False
+
+
+def pending_changes(snapshot: ClusterSnapshot) -> list[PlannedRow]:
+    if deletion.is_due(snapshot):
+        return list(_deletion(snapshot))
+    rows = []
+    if bootstrap.is_due(snapshot):
+        host = snapshot.cluster.policy[BOOTSTRAP_HOST]
+        rows.append(PlannedRow(f"Bootstrap the cluster on {host}", service="mon", host=host))
+        for kind in ("mon", "mgr"):
+            snapshot = snapshot if snapshot.daemons(kind) else _with(snapshot, kind, [host])
+    rows += [
+        PlannedRow(f"Copy ceph.conf and keyrings to {host.name}", host=host.name)
+        for host in snapshot.hosts.values()
+        if host.keeps_daemons
+        and not host.has_access(snapshot.fsid)
+        and not host.daemons(snapshot.fsid)
+    ]
+    rows += [
+        PlannedRow(step.plan.headline.replace("etting", "et", 1))
+        for step in settings.missing(snapshot)
+    ]
+    later = snapshot
+    for applied in sorted(snapshot.services, key=_rank):
+        steps = list((_osds if applied.spec.service_type == "osd" else _daemons)(later, applied))
+        later = _with(
+            later, applied.name, [step.host for step in steps if step.headline.startswith(DEPLOY)]
+        )
+        rows += steps
+    rows += _crush(snapshot, {step.host for step in rows if step.headline.startswith(NEW_OSD)})
+    rows += _other_changes(snapshot)
+    if snapshot.cluster.upgrade:
+        rows += of_upgrade(snapshot, snapshot.cluster.upgrade)
+    return rows
+
+
+def stored_plan(declaration: Declaration) -> list[PlannedRow]:
+    plan = msgspec.convert(declaration.plan, list[PlannedRow])
+    for step in plan:
+        for old, new in HEADLINES.items():
+            if match := re.fullmatch(old, step.headline):
+                step.headline = match.expand(new)
+    return plan
+
+
+def progress(
+    snapshot: ClusterSnapshot, plan: list[PlannedRow], left: list[PlannedRow]
+) -> list[PlannedRow]:
+    """The stored `plan` with its completed steps marked, followed by other steps still `left`."""
+    if deletion.is_due(snapshot):
+        return left
+    pending = {step.headline for step in left}
+    if not all(host.online for host in snapshot.hosts.values()):  # their steps are still pending
+        online = {name: replace(host, online=True) for name, host in snapshot.hosts.items()}
+        pending |= {step.headline for step in pending_changes(replace(snapshot, hosts=online))}
+    placed_on = {
+        (applied.name, host.name)
+        for applied in snapshot.services
+        for host, _ in snapshot.daemons(applied.name)
+    }
+    changes = [
+        msgspec.structs.replace(step, done=step.headline not in pending)
+        for step in plan
+        # Omit a daemon that was deployed on another host instead
+        if step.headline in pending
+        or not step.headline.startswith(DEPLOY)
+        or (step.service, step.host) in placed_on
+    ]
+    planned = {step.headline for step in plan}
+    return changes + [step for step in left if step.headline not in planned]
+
+
+def _rank(applied: AppliedSpec) -> int:
+    kind = applied.spec.service_type
+    return (*FIRST, kind).index(kind)
+
+
+def _with(snapshot: ClusterSnapshot, service: str, names: list[str]) -> ClusterSnapshot:
+    """The snapshot with these daemons added, so that the next service avoids their hosts."""
+    hosts = dict(snapshot.hosts)
+    daemon = DaemonReport(snapshot.fsid, service.partition(".")[0], "", service)
+    for name in names:
+        if name in hosts and (report := hosts[name].report):
+            hosts[name] = replace(
+                hosts[name],
+                report=msgspec.structs.replace(report, daemons=(*report.daemons, daemon)),
+            )
+    return replace(snapshot, hosts=hosts) if names else snapshot
+
+
+def _daemons(snapshot: ClusterSnapshot, applied: AppliedSpec) -> Iterator[PlannedRow]:
+    name, there = applied.name, snapshot.daemons(applied.name)
+    effect = RESTARTS.get(applied.spec.service_type, RECONNECT)
+    effect = "The service stops; its data is kept" if applied.service.deleting else effect
+
+    def interrupt(headline: str, host: str) -> PlannedRow:
+        return PlannedRow(headline, "interrupts", effect, name, host)
+
+    if applied.service.deleting:
+        yield from (interrupt(f"Remove {d.name} from {h.name}", h.name) for h, d in there)
+        return
+    changes = preview(snapshot, applied.spec)
+    for each in changes.adds:
+        yield PlannedRow(f"{DEPLOY} {name} on {each.host}", service=name, host=each.host)
+    for each in changes.removes:
+        yield interrupt(f"Remove {each.daemon} from {each.host}", each.host)
+    for host, daemon in there:
+        if not applied.spec.unmanaged and is_outdated(applied.spec, daemon):
+            yield interrupt(f"Restart {daemon.name} with its new options", host.name)
+
+
+def _osds(snapshot: ClusterSnapshot, applied: AppliedSpec) -> Iterator[PlannedRow]:
+    if not isinstance(applied.spec, DriveGroupSpec) or not applied.is_managed:
+        return
+    impact = _rebalancing(snapshot)
+    formats = "The empty disk is formatted"
+    formats += "" if impact == "none" else ", and gets its share of the data"
+    for host in matching(applied.spec.placement, list(snapshot.hosts.values())):
+        if not host.takes_daemons or host.report is None:
+            continue
+        if not host.report.disks and (host.report.disks_at is None or host.report.disks_error):
+            effect = "Empty disks that match become OSDs"
+            yield PlannedRow(
+                f"Scan the disks of {host.name}", "none", effect, applied.name, host.name
+            )
+        elif any(disk.available for disk in host.report.disks):
+            for osd in choice_on(snapshot, applied.spec, host).osds:
+                headline = f"{NEW_OSD} {host.name}:{osd.data}"
+                yield PlannedRow(headline, impact, formats, applied.name, host.name)
+
+
+def _rebalancing(snapshot: ClusterSnapshot) -> str:
+    has_data = snapshot.osd_map and snapshot.osd_map.pools and snapshot.osd_map.osds
+    return "moves_data" if has_data else "none"
+
+
+def _crush(snapshot: ClusterSnapshot, getting_osds: set[str]) -> Iterator[PlannedRow]:
+    impact = _rebalancing(snapshot)
+    if domain := failure_domain.planned(snapshot, getting_osds):
+        effect = f"Pools of the default CRUSH rule survive the loss of one {domain}"
+        if domain == failure_domain.OSD:
+            effect = "All replicas of an object may be on one host"
+        yield PlannedRow(f"Place {failure_domain.describe(domain)}", impact, effect)
+    for host in locations.to_move(snapshot):
+        yield PlannedRow(
+            f"Move {host.name} to {locations.describe(snapshot, host)} in the CRUSH map",
+            impact,
+            "Data is rebalanced according to the CRUSH rules",
+            host=host.name,
+        )
+
+
+def _other_changes(snapshot: ClusterSnapshot) -> Iterator[PlannedRow]:
+    for host, daemon in snapshot.all_daemons():
+        if daemon.type == "osd" and not host.keeps_daemons:
+            headline = f"Drain and remove {daemon.name} on {host.name}"
+            effect = "Its data is moved to other OSDs first"
+            yield PlannedRow(headline, "moves_data", effect, "osd", host.name)
+    if stretch.is_due(snapshot):
+        effect = "Every pool gets four replicas, two in each site; this cannot be undone"
+        yield PlannedRow("Enable stretch mode", "moves_data", effect)
+    for desired in mirroring.missing(snapshot):
+        headline = f"Mirror the pool {desired['pool']} with {desired['peer']}"
+        yield PlannedRow(headline, "moves_data", "Its images are copied here", "rbd-mirror")
+    module = snapshot.cluster.mgr_module
+    if module and module["state"] == "installed" and not mgr_module.is_on(snapshot):
+        yield PlannedRow(
+            "Make Calamari the backend of ceph orch", "none", "The managers restart", "mgr"
+        )
+
+
+def of_upgrade(snapshot: ClusterSnapshot, desired: Upgrade) -> Iterator[PlannedRow]:
+    version, seen = desired["version"], set()
+    chosen = upgrade.chosen(snapshot, desired)
+    servers = [daemon for _, daemon in chosen if daemon.type == "mds" and daemon.state != "stopped"]
+    before, after = upgrade_cephfs.planned(snapshot)
+    for host, daemon in chosen:
+        if daemon in servers[:1]:
+            effect = "One MDS serves the file system until all have been restarted"
+            yield from (PlannedRow(headline, "interrupts", effect) for headline in before)
+        if host.name not in seen and host.report and upgrade.old_packages(host, version):
+            others = ", ".join(
+                sorted({each.fsid for each in host.report.daemons} - {snapshot.fsid})
+            )
+            effect = f"These clusters share the packages, and use them after a restart: {others}"
+            yield PlannedRow(
+                f"Install Ceph {version} on {host.name}",
+                effect=effect if others else "",
+                host=host.name,
+            )
+        seen.add(host.name)
+        effect = RESTARTS.get(daemon.type, RECONNECT)
+        if daemon.type == "mon" and len(snapshot.mons) < 3:
+            effect = "The cluster is unavailable until it is back"
+        if daemon.state != "stopped":
+            yield PlannedRow(
+                f"Restart {daemon.name} with Ceph {version}", "interrupts", effect, host=host.name
+            )
+        if daemon in servers[-1:]:
+            yield from map(PlannedRow, after)
+
+
+def _deletion(snapshot: ClusterSnapshot) -> Iterator[PlannedRow]:
+    for host, daemon in sorted(snapshot.all_daemons(), key=lambda it: deletion.rank(it[1].type)):
+        yield PlannedRow(f"Remove {daemon.name} from {host.name}", "interrupts", host=host.name)
+    disks = "are wiped" if snapshot.cluster.policy.get("wipe_disks") else "stay as they are"
+    for name in snapshot.hosts:
+        yield PlannedRow(
+            f"Erase the cluster from {name}", "destroys_data", f"Its disks {disks}", host=name
+        )

@@ -1,0 +1,176 @@
+"""The state of a cluster at one moment, from which its next steps follow. Plain data."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import cached_property
+
+from ..cluster.maps import Health, MdsMap
+from ..cluster.osd_map import Osd, OsdMap
+from ..osds.safety import SafeToDestroyRow
+from ..persistence.orchestrator import DesiredCluster, DesiredHost, DesiredService, OsdRemoval
+from .reports import DaemonReport, HostReport
+from .specs import ServiceSpec
+
+SUCCESSOR = "successor of mon."
+"""Annotation of a lost monitor: the host that passed the preflight check to replace it."""
+DISMISSED = "dismissed monitors"
+"""A pseudo service: lost monitors that have left the monmap and are still on their hosts."""
+NO_SCHEDULE = "_no_schedule"
+"""The label of a host that gets no new daemons, and loses those that can run elsewhere."""
+
+
+@dataclass(frozen=True)
+class HostState:
+    """A host of the cluster. `report` is the last one; None if it never reported."""
+
+    desired: DesiredHost
+    report: HostReport | None
+    online: bool
+    """Its agent responds, and the report is current."""
+
+    @property
+    def name(self) -> str:
+        return self.desired.name
+
+    @property
+    def managed(self) -> bool:
+        """False for a host that only `Engine.full_snapshot` lists."""
+        return bool(self.desired.clusters)
+
+    @property
+    def takes_daemons(self) -> bool:
+        """Whether new daemons may be deployed here now."""
+        desired = self.desired
+        free = not (desired.deleting or desired.maintenance or NO_SCHEDULE in desired.labels)
+        return free and self.online and self.report is not None and self.report.manage
+
+    @property
+    def keeps_daemons(self) -> bool:
+        return not self.desired.deleting and NO_SCHEDULE not in self.desired.labels
+
+    def daemons(self, fsid: str) -> list[DaemonReport]:
+        return self.report.daemons_of(fsid) if self.report else []
+
+    def state_of(self, daemon: DaemonReport) -> str:
+        return daemon.state if self.online else "unknown"
+
+    def has_access(self, fsid: str) -> bool:
+        access = self.report.clusters.get(fsid) if self.report else None
+        return access is not None and access.access
+
+
+@dataclass(frozen=True)
+class MonState:
+    """A monitor of the map. `host` is None when no host of ours has it."""
+
+    name: str
+    in_quorum: bool
+    addresses: str
+    """As `mon_host` names it: `[v2:10.0.0.1:3300,v1:10.0.0.1:6789]`."""
+    host: str | None = None
+    out_for: float = 0.0
+    """Seconds for which it has been out of an existing quorum."""
+
+
+@dataclass(frozen=True)
+class ModuleState:
+    """The desired state of the mgr module, as digests."""
+
+    code: str = ""
+    link: str = ""
+    """Address, certificate and token; empty while Calamari does not listen."""
+    why: str = ""
+    """Why it does not listen."""
+
+
+@dataclass(frozen=True)
+class AppliedSpec:
+    """A stored service with its parsed spec."""
+
+    service: DesiredService
+    spec: ServiceSpec
+
+    @property
+    def name(self) -> str:
+        return self.service.name
+
+    @property
+    def is_managed(self) -> bool:
+        """Whether its daemons are deployed automatically."""
+        return not self.spec.unmanaged and not self.service.deleting
+
+
+@dataclass(frozen=True)
+class ClusterSnapshot:
+    fsid: str
+    name: str
+    cluster: DesiredCluster
+    hosts: Mapping[str, HostState]
+    services: Sequence[AppliedSpec] = ()
+    removals: Sequence[OsdRemoval] = ()
+    mons: Sequence[MonState] = ()
+    osd_map: OsdMap | None = None
+    mds_map: MdsMap | None = None
+    health: Health | None = None
+    peers: Mapping[str, str] = field(default_factory=dict)
+    """fsid of a cluster that this one mirrors, to a minion that can give access to it."""
+    current: bool = False
+    """A monitor's host confirms the maps. Otherwise nothing may be removed."""
+    version: str | None = None
+    """The oldest among the monitors: a new daemon must not be newer."""
+    safe: Mapping[int, SafeToDestroyRow] = field(default_factory=dict)
+    """The `safe-to-destroy` results of OSDs that are being removed."""
+    not_ok_to_stop: Mapping[str, str] = field(default_factory=dict)
+    """Daemon name to why Ceph says it may not stop; an empty string means it may."""
+    module: ModuleState = ModuleState()
+    failures: Mapping[str, str] = field(default_factory=dict)
+    """Step key to its error, while it is in backoff."""
+    in_progress: Mapping[str, str] = field(default_factory=dict)
+    """Step key to the host on which it runs."""
+    done: frozenset[str] = frozenset()
+    """Steps that succeeded since cthulhu's start; only for effects that no report shows."""
+
+    @property
+    def in_maintenance(self) -> frozenset[str]:
+        """Hosts in maintenance: their daemons do not count, though some may still run."""
+        return frozenset(name for name, host in self.hosts.items() if host.desired.maintenance)
+
+    def daemon(self, host: str, name: str) -> DaemonReport | None:
+        there = self.hosts[host].daemons(self.fsid) if host in self.hosts else ()
+        return next((daemon for daemon in there if daemon.name == name), None)
+
+    def osd(self, osd_id: int) -> Osd | None:
+        return self.osd_map.osd_by_id.get(osd_id) if self.osd_map else None
+
+    def all_daemons(self) -> list[tuple[HostState, DaemonReport]]:
+        return [(host, each) for host in self.hosts.values() for each in host.daemons(self.fsid)]
+
+    def has_step(self, *prefixes: str) -> bool:
+        """Whether a step whose key has one of these prefixes is in progress."""
+        return any(key.startswith(prefixes) for key in self.in_progress)
+
+    def service(self, name: str) -> AppliedSpec | None:
+        return next((applied for applied in self.services if applied.name == name), None)
+
+    def daemons(self, service: str | None) -> Sequence[tuple[HostState, DaemonReport]]:
+        """All monitors and managers belong to `mon` and `mgr`, whoever deployed them."""
+        return self._by_service.get(service, ())
+
+    def _is_dismissed(self, daemon: DaemonReport) -> bool:
+        replaced = daemon.type == "mon" and SUCCESSOR + daemon.id in self.cluster.annotations
+        return replaced and bool(self.mons) and all(mon.name != daemon.id for mon in self.mons)
+
+    @cached_property
+    def _by_service(self) -> dict[str | None, list[tuple[HostState, DaemonReport]]]:
+        found: dict[str | None, list[tuple[HostState, DaemonReport]]] = {}
+        for host in self.hosts.values():
+            for daemon in host.daemons(self.fsid):
+                service = DISMISSED if self._is_dismissed(daemon) else service_of(daemon)
+                found.setdefault(service, []).append((host, daemon))
+        return found
+
+
+def service_of(daemon: DaemonReport) -> str | None:
+    return daemon.type if daemon.type in ("mon", "mgr") else daemon.service

@@ -1,0 +1,82 @@
+"""Removes hosts: revokes their cephx keys, and purges the daemons of a dead one."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ...osds.commands import plan_removal
+from ..snapshot import ClusterSnapshot, HostState
+from .monitors import gone
+from .step import Finding, Finished, Wait, by_monitors, on_host
+
+
+def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
+    for host in snapshot.hosts.values():
+        if host.desired.deleting:
+            yield from _leave(snapshot, host)
+
+
+def _leave(snapshot: ClusterSnapshot, host: HostState) -> Iterator[Finding]:
+    if not snapshot.current:
+        yield Wait(host.name, "No monitor is in contact")
+        return
+    if host.online and host.report and snapshot.fsid in host.report.clusters:
+        headline = f"Removing {host.name} from {snapshot.name}"
+        yield on_host(snapshot, host, "leave", {}, headline, key=f"leave {host.name}")
+        return
+    if first := next(_left_behind(snapshot, host), None):
+        yield first
+        return
+    revoke = f"revoke {host.name} {host.desired.added_at.timestamp()}"
+    able = [
+        each
+        for each in snapshot.hosts.values()
+        if each is not host and each.has_access(snapshot.fsid)
+    ]
+    other = next((each for each in able if each.online), None)
+    if revoke in snapshot.done or not able:
+        yield Finished(host.desired)
+    elif other is None:
+        yield Wait(host.name, f"No online host can revoke the cephx key of {host.name}")
+    else:
+        headline = f"Revoking the cephx key of {host.name}"
+        yield on_host(
+            snapshot,
+            other,
+            "revoke_access",
+            {"host": host.name},
+            headline,
+            key=revoke,
+            about=host.name,
+            resource="host",
+        )
+
+
+def _left_behind(snapshot: ClusterSnapshot, host: HostState) -> Iterator[Finding]:
+    for mon in snapshot.mons:
+        if mon.host == host.name:
+            in_quorum = sum(other.in_quorum for other in snapshot.mons if other is not mon)
+            if in_quorum * 2 <= len(snapshot.mons) - 1:
+                yield Wait(
+                    host.name,
+                    f"mon.{mon.name} stays in the monmap: the others would have no quorum",
+                )
+            else:
+                yield gone(snapshot, mon.name)
+    if snapshot.osd_map is None:
+        return
+    for osd_id in osds_on(snapshot, host.name):
+        osd = snapshot.osd_map.osd_by_id[osd_id]
+        if osd.up:
+            yield Wait(host.name, f"osd.{osd_id} is up")
+        else:
+            plan = plan_removal(osd, f"{snapshot.name}-osd.{osd_id}", "purge", force=True)
+            yield by_monitors(plan, key=f"purge osd.{osd_id}", about=f"osd.{osd_id}")
+
+
+def osds_on(snapshot: ClusterSnapshot, host: str) -> list[int]:
+    """The OSDs in the host's CRUSH bucket."""
+    nodes = snapshot.osd_map.tree.nodes if snapshot.osd_map else ()
+    return sorted(
+        child for node in nodes if node.name == host for child in node.children if child >= 0
+    )

@@ -1,0 +1,48 @@
+"""Who submitted a request, and with which API call (without secrets)."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Any
+from urllib.parse import quote
+
+import msgspec
+
+from ..redaction import redacted
+
+MAX_KEPT = 64 * 1024
+"""Maximum bytes of a stored body; a CRUSH map's text can be megabytes."""
+
+
+class RequestCall(msgspec.Struct):
+    """The API call that submitted a request, with secrets replaced by `(hidden)`."""
+
+    method: str
+    path: str
+    """Relative to `/api/v2/`"""
+    body: Any
+    """The JSON body; null if there was none or it was too large to store"""
+    complete: bool
+    """Nothing was omitted or redacted, so the call can be repeated"""
+
+
+@dataclass(frozen=True)
+class Caller:
+    """The origin of a change, for the journal. `fingerprint` is a digest of the API call."""
+
+    user: str = ""
+    remote: str = ""
+    idempotency_key: str | None = None
+    fingerprint: str = ""
+    call: RequestCall | None = None
+    dry_run: bool = False
+    """Change nothing, and return the commands that would run."""
+
+
+def call_of(method: str, parts: list[str], attributes: dict[str, Any]) -> RequestCall:
+    """`parts` are the segments of the path, `attributes` the body."""
+    path = "/".join(quote(part, safe="~:") for part in parts)
+    if len(msgspec.json.encode(attributes)) > MAX_KEPT:
+        return RequestCall(method, path, None, False)
+    shown = redacted(attributes)
+    return RequestCall(method, path, shown or None, shown == attributes)

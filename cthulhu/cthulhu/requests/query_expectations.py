@@ -1,0 +1,76 @@
+"""Expectations that no map shows, and that are checked by querying the mons."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import Any
+
+import msgspec
+
+from ..cluster.queries import Command
+
+
+class DeviceClassExists(msgspec.Struct, frozen=True, tag="device_class_exists"):
+    """Whether a device class exists. The OSD map shows only classes that are in use."""
+
+    name: str
+    exists: bool
+
+    @property
+    def query(self) -> Command:
+        return ("osd crush class ls", {})
+
+    def holds(self, answer: Any) -> bool:
+        return (self.name in answer) == self.exists
+
+
+class OptionIs(msgspec.Struct, frozen=True, tag="option"):
+    """The configuration database has this value for `name` of `who` (`osd.3`); None: unset."""
+
+    who: str
+    name: str
+    value: str | None
+
+    @property
+    def query(self) -> Command:
+        return ("config dump", {})
+
+    def holds(self, answer: Any) -> bool:
+        held = {
+            str(row.get("value"))
+            for row in answer
+            if (row.get("section"), row.get("name"), row.get("mask") or "")
+            == (self.who, self.name, "")
+        }
+        return held == (set() if self.value is None else {self.value})
+
+
+class ModuleIs(msgspec.Struct, frozen=True, tag="mgr_module"):
+    """Whether the mgr map lists the module as enabled."""
+
+    name: str
+    enabled: bool
+
+    @property
+    def query(self) -> Command:
+        return ("mgr dump", {})
+
+    def holds(self, answer: Any) -> bool:
+        return (self.name in answer.get("modules", [])) == self.enabled
+
+
+QueryExpectation = DeviceClassExists | OptionIs | ModuleIs
+
+
+def all_confirmed(
+    asked: Sequence[QueryExpectation], ask: Callable[[list[Command]], list[Any]]
+) -> bool:
+    """Whether all hold, running each distinct query once. Raises what `ask` raises."""
+    queries: list[Command] = []
+    for expectation in asked:
+        if expectation.query not in queries:
+            queries.append(expectation.query)
+    if not queries:
+        return True
+    answers = ask(queries)
+    return all(each.holds(answers[queries.index(each.query)]) for each in asked)

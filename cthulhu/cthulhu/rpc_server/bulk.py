@@ -1,0 +1,97 @@
+"""Bulk calls: one verb on several objects, each with its own outcome."""
+
+from __future__ import annotations
+
+import hashlib
+from collections import Counter
+from collections.abc import Callable
+from dataclasses import replace
+from functools import partial
+from typing import Any
+
+import msgspec
+
+from ..errors import Invalid
+from ..resource import Caller
+from ..wire import MAX_BULK, BulkCall, BulkResult, BulkSummary
+from ..yielding import Yielder
+from .cluster_calls import Answer, problem_of
+
+MAX_KEY = 255
+
+Write = Callable[[str, dict[str, Any], Caller], Answer]
+"""The verb on one object: its id, its attributes and the caller."""
+
+
+def parse_bulk(body: bytes) -> BulkCall:
+    """Raises Invalid."""
+    try:
+        call = msgspec.json.decode(body, type=BulkCall)
+    except (msgspec.DecodeError, RecursionError) as error:
+        raise Invalid(f"The body is not a bulk call: {error}") from error
+    if b"\\u0000" in body:
+        raise Invalid("Strings must not contain the character NUL")
+    if len(call.objects) > MAX_BULK:
+        raise Invalid(f"At most {MAX_BULK} objects can be given at once")
+    seen: set[str] = set()
+    for index, each in enumerate(call.objects):
+        identifier = each.get("id")
+        if isinstance(identifier, bool) or not isinstance(identifier, int | str):
+            raise Invalid("Must be a number or a string", field=f"{index}.id")
+        if str(identifier) in seen:
+            raise Invalid("Duplicate id", field=f"{index}.id")
+        seen.add(str(identifier))
+    return call
+
+
+def run_bulk(call: BulkCall, path: str, caller: Caller, write: Write) -> Answer:
+    """One object after another; a failure does not stop the rest."""
+    results = []
+    pause = Yielder()
+    for each in call.objects:
+        identifier = each["id"]
+        attributes = {name: value for name, value in each.items() if name != "id"}
+        own_caller = _caller_for(caller, f"{call.verb} {path}/{identifier}", identifier, attributes)
+        results.append(_result(identifier, partial(write, str(identifier), attributes, own_caller)))
+        pause()
+    kinds = Counter(_kind(result.status) for result in results)
+    summary = BulkSummary(
+        count=len(results),
+        accepted=kinds["accepted"],
+        unchanged=kinds["unchanged"],
+        failed=kinds["failed"],
+        results=results,
+    )
+    return Answer.of(summary, 202)
+
+
+def _result(identifier: int | str, write: Callable[[], Answer]) -> BulkResult:
+    try:
+        reply = write()
+    except Exception as error:  # the outcomes of the other objects must still be returned
+        problem = problem_of(error, f"Bulk, {identifier}")
+        return BulkResult(id=identifier, status=problem.status, error=problem)
+    request_id: str | msgspec.UnsetType = msgspec.UNSET
+    if reply.status == 202 and isinstance(reply.body, bytes):
+        request_id = msgspec.json.decode(reply.body)["request_id"]
+    return BulkResult(id=identifier, status=reply.status, request_id=request_id)
+
+
+def _kind(status: int) -> str:
+    if status == 304:
+        return "unchanged"
+    return "accepted" if status < 300 else "failed"
+
+
+def _caller_for(
+    caller: Caller, call: str, identifier: int | str, attributes: dict[str, Any]
+) -> Caller:
+    """Derives an Idempotency-Key per object, so that a repeated bulk call does nothing twice."""
+    if caller.idempotency_key is None:
+        return caller
+    key = f"{caller.idempotency_key}#{identifier}"
+    if len(key) > MAX_KEY:
+        key = hashlib.sha256(key.encode()).hexdigest()
+    body = msgspec.json.encode(attributes, order="sorted")
+    digest = hashlib.sha256(call.encode() + b"\n" + body).hexdigest()
+    return replace(caller, idempotency_key=key, fingerprint=digest)

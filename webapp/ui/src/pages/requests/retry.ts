@@ -1,0 +1,45 @@
+import type { TFunction } from "i18next";
+import { type Action, send } from "@/api/action";
+import type { Data } from "@/api/read";
+import { openSheet } from "@/components/sheets";
+
+export type RequestDetail = Data<"/api/v2/request/{id}">;
+
+/** Destructive or irreversible calls need the same confirmation as the first time. */
+const ENDINGS = /\/command\/(lost|destroy|purge)$/;
+
+/** The API call that created a request, to repeat it; null if it is unknown. */
+export function originalCall({ id, call }: Pick<RequestDetail, "id" | "call">): Action | null {
+  if (!call) return null;
+  const path = `/api/v2/${call.path}`;
+  const body = (call.body as unknown) ?? undefined;
+  // A new idempotency key: resending after a lost response still creates only one request.
+  const key = `${id}-again-${Date.now()}`;
+  return {
+    method: call.method as Action["method"],
+    path,
+    body,
+    run: () => send(call.method.toLowerCase(), path, body, key),
+  };
+}
+
+export function canRetry({ phase, call }: Pick<RequestDetail, "phase" | "call">): boolean {
+  return (phase === "failed" || phase === "cancelled") && call?.complete === true;
+}
+
+export function confirmRetry(row: RequestDetail, t: TFunction<"requests">): void {
+  const action = originalCall(row);
+  if (!action) return;
+  const hard = action.method === "DELETE" || ENDINGS.test(action.path);
+  openSheet({
+    actions: [action],
+    title: t("retry.title"),
+    text: t("retry.text", { headline: row.headline }),
+    facts: row.error_message ? [{ label: t("error"), value: row.error_message }] : [],
+    button: t("retry.button"),
+    headline: row.headline,
+    danger: hard,
+    typed: hard ? (row.object_id ?? undefined) : undefined,
+    always: hard,
+  });
+}
