@@ -8,6 +8,7 @@ import typing
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import cache
+from operator import attrgetter
 from typing import Any
 
 import msgspec
@@ -15,7 +16,7 @@ import msgspec
 from .words import Path
 
 SCALARS = ("bool", "int", "float", "str")
-MAX_REMEMBERED = 500
+MAX_CACHED = 500
 
 
 @dataclass(frozen=True)
@@ -33,14 +34,14 @@ class FieldType:
 
 
 class UnknownField(Exception):
-    """The rows have no such field; the text names it."""
+    """The rows have no such field; the message is its path."""
 
 
 def field_of(row_type: type, path: Path) -> FieldType:
     """Raises UnknownField."""
     found = _fields(row_type).get(path)
     if found is None:
-        if len(_fields(row_type)) > MAX_REMEMBERED:
+        if len(_fields(row_type)) > MAX_CACHED:
             _fields(row_type).clear()
         found = _fields(row_type)[path] = _field_of(row_type, path)
     return found
@@ -48,7 +49,7 @@ def field_of(row_type: type, path: Path) -> FieldType:
 
 @cache
 def _fields(row_type: type) -> dict[Path, FieldType]:
-    """Paths that were asked for before; those into dicts are the caller's choice, so no @cache."""
+    """Cache of resolved paths. Clients choose the paths into dicts, so it must be bounded."""
     return {}
 
 
@@ -57,7 +58,7 @@ def _field_of(row_type: type, path: Path) -> FieldType:
     many = nullable = False
     steps: list[Callable[[Any], Any]] = []
     for number, name in enumerate(path):
-        annotation, several, null = _bare(annotation)
+        annotation, several, null = _unwrap(annotation)
         if several:
             many = True
             steps.append(_each)
@@ -76,7 +77,7 @@ def _field_of(row_type: type, path: Path) -> FieldType:
             annotation = Any
         else:
             raise UnknownField(".".join(path[: number + 1]))
-    annotation, several, null = _bare(annotation)
+    annotation, several, null = _unwrap(annotation)
     if several:
         many = True
         steps.append(_each)
@@ -87,7 +88,7 @@ def _is_struct(annotation: Any) -> bool:
     return isinstance(annotation, type) and issubclass(annotation, msgspec.Struct)
 
 
-def _bare(annotation: Any) -> tuple[Any, bool, bool]:
+def _unwrap(annotation: Any) -> tuple[Any, bool, bool]:
     """The type without `| None` and without the list around it: (type, was a list, had None)."""
     nullable = False
     origin = typing.get_origin(annotation)
@@ -135,7 +136,7 @@ def _item(name: str) -> Callable[[Any], Any]:
 
 
 def _each(value: Any) -> Any:
-    raise AssertionError("stands for the elements of a list in a chain of steps")
+    raise AssertionError("a marker for the elements of a list in a chain of steps")
 
 
 def _chain(steps: list[Callable[[Any], Any]], many: bool) -> Callable[[Any], Any]:
@@ -164,18 +165,29 @@ def _chain(steps: list[Callable[[Any], Any]], many: bool) -> Callable[[Any], Any
     return get_all
 
 
-def project(value: Any, tree: dict[str, Any]) -> Any:
-    """`value` with only the fields of the tree, in its order; an empty tree is the whole."""
-    if not tree or value is None:
+def project(rows: Sequence[Any], tree: dict[str, Any]) -> list[Any]:
+    """The rows with only the fields of the tree, in its order."""
+    kinds = set(map(type, rows))
+    if len(kinds) != 1 or not _is_struct(kind := kinds.pop()):
+        return [_project(row, tree) for row in rows]
+    # Column by column is several times faster than row by row.
+    projected: list[dict[str, Any]] = [{} for _ in rows]
+    for name, inner in tree.items():
+        values = map(attrgetter(_encoded_names(kind)[name]), rows)
+        for row, value in zip(projected, values, strict=True):
+            row[name] = _project(value, inner) if inner else value
+    return projected
+
+
+def _project(value: Any, tree: dict[str, Any]) -> Any:
+    """An empty tree selects the whole value."""
+    if not tree:
         return value
     if isinstance(value, list | tuple):
-        return [project(each, tree) for each in value]
+        return project(value, tree)
     if isinstance(value, dict):
-        return {name: project(value.get(name), inner) for name, inner in tree.items()}
-    if not isinstance(value, msgspec.Struct):
-        return None
-    names = _encoded_names(type(value))
-    return {name: project(getattr(value, names[name]), inner) for name, inner in tree.items()}
+        return {name: _project(value.get(name), inner) for name, inner in tree.items()}
+    return project([value], tree)[0] if isinstance(value, msgspec.Struct) else None
 
 
 @cache

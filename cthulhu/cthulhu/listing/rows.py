@@ -1,33 +1,38 @@
-"""Carries out a Listing on rows that are in memory, without holding up other greenlets."""
+"""Applies a Listing to rows in memory, without blocking other greenlets."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+import operator
+from collections.abc import Callable, Iterator, Sequence
+from functools import partial
+from itertools import islice
 from typing import Any, Protocol, runtime_checkable
 
 from ..errors import Invalid
-from ..yielding import BIG, yield_now, yielding
+from ..yielding import BIG, Yielder, yield_now, yielding
 from .row_types import FieldType, UnknownField, field_of, project, tree_of
 from .words import Cursor, Filter, Listing, Order, Path, finite, integer
 
 MAX_ORDERS = 4
+CHUNK = 100
+COMPARISONS = {"lt": operator.lt, "lte": operator.le, "gt": operator.gt, "gte": operator.ge}
 
 Orders = dict[str, Sequence[Any]]
-"""Rows that do not change any more, in the orders that were asked for last."""
+"""Cache of immutable rows in the most recently requested sort orders."""
 Predicate = Callable[[Any], bool]
 
 
 @runtime_checkable
 class Placed(Protocol):
-    """Rows that are fetched when they are read, and know where one is without fetching any."""
+    """Lazily fetched rows that can tell a row's position without fetching."""
 
     def place_of(self, identifier: Any) -> int:
-        """Number of rows before the one with this id. Raises TypeError for what is no id."""
+        """Number of rows before the one with this id. Raises TypeError for an invalid id."""
         ...
 
 
 class InMemory(Protocol):
-    """Rows that were fetched, all of them, and the orders in which they were asked for."""
+    """All rows, fetched, and their cached sort orders."""
 
     @property
     def rows(self) -> Sequence[Any]: ...
@@ -37,7 +42,7 @@ class InMemory(Protocol):
 
 @runtime_checkable
 class Scanned(Protocol):
-    """Rows that are fetched when they are read, and may be kept for those who need all of them."""
+    """Lazily fetched rows that can also be fetched whole and cached."""
 
     def scan(self) -> InMemory: ...
 
@@ -52,7 +57,7 @@ def query_rows(
     """A list, or `{"count", "results"}` for a page, with `next` and `previous` for a cursor's.
 
     `row_type` is the Struct of the rows; None, or no rows: nothing is known about their fields.
-    Raises Invalid for fields that the rows have not, and for values of another type.
+    Raises Invalid for unknown fields and for values of the wrong type.
     """
     if row_type is None and rows:
         row_type = type(rows[0])
@@ -62,8 +67,8 @@ def query_rows(
     _check_fields(listing, row_type)
     if listing.sort or listing.limit is not None:
         rows = _ordered(listing, rows, id_of, row_type, orders)
-    if predicates:
-        rows = [row for row in yielding(rows) if all(test(row) for test in predicates)]
+    for predicate in predicates:
+        rows = [row for chunk in _chunks(rows) for row in filter(predicate, chunk)]
     if listing.limit is not None:
         page = _around_cursor(listing, rows, id_of, row_type)
     elif listing.page is not None:
@@ -78,12 +83,20 @@ def query_rows(
 
 
 def chosen(listing: Listing, rows: Sequence[Any]) -> Any:
-    """The rows with the fields that the listing names. Raises Invalid for one that is none."""
+    """The rows with only the listing's fields. Raises Invalid for an unknown field."""
     if not listing.fields or not rows:
         return rows
     _check_fields(listing, type(rows[0]))
     tree = tree_of(listing.fields)
-    return [project(row, tree) for row in yielding(rows)]
+    return [row for chunk in _chunks(rows) for row in project(chunk, tree)]
+
+
+def _chunks(rows: Sequence[Any]) -> Iterator[list[Any]]:
+    """Yields to other greenlets between chunks, which costs less than a generator step per row."""
+    pause, rest = Yielder(), iter(rows)
+    while chunk := list(islice(rest, CHUNK)):
+        yield chunk
+        pause()
 
 
 def _check_fields(listing: Listing, row_type: type | None) -> None:
@@ -92,11 +105,11 @@ def _check_fields(listing: Listing, row_type: type | None) -> None:
             _field(row_type, path, "fields")
 
 
-def _field(row_type: type, path: Path, word: str) -> FieldType:
+def _field(row_type: type, path: Path, parameter: str) -> FieldType:
     try:
         return field_of(row_type, path)
     except UnknownField as error:
-        raise Invalid(f"There is no field {error}", field=word) from None
+        raise Invalid(f"There is no field {error}", field=parameter) from None
 
 
 # Filtering
@@ -118,22 +131,25 @@ def _test(condition: Filter, field: FieldType) -> Predicate:
         raise Invalid(
             f"{'.'.join(condition.path)} is an object: name one of its fields", field=condition.name
         )
-    wanted = [_value(text, condition.name, field) for text in condition.values]
-    first = wanted[0] if wanted else None
+    operands = [_value(text, condition.name, field) for text in condition.values]
+    first = operands[0] if operands else None
+    same = _same if field.kind == "any" else operator.eq
     match condition.operator:
         case "eq":
-            return lambda value: _same(value, first)
+            return partial(same, first)
         case "ne":
-            return lambda value: not _same(value, first)
+            return lambda value: not same(first, value)
+        case "in" if field.kind != "any":
+            return operands.__contains__
         case "in":
-            return lambda value: any(_same(value, each) for each in wanted)
+            return lambda value: any(_same(each, value) for each in operands)
         case "contains" | "startswith":
             return _text_test(condition, field)
     if first is None or field.kind == "bool":
         raise Invalid(
             f"{'.'.join(condition.path)} cannot be compared with lt or gt", field=condition.name
         )
-    return _order_test(condition.operator, first)
+    return _order_test(COMPARISONS[condition.operator], first)
 
 
 def _text_test(condition: Filter, field: FieldType) -> Predicate:
@@ -145,47 +161,40 @@ def _text_test(condition: Filter, field: FieldType) -> Predicate:
     return lambda value: isinstance(value, str) and part in value.casefold()
 
 
-def _order_test(operator: str, limit: Any) -> Predicate:
-    compare: Callable[[Any, Any], bool] = {
-        "lt": lambda a, b: a < b,
-        "lte": lambda a, b: a <= b,
-        "gt": lambda a, b: a > b,
-        "gte": lambda a, b: a >= b,
-    }[operator]
-
+def _order_test(compare: Callable[[Any, Any], bool], limit: Any) -> Predicate:
     def test(value: Any) -> bool:
-        other = _like(value, limit)
+        other = _coerce(value, limit)
         return value is not None and other is not None and compare(value, other)
 
     return test
 
 
 class _Unparsed(str):
-    """What a value of no fixed type is compared with: taken as whatever the value is."""
+    """An operand for an untyped field: it is converted to the type of each value."""
 
 
-def _like(value: Any, wanted: Any) -> Any:
-    """`wanted` as the type of `value`; None when it cannot be that."""
-    if not isinstance(wanted, _Unparsed):
-        return wanted
+def _coerce(value: Any, operand: Any) -> Any:
+    """`operand` as the type of `value`; None if it does not convert."""
+    if not isinstance(operand, _Unparsed):
+        return operand
     if isinstance(value, bool):
-        return {"true": True, "false": False}.get(wanted.lower())
+        return {"true": True, "false": False}.get(operand.lower())
     if isinstance(value, int | float):
         try:
-            return float(wanted)
+            return float(operand)
         except ValueError:
             return None
-    return str(wanted) if isinstance(value, str) else None
+    return str(operand) if isinstance(value, str) else None
 
 
-def _same(value: Any, wanted: Any) -> bool:
-    if value is None or wanted is None:
-        return value is wanted
-    return bool(value == _like(value, wanted))
+def _same(operand: Any, value: Any) -> bool:
+    if value is None or operand is None:
+        return value is operand
+    return bool(value == _coerce(value, operand))
 
 
 def _value(text: str, name: str, field: FieldType) -> Any:
-    """The text as the field's type; `null` is None where the field can be that."""
+    """The text as the field's type; `null` is None for a nullable field."""
     if text == "null" and field.nullable:
         return None
     match field.kind:
@@ -241,7 +250,7 @@ def _sort_key(order: Order, row_type: type | None) -> Callable[[Any], Any]:
 def _sorted(rows: Sequence[Any], key: Callable[[Any], Any], descending: bool) -> list[Any]:
     """Stable. The keys are bare values, which the interpreter compares fastest."""
     if not isinstance(rows, list):
-        rows = list(yielding(rows))  # one that fetches its rows finds them slowly one by one
+        rows = list(yielding(rows))  # indexing lazily fetched rows is slow
     keys = [key(row) for row in yielding(rows)]
     there = [number for number, value in enumerate(keys) if value is not None]
     try:
@@ -267,7 +276,7 @@ def _around_cursor(
 
     start, end = 0, listing.limit
     if listing.cursor is not None:
-        place = _place(listing.cursor, rows, key_of, listing.sort)
+        place = _position(listing.cursor, rows, key_of, listing.sort)
         start, end = place, place + listing.limit
         if listing.cursor.backwards:
             start, end = max(0, place - listing.limit), place
@@ -281,13 +290,13 @@ def _around_cursor(
     return {"count": len(rows), "next": after, "previous": before, "results": page}
 
 
-def _place(
+def _position(
     cursor: Cursor,
     rows: Sequence[Any],
     key_of: Callable[[Any], tuple[Any, ...]],
     sort: Sequence[Order],
 ) -> int:
-    """Number of rows that come before the place; the row of the key itself need not exist."""
+    """Number of rows that come before the cursor; the row of the key itself need not exist."""
     if len(cursor.key) != len(sort) + 1:
         raise Invalid("cursor is not valid for this list", field="cursor")
     low, high = 0, len(rows)
