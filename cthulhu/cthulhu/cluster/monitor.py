@@ -93,6 +93,8 @@ class ClusterMonitor:
         """Held while a map of this type is processed incrementally, so that none overtakes it."""
         self._delta_lock = Semaphore()
         """Held while a delta is applied: the next one may build on it."""
+        self._pending_deltas: set[tuple[SyncType, Version]] = set()
+        """Versions that arrived as a delta and are not applied yet: not to be fetched whole."""
         self._next: dict[SyncType, tuple[str, dict[str, Any], float]] = {}
         """The last map that arrived with an event during processing: minion, map and time."""
         self._changed = Event()
@@ -173,6 +175,7 @@ class ClusterMonitor:
                 if self.sync_objects.is_newer(kind, version):
                     self._behind.setdefault(kind, before)
                     if sync_type in changes:
+                        self._pending_deltas.add((kind, changes[sync_type]["version"]))
                         gevent.spawn(self._apply_delta, minion_id, kind, changes[sync_type])
                     elif leader_pushes:
                         gevent.spawn_later(
@@ -204,9 +207,12 @@ class ClusterMonitor:
 
     def _apply_delta(self, minion_id: str, sync_type: SyncType, change: dict[str, Any]) -> None:
         """Apply a delta; fetch the whole map if it has another base."""
-        with self._delta_lock:
-            if change.get("since") == self.sync_objects.version(sync_type):
-                self._apply_incrementally(minion_id, sync_type, change, time.time())
+        try:
+            with self._delta_lock:
+                if change.get("since") == self.sync_objects.version(sync_type):
+                    self._apply_incrementally(minion_id, sync_type, change, time.time())
+        finally:
+            self._pending_deltas.discard((sync_type, change["version"]))
         self.ensure_version(sync_type, change["version"], minion_id)
 
     def _is_overtaken(self, sync_type: str, current_at: float) -> bool:
@@ -223,6 +229,8 @@ class ClusterMonitor:
     ) -> None:
         """Fetch this version unless we hold it, with one fetch of a type at a time."""
         if not self.sync_objects.is_newer(sync_type, version):
+            return
+        if (sync_type, version) in self._pending_deltas:
             return
         if self._fetcher.is_in_flight(sync_type):
             self._announced[sync_type] = version, minion_id

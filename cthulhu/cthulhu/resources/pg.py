@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 import logging
 import re
 from collections.abc import Callable, Iterable, Sequence
@@ -118,7 +119,7 @@ class PgResource(FetchedResource):
         filters = _filters(view, query)
         rows: Sequence[PgRow] = listed
         if filters:
-            rows = listed.filtered(lambda brief: all(test(brief) for test in filters))
+            rows = listed.filtered(functools.reduce(_both, filters))
         return Fetched(rows, lambda: (listed.when, listed.unconfirmed), row_type)
 
     def fetch_one(self, view: ClusterView, identifier: str) -> Fetched:
@@ -206,7 +207,8 @@ def _filters(view: ClusterView, query: Query) -> list[Filter]:
         filters.append(lambda brief: osd in brief.acting or osd in brief.up)
     if "state" in query:
         name = query["state"][-1]
-        filters.append(lambda brief: _is_in_state(brief, name))
+        matches = functools.cache(lambda state: state == name or name in state.split("+"))
+        filters.append(lambda brief: matches(brief.state))
     if "stuck" in query:
         stuck = _stuck(view)
         expected = query["stuck"][-1].lower() == "true"
@@ -220,8 +222,8 @@ def _stuck(view: ClusterView) -> frozenset[str]:
     return frozenset(_STUCK_PGID.findall(answer)) if isinstance(answer, str) else frozenset()
 
 
-def _is_in_state(brief: PgBrief, name: str) -> bool:
-    return brief.state == name or name in brief.state.split("+")
+def _both(first: Filter, second: Filter) -> Filter:
+    return lambda brief: first(brief) and second(brief)
 
 
 RESOURCE = PgResource()

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import base64
+import ctypes
 import errno
 import functools
 import json
 import re
 import subprocess
 import tempfile
+import threading
 from collections.abc import Callable, Mapping
 from types import TracebackType
 from typing import TYPE_CHECKING, Any
@@ -190,6 +192,7 @@ class RadosClient(MonClient):
         It runs in a thread of librados: it must return at once. Level `debug` carries a line
         for each OSD map epoch, each PG report and each command.
         """
+        thread = threading.local()
 
         def receive(
             _arg: Any,
@@ -203,6 +206,10 @@ class RadosClient(MonClient):
             level: bytes,
             message: bytes,
         ) -> None:
+            if not hasattr(thread, "kept"):
+                # Never released, so that librados' thread keeps its Python thread state: creating
+                # and freeing one is most of a line's cost. It leaks one per connection.
+                thread.kept = ctypes.pythonapi.PyGILState_Ensure()
             on_line(
                 LogLine(
                     # To the microsecond, as the monitors print it.

@@ -16,6 +16,9 @@ LARGEST_OBJECT = 256 * 1024
 PG_SUMMARY_PAUSE = 0.3  # least seconds between two placement group dumps
 PG_SUMMARY_SHARE = 20  # ... and this many times what one costs
 PG_SUMMARY_AGE = 30.0  # a dump this old is refreshed at the next keepalive
+PG_CREATION = 5.0
+"""Seconds after a new OSD map in which the mgr is polled for PGs that are being created: the
+monitors' `status` shows them only after its next report."""
 CONFIG_AGE = 60.0
 CONFIG_SETTLES = 8.0
 """Seconds after a change in which each poll fetches the config; longer than a keepalive period."""
@@ -53,6 +56,7 @@ class Reporter:
         self._pg_key: Any = None
         self._pg_at = 0.0
         self._pg_earliest = 0.0
+        self._poll_pgs_until = 0.0
         self._config_at = 0.0
         self._config_changed_at: float | None = None
         self._too_many_osds: int | None = None
@@ -174,6 +178,8 @@ class Reporter:
         states = [(row["state_name"], row["count"]) for row in placement.get("pgs_by_state") or []]
         key = (sorted(states), placement.get("num_pools"), placement.get("num_pgs"))
         now = time.monotonic()
+        if osd_map_changed:
+            self._poll_pgs_until = now + PG_CREATION
         stale = keepalive and now - self._pg_at > PG_SUMMARY_AGE
         if key == self._pg_key and not osd_map_changed and not stale:
             return None
@@ -183,6 +189,9 @@ class Reporter:
             if fetched is not None:
                 self._pg_key, self._pg_at = key, now
                 self._pg_earliest = now + max(PG_SUMMARY_PAUSE, PG_SUMMARY_SHARE * (ended - now))
+                creating = b"unknown" in fetched.raw or b"creating" in fetched.raw
+                if creating and self._pg_earliest < self._poll_pgs_until:
+                    self._pg_key, self.due = None, self._pg_earliest
                 return fetched
             # Retry just after the next keepalive, so that the wait does not make the cluster stale
             self._pg_earliest = ended + self._settings.pulse_period + 1

@@ -58,6 +58,8 @@ def tell(world: World, tmp_path: Any) -> tuple[Agent, Callable[..., list[int]]]:
         for change in changes:
             payload = {"versions": {"osd_map": change["version"]}, "changes": {"osd_map": change}}
             monitor.on_heartbeat("node0", {"period": 5, "leader": True, **payload})
+            # The next heartbeat names the same version before the delta is applied: no fetch.
+            monitor.on_heartbeat("node0", {"leader": True, "versions": payload["versions"]})
         with gevent.Timeout(10):
             while monitor.sync_objects.version(SyncType.OSD_MAP) != agents.newest.version:
                 gevent.sleep(0.01)
