@@ -14,8 +14,8 @@ from rest_framework import serializers
 from rest_framework.request import Request
 
 from cthulhu.errors import Invalid
+from cthulhu.listing.parameters import Listing, parse
 from cthulhu.listing.rows import query_rows
-from cthulhu.listing.words import Listing, parse
 from cthulhu.persistence.listing import Table, query_table
 
 from .faces import ResourceFace

@@ -8,9 +8,10 @@ from __future__ import annotations
 import re
 
 CAPTION = re.compile(
-    r"""(cluster/\{fsid\}/metrics(/top)?): ((graphs|measures)\[[^ ]+\]\.)?(title|help) is ['"][^'"]"""
+    r"cluster/\{fsid\}/(metrics(/top)?: (graphs|measures)?\[\S+\]\.(title|help)"
+    r"""|health_check: \[\w+\]\.(meaning|advice)) is ['"][^'"]"""
 )
-"""The caption of a built-in graph or measure may be reworded, but not emptied: programs use ids."""
+"""Built-in captions and explanations may be reworded, but not emptied: programs use ids and codes."""
 
 _NOT_STACKED = "Reads and writes are no parts of one whole: the upper line showed their sum."
 
@@ -41,3 +42,19 @@ CORRECTIONS |= {
     )
     for command in commands
 }
+
+_OUT_OF_CONTACT = (
+    "A daemon whose host does not report is not known to run; `ceph orch` never counted it."
+)
+CORRECTIONS |= {
+    f"cluster/{{fsid}}/service: [{name}].running is 0 and was 1": _OUT_OF_CONTACT
+    for name in ("mds.home", "mgr", "mon", "osd.all")
+}
+
+CORRECTIONS |= dict.fromkeys(
+    (
+        "cluster_spec: [lab].drift lacks 'The service osd.fast is not in the document'",
+        "request?page_size=100: results[8d69c521-6a68-4f66-8281-182d95556003].status is 'Waiting for salt-gateway: salt-gateway is not connected: [Errno 2] No such file or directory' and was 'Waiting for the salt gateway: The salt gateway is not connected: [Errno 2] No such file or directory'",
+    ),
+    "A sentence for people that is computed when it is read, and now uses the glossary's terms.",
+)

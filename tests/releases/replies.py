@@ -65,6 +65,7 @@ def lost(then: Any, now: Any, place: str = "") -> Iterator[str]:
             else:
                 yield f"{place}.{key} is gone; it was {value!r:.200}"
     elif isinstance(then, list) and isinstance(now, list):
+        then, now = _with_ids(then), _with_ids(now)
         name = _name_of(then)
         known = {str(row[name]): row for row in now if name in row} if name else {}
         for number, value in enumerate(then):
@@ -77,6 +78,13 @@ def lost(then: Any, now: Any, place: str = "") -> Iterator[str]:
                 yield f"{place} lacks {name} {value[name]} (row {number})"
     elif then != now or isinstance(then, bool) is not isinstance(now, bool):
         yield f"{place} is {now!r:.200} and was {then!r:.200}"
+
+
+def _with_ids(rows: list[Any]) -> list[Any]:
+    """A measure's name is unique only within its scope."""
+    if all(isinstance(row, dict) and row.keys() >= {"scope", "name", "unit"} for row in rows):
+        return [{"id": f"{row['scope']}.{row['name']}", **row} for row in rows]
+    return rows
 
 
 def _name_of(rows: list[Any]) -> str | None:

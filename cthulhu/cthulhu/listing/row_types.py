@@ -13,7 +13,7 @@ from typing import Any
 
 import msgspec
 
-from .words import Path
+from .parameters import Path
 
 SCALARS = ("bool", "int", "float", "str")
 MAX_CACHED = 500

@@ -10,8 +10,8 @@ from typing import Any, Protocol, runtime_checkable
 
 from ..errors import Invalid
 from ..yielding import BIG, Yielder, yield_now, yielding
+from .parameters import Cursor, Filter, Listing, Order, Path, finite, integer
 from .row_types import FieldType, UnknownField, field_of, project, tree_of
-from .words import Cursor, Filter, Listing, Order, Path, finite, integer
 
 MAX_ORDERS = 4
 CHUNK = 100

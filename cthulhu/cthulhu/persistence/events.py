@@ -10,7 +10,7 @@ from typing import Any
 from django.db.models import Count, F, Func, IntegerField, QuerySet
 
 from ..clock import now
-from ..listing.words import Listing
+from ..listing.parameters import Listing
 from .listing import Column, Page, Table, matching, query_table
 from .models import EventRecord
 from .storable import storable

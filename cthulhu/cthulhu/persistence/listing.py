@@ -11,8 +11,8 @@ from django.db.models import F, Q, QuerySet
 from django.db.models.expressions import OrderBy
 
 from ..errors import Invalid
+from ..listing.parameters import Cursor, Filter, Listing, finite, integer
 from ..listing.rows import chosen
-from ..listing.words import Cursor, Filter, Listing, finite, integer
 
 MAX_UNPAGED = 1000
 MAX_INTEGER = 2**63 - 1

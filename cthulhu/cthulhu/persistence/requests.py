@@ -8,7 +8,7 @@ from typing import Any
 from django.db import IntegrityError, transaction
 
 from ..clock import now
-from ..listing.words import Listing
+from ..listing.parameters import Listing
 from .listing import Column, Page, Table, query_table
 from .models import UserRequestRecord
 from .storable import storable

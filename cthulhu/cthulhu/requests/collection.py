@@ -19,7 +19,7 @@ from ..errors import Conflict, NotFound
 from ..events.eventer import Eventer, Severity
 from ..events.stream import Stream
 from ..hooks import Listeners
-from ..listing.words import Listing
+from ..listing.parameters import Listing
 from ..persistence import requests as journal
 from ..persistence.listing import Page
 from ..persistence.models import UserRequestRecord

@@ -6,7 +6,7 @@ from typing import Any
 
 from cthulhu.errors import NotFound
 from cthulhu.events.event import EventRow, row_of, severity_of
-from cthulhu.listing.words import between, parse
+from cthulhu.listing.parameters import between, parse
 from cthulhu.manager import Manager
 from cthulhu.persistence import events as table
 from cthulhu.resource import Query, ServiceResource

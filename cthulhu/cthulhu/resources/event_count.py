@@ -11,7 +11,7 @@ from cthulhu.clock import from_epoch, iso, now
 from cthulhu.errors import Invalid, NotFound
 from cthulhu.events.event import Severity, severity_of
 from cthulhu.formats import Time
-from cthulhu.listing.words import parse
+from cthulhu.listing.parameters import parse
 from cthulhu.manager import Manager
 from cthulhu.persistence import events as table
 from cthulhu.persistence.listing import moment

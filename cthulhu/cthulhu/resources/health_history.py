@@ -9,7 +9,7 @@ import msgspec
 from cthulhu.clock import iso
 from cthulhu.errors import NotFound
 from cthulhu.formats import Time
-from cthulhu.listing.words import between, parse
+from cthulhu.listing.parameters import between, parse
 from cthulhu.manager import Manager
 from cthulhu.persistence import health as table
 from cthulhu.persistence.models import HealthCheckRecord

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from cthulhu.errors import Invalid, NotFound
-from cthulhu.listing.words import between, parse
+from cthulhu.listing.parameters import between, parse
 from cthulhu.manager import Manager
 from cthulhu.requests.detail import RequestRow
 from cthulhu.requests.output import OutputRow

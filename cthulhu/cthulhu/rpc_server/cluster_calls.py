@@ -18,8 +18,8 @@ from ..cluster.monitor import ClusterMonitor
 from ..cluster.single_flight import SingleFlight
 from ..errors import CalamariError, DatabaseUnavailable, MethodNotAllowed, NotFound
 from ..listing.encoding import encode, etag_of
+from ..listing.parameters import parse
 from ..listing.rows import Orders, Scanned, query_rows
-from ..listing.words import parse
 from ..manager import Manager
 from ..requests.caller import call_of
 from ..requests.detail import command_lines

@@ -6,8 +6,8 @@ from dataclasses import replace
 from typing import Any
 
 from ..errors import MethodNotAllowed
+from ..listing.parameters import parse
 from ..listing.rows import query_rows
-from ..listing.words import parse
 from ..manager import Manager
 from ..requests.caller import call_of
 from ..resource import Caller, LastKnown, Query, Result, ServiceResource

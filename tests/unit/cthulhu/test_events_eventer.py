@@ -10,7 +10,7 @@ from django.db import DatabaseError, DataError, OperationalError
 from cthulhu.cluster.map_events import emit_contact
 from cthulhu.events import eventer as module
 from cthulhu.events.eventer import Severity
-from cthulhu.listing.words import parse
+from cthulhu.listing.parameters import parse
 from cthulhu.persistence import events as table
 
 from .world import FSID, World

@@ -10,8 +10,8 @@ import msgspec
 import pytest
 
 from cthulhu.errors import Invalid
+from cthulhu.listing.parameters import parse
 from cthulhu.listing.rows import Orders, query_rows
-from cthulhu.listing.words import parse
 
 
 class Agent(msgspec.Struct):

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from cthulhu.errors import Invalid
-from cthulhu.listing.words import Cursor
+from cthulhu.listing.parameters import Cursor
 from cthulhu.persistence import events as event_table
 from cthulhu.persistence.models import UserRequestRecord
 

@@ -13,8 +13,8 @@ from cthulhu.cluster import placement_groups
 from cthulhu.cluster.placement_groups import FIELDS, GroupList, PgBrief, PlacementGroups
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.errors import NoReply, NotFound, NotReady
+from cthulhu.listing.parameters import parse
 from cthulhu.listing.rows import query_rows
-from cthulhu.listing.words import parse
 
 from .maps_only import Maps
 from .world import FSID
