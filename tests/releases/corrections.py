@@ -8,8 +8,9 @@ from __future__ import annotations
 import re
 
 CAPTION = re.compile(
-    r"cluster/\{fsid\}/(metrics(/top)?: (graphs|measures)?\[\S+\]\.(title|help)"
-    r"""|health_check: \[\w+\]\.(meaning|advice)) is ['"][^'"]"""
+    r"(cluster/\{fsid\}/metrics(/top)?: (graphs|measures)?\[\S+\]\.(title|help)"
+    r"|cluster/\{fsid\}/health_check: \[\w+\]\.(meaning|advice)"
+    r"""|daemon_type: \S+\.options\[\w+\]\.help) is ['"][^'"]"""
 )
 """Built-in captions and explanations may be reworded, but not emptied: programs use ids and codes."""
 
@@ -51,10 +52,19 @@ CORRECTIONS |= {
     for name in ("mds.home", "mgr", "mon", "osd.all")
 }
 
+_NO_SOCKET = "[Errno 2] No such file or directory"
 CORRECTIONS |= dict.fromkeys(
     (
         "cluster_spec: [lab].drift lacks 'The service osd.fast is not in the document'",
-        "request?page_size=100: results[8d69c521-6a68-4f66-8281-182d95556003].status is 'Waiting for salt-gateway: salt-gateway is not connected: [Errno 2] No such file or directory' and was 'Waiting for the salt gateway: The salt gateway is not connected: [Errno 2] No such file or directory'",
+        *(
+            f"request?page_size=100: results[{request}].status is 'Waiting for salt-gateway:"
+            f" salt-gateway is not connected: {_NO_SOCKET}' and was 'Waiting for the salt gateway:"
+            f" The salt gateway is not connected: {_NO_SOCKET}'"
+            for request in (
+                "8d69c521-6a68-4f66-8281-182d95556003",
+                "788fdbcb-1e6c-48fb-b65c-f07e673a621f",
+            )
+        ),
     ),
     "A sentence for people that is computed when it is read, and now uses the glossary's terms.",
 )
