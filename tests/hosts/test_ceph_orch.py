@@ -132,7 +132,7 @@ def test_a_service_restarts_daemon_by_daemon_though_cthulhu_dies(orch: Grown, se
 
 
 @pytest.mark.long
-def test_a_host_rests(orch: Grown) -> None:
+def test_host_maintenance(orch: Grown) -> None:
     orch.wait_until_settled()
     # Its answer follows the statistics of placement groups, which lag behind the last restart
     orch.until(lambda: orch.hosts["n1"].run(*OK_TO_STOP, check=False).returncode == 0)

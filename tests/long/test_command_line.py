@@ -108,7 +108,7 @@ def test_a_daemon_is_stopped_and_started_and_goes_with_its_service(ctl):
     ctl.shows("daemon list", name, None)
 
 
-def test_a_host_rests(ctl):
+def test_host_maintenance(ctl):
     osd = next(word for word in ctl.rows("disk list")["n3"] if word.startswith("osd."))
     assert ctl("host enter-maintenance n3 --force").startswith("n3: ")
     ctl.shows("daemon list", osd, "stopped")

@@ -17,8 +17,8 @@ from pathlib import Path
 from cthulhu.config import Config
 from cthulhu.persistence.database import database_settings
 
+from .common import AddCommand
 from .errors import CommandError
-from .orchestrator import AddCommand
 from .server import cthulhu_runs, hand_over
 
 MARK = b"Calamari backup 1"

@@ -9,8 +9,8 @@ from typing import Any
 
 from cthulhu.config import Config
 
+from .common import POLL_INTERVAL, AddCommand, Calls, Run, commands_below, read_file, table
 from .errors import CommandError
-from .orchestrator import LOOK, AddCommand, Calls, Run, commands_below, read_file, table
 
 SPEC = "cluster_spec"
 
@@ -67,7 +67,7 @@ def _wait(calls: Calls, name: str, deadline: float) -> None:
                 it["reason"] for it in row["conditions"] if row["state"].endswith(it["type"])
             )
             raise CommandError(f"{row['state']}: {why}. Calamari keeps trying")
-        time.sleep(LOOK)
+        time.sleep(POLL_INTERVAL)
 
 
 def listed(options: argparse.Namespace, config: Config) -> None:

@@ -14,7 +14,7 @@ import argparse
 import os
 import shlex
 import sys
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from contextlib import ExitStack
 
 import msgspec
@@ -25,13 +25,12 @@ from cthulhu.errors import CalamariError
 from cthulhu.rpc.client import LostRemote, RpcClient, RpcError, Sender
 
 from . import backup, declared, mgr_module, orchestrator
+from .common import Run
 from .errors import CommandError
 from .failures import hidden, real_user, write_failure
 from .metrics import check, clean, configure, positive, resize, subtree, top, whole
 from .server import clear, initialize, status, tell_warnings
 from .users import add_user, assign_role, change_password, disable_user, enable_user, rename_user
-
-Run = Callable[[argparse.Namespace, Config], None]
 
 
 def main(arguments: Sequence[str] | None = None) -> int:

@@ -9,8 +9,8 @@ from typing import Any
 
 from cthulhu.config import Config
 
+from .common import POLL_INTERVAL, AddCommand, Calls, commands_below
 from .errors import CommandError
-from .orchestrator import LOOK, AddCommand, Calls, commands_below
 
 TIMEOUT = 300.0
 
@@ -55,7 +55,7 @@ def _bring_about(calls: Calls, command: str, body: Any, state: str) -> Any:
         for headline in sorted({work["headline"] for work in told["working"]} - said):
             said.add(headline)
             print(headline, flush=True)
-        time.sleep(LOOK)
+        time.sleep(POLL_INTERVAL)
         told = calls.client.get("orchestrator", fsid).decode()
     return row
 
