@@ -97,7 +97,7 @@ class Calls:
         outcome.rawlink(lambda late: gevent.spawn_later(KEPT, self._forget, key, late))
         if given.get("refresh"):
             return self.answer(name, {**given, "refresh": False})
-        why = self._api.available()[1] or "A host has not yet answered a Salt job"
+        why = self._api.available()[1] or "A host has not yet answered through salt-master"
         raise OrchestratorError(
             f"{why}. The operation continues: repeat the command for the result", -errno.EINPROGRESS
         )
