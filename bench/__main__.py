@@ -35,8 +35,11 @@ SMALL: dict[str, Callable[[Stack], Report]] = {
     "event_latency": event_latency.run,
     "pool_create": pool_create.run,
     "mgr_module": mgr_module.run,
+}
+UNTOUCHED: dict[str, Callable[[Stack], Report]] = {
     "ui_pages": lambda stack: ui_pages.run(stack, _dashboard(stack)),
 }
+"""On a small cluster of their own: they measure an idle one, and the others change theirs."""
 BIG: dict[str, Callable[[Stack], Report]] = {
     "osd_change": osd_change.run,
     "big_lists": lambda stack: big_lists.run(stack, _dashboard(stack)),
@@ -74,13 +77,14 @@ def _run(benchmark: Callable[[], Report]) -> bool:
 
 
 def main() -> int:
-    known = {*SMALL, *BIG, *STANDALONE}
+    known = {*SMALL, *UNTOUCHED, *BIG, *STANDALONE}
     names = set(sys.argv[1:]) or known
     if names - known:
         print(f"Unknown: {', '.join(sorted(names - known))}. There are: {', '.join(sorted(known))}")
         return 2
     met = []
-    for group, create in ((SMALL, _small_cluster), (BIG, partial(create_big_cluster, say=print))):
+    big = partial(create_big_cluster, say=print)
+    for group, create in ((SMALL, _small_cluster), (UNTOUCHED, _small_cluster), (BIG, big)):
         if selected := [run for name, run in group.items() if name in names]:
             with (
                 scratch() as (directory, port),

@@ -13,11 +13,13 @@ import statistics
 import subprocess
 import tempfile
 import time
+from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
+from urllib.parse import urlsplit
 
 from playwright.sync_api import Browser, BrowserContext, Page, sync_playwright
 
@@ -256,6 +258,7 @@ def idle(browser: Browser, side: Side) -> None:
         context.on("request", lambda request: asked.append(request.url))
         page.wait_for_timeout(IDLE_SECONDS * 1000)
         side.figures["requests of an idle minute"] = len(asked)
+        print(f"  {side.name}, idle:", dict(Counter(urlsplit(url).path for url in asked)))
 
 
 def axe(browser: Browser, side: Side) -> None:

@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from datetime import datetime
-from typing import Any
+from typing import Any, Generic, TypeVar
+from weakref import WeakKeyDictionary
 
-from cthulhu.clock import iso
-from cthulhu.errors import MethodNotAllowed, NotFound
-from cthulhu.manager import Manager
-from cthulhu.resource import ClusterResource, Query, ServiceResource
+from .clock import iso
+from .cluster.monitor import ClusterMonitor
+from .errors import MethodNotAllowed, NotFound
+from .manager import Manager
+from .resource import ClusterResource, Query, ServiceResource
+
+T = TypeVar("T")
 
 
 class NamedResource(ClusterResource):
@@ -42,3 +47,19 @@ def ceph_time(text: str) -> str | None:
         return iso(datetime.strptime(text, "%Y-%m-%dT%H:%M:%S.%f%z"))
     except ValueError:
         return None
+
+
+class UnmanagedRows(Generic[T]):
+    """Caches a list for clusters without desired state, where it follows from the servers alone."""
+
+    def __init__(self, build: Callable[[Manager, str], list[T]]) -> None:
+        self._build = build
+        self._kept = WeakKeyDictionary[ClusterMonitor, tuple[int, list[T]]]()
+
+    def of(self, manager: Manager, fsid: str) -> list[T]:
+        if manager.hosts.all(fsid) or manager.orchestrator.services(fsid):
+            return self._build(manager, fsid)
+        cluster, generation = manager.cluster(fsid), manager.servers.generation
+        if cluster not in self._kept or self._kept[cluster][0] != generation:
+            self._kept[cluster] = generation, self._build(manager, fsid)
+        return list(self._kept[cluster][1])

@@ -17,7 +17,9 @@ from cthulhu.orchestrator.reports import DaemonReport
 from cthulhu.orchestrator.snapshot import HostState, service_of
 from cthulhu.orchestrator.steps.step import VERB_HEADLINES
 from cthulhu.resource import Caller, Query, Result
+from cthulhu.resource_bases import UnmanagedRows
 from cthulhu.wire import RequestAccepted
+from cthulhu.yielding import Yielder, yielding
 
 
 class DaemonRow(msgspec.Struct):
@@ -48,8 +50,7 @@ class DaemonResource(TypedResource):
     name = "daemon"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[DaemonRow]:
-        snapshot = manager.orchestrator.full_snapshot(fsid or "")
-        return [_row(host, daemon) for host, daemon in sorted(snapshot.all_daemons(), key=_order)]
+        return _ROWS.of(manager, fsid or "")
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> DaemonRow:
         return _row(*find_daemon(manager.orchestrator.full_snapshot(fsid or ""), identifier))
@@ -96,4 +97,11 @@ def _row(host: HostState, daemon: DaemonReport) -> DaemonRow:
     )
 
 
+def _rows(manager: Manager, fsid: str) -> list[DaemonRow]:
+    pause, found = Yielder(), manager.orchestrator.full_snapshot(fsid).all_daemons()
+    pause()
+    return [_row(host, daemon) for host, daemon in yielding(sorted(found, key=_order), pause)]
+
+
+_ROWS = UnmanagedRows(_rows)
 RESOURCE = DaemonResource()

@@ -18,6 +18,10 @@ from cthulhu.orchestrator.specs import DriveGroupSpec, HostSpec
 from cthulhu.orchestrator.specs.files import read_with_fields
 from cthulhu.redaction import redacted
 from cthulhu.resource import Caller, Query, Result
+from cthulhu.resource_bases import UnmanagedRows
+from cthulhu.yielding import Yielder
+
+MAX_REASONS = 10
 
 
 class DaemonServiceRow(msgspec.Struct):
@@ -53,14 +57,7 @@ class ServiceSpecResource(TypedResource):
     name = "service"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[DaemonServiceRow]:
-        snapshot = manager.orchestrator.full_snapshot(fsid or "")
-        return [
-            _row(manager, snapshot, name, status)
-            for name, status in services.statuses(snapshot).items()
-            # DELETE must make a service disappear, though the OSDs that it has created stay
-            if status.stored
-            or not all(daemon.ours and host.managed for host, daemon in status.daemons)
-        ]
+        return _ROWS.of(manager, fsid or "")
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> DaemonServiceRow:
         for row in self.list(manager, fsid, {}):
@@ -133,7 +130,9 @@ def _row(
     waits = manager.orchestrator.reconciler(snapshot.fsid).waits
     reasons = [wait.why for wait in waits if wait.about == name or wait.about in names]
     reasons += [f"{d.name} is stopped" for host, d in there if host.online and d.state == "stopped"]
-    why = "; ".join(dict.fromkeys(reasons))
+    reasons = [*dict.fromkeys(reasons)]
+    more = len(reasons) - MAX_REASONS
+    why = "; ".join(reasons[:MAX_REASONS]) + (f"; and {more} more" if more > 0 else "")
     status = "ok"
     if service and service.deleting:
         status = "leaving"
@@ -161,4 +160,18 @@ def _row(
     )
 
 
+def _rows(manager: Manager, fsid: str) -> list[DaemonServiceRow]:
+    pause, snapshot = Yielder(), manager.orchestrator.full_snapshot(fsid)
+    pause()
+    statuses = services.statuses(snapshot)
+    pause()
+    return [
+        _row(manager, snapshot, name, status)
+        for name, status in statuses.items()
+        # DELETE must make a service disappear, though the OSDs that it has created stay
+        if status.stored or not all(daemon.ours and host.managed for host, daemon in status.daemons)
+    ]
+
+
+_ROWS = UnmanagedRows(_rows)
 RESOURCE = ServiceSpecResource()
