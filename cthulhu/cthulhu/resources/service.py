@@ -9,7 +9,7 @@ import yaml
 
 from cthulhu.clock import iso
 from cthulhu.ctl_commands import TypedResource
-from cthulhu.errors import Invalid, MethodNotAllowed, NotFound
+from cthulhu.errors import Invalid, MethodNotAllowed
 from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import services, specs
@@ -18,7 +18,7 @@ from cthulhu.orchestrator.specs import DriveGroupSpec, HostSpec
 from cthulhu.orchestrator.specs.files import read_with_fields
 from cthulhu.redaction import redacted
 from cthulhu.resource import Caller, Query, Result
-from cthulhu.resource_bases import UnmanagedRows
+from cthulhu.resource_bases import ListedResource, UnmanagedRows
 from cthulhu.yielding import Yielder
 
 MAX_REASONS = 10
@@ -53,17 +53,11 @@ class DaemonServiceRow(msgspec.Struct):
     changed_by: str
 
 
-class ServiceSpecResource(TypedResource):
+class ServiceSpecResource(ListedResource, TypedResource):
     name = "service"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[DaemonServiceRow]:
         return _ROWS.of(manager, fsid or "")
-
-    def get(self, manager: Manager, fsid: str | None, identifier: str) -> DaemonServiceRow:
-        for row in self.list(manager, fsid, {}):
-            if row.id == identifier:
-                return row
-        raise NotFound.of(self.name, identifier)
 
     def apply(
         self,

@@ -4,24 +4,18 @@ from __future__ import annotations
 
 from typing import Any
 
-from cthulhu.errors import MethodNotAllowed
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import specs
 from cthulhu.orchestrator.actions.services import checked
 from cthulhu.orchestrator.preview import ServicePlanRow, drained, preview
-from cthulhu.resource import Caller, Query, Result, ServiceResource
+from cthulhu.resource import Caller, Result
+from cthulhu.resource_bases import PostOnlyResource
 
 __all__ = ["RESOURCE", "ServicePlanRow"]
 
 
-class ServicePlanResource(ServiceResource):
+class ServicePlanResource(PostOnlyResource):
     name = "service_plan"
-
-    def list(self, manager: Manager, fsid: str | None, query: Query) -> Any:
-        raise MethodNotAllowed("service_plan can only be posted to")
-
-    def get(self, manager: Manager, fsid: str | None, identifier: str) -> Any:
-        raise MethodNotAllowed("service_plan can only be posted to")
 
     def create(
         self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller

@@ -15,8 +15,9 @@ from ..snapshot import ClusterSnapshot, HostState
 from ..specs import ServiceSpec
 from ..steps.monitors import quorum_without
 from ..steps.step import on_daemon
+from ..unmanaged_hosts import with_unmanaged
 from . import services
-from .lookup import find_daemon, managed_host, require_online
+from .lookup import find_daemon, require_managed, require_online
 
 INTERRUPTING = ("stop", "restart", "redeploy", "remove")
 ESSENTIAL = ("mon", "mgr", "osd")
@@ -27,7 +28,7 @@ def act(
 ) -> str:
     """Returns the request. Raises NotFound, Conflict."""
     snapshot = engine.snapshot(fsid)
-    host, daemon = _controllable(engine, fsid, name)
+    host, daemon = _controllable(with_unmanaged(snapshot, engine.hosts.servers), name)
     if not daemon.ours and action not in ("start", "stop", "restart"):
         raise Conflict(
             f"Calamari did not deploy {name}: it can only be started, stopped and restarted"
@@ -46,14 +47,16 @@ def act_on_all(
     engine: Engine, fsid: str, names: Sequence[str], action: str, caller: Caller
 ) -> list[str]:
     """As `act`; all names are looked up before the first request."""
+    snapshot = engine.full_snapshot(fsid)
     for name in names:
-        _controllable(engine, fsid, name)
+        _controllable(snapshot, name)
     return [act(engine, fsid, name, action, caller) for name in names]
 
 
-def _controllable(engine: Engine, fsid: str, name: str) -> tuple[HostState, DaemonReport]:
-    host, daemon = find_daemon(engine.full_snapshot(fsid), name)
-    require_online(host if host.managed else managed_host(engine, fsid, host.name))
+def _controllable(snapshot: ClusterSnapshot, name: str) -> tuple[HostState, DaemonReport]:
+    host, daemon = find_daemon(snapshot, name)
+    require_managed(host)
+    require_online(host)
     return host, daemon
 
 

@@ -28,12 +28,18 @@ def managed_host(engine: Engine, fsid: str, name: str) -> HostState:
     host = engine.full_snapshot(fsid).hosts.get(name)
     if host is None:
         raise NotFound(f"There is no host called {name}")
+    require_managed(host)
+    return host
+
+
+def require_managed(host: HostState) -> None:
+    """Raises NotAdded."""
     if not host.managed:
+        name = host.name
         raise NotAdded(
             f"{name} is not managed: add it first (`ceph orch host add {name}`, or"
             f" `calamari-ctl host add {name}`)"
         )
-    return host
 
 
 def require_online(host: HostState) -> None:
