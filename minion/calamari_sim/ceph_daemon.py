@@ -1,4 +1,4 @@
-"""The `ceph_daemon` module of a simulated host: its report; creating, stopping, starting OSDs."""
+"""The `ceph_daemon` module of a simulated host: its report; creating and running OSDs."""
 
 from __future__ import annotations
 
@@ -38,6 +38,7 @@ class DaemonModule:
             "ceph_daemon.create_osd": self._create_osd,
             "ceph_daemon.start": partial(self._set_running, True),
             "ceph_daemon.stop": partial(self._set_running, False),
+            "ceph_daemon.restart": self._restart,
         }
 
     def changed_report(self) -> Payload | None:
@@ -58,6 +59,7 @@ class DaemonModule:
         running |= {
             (kind, host): True for kind in ("mon", "mgr") if self._cluster.running_mon(host)
         }
+        pids = {("osd", str(osd.id)): osd.up_from for osd in osds}
         report = {
             "hostname": host,
             "fqdn": self._cluster.hosts[host],
@@ -71,6 +73,8 @@ class DaemonModule:
                     "id": name,
                     "state": "running" if runs else "stopped",
                     "version": maps.SHORT_VERSION,
+                    "pid": pids.get((kind, name)),
+                    "service": "osd" if kind == "osd" else None,
                 }
                 for (kind, name), runs in running.items()
             ],
@@ -101,6 +105,10 @@ class DaemonModule:
             raise ValueError("the simulator starts and stops only OSDs")
         self._cluster.set_osds_running([int(given["name"][4:])], running)
         return self._done({})
+
+    def _restart(self, given: Payload, **_: Any) -> Payload:
+        self._set_running(False, given)
+        return self._set_running(True, given)
 
     def _done(self, value: Payload) -> Payload:
         return {"error": False, "results": [value], "host": self.report()}

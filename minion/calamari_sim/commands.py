@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import errno
+from collections import Counter
 from collections.abc import Callable, Mapping
 from typing import Any
 
+from calamari_agent import live_state
 from calamari_sim import maps, metadata
 from calamari_sim.cluster import NoSuch, SimulatedCluster
 
@@ -138,6 +140,23 @@ def _pools(cluster: SimulatedCluster, _arguments: Arguments) -> list[dict[str, A
     return [{"poolnum": pool.id, "poolname": pool.name} for pool in cluster.pools.values()]
 
 
+def _pg_stat(cluster: SimulatedCluster, _arguments: Arguments) -> dict[str, Any]:
+    states = Counter(row["state"] for row in maps.pg_rows(cluster))
+    return {"num_pg_by_state": [{"name": name, "num": num} for name, num in states.items()]}
+
+
+def _live_state(cluster: SimulatedCluster, arguments: Arguments) -> dict[str, Any]:
+    """The agent's own code. Simulated statistics never lag."""
+    rows = [{**row, "reported_epoch": cluster.epoch} for row in maps.pg_rows(cluster)]
+
+    def query(prefix: str, **given: Any) -> Any:
+        if prefix == "pg ls-by-osd":
+            return [row for row in rows if given["osd"] in row["acting"]]
+        return run(cluster, prefix, given)
+
+    return live_state.read(query, arguments["osds"])
+
+
 _COMMANDS: dict[str, Callable[[SimulatedCluster, Arguments], Any]] = {
     "osd in": _in,
     "osd out": _out,
@@ -174,5 +193,8 @@ _COMMANDS: dict[str, Callable[[SimulatedCluster, Arguments], Any]] = {
         for row in maps.pg_rows(cluster)
         if row["state"] != "active+clean"
     ),
+    "pg stat": _pg_stat,
+    "fs dump": lambda _cluster, _: {"epoch": 1, "filesystems": [], "standbys": []},
+    live_state.COMMAND: _live_state,
     "pg dump": lambda cluster, _: {"pg_stats": maps.pg_rows(cluster)},
 }

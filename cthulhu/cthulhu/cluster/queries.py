@@ -59,13 +59,17 @@ class QueryClient:
         chosen = minion_id or self.minion()
         return call_minion(self._jobs, chosen, function, list(arguments), keywords, timeout, resume)
 
-    def ask(self, commands: Sequence[Command], timeout: float = QUERY_TIMEOUT) -> list[Any]:
+    def ask(
+        self, commands: Sequence[Command], timeout: float = QUERY_TIMEOUT, resume: bool = True
+    ) -> list[Any]:
         """One decoded result for each command.
 
         Raises CommandRefused at the first that fails, and what `call` raises.
         """
         listed = [list(command) for command in commands]
-        answer = self.call("ceph.rados_commands", self._fsid, self._name, listed, timeout=timeout)
+        answer = self.call(
+            "ceph.rados_commands", self._fsid, self._name, listed, timeout=timeout, resume=resume
+        )
         if not isinstance(answer, dict) or "error" not in answer:
             raise AgentFailed(f"The agent returned {answer!r:.200}")
         if answer["error"]:

@@ -7,7 +7,8 @@ from __future__ import annotations
 
 import logging
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import ExitStack, contextmanager
 from functools import partial
 from typing import Any
 
@@ -24,6 +25,7 @@ from ..flags.keeper import FlagKeeper
 from ..flags.scopes import ScopedFlag
 from ..hooks import Hooks, Listeners
 from ..persistence import orchestrator as table
+from ..persistence import requests as journal
 from ..persistence.orchestrator import (
     DaemonAction,
     DesiredCluster,
@@ -35,9 +37,12 @@ from ..persistence.store import Store
 from ..requests.caller import Caller
 from ..requests.collection import RequestCollection
 from ..requests.user_request import State, UserRequest
+from .admission import Admission, Refusal
+from .disruptions import GRACE, Disruptions, interrupted_by
 from .host_runner import KIND, HostRunner
 from .hosts import HostInventory
 from .reconciler import Reconciler
+from .safety_checks import Reading
 from .snapshot import AppliedSpec, ClusterSnapshot, HostState, MonState
 from .sources import Sources
 from .specs import ServiceSpec
@@ -85,6 +90,7 @@ class Engine:
         self._reconcilers: dict[str, Reconciler] = {}
         self._stream = stream
         self._flags = flags
+        self._disruptions = Disruptions()
         self._notifying: set[str] = set()
         self._notified = 0
 
@@ -97,7 +103,9 @@ class Engine:
         hooks.subscribe("ceph/host", self.hosts.take_report)
         self.hosts.on_change.append(self.wake)
         self.requests.on_end.append(self._on_end)
-        self.requests.drivers[KIND] = partial(HostRunner, hosts=self.hosts, turns={})
+        self.requests.drivers[KIND] = partial(
+            HostRunner, hosts=self.hosts, turns={}, check=self._check_again
+        )
 
     def restore(self) -> None:
         """Load the desired state. The reconcilers begin with `start`."""
@@ -110,6 +118,8 @@ class Engine:
                 log.error("The service %s cannot be read: %s", service.name, error)
         for removal in self._store.run(table.load, OsdRemoval):
             self._removals[removal.fsid, removal.osd_id] = removal
+        for record in self._store.run(journal.ended_within, GRACE, KIND):
+            self._disruptions.on_end(UserRequest(record))
 
     def start(self) -> None:
         for fsid in self._clusters:
@@ -182,7 +192,7 @@ class Engine:
             self.reconciler(fsid).retry_now()
 
     def finish(
-        self, fsid: str, item: DesiredService | DesiredHost | OsdRemoval | DaemonAction | str
+        self, fsid: str, item: DesiredService | DesiredHost | OsdRemoval | list[DaemonAction] | str
     ) -> None:
         """Drop an item for which nothing is left to do in this cluster."""
         if isinstance(item, DesiredService):
@@ -196,7 +206,8 @@ class Engine:
                 cluster.upgrade = None
             elif isinstance(item, str):
                 cluster.annotate(item, None)
-            cluster.daemon_actions = [action for action in cluster.daemon_actions if action != item]
+            else:
+                cluster.daemon_actions = [it for it in cluster.daemon_actions if it not in item]
             self._store.run(table.save, cluster)
             self.wake([fsid])
         else:
@@ -275,6 +286,7 @@ class Engine:
 
     def _on_end(self, request: UserRequest) -> None:
         fsid = request.record.fsid
+        self._disruptions.on_end(request)
         if fsid not in self._reconcilers:
             return
         if request.plan.note.get("step") == BOOTSTRAP and request.state is not State.COMPLETE:
@@ -288,6 +300,32 @@ class Engine:
             upgrade["paused"] = f"{request.plan.headline}: {why}"
             self._store.later(table.save, self.cluster(fsid))
         self._reconcilers[fsid].on_end(request)
+
+    # The admission check
+
+    @contextmanager
+    def admission(
+        self, daemons: Mapping[str, Iterable[str]], force: bool = False
+    ) -> Iterator[dict[str, Admission]]:
+        """By fsid: the check, ready to judge the daemons of these names. No other step is admitted
+        until the block ends, by which time what it has admitted must be stored."""
+        reconcilers = {fsid: self.reconciler(fsid) for fsid in sorted(daemons)}
+        readings = dict.fromkeys(reconcilers, Reading())
+        for fsid, reconciler in () if force else reconcilers.items():
+            if queried := Admission(self.snapshot(fsid)).to_query(daemons[fsid]):
+                readings[fsid] = reconciler.safety_checks.read(queried)
+        with ExitStack() as locks:
+            for reconciler in reconcilers.values():
+                locks.enter_context(reconciler.passing)
+            yield {
+                fsid: Admission(reading.into(self.full_snapshot(fsid)))
+                for fsid, reading in readings.items()
+            }
+
+    def _check_again(self, request: UserRequest) -> Refusal | None:
+        fsid = request.record.fsid or ""
+        with self.admission({fsid: [interrupted_by(request.plan) or ""]}) as checks:
+            return checks[fsid].refusal_of(request.plan)
 
     # Snapshots
 
@@ -328,7 +366,7 @@ class Engine:
             removals=self.removals(fsid),
             version=min((d.version for _, d in mons if d.version), key=numbers, default=None),
             safe=reconciler.safety_checks.safe,
-            not_ok_to_stop=reconciler.safety_checks.not_ok_to_stop,
+            disrupted=self._disruptions.of(fsid, under_way),
             failures={
                 key: failure.why
                 for key, failure in reconciler.failures.items()

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from typing import Any
 
@@ -11,17 +11,22 @@ import gevent
 import msgspec
 from gevent.lock import Semaphore
 
+from ..clock import now
 from ..errors import GatewayError, GatewayUnavailable
 from ..remote.jobs import JobFailed, NoAnswer
 from ..requests import driver
 from ..requests.journalled_runner import JournalledRunner
 from ..requests.user_request import State, UserRequest
+from .admission import Refusal
+from .disruptions import CHECKED
 from .hosts import HostInventory
 
 KIND = "host"
 """`plan.commands` holds the one function with its arguments, `plan.note` a `HostNote`."""
 TIMEOUT = 20.0
 """Seconds to wait for a job's return: installing packages or a monitor is slow."""
+CHECK_AGAIN_AFTER = 20.0
+"""Seconds after which an admitted request that has not run yet passes the check again."""
 MAX_ATTEMPTS = 5
 """For a function that keeps being interrupted; then the request fails."""
 
@@ -46,6 +51,8 @@ class HostNote(msgspec.Struct):
     first: PreliminaryCall | None = None
     encloses: str = ""
     """An argument too long or too secret to store: see `HostInventory.argument_sources`."""
+    parallel: bool = False
+    """One of the OSDs of a failure domain, which restart together."""
 
 
 class HostRunner(JournalledRunner):
@@ -57,10 +64,13 @@ class HostRunner(JournalledRunner):
         *arguments: Any,
         hosts: HostInventory,
         turns: dict[str, Semaphore],
+        check: Callable[[UserRequest], Refusal | None],
     ) -> None:
         self._note = msgspec.convert(request.plan.note, HostNote)
         # One request at a time for each host: two may touch the same things
-        super().__init__(request, turns.setdefault(self._note.minion, Semaphore(1)), *arguments)
+        turn = turns.setdefault(self._note.minion, Semaphore(1))
+        super().__init__(request, Semaphore(1) if self._note.parallel else turn, *arguments)
+        self._check = check
         self._hosts = hosts
         self._given: dict[str, Any] = {}
 
@@ -78,8 +88,25 @@ class HostRunner(JournalledRunner):
 
     def _submit(self) -> None:
         self._acquire_slot()
-        if self._minion() is None or self._note.first is None or self._call_first(self._note.first):
+        first = self._note.first
+        if self._minion() is None or (
+            self._is_still_admitted() and (first is None or self._call_first(first))
+        ):
             super()._submit()
+
+    def _is_still_admitted(self) -> bool:
+        """Other daemons may have failed while it waited for its host."""
+        waited = (now() - self.request.record.requested_at).total_seconds()
+        if waited < CHECK_AGAIN_AFTER or not self.request.plan.note.get(CHECKED):
+            return True
+        refusal = self._check(self.request)
+        if refusal and refusal.known:
+            self._fail("not_ok_to_stop", str(refusal))
+        elif refusal:
+            self._release_slot()  # a request behind it may be what brings the monitors back
+            self._set_status(self.request, str(refusal))
+            gevent.sleep(driver.RETRY)
+        return refusal is None
 
     def _call_first(self, call: PreliminaryCall) -> bool:
         if not self._hosts.is_in_contact(call.minion):

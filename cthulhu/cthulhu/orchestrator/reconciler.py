@@ -12,6 +12,7 @@ import logging
 import time
 from collections.abc import Iterator
 from dataclasses import dataclass
+from functools import cache
 from typing import TYPE_CHECKING
 
 import gevent
@@ -22,7 +23,8 @@ from ..backoff import backoff
 from ..requests.caller import Caller
 from ..requests.user_request import State, UserRequest
 from ..yielding import Pause, Yielder, no_yield
-from .host_runner import KIND
+from .admission import Admission
+from .disruptions import interrupted_by, is_rolling
 from .safety_checks import SafetyChecks
 from .snapshot import ClusterSnapshot
 from .steps import (
@@ -35,7 +37,6 @@ from .steps import (
     failover,
     failure_domain,
     host_removal,
-    interruptions,
     locations,
     maintenance,
     mgr_module,
@@ -124,7 +125,7 @@ class Reconciler:
 
     def on_end(self, request: UserRequest) -> None:
         key = str(request.plan.note.get("step") or "")
-        if key.startswith(interruptions.KEY) or (not key and request.plan.kind == KIND):
+        if interrupted_by(request.plan):
             self.safety_checks.on_interruption()
         if key and request.state is State.COMPLETE:
             self.failures.pop(key, None)
@@ -152,7 +153,7 @@ class Reconciler:
                 gevent.sleep(TIMER / 10)
 
     def _pass(self) -> None:
-        snapshot = self._engine.snapshot(self.fsid)
+        snapshot = self.safety_checks.reading.into(self._engine.snapshot(self.fsid))
         if snapshot.cluster.paused:
             self.waits = [Wait("", "The orchestrator is paused")]
             return
@@ -167,7 +168,7 @@ class Reconciler:
         if snapshot.current:
             self.safety_checks.ask(
                 (removal.osd_id for removal in removals.draining(snapshot)),
-                (wait.asks for wait in self.waits if wait.asks),
+                (name for wait in self.waits for name in wait.asks),
             )
         if self.waits != before:
             self._engine.notify(self.fsid)
@@ -188,13 +189,16 @@ class Reconciler:
 def decide(
     snapshot: ClusterSnapshot, pause: Pause = no_yield
 ) -> tuple[list[Step], list[Wait], list[Finished]]:
-    """The steps to start: at most one per host, and none that is running or in backoff."""
+    """The steps to start: none that is running, in backoff or refused by the admission check; one
+    per host and one of all rolling work, except for OSDs that restart together."""
     steps: list[Step] = []
     waits: list[Wait] = []
     finished: list[Finished] = []
     busy = set(snapshot.in_progress.values()) - {""}
+    restarting: set[str] = set()
     begun = set(snapshot.in_progress)
-    interrupted = False
+    admission = cache(lambda: Admission(snapshot))
+    batch: str | None = None
     for finding in _findings(snapshot, pause):
         if isinstance(finding, Wait):
             waits.append(finding)
@@ -205,14 +209,20 @@ def decide(
         elif finding.key in snapshot.failures:
             waits.append(Wait(finding.about, snapshot.failures[finding.key]))
         elif finding.host not in busy:
-            if finding.key.startswith(interruptions.KEY):
-                if interrupted:
+            rolling = is_rolling(finding.plan)
+            joins = rolling and finding.batch != "" and finding.batch == batch
+            if not joins and (finding.host in restarting or (rolling and batch is not None)):
+                continue
+            if name := interrupted_by(finding.plan):
+                pause()
+                if refusal := admission().admit(finding.plan, finding.force):
+                    waits.append(Wait(finding.about, str(refusal), admission().to_query([name])))
                     continue
-                interrupted = True
+            batch = finding.batch if rolling else batch
             begun.add(finding.key)
             steps.append(finding)
             if finding.host:
-                busy.add(finding.host)
+                (restarting if rolling else busy).add(finding.host)
     return steps, waits, finished
 
 

@@ -1,23 +1,43 @@
-"""Runs `ok-to-stop` and `safe-to-destroy` in the background, so that a pass never waits."""
+"""Queries a cluster for the admission check and `safe-to-destroy`. A pass never waits for that."""
 
 from __future__ import annotations
 
 import logging
 import time
 from collections.abc import Callable, Iterable
+from dataclasses import dataclass, field, replace
 
 import gevent
+from gevent.event import Event
 
 from ..cluster.view import ClusterView
 from ..errors import CalamariError
-from ..osds.safety import SafeToDestroyRow, ok_to_stop, safe_to_destroy
+from ..osds.safety import SafeToDestroyRow, safe_to_destroy
+from . import live_state
+from .live_state import PENDING, LiveState
+from .snapshot import ClusterSnapshot
 
 log = logging.getLogger(__name__)
 
 CHECK_INTERVAL = 3.0
-"""Seconds between two rounds of checks, and for which "ok to stop" is valid."""
-SETTLED_AFTER = 6.0
-"""Seconds until the managers' PG statistics reflect an OSD's restart."""
+"""Seconds between two rounds of queries."""
+QUICK_INTERVAL, QUICK_FOR = 0.3, 30.0
+"""The same for so long after a disruption: the next round of a rolling restart is waiting."""
+VALID_FOR = 5.0
+"""Seconds for which a live state admits steps. An older one only explains a refusal."""
+
+
+@dataclass(frozen=True)
+class Reading:
+    """The outcome of one query for the live state."""
+
+    live: LiveState | None = None
+    error: str = ""
+    at: float = field(default_factory=time.monotonic)
+
+    def into(self, snapshot: ClusterSnapshot) -> ClusterSnapshot:
+        error = self.error or (PENDING if time.monotonic() - self.at > VALID_FOR else "")
+        return replace(snapshot, live=self.live, live_error=error)
 
 
 class SafetyChecks:
@@ -25,56 +45,54 @@ class SafetyChecks:
 
     def __init__(self, view: Callable[[], ClusterView], wake: Callable[[], None]) -> None:
         self.safe: dict[int, SafeToDestroyRow] = {}
-        self._verdicts: dict[str, tuple[str, float]] = {}
+        self.reading = Reading()
         self._view = view
         self._wake = wake
         self._asking = False
+        self._stopping: set[str] = set()
+        self._changed = Event()
         self._interrupted = time.monotonic()
-
-    @property
-    def not_ok_to_stop(self) -> dict[str, str]:
-        recent = time.monotonic() - CHECK_INTERVAL
-        return {name: why for name, (why, at) in self._verdicts.items() if why or at > recent}
 
     def on_interruption(self) -> None:
-        """A daemon was stopped, which invalidates earlier results."""
-        self._verdicts.clear()
+        """A daemon was stopped or started, which invalidates earlier results."""
+        self.reading = Reading()
         self._interrupted = time.monotonic()
+        self._changed.set()
+
+    def read(self, names: Iterable[str]) -> Reading:
+        """The live state for these daemons. Waits for the cluster."""
+        try:
+            return Reading(live_state.read(self._view(), names))
+        except CalamariError as error:
+            return Reading(error=error.detail)
 
     def ask(self, draining: Iterable[int], stopping: Iterable[str]) -> None:
-        """Check whether these OSDs are safe to destroy, and these daemons ok to stop."""
-        osds, names = list(draining), list(stopping)
+        """In the background: whether these OSDs are safe to destroy, and `reading` for these."""
+        osds, names = list(draining), set(stopping)
+        if not names <= self._stopping:
+            self._changed.set()
         if (osds or names) and not self._asking:
-            self._asking = True
+            self._asking, self._stopping = True, names
+            self._changed.clear()
             gevent.spawn(self._ask, osds, names)
 
-    def _ask(self, osds: list[int], names: list[str]) -> None:
+    def _ask(self, osds: list[int], names: set[str]) -> None:
         try:
             for osd_id in osds:
                 try:
                     self.safe[osd_id] = safe_to_destroy(self._view(), [osd_id])
                 except CalamariError as error:
                     log.info("osd.%d: %s", osd_id, error)
-            for name in names:
-                since = self._interrupted
-                if name.startswith("osd."):
-                    gevent.sleep(max(0.0, since + SETTLED_AFTER - time.monotonic()))
-                why = self._why_not(name)
-                if since == self._interrupted:
-                    self._verdicts[name] = why, time.monotonic()
+            began = time.monotonic()
+            if names:
+                reading = self.read(names)
+                if self._interrupted <= began:
+                    self.reading = reading
             self._wake()
-            gevent.sleep(CHECK_INTERVAL)
+            is_quick = names and began - self._interrupted < QUICK_FOR
+            # On a big cluster a query takes seconds of the manager's time
+            cost = time.monotonic() - began
+            self._changed.wait(max(cost / 2, QUICK_INTERVAL if is_quick else CHECK_INTERVAL))
         finally:
             self._asking = False
             self._wake()
-
-    def _why_not(self, name: str) -> str:
-        kind, _, identifier = name.partition(".")
-        try:
-            if kind == "osd":
-                verdict = ok_to_stop(self._view(), [int(identifier)])
-                return "" if verdict.ok_to_stop else verdict.reason or "data would not be available"
-            self._view().ask([(f"{kind} ok-to-stop", {"ids": [identifier]})])
-        except CalamariError as error:
-            return error.detail or "Ceph refuses"
-        return ""

@@ -10,6 +10,7 @@ from ..cluster.maps import Health, MdsMap
 from ..cluster.osd_map import Osd, OsdMap
 from ..osds.safety import SafeToDestroyRow
 from ..persistence.orchestrator import DesiredCluster, DesiredHost, DesiredService, OsdRemoval
+from .live_state import LiveState
 from .reports import DaemonReport, HostReport
 from .specs import ServiceSpec
 
@@ -122,8 +123,12 @@ class ClusterSnapshot:
     """The oldest among the monitors: a new daemon must not be newer."""
     safe: Mapping[int, SafeToDestroyRow] = field(default_factory=dict)
     """The `safe-to-destroy` results of OSDs that are being removed."""
-    not_ok_to_stop: Mapping[str, str] = field(default_factory=dict)
-    """Daemon name to why Ceph says it may not stop; an empty string means it may."""
+    disrupted: Mapping[str, int] = field(default_factory=dict)
+    """See `Disruptions.of`."""
+    live: LiveState | None = None
+    """For the admission check; None until a step needs it."""
+    live_error: str = ""
+    """Why `live` is missing, or too old to admit a step."""
     module: ModuleState = ModuleState()
     failures: Mapping[str, str] = field(default_factory=dict)
     """Step key to its error, while it is in backoff."""

@@ -52,6 +52,11 @@ def unfinished() -> list[UserRequestRecord]:
     )
 
 
+def ended_within(seconds: float, kind: str) -> list[UserRequestRecord]:
+    since = now() - timedelta(seconds=seconds)
+    return list(UserRequestRecord.objects.filter(kind=kind, completed_at__gt=since))
+
+
 def get(identifier: str) -> UserRequestRecord | None:
     return UserRequestRecord.objects.filter(id=identifier).first()
 

@@ -11,9 +11,10 @@ from cthulhu.errors import CommandNotValid, NotFound
 from cthulhu.formats import Uuid
 from cthulhu.manager import Manager
 from cthulhu.mgr import installing
-from cthulhu.orchestrator.actions import available, clusters, upgrades
+from cthulhu.orchestrator.actions import available, clusters, daemons, upgrades
 from cthulhu.orchestrator.actions.available import CephVersionsRow as CephVersionsRow
 from cthulhu.orchestrator.snapshot import ClusterSnapshot
+from cthulhu.orchestrator.steps.interruptions import limit_of
 from cthulhu.persistence.orchestrator import DesiredCluster
 from cthulhu.resource import Caller, Query, Result
 
@@ -42,6 +43,8 @@ class OrchestratorRow(msgspec.Struct):
     name: str
     paused: bool
     """No new step starts; running steps finish"""
+    max_parallel_osds: int
+    """The most OSDs of one failure domain that upgrades and rolling restarts restart together"""
     hosts: int
     hosts_offline: int
     waiting: list[WaitRow]
@@ -76,9 +79,11 @@ class OrchestratorResource(TypedResource):
         attributes: dict[str, Any],
         caller: Caller,
     ) -> Result:
-        clusters.set_paused(
-            manager.orchestrator, _find(manager, identifier).fsid, bool(attributes["paused"])
-        )
+        engine, found = manager.orchestrator, _find(manager, identifier).fsid
+        if "max_parallel_osds" in attributes:
+            daemons.set_max_parallel_osds(engine, found, attributes["max_parallel_osds"])
+        if "paused" in attributes:
+            clusters.set_paused(engine, found, bool(attributes["paused"]))
         return Result(200, self.get(manager, fsid, identifier))
 
     def apply(
@@ -125,6 +130,7 @@ def _row(manager: Manager, cluster: DesiredCluster) -> OrchestratorRow:
         id=cluster.fsid,
         name=snapshot.name,
         paused=cluster.paused,
+        max_parallel_osds=limit_of(cluster),
         hosts=len(snapshot.hosts),
         hosts_offline=sum(not host.online for host in snapshot.hosts.values()),
         upgrade=upgrades.row_of(manager.orchestrator, snapshot),

@@ -11,7 +11,9 @@ from cthulhu.resources.daemon import DaemonRow
 
 class Interruption(InputSerializer):
     force = serializers.BooleanField(
-        required=False, help_text="Even if data becomes unavailable or the monitors lose quorum"
+        required=False,
+        help_text="Even if PGs become inactive, the monitors lose quorum, or a service loses its "
+        "last daemon",
     )
 
 
@@ -27,6 +29,7 @@ FACE = ResourceFace(
     arguments={
         "stop": Interruption,
         "restart": Interruption,
+        "reconfigure": Interruption,
         "redeploy": Interruption,
         "remove": Interruption,
     },

@@ -8,7 +8,8 @@ from cthulhu.resources.orchestrator import CephVersionsRow, OrchestratorRow
 
 
 class OrchestratorUpdate(InputSerializer):
-    paused = serializers.BooleanField()
+    paused = serializers.BooleanField(required=False)
+    max_parallel_osds = WholeNumber(required=False, min_value=1, max_value=1000)
 
 
 class InstallModule(InputSerializer):

@@ -13,6 +13,7 @@ from typing import Any
 import gevent
 import msgspec
 
+from calamari_agent import live_state
 from cthulhu.orchestrator.calamari import CalamariOrchestrator
 from cthulhu.orchestrator.interface import Completion
 from cthulhu.resource import Caller
@@ -90,6 +91,11 @@ class FakeHosts:
             value: Any = self.report_of(host)
         elif function.startswith("ceph_daemon."):
             value = self._work(host, function.removeprefix("ceph_daemon."), arguments[0])
+        elif arguments[2][0][0] == live_state.COMMAND:
+            value = {
+                "error": False,
+                "results": [msgspec.json.decode(msgspec.json.encode(self.model.live_state()))],
+            }
         else:
             assert function == "ceph.rados_commands", function
             for command, given in arguments[2]:

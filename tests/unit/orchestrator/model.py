@@ -18,6 +18,7 @@ from cthulhu.clock import now
 from cthulhu.cluster.maps import MdsInfo, MdsMap
 from cthulhu.cluster.osd_map import Osd, OsdMap, OsdMetadata, Tree, TreeNode
 from cthulhu.orchestrator.drives import Device, OsdOnDisk
+from cthulhu.orchestrator.live_state import LiveState
 from cthulhu.orchestrator.reconciler import decide
 from cthulhu.orchestrator.reports import (
     Address,
@@ -104,6 +105,7 @@ class Model:
         self.removed_mons: set[str] = set()
         self.away_for = 0
         self.safe = True
+        self.epoch = 1
         self.flags: dict[str, list[str]] = {}
         self.release = "pacific"
         self.module = ModuleState("code", "link")
@@ -189,6 +191,31 @@ class Model:
         running = [each.id for each in daemons if (each.type, each.state) == ("mds", "running")]
         return MdsMap(1, [MdsInfo(name, "up:standby") for name in running])
 
+    def live_state(self) -> LiveState:
+        """Unless `safe`, every daemon that the check asks the cluster about is needed."""
+        running = [
+            d for h in self.hosts.values() for d in h.daemons.values() if d.state == "running"
+        ]
+        mons, mds_map = self.mons(), self.mds_map()
+        ranks = [
+            (system.mdsmap.fs_name, [mds.name])
+            for system in mds_map.filesystems
+            for mds in system.mdsmap.info.values()
+            if "standby" not in mds.state
+        ]
+        return LiveState(
+            election_epoch=self.epoch,
+            quorum_since=0,
+            mons=[mon.name for mon in mons],
+            quorum=[mon.name for mon in mons if mon.in_quorum and self.safe],
+            mgrs=[daemon.id for daemon in running if daemon.type == "mgr"],
+            mds_standbys=[mds.name for mds in mds_map.standbys],
+            mds_ranks=ranks,
+            osds=frozenset(self.osds),
+            up_from={number: self.epoch for number, osd in self.osds.items() if osd["up"]},
+            unknown_pgs=0 if self.safe else 1,
+        )
+
     def snapshot(self) -> ClusterSnapshot:
         return ClusterSnapshot(
             fsid=FSID,
@@ -206,11 +233,7 @@ class Model:
             current=True,
             version="16.2.15",
             safe={n: SafeToDestroyRow([n], self.safe, None) for n in self.removals},
-            not_ok_to_stop={
-                name: "" if self.safe else "unsafe"
-                for h in self.hosts.values()
-                for name in h.daemons
-            },
+            live=self.live_state(),
             module=self.module,
             failures=self.failures,
             done=frozenset(self.done),
@@ -256,8 +279,8 @@ class Model:
             del self.services[item.name]
         elif isinstance(item, OsdRemoval):
             del self.removals[item.osd_id]
-        elif isinstance(item, dict):
-            self.cluster.daemon_actions.remove(item)
+        elif isinstance(item, list):
+            self.cluster.daemon_actions = [a for a in self.cluster.daemon_actions if a not in item]
         elif item == "upgrade":
             self.cluster.upgrade = None
         elif isinstance(item, str):
@@ -304,6 +327,7 @@ class Model:
 
     def _restart(self, host: ModelHost, given: dict[str, Any]) -> None:
         daemon = host.daemons[given["name"]]
+        self.epoch += 1
         host.daemons[daemon.name] = replace(
             daemon, state="running", pid=daemon.pid + 1, version=host.version
         )
@@ -339,6 +363,7 @@ class Model:
 
     def _stop(self, host: ModelHost, given: dict[str, Any], state: str = "stopped") -> None:
         daemon = host.daemons[given["name"]]
+        self.epoch += 1
         fields = {name: getattr(daemon, name) for name in daemon.__struct_fields__}
         host.daemons[daemon.name] = DaemonReport(**{**fields, "state": state})
         if daemon.type == "osd":

@@ -5,21 +5,19 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ...errors import Conflict, Invalid
-from ...osds.safety import ok_to_stop
 from ...persistence.orchestrator import DaemonAction
 from ...requests.caller import Caller
+from ..disruptions import INTERRUPTING
 from ..engine import Engine
 from ..reports import DaemonReport
 from ..scheduler import schedule
 from ..snapshot import ClusterSnapshot, HostState
 from ..specs import ServiceSpec
-from ..steps.monitors import quorum_without
+from ..steps.interruptions import LIMIT
 from ..steps.step import on_daemon
-from ..unmanaged_hosts import with_unmanaged
 from . import services
 from .lookup import find_daemon, require_managed, require_online
 
-INTERRUPTING = ("stop", "restart", "redeploy", "remove")
 ESSENTIAL = ("mon", "mgr", "osd")
 
 
@@ -27,30 +25,34 @@ def act(
     engine: Engine, fsid: str, name: str, action: str, caller: Caller, force: bool = False
 ) -> str:
     """Returns the request. Raises NotFound, Conflict."""
-    snapshot = engine.snapshot(fsid)
-    host, daemon = _controllable(with_unmanaged(snapshot, engine.hosts.servers), name)
-    if not daemon.ours and action not in ("start", "stop", "restart"):
-        raise Conflict(
-            f"Calamari did not deploy {name}: it can only be started, stopped and restarted"
-        )
-    if (
-        action in INTERRUPTING
-        and not force
-        and (why := why_not_stop(engine, snapshot, host, daemon))
-    ):
-        raise Conflict(f"{why} (set force: true to override)", field="force")
-    step = on_daemon(snapshot, host, action, name, key="")
-    return engine.requests.submit(fsid, step.plan, caller)
+    return act_on_all(engine, fsid, [name], action, caller, force)[0]
 
 
 def act_on_all(
-    engine: Engine, fsid: str, names: Sequence[str], action: str, caller: Caller
+    engine: Engine,
+    fsid: str,
+    names: Sequence[str],
+    action: str,
+    caller: Caller,
+    force: bool = False,
 ) -> list[str]:
-    """As `act`; all names are looked up before the first request."""
-    snapshot = engine.full_snapshot(fsid)
-    for name in names:
-        _controllable(snapshot, name)
-    return [act(engine, fsid, name, action, caller) for name in names]
+    """As `act`, for all or none of them."""
+    snapshot, plans = engine.full_snapshot(fsid), []
+    for name in dict.fromkeys(names):
+        host, daemon = _controllable(snapshot, name)
+        if not daemon.ours and action not in ("start", "stop", "restart"):
+            raise Conflict(
+                f"Calamari did not deploy {name}: it can only be started, stopped and restarted"
+            )
+        plans.append(on_daemon(snapshot, host, action, name, key="").plan)
+    with engine.admission({fsid: names}, force or action not in INTERRUPTING) as checks:
+        # The same call may have been admitted while this one queried the cluster
+        if known := engine.requests.known(caller):
+            return [known]
+        for plan in plans:
+            if refusal := checks[fsid].admit(plan, force):
+                raise Conflict(f"{refusal} (set force: true to override)", field="force")
+        return [engine.requests.submit(fsid, plan, caller) for plan in plans]
 
 
 def _controllable(snapshot: ClusterSnapshot, name: str) -> tuple[HostState, DaemonReport]:
@@ -74,10 +76,12 @@ def members(engine: Engine, fsid: str, service: str) -> Sequence[tuple[HostState
 
 
 def roll(engine: Engine, fsid: str, service: str, verb: str) -> list[DaemonAction]:
-    """One daemon after the other, each as soon as it is ok to stop. Raises Invalid."""
+    """A rolling restart, as `steps.interruptions` paces it. Raises Invalid."""
+    # Stopped ones first: the others may have to wait for them
+    found = sorted(members(engine, fsid, service), key=lambda it: it[1].state == "running")
     actions = [
         DaemonAction(verb=verb, service=service, host=host.name, daemon=daemon.name, pid=daemon.pid)
-        for host, daemon in members(engine, fsid, service)
+        for host, daemon in found
     ]
     return _enqueue(engine, fsid, actions)
 
@@ -112,23 +116,22 @@ def deploy(engine: Engine, fsid: str, given: ServiceSpec, caller: Caller) -> lis
 def _enqueue(engine: Engine, fsid: str, actions: list[DaemonAction]) -> list[DaemonAction]:
     """Store the actions, so that they run in order even after a restart."""
     cluster = engine.cluster(fsid)
-    cluster.daemon_actions += [it for it in actions if it not in cluster.daemon_actions]
+    cluster.daemon_actions = [*cluster.daemon_actions, *not_queued(engine, fsid, actions)]
     engine.save_cluster(cluster)
     return actions
 
 
-def why_not_stop(
-    engine: Engine, snapshot: ClusterSnapshot, host: HostState, daemon: DaemonReport
-) -> str | None:
-    """What would be unavailable without this daemon, or None."""
-    if daemon.state not in ("running", "starting"):
-        return None
-    if daemon.type == "mon" and not quorum_without(snapshot, {host.name} | snapshot.in_maintenance):
-        return f"Without {daemon.name} the monitors would lose quorum"
-    if daemon.type == "osd":
-        verdict = ok_to_stop(engine.cluster_of(snapshot.fsid).view, [int(daemon.id)])
-        return None if verdict.ok_to_stop else verdict.reason or "Data would not be available"
-    return None
+def not_queued(engine: Engine, fsid: str, actions: list[DaemonAction]) -> list[DaemonAction]:
+    queued: dict[str, list[DaemonAction]] = {}
+    for action in engine.cluster(fsid).daemon_actions:
+        queued.setdefault(action["host"], []).append(action)
+    return [action for action in actions if action not in queued.get(action["host"], ())]
+
+
+def set_max_parallel_osds(engine: Engine, fsid: str, limit: int) -> None:
+    cluster = engine.cluster(fsid)
+    cluster.annotate(LIMIT, str(limit))
+    engine.save_cluster(cluster)
 
 
 def commands_for(host: HostState, daemon: DaemonReport) -> Sequence[str]:

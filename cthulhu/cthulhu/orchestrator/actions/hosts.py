@@ -2,19 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Container
-from contextlib import ExitStack
+from collections.abc import Container, Iterator
+from contextlib import ExitStack, contextmanager
 from typing import Any
-
-from gevent.lock import Semaphore
 
 from ...clock import now
 from ...cluster.server_state import ServerState
 from ...errors import Conflict, GatewayError, GatewayUnavailable, Invalid, NoReply
-from ...osds.safety import ok_to_stop
 from ...persistence.orchestrator import DesiredHost
 from ...remote.jobs import FunctionMissing, JobFailed, NoAnswer
 from ...requests.caller import Caller
+from ..admission import ACTIVE
 from ..engine import Engine
 from ..reports import DaemonReport
 from ..snapshot import NO_SCHEDULE
@@ -22,14 +20,12 @@ from ..specs import HostSpec
 from ..specs.hosts import check_labels, check_location
 from ..steps import locations
 from ..steps.host_removal import osds_on
-from ..steps.maintenance import ACTIVE, flags_to_keep
-from ..steps.monitors import quorum_without
+from ..steps.maintenance import flags_to_keep, force_key
 from ..steps.step import on_host
 from . import osds
 from .lookup import MANAGE, NotManaged, managed_host
 
 REPORT_TIMEOUT = 15.0
-_ONE_AT_A_TIME = Semaphore()
 
 
 class NotAdmitted(Conflict):
@@ -203,13 +199,15 @@ def stop_draining(engine: Engine, host: DesiredHost, caller: Caller, wait: bool 
 
 
 def enter_maintenance(engine: Engine, host: DesiredHost, force: bool) -> None:
-    """Raises NotManaged, NotControllable; unless forced, also as `check_to_stop`."""
-    with _ONE_AT_A_TIME:  # two hosts may each be ok to stop, but not together
-        if host.maintenance:
-            return
+    """Raises NotManaged, NotControllable; unless forced, also as `check_to_stop`. Repeating it with
+    `force` stops the daemons that the admission check holds back."""
+    if host.maintenance and not force:
+        return
+    _daemons_to_stop(engine, host, force)
+    with _admitted(engine, host, force):
         daemons = _daemons_to_stop(engine, host, force)
-        if not force:
-            check_to_stop(engine, host)
+        for fsid in host.clusters:
+            engine.annotate(fsid, force_key(host.name), "yes" if force else None)
         for fsid in set(host.clusters) - {fsid for fsid, _ in host.stopped}:
             snapshot = engine.snapshot(fsid)
             its = [daemon.name for daemon in daemons if daemon.fsid == fsid]
@@ -245,20 +243,26 @@ def _daemons_to_stop(engine: Engine, host: DesiredHost, force: bool) -> list[Dae
 
 
 def check_to_stop(engine: Engine, host: DesiredHost) -> None:
-    """Raises Conflict unless it is ok to stop, together with the hosts in maintenance."""
-    for fsid in host.clusters:
-        snapshot = engine.snapshot(fsid)
-        absent = snapshot.in_maintenance | {host.name}
-        gone = [daemon for name in absent for daemon in snapshot.hosts[name].daemons(fsid)]
-        if any(daemon.type == "mon" for daemon in gone) and not quorum_without(snapshot, absent):
-            raise Conflict(f"Without {host.name} the monitors of {snapshot.name} would lose quorum")
-        numbers = sorted(int(daemon.id) for daemon in gone if daemon.type == "osd")
-        verdict = ok_to_stop(engine.cluster_of(fsid).view, numbers) if numbers else None
-        if verdict is not None and not verdict.ok_to_stop:
-            raise Conflict(verdict.reason or f"Data would not be available without {host.name}")
+    """Raises Conflict unless all its daemons may stop."""
+    with _admitted(engine, host, force=False):
+        pass
+
+
+@contextmanager
+def _admitted(engine: Engine, host: DesiredHost, force: bool) -> Iterator[None]:
+    def names(fsid: str) -> list[str]:
+        return [daemon.name for daemon in engine.host_state(host).daemons(fsid)]
+
+    with engine.admission({fsid: names(fsid) for fsid in host.clusters}, force) as checks:
+        for fsid, check in () if force else checks.items():
+            if refusal := check.refusal(names(fsid)):
+                raise Conflict(f"{host.name} cannot stop. {refusal}", field="force")
+        yield
 
 
 def exit_maintenance(engine: Engine, host: DesiredHost) -> None:
+    for fsid in host.clusters:
+        engine.annotate(fsid, force_key(host.name), None)
     host.maintenance = False
     engine.save_host(host)
 

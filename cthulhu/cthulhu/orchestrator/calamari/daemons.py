@@ -53,12 +53,13 @@ class DaemonAdapter(OsdAdapter):
         *,
         daemon_type: str = "",
         daemon_id: str | None = None,
+        force: bool = False,
     ) -> Completion[str]:
-        """Refused while data or the quorum would not be available without the daemon."""
+        """Without `force` it has to pass the admission check."""
         name, verb = daemon_named(daemon_name, image, daemon_type, daemon_id), _verb(action)
         return self._ask(
             f"{VERB_HEADLINES[verb]} {name}",
-            lambda: [daemons.act(self._engine, self.fsid, name, verb, self.caller)],
+            lambda: [daemons.act(self._engine, self.fsid, name, verb, self.caller, force)],
             f"Scheduled to {action} {name}",
         )
 
@@ -80,7 +81,8 @@ class DaemonAdapter(OsdAdapter):
         )
 
     def service_action(self, action: str, service_name: str) -> Completion[list[str]]:
-        """Start and stop act on all daemons at once; the others are rolling."""
+        """Start and stop act on all daemons at once; the others are rolling. To stop a whole
+        service is to ask for its outage, so that needs no `force`."""
         engine, verb = self._engine, _verb(action)
         message = f"{VERB_HEADLINES[verb]} {service_name}"
         if verb not in ("start", "stop"):
@@ -91,7 +93,7 @@ class DaemonAdapter(OsdAdapter):
 
         def submit() -> list[str]:
             names = [daemon.name for _, daemon in daemons.members(engine, self.fsid, service_name)]
-            return daemons.act_on_all(engine, self.fsid, names, verb, self.caller)
+            return daemons.act_on_all(engine, self.fsid, names, verb, self.caller, force=True)
 
         return self._ask(message, submit, [f"Scheduled to {action} {service_name}"])
 
@@ -109,8 +111,7 @@ class DaemonAdapter(OsdAdapter):
             ]
 
         def progress() -> float:
-            left = self._engine.cluster(self.fsid).daemon_actions
-            return sum(action not in left for action in actions) / len(actions)
+            return len(daemons.not_queued(self._engine, self.fsid, actions)) / len(actions)
 
         return self._write(message, change, progress)
 

@@ -12,6 +12,7 @@ from ...clock import from_epoch
 from ...errors import CalamariError
 from ...remote.jobs import JobFailed, NoAnswer
 from ..actions import hosts, specs
+from ..admission import ACTIVE
 from ..drives.disk import kind_of, size_of
 from ..interface import (
     Completion,
@@ -24,7 +25,6 @@ from ..snapshot import HostState
 from ..specs import HostSpec
 from ..steps import access
 from ..steps.host_removal import osds_on
-from ..steps.maintenance import ACTIVE
 from .base import AdapterBase, in_background, lines
 
 

@@ -3,21 +3,27 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import takewhile
 
 from ...persistence.orchestrator import DaemonAction
 from ..scheduler import Place
 from ..snapshot import AppliedSpec, ClusterSnapshot
 from ..specs import ServiceSpec
 from . import daemons, monitors
-from .interruptions import key_of, when_safe
+from .interruptions import key_of, next_batch, together
 from .step import Finding, Finished, Wait, on_daemon
 
 
 def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
-    """Only the first action of each service, so that a failure does not spread."""
-    first = {action["service"]: action for action in reversed(snapshot.cluster.daemon_actions)}
-    for action in first.values():
-        yield from (_create if action["verb"] == "create" else _restart)(snapshot, action)
+    """Only the next action of each service, so that a failure does not spread."""
+    queues: dict[str, list[DaemonAction]] = {}
+    for action in snapshot.cluster.daemon_actions:
+        queues.setdefault(action["service"], []).append(action)
+    for queue in queues.values():
+        if queue[0]["verb"] == "create":
+            yield from _create(snapshot, queue[0])
+        else:
+            yield from _restart(snapshot, queue)
 
 
 def _create(snapshot: ClusterSnapshot, action: DaemonAction) -> Iterator[Finding]:
@@ -26,7 +32,7 @@ def _create(snapshot: ClusterSnapshot, action: DaemonAction) -> Iterator[Finding
     if f"{action['service']} on {action['host']}" in snapshot.in_progress:
         return  # the deployment may still be rolled back
     if not known or known.service.deleting or not host or host.name in dict(there):
-        yield Finished(action)
+        yield Finished([action])
         return
     applied = AppliedSpec(known.service, ServiceSpec.from_json(action["spec"]))
     asked = {each.hostname: each for each in applied.spec.placement.hosts or ()}
@@ -43,14 +49,27 @@ def _create(snapshot: ClusterSnapshot, action: DaemonAction) -> Iterator[Finding
         yield Wait("mon", "No monitor is added until all others are in the quorum")
 
 
-def _restart(snapshot: ClusterSnapshot, action: DaemonAction) -> Iterator[Finding]:
-    name, verb = action["daemon"], action["verb"]
-    daemon = snapshot.daemon(action["host"], name)
-    if daemon is None or (daemon.state == "running" and daemon.pid != action["pid"]):
-        yield Finished(action)
-    elif daemon.state == "starting":
-        yield Wait(name, f"{name} is starting")
-    else:
-        host = snapshot.hosts[action["host"]]
-        step = on_daemon(snapshot, host, verb, name, key=key_of(daemon))
-        yield from when_safe(snapshot, host, daemon, step)
+def _restart(snapshot: ClusterSnapshot, queue: list[DaemonAction]) -> Iterator[Finding]:
+    there = {daemon.name: (host, daemon) for host, daemon in snapshot.daemons(queue[0]["service"])}
+    done: list[DaemonAction] = []
+    left: dict[str, DaemonAction] = {}
+    verb = queue[0]["verb"]
+    for action in takewhile(lambda it: it["verb"] == verb, queue):
+        _, daemon = there.get(action["daemon"], (None, None))
+        if daemon is None or (daemon.state == "running" and daemon.pid != action["pid"]):
+            done.append(action)
+        else:
+            left[daemon.name] = action
+    if done:
+        yield Finished(done)
+    if not left:
+        return
+    chosen = next_batch(snapshot, list(left))
+    batch = [there[name] for name in left if name in chosen]
+    if starting := [daemon.name for _, daemon in batch if daemon.state == "starting"]:
+        yield Wait(starting[0], f"{starting[0]} is starting")
+        return
+    yield from together(
+        snapshot,
+        [(at, it, on_daemon(snapshot, at, verb, it.name, key=key_of(it))) for at, it in batch],
+    )

@@ -6,6 +6,7 @@ No step needs the cluster to respond, and no other step runs meanwhile.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from ..snapshot import ClusterSnapshot
 from .step import Finding, Wait, on_daemon, on_host
@@ -32,9 +33,9 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
     first = min((rank(daemon.type) for _, daemon in left), default=None)
     for host, daemon in left:
         if rank(daemon.type) == first:
-            yield on_daemon(
-                snapshot, host, "remove", daemon.name, key=f"end {daemon.name}", last=True
-            )
+            key = f"end {daemon.name}"
+            step = on_daemon(snapshot, host, "remove", daemon.name, key=key, last=True)
+            yield replace(step, force=True)
     for host in hosts:
         if not host.online:
             yield Wait(

@@ -7,16 +7,17 @@ mark them out and data would move. A flag that was set before the maintenance st
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 
 from ...cluster.osd_map import OsdMap
 from ...flags.scopes import ScopedFlag
+from ..admission import ACTIVE
 from ..snapshot import ClusterSnapshot, HostState
 from .step import Finding, Finished, Step, Wait, on_daemon
 
 REASON = "Maintenance of the host"
 LAST = ("mgr", "osd", "mon")
 """In this order, after all others; they start the other way round."""
-ACTIVE = ("running", "starting")
 STARTED, OWN_FLAG = "started", "own-flag"
 """A daemon's annotations until the maintenance has ended."""
 
@@ -41,6 +42,11 @@ def flags_to_keep(snapshot: ClusterSnapshot, host: HostState, names: list[str]) 
     ]
 
 
+def force_key(host: str) -> str:
+    """The annotation of a maintenance that was forced."""
+    return f"maintenance {host} forced"
+
+
 def _enter(snapshot: ClusterSnapshot, host: HostState, names: list[str]) -> Iterator[Finding]:
     if snapshot.current and snapshot.osd_map:
         places = _places(snapshot.osd_map, host, names)
@@ -48,9 +54,13 @@ def _enter(snapshot: ClusterSnapshot, host: HostState, names: list[str]) -> Iter
             yield from _forget_kept(snapshot, host, missing)
             yield from (_flag(snapshot, host, place, True) for place in missing)
             return
+    force = force_key(host.name) in snapshot.cluster.annotations
     for name in names if host.online else ():
         if _state(snapshot, host, name) in ACTIVE:
-            yield _do(snapshot, host, "stop", name)
+            step = replace(_do(snapshot, host, "stop", name), about=host.name, force=force)
+            yield step
+            if step.key not in snapshot.failures:
+                return  # if the admission check refuses it, the order still holds
 
 
 def _exit(snapshot: ClusterSnapshot, host: HostState, names: list[str]) -> Iterator[Finding]:

@@ -7,11 +7,12 @@ taken for the new one.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Set
+from collections.abc import Iterator
 from string import ascii_lowercase
 
 from ...requests.plan import Plan
 from ..addresses import address_of, first_of, why_no_address
+from ..disruptions import NEVER
 from ..host_runner import PreliminaryCall
 from ..scheduler import Place, schedule
 from ..snapshot import ClusterSnapshot, HostState, MonState
@@ -96,6 +97,11 @@ def add(snapshot: ClusterSnapshot, place: Place) -> Iterator[Finding]:
     if missing := install(snapshot, host, "mon"):
         yield missing
         return
+    if absent := _still_listed(snapshot):
+        yield Wait(
+            "mon", f"No monitor is added while mon.{absent[0]} is being stopped or restarted"
+        )
+        return
     number = next_number(snapshot)
     name = name_of(number)
     networks = applied.spec.networks if (applied := snapshot.service("mon")) else []
@@ -125,6 +131,19 @@ def add(snapshot: ClusterSnapshot, place: Place) -> Iterator[Finding]:
             arguments=preflight_arguments(snapshot, address),
         ),
     )
+
+
+def _still_listed(snapshot: ClusterSnapshot) -> list[str]:
+    """Monitors that the quorum lists, and that it will lose or has lost."""
+    names = {daemon.id for _, daemon in snapshot.daemons("mon") if daemon.state != "running"}
+    names |= {
+        mon.name for mon in snapshot.mons if snapshot.disrupted.get(f"mon.{mon.name}") == NEVER
+    }
+    return [
+        mon.name
+        for mon in snapshot.mons
+        if mon.in_quorum and (mon.name in names or mon.host in snapshot.in_maintenance)
+    ]
 
 
 def _location(snapshot: ClusterSnapshot, host: HostState) -> dict[str, object]:
@@ -165,12 +184,6 @@ def gone(snapshot: ClusterSnapshot, mon: str) -> Finding:
         commands=[("mon remove", {"name": mon})],
     )
     return by_monitors(plan, key=f"mon gone {mon}", about=f"mon.{mon}")
-
-
-def quorum_without(snapshot: ClusterSnapshot, hosts: Set[str]) -> bool:
-    """Whether the monitors of the other hosts are a majority."""
-    others = sum(mon.in_quorum for mon in snapshot.mons if mon.host not in hosts)
-    return others * 2 > len(snapshot.mons)
 
 
 def next_number(snapshot: ClusterSnapshot) -> int:

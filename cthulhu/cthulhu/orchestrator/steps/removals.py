@@ -11,6 +11,7 @@ host since the removal began, it is used automatically.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 from enum import StrEnum
 
 from ...osds.changes import plan_marking
@@ -82,7 +83,8 @@ def _next(snapshot: ClusterSnapshot, removal: OsdRemoval) -> Iterator[Finding]:
         case Phase.STOPPING:
             daemon = _runs(snapshot, removal)
             if host is not None and host.online and daemon is not None:
-                yield on_daemon(snapshot, host, "stop", name, key=f"stop {name}")
+                step = on_daemon(snapshot, host, "stop", name, key=f"stop {name}")
+                yield replace(step, force=removal.force)
             else:
                 yield Wait(name, f"{name} is still up in the OSD map")
         case Phase.ENDING:
@@ -122,7 +124,8 @@ def _clean(
     elif _left_on_host(snapshot, removal):
         headline = f"Removing what {name} left on {host.name}"
         given = {"name": name, "uuid": removal.uuid}
-        yield on_host(snapshot, host, "remove", given, headline, key=f"remove {name}", about=name)
+        step = on_host(snapshot, host, "remove", given, headline, key=f"remove {name}", about=name)
+        yield replace(step, force=True)  # it is no longer in the map
     elif disks := _to_wipe(snapshot, removal):
         disk = disks[0]
         yield on_host(

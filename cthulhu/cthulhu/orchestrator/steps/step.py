@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -32,6 +32,10 @@ class Step:
     """The flag that `plan` sets (true) or unsets. FlagKeeper does it, to record the reason."""
     annotate_first: tuple[str, str] | None = None
     """An annotation to store before the step starts."""
+    force: bool = False
+    """The operator has overridden the admission check."""
+    batch: str = ""
+    """The same for all steps that restart OSDs together."""
 
     def annotating(self, name: str, value: str | None) -> Step:
         """Store this annotation when the step succeeds; None deletes it."""
@@ -43,15 +47,15 @@ class Step:
 class Wait:
     about: str
     why: str
-    asks: str = ""
-    """A daemon for which `ok-to-stop` is to be checked."""
+    asks: Sequence[str] = ()
+    """Daemons for which the admission check needs the live state."""
 
 
 @dataclass(frozen=True)
 class Finished:
     """An item of the desired state that can be dropped."""
 
-    item: DesiredService | DesiredHost | OsdRemoval | DaemonAction | str
+    item: DesiredService | DesiredHost | OsdRemoval | list[DaemonAction] | str
     """A string is an annotation's name, or `UPGRADE`."""
 
 

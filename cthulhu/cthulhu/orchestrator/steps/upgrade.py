@@ -1,4 +1,4 @@
-"""Upgrades Ceph: type by type, failure domain by failure domain, one daemon at a time.
+"""Upgrades Ceph: type by type, and failure domain by failure domain (`interruptions`).
 
 A host gets the packages just before the first of its daemons is restarted. A step that fails pauses
 the upgrade, with its reason (`Engine`). Before each step the release's prerequisites are checked
@@ -20,7 +20,7 @@ from ..snapshot import ClusterSnapshot, HostState, service_of
 from ..versions import RELEASES, numbers
 from . import upgrade_cephfs
 from .access import why_unavailable
-from .interruptions import KEY, key_of, when_safe
+from .interruptions import KEY, key_of, next_batch, together
 from .step import UPGRADE, Finding, Finished, Step, Wait, by_monitors, on_host
 
 ORDER = ("mon", "mgr", "crash", "osd", "mds", "rgw", "rbd-mirror")
@@ -29,6 +29,7 @@ RESTARTED = "upgraded "
 BEGUN = " begun"
 """Suffix of that version, from before the restart until it has succeeded."""
 Placed = tuple[HostState, DaemonReport]
+_on_host = partial(on_host, about=UPGRADE, resource="orchestrator")
 
 
 def all_daemons(snapshot: ClusterSnapshot) -> list[Placed]:
@@ -117,8 +118,13 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
     elif reasons := unmet(snapshot, version):
         yield Wait(UPGRADE, ". ".join(reasons))
     else:
-        for found in _next(snapshot, *left[0], version):
-            yield Wait(UPGRADE, found.why, found.asks) if isinstance(found, Wait) else found
+        reasons = []
+        for found in _next(snapshot, left, version):
+            if not isinstance(found, Wait):
+                yield found
+            elif found.why not in reasons:
+                reasons.append(found.why)
+                yield replace(found, about=UPGRADE)
 
 
 def _why_not_now(snapshot: ClusterSnapshot, version: str) -> str:
@@ -158,29 +164,41 @@ def _why_not_back(snapshot: ClusterSnapshot, host: HostState, daemon: DaemonRepo
     return ""
 
 
-def _next(
+def _next(snapshot: ClusterSnapshot, left: list[Placed], version: str) -> Iterator[Finding]:
+    names = next_batch(snapshot, [daemon.name for _, daemon in left])
+    batch = [it for it in left if it[1].name in names]
+    if first := [found for it in batch if (found := _before_restart(snapshot, *it, version))]:
+        yield from first
+    else:
+        yield from together(snapshot, [(*it, _restart(snapshot, *it, version)) for it in batch])
+
+
+def _before_restart(
     snapshot: ClusterSnapshot, host: HostState, daemon: DaemonReport, version: str
-) -> Iterator[Finding]:
+) -> Finding | None:
     name = daemon.name
-    run = partial(on_host, snapshot, host, about=UPGRADE, resource="orchestrator")
     if why := why_unavailable(host):
-        yield Wait(name, why)
-    elif types := old_packages(host, version):
+        return Wait(name, why)
+    if types := old_packages(host, version):
         headline = f"Installing Ceph {version} on {host.name}"
         given = {"types": types, "version": version}
-        yield run("install", given, headline, key=f"{UPGRADE} {host.name}")
-    elif snapshot.cluster.annotations.get(RESTARTED + name) == version:
-        yield Wait(
+        return _on_host(snapshot, host, "install", given, headline, key=f"{UPGRADE} {host.name}")
+    if snapshot.cluster.annotations.get(RESTARTED + name) == version:
+        return Wait(
             name,
             f"{name} still runs {daemon.version} after its restart: is it run from the packages?",
         )
-    elif first := upgrade_cephfs.prepare(snapshot, daemon):
-        yield first
-    else:
-        headline = f"Restarting {name} on {host.name} with Ceph {version}"
-        step = run("restart", {"name": name}, headline, key=key_of(daemon))
-        step = replace(step, annotate_first=(RESTARTED + name, version + BEGUN))
-        yield from when_safe(snapshot, host, daemon, step.annotating(RESTARTED + name, version))
+    return upgrade_cephfs.prepare(snapshot, daemon)
+
+
+def _restart(
+    snapshot: ClusterSnapshot, host: HostState, daemon: DaemonReport, version: str
+) -> Step:
+    name = daemon.name
+    headline = f"Restarting {name} on {host.name} with Ceph {version}"
+    step = _on_host(snapshot, host, "restart", {"name": name}, headline, key=key_of(daemon))
+    step = replace(step, annotate_first=(RESTARTED + name, version + BEGUN))
+    return step.annotating(RESTARTED + name, version)
 
 
 def _end(snapshot: ClusterSnapshot, version: str) -> Finding:

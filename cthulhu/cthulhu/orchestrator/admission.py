@@ -1,0 +1,244 @@
+"""The admission check: whether daemons may be interrupted without an outage.
+
+Every disruptive step passes it, from every entry point and from the reconciler, while the
+cluster's `Reconciler.passing` is held. It is a pure function of a snapshot, and counts on a daemon
+only if all of these hold:
+
+- its host does not report it as stopped, and is not in maintenance;
+- no admitted request interrupts it (`disruptions`);
+- the live maps show it, and for an OSD the PG's statistics do too (`pg_availability`).
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass
+
+from ..requests.plan import Plan
+from . import live_state
+from .disruptions import BACK_AFTER, CHECKED, NEVER, interrupted_by, is_rolling
+from .live_state import LiveState, osd_ids
+from .pg_availability import PgAvailability
+from .snapshot import ClusterSnapshot
+
+ACTIVE = ("running", "starting")
+GATEWAYS = ("rgw", "nfs", "iscsi")
+LISTED = 5
+"""The most names in a message."""
+
+
+@dataclass(frozen=True)
+class Refusal:
+    what: str
+    """What would be unavailable, or what is not known."""
+    waiting_for: str = ""
+    known: bool = True
+    """False: the cluster has not answered."""
+    unavoidable: bool = False
+    """No daemon is missing: the cluster has none to spare."""
+
+    def __str__(self) -> str:
+        return f"{self.what}. Waiting for {self.waiting_for}" if self.waiting_for else self.what
+
+
+class Admission:
+    """Judges one snapshot. What it has admitted counts against what it is asked next."""
+
+    def __init__(self, snapshot: ClusterSnapshot) -> None:
+        self._snapshot = snapshot
+        self._daemons = {daemon.name: (host, daemon) for host, daemon in snapshot.all_daemons()}
+        self._admitted: set[str] = set()
+        self._availability: PgAvailability | None = None
+
+    def to_query(self, names: Iterable[str]) -> list[str]:
+        """Those of these daemons for which `refusal` needs the snapshot's `live`."""
+        return [name for name in self._running(names) if _type(name) in live_state.TYPES]
+
+    def admit(self, plan: Plan, force: bool = False) -> Refusal | None:
+        """If admitted, the plan has what later checks need, and has to be submitted."""
+        name = interrupted_by(plan)
+        if name is None:
+            return None
+        if not force and (refusal := self.refusal_of(plan)):
+            return refusal
+        plan.note = {**plan.note, BACK_AFTER: self._back_after(name), CHECKED: not force}
+        self._admitted.add(name)
+        return None
+
+    def refusal_of(self, plan: Plan) -> Refusal | None:
+        """A rolling step may restart a daemon that has no peer, or an upgrade could never end."""
+        removing = plan.commands[0][0] == "ceph_daemon.remove"
+        refusal = self.refusal([interrupted_by(plan) or ""], removing)
+        return None if refusal and refusal.unavoidable and is_rolling(plan) else refusal
+
+    def refusal(self, names: Iterable[str], removing: bool = False) -> Refusal | None:
+        """Why these daemons may not stop together. `removing`: monitors leave the monmap first."""
+        running = self._running(names)
+        by_type = {
+            kind: {name for name in running if _type(name) == kind}
+            for kind in (*live_state.TYPES, *GATEWAYS)
+        }
+        refusal = self._gateways({name for kind in GATEWAYS for name in by_type[kind]})
+        queried, live = self.to_query(running), self._snapshot.live
+        if refusal or not queried:
+            return refusal
+        if live and live.osds.issuperset(osd_ids(queried)):
+            refusal = (
+                self._monitors(live, by_type["mon"], removing)
+                or self._pgs(live, by_type["osd"])
+                or self._managers(live, by_type["mgr"])
+                or self._ranks(live, by_type["mds"])
+            )
+            if not self._snapshot.live_error or (refusal and not refusal.unavoidable):
+                return refusal
+        why = self._snapshot.live_error or live_state.PENDING
+        return Refusal(f"It is not known if {_listed(queried)} can stop: {why}", known=False)
+
+    def returning_osds(self) -> list[str]:
+        """Those that were restarted a moment ago, and are not up again yet."""
+        running = self._running(self._snapshot.disrupted)
+        return [name for name in running if _type(name) == "osd" and self._why_absent(name)]
+
+    # Which daemons count
+
+    def _running(self, names: Iterable[str]) -> list[str]:
+        return [it for it in names if it in self._daemons and self._daemons[it][1].state in ACTIVE]
+
+    def _why_absent(self, name: str) -> str:
+        """Why Calamari does not count on a daemon that a map shows; empty if it does."""
+        host, daemon = self._daemons.get(name, (None, None))
+        if host and host.desired.maintenance:
+            return f"{host.name} is in maintenance"
+        if daemon and daemon.state != "running":
+            return "failed" if daemon.state == "error" else daemon.state
+        if name in self._admitted or self._epoch(name) <= self._snapshot.disrupted.get(name, -1):
+            return "being stopped or restarted"
+        return ""
+
+    def _epoch(self, name: str) -> int:
+        """Of the map in which it last joined; 0 if there is none."""
+        live = self._snapshot.live
+        if live and _type(name) == "osd":
+            return live.up_from.get(osd_ids([name])[0], 0)
+        if not live or name.removeprefix("mon.") not in live.quorum:
+            return 0
+        started = self._daemons[name][1].since if name in self._daemons else None
+        return live.election_epoch if live.quorum_since >= (started or 0) else 0
+
+    def _back_after(self, name: str) -> int | None:
+        if _type(name) not in ("mon", "osd"):
+            return None
+        if self._running([name]):
+            # One that is still coming up could be taken for being back
+            epoch = self._epoch(name)
+            return epoch if epoch > self._snapshot.disrupted.get(name, 0) else NEVER
+        is_starting = any(name in key.split() for key in self._snapshot.in_progress)
+        return NEVER if is_starting else None
+
+    def _present(self, kind: str, ids: Iterable[str]) -> set[str]:
+        return {name for each in ids if not self._why_absent(name := f"{kind}.{each}")}
+
+    def _of_type(self, kind: str) -> set[str]:
+        return {name for name in self._daemons if _type(name) == kind}
+
+    def _short_of(self, what: str, missing: Collection[str], otherwise: str) -> Refusal:
+        reasons = [f"{name} ({self._why_absent(name) or otherwise})" for name in sorted(missing)]
+        return Refusal(what, _listed(reasons), unavoidable=not missing)
+
+    # The rules
+
+    def _monitors(self, live: LiveState, names: set[str], removing: bool) -> Refusal | None:
+        members = {f"mon.{each}" for each in live.mons}
+        if not names & members:
+            return None
+        # One that is being deployed enlarges the monmap before it can vote
+        joining = self._snapshot.has_step("mon on ") or any(
+            name not in members for name in self._running(self._of_type("mon"))
+        )
+        size = len(members - names if removing else members) + joining
+        left = self._present("mon", live.quorum) - names
+        if len(left) * 2 > size:
+            return None
+        what = f"Without {_listed(names)} the monitors would lose quorum"
+        if joining:
+            return Refusal(what, "the new monitor")
+        return self._short_of(what, members - left - names, "not in the quorum")
+
+    def _managers(self, live: LiveState, names: set[str]) -> Refusal | None:
+        serving = names & {f"mgr.{each}" for each in live.mgrs}
+        if not serving or self._present("mgr", live.mgrs) - names:
+            return None
+        what = f"Without {_listed(names)} there would be no manager, and no PG statistics"
+        return self._short_of(what, self._of_type("mgr") - names, "not in the mgr map")
+
+    def _ranks(self, live: LiveState, names: set[str]) -> Refusal | None:
+        names = {name for name in names if not self._is_being_deleted(name)}
+        in_map = [*live.mds_standbys, *(each for _, ids in live.mds_ranks for each in ids)]
+        left = self._present("mds", in_map) - names
+
+        standbys = {f"mds.{each}" for each in live.mds_standbys}
+
+        def vacant(daemons: set[str]) -> list[str]:
+            return [fs for fs, ids in live.mds_ranks if not daemons & {f"mds.{it}" for it in ids}]
+
+        def unserved(daemons: set[str]) -> int:
+            return max(0, len(vacant(daemons)) - len(daemons & standbys))
+
+        if unserved(left) <= unserved(left | names):
+            return None
+        systems = _listed(set(vacant(left)))
+        what = f"Without {_listed(names)} no MDS could take over, and CephFS {systems} would stop"
+        return self._short_of(what, self._of_type("mds") - left - names, "not in the FSMap")
+
+    def _gateways(self, names: set[str]) -> Refusal | None:
+        for name in sorted(names):
+            daemon = self._daemons[name][1]
+            if daemon.state != "running" or self._is_being_deleted(name):
+                continue
+            peers = {
+                peer.name: host.online
+                for host, peer in self._snapshot.daemons(daemon.service)
+                if peer.type == daemon.type and peer.name not in names
+            }
+            if not any(online and not self._why_absent(peer) for peer, online in peers.items()):
+                what = f"Without {name} no daemon would serve {daemon.service or daemon.type}"
+                return self._short_of(what, peers, "its host does not report")
+        return None
+
+    def _is_being_deleted(self, name: str) -> bool:
+        """With its whole service, which is what the operator has asked for."""
+        applied = self._snapshot.service(self._daemons[name][1].service or "")
+        return applied is not None and applied.service.deleting
+
+    def _pgs(self, live: LiveState, names: set[str]) -> Refusal | None:
+        if not names:
+            return None
+        if live.unknown_pgs:
+            what = f"The state of {live.unknown_pgs} PGs is not known"
+            return Refusal(what, "their statistics to reach the manager")
+        if self._availability is None:
+            absent = filter(self._why_absent, {*self._of_type("osd"), *self._snapshot.disrupted})
+            self._availability = PgAvailability(live, self._snapshot.osd_map, set(osd_ids(absent)))
+        availability, osds = self._availability, set(osd_ids(names))
+        availability.absent.update(osd_ids(self._admitted))
+        inactive = availability.inactive_without(osds)
+        if not inactive:
+            return None
+        counts = Counter(live.pools[pg.pool].name for pg in inactive)
+        pools = _listed([f"{name} ({count})" for name, count in counts.items()])
+        what = f"Without {_listed(names)}, I/O could stop on {len(inactive)} PGs: {pools}"
+        if missing := availability.missing_osds(inactive) - osds:
+            return self._short_of(what, [f"osd.{osd}" for osd in missing], "down")
+        if all(map(availability.is_whole, inactive)):
+            return Refusal(f"{what}. They would be below min_size, although no OSD is missing")
+        return Refusal(what, "peering, recovery and new PG statistics")
+
+
+def _type(name: str) -> str:
+    return name.partition(".")[0]
+
+
+def _listed(names: Collection[str]) -> str:
+    shown = ", ".join(sorted(names)[:LISTED])
+    return shown if len(names) <= LISTED else f"{shown} and {len(names) - LISTED} more"

@@ -1,0 +1,68 @@
+"""What the monitors and the manager report right now: the evidence of the admission check."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+import msgspec
+
+from calamari_agent.live_state import COMMAND
+
+from ..cluster.command_output import typed
+from ..cluster.view import ClusterView
+
+TYPES = ("mon", "mgr", "osd", "mds")
+"""The daemons that are in a map. For the others, their hosts' reports are all there is."""
+PENDING = "the cluster has not answered yet"
+
+
+class Pg(msgspec.Struct, array_like=True, frozen=True, gc=False):
+    """A PG of one of `LiveState.osds`; or, without `epoch` and `osds`, another undersized one."""
+
+    pool: int
+    active: bool
+    epoch: int | None
+    """Of the OSD map that its primary had when it sent these statistics."""
+    osds: tuple[int, ...]
+    complete: tuple[int, ...]
+    """The acting OSDs that miss no object."""
+
+
+class PoolLimits(msgspec.Struct, array_like=True, frozen=True):
+    """A PG of a stretched pool is active only with OSDs in that many buckets of that type."""
+
+    name: str
+    min_size: int
+    buckets: int = 0
+    bucket_type: int = 0
+
+
+class LiveState(msgspec.Struct, frozen=True):
+    """The fields from `osds` on are empty unless OSDs were named."""
+
+    election_epoch: int
+    quorum_since: float
+    """By the clock of a monitor's host, which Ceph needs in step with the others."""
+    mons: list[str]
+    quorum: list[str]
+    mgrs: list[str]
+    mds_standbys: list[str]
+    mds_ranks: list[tuple[str, list[str]]]
+    """The file system of each rank, and the daemons that hold or follow it."""
+    osds: frozenset[int] = frozenset()
+    up_from: dict[int, int] = {}
+    """Of the OSDs that are up."""
+    unknown_pgs: int = 0
+    pools: dict[int, PoolLimits] = {}
+    pgs: list[Pg] = []
+
+
+def osd_ids(names: Iterable[str]) -> list[int]:
+    return sorted({int(name.removeprefix("osd.")) for name in names if name.startswith("osd.")})
+
+
+def read(view: ClusterView, names: Iterable[str]) -> LiveState:
+    """What is needed to judge these daemons. Raises as `ClusterView.ask`."""
+    command = COMMAND, {"osds": osd_ids(names)}
+    # Without `resume`: the late reply to an earlier call would be taken for the present state
+    return typed(view.asker.ask([command], resume=False)[0], LiveState)

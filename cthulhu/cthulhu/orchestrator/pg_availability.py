@@ -1,0 +1,85 @@
+"""Which PGs would be inactive without some OSDs.
+
+The manager's statistics lag by seconds, which misleads `ceph osd ok-to-stop`. Here an OSD counts
+for a PG only if the current map has it up, and the PG's statistics are from after it came up and
+say that it misses no object.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Set
+
+from ..cluster.osd_map import OsdMap
+from .live_state import LiveState, Pg
+
+
+class PgAvailability:
+    """`absent`: OSDs that do not count, whatever the map shows. `osd_map` is the one that cthulhu
+    holds, for CRUSH and the pools' sizes."""
+
+    def __init__(self, live: LiveState, osd_map: OsdMap | None, absent: set[int]) -> None:
+        self.absent = absent
+        self._live = live
+        self._map = osd_map or OsdMap(0)
+        self._pgs = [pg for pg in live.pgs if pg.pool in live.pools]
+        self._by_osd: dict[int, list[int]] = {}
+        for number, pg in enumerate(self._pgs):
+            for osd in pg.osds:
+                self._by_osd.setdefault(osd, []).append(number)
+        self._below = {n for n, pg in enumerate(self._pgs) if not self._stays_active(pg, set())}
+
+    def inactive_without(self, osds: Set[int]) -> list[Pg]:
+        """With the PGs that seem below `min_size` already, in all pools that can use these OSDs:
+        one of them may have come up since, and be what keeps such a PG active."""
+        pools = {pool for osd in osds for pool in self._map.pools_by_osd.get(osd, self._live.pools)}
+        pools |= self._live.pools.keys() - self._map.pool_by_id.keys()
+        found = {number for number in self._below if self._pgs[number].pool in pools}
+        for number in {number for osd in osds for number in self._by_osd.get(osd, ())}:
+            if not (self._pgs[number].active and self._stays_active(self._pgs[number], osds)):
+                found.add(number)
+        return [self._pgs[number] for number in sorted(found)]
+
+    def missing_osds(self, pgs: list[Pg]) -> set[int]:
+        """Those that are absent or down, and belong or may belong to these PGs."""
+        candidates = {osd for pg in pgs for osd in (*pg.osds, *pg.complete)}
+        # The statistics no longer name an OSD that is down
+        undersized = {pg.pool for pg in pgs if len(pg.osds) < self._size(pg)}
+        candidates |= {
+            osd.id
+            for osd in self._map.osds
+            if osd.in_ and osd.id not in self._live.up_from
+            if undersized.intersection(self._map.pools_by_osd[osd.id])
+        }
+        return {osd for osd in candidates if osd in self.absent or osd not in self._live.up_from}
+
+    def is_whole(self, pg: Pg) -> bool:
+        return pg.active and len(self._counted(pg, set())) >= self._size(pg)
+
+    def _size(self, pg: Pg) -> int:
+        pool = self._map.pool_by_id.get(pg.pool)
+        return pool.size if pool else len(pg.osds)
+
+    def _counted(self, pg: Pg, without: Set[int]) -> list[int]:
+        up_from = self._live.up_from
+        return [
+            osd
+            for osd in pg.complete
+            if osd in up_from and osd not in self.absent and osd not in without
+            if pg.epoch is None or pg.epoch >= up_from[osd]
+        ]
+
+    def _stays_active(self, pg: Pg, without: Set[int]) -> bool:
+        pool, left = self._live.pools[pg.pool], self._counted(pg, without)
+        if pool.buckets and len(self._buckets(left, pool.bucket_type)) < pool.buckets:
+            return False
+        return len(left) >= pool.min_size
+
+    def _buckets(self, osds: Iterable[int], type_id: int) -> set[int]:
+        return {bucket for osd in osds if (bucket := bucket_of(self._map, osd, type_id))}
+
+
+def bucket_of(osd_map: OsdMap, osd: int, type_id: int) -> int | None:
+    """The CRUSH bucket of that type above an OSD."""
+    nodes = osd_map.crush.node_by_id
+    above = osd_map.ancestry.get(osd, [[]])[0]
+    return next((it for it in above if it in nodes and nodes[it].type_id == type_id), None)

@@ -1,0 +1,122 @@
+"""What the admission check needs to know of a cluster, read at one go (docs/wire.md)."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from typing import Any
+
+from .maps import compact
+from .mon_client import MonClient, Reply
+from .problems import CommandError
+
+COMMAND = "calamari live state"
+NO_OSD = 0x7FFFFFFF
+NOT_JOINABLE = 1
+"""The flag of a file system after `fs fail`."""
+Query = Callable[..., Any]
+"""Runs a command, and returns its decoded output."""
+
+
+def read(query: Query, osds: Sequence[int]) -> dict[str, Any]:
+    """Quorum, managers and MDS daemons; with `osds` also their PGs. Raises CommandError."""
+    storage = _storage(query, osds) if osds else {}
+    mgr_map, fs_map, status = query("mgr dump"), query("fs dump"), query("quorum_status")
+    mgrs = [mgr_map["active_name"], *(standby["name"] for standby in mgr_map["standbys"])]
+    return {
+        "election_epoch": status["election_epoch"],
+        "quorum_since": time.time() - status.get("quorum_age", 0),
+        "mons": [mon["name"] for mon in status["monmap"]["mons"]],
+        "quorum": status["quorum_names"],
+        "mgrs": [name for name in mgrs if name],
+        "mds_standbys": _responsive(fs_map["standbys"]),
+        "mds_ranks": [rank for each in fs_map["filesystems"] for rank in _ranks(each["mdsmap"])],
+        **storage,
+    }
+
+
+def _responsive(daemons: Iterable[Mapping[str, Any]]) -> list[str]:
+    return [mds["name"] for mds in daemons if not mds.get("laggy_since")]
+
+
+def _ranks(mds_map: Mapping[str, Any]) -> list[tuple[str, list[str]]]:
+    """Each rank that is or should be served, with its MDS and its standby-replay daemon."""
+    daemons = mds_map["info"].values()
+    ranks = {mds["rank"] for mds in daemons}
+    if not mds_map["flags"] & NOT_JOINABLE:
+        ranks |= set(mds_map["in"])
+    return [
+        (mds_map["fs_name"], _responsive(mds for mds in daemons if mds["rank"] == rank))
+        for rank in sorted(ranks)
+    ]
+
+
+def _storage(query: Query, osds: Sequence[int]) -> dict[str, Any]:
+    """Only the full statistics have the epoch of their report. They are ten times the size of the
+    brief ones, so they are read for the PGs of these OSDs alone."""
+    reported = _reported(query)
+    pgs = {
+        row["pgid"]: _pg(row, {*row["up"], *row["acting"]})
+        for osd in osds
+        for row in _rows(query("pg ls-by-osd", osd=osd))
+    }
+    briefs = _rows(query("pg dump", dumpcontents=["pgs_brief"]))
+    reported = min(reported, _reported(query))  # a manager may have failed over meanwhile
+    osd_map = query("osd dump")  # last, so that it is not older than the statistics
+    up = {osd["osd"]: osd["up_from"] for osd in osd_map["osds"] if osd["up"]}
+    sizes = {str(pool["pool"]): pool["size"] for pool in osd_map["pools"]}
+    for row in briefs:
+        size = sizes.get(row["pgid"].partition(".")[0], 0)
+        if row["pgid"] not in pgs and sum(osd in up for osd in row["acting"]) < size:
+            pgs[row["pgid"]] = _pg(row, ())
+    return {
+        "osds": list(osds),
+        "up_from": {str(osd): epoch for osd, epoch in up.items()},
+        "unknown_pgs": max(0, sum(pool["pg_num"] for pool in osd_map["pools"]) - reported),
+        "pools": {
+            str(pool["pool"]): [
+                pool["pool_name"],
+                pool["min_size"],
+                pool.get("peering_crush_bucket_count", 0),
+                pool.get("peering_crush_bucket_barrier", 0),
+            ]
+            for pool in osd_map["pools"]
+        },
+        "pgs": list(pgs.values()),
+    }
+
+
+def _reported(query: Query) -> int:
+    """The number of PGs of which the manager has statistics."""
+    answer = query("pg stat")
+    states = answer.get("pg_summary", answer)["num_pg_by_state"]
+    return sum(state["num"] for state in states if "unknown" not in state["name"])
+
+
+def _rows(answer: Any) -> list[dict[str, Any]]:
+    return answer.get("pg_stats", []) if isinstance(answer, dict) else list(answer)
+
+
+def _pg(row: Mapping[str, Any], mapped: Iterable[int]) -> list[Any]:
+    """Pool, whether it is active, epoch of the report, its OSDs, and those with all its objects."""
+    states, complete = row["state"].split("+"), set(row["acting"]) - {NO_OSD}
+    if "degraded" in states and "avail_no_missing" in row:
+        complete &= {int(str(shard).partition("(")[0]) for shard in row["avail_no_missing"]}
+    epoch = row.get("reported_epoch")
+    return [
+        int(row["pgid"].partition(".")[0]),
+        "active" in states and "stale" not in states,
+        None if epoch is None else int(epoch),
+        sorted(set(mapped) - {NO_OSD}),
+        sorted(complete),
+    ]
+
+
+def _command(client: MonClient, arguments: Mapping[str, Any]) -> Reply:
+    try:
+        return 0, compact(read(client.json, [int(osd) for osd in arguments["osds"]])), ""
+    except CommandError as error:
+        return -error.code, b"", error.message
+
+
+COMMANDS = {COMMAND: _command}
