@@ -75,7 +75,12 @@ class FakeHosts:
             {"rank": rank, "name": mon.name, "addr": mon.addresses, "public_addrs": {"addrvec": []}}
             for rank, mon in enumerate(self.model.mons())
         ]
-        mon_map = {"epoch": 1, "fsid": FSID, "mons": mons, "quorum": list(range(len(mons)))}
+        mon_map = {
+            "epoch": self._epoch,
+            "fsid": FSID,
+            "mons": mons,
+            "quorum": list(range(len(mons))),
+        }
         self.service.cluster_says("n1.demo", FSID, osd_map=told, mon_map=mon_map)
 
     def _publish(
