@@ -74,7 +74,6 @@ class DaemonModule:
                     "state": "running" if runs else "stopped",
                     "version": maps.SHORT_VERSION,
                     "pid": pids.get((kind, name)),
-                    "service": "osd" if kind == "osd" else None,
                 }
                 for (kind, name), runs in running.items()
             ],

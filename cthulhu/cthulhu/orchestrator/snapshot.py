@@ -163,6 +163,11 @@ class ClusterSnapshot:
         """All monitors and managers belong to `mon` and `mgr`, whoever deployed them."""
         return self._by_service.get(service, ())
 
+    def members(self, service: str) -> list[tuple[HostState, DaemonReport]]:
+        """As lists show it: a type's name also stands for the daemons that others deployed."""
+        adopted = [it for it in self.daemons(None) if it[1].type == service]
+        return [*self.daemons(service), *adopted]
+
     def _is_dismissed(self, daemon: DaemonReport) -> bool:
         replaced = daemon.type == "mon" and SUCCESSOR + daemon.id in self.cluster.annotations
         return replaced and bool(self.mons) and all(mon.name != daemon.id for mon in self.mons)

@@ -8,11 +8,12 @@ import msgspec
 
 from cthulhu.clock import from_epoch, iso
 from cthulhu.ctl_commands import TypedResource
-from cthulhu.errors import CommandNotValid, MethodNotAllowed
+from cthulhu.errors import CommandNotValid, MethodNotAllowed, NotFound
 from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import daemons
 from cthulhu.orchestrator.actions.lookup import find_daemon
+from cthulhu.orchestrator.admission import AdmissionRow as AdmissionRow
 from cthulhu.orchestrator.reports import DaemonReport
 from cthulhu.orchestrator.snapshot import HostState, service_of
 from cthulhu.orchestrator.steps.step import VERB_HEADLINES
@@ -54,6 +55,13 @@ class DaemonResource(TypedResource):
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> DaemonRow:
         return _row(*find_daemon(manager.orchestrator.full_snapshot(fsid or ""), identifier))
+
+    def detail(
+        self, manager: Manager, fsid: str | None, identifier: str, name: str, query: Query
+    ) -> AdmissionRow:
+        if name != "ok_to_stop":
+            raise NotFound.of(self.name, f"{identifier}/{name}")
+        return daemons.ok_to_stop(manager.orchestrator, fsid or "", identifier)
 
     def apply(
         self,

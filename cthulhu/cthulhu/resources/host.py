@@ -12,6 +12,7 @@ from cthulhu.errors import CommandNotValid, NotFound
 from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import hosts
+from cthulhu.orchestrator.admission import AdmissionRow as AdmissionRow
 from cthulhu.orchestrator.snapshot import NO_SCHEDULE
 from cthulhu.orchestrator.steps.access import why_unavailable
 from cthulhu.persistence.orchestrator import DesiredHost
@@ -65,6 +66,13 @@ class HostResource(TypedResource):
         if fsid is not None and fsid not in host.clusters:
             raise NotFound.of(self.name, identifier)
         return _row(manager, host)
+
+    def detail(
+        self, manager: Manager, fsid: str | None, identifier: str, name: str, query: Query
+    ) -> AdmissionRow:
+        if name != "ok_to_stop":
+            raise NotFound.of(self.name, f"{identifier}/{name}")
+        return hosts.ok_to_stop(manager.orchestrator, manager.hosts.get(identifier))
 
     def create(
         self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller

@@ -6,14 +6,12 @@ from rest_framework import serializers
 
 from calamari_rest.faces import ResourceFace, Scope
 from calamari_rest.inputs import InputSerializer
-from cthulhu.resources.daemon import DaemonRow
+from cthulhu.resources.daemon import AdmissionRow, DaemonRow
 
 
 class Interruption(InputSerializer):
     force = serializers.BooleanField(
-        required=False,
-        help_text="Even if PGs become inactive, the monitors lose quorum, or a service loses its "
-        "last daemon",
+        required=False, help_text="Even if the admission check (`ok_to_stop`) refuses"
     )
 
 
@@ -25,6 +23,7 @@ FACE = ResourceFace(
     row=DaemonRow,
     in_cluster=True,
     id_pattern=r"[a-z-]{1,32}\.[a-zA-Z0-9_.-]{1,255}",
+    details={"ok_to_stop": AdmissionRow},
     posts=("start", "stop", "restart", "reconfigure", "redeploy", "remove"),
     arguments={
         "stop": Interruption,

@@ -6,7 +6,7 @@ from rest_framework import serializers
 
 from calamari_rest.faces import FSID, HOST, ResourceFace, Scope
 from calamari_rest.inputs import InputSerializer
-from cthulhu.resources.host import HostRow
+from cthulhu.resources.host import AdmissionRow, HostRow
 
 
 class HostUpdate(InputSerializer):
@@ -26,7 +26,7 @@ class HostCreate(HostUpdate):
 
 class Maintenance(InputSerializer):
     force = serializers.BooleanField(
-        required=False, help_text="Even if data becomes unavailable or the monitors lose quorum"
+        required=False, help_text="Even if the admission check (`ok_to_stop`) refuses"
     )
 
 
@@ -44,6 +44,7 @@ FACE = ResourceFace(
     create=HostCreate,
     update=HostUpdate,
     delete=True,
+    details={"ok_to_stop": AdmissionRow},
     posts=("drain", "stop_draining", "enter_maintenance", "exit_maintenance", "give_up"),
     arguments={"enter_maintenance": Maintenance},
     replies={

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from ...errors import Conflict, Invalid
 from ...persistence.orchestrator import DaemonAction
 from ...requests.caller import Caller
+from ..admission import AdmissionRow
 from ..disruptions import INTERRUPTING
 from ..engine import Engine
 from ..reports import DaemonReport
@@ -40,10 +41,7 @@ def act_on_all(
     snapshot, plans = engine.full_snapshot(fsid), []
     for name in dict.fromkeys(names):
         host, daemon = _controllable(snapshot, name)
-        if not daemon.ours and action not in ("start", "stop", "restart"):
-            raise Conflict(
-                f"Calamari did not deploy {name}: it can only be started, stopped and restarted"
-            )
+        _require_ours(daemon, action)
         plans.append(on_daemon(snapshot, host, action, name, key="").plan)
     with engine.admission({fsid: names}, force or action not in INTERRUPTING) as checks:
         # The same call may have been admitted while this one queried the cluster
@@ -55,11 +53,26 @@ def act_on_all(
         return [engine.requests.submit(fsid, plan, caller) for plan in plans]
 
 
+def ok_to_stop(engine: Engine, fsid: str, name: str) -> AdmissionRow:
+    """Raises NotFound."""
+    find_daemon(engine.full_snapshot(fsid), name)
+    with engine.admission({fsid: [name]}) as checks:
+        refusal = checks[fsid].refusal([name])
+    return AdmissionRow(refusal is None, str(refusal or ""))
+
+
 def _controllable(snapshot: ClusterSnapshot, name: str) -> tuple[HostState, DaemonReport]:
     host, daemon = find_daemon(snapshot, name)
     require_managed(host)
     require_online(host)
     return host, daemon
+
+
+def _require_ours(daemon: DaemonReport, action: str) -> None:
+    if not daemon.ours and action not in ("start", "stop", "restart"):
+        raise Conflict(
+            f"Calamari did not deploy {daemon.name}: it can only be started, stopped and restarted"
+        )
 
 
 def check_service_action(service: str, action: str) -> None:
@@ -70,15 +83,17 @@ def check_service_action(service: str, action: str) -> None:
 
 def members(engine: Engine, fsid: str, service: str) -> Sequence[tuple[HostState, DaemonReport]]:
     """Raises Invalid when there are none."""
-    if found := engine.snapshot(fsid).daemons(service):
+    if found := engine.snapshot(fsid).members(service):
         return found
     raise Invalid(f"There are no daemons of {service} on managed hosts")
 
 
 def roll(engine: Engine, fsid: str, service: str, verb: str) -> list[DaemonAction]:
-    """A rolling restart, as `steps.interruptions` paces it. Raises Invalid."""
+    """A rolling restart, as `steps.interruptions` paces it. Raises Invalid, Conflict."""
     # Stopped ones first: the others may have to wait for them
     found = sorted(members(engine, fsid, service), key=lambda it: it[1].state == "running")
+    for _, daemon in found:
+        _require_ours(daemon, verb)
     actions = [
         DaemonAction(verb=verb, service=service, host=host.name, daemon=daemon.name, pid=daemon.pid)
         for host, daemon in found

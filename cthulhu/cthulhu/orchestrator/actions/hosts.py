@@ -12,7 +12,7 @@ from ...errors import Conflict, GatewayError, GatewayUnavailable, Invalid, NoRep
 from ...persistence.orchestrator import DesiredHost
 from ...remote.jobs import FunctionMissing, JobFailed, NoAnswer
 from ...requests.caller import Caller
-from ..admission import ACTIVE
+from ..admission import ACTIVE, AdmissionRow
 from ..engine import Engine
 from ..reports import DaemonReport
 from ..snapshot import NO_SCHEDULE
@@ -246,6 +246,14 @@ def check_to_stop(engine: Engine, host: DesiredHost) -> None:
     """Raises Conflict unless all its daemons may stop."""
     with _admitted(engine, host, force=False):
         pass
+
+
+def ok_to_stop(engine: Engine, host: DesiredHost) -> AdmissionRow:
+    try:
+        check_to_stop(engine, host)
+    except Conflict as refusal:
+        return AdmissionRow(False, refusal.detail)
+    return AdmissionRow(True, "")
 
 
 @contextmanager

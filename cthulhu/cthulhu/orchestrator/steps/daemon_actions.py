@@ -50,7 +50,7 @@ def _create(snapshot: ClusterSnapshot, action: DaemonAction) -> Iterator[Finding
 
 
 def _restart(snapshot: ClusterSnapshot, queue: list[DaemonAction]) -> Iterator[Finding]:
-    there = {daemon.name: (host, daemon) for host, daemon in snapshot.daemons(queue[0]["service"])}
+    there = {daemon.name: (host, daemon) for host, daemon in snapshot.members(queue[0]["service"])}
     done: list[DaemonAction] = []
     left: dict[str, DaemonAction] = {}
     verb = queue[0]["verb"]

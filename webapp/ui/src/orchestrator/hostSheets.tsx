@@ -1,6 +1,6 @@
 import { Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
-import i18next, { type TFunction } from "i18next";
+import type { TFunction } from "i18next";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { osdAction } from "@/api/actions";
@@ -12,9 +12,9 @@ import type { RowAction } from "@/components/RowMenu";
 import { type Check, type FormField, openForm, openSheet } from "@/components/sheets";
 import { useCan } from "@/components/useCan";
 import { adminQueries } from "@/pages/admin/data";
-import { maintenanceChecks } from "@/pages/hosts/checks";
 import { osdsOf } from "@/pages/hosts/data";
 import { addHost, editHost, hostCommand, type HostVerb, removeHost } from "./actions";
+import { hostAdmission } from "./admission";
 import { type HostRow, labelsOf } from "./data";
 import { dryRun } from "./plans";
 
@@ -94,7 +94,7 @@ export function useManagedHostSheets(fsid: string) {
     const enter = (host: HostRow, server: ServerRow, returnTo: Focus = null) =>
       ask(host, "enter_maintenance", {
         forced: [hostCommand(fsid, host, "enter_maintenance", { force: true })],
-        checks: maintenanceChecks(fsid, server, i18next.getFixedT(null, "hosts")),
+        checks: hostAdmission(fsid, host.name, osdsOf(server, fsid), t),
         typed: host.name,
         returnTo,
       });

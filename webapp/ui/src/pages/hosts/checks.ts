@@ -21,7 +21,7 @@ export function maintenanceChecks(fsid: string, row: ServerRow, t: T) {
 }
 
 /** Whether the monitors keep quorum without these. */
-export async function quorumCheck(fsid: string, here: readonly string[], t: T, signal: AbortSignal): Promise<Check[]> {
+async function quorumCheck(fsid: string, here: readonly string[], t: T, signal: AbortSignal): Promise<Check[]> {
   if (here.length === 0) return [];
   const { data } = await api.GET("/api/v2/cluster/{fsid}/mon", { params: { path: { fsid } }, signal });
   const mons = data as { name: string; in_quorum: boolean }[];
