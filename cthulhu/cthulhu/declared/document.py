@@ -6,17 +6,21 @@ import re
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager
+from functools import partial
 from ipaddress import ip_network
 from typing import Annotated, Any, Literal
 
 import msgspec
 
 from ..errors import Invalid
-from ..orchestrator.actions.services import checked, refuse_previews
+from ..orchestrator.actions.services import check_types, checked, refuse_previews
+from ..orchestrator.daemon_types import TYPES
 from ..orchestrator.specs import HostSpec, PlacementSpec, ServiceSpec
 from ..orchestrator.specs.errors import SpecInvalid
 from ..orchestrator.specs.hosts import check_location
 from ..orchestrator.specs.making import Record, named
+from ..orchestrator.specs.options import option_value
+from ..orchestrator.specs.service import fields_of, type_in
 from ..orchestrator.steps.settings import as_text
 
 MAX_MONS = 9
@@ -88,9 +92,11 @@ class Cluster(Record, kw_only=True):
 
 
 class Document:
-    """Raises SpecInvalid, whose field is a path such as `osds[0].data_devices`."""
+    """Raises SpecInvalid, whose field is a path such as `osds[0].data_devices`. `stored`: as for
+    `checked`."""
 
-    def __init__(self, data: Any) -> None:
+    def __init__(self, data: Any, *, stored: bool = False) -> None:
+        read = partial(checked, stored=stored)
         self.cluster = top = Cluster.from_json(data)
         with inside("networks"):
             self.networks = Networks.from_json(top.networks)
@@ -98,20 +104,23 @@ class Document:
                 _check_network(network)
         with inside("mon"):
             self.mon = Monitors.from_json(top.mon)
-            mons = checked({**self.mon.service("mon", 3), "networks": self.networks.public})
+            mons = read({**self.mon.service("mon", 3), "networks": self.networks.public})
         with inside("mgr"):
             self.mgr = Managers.from_json(top.mgr)
-            managers = checked(self.mgr.service("mgr", min(2, len(top.hosts)) or 1))
+            managers = read(self.mgr.service("mgr", min(2, len(top.hosts)) or 1))
         with inside("cleanup"):
             self.cleanup = Cleanup.from_json(top.cleanup)
         self.hosts: list[HostSpec] = _each("hosts", top.hosts, _host)
         self.mirroring: list[Mirror] = _each("mirroring", top.mirroring, Mirror.from_json)
-        self.services: list[ServiceSpec] = [
-            mons,
-            managers,
-            *_each("osds", top.osds, _osds),
-            *_each("services", top.services, _service),
+        if len({type_in(each) for each in top.services} - {*TYPES, ""}) > 1:
+            with inside("services"):
+                check_types(top.services)
+        listed = [
+            *_each("osds", top.osds, partial(_osds, stored=stored)),
+            *_each("services", top.services, partial(_service, stored=stored)),
         ]
+        self.services: list[ServiceSpec] = [mons, managers]
+        self.services += [spec for spec in listed if not spec.is_placeholder]
         if self.mirroring and all(spec.service_type != "rbd-mirror" for spec in self.services):
             self.services.append(checked({"service_type": "rbd-mirror", "placement": {"count": 1}}))
         if top.fsid is not None:
@@ -133,7 +142,9 @@ class Document:
     def config(self) -> dict[str, dict[str, str]]:
         found = {
             who: {
-                re.sub("[ -]", "_", name) if "/" not in name else name: as_text(value)
+                re.sub("[ -]", "_", name) if "/" not in name else name: as_text(
+                    option_value(name, value)
+                )
                 for name, value in options.items()
             }
             for who, options in self.cluster.config.items()
@@ -201,13 +212,21 @@ def _host(given: Any) -> HostSpec:
     return host
 
 
-def _osds(given: Any) -> ServiceSpec:
-    defaults = {"service_type": "osd", "service_id": "all", "placement": {"host_pattern": "*"}}
-    return _service(defaults | named(given))
+def _osds(given: Any, stored: bool) -> ServiceSpec:
+    """By default named `all`, and on all hosts."""
+    fields = fields_of({"service_type": "osd", **named(given)})
+    if not fields.get("unmanaged") or fields.get("data_devices"):
+        fields.setdefault("service_id", "all")
+        if fields.get("host_pattern") is None:
+            fields.setdefault("placement", {"host_pattern": "*"})
+    return _service(fields, stored)
 
 
-def _service(given: Any) -> ServiceSpec:
-    spec = checked(named(given))
+def _service(given: Any, stored: bool) -> ServiceSpec:
+    fields = fields_of(given)
+    if stored and fields.get("placement"):
+        fields.pop("host_pattern", None)  # earlier releases passed it over
+    spec = checked(fields, stored=stored)
     require(
         spec.service_type not in ("mon", "mgr"),
         "service_type",

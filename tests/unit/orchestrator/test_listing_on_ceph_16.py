@@ -32,9 +32,10 @@ print(json.dumps([ROWS["describe_service"](row).spec.to_json()["spec"] for row i
 
 @pytest.mark.thorough
 @pytest.mark.skipif(not (MODULES / "orchestrator").is_dir(), reason="ceph-mgr is not installed")
-def test_a_zone_group_does_not_fail_the_list_and_other_options_stay() -> None:
+def test_a_zone_group_or_a_regex_does_not_fail_the_list_and_other_options_stay() -> None:
     gateway = {"service_name": "rgw.a", "rgw_realm": "r", "rgw_zonegroup": "g", "rgw_zone": "z"}
     osds = {"service_name": "osd.a", "host_pattern": "*", "data_devices": {"all": True}}
+    gateway["placement"] = "regex:n[12]"
     rows = [ServiceDescription(spec=ServiceSpec.from_json(it)).to_json() for it in (gateway, osds)]
     done = subprocess.run(
         ["/usr/bin/python3", "-B", "-c", READ],

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import ClassVar
 
 from .errors import SpecInvalid
-from .service import ServiceSpec
+from .service import UNSUPPORTED, ServiceSpec
 
 
 class MDSSpec(ServiceSpec, kw_only=True):
@@ -37,6 +37,12 @@ class NFSServiceSpec(ServiceSpec, kw_only=True):
     )
     TYPES: ClassVar = ("nfs",)
     HAS_ID: ClassVar = True
+    IMPOSSIBLE: ClassVar = {
+        **ServiceSpec.IMPOSSIBLE,
+        **dict.fromkeys(("virtual_ip", "enable_haproxy_protocol"), "needs an ingress service"),
+        **dict.fromkeys(("enable_nfsv3", "enable_nlm"), "is for NFS 3, and only NFS 4 is served"),
+        **dict.fromkeys(("idmap_conf", "monitoring_port"), UNSUPPORTED),
+    }
 
     port: int | None = None
     pool: str | None = None

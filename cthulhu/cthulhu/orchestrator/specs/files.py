@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 import yaml
@@ -21,6 +21,10 @@ MAX_NODES = 100_000
 """Values in a document, counted again wherever a YAML alias repeats them."""
 MAX_DEPTH = 50
 """Collections inside of each other. libyaml recurses over them, and many thousands end the process."""
+_NOT_A_NUMBER = re.compile(r"0\d+|[\d_]+(:\d+)+(\.\d*)?")
+"""YAML 1.1 reads the mode `0660` as 432, and the range `10:40` as 640."""
+_NEEDS_QUOTES = re.compile(r":\s+([*\[%@]|\S*:(\s|[,}]|$))")
+"""A value such as `*`, `[ab]*` or `1T:`."""
 
 
 def read_specs(text: str | bytes) -> list[AnySpec]:
@@ -32,9 +36,14 @@ def read_specs(text: str | bytes) -> list[AnySpec]:
     return [spec for spec, _ in read_with_fields(text)]
 
 
-def read_with_fields(text: str | bytes) -> list[tuple[AnySpec, set[str]]]:
-    """As `read_specs`, each with the names of the fields that the file gives."""
-    return [each for node, document in _documents(text_of(text)) for each in _specs(node, document)]
+def read_with_fields(
+    text: str | bytes, check: Callable[[list[Any]], None] = lambda _: None
+) -> list[tuple[AnySpec, set[str]]]:
+    """As `read_specs`, each with the names of the fields that the file gives. `check` sees all
+    entries of the file before the first is read."""
+    entries = [each for found in _documents(text_of(text)) for each in _entries(*found)]
+    check([data for _, data in entries])
+    return [(_spec(node, data), set(named(data))) for node, data in entries]
 
 
 def read_document(text: str | bytes) -> Any:
@@ -104,9 +113,11 @@ def _documents(text: str) -> Iterator[tuple[yaml.Node, Any]]:
     except yaml.MarkedYAMLError as error:
         mark = error.problem_mark or error.context_mark
         number = mark.line if mark else 0
-        if re.match(r"\s*\t", [*text.splitlines(), ""][number]):
+        line = [*text.splitlines(), ""][number]
+        if re.match(r"\s*\t", line):
             raise _unreadable(f"Line {number + 1}: a tab", "YAML is indented with spaces") from None
-        raise _unreadable(f"Line {number + 1}: {error.problem or error.context}") from None
+        cure = "Put the value in quotes if it is a text" if _NEEDS_QUOTES.search(line) else ""
+        raise _unreadable(f"Line {number + 1}: {error.problem or error.context}", cure) from None
     except (yaml.YAMLError, ValueError, RecursionError) as error:
         raise _unreadable(f"This is neither YAML nor JSON: {error}") from None
     finally:
@@ -124,13 +135,16 @@ def _check_depth(text: str) -> None:
 
 
 def _check_tree(root: yaml.Node) -> None:
-    """Refuses a key that is there twice, which YAML would pass over, and aliases that multiply."""
+    """Refuses a key that is there twice, which YAML would pass over, and aliases that multiply.
+    Marks as text what only looks like a number."""
     nodes, seen = [root], 0
     while nodes:
         node = nodes.pop()
         seen += 1
         if seen > MAX_NODES:
             raise _unreadable(f"More than {MAX_NODES} values", "Split the file")
+        if node.tag.endswith((":int", ":float")) and _NOT_A_NUMBER.fullmatch(str(node.value)):
+            node.tag = "tag:yaml.org,2002:str"
         if isinstance(node, yaml.SequenceNode):
             nodes += node.value
         if isinstance(node, yaml.MappingNode):
@@ -143,19 +157,20 @@ def _check_tree(root: yaml.Node) -> None:
                 keys.add(key.value)
 
 
-def _specs(node: yaml.Node, document: Any) -> Iterator[tuple[AnySpec, set[str]]]:
-    if document is None:
-        return
-    listed = isinstance(document, list)
-    nodes = node.value if listed else [node]
-    for inner, data in zip(nodes, document if listed else [document], strict=True):
-        try:
-            yield spec_from_json(data), set(named(data))
-        except SpecInvalid as error:
-            line = _line_of(inner, (error.field or "").rpartition(".")[2])
-            raise SpecInvalid(
-                f"Line {line}: {error.cause}", error.cure, field=error.field, code=error.code
-            ) from None
+def _entries(node: yaml.Node, document: Any) -> Iterable[tuple[yaml.Node, Any]]:
+    if isinstance(document, list):
+        return zip(node.value, document, strict=True)
+    return [] if document is None else [(node, document)]
+
+
+def _spec(node: yaml.Node, data: Any) -> AnySpec:
+    try:
+        return spec_from_json(data)
+    except SpecInvalid as error:
+        line = _line_of(node, (error.field or "").rpartition(".")[2])
+        raise SpecInvalid(
+            f"Line {line}: {error.cause}", error.cure, field=error.field, code=error.code
+        ) from None
 
 
 def _line_of(node: yaml.Node, field: str) -> int:

@@ -7,6 +7,14 @@ from typing import Any, ClassVar
 from .errors import SpecInvalid
 from .service import ServiceSpec
 
+_OF_REALMS = (
+    "rgw_realm_token",
+    "update_endpoints",
+    "zone_endpoints",
+    "zonegroup_hostnames",
+    "data_pool_attributes",
+)
+
 
 class RGWSpec(ServiceSpec, kw_only=True):
     """Object gateways (S3, Swift) of one zone."""
@@ -27,9 +35,18 @@ class RGWSpec(ServiceSpec, kw_only=True):
         "rgw_frontends",
     )
     FILLED_IN: ClassVar = {"rgw_exit_timeout_secs": 120}
+    AS_CONFIG: ClassVar = {
+        name: name
+        for owner in ("user", "bucket")
+        for name in (f"rgw_{owner}_counters_cache", f"rgw_{owner}_counters_cache_size")
+    }
     IMPOSSIBLE: ClassVar = {
         **ServiceSpec.IMPOSSIBLE,
         "rgw_exit_timeout_secs": "is an option of Ceph, which goes under `config` here",
+        **dict.fromkeys(_OF_REALMS, "sets up a zone, which is done with radosgw-admin here"),
+        **dict.fromkeys(
+            ("generate_cert", "wildcard_enabled"), "needs cephadm's certificate authority"
+        ),
     }
 
     rgw_realm: str | None = None
@@ -42,6 +59,8 @@ class RGWSpec(ServiceSpec, kw_only=True):
     rgw_frontend_type: str | None = None
     """`beast` unless given"""
     ssl: bool = False
+    rgw_frontend_extra_args: list[str] = []
+    """Further options of the web server, such as `tcp_nodelay=1`"""
 
     @classmethod
     def _tidied(cls, fields: dict[str, Any]) -> dict[str, Any]:
@@ -61,6 +80,9 @@ class RGWSpec(ServiceSpec, kw_only=True):
             fields["rgw_frontend_ssl_certificate"] = [
                 line for text in texts for line in ([text] if isinstance(text, str) else text)
             ]
+        config = fields.get("config", {})
+        if fields.pop("disable_multisite_sync_traffic", None) and isinstance(config, dict):
+            fields["config"] = {"rgw_run_sync_thread": False, **config}
         return super()._tidied(fields)
 
     def validate(self) -> None:
@@ -93,8 +115,13 @@ class IscsiServiceSpec(ServiceSpec, kw_only=True):
     ssl_cert: str | None = None
     ssl_key: str | None = None
 
+    @classmethod
+    def _tidied(cls, fields: dict[str, Any]) -> dict[str, Any]:
+        if isinstance(fields.get("trusted_ip_list"), list):
+            fields["trusted_ip_list"] = ",".join(map(str, fields["trusted_ip_list"]))
+        return super()._tidied(fields)
+
     def __post_init__(self) -> None:
-        super().__post_init__()
         if self.ssl_cert and self.ssl_key:
             self.api_secure = True
 

@@ -68,6 +68,9 @@ class HostSpec(Record, kw_only=True):
         labels = [labels] if isinstance(labels, str) else labels
         if isinstance(labels, list | tuple) and all(isinstance(label, str) for label in labels):
             labels = list(dict.fromkeys(labels))
+        if fields.pop("oob", None):
+            cause = "`oob` is for cephadm's hardware monitoring, which Calamari does not have"
+            raise SpecInvalid(cause, "Leave it out", field="oob", code="spec_impossible")
         if fields.get("service_type") == cls.service_type:
             del fields["service_type"]
         return {**fields, "labels": labels}

@@ -28,10 +28,22 @@ class AlertManagerSpec(MonitoringSpec, kw_only=True):
     )
     TYPES: ClassVar = ("alertmanager",)
     CLUSTER_PORT: ClassVar = 9094
+    WEBHOOKS: ClassVar = ("default_webhook_urls", "webhook_urls")
 
     user_data: dict[str, Any] = {}
     """`default_webhook_urls`: a list of URLs that get all alerts"""
     secure: bool = False
+    """Whether the certificates of webhooks are verified; here they always are"""
+
+    def options(self) -> dict[str, Any]:
+        given = super().options()
+        given.pop("secure", None)
+        if self.user_data.keys() <= set(self.WEBHOOKS) and given.pop("user_data", None):
+            urls = [self.user_data.get(name) or [] for name in self.WEBHOOKS]
+            given["webhooks"] = [
+                url for each in urls for url in (each if isinstance(each, list) else [each])
+            ]
+        return given
 
     def validate(self) -> None:
         super().validate()
@@ -65,6 +77,13 @@ class PrometheusSpec(MonitoringSpec, kw_only=True):
     """Such as `15d`"""
     retention_size: str | None = None
     """Such as `2GB`"""
+
+    @classmethod
+    def _tidied(cls, fields: dict[str, Any]) -> dict[str, Any]:
+        for name in ("retention_time", "retention_size"):
+            if type(fields.get(name)) in (str, int):
+                fields[name] = str(fields[name]).strip() or None
+        return super()._tidied(fields)
 
 
 class SNMPGatewaySpec(ServiceSpec, kw_only=True):

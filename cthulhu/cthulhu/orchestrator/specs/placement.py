@@ -4,19 +4,21 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from fnmatch import fnmatchcase
-from typing import Annotated, Any, ClassVar, NamedTuple, Self
+from typing import Annotated, Any, ClassVar, Literal, NamedTuple, Self
 
 import msgspec
 
 from .errors import SpecInvalid
 from .hosts import HostSpec, check_hostname
 from .making import Record, named
+from .patterns import check_regex
 
 AtLeastOne = Annotated[int, msgspec.Meta(ge=1)]
-_PARTS = re.compile(r"(?:\[[^\]]*\]|[^\s;,])+")
-"""What is between spaces, semicolons and commas, but those in brackets."""
+REGEX = "regex:"
+_PARTS = re.compile(r"(?:\[[^\]]*\]|\{[\d,]*\}|[^\s;,])+")
+"""What is between spaces, semicolons and commas, but those in brackets and in `{1,3}`."""
 _HOST = re.compile(r"([^:=]*)(?::([^=]*))?(?:=(.*))?")
 _ADDRVEC_ENTRY = re.compile(r"v[12]:(.+):\d+(?:/\d+)?")
 
@@ -42,6 +44,10 @@ class HostPlacementSpec(NamedTuple):
             return data
         if isinstance(data, str):
             return cls.parse(data)
+        if isinstance(data, int | float):
+            raise SpecInvalid(
+                f"The host name `{data}` is not read as text", "Put it in quotes", field="hosts"
+            )
         members = named(data)
         wrong = [name for name in members if name not in cls._fields]
         if wrong or not all(isinstance(value, str) for value in members.values()):
@@ -89,6 +95,8 @@ class PlacementSpec(Record, kw_only=True, repr_omit_defaults=True):
     hosts: list[HostPlacementSpec] = []
     host_pattern: str | None = None
     """As in a shell: `data[1-3]`, `*`"""
+    pattern_type: Literal["fnmatch", "regex"] = "fnmatch"
+    """A regular expression has to match the beginning of a name"""
 
     @classmethod
     def _tidied(cls, fields: dict[str, Any]) -> dict[str, Any]:
@@ -96,7 +104,9 @@ class PlacementSpec(Record, kw_only=True, repr_omit_defaults=True):
         if isinstance(hosts, str):
             hosts = [hosts]
         if isinstance(hosts, list | tuple):
-            hosts = [HostPlacementSpec.from_json(host) for host in hosts]
+            hosts = [HostPlacementSpec.from_json(host) for host in hosts if host not in ("", None)]
+        if isinstance(fields.get("host_pattern"), Mapping):
+            fields = {**fields, **_pattern(fields["host_pattern"])}
         return {**fields, "hosts": hosts}
 
     def __post_init__(self) -> None:
@@ -106,6 +116,12 @@ class PlacementSpec(Record, kw_only=True, repr_omit_defaults=True):
     def from_json(cls, data: Any) -> Self:
         """A text is read as `from_string` does. Raises SpecInvalid."""
         return cls.from_string(data) if isinstance(data, str) else super().from_json(data)
+
+    def to_json(self) -> dict[str, Any]:
+        members = super().to_json()
+        if members.pop("pattern_type") == "regex":
+            members["host_pattern"] = {"pattern": self.host_pattern, "pattern_type": "regex"}
+        return members
 
     @classmethod
     def from_string(cls, text: str | None) -> Self:
@@ -120,6 +136,7 @@ class PlacementSpec(Record, kw_only=True, repr_omit_defaults=True):
         | `label:mon`, `3 label:mon` | hosts with the label, three of them |
         | `count-per-host:2 label:rgw` | two daemons on each of them |
         | `data[1-3]`, `*` | hosts whose names match |
+        | `regex:data[1-3]$` | the same, by a regular expression |
         | None or nothing | wherever the scheduler likes |
         """
         fields: dict[str, Any] = {}
@@ -129,6 +146,8 @@ class PlacementSpec(Record, kw_only=True, repr_omit_defaults=True):
             word = word.lower().replace("-", "_") if colon else ""
             if position == 0 and re.fullmatch(r"-?\d+", part):
                 word, value = "count", part
+            elif word == "regex":
+                word, fields["pattern_type"] = "host_pattern", "regex"
             elif word not in ("count", "count_per_host", "label"):
                 if ":" in part or "=" in part or not re.search(r"[][?*]", part):
                     hosts.append(part)
@@ -147,7 +166,23 @@ class PlacementSpec(Record, kw_only=True, repr_omit_defaults=True):
         parts += [f"count:{self.count}"] if self.count else []
         parts += [f"count-per-host:{self.count_per_host}"] if self.count_per_host else []
         parts += [f"label:{self.label}"] if self.label else []
-        return ";".join(parts + ([self.host_pattern] if self.host_pattern else []))
+        prefix = REGEX if self.pattern_type == "regex" else ""
+        return ";".join(parts + ([prefix + self.host_pattern] if self.host_pattern else []))
+
+    def with_regex_read(self) -> Self:
+        """With `host_pattern: "regex:…"` as a regular expression. Only for input: in a stored spec
+        it matches no host, and must not begin to select disks. Raises SpecInvalid."""
+        pattern = self.host_pattern or ""
+        if self.pattern_type == "regex" or not pattern.startswith(REGEX):
+            return self
+        regex = {"pattern": pattern.removeprefix(REGEX), "pattern_type": "regex"}
+        return self.from_json({**self.to_json(), "host_pattern": regex})
+
+    def fits_pattern(self, name: str) -> bool:
+        """True if there is no pattern."""
+        if self.pattern_type == "regex":
+            return bool(re.match(self.host_pattern or "", name))
+        return not self.host_pattern or fnmatchcase(name, self.host_pattern)
 
     def with_count(self, count: Any) -> Self:
         """The same hosts, and so many daemons. Raises SpecInvalid if another number is set."""
@@ -171,8 +206,7 @@ class PlacementSpec(Record, kw_only=True, repr_omit_defaults=True):
         return [
             host.hostname
             for host in hosts
-            if (not self.label or self.label in host.labels)
-            and fnmatchcase(host.hostname, self.host_pattern or "*")
+            if (not self.label or self.label in host.labels) and self.fits_pattern(host.hostname)
         ]
 
     def get_target_count(self, hosts: Iterable[HostSpec]) -> int:
@@ -183,6 +217,10 @@ class PlacementSpec(Record, kw_only=True, repr_omit_defaults=True):
         """Raises SpecInvalid."""
         for host in self.hosts:
             host.validate()
+        if self.pattern_type == "regex":
+            if not self.host_pattern:
+                raise SpecInvalid("The pattern is empty", "Give one", field="host_pattern")
+            check_regex(self.host_pattern)
         if self.hosts and (self.label or self.host_pattern):
             other = "label" if self.label else "host_pattern"
             raise SpecInvalid(
@@ -208,3 +246,16 @@ class PlacementSpec(Record, kw_only=True, repr_omit_defaults=True):
                 "Leave these out, or list the host once for each daemon",
                 field="count_per_host",
             )
+
+
+def _pattern(given: Any) -> dict[str, Any]:
+    """The fields for `host_pattern: {pattern: …, pattern_type: …}`."""
+    members = named(given)
+    if not members.get("pattern") or members.keys() - {"pattern", "pattern_type"}:
+        raise SpecInvalid(
+            "`host_pattern` is a text, or has the fields `pattern` and `pattern_type`",
+            "Write {pattern: 'data[0-9]+', pattern_type: regex}",
+            field="host_pattern",
+        )
+    kind = members.get("pattern_type") or "fnmatch"
+    return {"host_pattern": members["pattern"], "pattern_type": kind}

@@ -4,17 +4,20 @@ from __future__ import annotations
 
 import ipaddress
 import re
+from collections.abc import Mapping
 from typing import Any, ClassVar, Self, get_args, get_origin, get_type_hints
 
 import msgspec
 
 from .errors import SpecInvalid
 from .making import Record, named, plain
+from .options import option_value
 from .placement import PlacementSpec
 
 _TOP = ("service_type", "service_id", "placement", "unmanaged", "networks")
 """What Ceph writes beside `spec`, not into it."""
 _OF_CONTAINERS = "is for daemons in containers, and here they run on the host itself"
+UNSUPPORTED = "is an option of cephadm that Calamari does not support"
 CONTAINER_TYPES = ("container", "cephadm-exporter")
 
 
@@ -33,12 +36,18 @@ class ServiceSpec(Record, kw_only=True):
     """Whether there can be several such services, told apart by their `service_id`. None: perhaps"""
     MANAGED_OPTIONS: ClassVar[tuple[str, ...]] = ("mds_join_fs",)
     """Ceph's options that Calamari sets itself"""
-    IMPOSSIBLE: ClassVar[dict[str, str]] = dict.fromkeys(
-        ("image", "extra_container_args", "extra_entrypoint_args", "custom_configs"), _OF_CONTAINERS
-    )
+    IMPOSSIBLE: ClassVar[dict[str, str]] = {
+        **dict.fromkeys(("image", "extra_container_args", "custom_configs"), _OF_CONTAINERS),
+        "extra_entrypoint_args": _OF_CONTAINERS,
+        "crush_locations": "is not supported: in a stretched cluster, a monitor has the `location`"
+        " of its host",
+        "targets": UNSUPPORTED,
+    }
     """Fields that Ceph knows and that are refused here: why"""
     FILLED_IN: ClassVar[dict[str, object]] = {}
     """Fields that later releases of Ceph send although nobody wrote them, with the values they send"""
+    AS_CONFIG: ClassVar[dict[str, str]] = {}
+    """Fields that only set one of Ceph's options: its name"""
 
     service_type: str = ""
     service_id: str | None = None
@@ -65,6 +74,8 @@ class ServiceSpec(Record, kw_only=True):
             for name, value in fields.items()
             if (name, value) not in cls.FILLED_IN.items()
         }
+        if fields.get("service_type") != "nfs":  # the others listen on their address alone anyway
+            fields.pop("only_bind_port_on_networks", None)
         for name, reason in cls.IMPOSSIBLE.items():
             if fields.pop(name, None):
                 raise SpecInvalid(
@@ -72,34 +83,23 @@ class ServiceSpec(Record, kw_only=True):
                 )
         if len(cls.TYPES) == 1:
             fields.setdefault("service_type", cls.TYPES[0])
+        kind = fields.get("service_type", "")
+        if kind not in cls.TYPES:  # before the fields, which depend on it
+            raise _unknown_type(kind)
+        if cls.HAS_ID is False and fields.get("service_id") in (kind, ""):
+            del fields["service_id"]
         if isinstance(fields.get("networks"), str):
             fields["networks"] = [fields["networks"]]
-        if isinstance(fields.get("config"), dict):
-            fields["config"] = {
-                str(name).replace(" ", "_"): value for name, value in fields["config"].items()
+        if isinstance(fields.setdefault("config", {}), dict):
+            given = {option: fields.pop(name, None) for name, option in cls.AS_CONFIG.items()}
+            fields["config"] = {option: value for option, value in given.items() if value} | {
+                str(name).replace(" ", "_"): option_value(str(name), value)
+                for name, value in fields["config"].items()
             }
         placement = fields.setdefault("placement", PlacementSpec())
         if "count" in fields and isinstance(placement, PlacementSpec):
             fields["placement"] = placement.with_count(fields.pop("count"))
         return fields
-
-    def __post_init__(self) -> None:
-        if self.service_type in self.TYPES:
-            return
-        if self.service_type in CONTAINER_TYPES:
-            raise SpecInvalid(
-                f"A service of type `{self.service_type}` {_OF_CONTAINERS}",
-                field="service_type",
-                code="spec_impossible",
-            )
-        known = sorted(_kinds(ServiceSpec))
-        raise SpecInvalid(
-            f"There is no service of type `{self.service_type}`"
-            if self.service_type
-            else "`service_type` is missing",
-            f"Known are {', '.join(known)}",
-            field="service_type",
-        )
 
     @classmethod
     def from_json(cls, data: Any) -> Self:
@@ -107,28 +107,41 @@ class ServiceSpec(Record, kw_only=True):
 
         Options may stand in `spec` or beside `placement`. Raises SpecInvalid.
         """
-        fields = named(data)
-        for reported in ("status", "events"):
-            fields.pop(reported, None)
-        kind, _, identifier = str(fields.pop("service_name", "")).partition(".")
-        fields["service_type"] = str(fields.get("service_type") or kind).lower()
-        if identifier:
-            fields.setdefault("service_id", identifier)
-        inner = named(fields.pop("spec", None) or {})
-        twice = [name for name in inner if name in fields and fields[name] != inner[name]]
-        if twice:
+        fields = fields_of(data)
+        if fields["service_type"] == "osd" and all(map(fields.get, ("host_pattern", "placement"))):
             raise SpecInvalid(
-                f"`{twice[0]}` is given twice, in `spec` and beside it", "Keep one", field=twice[0]
+                "`host_pattern` stands beside `placement`",
+                "Move it into the placement",
+                field="host_pattern",
             )
-        fields |= inner
         if fields.get("placement") is not None:
             try:
                 fields["placement"] = PlacementSpec.from_json(fields["placement"])
             except SpecInvalid as error:
                 raise error.inside("placement") from None
         spec: Self = cls(**fields)
-        spec.validate()
+        if spec.is_placeholder:
+            spec._check_id()
+        else:
+            spec.validate()
         return spec
+
+    @property
+    def is_placeholder(self) -> bool:
+        """Whether it is what `ceph orch ls --export` prints for daemons without a spec, of a type
+        that cannot do without options."""
+        kind, identifier = self.service_type, self.service_id
+        return (
+            self.unmanaged
+            and kind in ("osd", "iscsi")
+            and msgspec.structs.replace(self, preview_only=False)
+            == ServiceSpec(service_type=kind, service_id=identifier, unmanaged=True)
+        )
+
+    def options(self) -> dict[str, Any]:
+        """What it gives for the daemons themselves, by the names that their type has for it."""
+        given = self.to_json().get("spec", {})
+        return {name: given[name] for name in given if name not in ServiceSpec.__struct_fields__}
 
     def to_json(self) -> dict[str, Any]:
         names = sorted(set(self.__struct_fields__) - set(_TOP))
@@ -159,6 +172,9 @@ class ServiceSpec(Record, kw_only=True):
                     f"`{network}` is not a network: {error}", "Write 10.0.0.0/24", field="networks"
                 ) from None
 
+    def validate_new(self) -> None:
+        """What is refused in new input, though a stored spec may have it. Raises SpecInvalid."""
+
     def _check_id(self) -> None:
         if self.service_id and self.HAS_ID is False:
             raise SpecInvalid(
@@ -185,6 +201,42 @@ class ServiceSpec(Record, kw_only=True):
     def __repr__(self) -> str:
         """Without the options: some are secrets, and this gets into logs."""
         return self.one_line_str()
+
+
+def fields_of(data: Any) -> dict[str, Any]:
+    """What the JSON of a service gives, on one level and unchecked. Raises SpecInvalid."""
+    fields = named(data)
+    for reported in ("status", "events"):
+        fields.pop(reported, None)
+    fields["service_type"] = type_in(fields)
+    identifier = str(fields.pop("service_name", "")).partition(".")[2]
+    if identifier and not fields.get("service_id"):
+        fields["service_id"] = identifier
+    inner = named(fields.pop("spec", None) or {})
+    twice = [name for name in inner if name in fields and fields[name] != inner[name]]
+    if twice:
+        raise SpecInvalid(
+            f"`{twice[0]}` is given twice, in `spec` and beside it", "Keep one", field=twice[0]
+        )
+    return fields | inner
+
+
+def type_in(data: Any) -> str:
+    """The `service_type` that unchecked JSON gives; empty if there is none."""
+    fields = named(data) if isinstance(data, Mapping) else {}
+    by_name = str(fields.get("service_name") or "").partition(".")[0]
+    return str(fields.get("service_type") or by_name).lower()
+
+
+def _unknown_type(name: object) -> SpecInvalid:
+    if name in CONTAINER_TYPES:
+        cause = f"A service of type `{name}` {_OF_CONTAINERS}"
+        return SpecInvalid(cause, field="service_type", code="spec_impossible")
+    return SpecInvalid(
+        f"There is no service of type `{name}`" if name else "`service_type` is missing",
+        f"Known are {', '.join(sorted(_kinds(ServiceSpec)))}",
+        field="service_type",
+    )
 
 
 def _kinds(base: type[ServiceSpec]) -> dict[str, type[ServiceSpec]]:

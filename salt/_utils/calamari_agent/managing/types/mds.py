@@ -16,6 +16,7 @@ class Mds(CephDaemonType):
     packages = ("ceph-mds",)
     needs_service_id = True
     default_count = 2
+    shares_hosts = True
     data_option = "mds-data"
     more_ports = (CEPH_PORTS,)
     unit = SERVES_MOUNTS

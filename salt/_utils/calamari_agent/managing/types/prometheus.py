@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import errno
 import json
+import re
 import time
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from ...problems import CommandError
@@ -16,6 +18,14 @@ if TYPE_CHECKING:
 
 MANAGERS_PORT = 9283
 MODULES_KNOWN = 30.0
+LIMITS = {
+    "retention_time": (r"0|(\d+(ms|[ywdhms]))+", "y, w, d, h, m or s, as in 15d"),
+    "retention_size": (
+        r"0|(\d+(\.\d+)?([KMGTPE]i?)?B)+",
+        "B, KB, MB, GB, TB, PB or EB, as in 50GB",
+    ),
+}
+"""What Prometheus starts with, and its units."""
 
 
 class Prometheus(MonitoringType):
@@ -32,6 +42,13 @@ class Prometheus(MonitoringType):
         "targets": "What to scrape besides the managers: `{job: [host:port]}`.",
         "alertmanagers": "Where alerts go: a list of `host:port`.",
     }
+
+    def objections(self, options: Mapping[str, Any]) -> dict[str, str]:
+        return {
+            name: f"must be a number with one of the units {units}"
+            for name, (form, units) in LIMITS.items()
+            if not re.fullmatch(form, str(options.get(name) or 0))
+        }
 
     def prepare(self, site: Site) -> None:
         """Its configuration. Managers that come later are known after a `redeploy`."""

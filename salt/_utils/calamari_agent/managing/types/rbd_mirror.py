@@ -15,6 +15,7 @@ class RbdMirror(CephDaemonType):
     program = "rbd-mirror"
     packages = ("rbd-mirror",)
     default_count = 2
+    shares_hosts = True
 
     def entity(self, ident: str) -> str:
         return f"client.rbd-mirror.{ident}"

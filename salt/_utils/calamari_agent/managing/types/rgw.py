@@ -18,6 +18,8 @@ class Rgw(CephDaemonType):
     packages = ("radosgw",)
     needs_service_id = True
     default_count = 2
+    shares_hosts = True
+    port_option = "rgw_frontend_port"
     needs_osds = True
     data_option = "rgw-data"
     options = {
@@ -29,6 +31,7 @@ class Rgw(CephDaemonType):
         "ssl": "Whether it uses HTTPS.",
         "rgw_frontend_ssl_certificate": "Where its certificate and key are: a file on the host, or "
         "`config://<name>` in Ceph's config-key store.",
+        "rgw_frontend_extra_args": "Further options of the web server, such as `tcp_nodelay=1`.",
     }
 
     def ports(self, options: Mapping[str, Any]) -> list[int]:
@@ -37,6 +40,11 @@ class Rgw(CephDaemonType):
     def objections(self, options: Mapping[str, Any]) -> dict[str, str]:
         if options.get("rgw_frontend_type") not in (None, "beast"):
             return {"rgw_frontend_type": "can only be beast"}
+        extra = options.get("rgw_frontend_extra_args") or []
+        if not isinstance(extra, list) or not all(
+            re.fullmatch(r"\w+=\S+( \w+=\S+)*", str(word)) for word in extra
+        ):
+            return {"rgw_frontend_extra_args": "must be a list of `name=value`"}
         place = options.get("rgw_frontend_ssl_certificate")
         if (place or options.get("ssl")) and not re.fullmatch(r"(/|config://)\S+", str(place)):
             return {
@@ -60,6 +68,7 @@ class Rgw(CephDaemonType):
         frontend += f"endpoint={at}" if at else f"port={port}"
         if options.get("ssl"):
             frontend += f" ssl_certificate={options['rgw_frontend_ssl_certificate']}"
+        frontend = " ".join([frontend, *options.get("rgw_frontend_extra_args", ())])
         places = {
             f"rgw-{part}": options[f"rgw_{part}"]
             for part in ("realm", "zonegroup", "zone")
