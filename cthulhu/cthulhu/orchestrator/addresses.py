@@ -4,9 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from ipaddress import ip_address, ip_network
+from typing import TYPE_CHECKING
 
-from .scheduler import Place
 from .snapshot import ClusterSnapshot, HostState
+
+if TYPE_CHECKING:
+    from .scheduler import Place
 
 
 def address_of(

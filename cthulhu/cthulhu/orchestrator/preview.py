@@ -7,10 +7,10 @@ from dataclasses import replace
 
 import msgspec
 
-from .scheduler import matching, schedule
+from .scheduler import Places, matching, schedule
 from .snapshot import NO_SCHEDULE, ClusterSnapshot
 from .specs import DriveGroupSpec, ServiceSpec
-from .steps.daemons import is_outdated
+from .steps.daemons import is_outdated, why_kept
 from .steps.osds import choice_on
 
 
@@ -68,17 +68,25 @@ def preview(snapshot: ClusterSnapshot, spec: ServiceSpec) -> ServicePlanRow:
             row.osds += [TakenRow(host.name, osd.data, osd.db, osd.wal) for osd in choice.osds]
             row.notes += [f"{host.name}: {note}" for note in choice.notes]
         return row
-    there = snapshot.daemons(name)
     places = schedule(snapshot, spec)
-    chosen = [place.host.name for place in places.chosen]
-    for host, daemon in there:
-        if host.name in chosen:
-            chosen.remove(host.name)
-            if is_outdated(spec, daemon):
-                row.notes.append(f"{daemon.name} is restarted with the new options")
-        else:
-            row.removes.append(PlacedRow(host.name, daemon.name))
-    row.adds = [PlacedRow(host, name) for host in chosen]
-    if places.why:
-        row.notes.append(places.why)
+    new = [place.host.name for place in places.chosen if place.daemon is None]
+    if name == "mon" and spec.placement.count:  # monitors on unmanaged hosts count too
+        others = sum(mon.host is None for mon in snapshot.mons)
+        new = new[: max(0, spec.placement.count - others - (len(places.chosen) - len(new)))]
+    row.adds = [PlacedRow(host, name) for host in new]
+    row.removes = [PlacedRow(host.name, daemon.name) for host, daemon in places.surplus]
+    row.notes += [
+        f"{each.daemon} is restarted with the new options" for each in restarts(spec, places)
+    ]
+    row.notes += [places.why] if places.why else []
+    row.notes += [why_kept(daemon) for _, daemon in places.kept]
     return row
+
+
+def restarts(spec: ServiceSpec, places: Places) -> list[PlacedRow]:
+    """The daemons that stay, and get new options."""
+    return [
+        PlacedRow(place.host.name, place.daemon.name)
+        for place in places.chosen
+        if place.daemon and not spec.unmanaged and is_outdated(spec, place.daemon, place.port)
+    ]

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Set
 from calamari_agent.managing import digest
 
 from ..addresses import address_of, in_networks, why_no_address
-from ..daemon_types import type_of
+from ..daemon_types import options_of, type_of
 from ..reports import DaemonReport
 from ..scheduler import Place, schedule
 from ..snapshot import AppliedSpec, ClusterSnapshot, HostState
@@ -35,51 +35,47 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
 
 
 def _reconcile(snapshot: ClusterSnapshot, applied: AppliedSpec) -> Iterator[Finding]:
-    there = {
-        (host.name, daemon.id): (host, daemon)
-        for host, daemon in snapshot.daemons(applied.name)
-        if daemon.type == applied.spec.service_type
-    }
     failed = frozenset(
         key.rpartition(" on ")[2]
         for key in snapshot.failures
         if key.startswith(f"{applied.name} on ")
     )
     places = schedule(snapshot, applied.spec, failed)
-    desired: set[tuple[str, str]] = set()
+    taken = {(host.name, daemon.id) for host, daemon in snapshot.daemons(applied.name)}
     for place in places.chosen:
-        known = [key for key in there if key[0] == place.host.name and key not in desired]
-        if known:
-            desired.add(known[0])
-            yield from _reconfigure(snapshot, applied, place, there[known[0]][1])
+        if place.daemon:
+            yield from _reconfigure(snapshot, applied, place, place.daemon)
             continue
-        name = free_id(applied, place, there.keys() | desired)
-        desired.add((place.host.name, name))
+        name = free_id(applied, place, taken)
+        taken.add((place.host.name, name))
         yield from create(snapshot, applied, place, name)
     if places.why:
         yield Wait(applied.name, places.why)
-    serving = [there[key] for key in desired & there.keys()]
-    running = sum(host.online and daemon.state == "running" for host, daemon in serving)
-    is_replaced = running == len(desired) and not (failed and places.why)
-    for key in sorted(there.keys() - desired):
-        if is_replaced:
-            yield from _remove(snapshot, applied, *there[key], last=not desired)
-        else:
-            yield Wait(applied.name, f"{there[key][1].name} stays until its replacements run")
+    is_replaced = not (failed and places.why) and all(
+        place.daemon and place.host.state_of(place.daemon) == "running" for place in places.chosen
+    )
+    for host, daemon in places.surplus if is_replaced else ():
+        yield from _remove(snapshot, applied, host, daemon)
+    for _, daemon in (*places.kept, *(() if is_replaced else places.surplus)):
+        yield Wait(applied.name, why_kept(daemon))
 
 
-def is_outdated(spec: ServiceSpec, daemon: DaemonReport) -> bool:
-    """Whether it was deployed with other options than the spec has."""
+def why_kept(daemon: DaemonReport) -> str:
+    return f"{daemon.name} stays until its replacements run"
+
+
+def is_outdated(spec: ServiceSpec, daemon: DaemonReport, port: int | None = None) -> bool:
+    """Whether it was deployed with other options than the spec has. `port`: that of its Place."""
     if daemon.options is None or daemon.type in SEPARATE:
         return False
     elsewhere = bool(spec.networks) and not in_networks([daemon.address], spec.networks)
-    return elsewhere or daemon.options != digest.of(options_of(spec))
+    return elsewhere or daemon.options != digest.of(options_of(spec, port))
 
 
 def _reconfigure(
     snapshot: ClusterSnapshot, applied: AppliedSpec, place: Place, daemon: DaemonReport
 ) -> Iterator[Finding]:
-    if daemon.state == "stopped" or not is_outdated(applied.spec, daemon):
+    if daemon.state == "stopped" or not is_outdated(applied.spec, daemon, place.port):
         return
     # Options that failed on one daemon are not tried on the next until that one runs again
     others = [each for _, each in snapshot.daemons(applied.name) if each != daemon]
@@ -142,7 +138,7 @@ def create(
             "id": identifier,
             "service": applied.name,
             "address": address,
-            "options": options_of(applied.spec),
+            "options": options_of(applied.spec, place.port),
         },
         f"{'Reconfiguring' if there else 'Deploying'} {name} on {host.name}",
         key=key_of(there) if there else f"{applied.name} on {host.name}",
@@ -158,21 +154,14 @@ def _end(snapshot: ClusterSnapshot, applied: AppliedSpec) -> Iterator[Finding]:
     """Remove all daemons of a service, then its spec."""
     left = snapshot.daemons(applied.name)
     for host, daemon in left:
-        yield from _remove(snapshot, applied, host, daemon, last=False)
+        yield from _remove(snapshot, applied, host, daemon)
     if not left:
         yield Finished(applied.service)
 
 
 def _remove(
-    snapshot: ClusterSnapshot,
-    applied: AppliedSpec,
-    host: HostState,
-    daemon: DaemonReport,
-    last: bool,
+    snapshot: ClusterSnapshot, applied: AppliedSpec, host: HostState, daemon: DaemonReport
 ) -> Iterator[Finding]:
-    if last and daemon.type == "mgr":
-        yield Wait(applied.name, f"mgr.{daemon.id} stays until another manager runs")
-        return
     if not host.online:
         yield Wait(applied.name, f"{daemon.name} is to be removed, but {host.name} does not report")
         return
@@ -186,11 +175,3 @@ def daemon_id(applied: AppliedSpec, place: Place, number: int = 0) -> str:
     if number:
         parts.append(str(number + 1))
     return ".".join(part for part in parts if part)
-
-
-def options_of(desired: ServiceSpec) -> dict[str, object]:
-    """The spec's options for the daemons themselves."""
-    spec = desired.to_json()
-    given = {**spec, **(spec.get("spec") or {})}
-    known = type_of(desired.service_type).options
-    return {name: given[name] for name in known if given.get(name) is not None}
