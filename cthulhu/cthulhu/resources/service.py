@@ -69,12 +69,11 @@ class ServiceSpecResource(ListedResource, TypedResource):
         caller: Caller,
     ) -> Result:
         """`apply` and `plan` of the `text` of a whole file, for calamari-ctl. They have no URL."""
-        read = read_with_fields(arguments["text"])
+        read = read_with_fields(arguments["text"], services.check_types)
         given = manager.orchestrator, fsid or "", [spec for spec, _ in read], caller
-        if command != "apply":
-            return Result(200, specs.plan(*given))
         explicit = {spec.hostname: fields for spec, fields in read if isinstance(spec, HostSpec)}
-        return Result(200, specs.apply(*given, explicit=explicit))
+        run = specs.apply if command == "apply" else specs.plan
+        return Result(200, run(*given, explicit=explicit))
 
     def create(
         self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
@@ -106,7 +105,7 @@ class ServiceSpecResource(ListedResource, TypedResource):
         if identifier is not None and spec.service_name() != identifier:
             raise Invalid(f"This is the specification of {spec.service_name()}", field="spec")
         ((_, name, outcome),) = specs.apply(manager.orchestrator, fsid, [spec], caller)
-        if outcome == "unchanged":
+        if outcome in ("unchanged", "skipped"):
             return Result(304)
         return Result(201 if outcome == "added" else 200, self.get(manager, fsid, name))
 

@@ -6,7 +6,7 @@ from typing import Any
 
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import specs
-from cthulhu.orchestrator.actions.services import checked
+from cthulhu.orchestrator.actions.services import check_types, checked
 from cthulhu.orchestrator.preview import ServicePlanRow, drained, preview
 from cthulhu.resource import Caller, Result
 from cthulhu.resource_bases import PostOnlyResource
@@ -22,6 +22,7 @@ class ServicePlanResource(PostOnlyResource):
     ) -> Result:
         """200: nothing is changed. Without `specs` it is about all services that there are."""
         engine, without = manager.orchestrator, attributes.get("without") or ()
+        check_types(attributes.get("specs") or ())
         if given := [checked(spec) for spec in attributes.get("specs") or ()]:
             return Result(200, specs.plan(engine, fsid or "", given, caller, without))
         snapshot = drained(engine.snapshot(fsid or ""), set(without))

@@ -2,34 +2,58 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence, Set
+from collections import Counter
+from collections.abc import Iterable, Sequence, Set
 from dataclasses import dataclass
+from difflib import get_close_matches
 from typing import Any
+
+import msgspec
 
 from ...clock import now
 from ...errors import Conflict, Invalid, NotFound
 from ...persistence.orchestrator import DesiredService
 from ...redaction import HIDDEN
 from ...requests.caller import Caller
-from ..daemon_types import CephDaemonType, DaemonType, type_of
+from ..daemon_types import TYPES, CephDaemonType, DaemonType, cannot_run, type_of
 from ..engine import Engine
 from ..reports import DaemonReport
-from ..scheduler import schedule
+from ..scheduler import MAX_PER_HOST, matching, runs_once_per_host, schedule
 from ..snapshot import AppliedSpec, ClusterSnapshot, HostState, service_of
-from ..specs import DriveGroupSpec, ServiceSpec, read_specs
+from ..specs import DriveGroupSpec, HostSpec, ServiceSpec, SpecInvalid, read_specs
+from ..specs.service import type_in
 
 ALWAYS = ("mon", "mgr")
+MAX_PORT = 65535
 
 
-def checked(given: dict[str, Any] | str) -> ServiceSpec:
-    """Parse and validate a spec, given as a dict or as YAML. Raises SpecInvalid, Invalid."""
+def checked(given: dict[str, Any] | str, *, stored: bool = False) -> ServiceSpec:
+    """Parse and validate a spec, given as a dict or as YAML. `stored`: it was accepted before,
+    perhaps by an earlier release, and only has to be readable. Raises SpecInvalid, Invalid."""
     spec = _read(given) if isinstance(given, str) else ServiceSpec.from_json(given)
     kind = type_of(spec.service_type)
     if kind.needs_service_id and not spec.service_id:
         raise Invalid(f"A service of type {kind.name} needs a name", field="service_id")
-    spec.validate()
-    _check_supported(spec, kind)
+    try:
+        spec.placement = spec.placement.with_regex_read()
+    except SpecInvalid as error:
+        if not stored:
+            raise error.inside("placement") from None
+    if not stored:
+        spec.validate_new()
+        _check_supported(spec, kind)
+        _check_per_host(spec, kind)
     return spec
+
+
+def check_types(entries: Iterable[Any]) -> None:
+    """Names all types that cannot be run, of specs that have not been read yet: their options may
+    be unknown, too. Raises Invalid, SpecInvalid."""
+    foreign = sorted(set(map(type_in, entries)) - {*TYPES, HostSpec.service_type, ""})
+    if len(foreign) == 1:
+        ServiceSpec(service_type=foreign[0])  # has a message and a code for one that is misspelt
+    if foreign:
+        raise cannot_run(foreign)
 
 
 def _check_supported(spec: ServiceSpec, kind: DaemonType) -> None:
@@ -42,9 +66,8 @@ def _check_supported(spec: ServiceSpec, kind: DaemonType) -> None:
         )
     if kind.on_disk:
         return
-    given = spec.to_json().get("spec", {})
-    usual = ServiceSpec(service_type=kind.name).to_json().get("spec", {})
-    for name in sorted(given.keys() - {*kind.options, *ServiceSpec.__struct_fields__}):
+    given, usual = spec.options(), ServiceSpec(service_type=kind.name).options()
+    for name in sorted(given.keys() - kind.options.keys()):
         if given[name] != usual.get(name):
             known = ", ".join(kind.options) or "none"
             raise Invalid(
@@ -56,10 +79,33 @@ def _check_supported(spec: ServiceSpec, kind: DaemonType) -> None:
         raise Invalid(f"`{name}` {why}", field=name)
 
 
+def _check_per_host(spec: ServiceSpec, kind: DaemonType) -> None:
+    """Raises Invalid."""
+    placement = spec.placement
+    listed = Counter(asked.hostname for asked in set(placement.hosts))
+    most = max(listed.values(), default=1) * (placement.count_per_host or 1)
+    if most > 1 and runs_once_per_host(spec):
+        raise Invalid(
+            f"A host can run only one {kind.name} of a service: list each host once, without"
+            " `count_per_host`",
+            field="placement",
+        )
+    if most > MAX_PER_HOST:
+        raise Invalid(
+            f"A host runs at most {MAX_PER_HOST} daemons of a service, not {most}",
+            field="placement",
+        )
+    for name, port in spec.options().items():
+        if name.endswith("port") and not 0 < port <= MAX_PORT + 1 - most:
+            raise Invalid(f"`{name}` must be from 1 to {MAX_PORT + 1 - most}", field=name)
+
+
 def check_hosts(
     snapshot: ClusterSnapshot, spec: ServiceSpec, coming: Set[str] = frozenset()
 ) -> None:
-    """A misspelt host name would remove the daemon from the intended host. Raises Invalid."""
+    """Refuse a placement that is probably misspelt. A service without daemons may wait for hosts
+    that get its label later. Raises Invalid."""
+    placement, hosts = spec.placement, list(snapshot.hosts.values())
     known = {*coming, *snapshot.hosts, *(host.desired.fqdn for host in snapshot.hosts.values())}
     for asked in spec.placement.hosts or ():
         if asked.hostname not in known:
@@ -68,6 +114,24 @@ def check_hosts(
                 f" (calamari-ctl host add {asked.hostname})",
                 field="placement",
             )
+    if spec.unmanaged or not (placement.label or placement.host_pattern):
+        return
+    if not any(map(placement.fits_pattern, snapshot.hosts)):
+        for host in (each for each in hosts if placement.fits_pattern(each.desired.fqdn)):
+            raise Invalid(
+                f"`{placement.host_pattern}` is matched against short names, such as {host.name},"
+                f" not against {host.desired.fqdn}: leave the domain out",
+                field="placement",
+            )
+    if snapshot.daemons(spec.service_name()) and not matching(placement, hosts):
+        labels = {label for host in hosts for label in host.desired.labels} - {placement.label}
+        near = get_close_matches(placement.label or "", sorted(labels), n=1)
+        raise Invalid(
+            f"No host matches `{placement.pretty_str()}`, and {spec.service_name()} has daemons:"
+            " correct the placement, or label the hosts first"
+            + (f". Did you mean the label `{near[0]}`?" if near else ""),
+            field="placement",
+        )
 
 
 def _read(text: str) -> ServiceSpec:
@@ -87,16 +151,24 @@ def refuse_previews(specs: Sequence[ServiceSpec]) -> None:
 
 def store(engine: Engine, fsid: str, spec: ServiceSpec, caller: Caller) -> bool:
     """Make a validated spec the desired state; returns whether that changed anything."""
+    service = changed(engine, fsid, spec, caller)
+    if service is not None:
+        engine.save_service(service)
+    return service is not None
+
+
+def changed(engine: Engine, fsid: str, spec: ServiceSpec, caller: Caller) -> DesiredService | None:
+    """The row to store for a validated spec; None if there is nothing to change."""
+    if spec.is_placeholder:
+        return None
     name, data = spec.service_name(), spec.to_json()
     known = next((w for w in engine.services(fsid) if w.name == name), None)
     if known is not None:
         data = with_secrets(data, known.service.spec)
     if known is not None and known.service.spec == data and not known.service.deleting:
-        return False
+        return None
     created = known.service.created_at if known else now()
-    service = DesiredService(fsid, name, data, created, now(), caller.user)
-    engine.save_service(service)
-    return True
+    return DesiredService(fsid, name, data, created, now(), caller.user)
 
 
 def with_secrets(given: Any, known: Any) -> Any:
@@ -133,7 +205,7 @@ def set_unmanaged(
     if name and not found:
         raise NotFound.of("service", name)
     for it in found:
-        store(engine, fsid, checked({**it.spec.to_json(), "unmanaged": value}), caller)
+        store(engine, fsid, msgspec.structs.replace(it.spec, unmanaged=value), caller)
     return [it.name for it in found]
 
 

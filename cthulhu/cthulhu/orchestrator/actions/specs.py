@@ -1,45 +1,91 @@
-"""Applying host and service specs: all are validated before the first is stored."""
+"""Applying host and service specs: all of them, or none."""
 
 from __future__ import annotations
 
 from collections.abc import Container, Mapping, Sequence
-from typing import Literal
+from contextlib import ExitStack
+from copy import deepcopy
+from dataclasses import dataclass, replace
+from typing import Any, Literal
 
+from ...errors import Conflict
 from ...persistence.orchestrator import DesiredHost
 from ...requests.caller import Caller
 from ..engine import Engine
 from ..preview import ServicePlanRow, drained, preview
+from ..snapshot import ClusterSnapshot
 from ..specs import AnySpec, HostSpec, ServiceSpec
 from . import hosts, services
 
 Outcome = Literal["added", "updated", "unchanged", "skipped"]
+Explicit = Mapping[str, Container[str]]
+"""By host name, for `hosts.attributes_of`."""
 
 
-def validate(
-    engine: Engine, fsid: str, specs: Sequence[AnySpec], caller: Caller
-) -> tuple[list[tuple[HostSpec, DesiredHost]], list[ServiceSpec]]:
-    """Stores nothing. Raises Invalid, Conflict, NoReply."""
-    checked = [services.checked(it.to_json()) for it in specs if isinstance(it, ServiceSpec)]
-    snapshot, members = engine.snapshot(fsid), []
+@dataclass
+class _Member:
+    """What the specs ask of one host."""
+
+    host: DesiredHost
+    attributes: dict[str, Any]
+    maintenance: bool = False
+
+    def after(self, fsid: str) -> DesiredHost:
+        """A copy of the host with its changes."""
+        host = deepcopy(self.host)
+        hosts.take(host, self.attributes)
+        _join(host, fsid)
+        host.maintenance |= self.maintenance
+        return host
+
+
+def _validated(
+    engine: Engine, fsid: str, specs: Sequence[AnySpec], caller: Caller, explicit: Explicit
+) -> tuple[list[_Member], list[ServiceSpec], ClusterSnapshot]:
+    """Also returns the snapshot with the hosts' changes; stores nothing. Of what is given twice,
+    the later counts. Raises Invalid, Conflict, NoReply."""
+    given = [spec.to_json() for spec in specs if isinstance(spec, ServiceSpec)]
+    services.check_types(given)
+    checked = {spec.service_name(): spec for spec in map(services.checked, given)}
+    snapshot, members = engine.snapshot(fsid), dict[str, _Member]()
     for spec in (it for it in specs if isinstance(it, HostSpec)):
         spec.validate()
         known = snapshot.hosts.get(spec.hostname)
         host = known.desired if known else hosts.candidate(engine, spec.hostname, caller)
-        hosts.check(host, hosts.attributes_of(spec))
-        members.append((spec, host))
-    coming = {name for _, host in members for name in (host.name, host.fqdn)}
-    for service in checked:
-        services.check_hosts(snapshot, service, coming)
-    return members, checked
+        member = members.setdefault(host.name, _Member(host, {}))
+        if member.host.minion_id != host.minion_id:
+            both = f"{member.host.fqdn} and {host.fqdn}"
+            raise Conflict(f"{both} are both called {host.name}: rename one", field="name")
+        member.attributes |= hosts.attributes_of(spec, explicit.get(spec.hostname, ()))
+        member.maintenance |= spec.status == "maintenance"
+        hosts.check(host, member.attributes)
+    after = {name: engine.host_state(member.after(fsid)) for name, member in members.items()}
+    target = replace(snapshot, hosts=dict(sorted({**snapshot.hosts, **after}.items())))
+    for name, service in checked.items():
+        old = snapshot.service(name)
+        if old is None or old.spec.placement != service.placement or not old.is_managed:
+            services.check_hosts(target, service)
+    return list(members.values()), list(checked.values()), target
 
 
 def plan(
-    engine: Engine, fsid: str, specs: Sequence[AnySpec], caller: Caller, without: Sequence[str] = ()
+    engine: Engine,
+    fsid: str,
+    specs: Sequence[AnySpec],
+    caller: Caller,
+    without: Sequence[str] = (),
+    explicit: Explicit | None = None,
 ) -> list[ServicePlanRow]:
-    """What `apply` would do, with the hosts in `without` drained. Raises as `apply`."""
-    _, checked = validate(engine, fsid, specs, caller)
-    snapshot = drained(engine.snapshot(fsid), set(without))
-    return [preview(snapshot, spec) for spec in checked]
+    """What `apply` would do, with the hosts in `without` drained; also to other services, by
+    changing hosts. Raises as `apply`."""
+    members, checked, target = _validated(engine, fsid, specs, caller, explicit or {})
+    before, target = (drained(each, set(without)) for each in (engine.snapshot(fsid), target))
+    rows = {spec.service_name(): preview(target, spec) for spec in checked}
+    for other in before.services if members else ():
+        if other.name not in rows and other.is_managed:
+            row = preview(target, other.spec)
+            rows |= {other.name: row} if row != preview(before, other.spec) else {}
+    return list(rows.values())
 
 
 def apply(
@@ -49,31 +95,56 @@ def apply(
     caller: Caller,
     *,
     overwrite: bool = True,
-    explicit: Mapping[str, Container[str]] | None = None,
+    explicit: Explicit | None = None,
 ) -> list[tuple[str, str, Outcome]]:
-    """Returns `host` or `service`, name and outcome of each. `explicit`: by host name, for
-    `hosts.attributes_of`. Raises Invalid, Conflict, NoReply."""
-    members, checked = validate(engine, fsid, specs, caller)
+    """Returns `host` or `service`, name and outcome of each. Raises Invalid, Conflict, NoReply."""
+    members, checked, _ = _validated(engine, fsid, specs, caller, explicit or {})
     services.refuse_previews(checked)
     done: list[tuple[str, str, Outcome]] = []
-    for spec, host in members:  # first, because entering maintenance can still be refused
-        attributes = hosts.attributes_of(spec, (explicit or {}).get(spec.hostname, ()))
-        host = engine.hosts.peek(host.name) or host
-        if fsid in host.clusters:
-            hosts.update(engine, host, attributes)
-            done.append(("host", host.name, "updated"))
-        else:
-            host = hosts.add(engine, {"name": spec.hostname, "cluster": fsid, **attributes}, caller)
-            done.append(("host", host.name, "added"))
-        if spec.status == "maintenance":
-            hosts.enter_maintenance(engine, host, force=False)
-    there = {applied.name for applied in engine.services(fsid)}
-    for service in checked:
-        name = service.service_name()
-        if name in there and not overwrite:
-            done.append(("service", name, "skipped"))
-        elif services.store(engine, fsid, service, caller):
-            done.append(("service", name, "updated" if name in there else "added"))
-        else:
-            done.append(("service", name, "unchanged"))
+    with ExitStack() as locks:
+        # No pass may see a part of it: new labels beside an old drive group select other disks
+        for each in sorted({fsid, *(it for member in members for it in member.host.clusters)}):
+            locks.enter_context(engine.reconciler(each).passing)
+        changed = []
+        for member in members:
+            host = member.host = engine.hosts.peek(member.host.name) or member.host
+            if member.after(fsid) == host:
+                done.append(("host", host.name, "unchanged"))
+            else:
+                done.append(("host", host.name, "updated" if fsid in host.clusters else "added"))
+                changed.append(member)
+        there, rows = {applied.name for applied in engine.services(fsid)}, []
+        for spec in checked:
+            name = spec.service_name()
+            if spec.is_placeholder or (name in there and not overwrite):
+                done.append(("service", name, "skipped"))
+            elif row := services.changed(engine, fsid, spec, caller):
+                done.append(("service", name, "updated" if name in there else "added"))
+                rows.append(row)
+            else:
+                done.append(("service", name, "unchanged"))
+        with ExitStack() as undo:
+            for member in (each for each in changed if each.maintenance):
+                _enter_maintenance(engine, fsid, member.host, undo)
+            engine.save_together([*(member.after(fsid) for member in changed), *rows])
+            undo.pop_all()
+        for member in changed:
+            _join(member.host, fsid)
+            hosts.update(engine, member.host, member.attributes)
+        for row in rows:
+            engine.save_service(row)
     return done
+
+
+def _enter_maintenance(engine: Engine, fsid: str, host: DesiredHost, undo: ExitStack) -> None:
+    """The only change that can still be refused, for the sake of the hosts before it as well."""
+    former = deepcopy(host)
+    undo.callback(engine.hosts.save if engine.hosts.peek(host.name) else engine.hosts.drop, former)
+    _join(host, fsid)
+    engine.save_host(host)
+    hosts.enter_maintenance(engine, host, force=False)
+
+
+def _join(host: DesiredHost, fsid: str) -> None:
+    if fsid not in host.clusters:
+        host.clusters, host.deleting = [*host.clusters, fsid], False

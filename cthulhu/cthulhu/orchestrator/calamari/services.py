@@ -39,11 +39,13 @@ class ServiceAdapter(HostAdapter):
         `ceph orch apply --dry-run` calls this before `plan`, and does not mark host specs."""
         if any(isinstance(spec, ServiceSpec) and spec.preview_only for spec in specs):
             return self.plan(specs).then(lambda _: ["Nothing is changed by a preview"])
-        names = [spec.service_name() for spec in specs if isinstance(spec, ServiceSpec)]
+        given = [spec for spec in specs if isinstance(spec, ServiceSpec)]
+        names = [spec.service_name() for spec in given]
+        placeholders = {spec.service_name() for spec in given if spec.is_placeholder}
 
         def change() -> list[str]:
             done = apply(self._engine, self.fsid, specs, self.caller, overwrite=not no_overwrite)
-            return [self._outcome(*each) for each in done]
+            return [self._outcome(*each, kept=each[1] not in placeholders) for each in done]
 
         def progress() -> float:
             snapshot = self._snapshot()
@@ -54,11 +56,12 @@ class ServiceAdapter(HostAdapter):
 
         return self._write(f"Updating {', '.join(names) or 'hosts'}", change, progress)
 
-    def _outcome(self, kind: str, name: str, outcome: str) -> str:
+    def _outcome(self, kind: str, name: str, outcome: str, kept: bool) -> str:
         if kind == "host":
             return self._added(name)
         if outcome == "skipped":
-            return f"Skipped {name}: it exists, and --no-overwrite was given"
+            why = "it only stands for daemons that have no spec"
+            return f"Skipped {name}: {'it exists, and --no-overwrite was given' if kept else why}"
         return f"Scheduled {name} update..."
 
     def apply_drivegroups(self, specs: list[DriveGroupSpec]) -> Completion[list[str]]:
@@ -80,9 +83,15 @@ class ServiceAdapter(HostAdapter):
 
     def plan(self, spec: Sequence[AnySpec]) -> Completion[list[dict[str, Any]]]:
         """Host specs have no plan of their own."""
-        return self._read(
-            lambda: [_plan(row) for row in plan(self._engine, self.fsid, spec, self.caller)]
-        )
+
+        def rows() -> list[dict[str, Any]]:
+            found = plan(self._engine, self.fsid, spec, self.caller)
+            # Ceph leaves a row that has a warning out of its table, so the notes are a row apart
+            others = [row for row in found if row.service.partition(".")[0] != "osd"]
+            notes = "".join(f"{row.service}: {note}\n" for row in others for note in row.notes)
+            return [*map(_plan, found), *([{"warning": notes}] if notes else [])]
+
+        return self._read(rows)
 
     def preview_osdspecs(
         self, osdspec_name: str | None = "osd", osdspecs: list[DriveGroupSpec] | None = None
