@@ -11,7 +11,8 @@ import msgspec
 
 HIDDEN = "(hidden)"
 _SECRET = re.compile(
-    r"passw(or)?d|passphrase|secret|token|keyring|credential|private|webhook_url|(^|[_.-])key$",
+    r"passw(or)?d|passphrase|secret|token|keyring|credential|private|webhook(_url|s$)"
+    r"|(^|[_.-])key$",
     re.IGNORECASE,
 )
 _HOLDS_SECRET = re.compile(r"PRIVATE KEY-----|(password|secret)\w{0,20}: ")

@@ -35,7 +35,7 @@ class SpecController:
         fsids: Callable[[], dict[str, str]],
     ) -> None:
         self.row = row
-        self.document = Document(json.loads(row.document))
+        self.document = Document(json.loads(row.document), stored=True)
         self._engine = engine
         self._eventer = eventer
         self._fsids = fsids

@@ -141,7 +141,17 @@ def _services(
 ) -> tuple[list[AppliedSpec], list[str]]:
     applied = {applied.name: applied for applied in snapshot.services}
     specs = {spec.service_name(): spec for spec in document.services}
-    dropped = applied.keys() & {*snapshot.cluster.policy.get("services", ())} - specs.keys()
+    owned = {*snapshot.cluster.policy.get("services", ())}
+    if is_applied(snapshot, row):
+        # A later release may read this version differently, which must not select other disks
+        written = {
+            name: applied[name].spec
+            for name in owned & applied.keys()
+            if applied[name].service.changed_at <= row.changed_at
+            and not applied[name].service.deleting
+        }
+        specs = {name: specs[name] for name in owned & specs.keys()} | written
+    dropped = applied.keys() & owned - specs.keys()
     for name in dropped:
         applied[name] = replace(
             applied[name], service=replace(applied[name].service, deleting=True)

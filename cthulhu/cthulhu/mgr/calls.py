@@ -18,6 +18,7 @@ from gevent.event import AsyncResult
 from ..clock import now
 from ..errors import CalamariError, DatabaseUnavailable
 from ..events.eventer import Eventer, Severity
+from ..orchestrator.actions.services import check_types
 from ..orchestrator.calamari import CalamariOrchestrator
 from ..orchestrator.interface import (
     Completion,
@@ -60,6 +61,7 @@ CONFIRMATIONS = ("yes_i_really_mean_it", "keep_conf_keyring")
 
 def _specs(given: Any) -> Any:
     if isinstance(given, list):
+        check_types(given)
         return [_specs(each) for each in given]
     return (HostSpec if given.get("service_type") == "host" else ServiceSpec).from_json(given)
 

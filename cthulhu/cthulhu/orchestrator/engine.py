@@ -152,6 +152,10 @@ class Engine:
         self._change(service.fsid)
         return applied
 
+    def save_together(self, rows: list[DesiredHost | DesiredService]) -> None:
+        """Only to the database, in one transaction: a crash while each is then saved loses none."""
+        self._store.run(table.save_all, rows)
+
     def removals(self, fsid: str) -> list[OsdRemoval]:
         return [removal for key, removal in sorted(self._removals.items()) if key[0] == fsid]
 

@@ -12,9 +12,9 @@ import msgspec
 from ..aliases import BOOTSTRAP_HOST, HEADLINES
 from ..formats import one_of
 from ..persistence.orchestrator import Declaration, Upgrade
-from .preview import preview
+from .preview import preview, restarts
 from .reports import DaemonReport
-from .scheduler import matching
+from .scheduler import matching, schedule
 from .snapshot import AppliedSpec, ClusterSnapshot
 from .specs import DriveGroupSpec
 from .steps import (
@@ -29,7 +29,6 @@ from .steps import (
     upgrade,
     upgrade_cephfs,
 )
-from .steps.daemons import is_outdated
 from .steps.osds import choice_on
 
 DEPLOY = "Deploy"
@@ -160,9 +159,8 @@ def _daemons(snapshot: ClusterSnapshot, applied: AppliedSpec) -> Iterator[Planne
         yield PlannedRow(f"{DEPLOY} {name} on {each.host}", service=name, host=each.host)
     for each in changes.removes:
         yield interrupt(f"Remove {each.daemon} from {each.host}", each.host)
-    for host, daemon in there:
-        if not applied.spec.unmanaged and is_outdated(applied.spec, daemon):
-            yield interrupt(f"Restart {daemon.name} with its new options", host.name)
+    for each in restarts(applied.spec, schedule(snapshot, applied.spec)):
+        yield interrupt(f"Restart {each.daemon} with its new options", each.host)
 
 
 def _osds(snapshot: ClusterSnapshot, applied: AppliedSpec) -> Iterator[PlannedRow]:

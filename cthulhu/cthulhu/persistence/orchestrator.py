@@ -6,7 +6,7 @@ from dataclasses import asdict, dataclass, field, fields
 from datetime import datetime
 from typing import Any, NotRequired, TypedDict, TypeVar
 
-from django.db import models
+from django.db import models, transaction
 
 from ..aliases import COLUMNS
 from .models import (
@@ -200,6 +200,12 @@ def save(row: Row) -> None:
     manager, key = _table(type(row))
     values = {COLUMNS.get(name, name): value for name, value in asdict(row).items()}
     manager.update_or_create(**{name: values.pop(name) for name in key}, defaults=values)
+
+
+def save_all(rows: list[Any]) -> None:
+    with transaction.atomic():
+        for row in rows:
+            save(row)
 
 
 def drop(row: Row) -> None:

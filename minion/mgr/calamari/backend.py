@@ -38,6 +38,9 @@ def _service(row: dict[str, Any]) -> Any:
     known = inspect.signature(ServiceSpec._cls(row["service_type"]).__init__).parameters
     if "spec" in row:
         row["spec"] = {name: value for name, value in row["spec"].items() if name in known}
+    pattern = row.get("placement", {}).get("host_pattern")
+    if isinstance(pattern, dict) and not hasattr(inspect.getmodule(ServiceSpec), "HostPattern"):
+        row["placement"]["host_pattern"] = f"regex:{pattern['pattern']}"  # as text for Ceph 16
     with service_spec_allow_invalid_from_json():  # daemons without a service spec
         service = orchestrator.ServiceDescription.from_json(row)
     service.deleted = deleted and str_to_datetime(deleted)

@@ -19,7 +19,7 @@ from ..steps import failure_domain
 from ..steps.access import why_unavailable
 from ..steps.monitors import mon_address, name_of
 from .hosts import add, is_managed
-from .services import checked, refuse_previews, store
+from .services import check_types, checked, refuse_previews, store
 
 DEFAULT_COUNTS = {"mon": 3, "mgr": 2}
 
@@ -27,6 +27,7 @@ DEFAULT_COUNTS = {"mon": 3, "mgr": 2}
 def bootstrap(engine: Engine, attributes: dict[str, Any], caller: Caller) -> str:
     """Deploy the first monitor and manager, adding the hosts if necessary. Returns the request,
     which has the new fsid. Raises Invalid, NotFound, Conflict."""
+    check_types(attributes.get("services") or ())
     specs = [checked(spec) for spec in attributes.get("services") or ()]
     refuse_previews(specs)
     names = dict.fromkeys([str(attributes["host"]), *map(str, attributes.get("join") or ())])

@@ -91,7 +91,7 @@ def update(engine: Engine, host: DesiredHost, attributes: dict[str, Any]) -> Des
     """A changed location also moves the CRUSH bucket; resubmitting the old one does not."""
     check(host, attributes)
     former = host.location
-    _take(host, attributes)
+    take(host, attributes)
     engine.save_host(host)
     for fsid in host.clusters if host.location != former else ():
         cluster = engine.cluster(fsid)
@@ -122,7 +122,7 @@ def rescan(engine: Engine, fsid: str, name: str, caller: Caller) -> str:
     return engine.requests.submit(fsid, step.plan, caller)
 
 
-def _take(host: DesiredHost, attributes: dict[str, Any]) -> None:
+def take(host: DesiredHost, attributes: dict[str, Any]) -> None:
     if "addr" in attributes:
         host.addr = str(attributes["addr"])
     if "labels" in attributes:

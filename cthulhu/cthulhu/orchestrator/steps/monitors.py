@@ -42,6 +42,7 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
     chosen = {place.host.name for place in places.chosen}
     new = [place for place in places.chosen if place.host.name not in occupied]
     spare = [mon for mon in snapshot.mons if mon.host and mon.host not in chosen]
+    leaving = [mon for mon in spare if any(mon.name == it.id for _, it in places.surplus)]
     out = [mon.name for mon in snapshot.mons if not mon.in_quorum]
     count = applied.spec.placement.count
     if count and len(snapshot.mons) - len(spare) >= count:
@@ -56,8 +57,8 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
         )
     elif new:
         yield from add(snapshot, new[0])
-    elif spare and chosen and not (failed and places.why):
-        mon = spare[-1]
+    elif leaving and not (failed and places.why):
+        mon = leaving[-1]
         assert mon.host is not None
         host = snapshot.hosts[mon.host]
         if not host.online:

@@ -37,6 +37,11 @@ class DaemonType:
     """Whether its services need an id: `mds.home`, but `mgr`."""
     default_count: int | None = 1
     """Daemons per service if the spec gives no count. None: one on each host."""
+    shares_hosts = False
+    """Whether a `count` above the number of hosts puts several of its daemons on one."""
+    port_option = ""
+    """The option that gives each further daemon on a host the next port. Without it, a type that
+    has `ports` runs once on a host."""
     stateful = False
     """Whether it has local data, which a daemon on another host would lack."""
     keeps_removed = False
