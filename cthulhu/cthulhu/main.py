@@ -11,15 +11,19 @@ import sys
 import django
 import gevent
 from django.db import Error as DatabaseError
+from gevent import monkey
 from gevent.event import Event
 
 from .config import Config, ConfigError
+from .watchdog import Watchdog
 
 log = logging.getLogger(__name__)
 
 
 def main() -> int:
     """Runs until SIGTERM or SIGINT. Returns the exit status: 2 if cthulhu cannot start."""
+    watchdog = Watchdog()
+    watchdog.start(monkey.get_original)
     try:
         config = Config.load()
     except ConfigError as error:
@@ -38,6 +42,7 @@ def main() -> int:
     from .manager import Manager
     from .metrics.sender import Sender
     from .own_metrics import OwnMetrics
+    from .progress import report_forever
     from .resource import discover
     from .rpc.discovery import DiscoveryError
     from .rpc_server.server import RpcServer
@@ -63,6 +68,7 @@ def main() -> int:
         log.error("cthulhu cannot start: %s (calamari-ctl initialize creates the database)", error)
         return 2
     log.info("cthulhu is listening on %s", config.rpc_socket)
+    gevent.spawn(report_forever, watchdog, manager.gateway, manager.store)
     stop.wait()
     log.info("cthulhu is stopping")
     server.stop()

@@ -6,22 +6,30 @@ import asyncio
 import logging
 import signal
 import sys
-from typing import Any
-
-import salt.config
+from typing import TYPE_CHECKING, Any
 
 from cthulhu.config import Config, ConfigError
 from cthulhu.plugins.discovery import find, function_of
+from cthulhu.watchdog import Watchdog
 
 from . import allowed
 from .errors import GatewayStartError
-from .gateway import GatewayServer
+
+if TYPE_CHECKING:
+    from .gateway import GatewayServer
 
 log = logging.getLogger("salt_gateway")
 
 
 def main() -> int:
     """Exit status: 0 after a signal, 1 after a fatal error."""
+    watchdog = Watchdog()
+    watchdog.start()
+    # Only now: on a loaded machine, importing Salt can take longer than the watchdog's timeout
+    import salt.config
+
+    from .gateway import GatewayServer
+
     # Salt has put handlers of its own on the root logger while it was imported
     logging.getLogger("salt.transport").setLevel(logging.CRITICAL)  # MasterLink reports these
     logging.basicConfig(
@@ -37,7 +45,8 @@ def main() -> int:
             raise GatewayStartError(f"There is no master configuration {config.salt_config}")
         opts: dict[str, Any] = salt.config.client_config(str(config.salt_config))
         functions = allowed.FUNCTIONS | {function_of(name) for name in find(config.plugin_path)}
-        asyncio.run(_serve(GatewayServer(config.gateway_socket, opts, config.user_id, functions)))
+        gateway = GatewayServer(config.gateway_socket, opts, watchdog, config.user_id, functions)
+        asyncio.run(_serve(gateway))
     except (ConfigError, GatewayStartError, OSError) as error:
         log.critical("%s", error)
         return 1

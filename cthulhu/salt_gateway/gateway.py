@@ -10,9 +10,11 @@ import os
 import socket
 import struct
 from collections.abc import Awaitable, Callable
-from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from pathlib import Path
 from typing import Any
+
+from cthulhu.watchdog import Watchdog
 
 from . import allowed, frames
 from .errors import GatewayStartError, Refusal
@@ -20,6 +22,7 @@ from .host_grains import HostGrains
 from .jobs import JobCache
 from .keys import KeyStore
 from .master import MasterLink
+from .progress import Worker, task_stacks
 from .session import Session
 
 log = logging.getLogger(__name__)
@@ -37,19 +40,21 @@ class GatewayServer:
         self,
         socket_path: Path,
         opts: dict[str, Any],
+        watchdog: Watchdog,
         client_uid: int | None = None,
         functions: frozenset[str] = allowed.FUNCTIONS,
     ) -> None:
         self._path = socket_path
+        self._watchdog = watchdog
         self._client_uid = client_uid
         self._sessions: set[Session] = set()
-        self._master = MasterLink(opts, self._on_event, self._on_master, functions)
+        self._master = MasterLink(opts, self._on_event, self._on_master, watchdog, functions)
         self._keys = KeyStore(opts)
         self._jobs = JobCache(opts)
         self._host = HostGrains()
         # Salt's key store and job cache block, and are not thread-safe
-        self._key_thread = ThreadPoolExecutor(1, thread_name_prefix="keys")
-        self._job_thread = ThreadPoolExecutor(1, thread_name_prefix="jobs")
+        self._key_thread = Worker("keys", watchdog)
+        self._job_thread = Worker("jobs", watchdog)
         self._operations: dict[str, Operation] = {
             "publish": self._publish,
             "fire": self._fire,
@@ -69,6 +74,9 @@ class GatewayServer:
         server = await asyncio.start_unix_server(self._serve, sock=listener)
         link = asyncio.create_task(self._master.run())
         stopped = asyncio.create_task(stop.wait())
+        workers = self._key_thread, self._job_thread
+        reports = [asyncio.create_task(worker.report_forever()) for worker in workers]
+        self._watchdog.suspended = partial(task_stacks, asyncio.get_running_loop())
         log.info("Serving %s", self._path)
         try:
             await asyncio.wait({link, stopped}, return_when=asyncio.FIRST_COMPLETED)
@@ -78,12 +86,12 @@ class GatewayServer:
             server.close()
             for session in list(self._sessions):
                 session.close()
-            link.cancel()
-            stopped.cancel()
+            for task in (link, stopped, *reports):
+                task.cancel()
             self._master.close()
             self._path.unlink(missing_ok=True)
-            self._key_thread.shutdown(wait=False, cancel_futures=True)
-            self._job_thread.shutdown(wait=False, cancel_futures=True)
+            for worker in workers:
+                worker.close()
             log.info("Stopped")
 
     # -- clients -------------------------------------------------------------------------------
@@ -143,12 +151,12 @@ class GatewayServer:
 
     async def _job(self, given: dict[str, Any]) -> Any:
         jid = _argument(given, "jid", str)
-        return await self._in(self._job_thread, self._jobs.get, jid)
+        return await self._job_thread.run(self._jobs.get, jid)
 
     async def _list_keys(self, given: dict[str, Any]) -> Any:
         if given.get("id") is None:
-            return await self._in(self._key_thread, self._keys.list)
-        return await self._in(self._key_thread, self._keys.get, _argument(given, "id", str))
+            return await self._key_thread.run(self._keys.list)
+        return await self._key_thread.run(self._keys.get, _argument(given, "id", str))
 
     async def _key_set(self, given: dict[str, Any]) -> Any:
         minion = _argument(given, "id", str)
@@ -156,21 +164,17 @@ class GatewayServer:
         fingerprint = given.get("fingerprint")
         if fingerprint is not None and not isinstance(fingerprint, str):
             raise Refusal("invalid", "fingerprint must be text")
-        return await self._in(self._key_thread, self._keys.set, minion, status, fingerprint)
+        return await self._key_thread.run(self._keys.set, minion, status, fingerprint)
 
     async def _key_delete(self, given: dict[str, Any]) -> Any:
         minion = _argument(given, "id", str)
-        return await self._in(self._key_thread, self._keys.delete, minion)
+        return await self._key_thread.run(self._keys.delete, minion)
 
     async def _master_state(self, _given: dict[str, Any]) -> dict[str, Any]:
         return self._master.state
 
     async def _grains(self, _given: dict[str, Any]) -> dict[str, Any]:
         return await self._host.get()
-
-    @staticmethod
-    async def _in(pool: ThreadPoolExecutor, function: Callable[..., Any], *given: Any) -> Any:
-        return await asyncio.get_running_loop().run_in_executor(pool, function, *given)
 
 
 def _argument(given: dict[str, Any], name: str, kind: type, default: Any = None) -> Any:

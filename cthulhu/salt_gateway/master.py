@@ -19,8 +19,10 @@ import salt.utils.network
 import salt.version
 
 from cthulhu.config import is_free_tag
+from cthulhu.watchdog import Watchdog
 
 from . import allowed
+from .bus import EventBus
 from .errors import Refusal
 
 log = logging.getLogger(__name__)
@@ -30,6 +32,7 @@ PUBLISH_LIMIT = 10.0
 FIRE_LIMIT = 5.0
 PING_LIMIT = 2
 ECHO, ECHO_LIMIT = "salt-gateway/echo", 10.0
+LINK = "link to salt-master"
 _JID = re.compile(r"^\d{20}$")
 
 OnEvent = Callable[[dict[str, Any]], None]
@@ -44,16 +47,18 @@ class MasterLink:
         opts: dict[str, Any],
         on_event: OnEvent,
         on_master: OnMaster,
+        watchdog: Watchdog,
         functions: frozenset[str] = allowed.FUNCTIONS,
     ) -> None:
         """`functions` are those that may be published."""
         self._opts = opts
         self._on_event = on_event
         self._on_master = on_master
+        self._watchdog = watchdog
         self._functions = functions
         self._socket = Path(opts["sock_dir"]) / "master_event_pub.ipc"
         self._identity: tuple[int, int] | None = None
-        self._bus: Any = None
+        self._bus: EventBus | None = None
         self._client: Any = None
         self._received = False
         self._error: str | None = "not checked yet"
@@ -79,12 +84,19 @@ class MasterLink:
     async def run(self) -> None:
         """Monitor the master: connect to its bus when it starts, report when it stops."""
         while True:
+            # Whatever the master's state, each wait below ends within 10 s
+            self._watchdog.progress(LINK)
             identity, error = await self._probe()
-            if error != self._error or identity != self._identity:
+            deaf = self._bus is not None and not self._bus.listening
+            if error != self._error or identity != self._identity or deaf:
                 was_up = self._error is None and self._identity is not None
                 if was_up and error is None:
-                    # A new master on the same socket path: events were lost in between
-                    self._set_error("salt-master was restarted")
+                    # Up again at once, but events were lost in between
+                    self._set_error(
+                        "salt-master's events could not be read"
+                        if deaf
+                        else "salt-master was restarted"
+                    )
                 self._disconnect()
                 self._identity = identity
                 if error is None:
@@ -148,7 +160,7 @@ class MasterLink:
         if self._bus is None:
             raise Refusal("master_down", f"salt-master is down: {self._error}")
         try:
-            await asyncio.wait_for(self._bus.fire_event_async(dict(data), tag), FIRE_LIMIT)
+            await asyncio.wait_for(self._bus.fire(tag, data), FIRE_LIMIT)
         except TimeoutError as error:
             raise Refusal("timeout", "salt-master's event bus did not accept the event") from error
         except OSError as error:
@@ -217,15 +229,7 @@ class MasterLink:
         """Create the client and subscribe to the bus. Returns an error message or None."""
         try:
             self._client = self._make_client()
-            self._bus = salt.utils.event.get_event(
-                "master",
-                sock_dir=self._opts["sock_dir"],
-                opts=self._opts,
-                listen=True,
-                io_loop=asyncio.get_running_loop(),
-                keep_loop=True,
-            )
-            self._bus.set_event_handler(self._receive)
+            self._bus = EventBus(self._opts, self._receive)
         except (salt.exceptions.SaltException, OSError) as error:
             self._disconnect()
             return f"salt-master is running, but cannot be used: {error}"
@@ -238,6 +242,7 @@ class MasterLink:
         with contextlib.suppress(TimeoutError, Refusal):
             async with asyncio.timeout(ECHO_LIMIT):
                 while not self._received:
+                    self._watchdog.progress(LINK)
                     await self.fire(ECHO, {})
                     await asyncio.sleep(0.1)
         if self._received:
@@ -257,9 +262,10 @@ class MasterLink:
         bus, self._bus = self._bus, None
         client, self._client = self._client, None
         self._identity = None
-        for item in (bus, client):
-            if item is not None:
-                item.destroy()
+        if bus is not None:
+            bus.close()
+        if client is not None:
+            client.destroy()
 
     def _set_error(self, error: str | None) -> None:
         self._error = error
@@ -269,7 +275,7 @@ class MasterLink:
             log.warning("%s", error)
         self._on_master({"up": error is None, "error": error})
 
-    async def _receive(self, raw: bytes) -> None:
+    def _receive(self, raw: bytes) -> None:
         """Only forwarded events are decoded."""
         self._received = True
         tag = raw.partition(b"\n\n")[0].decode("utf-8", "replace")

@@ -12,6 +12,7 @@ import subprocess
 import sys
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
 import urllib3
@@ -20,6 +21,7 @@ from calamari_demo import ports, processes
 from calamari_demo.api_client import ApiClient
 from calamari_demo.errors import DemoError
 from calamari_demo.keyring import write_private
+from calamari_demo.supervisor import Keepalives, Watched
 from calamari_demo.waiting import cpu_meter, wait_while_progressing
 
 ADMIN = "admin"
@@ -85,6 +87,9 @@ class CalamariServer:
             service.name: service
             for service in services
             if service.name != "carbon-cache" or carbon_port is not None
+        }
+        self.keepalives = {
+            name: Keepalives(run_dir / f"{name}.wd") for name in ("salt-gateway", "cthulhu")
         }
 
     # -- configuration and state -----------------------------------------------------------------
@@ -162,14 +167,27 @@ class CalamariServer:
         if processes.pid_of(self.directory, name):
             return
         self._children = [child for child in self._children if child.poll() is None]
+        watchdog = self.keepalives[name].environment if name in self.keepalives else {}
         child = processes.spawn(
             self.directory,
             name,
             [*self._inside.get(name, ()), *self.services[name].argv],
             log=self.log_dir / f"{name}.log",
-            environment=self.environment(),
+            environment=self.environment() | watchdog,
         )
         self._children.append(child)
+
+    def watched(self) -> list[Watched]:
+        """The processes, for a Supervisor."""
+        return [
+            Watched(
+                name,
+                partial(processes.pid_of, self.directory, name),
+                partial(self.launch, name),
+                self.keepalives.get(name),
+            )
+            for name in self.services
+        ]
 
     def wait_ready(self, name: str, timeout: float = START_TIMEOUT) -> None:
         """DemoError when the process exits, or idles for `timeout` s without becoming ready."""

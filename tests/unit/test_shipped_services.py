@@ -12,7 +12,9 @@ from pathlib import Path
 import pytest
 import salt.config
 
+from calamari_demo import supervisor
 from calamari_rest.faces import all_endpoints
+from cthulhu import watchdog
 
 REPOSITORY = Path(__file__).resolve().parents[2]
 UNITS = REPOSITORY / "conf/systemd"
@@ -59,3 +61,12 @@ def test_nginx_waits_longer_than_the_longest_call() -> None:
     assert int(limit[1]) > max(face.timeout or 0 for face in all_endpoints())
     stream = text[text.index("location = /api/v2/stream") :]
     assert "proxy_buffering off;" in stream
+
+
+@pytest.mark.parametrize("name", ["cthulhu.service", "salt-gateway.service"])
+def test_a_hang_ends_within_a_minute_as_in_the_demo(name: str) -> None:
+    service = unit(name)["Service"]
+    timeout, abort = float(service["WatchdogSec"]), float(service["TimeoutAbortSec"])
+    assert timeout == watchdog.TIMEOUT == supervisor.WATCHDOG_TIMEOUT
+    assert abort == supervisor.ABORT_TIMEOUT
+    assert timeout + abort + float(service["RestartSec"]) < 60

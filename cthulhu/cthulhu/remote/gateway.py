@@ -5,6 +5,7 @@ from __future__ import annotations
 import itertools
 import logging
 import struct
+import time
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
@@ -16,6 +17,7 @@ from gevent.event import AsyncResult, Event
 from gevent.lock import Semaphore
 
 from ..errors import GatewayError, GatewayUnavailable
+from ..yielding import Yielder
 
 log = logging.getLogger(__name__)
 
@@ -41,6 +43,8 @@ class Gateway:
         self._ids = itertools.count(1)
         self._waiting: dict[int, AsyncResult[Any]] = {}
         self._error: str | None = "not connected yet"
+        self._reader: gevent.Greenlet[[], None] | None = None
+        self._handling_since: float | None = None
         self.connected = Event()
 
     @property
@@ -53,7 +57,12 @@ class Gateway:
         return len(self._waiting)
 
     def start(self) -> None:
-        gevent.spawn(self._forever)
+        self._reader = gevent.spawn(self._forever)
+
+    def reads(self, within: float) -> bool:
+        """False when the reader has died, or has been at one frame for over `within` seconds."""
+        since = self._handling_since
+        return bool(self._reader) and (since is None or time.monotonic() - since <= within)
 
     def publish(
         self,
@@ -144,6 +153,7 @@ class Gateway:
             log.info("Connected to salt-gateway at %s", self._path)
             gevent.spawn(self._on_gap)
             stream = connection.makefile("rb")
+            pause = Yielder()
             while True:
                 header = stream.read(4)
                 if len(header) < 4:
@@ -151,8 +161,13 @@ class Gateway:
                 (length,) = struct.unpack(">I", header)
                 if length > MAX_FRAME:
                     raise ValueError(f"frame too large: {length} bytes")
-                self._handle(msgpack.unpackb(stream.read(length), raw=False, strict_map_key=False))
+                frame = msgpack.unpackb(stream.read(length), raw=False, strict_map_key=False)
+                self._handling_since = time.monotonic()
+                self._handle(frame)
+                self._handling_since = None
+                pause()  # reading yields only when no data is waiting
         finally:
+            self._handling_since = None
             connection.close()
 
     def _disconnected(self) -> None:

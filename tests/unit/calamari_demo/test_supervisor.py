@@ -1,8 +1,15 @@
-"""The demonstration's supervisor: what dies is restarted, with backoff."""
+"""The demonstration's supervisor: what dies or hangs is restarted, with backoff."""
 
 from __future__ import annotations
 
-from calamari_demo.supervisor import Supervisor, Watched
+import signal
+import socket
+from pathlib import Path
+
+import pytest
+
+from calamari_demo import processes
+from calamari_demo.supervisor import Keepalives, Supervisor, Watched
 
 
 class Machine:
@@ -93,3 +100,51 @@ def test_one_that_somebody_else_started_again_is_watched_again() -> None:
     machine.pass_time(1)
     machine.die()
     assert machine.said == ["cthulhu has exited", "cthulhu has exited"]
+
+
+class Hanging(Machine):
+    """With a watchdog. The signals are recorded, not sent."""
+
+    def __init__(self, path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+        super().__init__()
+        self.signals: list[int] = []
+        monkeypatch.setattr(processes, "send", lambda _, number: self.signals.append(number))
+        self._path = path
+        process = Watched("cthulhu", lambda: self.pid, self.start, Keepalives(path))
+        self.supervisor = Supervisor([process], self.said.append, lambda: self.now)
+        self.supervisor.check()
+
+    def notify(self, message: bytes) -> None:
+        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as sender:
+            sender.sendto(message, str(self._path))
+
+
+@pytest.fixture
+def hanging(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Hanging:
+    return Hanging(tmp_path / "wd", monkeypatch)
+
+
+def test_without_keepalives_a_process_is_aborted_and_then_killed(hanging: Hanging) -> None:
+    for _ in range(3):
+        hanging.notify(b"WATCHDOG=1")
+        hanging.pass_time(39)
+    assert hanging.signals == []
+    hanging.notify(b"STATUS=no keepalive")
+    hanging.pass_time(2)
+    assert hanging.signals == [signal.SIGABRT, signal.SIGCONT]
+    hanging.notify(b"WATCHDOG=1")
+    hanging.pass_time(5)
+    assert hanging.signals[-1] == signal.SIGKILL
+
+
+def test_one_that_hangs_again_and_again_is_restarted_without_backoff(hanging: Hanging) -> None:
+    for _ in range(5):
+        hanging.pass_time(42)
+        hanging.die()
+        assert hanging.said[-1] == "cthulhu has exited; restarting in 1 s"
+
+
+def test_time_in_which_the_supervisor_was_suspended_too_is_no_hang(hanging: Hanging) -> None:
+    hanging.now += 3600
+    hanging.pass_time(10)
+    assert hanging.signals == []

@@ -3,9 +3,13 @@
 from __future__ import annotations
 
 import struct
+import threading
+import time
 from collections.abc import Iterator
+from functools import partial
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import gevent
 import msgpack
@@ -14,8 +18,11 @@ from gevent import socket
 from gevent.event import Event
 
 from cthulhu.errors import GatewayError, GatewayUnavailable
+from cthulhu.persistence.store import Store
+from cthulhu.progress import report_forever
 from cthulhu.remote import gateway as module
 from cthulhu.remote.gateway import Gateway
+from cthulhu.yielding import BUDGET
 
 
 class Peer:
@@ -204,3 +211,45 @@ def test_nonsense_from_the_gateway_ends_the_connection_and_not_the_process(
     peer.send_raw(payload)
     peer.accept()
     assert gateway.connected.wait(5)
+
+
+def test_other_greenlets_run_between_frames_that_are_already_waiting(
+    peer: Peer, tmp_path: Path
+) -> None:
+    order: list[str] = []
+
+    def slow_handler(*_: object) -> None:
+        order.append("event")
+        gevent.spawn(order.append, "other")
+        time.sleep(BUDGET * 1.5)
+
+    running = gevent.spawn(Gateway(tmp_path / "gateway.sock", slow_handler, bool)._forever)
+    peer.accept()
+    payload = msgpack.packb([0, "event", {"tag": "ceph/server", "data": {}}])
+    peer.connection.sendall((struct.pack(">I", len(payload)) + payload) * 2)
+    with gevent.Timeout(5):
+        while len(order) < 4:
+            gevent.sleep(0.001)
+    running.kill()
+    assert order == ["event", "other"] * 2
+
+
+@pytest.mark.parametrize("for_database", [True, False])
+def test_a_handler_that_waits_is_a_hang_unless_it_waits_for_the_database(
+    peer: Peer, tmp_path: Path, for_database: bool
+) -> None:
+    store, database, reported = Store(), threading.Event(), []
+    watchdog = Mock(period=0.02, progress=reported.append)
+    wait = partial(store.run, database.wait) if for_database else Event().wait
+    gateway = Gateway(tmp_path / "gateway.sock", lambda *_: wait(), bool)
+    gateway.start()
+    reporter = gevent.spawn(report_forever, watchdog, gateway, store)
+    peer.accept()
+    peer.send([0, "event", {"tag": "ceph/server", "data": {}}])
+    gevent.sleep(0.1)
+    reported.clear()
+    while reported.count("event loop") < 5:
+        gevent.sleep(0.01)
+    gevent.killall([reporter, gateway._reader])
+    database.set()
+    assert (reported.count("Salt events") >= 4) is for_database
