@@ -124,8 +124,6 @@ class MasterLink:
             raise Refusal("invalid", f"{jid!r} is not a job id: 20 digits (%Y%m%d%H%M%S%f)")
         if not minions or not all(isinstance(item, str) and item for item in minions):
             raise Refusal("invalid", "minions is a list of at least one minion id")
-        if self._client is None:
-            raise Refusal("master_down", f"salt-master is down: {self._error}")
         try:
             answer = await asyncio.wait_for(
                 self._published(minions, fun, [*arg], kwarg, jid), PUBLISH_LIMIT
@@ -169,6 +167,9 @@ class MasterLink:
     async def _published(
         self, minions: list[str], fun: str, arg: list[Any], kwarg: dict[str, Any], jid: str
     ) -> dict[str, Any]:
+        # Checked here: the link can go down between `publish` and the start of this task
+        if self._client is None:
+            raise Refusal("master_down", f"salt-master is down: {self._error}")
         for attempt in (1, 2):
             try:
                 answer: dict[str, Any] = await self._client.run_job_async(
