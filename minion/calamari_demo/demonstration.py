@@ -188,10 +188,8 @@ class Demonstration:
                 self._describe()
 
     def _watched(self) -> list[Watched]:
-        server, salt, ceph = self.server, self.salt, self.ceph
-        watched = [
-            _watch(server.directory, name, partial(server.launch, name)) for name in server.services
-        ]
+        salt, ceph = self.salt, self.ceph
+        watched = self.server.watched()
         watched.append(_watch(salt.directory, MASTER, salt.start_master))
         watched += [
             _watch(salt.directory, minion_name(host), partial(salt.start_minion, host))

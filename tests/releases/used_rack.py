@@ -11,6 +11,7 @@ The orchestrator is paused, and so is an upgrade.
 
 from __future__ import annotations
 
+import signal
 import subprocess
 import uuid
 from collections.abc import Iterator
@@ -75,6 +76,7 @@ class UsedRack:
         argv = [self.tree / ".venv/bin/python", "-m", "calamari_demo.rack", "--dir", self.directory]
         argv += ["run", "--empty", "--hosts", "3", "--port", str(band.start)]
         with subprocess.Popen(argv, cwd=self.tree, stdout=subprocess.PIPE, text=True) as rack:
+            self._supervisor = rack
             try:
                 assert any(line.startswith("Calamari is ready") for line in rack.stdout or ())
                 self.admin = ApiClient(f"http://127.0.0.1:{band.start}")
@@ -82,6 +84,7 @@ class UsedRack:
                 yield
             finally:
                 rack.terminate()
+                rack.send_signal(signal.SIGCONT)
                 rack.communicate()
                 band.release()
 
@@ -132,6 +135,7 @@ class UsedRack:
             server["host_digest"] = report["digest"]
             told = {f"ceph/cluster/{fsid}": payload for fsid, payload in clusters.items()}
             events[agent.host.fqdn] = {"ceph/server": server, "ceph/host": report, **told}
+        self._supervisor.send_signal(signal.SIGSTOP)  # it would start them again
         processes.end(self.server, ["web", "cthulhu"])
         return events
 

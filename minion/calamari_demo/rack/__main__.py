@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import argparse
 import os
-import signal
 import sys
+import time
 from pathlib import Path
 
 from calamari_demo import ports, reaper
@@ -16,6 +16,7 @@ from calamari_demo.rack import Rack, RackHost
 from calamari_demo.rack.initial_cluster import create_cluster, wait_for_hosts
 from calamari_demo.salt_conf import REPOSITORY
 from calamari_demo.server import ADMIN, CalamariServer
+from calamari_demo.supervisor import Supervisor
 
 DIRECTORY = REPOSITORY / "var/hosts"
 HOST_ACTIONS = {
@@ -46,7 +47,10 @@ def run(directory: Path, port: int, hosts: int, disks: int, empty: bool) -> None
             say("Calamari: deploying a cluster on the hosts")
             create_cluster(server.admin(), rack)
         announce(server, rack)
-        signal.pause()
+        supervisor = Supervisor(server.watched(), say)
+        while True:
+            time.sleep(0.5)
+            supervisor.check()
     except KeyboardInterrupt:
         say("Stopping the hosts and Calamari")
     finally:
