@@ -10,6 +10,7 @@
 # `package` is for tools/debian/: a server's environment alone.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+. tools/apt.sh
 
 kind=${1:-run}
 case $kind in run | hosts | test | bench | server | package) ;; *) echo "usage: $0 run|hosts|test|bench|server" >&2; exit 2 ;; esac
@@ -20,8 +21,7 @@ ui=webapp/ui
 node_needed=20.19
 
 say() { printf '==> %s\n' "$*"; }
-temporary=()
-trap 'wait; [ ${#temporary[@]} -eq 0 ] || rm -f -- "${temporary[@]}"' EXIT
+trap wait EXIT
 die() { printf 'install: %s\n' "$*" >&2; exit 1; }
 
 # -- Debian packages ------------------------------------------------------------------------------
@@ -35,10 +35,27 @@ case $kind in hosts | test) grep -qs '^12' /etc/debian_version || packages+=(cep
 [ "$kind" != test ] || packages+=(chromium-headless-shell postgresql carbon-c-relay systemd-container mmdebstrap)
 [ "$kind" != bench ] || packages+=(ceph-mgr-dashboard chromium)
 
+# The demo and the tests run their own services. The files that keep those of the packages from starting
+# exist only during the command: they must not affect another apt for which we wait.
+without_services() (
+  policy=/usr/sbin/policy-rc.d no_cluster=/etc/postgresql-common/createcluster.d/calamari.conf made=()
+  trap 'rm -f -- "${made[@]}"' EXIT
+  if [ ! -e $policy ]; then
+    made+=("$policy")
+    printf '#!/bin/sh\nexit 101\n' >$policy
+    chmod 755 $policy
+  fi
+  if [ ! -e $no_cluster ]; then
+    made+=("$no_cluster")
+    mkdir -p "${no_cluster%/*}"
+    echo 'create_main_cluster = false' >$no_cluster
+  fi
+  "$@"
+)
+
 updated=
 install_packages() {
   local missing=() package
-  local policy=/usr/sbin/policy-rc.d no_cluster=/etc/postgresql-common/createcluster.d/calamari.conf
   for package; do
     [ "$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null)" = installed ] || missing+=("$package")
   done
@@ -47,19 +64,9 @@ install_packages() {
 Run this as root, or install them: apt-get install --no-install-recommends ${missing[*]}"
   say "Installing Debian packages: ${missing[*]}"
   export DEBIAN_FRONTEND=noninteractive
-  [ -n "$updated" ] || apt-get update -qq
+  [ -n "$updated" ] || when_apt_is_free apt-get update -qq
   updated=yes
-  # Keep the packages' services from starting: the demo and the tests run their own. Both files are
-  # removed when this script exits.
-  if [ ! -e $policy ]; then
-    printf '#!/bin/sh\nexit 101\n' >$policy
-    chmod 755 $policy
-    temporary+=("$policy")
-  fi
-  mkdir -p "${no_cluster%/*}"
-  echo 'create_main_cluster = false' >$no_cluster
-  temporary+=("$no_cluster")
-  apt-get install -y -q --no-install-recommends -o Dpkg::Use-Pty=0 "${missing[@]}"
+  when_apt_is_free without_services apt-get install -y -q --no-install-recommends -o Dpkg::Use-Pty=0 "${missing[@]}"
 }
 
 fetch_ceph_18() {

@@ -3,7 +3,9 @@ must not install packages on the machine that runs it."""
 
 from __future__ import annotations
 
+import fcntl
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -19,7 +21,8 @@ REPOSITORY = Path(__file__).resolve().parents[2]
 def tree(tmp_path: Path) -> Path:
     """A tree with the script alone, where dpkg knows nothing and apt-get writes down its words."""
     (tmp_path / "tools").mkdir()
-    shutil.copy(REPOSITORY / "tools/install.sh", tmp_path / "tools")
+    for script in ("install.sh", "apt.sh"):
+        shutil.copy(REPOSITORY / "tools" / script, tmp_path / "tools")
     programs = tmp_path / "bin"
     programs.mkdir()
     (programs / "dpkg-query").write_text("#!/bin/sh\nexit 1\n")
@@ -74,6 +77,63 @@ def test_root_installs_them_without_services_and_leaves_no_setting_behind(tree: 
     assert (tree / "no-cluster").read_text() == "create_main_cluster = false\n"
     assert policy.exists() == before
     assert not Path("/etc/postgresql-common/createcluster.d/calamari.conf").exists()
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root installs packages")
+def test_it_waits_for_another_apt_and_does_not_hinder_its_services_meanwhile(tree: Path) -> None:
+    (tree / "bin/apt-get").write_text(
+        f"#!/bin/sh\necho $1 >>{tree}/apt\n[ -e {tree}/was-$1 ] && exit 0\ntouch {tree}/was-$1\n"
+        "echo 'E: Could not get lock /var/lib/dpkg/lock-frontend' >&2; exit 100\n"
+    )
+    (tree / "bin/sleep").write_text(
+        f"#!/bin/sh\ncat /etc/postgresql-common/createcluster.d/calamari.conf >>{tree}/left\nexit 0\n"
+    )
+    (tree / "bin/sleep").chmod(0o755)
+    said = install(tree, "run").stderr
+    assert (tree / "apt").read_text().split() == ["update"] * 2 + ["install"] * 3
+    assert said.count("Waiting up to 600 s for another apt: E: Could not get lock") == 2
+    assert (tree / "left").read_text() == ""
+
+
+def when_apt_is_free(command: str, **environment: str) -> subprocess.Popen[str]:
+    return subprocess.Popen(
+        ["bash", "-euc", f". {REPOSITORY}/tools/apt.sh; when_apt_is_free {command}"],
+        env=os.environ | environment,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.PIPE,
+        text=True,
+    )
+
+
+def test_the_lock_of_the_real_apt_is_waited_for_up_to_a_limit(tmp_path: Path) -> None:
+    """This apt has a root of its own, without any source."""
+    for name in ("etc/apt", "var/lib/apt/lists/partial", "var/lib/dpkg", "var/cache/apt"):
+        (tmp_path / name).mkdir(parents=True)
+    (tmp_path / "apt.conf").write_text(f'Dir "{tmp_path}/";\n')
+    own = {"APT_CONFIG": str(tmp_path / "apt.conf")}
+    with (tmp_path / "var/lib/apt/lists/lock").open("w") as lock:
+        fcntl.lockf(lock, fcntl.LOCK_EX)
+        impatient = when_apt_is_free("apt-get update", CALAMARI_APT_WAIT="0", **own)
+        assert "Another apt is still running" in impatient.communicate()[1]
+        assert impatient.returncode == 100
+        waiting = when_apt_is_free("apt-get update", **own)
+        assert f"held by process {os.getpid()}" in waiting.stderr.readline()
+    assert "Reading package lists" in waiting.communicate()[0]
+    assert waiting.returncode == 0
+
+
+def test_any_other_error_of_apt_ends_it_at_once() -> None:
+    failing = when_apt_is_free("sh -c 'echo E: Unable to locate package >&2; exit 100'")
+    assert (failing.communicate()[1], failing.returncode) == ("E: Unable to locate package\n", 100)
+
+
+def test_every_script_that_changes_this_machines_packages_waits() -> None:
+    """Those with `in_root`, or with options or a configuration in front, have an apt of their own."""
+    call = re.compile(r"(\S+ )?apt-get (update|install) -")
+    for script in (REPOSITORY / "tools").rglob("*.sh"):
+        text = script.read_text().replace("them: apt-get", "")
+        for before, _ in call.findall(text):
+            assert re.match("when_apt_is_free|without_services|APT_CONFIG=", before), script
 
 
 def test_ctrl_c_ends_what_it_does_in_the_background_too(tree: Path) -> None:

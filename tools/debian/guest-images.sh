@@ -9,6 +9,7 @@
 #   repository/   an apt repository of what ceph.img has and bare.img lacks, and of what the server needs
 #   key           root's ssh key
 set -euo pipefail
+. "$(dirname "$0")/../apt.sh"
 suite=$1
 tools=$(realpath "$(dirname "$0")")
 # Raise it with each change that cached images must get
@@ -32,7 +33,9 @@ install_here() {
   for package in e2fsprogs iproute2 openssh-client apt-utils systemd-container; do
     [ "$(dpkg-query -W -f '${db:Status-Status}' $package 2>/dev/null)" = installed ] || missing+=("$package")
   done
-  [ ${#missing[@]} = 0 ] || { apt-get update -qq && apt-get install -qq -y --no-install-recommends "${missing[@]}"; }
+  [ ${#missing[@]} != 0 ] || return 0
+  when_apt_is_free apt-get update -qq
+  when_apt_is_free apt-get install -qq -y --no-install-recommends "${missing[@]}"
 }
 
 # That of Debian 14: since Linux 6.16 a guest's system calls are caught by seccomp, which is much faster than ptrace

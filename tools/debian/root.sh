@@ -5,6 +5,7 @@
 #
 # Its mounts end with the command, so that `rm -r DIR` is safe at any time.
 set -euo pipefail
+. "$(dirname "$0")/../apt.sh"
 suite=$1 dir=$(realpath -m "$2")
 shift 2
 base=/var/cache/calamari/roots/$suite
@@ -14,7 +15,8 @@ if [ ! -d "$dir/usr" ]; then
   exec {lock}>"$base.lock"
   flock $lock
   if [ ! -d "$base" ]; then
-    command -v debootstrap >/dev/null || { apt-get update -qq && apt-get install -qq -y debootstrap; }
+    command -v debootstrap >/dev/null ||
+      { when_apt_is_free apt-get update -qq && when_apt_is_free apt-get install -qq -y debootstrap; }
     mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' | grep '/debian/*$' | sed -n 1p)
     rm -rf "$base.new"
     mkdir -p "$base.new"
