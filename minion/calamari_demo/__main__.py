@@ -10,6 +10,7 @@ import sys
 import time
 from pathlib import Path
 
+from calamari_demo import processes
 from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.console import ignore_signals, interrupt_on_signals, say
 from calamari_demo.demonstration import Demonstration, Options, command_line
@@ -38,10 +39,9 @@ def announce(demonstration: Demonstration) -> None:
     known = demonstration.described()
     if known is None:
         raise DemoError(f"The demo is not ready; see {demonstration.log}")
-    print(
-        f"\nCalamari is ready: {known['url']}/  {known['username']} / {known['password']}\n",
-        flush=True,
-    )
+    password = demonstration.password()
+    login = f"{known['username']} / {password or '(the password that you have set)'}"
+    print(f"\nCalamari is ready: {known['url']}/  {login}\n", flush=True)
 
 
 def start(options: Options) -> None:
@@ -92,6 +92,9 @@ def status(options: Options) -> int:
 
 def destroy(options: Options) -> None:
     demonstration = Demonstration(options, say)
+    for other in processes.find(demonstration.directory):
+        if not demonstration.owns(other):
+            raise DemoError(f"{other.directory} is in use, by make hosts perhaps: stop that first")
     demonstration.stop_from_outside()
     if (demonstration.directory / "calamari.conf").exists() or demonstration.ceph.is_created:
         shutil.rmtree(demonstration.directory)

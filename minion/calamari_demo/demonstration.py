@@ -20,6 +20,7 @@ from calamari_demo.cluster_spec import SPEC_FILE, ClusterSpec
 from calamari_demo.diamond_hosts import DiamondHosts, diamond_name
 from calamari_demo.errors import DemoError
 from calamari_demo.keyring import write_private
+from calamari_demo.passwords import is_password_of
 from calamari_demo.salt_cluster import SaltCluster, minion_name
 from calamari_demo.salt_master import MASTER
 from calamari_demo.server import ADMIN, METRICS_INTERVAL, CalamariServer
@@ -132,7 +133,7 @@ class Demonstration:
         """
         began = time.monotonic()
         self.description.unlink(missing_ok=True)
-        if any(processes.find(self.directory)):
+        if self._has_processes():
             self._say("Stopping processes left behind by an earlier run")
             self._end_all()
         self._require_ports()
@@ -205,12 +206,18 @@ class Demonstration:
         ]
         return watched + [_watch(ceph.directory, name) for name in ceph.daemons()]
 
+    def password(self) -> str | None:
+        """The administrator's generated password; None once the user has changed it."""
+        password = self.server.password()
+        database = self.directory / "state" / "calamari.db"
+        return password if is_password_of(database, ADMIN, password) else None
+
     def _describe(self) -> None:
         """Write demo.json (docs/hosts-demo.md)."""
         content = {
             "url": self.server.url,
             "username": ADMIN,
-            "password": self.server.password(),
+            "password": self.password(),
             "fsids": [self.ceph.fsid],
             "ceph_conf": [str(self.ceph.conf)],
             "salt_config": str(self.salt.master_config),
@@ -235,12 +242,21 @@ class Demonstration:
             **self.ceph.pids(),
         }
 
+    def owns(self, process: processes.Process) -> bool:
+        """Not everything below the directory is the demo's: `make hosts` runs in var/hosts."""
+        parts = (self.ceph.directory, self.salt.directory, self.diamond.directory)
+        place = process.directory
+        return place == self.directory or any(map(place.is_relative_to, parts))
+
+    def _has_processes(self) -> bool:
+        return any(map(self.owns, processes.find(self.directory)))
+
     def _end_all(self) -> None:
         self.diamond.stop()
         self.server.stop()
         self.salt.stop()
         self.ceph.stop()
-        processes.sweep(self.directory)
+        processes.sweep(self.directory, self.owns)
 
     def stop(self) -> None:
         """Stop all processes, cleanly if possible, including those left by a killed run."""
@@ -258,7 +274,7 @@ class Demonstration:
                 self._say(f"Process {runner} does not exit; killing it")
                 processes.send(runner, signal.SIGKILL)
                 processes.wait_until(lambda: self.runner() is None, 5)
-        if any(processes.find(self.directory)):
+        if self._has_processes():
             self.stop()
         self.description.unlink(missing_ok=True)
 

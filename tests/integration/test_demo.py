@@ -211,6 +211,29 @@ def test_ready_after_a_restart_means_that_a_change_is_accepted(running: Demo) ->
 
 
 @pytest.mark.long
+def test_it_starts_with_a_changed_password_and_does_not_print_the_old_one(running: Demo) -> None:
+    known, new = running.described(), "another long password"
+
+    def change_to(password: str) -> None:
+        words = [sys.executable, "-m", "calamari_ctl.main", "change_password", "admin"]
+        given = {"CALAMARI_CONFIG": known["calamari_config"], "CALAMARI_PASSWORD": password}
+        processes.run(words, environment=given)
+
+    change_to(new)
+    try:
+        assert known["password"] not in running("status").stdout
+        running("stop")
+        done = running("start")
+        assert done.returncode == 0, done.stdout + done.stderr
+        assert "admin / (the password that you have set)" in done.stdout
+        assert running.described()["password"] is None
+        ApiClient(known["url"]).login("admin", new)
+    finally:
+        change_to(known["password"])
+        running("stop")
+
+
+@pytest.mark.long
 def test_a_start_over_a_crashs_leftovers_ends_them_first(running: Demo) -> None:
     old = running.described()["pids"]
     os.kill(old["demo"], signal.SIGKILL)
