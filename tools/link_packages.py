@@ -6,6 +6,8 @@ Run with the virtual environment's own python. Three things end up in it:
   With the argument `server` or `package` there are none: a server needs no librados.
 - `calamari.pth` in site-packages, naming that directory and the roots of our packages.
 - `bin/calamari-ctl`.
+
+It also packs the environment's Diamond for the hosts (pack_diamond.py).
 """
 
 from __future__ import annotations
@@ -13,6 +15,8 @@ from __future__ import annotations
 import sys
 import sysconfig
 from pathlib import Path
+
+import pack_diamond
 
 REPOSITORY = Path(__file__).resolve().parent.parent
 DIST_PACKAGES = Path("/usr/lib/python3/dist-packages")
@@ -62,6 +66,7 @@ def main(kind: str) -> None:
     write(pth, "".join(f"{root}\n" for root in roots), 0o644)
     launcher = Path(sys.prefix) / "bin" / "calamari-ctl"
     write(launcher, LAUNCHER.format(python=sys.executable), 0o755)
+    pack_diamond.pack(pack_diamond.ARCHIVE, [Path(sys.prefix)])
 
 
 if __name__ == "__main__":

@@ -54,6 +54,7 @@ class Contents(BuildHookInterface):
         self._run("pip", "install", "-r", wanted / "build.txt", "-r", wanted / "node.txt")
         as_is = ("--no-deps", "--no-build-isolation", "--no-compile", "-r", wanted / "as-is.txt")
         self._run("pip", "install", "--prefix", scratch / "as-is", *as_is)
+        self._pack_diamond(scratch, home / "salt/calamari/diamond/files/libraries.zip")
         (packages,) = (scratch / "as-is").glob("lib/*/site-packages")
         # With their metadata pip would complain about their requirements
         for info in packages.glob("*.dist-info"):
@@ -68,6 +69,11 @@ class Contents(BuildHookInterface):
         build_data["shared_scripts"] = {
             str(scratch / "as-is/bin/carbon-cache.py"): "carbon-cache.py"
         }
+
+    def _pack_diamond(self, scratch: Path, archive: Path) -> None:
+        locked = (ROOT / "requirements/run.txt").read_text().split()
+        self._run("pip", "install", next(it for it in locked if it.startswith("configobj==")))
+        self._run("python", "tools/pack_diamond.py", archive, scratch / "as-is", scratch / "tools")
 
     def _build_pages(self, place: Path, target: Path) -> None:
         shutil.copytree(ROOT / "webapp/ui", place, ignore=MADE)

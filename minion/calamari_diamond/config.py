@@ -57,9 +57,11 @@ class NoDiamond(Exception):
 
 def stock_collectors() -> Path:
     """The directory of diamond-next's own collectors. Raises NoDiamond."""
-    if importlib.util.find_spec("diamond") is None:
+    spec = importlib.util.find_spec("diamond")
+    if spec is None or spec.origin is None:
         raise NoDiamond(f"diamond-next is not installed for {sys.executable}")
-    for base in (sysconfig.get_path("data"), sys.prefix, "/usr/local", "/usr"):
+    beside = Path(spec.origin).parents[1]  # as the Salt state unpacks it
+    for base in (beside, sysconfig.get_path("data"), sys.prefix, "/usr/local", "/usr"):
         path = Path(base) / "share/diamond/collectors"
         if path.is_dir():
             return path

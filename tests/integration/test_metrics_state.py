@@ -46,7 +46,7 @@ class OperatorOnHost:
             "run_dirs": [str(host.run_dir)],
             "ceph_conf": [str(host.conf)],
         }
-        # What the host's package index would be asked for is there already
+        # The tests' Python, which has librados
         venv = self.root / "opt/calamari-diamond/venv/bin"
         venv.mkdir(parents=True)
         (venv / "python").write_text(f'#!/bin/sh\nexec {sys.executable} "$@"\n')
@@ -77,7 +77,11 @@ def test_the_state_brings_diamond_to_a_host_and_is_idempotent(
     salt_cluster: SaltCluster, short_path: Path
 ) -> None:
     operator = OperatorOnHost(salt_cluster, short_path)
+    automatic = operator.root / "etc/calamari-diamond/automatic"
+    automatic.parent.mkdir(parents=True)
+    automatic.touch()
     first = changed(operator.apply())
+    assert not automatic.exists(), "the agent would overwrite root's settings"
     assert {
         "calamari-diamond-collectors",
         "calamari-diamond-config",
@@ -103,7 +107,7 @@ def what_was_installed_runs(operator: OperatorOnHost) -> None:
     handler = etc / "handlers/CalamariHandler.conf"
     handler.write_text(handler.read_text().replace("port = 2003", "port = 9"))  # nobody listens
     argv = [home / "venv/bin/python", "-m", "calamari_diamond", "--config", etc / "diamond.conf"]
-    environment = {**os.environ, "PYTHONPATH": str(home / "lib")}
+    environment = {**os.environ, "PYTHONPATH": f"{home}/lib:{home}/libraries"}
     process = subprocess.Popen(argv, env=environment)
     try:
         spool = operator.root / "var/spool/calamari-diamond"

@@ -101,8 +101,8 @@ def test_programs_come_from_the_monitors_container(server: Server, fsid: str) ->
 
 
 def test_graphs_arrive(server: Server, fsid: str) -> None:
-    # The guest reaches no package: those that the state would install are in its image, but librados
-    settings = {"manage_packages": False, "wheels": "/srv/sources", "containers": True}
+    # The guest reaches no package, and is to have no librados
+    settings = {"manage_packages": False, "containers": True}
     pillar = json.dumps({"calamari": {"diamond": settings}})
     state = ["state.apply", "calamari.diamond", f"pillar={pillar}"]
     server.guest.run("salt-call", "-c", "/etc/calamari-apply", *state)

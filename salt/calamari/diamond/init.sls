@@ -1,4 +1,5 @@
 # Diamond with Calamari's collectors on a Ceph host. How to apply it: docs/install.md, section 4.
+# On managed hosts the agent applies it (calamari_agent/managing/diamond.py).
 # Settings are of the pillar `calamari:diamond`; these are all, with their defaults.
 {%- set given = salt['pillar.get']('calamari:diamond', {}) %}
 {%- set root = given.get('root', '') %}
@@ -8,26 +9,22 @@
 {%- set units = given.get('unit_dir', root ~ '/etc/systemd/system') %}
 {#- The Python that Debian's or Red Hat's python3-rados is made for #}
 {%- set python = given.get('python', '/usr/bin/python3') %}
-{#- A directory of wheels or sources on the host, for hosts that reach no package index #}
-{%- set wheels = given.get('wheels', '') %}
 {%- set manage_packages = given.get('manage_packages', True) %}
 {%- set manage_service = given.get('manage_service', grains.get('init') == 'systemd') %}
 {%- set carbon = given.get('carbon', opts['master'] ~ ':2003') %}
 {%- set program = home ~ '/venv/bin/python' %}
 
+{%- if not given.get('automatic') %}
+# Whoever applies it by hand has settings of their own, which the agent must not overwrite
+calamari-diamond-by-hand:
+  file.absent:
+    - name: {{ etc }}/automatic
+{%- endif %}
+
 {%- if manage_packages %}
 calamari-diamond-packages:
   pkg.installed:
-    - pkgs:
-      {%- if grains['os_family'] == 'Debian' %}
-      - python3-venv
-      {%- endif %}
-      - python3-rados
-      - python3-configobj
-      - python3-psutil
-      - python3-distro
-      - python3-setuptools
-      - python3-wheel
+    - name: python3-rados
     - require_in:
       - cmd: calamari-diamond-venv
 {%- endif %}
@@ -46,19 +43,26 @@ calamari-diamond-collectors:
 
 calamari-diamond-venv:
   cmd.run:
-    - name: {{ python }} -m venv --system-site-packages {{ home }}/venv
+    - name: {{ python }} -m venv --without-pip --system-site-packages {{ home }}/venv
     - creates: {{ program }}
 
-# diamond-next's setup needs `distro` and setuptools, which an isolated build would not have; they and
-# what it runs on come from the system's packages.
+# diamond-next and configobj as the server has them (tools/pack_diamond.py)
+calamari-diamond-libraries:
+  file.managed:
+    - name: {{ home }}/libraries.zip
+    - source: salt://calamari/diamond/files/libraries.zip
+    - makedirs: True
+    - show_changes: False
+
 calamari-diamond-program:
   cmd.run:
     - name: >-
-        {{ program }} -m pip install --quiet --disable-pip-version-check --no-deps --no-build-isolation
-        {%- if wheels %} --no-index --find-links {{ wheels }}{% endif %} diamond-next==5.0.0
-    - unless: {{ program }} -c 'import diamond.collector'
+        cd {{ home }} && rm -rf libraries && {{ program }} -m zipfile -e libraries.zip libraries
+        && sha256sum libraries.zip >libraries/unpacked
+    - unless: cd {{ home }} && sha256sum --status -c libraries/unpacked
     - require:
       - cmd: calamari-diamond-venv
+      - file: calamari-diamond-libraries
 
 calamari-diamond-spool:
   file.directory:
@@ -70,7 +74,7 @@ calamari-diamond-config:
   cmd.run:
     - name: >-
         {{ program }} -m calamari_diamond.config --dir {{ etc }} --fqdn {{ grains['id'] }}
-        --carbon {{ carbon }} --interval {{ given.get('interval', 60) }}
+        --carbon '{{ carbon }}' --interval {{ given.get('interval', 60) }}
         --spool-dir {{ spool }} --spool-max-bytes {{ given.get('spool_max_bytes', 209715200) }}
         --detail {{ given.get('detail', 'useful') }} --max-series {{ given.get('max_series', 20000) }}
         --client {{ given.get('client', 'client.calamari') }}
@@ -79,7 +83,8 @@ calamari-diamond-config:
         {%- if given.get('keyring') %} --keyring {{ given['keyring'] }}{% endif %}
         --state
     - env:
-      - PYTHONPATH: {{ home }}/lib
+      - PYTHONPATH: {{ home }}/lib:{{ home }}/libraries
+      - PYTHONDONTWRITEBYTECODE: '1'
     - stateful: True
     - require:
       - file: calamari-diamond-collectors
