@@ -83,6 +83,8 @@ class Config:
     """Limits of one API call: time, targets and points read."""
     metrics_interval: int
     """Seconds between two points of a series."""
+    install_diamond: bool
+    """Managed hosts get and update Diamond by themselves."""
     preallocate: bool
     """Allocate whisper files in full, so that a full disk blocks only new series."""
     archive_after_days: float
@@ -186,6 +188,7 @@ class Config:
             render_targets=int(number("graphite", "render_targets", 1000)),
             render_points=int(number("graphite", "render_points", 4_000_000)),
             metrics_interval=int(number("graphite", "interval", 60)),
+            install_diamond=boolean("graphite", "install_diamond", "true"),
             preallocate=boolean("graphite", "preallocate", "true"),
             archive_after_days=number("graphite", "archive_after_days", 7),
             delete_after_days=number("graphite", "delete_after_days", 90),

@@ -50,6 +50,10 @@ LINKS = (
     "watch_engine",
 )
 _SYNC = "salt '{}' saltutil.sync_all && systemctl restart salt-minion  # the second on the host"
+_BY_HAND = (
+    "Diamond was set up by hand on this host, so Calamari does not update it. To change that, run"
+    " there: touch /etc/calamari-diamond/automatic && systemctl restart salt-minion"
+)
 
 
 class Link(msgspec.Struct):
@@ -57,7 +61,8 @@ class Link(msgspec.Struct):
 
     name: str
     """key, contact, module, ceph_conf, rados_binding, keyring, monitors, authentication,
-    capabilities, fsid, admin_sockets, management, heartbeat or watch_engine"""
+    capabilities, fsid, admin_sockets, management, heartbeat or watch_engine; then metrics, where
+    Calamari installs Diamond"""
     state: Annotated[str, one_of("ok", "failed", "unknown", "skipped")]
     message: str
     """The finding, with the exact error"""
@@ -158,7 +163,7 @@ class _Diagnosis:
             ping = _Reply(True)  # slow, but it responded
         chain = self._agent(examined)
         chain.insert(-1, self._heartbeat())
-        return [key, self._contact(ping), *chain]
+        return [key, self._contact(ping), *chain, *self._metrics()]
 
     def _run_job(self, function: str, arguments: list[Any], limit: float) -> _Reply:
         try:
@@ -255,6 +260,18 @@ class _Diagnosis:
             fix = f"salt '{self._minion_id}' ceph.heartbeat; systemctl restart salt-minion"
             return _link("heartbeat", FAILED, f"{text}; one is due every {server.period:g} s", fix)
         return _link("heartbeat", OK, text)
+
+    def _metrics(self) -> list[Link]:
+        """The host's last answer about Diamond: asking again could start an installation."""
+        keeper = self._manager.diamond
+        if not keeper.maintains(self._minion_id):
+            return []
+        last = keeper.outcome(self._minion_id)
+        if last is None or last.state == "unused":
+            return [_link("metrics", SKIPPED, "Diamond has not been installed or checked yet")]
+        if last.state == "manual":
+            return [_link("metrics", SKIPPED, _BY_HAND, at=last.at)]
+        return [_link("metrics", FAILED if last.fix else OK, last.message, last.fix, last.at)]
 
     # Checks by the agent
 

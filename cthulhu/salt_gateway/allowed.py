@@ -40,6 +40,7 @@ FUNCTIONS = frozenset(
         "ceph_daemon.give_access",
         "ceph_daemon.give_peer",
         "ceph_daemon.install",
+        "ceph_daemon.install_diamond",
         "ceph_daemon.leave",
         "ceph_daemon.light",
         "ceph_daemon.prepare",

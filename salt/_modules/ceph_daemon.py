@@ -135,6 +135,23 @@ def versions(
     return _call("versions", arguments, request_key, not_after)
 
 
+def install_diamond(
+    arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
+) -> dict[str, Any]:
+    """Install or update Diamond: `{"state", "carbon"?}`.
+
+    `release` (a digest of the Salt state), `interval`, and carbon's `port` and `address`?.
+    """
+    if isinstance(arguments, Mapping):
+        opts, pillar = __opts__, __pillar__  # noqa: F821 (Salt provides them)
+        arguments = {
+            **arguments,
+            "minion": {key: opts[key] for key in _agent.diamond.OF_THE_MINION if key in opts},
+            "pillar": dict((pillar.get("calamari") or {}).get("diamond") or {}),
+        }
+    return _call("install_diamond", arguments, request_key, not_after)
+
+
 def create(
     arguments: Mapping[str, Any], request_key: str | None = None, not_after: float | None = None
 ) -> dict[str, Any]:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import sys
 from typing import Any
 
 import pytest
@@ -94,22 +93,16 @@ def test_the_installation_has_restarted_and_enabled_nothing(host, services_befor
     assert [name for name in enabled if name.startswith(("ceph", "rbdmap"))] == []
 
 
-def test_graphs_arrive(server, host, fsid, tmp_path):
-    download = [sys.executable, "-m", "pip", "download", "--no-deps", "--no-build-isolation"]
-    processes.run([*download, "--dest", tmp_path, "diamond-next==5.0.0"], timeout=600)
-    pillar = json.dumps({"calamari": {"diamond": {"wheels": host.copy_in(tmp_path, "/root")}}})
-    host.run(
-        "salt-call -c /etc/calamari-apply --retcode-passthrough state.apply calamari.diamond"
-        f" pillar='{pillar}'"
-    )
-
+def test_graphs_arrive_by_themselves(server, host, fsid):
     def values(target: str) -> list[float]:
         found = server.get(f"/graphite/render?format=json&from=-30min&target={target}")
         return [value for series in found for value, _ in series["datapoints"] if value]
 
     assert wait_for(lambda: values("servers.ceph1_example_com.memory.MemTotal"))[-1] > 4 << 30
     assert wait_for(lambda: values(f"ceph.cluster.{fsid}.osd.1.osd.stat_bytes"))[-1] > 11 << 30
-    assert wait_for(lambda: values(f"ceph.cluster.{fsid}.osds.up"))[-1] == 2
+    wait_for(lambda: values(f"ceph.cluster.{fsid}.osds.up")[-1:] == [2])
+    link = server.get(f"server/{host.fqdn}/doctor")["links"][-1]
+    assert (link["name"], link["state"]) == ("metrics", "ok"), link
 
 
 def test_logrotate_rotates_the_logs_and_the_daemons_write_to_the_new_ones(host, fsid):

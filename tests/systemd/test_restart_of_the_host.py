@@ -50,6 +50,11 @@ def not_ready(server: Server) -> str | None:
     return str(declared and [(c["type"], c["holds"], c["reason"]) for c in declared["conditions"]])
 
 
+def no_metrics(server: Server) -> str | None:
+    link = server.get(f"server/{server.guest.fqdn}/doctor")["links"][-1]
+    return None if (link["name"], link["state"]) == ("metrics", "ok") else link["message"]
+
+
 def units(host: Guest) -> dict[str, tuple[str, ...]]:
     """State and number of automatic restarts of the services of server, agent and Ceph."""
     names = [*SERVICES, "salt-minion", "calamari-*.service"]
@@ -69,8 +74,9 @@ def test_a_document_becomes_a_cluster_that_survives_a_restart_of_the_host(server
     fsid = server.get("cluster_spec/lab")["fsid"]
     server.create_pool(fsid, "data")
     host.run("rados", "-p", "data", "put", "object", "-", stdin=CONTENT)
+    host.wait_for(lambda: no_metrics(server))
     before = units(host)
-    assert len(before) == len(SERVICES) + 4, "the agent, a monitor, a manager and an OSD"
+    assert len(before) == len(SERVICES) + 5, "the agent, Diamond, a monitor, a manager and an OSD"
     assert set(before.values()) == {("active", "0")}, before
 
     host.shut_down()

@@ -114,13 +114,18 @@ class Cache:
     query: int
 
 
+def line_port(config: Config) -> int:
+    """The port on which this server takes points."""
+    return config.carbon_line[1] if config.carbon_line else 2003
+
+
 def caches(config: Config) -> tuple[Cache, ...]:
     """The carbon-caches of this server: one for each entry of `carbon_query`.
 
     A single cache listens on `carbon_line`'s port. With several, a relay does, and their line
     receivers listen on loopback 100, 200, … ports above it.
     """
-    line = config.carbon_line[1] if config.carbon_line else 2003
+    line = line_port(config)
     hosts = [_query_parts(text) for text in config.carbon_query]
     if len(hosts) <= 1:
         host, query, instance = hosts[0] if hosts else (LOOPBACK, line + 4999, "")
@@ -202,7 +207,7 @@ def _aggregation() -> str:
 
 
 def _relay(config: Config, members: tuple[Cache, ...]) -> str:
-    line = config.carbon_line[1] if config.carbon_line else 2003
+    line = line_port(config)
     lines = [f"        {one.host}:{one.line}={one.instance} proto tcp" for one in members]
     return HEAD + RELAY.format(
         bind=f"[{config.carbon_bind}]" if ":" in config.carbon_bind else config.carbon_bind,

@@ -13,7 +13,7 @@ from .. import ceph_conf
 from ..mon_client import MonClient
 from ..problems import AgentError, CommandError
 from ..settings import DEFAULT_CLIENT
-from . import cluster_rules, files, keys, mgr_module, packaged, sealing
+from . import cluster_rules, diamond, files, keys, mgr_module, packaged, sealing
 from .host import Host, deploy_user_of
 from .inputs import Document, Ident, Monitors, Uuid
 from .refusals import invalid, refusal
@@ -128,11 +128,12 @@ def configure(host: Host, fsid: Uuid, mon_host: Monitors) -> dict[str, Any]:
 
 
 def leave(host: Host, fsid: Uuid) -> dict[str, Any]:
-    """Remove the files that Calamari wrote for a cluster."""
+    """Remove the files that Calamari wrote for a cluster; with the last one, also Diamond."""
     require_no_daemons(host, fsid)
     mgr_module.remove_module(host, fsid)
     with host.lock("access"):
         forget(host, fsid)
+    diamond.remove_if_unused(host)
     return {}
 
 

@@ -38,6 +38,8 @@ class Places:
     log: Path = Path("/var/log/ceph")
     run: Path = Path("/var/run/ceph")
     home: Path = Path("/var/lib/calamari-agent")
+    root: Path = Path("/")
+    """Diamond's directories are below it."""
 
 
 @dataclass(frozen=True)

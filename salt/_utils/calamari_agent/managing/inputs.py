@@ -23,6 +23,7 @@ DaemonName = str
 TypeName = str
 TypeNames = list[str]
 Monitors = str
+Address = str
 Device = str
 Version = str
 Document = str
@@ -115,6 +116,7 @@ RULES: Mapping[str, Callable[[Any], str]] = {
     "TypeName": lambda value: "" if value in TYPES else f"must be one of {', '.join(TYPES)}",
     "TypeNames": _type_names,
     "Monitors": _matches(r"[][0-9a-zA-Z:.,/ -]+", "must be as mon_host in ceph.conf"),
+    "Address": _matches(r"[0-9A-Za-z:][0-9A-Za-z:._-]*", "must be a host name or an IP address"),
     "Device": _matches(r"/dev/[^\x00-\x20]+", "must be the path of a device"),
     "Light": lambda value: "" if value in ("ident", "fault") else "must be ident or fault",
     "Number": _is((int, float), "must be a number"),

@@ -30,6 +30,7 @@ def host(settings: Settings, tmp_path: Path) -> Iterator[Host]:
         log=tmp_path / "log",
         run=sockets,
         home=tmp_path / "home",
+        root=tmp_path / "root",
     )
     managed = dataclasses.replace(settings, manage=True, devices=())
     units = SupervisedUnits(places.home)
