@@ -64,6 +64,13 @@ def test_pretend_hosts_get_a_cluster_and_a_new_disk_becomes_an_osd(new_path):
         assert typed(*rack, "add-disk", "n2").returncode == 0
         osds = f"cluster/{cluster['id']}/osd"
         assert processes.wait_until(lambda: len(admin.get(osds).json()) == 4, 240, 1)
+
+        def with_points(target):
+            found = admin.get(f"/graphite/render?format=json&from=-5min&target={target}").json()
+            return sum(any(value for value, _ in series["datapoints"]) for series in found)
+
+        assert processes.wait_until(lambda: with_points("servers.*.memory.MemTotal") == 3, 240, 2)
+        assert processes.wait_until(lambda: with_points("ceph.cluster.*.osds.up"), 60, 2)
     assert not list(processes.find(directory))
     assert not directory.exists()
 

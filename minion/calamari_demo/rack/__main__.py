@@ -18,6 +18,8 @@ from calamari_demo.salt_conf import REPOSITORY
 from calamari_demo.server import ADMIN, CalamariServer
 
 DIRECTORY = REPOSITORY / "var/hosts"
+CARBON_PORT = 2003
+"""Carbon's default: the rack has its own network."""
 HOST_ACTIONS = {
     "power-off": RackHost.power_off,
     "boot": RackHost.boot,
@@ -40,7 +42,7 @@ def run(directory: Path, port: int, hosts: int, disks: int, empty: bool) -> None
     rack = Rack(directory, hosts, disks, say=say)
     try:
         rack.start()
-        server = rack.server(directory / "server", port)
+        server = rack.server(directory / "server", port, carbon_port=CARBON_PORT)
         wait_for_hosts(server.admin(), rack)
         if not empty:
             say("Calamari: deploying a cluster on the hosts")

@@ -14,6 +14,7 @@ from calamari_demo.rack.host import RackHost
 from calamari_demo.rack.overlay import populate_upper
 from calamari_demo.rack.prerequisites import unmet_prerequisite
 from calamari_demo.rack.salt import RackSalt
+from calamari_demo.rack.server import RackServer
 from calamari_demo.rack.switch import Switch
 from calamari_demo.server import CalamariServer
 
@@ -78,16 +79,12 @@ class Rack:
         settings: Mapping[str, Mapping[str, str]] | None = None,
         carbon_port: int | None = None,
     ) -> CalamariServer:
-        """Start a Calamari server in `directory`; its web listens on the machine's loopback."""
-        server = CalamariServer(
-            directory,
-            port,
-            self.salt.master_config,
-            settings,
-            self._say,
-            carbon_port,
-            inside=dict.fromkeys(("salt-gateway", "cthulhu"), self.switch.entrance),
-        )
+        """Start a Calamari server in `directory`; its web listens on the machine's loopback.
+
+        With a `carbon_port` it stores metrics, and so installs Diamond on the hosts.
+        """
+        config = self.salt.master_config
+        server = RackServer(directory, port, config, settings, self._say, carbon_port, self.switch)
         server.configure()
         server.initialize()
         server.start()
