@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { parseBytes } from "@/format/bytes";
-import { columnsOf, type GraphLine, moved, numbersOf } from "@/graphs/data";
+import { columnsOf, drawnUntil, type GraphLine, moved, numbersOf } from "@/graphs/data";
 import { absolute, previous, resolve, shifted, widened } from "@/graphs/range";
 import { axisRange, axisSteps, formatTick, formatValue, readTyped, writeTyped } from "@/graphs/units";
 
@@ -155,4 +155,9 @@ describe("the range of time", () => {
     expect(widened({ from: "-1h", until: "now" }, now)).toEqual({ from: String(now - 7200), until: String(now) });
     expect(absolute(100.7, 101.2)).toEqual({ from: "100", until: "110" });
   });
+});
+
+it("a drawing reaches to a newest point that is stamped after the end of the range", () => {
+  const columns = columnsOf([{ legend: "write", start: 0, step: 180, values: [1, 3, null] }], false);
+  expect([drawnUntil(columns, 150), drawnUntil(columns, 200)]).toEqual([180, 200]);
 });

@@ -2,7 +2,7 @@ import { Skeleton } from "@mantine/core";
 import { lazy, Suspense, useCallback, useMemo, useRef } from "react";
 import { useTranslation } from "react-i18next";
 import type { MapTheme } from "@/maps/colors";
-import { columnsOf, drawnFrom, type GraphData, type GraphLine, numbersOf } from "./data";
+import { columnsOf, drawnFrom, drawnUntil, type GraphData, type GraphLine, numbersOf } from "./data";
 import classes from "./Graph.module.css";
 import { lineColor, lineDash } from "./lines";
 import type { Mark } from "./plot";
@@ -95,7 +95,7 @@ export function Graph(props: Props) {
           format={(value) => formatValue(value, data.unit, locale)}
           stacked={data.kind === "stacked" && compared === 0}
           from={drawnFrom(columns, data.from, data.until)}
-          until={data.until}
+          until={drawnUntil(columns, data.until)}
           sync={sync}
           marks={marks}
           onCursor={onCursor}

@@ -100,6 +100,12 @@ export function drawnFrom({ times, values }: Columns, from: number, until: numbe
   return Math.max(from, Math.min(first, until - SHORTEST));
 }
 
+/** Where it ends: the newest point may be stamped a little later, and the value axis must include it. */
+export function drawnUntil({ times, values }: Columns, until: number): number {
+  const last = times.findLast((_, at) => values.some((column) => typeof column[at] === "number"));
+  return Math.max(until, last ?? until);
+}
+
 /** Another period's series, moved to where this period's are. */
 export function moved(lines: readonly GraphLine[], seconds: number): GraphLine[] {
   return lines.map((line) => ({ ...line, start: line.start + seconds }));
