@@ -10,6 +10,7 @@ from .alerts.watch import AlertWatch
 from .config import Config
 from .core import Core
 from .declared.registry import Registry
+from .diamond import DiamondKeeper
 from .flags.keeper import FlagKeeper
 from .health import muting
 from .metrics.housekeeper import Housekeeper
@@ -38,6 +39,7 @@ class Manager(Core):
         self.plugins = PluginMonitor(config.plugin_path, self.jobs, servers.agents_in_contact)
         self.flags = FlagKeeper(store, eventer, requests, self.cluster)
         self.hosts = HostInventory(store, servers, self.jobs, self.gateway)
+        self.diamond = DiamondKeeper(config, self.jobs, eventer, self.hosts, self.agents)
         self.sources = Sources(self.jobs)
         self.orchestrator = Engine(
             store, self.hosts, requests, self.cluster_table, self.stream, self.flags, self.sources
@@ -49,6 +51,6 @@ class Manager(Core):
         # A feature comes after those that it depends on
         for feature in (
             *(self.notifier, self.alerts, self.housekeeper, self.agents, self.plugins, self.flags),
-            *(self.orchestrator, self.modules, self.declared),
+            *(self.orchestrator, self.modules, self.declared, self.diamond),
         ):
             feature.register(self.hooks)

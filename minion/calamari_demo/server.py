@@ -21,6 +21,7 @@ from calamari_demo.api_client import ApiClient
 from calamari_demo.errors import DemoError
 from calamari_demo.keyring import write_private
 from calamari_demo.waiting import cpu_meter, wait_while_progressing
+from cthulhu.rpc.client import LostRemote, RpcClient, RpcError
 
 ADMIN = "admin"
 START_TIMEOUT = 60
@@ -240,35 +241,32 @@ class CalamariServer:
         return client
 
     def wait_for_cluster(self, fsid: str, timeout: float = 120) -> None:
-        """Wait until the API shows the cluster's current state and accepts changes; DemoError after
-        `timeout` seconds without progress."""
-        client = self.admin()
+        """Wait until cthulhu has the cluster's current state and accepts changes; DemoError after
+        `timeout` seconds without progress. Without a login: the user may have a new password."""
+        client = RpcClient(self.directory / "run" / "cthulhu.sock")
 
         def missing() -> str | None:
             try:
                 return check()
-            except urllib3.exceptions.HTTPError as error:
-                return f"the web server does not answer ({type(error).__name__})"
+            except (LostRemote, RpcError) as error:
+                return str(error)
 
         def check() -> str | None:
-            reply = client.get(f"cluster/{fsid}")
-            if reply.status_code != 200:
+            stale = {row["id"]: row["stale"] for row in client.list("cluster").decode()}
+            if fsid not in stale:
                 return f"the agents have not reported it ({self._agents(client)})"
-            cluster = reply.json()
-            if cluster["stale"]:
+            if stale[fsid]:
                 return f"its state is stale ({self._agents(client)})"
-            osds = client.get(f"cluster/{fsid}/osd")
-            shown = osds.status_code == 200 and osds.json() != []
-            return None if shown else "its OSD map has not arrived"
+            return None if client.list("osd", fsid=fsid).decode() else "its OSD map has not arrived"
 
         what = wait_while_progressing(missing, timeout, 0.2, cpu_meter(self.directory, ["cthulhu"]))
+        client.close()
         if what:
             raise DemoError(f"Calamari has not seen the cluster for {timeout:g} s: {what}")
 
     @staticmethod
-    def _agents(client: ApiClient) -> str:
-        reply = client.get("server")
-        rows = reply.json() if reply.status_code == 200 else []
+    def _agents(client: RpcClient) -> str:
+        rows = client.list("server").decode()
         states = [f"{row['fqdn']}: {row['agent']['state']}" for row in rows if row["managed"]]
         return ", ".join(states) or "no host has reported"
 

@@ -235,6 +235,7 @@ def package_manager(host: Host) -> "Callable[..., int]":
 def apt(host: Host, *names: str) -> int:
     host.run("apt-get", "-q", "update")
     options = ["APT::Get::AllowUnauthenticated=false", "Dpkg::Options::=--force-confold"]
+    options.append("DPkg::Lock::Timeout=600")  # a new host often runs unattended-upgrades
     words = [word for option in options for word in ("-o", option)]
     return host.run("apt-get", "-q", "-y", *words, "install", "--no-install-recommends", *names)
 

@@ -41,6 +41,7 @@ const KNOWN = [
   "management",
   "heartbeat",
   "watch_engine",
+  "metrics",
 ] as const;
 
 type Query = Pick<UseQueryResult<Reply<Report>>, "data" | "error" | "isPending" | "isFetching" | "refetch">;
