@@ -66,6 +66,7 @@ def ctl(new_path):
 
 def test_hosts_are_added_and_labelled(ctl):
     assert "There is no cluster yet" in ctl.refuses("service list")
+    ctl.shows("disk list --wide", "n3", "yes")
     assert "added n2" in ctl("host add n1 n2 --label old")
     assert ctl("host label n1 fast") == "n1: fast, old\n"
     assert ctl("host label n2 old --remove") == "n2: no labels\n"

@@ -156,7 +156,8 @@ def daemon_command(command: str) -> Run:
 
 def disk_list(options: argparse.Namespace, config: Config) -> None:
     calls = Calls(options, config)
-    rows = calls.client.list("disk", fsid=calls.cluster()).decode()
+    rows = calls.client.list("disk", fsid=calls.cluster() if options.cluster else None).decode()
+    wide = ("VENDOR", "MODEL", "STABLE PATH") if options.wide else ()
     table(
         (
             (
@@ -164,14 +165,23 @@ def disk_list(options: argparse.Namespace, config: Config) -> None:
                 row["path"],
                 row["type"],
                 f"{row['size'] / 2**30:.0f} GiB",
+                *((row["vendor"], row["model"], _stable_path(row)) if options.wide else ()),
                 f"osd.{row['osd']}" if row["osd"] is not None else "",
                 "yes" if row["available"] else "no",
                 ", ".join([each["text"] for each in row["holds"]] or row["rejected_reasons"]),
             )
             for row in rows
         ),
-        ("HOST", "DISK", "TYPE", "SIZE", "OSD", "FREE", "WHY NOT"),
+        ("HOST", "DISK", "TYPE", "SIZE", *wide, "OSD", "FREE", "WHY NOT"),
     )
+
+
+def _stable_path(row: dict[str, Any]) -> str:
+    """By its WWN if it has one: unlike a serial number, that is not shared by NVMe namespaces."""
+    links = [name for name in row["names"] if name.startswith("/dev/disk/by-id/")]
+    links = [name for name in links if "/lvm-pv-" not in name]  # gone when the disk is wiped
+    unique = ("/dev/disk/by-id/wwn-", "/dev/disk/by-id/nvme-eui.")
+    return str(max(links, key=lambda name: (name.startswith(unique), len(name)), default=""))
 
 
 def disk_zap(options: argparse.Namespace, config: Config) -> None:
@@ -291,7 +301,8 @@ def add_commands(
         made.add_argument("--force", action="store_true", help="even if data becomes unavailable")
 
     add = below("disk", "The disks of the hosts")
-    add("list", disk_list, "List them", False)
+    made = add("list", disk_list, "List those of all managed hosts, or of one cluster", False)
+    made.add_argument("--wide", action="store_true", help="also vendor, model and a stable path")
     made = add("zap", disk_zap, "Wipe a disk that holds nothing but removed OSDs")
     made.add_argument("host")
     made.add_argument("path", help="any of its names, such as /dev/disk/by-id/wwn-0x5000c500a1b2")

@@ -87,7 +87,13 @@ class DiskResource(TypedResource):
             hosts = manager.orchestrator.snapshot(fsid).hosts.values()
             reports = [(host.name, host.report, host.desired.kept_empty) for host in hosts]
         else:
-            reports = [(report.hostname, report, []) for report in manager.hosts.reports().values()]
+            added = {host.minion_id: host for host in manager.hosts.all()}
+            reports = [
+                (host.name, report, host.kept_empty)
+                if (host := added.get(minion_id))
+                else (report.hostname, report, [])
+                for minion_id, report in sorted(manager.hosts.reports().items())
+            ]
         maps = OsdMaps(manager.orchestrator)
         return [
             _row(name, disk, kept, maps)
