@@ -8,7 +8,7 @@ from typing import Any
 import msgspec
 
 from .drives import Device
-from .drives.disk import is_at
+from .drives.disk import meant_by
 from .drives.layout import OsdLayout
 
 
@@ -96,11 +96,12 @@ class HostReport(msgspec.Struct, frozen=True):
             yield from (disk, *disk.volumes)
 
     def device(self, path: str, identity: str = "") -> Device | None:
-        """By its identity where one is given, else by any of its names."""
-        return next(
-            (d for d in self.devices() if (d.identity == identity if identity else is_at(d, path))),
-            None,
-        )
+        """By its identity where one is given, else by any of its names that is unambiguous."""
+        if identity:
+            return next((each for each in self.devices() if each.identity == identity), None)
+        # A logical volume is listed under each disk that it spans
+        meant = meant_by(path, self.devices())
+        return meant[0] if len({each.path for each in meant}) == 1 else None
 
     def holder(self, uuid: str, role: str) -> Device | None:
         """The device that was given to an OSD for this role: a partition rather than its disk."""

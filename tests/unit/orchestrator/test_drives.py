@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from cthulhu.orchestrator.drives import Device, OsdOnDisk, choose
+from cthulhu.orchestrator.reports import HostReport
 from cthulhu.orchestrator.specs import DeviceSelection, DriveGroupSpec, PlacementSpec
 
 from .disks import GB, disk
@@ -152,3 +153,74 @@ def test_a_disk_is_never_used_twice() -> None:
     assert [
         osd.data for osd in choose(group(data_devices=DeviceSelection(all=True)), [SSD]).osds
     ] == [SSD.path]
+
+
+def taken(disks: list[Device], **selection: Any) -> list[str]:
+    return [
+        osd.data for osd in choose(group(data_devices=DeviceSelection(**selection)), disks).osds
+    ]
+
+
+@pytest.mark.parametrize("selection", [{"all": True}, {"size": "1G:"}])
+def test_memory_and_network_devices_are_taken_only_by_their_paths(selection: Any) -> None:
+    disks = [disk("/dev/nbd0"), disk("/dev/sdb"), disk("/dev/zram0")]
+    assert taken(disks, **selection) == ["/dev/sdb"]
+    assert taken(disks, paths=["/dev/nbd0"]) == ["/dev/nbd0"]
+
+
+def test_any_link_partition_or_volume_that_the_host_reports_can_be_named() -> None:
+    links = [
+        "/dev/disk/by-id/nvme-ACME_FAST2T_SN0001",
+        "/dev/disk/by-id/scsi-0QEMU_QEMU_HARDDISK_drive-scsi1",
+        "/dev/disk/by-id/wwn-0x5000000000000001",
+        "/dev/disk/by-path/pci-0000:03:00.0-sas-phy2-lun-0",
+    ]
+    disks = [disk(each.path, names=[link]) for each, link in zip(HDDS, links, strict=True)]
+    volumes = [disk("/dev/sdf1"), disk("/dev/sdf2"), disk("/dev/vg0/osd0")]
+    disks.append(disk("/dev/sdf", available=False, volumes=volumes))
+    assert taken(disks, paths=links) == [each.path for each in HDDS]
+    assert taken(disks, paths=["/dev/vg0/osd0", "/dev/sdf1"]) == ["/dev/sdf1", "/dev/vg0/osd0"]
+
+
+@pytest.mark.parametrize(("identity", "words"), [("", "agent is updated"), ("a", "no such disk")])
+def test_a_link_that_is_not_reported_is_explained(identity: str, words: str) -> None:
+    named = group(data_devices=DeviceSelection(paths=["/dev/disk/by-id/wwn-0x1"]))
+    assert choose(named, [disk("/dev/sdb", identity=identity)]).notes[0].endswith(words)
+
+
+@pytest.mark.parametrize("reports_links", [True, False])
+def test_a_serial_number_that_two_namespaces_share_selects_neither(reports_links: bool) -> None:
+    link = "/dev/disk/by-id/nvme-FAST2T_SN1"
+    disks = [disk(f"/dev/nvme0n{number}", device_id="FAST2T_SN1") for number in (1, 2)]
+    if reports_links:
+        disks[0].names, disks[1].names = [link, f"{link}_1"], [f"{link}_2"]
+        assert taken(disks, paths=[link, f"{link}_2"]) == ["/dev/nvme0n2"]
+    choice = choose(group(data_devices=DeviceSelection(paths=[link])), disks)
+    assert choice.osds == ()
+    assert choice.notes[0].endswith("is ambiguous: it can mean /dev/nvme0n1 or /dev/nvme0n2")
+    assert HostReport("n1", disks=tuple(disks)).device(link) is None
+
+
+def test_the_class_of_a_path_overrides_that_of_the_group() -> None:
+    paths = [{"path": "/dev/sdb", "crush_device_class": "archive"}, {"path": "/dev/sdc"}]
+    mixed = group(data_devices={"paths": paths}, crush_device_class="slow")
+    assert [osd.device_class for osd in choose(mixed, HDDS).osds] == ["archive", "slow"]
+    assert mixed.to_json()["spec"]["data_devices"] == {"paths": [paths[0], "/dev/sdc"]}
+    assert DriveGroupSpec.from_json(mixed.to_json()) == mixed
+
+
+@pytest.mark.parametrize(
+    ("fields", "words"),
+    [
+        ({"wal_devices": {"rotational": False}}, "wal_devices has taken /dev/nvme0n1. Leave"),
+        ({"data_devices": {"all": True}}, "data_devices has taken /dev/nvme0n1. Narrow"),
+    ],
+)
+def test_a_filter_that_takes_the_only_db_disk_is_named(fields: Any, words: str) -> None:
+    choice = choose(group(**FAST, **fields), [HDDS[0], SSD])
+    assert choice.osds == ()
+    assert words in choice.notes[-1]
+
+
+def test_an_osd_whose_disk_is_gone_counts_towards_the_limit() -> None:
+    assert choose(group(data_devices={"all": True, "limit": 1}), HDDS, osds=[4]).osds == ()

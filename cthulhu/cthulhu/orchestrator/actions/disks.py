@@ -8,6 +8,7 @@ from ...cluster.sync_objects import SyncType
 from ...errors import Conflict, Invalid
 from ...requests.caller import Caller
 from ..drives.devices import Device, OsdPart
+from ..drives.disk import meant_by
 from ..engine import Engine
 from ..snapshot import HostState
 from ..steps.step import on_host
@@ -34,6 +35,9 @@ class OsdMaps:
 def disk_of(host: HostState, path: str, identity: str | None = None) -> Device:
     """`identity` is the one that the caller last saw at `path`. Raises Invalid, Conflict."""
     found = host.report.device(path) if host.report else None
+    if found is None and host.report and (meant := meant_by(path, host.report.devices())):
+        paths = " or ".join(disk.path for disk in meant)
+        raise Invalid(f"{path} is ambiguous on {host.name}: it can mean {paths}", field="disk")
     if found is None:
         known = ", ".join(disk.path for disk in (host.report.disks if host.report else ()))
         raise Invalid(f"{host.name} has no disk {path}; it has {known or 'none'}", field="disk")

@@ -11,7 +11,7 @@ import msgspec
 from ..specs import DriveGroupSpec
 from .disk import Disk, has_slot, is_divisible
 from .fast import Fast
-from .selecting import Selecting
+from .selecting import Role, Selecting
 
 
 class NewOsd(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
@@ -73,7 +73,7 @@ def choose(
     for disk, count in sorted(data, key=lambda item: item[0].path):
         lacking = next((fast for fast in (db, wal) if fast.left < count), None)
         if lacking is not None:
-            host.refuse(disk, "data_devices", f"no room for it on a disk of {lacking.name}")
+            host.refuse(disk, "data_devices", _why_no_room(host, lacking.name))
             continue
         made += [
             NewOsd(
@@ -85,10 +85,21 @@ def choose(
                 wal_size=wal.size,
                 id=next(ids),
                 encrypted=group.encrypted,
-                device_class=group.crush_device_class,
+                device_class=host.class_of(disk),
                 method=group.method,
             )
             for _ in range(count)
         ]
     used = {path for osd in made for path in (osd.data, osd.db, osd.wal)}
     return Choice(tuple(made), tuple(host.notes(used)))
+
+
+def _why_no_room(host: Selecting, role: Role) -> str:
+    why, taken = f"no room for it on a disk of {role}", host.taken_from(role)
+    for other, cure in (
+        ("wal_devices", "Leave `wal_devices` out: the WAL is then with the DB"),
+        ("data_devices", "Narrow `data_devices` with filters"),
+    ):
+        if paths := [path for path in taken if taken[path] == other]:
+            return f"{why}, since {other} has taken {', '.join(paths)}. {cure}"
+    return why

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from typing import Any, Protocol
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any, Protocol, TypeVar
 
 from ..specs.sizes import parse_size
 
@@ -40,6 +41,9 @@ class Disk(Protocol):
         """The one whose data it holds."""
 
 
+AnyDisk = TypeVar("AnyDisk", bound=Disk)
+
+
 def size_of(disk: Disk) -> float | None:
     """Bytes; None when neither form of it was reported."""
     size = disk.sys_api.get("size")
@@ -60,8 +64,24 @@ def is_at(disk: Disk, path: str) -> bool:
     path = path if path.startswith("/") else f"/dev/{path}"
     # Ceph's descriptions of disks have no names
     names = getattr(disk, "names", ())
-    by_id = not names and disk.device_id and path.startswith("/dev/disk/by-id/")
-    return path in (disk.path, *names) or bool(by_id and path.endswith(f"-{disk.device_id}"))
+    return path in (disk.path, *names) or (not names and _has_serial_of(disk, path))
+
+
+def meant_by(path: str, disks: Iterable[AnyDisk]) -> list[AnyDisk]:
+    """The disks that the path may mean. The namespaces of an NVMe disk have one serial number, and
+    udev gives the link with that number now to one of them, now to another."""
+    found = [disk for disk in disks if is_at(disk, path) or _has_serial_of(disk, path)]
+    return found if any(is_at(disk, path) for disk in found) else []
+
+
+def _has_serial_of(disk: Disk, path: str) -> bool:
+    serial = (disk.device_id or "").replace(" ", "_")
+    return bool(serial) and path.startswith("/dev/disk/by-id/") and path.endswith(f"-{serial}")
+
+
+def is_local(disk: Disk) -> bool:
+    """Not in memory or on another machine. Only an agent that is not yet updated reports those."""
+    return not re.match(r"/dev/(rbd|nbd|drbd|zram|ram|zd)\d", disk.path)
 
 
 def volumes_of(disk: Disk) -> Sequence[Disk]:

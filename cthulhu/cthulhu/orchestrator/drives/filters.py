@@ -6,7 +6,7 @@ from fnmatch import fnmatchcase
 
 from ..specs import DeviceSelection
 from ..specs.sizes import parse_range, readable
-from .disk import Disk, kind_of, size_of
+from .disk import Disk, is_local, kind_of, size_of
 
 
 def refusal(selection: DeviceSelection, logic: str, disk: Disk) -> str | None:
@@ -14,6 +14,8 @@ def refusal(selection: DeviceSelection, logic: str, disk: Disk) -> str | None:
 
     `logic` is AND (all have to) or OR (one is enough).
     """
+    if not is_local(disk):
+        return "it is not a local disk"
     if selection.all:
         return None
     wrong = [words for name in selection.filters if (words := _wrong(selection, name, disk))]

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator
+from math import ceil
 from typing import Literal
 
 from ..specs import DeviceSelection, DriveGroupSpec
-from .disk import Disk, is_at, volumes_of
+from .disk import Disk, is_at, meant_by, volumes_of
 from .filters import refusal
 
 Role = Literal["data_devices", "wal_devices", "db_devices"]
@@ -23,10 +24,11 @@ class Selecting:
 
     def __init__(self, group: DriveGroupSpec, disks: Iterable[Disk], osds: Collection[int]) -> None:
         self.group = group
-        paths = [path for role in PARTS for path in getattr(getattr(group, role), "paths", ())]
+        paths = [path for role in PARTS for path in getattr(getattr(group, role), "classes", ())]
         named = {each.path: each for disk in disks for each in _named(disk, paths)}
         self.disks = [named[path] for path in sorted(named)]
-        self._left = self.disks
+        self._meant = {path: meant_by(path, self.disks) for path in paths}
+        self._picked: dict[str, Role] = {}
         self._osds = {str(osd) for osd in osds}
         self._refusals: dict[str, dict[str, str]] = {}
 
@@ -36,20 +38,56 @@ class Selecting:
         if selection is None:
             return []
         picked: list[Disk] = []
-        taken = sum(self.parts(disk, role) > 0 for disk in self.disks)
-        for disk in self._left:
+        taken = self._in_use(role)
+        for disk in [each for each in self.disks if each.path not in self._picked]:
             why = self._why_not(selection, disk)
             if why is None and selection.limit and taken + len(picked) >= selection.limit:
                 why = f"there are {selection.limit} already, the limit"
             if why is None:
                 picked.append(disk)
-            else:
-                self.refuse(disk, role, why)
-        self._left = [disk for disk in self._left if disk not in picked]
-        for path in selection.paths:
-            if not any(is_at(disk, path) for disk in self.disks):
-                self._refusals[path] = {role: "the host reports no such disk"}
+                self._picked[disk.path] = role
+            self.refuse(disk, role, why or "no new OSD needs it")
+        for path in selection.classes:
+            if not self._meant[path]:
+                self._refusals[path] = {role: self._why_unknown(path)}
         return picked
+
+    def _in_use(self, role: Role) -> int:
+        """The disks that count towards the limit. An OSD whose disk is dead or pulled counts as
+        well: the group must not make up for it with a new one."""
+        present = sum(self.parts(disk, role) > 0 for disk in self.disks)
+        if role != "data_devices":
+            return present
+        seen = {str(disk.osd.id) for disk in self.disks if disk.osd}
+        seen |= {
+            str(volume.get("osd_id"))
+            for disk in self.disks
+            for volume in disk.lvs or ()
+            if volume.get("type") in PARTS[role]
+        }
+        return present + ceil(len(self._osds - seen) / (self.group.osds_per_device or 1))
+
+    def taken_from(self, role: Role) -> dict[str, Role]:
+        """The paths of disks that fit this role, each with the other role that has picked it."""
+        return {
+            disk.path: self._picked[disk.path]
+            for disk in self.disks
+            if self._picked.get(disk.path, role) != role
+            and not self._why_not(getattr(self.group, role), disk)
+        }
+
+    def fits_data(self, disk: Disk) -> bool:
+        """Whether `data_devices` means this disk, whatever the limit, and it is empty or shared by
+        OSDs of the group."""
+        selection = self.group.data_devices
+        is_usable = disk.available or self.parts(disk, "data_devices")
+        return bool(selection and is_usable and not self._why_not_meant(selection, disk))
+
+    def class_of(self, disk: Disk) -> str | None:
+        """The device class of new OSDs with their data on it."""
+        classes = self.group.data_devices.classes if self.group.data_devices else {}
+        own = (name for path, name in classes.items() if name and is_at(disk, path))
+        return next(own, self.group.crush_device_class)
 
     def parts(self, disk: Disk, role: Role) -> int:
         """How many OSDs of the group use the disk in this role."""
@@ -91,13 +129,32 @@ class Selecting:
             yield f"{path}: {'; '.join(dict.fromkeys(told))}"
 
     def _why_not(self, selection: DeviceSelection, disk: Disk) -> str | None:
-        if selection.paths and not any(is_at(disk, path) for path in selection.paths):
-            return "it is not among the paths"
+        why = self._why_not_meant(selection, disk)
+        if why and selection.paths:
+            return why
         if disk.osd is not None:
             return f"osd.{disk.osd.id} is on it"
         if not disk.available:
             return f"it is not free ({', '.join(disk.rejected_reasons) or 'no reason reported'})"
-        return None if selection.paths else refusal(selection, self.group.filter_logic, disk)
+        return why
+
+    def _why_not_meant(self, selection: DeviceSelection, disk: Disk) -> str | None:
+        if not selection.paths:
+            return refusal(selection, self.group.filter_logic, disk)
+        why = "it is not among the paths"
+        for path in selection.classes:
+            meant = [each.path for each in self._meant[path]]
+            if meant == [disk.path]:
+                return None
+            if disk.path in meant:
+                why = f"{path} is ambiguous: it can mean {' or '.join(meant)}"
+        return why
+
+    def _why_unknown(self, path: str) -> str:
+        is_link = "/" in path.removeprefix("/dev/")
+        if is_link and self.disks and not any(getattr(d, "identity", "") for d in self.disks):
+            return "the host reports no links and volumes until its agent is updated"
+        return "the host reports no such disk"
 
 
 def _named(disk: Disk, paths: Collection[str]) -> list[Disk]:

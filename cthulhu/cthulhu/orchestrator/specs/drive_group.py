@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from typing import Any, ClassVar, Literal
 
@@ -13,6 +14,16 @@ from .sizes import parse_range, parse_size
 
 _FILESTORE = "is for FileStore, which Ceph no longer supports"
 FILTERS = ("model", "vendor", "size", "rotational")
+ROLES = ("data_devices", "db_devices", "wal_devices")
+SMALLEST_PART = 64 * 1024**2
+"""Bytes. Of a DB or WAL, less is a mistake; of any size, a number that has lost its unit."""
+
+
+class DevicePath(Record, kw_only=True):
+    """An entry of `paths` whose OSDs have a device class of their own."""
+
+    path: str = ""
+    crush_device_class: str | None = None
 
 
 class DeviceSelection(Record, kw_only=True, repr_omit_defaults=True):
@@ -20,7 +31,7 @@ class DeviceSelection(Record, kw_only=True, repr_omit_defaults=True):
 
     ORDERS: ClassVar = ("paths model size rotational limit vendor all",)
 
-    paths: list[str] = []
+    paths: list[str | DevicePath] = []
     model: str | None = None
     """Part of it, or a pattern with `*` and `?`"""
     vendor: str | None = None
@@ -30,14 +41,25 @@ class DeviceSelection(Record, kw_only=True, repr_omit_defaults=True):
     rotational: bool | None = None
     """False: solid-state disks"""
     limit: AtLeastOne | None = None
-    """So many on each host"""
+    """So many on each host; 0 is no limit, as in Ceph"""
     all: bool = False
     """Every disk, only for `data_devices`"""
 
     @classmethod
     def _tidied(cls, fields: dict[str, Any]) -> dict[str, Any]:
+        if fields.pop("actuators", None):
+            raise SpecInvalid(
+                "`actuators` is not supported: hosts do not report them",
+                "Select these disks by `model`",
+                field="actuators",
+                code="spec_impossible",
+            )
         if isinstance(fields.get("paths"), str):
             fields["paths"] = [fields["paths"]]
+        if isinstance(fields.get("paths"), list):
+            fields["paths"] = [_path(each) for each in fields["paths"]]
+        if _is_zero(fields.get("limit")):
+            del fields["limit"]
         if type(fields.get("size")) is int:
             fields["size"] = str(fields["size"])
         return fields
@@ -46,6 +68,14 @@ class DeviceSelection(Record, kw_only=True, repr_omit_defaults=True):
     def filters(self) -> tuple[str, ...]:
         """The names of those that are set."""
         return tuple(name for name in FILTERS if getattr(self, name) is not None)
+
+    @property
+    def classes(self) -> dict[str, str | None]:
+        """Each of the `paths`, with the device class that it has of its own."""
+        return dict(
+            (each, None) if isinstance(each, str) else (each.path, each.crush_device_class)
+            for each in self.paths
+        )
 
     def to_json(self) -> dict[str, Any]:
         rotational = {} if self.rotational is None else {"rotational": self.rotational}
@@ -64,6 +94,17 @@ class DeviceSelection(Record, kw_only=True, repr_omit_defaults=True):
                 parse_range(self.size)
             except SpecInvalid as error:
                 raise error.inside("size") from None
+
+    def validate_new(self) -> None:
+        """See `DriveGroupSpec.validate_new`. Raises SpecInvalid."""
+        for path, device_class in self.classes.items():
+            if not path.strip():
+                raise SpecInvalid("A path is empty", "Name a device", field="paths")
+            _check_class(device_class, "paths")
+        for end in parse_range(self.size) if self.size else ():
+            if end and end.unit == 1 and 0 < end.bytes < SMALLEST_PART:
+                cure = f"Add a unit, such as {end.bytes}G"
+                raise SpecInvalid(f"`size` counts bytes in `{self.size}`", cure, field="size")
 
 
 class DriveGroupSpec(ServiceSpec, kw_only=True):
@@ -84,7 +125,9 @@ class DriveGroupSpec(ServiceSpec, kw_only=True):
         **dict.fromkeys(("journal_devices", "journal_size", "data_directories"), _FILESTORE),
         "data_allocate_fraction": "would leave a part of each disk unused",
         "networks": "does not apply to OSDs: they use the cluster's networks",
+        "tpm2": "is not supported: the monitors keep the keys of encrypted OSDs",
     }
+    FILLED_IN: ClassVar = {**ServiceSpec.FILLED_IN, "data_allocate_fraction": 1}
 
     data_devices: DeviceSelection | None = None
     db_devices: DeviceSelection | None = None
@@ -112,8 +155,13 @@ class DriveGroupSpec(ServiceSpec, kw_only=True):
         pattern = fields.pop("host_pattern", None)
         if pattern is not None:
             fields.setdefault("placement", PlacementSpec(host_pattern=pattern))
-        for name in ("data_devices", "db_devices", "wal_devices"):
-            if isinstance(fields.get(name), Mapping):
+        for name in ("osds_per_device", "db_slots", "wal_slots"):
+            if _is_zero(fields.get(name)):
+                del fields[name]
+        for name in ROLES:
+            if fields.get(name) == {}:
+                del fields[name]
+            elif isinstance(fields.get(name), Mapping):
                 try:
                     fields[name] = DeviceSelection.from_json(fields[name])
                 except SpecInvalid as error:
@@ -140,7 +188,7 @@ class DriveGroupSpec(ServiceSpec, kw_only=True):
             )
         if self.data_devices is None:
             raise SpecInvalid("`data_devices` is missing", "Say which disks", field="data_devices")
-        for name in ("data_devices", "db_devices", "wal_devices"):
+        for name in ROLES:
             selection = getattr(self, name)
             try:
                 if selection is not None:
@@ -158,6 +206,42 @@ class DriveGroupSpec(ServiceSpec, kw_only=True):
                 raise error.inside(name) from None
         self._check_claims()
         self._check_method()
+
+    def validate_new(self) -> None:
+        """What is refused in new input, though a stored spec may have it. Raises SpecInvalid."""
+        if self.placement.count_per_host not in (None, 1):
+            raise SpecInvalid(
+                "`count_per_host` does not apply to OSDs",
+                "Give `limit` in `data_devices`, or `osds_per_device`",
+                field="placement.count_per_host",
+            )
+        _check_class(self.crush_device_class, "crush_device_class")
+        for name in ROLES:
+            selection = getattr(self, name) or DeviceSelection()
+            try:
+                selection.validate_new()
+            except SpecInvalid as error:
+                raise error.inside(name) from None
+            if name != "data_devices" and any(selection.classes.values()):
+                raise SpecInvalid(
+                    "`crush_device_class` is for the paths of `data_devices` alone",
+                    "Leave it out",
+                    field=f"{name}.paths",
+                )
+        for name in ("block_db_size", "block_wal_size"):
+            size = parse_size(getattr(self, name) or SMALLEST_PART)
+            if size.bytes < SMALLEST_PART:
+                cure = (
+                    f"Add a unit, such as {size.bytes}G" if size.unit == 1 else "Give 64M or more"
+                )
+                raise SpecInvalid(f"`{name}` is only {size.bytes} bytes", cure, field=name)
+        for name in ("encrypted", "db_devices", "wal_devices"):
+            if self.method == "raw" and getattr(self, name):
+                raise SpecInvalid(
+                    f"`{name}` needs logical volumes, which `method: raw` does not create",
+                    "Leave `method` out",
+                    field=name,
+                )
 
     def _check_claims(self) -> None:
         for host, osds in self.osd_id_claims.items():
@@ -180,3 +264,25 @@ class DriveGroupSpec(ServiceSpec, kw_only=True):
                     "Leave one of them out",
                     field=name,
                 )
+
+
+def _path(given: Any) -> Any:
+    """An entry of `paths`, as text unless it has a class."""
+    if not isinstance(given, Mapping):
+        return given
+    try:
+        entry = DevicePath.from_json(given)
+    except SpecInvalid as error:
+        raise error.inside("paths") from None
+    return entry if entry.crush_device_class else entry.path
+
+
+def _is_zero(value: Any) -> bool:
+    """Ceph reads such a number as one that is not given."""
+    return value in (0, "0", "") and value is not False
+
+
+def _check_class(name: str | None, field: str) -> None:
+    if name and not re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9_.-]{0,63}", name):
+        cure = "It has letters, digits, underscores, dots and hyphens"
+        raise SpecInvalid(f"`{name}` is not a valid device class", cure, field=field)

@@ -13,6 +13,7 @@ import pytest
 
 from calamari_agent.managing import inventory, osd_layouts
 from calamari_agent.managing.storage import guard
+from calamari_agent.managing.storage import scan as scanning
 from calamari_agent.managing.storage.guard import Target
 from calamari_agent.managing.storage.model import Storage
 from calamari_agent.problems import AgentError
@@ -207,3 +208,15 @@ def test_paths_name_a_logical_volume(scan, name):
     db = {"paths": [name.format(BESIDE)]}
     (new,) = chosen(scan(), data_devices={"paths": [by_id(DATA), by_id(FAST)]}, db_devices=db)
     assert new.db == f"/dev/{BESIDE}/mine"
+
+
+def test_a_logical_volume_takes_the_data_of_one_osd(scan):
+    (new,) = chosen(scan(), data_devices={"paths": [f"{BESIDE}/mine"]}, osds_per_device=2)
+    assert (new.data, new.slots) == (f"/dev/{BESIDE}/mine", 1)
+
+
+def test_memory_and_network_devices_are_not_listed(monkeypatch):
+    monkeypatch.setattr("os.path.exists", lambda _: True)
+    names = ["/dev/nbd0", "/dev/rbd0", "/dev/sdb", "/dev/zram0"]
+    rows = [{"kname": name, "type": "disk", "size": 1 << 40} for name in names]
+    assert [row["kname"] for row in rows if scanning._is_disk(None, row)] == ["/dev/sdb"]
