@@ -188,3 +188,20 @@ def test_the_db_disk_of_another_cluster_s_osd_with_the_same_number_is_not_shared
     )
     (new,) = osds.choice_on(snapshot, group, snapshot.hosts["n1"]).osds
     assert new.db == "/dev/nvme1n1"
+
+
+def test_an_osd_that_the_host_has_never_seen_is_laid_out_as_its_drive_group_says():
+    group = {**FAST, "encrypted": True, "block_db_size": "30G"}
+    disks, beside = [disk("sdc", "new"), fast()], [(4, NEIGHBOUR)]
+    given = next_of(world_of(disks, group=group, layout={}, daemons=beside, replace=True))
+    assert (given["encrypted"], given["db"], given["db_size"]) == (True, "/dev/nvme0n1", 30 * GIB)
+
+
+def test_a_spare_gets_the_layout_of_the_old_osd():
+    group = {**FAST, "data_devices": {"rotational": True, "limit": 1}}
+    disks = [disk("sdb", "old", old()), disk("sdc", "spare"), fast(old("db"))]
+    snapshot = world_of(disks, group=group, replace=True)
+    snapshot.removals[0].known_disks.append("spare")
+    given = next_of(snapshot)
+    assert (given["data"], given["db"], given["encrypted"]) == ("/dev/sdc", "/dev/nvme0n1", True)
+    assert list(osds.steps(snapshot)) == []

@@ -2,18 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from typing import Any
 from uuid import uuid4
 
-from msgspec.structs import replace
-
-from ..drives import Choice, Device, NewOsd, choose
-from ..reports import is_among
+from ..drives import Choice, NewOsd, choose
 from ..scheduler import matching
 from ..snapshot import AppliedSpec, ClusterSnapshot, HostState
 from ..specs import DriveGroupSpec
 from .access import why_unavailable
+from .osd_disks import free_disks, osds_of
 from .packages import install
 from .step import Finding, Finished, Step, Wait, on_host
 
@@ -25,8 +23,26 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
         if applied.service.deleting:
             yield Finished(applied.service)  # its OSDs stay: they hold data
         elif not applied.spec.unmanaged:
-            for host in matching(applied.spec.placement, list(snapshot.hosts.values())):
+            for host in hosts_of(snapshot, applied.spec):
                 yield from _on(snapshot, applied, applied.spec, host)
+
+
+def hosts_of(snapshot: ClusterSnapshot, group: DriveGroupSpec) -> list[HostState]:
+    """The hosts of the placement. With `count`: all that have OSDs of the group, and as many more
+    with a disk for it as are missing."""
+    hosts, count = matching(group.placement, list(snapshot.hosts.values())), group.placement.count
+    if count is None:
+        return hosts
+    # An OSD that is being created is in no report yet
+    chosen = {
+        host.name
+        for host in hosts
+        if osds_of(snapshot, host, group.service_name()) or snapshot.has_step(f"osd {host.name} ")
+    }
+    for host in hosts:
+        if len(chosen) < count and host.takes_daemons and choice_on(snapshot, group, host).osds:
+            chosen.add(host.name)
+    return [host for host in hosts if host.name in chosen]
 
 
 def _on(
@@ -53,65 +69,8 @@ def choice_on(snapshot: ClusterSnapshot, group: DriveGroupSpec, host: HostState)
     """The OSDs that the group would create on this host now."""
     claims = [int(each) for each in group.osd_id_claims.get(host.name, ())]
     destroyed = [osd_id for osd_id in claims if (osd := snapshot.osd(osd_id)) and osd.destroyed]
-    there = osds_of(snapshot, host, group.service_name())
+    there = osds_of(snapshot, host, group.service_name()) - set(destroyed)
     return choose(group, free_disks(snapshot, host, destroyed), osds=there, claims=destroyed)
-
-
-def osds_of(snapshot: ClusterSnapshot, host: HostState, service: str) -> list[int]:
-    return [
-        int(d.id) for d in host.daemons(snapshot.fsid) if d.type == "osd" and d.service == service
-    ]
-
-
-def disks_for(snapshot: ClusterSnapshot, host: HostState) -> list[Device]:
-    """The host's disks as this cluster sees them. OSD ids are reused, also across clusters, so
-    any other OSD is anonymous, and another cluster's disk has no free space."""
-    assert host.report is not None
-    uuids = {d.id: d.uuid for d in host.daemons(snapshot.fsid) if d.type == "osd"}
-
-    def is_own(fsid: str | None, number: object, uuid: str | None) -> bool:
-        return fsid in (None, snapshot.fsid) and uuids.get(str(number)) in (None, uuid)
-
-    def seen(disk: Device) -> Device:
-        osd = disk.osd
-        lvs = [
-            lv if is_own(lv.get("cluster_fsid"), lv.get("osd_id"), lv.get("osd_fsid")) else {}
-            for lv in disk.lvs or ()
-        ]
-        is_foreign = any(part.fsid not in ("", snapshot.fsid) for part in disk.osd_parts)
-        return replace(
-            disk,
-            lvs=lvs,
-            osd=osd if osd and is_own(osd.fsid, osd.id, osd.uuid) else None,
-            free=0 if is_foreign else disk.free,
-            volumes=[seen(each) for each in disk.volumes],
-        )
-
-    return [seen(disk) for disk in host.report.disks]
-
-
-def free_disks(
-    snapshot: ClusterSnapshot, host: HostState, claimed: Sequence[int] = ()
-) -> Sequence[Device]:
-    """What drive groups may choose from: not the disks in `kept_empty`. While an OSD is being
-    replaced, its old disk and all new ones are kept for it, unless the group has `claimed` its
-    id."""
-    removals = [r for r in snapshot.removals if r.host == host.name and r.osd_id not in claimed]
-    waiting = [removal for removal in removals if removal.replace and not removal.new_disk]
-
-    def is_free(disk: Device) -> bool:
-        return not is_among(disk, host.desired.kept_empty) and not any(
-            disk.path in (r.disk, r.new_disk)
-            or (r.new_identity and disk.identity == r.new_identity)
-            for r in removals
-        )
-
-    return [
-        replace(disk, volumes=[each for each in disk.volumes if is_free(each)])
-        for disk in disks_for(snapshot, host)
-        if is_free(disk)
-        and all(is_among(disk, r.known_disks) for r in waiting if disk.available or disk.free)
-    ]
 
 
 def create(
