@@ -14,7 +14,6 @@ from ..formats import one_of
 from ..persistence.orchestrator import Declaration, Upgrade
 from .preview import preview
 from .reports import DaemonReport
-from .scheduler import matching
 from .snapshot import AppliedSpec, ClusterSnapshot
 from .specs import DriveGroupSpec
 from .steps import (
@@ -30,7 +29,7 @@ from .steps import (
     upgrade_cephfs,
 )
 from .steps.daemons import is_outdated
-from .steps.osds import choice_on
+from .steps.osds import choice_on, hosts_of
 
 DEPLOY = "Deploy"
 NEW_OSD = "Create an OSD on"
@@ -171,7 +170,7 @@ def _osds(snapshot: ClusterSnapshot, applied: AppliedSpec) -> Iterator[PlannedRo
     impact = _rebalancing(snapshot)
     formats = "The empty disk is formatted"
     formats += "" if impact == "none" else ", and gets its share of the data"
-    for host in matching(applied.spec.placement, list(snapshot.hosts.values())):
+    for host in hosts_of(snapshot, applied.spec):
         if not host.takes_daemons or host.report is None:
             continue
         if not host.report.disks and (host.report.disks_at is None or host.report.disks_error):

@@ -7,11 +7,11 @@ from dataclasses import replace
 
 import msgspec
 
-from .scheduler import matching, schedule
+from .scheduler import schedule
 from .snapshot import NO_SCHEDULE, ClusterSnapshot
 from .specs import DriveGroupSpec, ServiceSpec
 from .steps.daemons import is_outdated
-from .steps.osds import choice_on
+from .steps.osds import choice_on, hosts_of
 
 
 class PlacedRow(msgspec.Struct):
@@ -60,7 +60,7 @@ def preview(snapshot: ClusterSnapshot, spec: ServiceSpec) -> ServicePlanRow:
         row.notes.append("Nothing is done for a service that is unmanaged")
         return row
     if isinstance(spec, DriveGroupSpec):
-        for host in matching(spec.placement, list(snapshot.hosts.values())):
+        for host in hosts_of(snapshot, spec):
             if not host.takes_daemons:
                 row.notes.append(f"{host.name} takes no new daemons now")
                 continue

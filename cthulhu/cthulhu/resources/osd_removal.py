@@ -14,8 +14,9 @@ from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import osds
 from cthulhu.orchestrator.snapshot import ClusterSnapshot
+from cthulhu.orchestrator.steps.osd_disks import layout_of, new_disks
 from cthulhu.orchestrator.steps.removals import Phase, phase_of
-from cthulhu.orchestrator.steps.replacements import layout_of, new_disks, old_disk
+from cthulhu.orchestrator.steps.replacements import old_disk
 from cthulhu.persistence.orchestrator import OsdRemoval
 from cthulhu.resource import Caller, Query, Result
 
@@ -43,7 +44,7 @@ class OsdRemovalRow(msgspec.Struct):
     new_disk: str
     """The disk that was chosen for it; empty: the one that is new in its host"""
     new_disks: list[str]
-    """Empty disks added since the removal began"""
+    """Empty disks added since the removal began; without any, the spare that it takes"""
     started_at: Time | None
     user: str
     """Who asked for it"""

@@ -111,8 +111,21 @@ def _plain(value: Any) -> Any:
     if isinstance(value, (list, tuple, set)):
         return [_plain(item) for item in value]
     if hasattr(value, "to_json"):
-        return {"service_type": value.service_type, **value.to_json()}
+        plain = {"service_type": value.service_type, **value.to_json()}
+        for role in ("data_devices", "db_devices", "wal_devices"):
+            if getattr(value, role, None):
+                plain["spec"][role] = _selection(getattr(value, role))
+        return plain
     return vars(value) if hasattr(value, "__dict__") else value
+
+
+def _selection(selection: Any) -> dict[str, Any]:
+    """Ceph 18 and 20 read `actuators` and the class of a path, but leave both out of their JSON."""
+    plain = {**selection.to_json(), "actuators": getattr(selection, "actuators", None)}
+    for at, disk in enumerate(selection.paths):
+        if getattr(disk, "crush_device_class", None):
+            plain["paths"][at] = {"path": disk.path, "crush_device_class": disk.crush_device_class}
+    return {name: value for name, value in plain.items() if value is not None}
 
 
 for _name in (*ROWS, *PLAIN.split()):

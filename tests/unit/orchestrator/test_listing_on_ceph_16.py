@@ -28,6 +28,13 @@ sys.path.append("{MODULES}")
 from calamari.backend import ROWS
 print(json.dumps([ROWS["describe_service"](row).spec.to_json()["spec"] for row in json.load(sys.stdin)]))
 """
+SEND = """
+from calamari.backend import ServiceSpec, _plain
+given = dict(service_type="osd", host_pattern="*", data_devices=dict(paths=["/dev/sdb", "/dev/sdc"]))
+group = ServiceSpec.from_json(given)
+group.data_devices.actuators, group.data_devices.paths[1].crush_device_class = 2, "archive"
+print(json.dumps(_plain(group)["spec"]["data_devices"]))
+"""
 
 
 @pytest.mark.thorough
@@ -46,3 +53,17 @@ def test_a_zone_group_does_not_fail_the_list_and_other_options_stay() -> None:
     assert done.returncode == 0, done.stderr
     first, second = json.loads(done.stdout)
     assert (first["rgw_zone"], second["data_devices"]) == ("z", {"all": True})
+
+
+@pytest.mark.thorough
+@pytest.mark.skipif(not (MODULES / "orchestrator").is_dir(), reason="ceph-mgr is not installed")
+def test_the_class_of_a_path_is_listed_and_sent_although_ceph_s_json_omits_it() -> None:
+    disks = {"paths": ["/dev/sdb", {"path": "/dev/sdc", "crush_device_class": "archive"}]}
+    spec = ServiceSpec.from_json(
+        {"service_name": "osd", "host_pattern": "*", "data_devices": disks}
+    )
+    rows = json.dumps([ServiceDescription(spec=spec).to_json()])
+    script = ["/usr/bin/python3", "-B", "-c", READ + SEND]
+    printed = subprocess.check_output(script, input=rows, text=True)
+    (listed,), sent = map(json.loads, printed.splitlines())
+    assert (listed["data_devices"], sent) == (disks, {**disks, "actuators": 2})

@@ -19,14 +19,13 @@ from ..drives import Device, NewOsd
 from ..drives.layout import OsdLayout
 from ..engine import Engine
 from ..reports import identity_of
-from ..scheduler import matching
 from ..snapshot import ClusterSnapshot, HostState
 from ..specs import DriveGroupSpec
 from ..steps.access import why_unavailable
-from ..steps.osds import choice_on, create
+from ..steps.osd_disks import has_room, service_on
+from ..steps.osds import choice_on, create, hosts_of
 from ..steps.packages import install
 from ..steps.removals import Phase, changing_steps, phase_of
-from ..steps.replacements import has_room
 from .disks import disk_of
 from .lookup import require_online
 
@@ -88,7 +87,7 @@ def _removal(
         force=bool(attributes.get("force", False)),
         known_disks=[identity_of(each) for each in host.report.disks] if host.report else [],
         device_class=node.device_class if node else "",
-        service=(daemon.service if daemon else None) or "osd",
+        service=(daemon.service if daemon else None) or service_on(snapshot, disk, osd.uuid),
         layout=msgspec.to_builtins(layout) if layout else {},
     )
     return removal, disk
@@ -178,9 +177,10 @@ def create_from(
     """Create the OSDs of a drive group once; returns the requests, and appends to `report` what
     becomes of each disk. Raises Invalid, Conflict."""
     group.validate()
+    group.validate_new()
     snapshot, requests, found = engine.snapshot(fsid), [], False
     replaced = {removal.osd_id: removal for removal in snapshot.removals if removal.replace}
-    for host in matching(group.placement, list(snapshot.hosts.values())):
+    for host in hosts_of(snapshot, group):
         if why := why_unavailable(host):
             report.append(why)
             continue

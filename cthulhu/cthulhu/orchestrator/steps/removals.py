@@ -5,7 +5,7 @@
 
 The phase is not stored: it follows from the OSD map and the host's report, so a removal resumes
 wherever it is. `replace` keeps the id and the CRUSH position. If exactly one disk was added to the
-host since the removal began, it is used automatically.
+host since the removal began, it is used automatically; if none was, a spare of its service.
 """
 
 from __future__ import annotations
@@ -19,7 +19,8 @@ from ...persistence.orchestrator import OsdRemoval
 from ..drives import Device
 from ..reports import DaemonReport
 from ..snapshot import ClusterSnapshot, HostState
-from .replacements import layout_of, new_disks, replace_on
+from .osd_disks import layout_of, new_disks
+from .replacements import replace_on
 from .step import Finding, Finished, Wait, by_monitors, on_daemon, on_host
 
 
