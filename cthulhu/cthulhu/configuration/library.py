@@ -2,19 +2,26 @@
 
 from __future__ import annotations
 
+import errno
 import time
 import zlib
 from collections.abc import Iterable
+from contextlib import suppress
+from difflib import get_close_matches
 
 import msgspec
 
 from ..cluster.view import ClusterView
-from ..errors import AgentFailed, CommandRefused
-from .options import Option
+from ..errors import AgentFailed, CalamariError, CommandRefused, Invalid
+from .options import Option, is_secret, value_error
 
 MAX_AGE = 3600.0
 """Seconds. An upgrade of Ceph changes the options."""
 BATCH = 200
+
+
+class UnknownOption(Invalid):
+    """The cluster's version of Ceph and its mgr modules have no such option."""
 
 
 class OptionLibrary:
@@ -25,9 +32,27 @@ class OptionLibrary:
         self._names: dict[str, tuple[float, list[str]]] = {}
         self._all: dict[str, tuple[float, dict[str, Option]]] = {}
 
-    def option(self, view: ClusterView, name: str) -> Option | None:
-        """None for an unknown option."""
-        return self.options(view, [name]).get(name)
+    def checked(self, view: ClusterView, name: str, value: str) -> Option:
+        """The option, if the monitors would store this value. Raises Invalid."""
+        _, known = self._options.get(view.fsid, (0.0, {}))
+        if known.get(name) is None:
+            known.pop(name, None)  # an upgrade or a new mgr module may have added it
+        option = self.options(view, [name]).get(name)
+        if option is None:
+            hint = self._hint(view, name)
+            raise UnknownOption(f"unrecognized config option {name!r:.200}{hint}", field="name")
+        if not option.settable:
+            raise Invalid(f"{name} is special and cannot be stored by the mon", field="name")
+        if problem := value_error(option, value):
+            shown = "Invalid value for this option" if is_secret(name) else problem
+            raise Invalid(shown, field="value")
+        return option
+
+    def _hint(self, view: ClusterView, name: str) -> str:
+        with suppress(CalamariError):
+            if near := get_close_matches(name[:200], self.names(view), n=1, cutoff=0.85):
+                return f". Did you mean `{near[0]}`?"
+        return ""
 
     def options(self, view: ClusterView, names: Iterable[str]) -> dict[str, Option]:
         """Unknown names are left out."""
@@ -66,7 +91,9 @@ class OptionLibrary:
     def _fetch(self, view: ClusterView, names: list[str]) -> dict[str, Option | None]:
         try:
             replies = view.ask([("config help", {"key": name}) for name in names])
-        except CommandRefused:
+        except CommandRefused as error:
+            if error.errno != errno.ENOENT:
+                raise
             # An unknown name aborts the batch, so bisect.
             if len(names) == 1:
                 return {names[0]: None}
@@ -77,6 +104,9 @@ class OptionLibrary:
         except msgspec.ValidationError as error:
             raise AgentFailed(f"config help cannot be read: {error}") from error
         return dict(zip(names, described, strict=True))
+
+
+LIBRARY = OptionLibrary()
 
 
 def _compiled_options(view: ClusterView) -> list[Option]:

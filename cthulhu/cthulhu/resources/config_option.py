@@ -9,7 +9,7 @@ import msgspec
 
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
-from cthulhu.configuration.library import OptionLibrary
+from cthulhu.configuration.library import LIBRARY
 from cthulhu.configuration.mclock import check_mclock
 from cthulhu.configuration.options import (
     Option,
@@ -17,7 +17,6 @@ from cthulhu.configuration.options import (
     services_of,
     target_of,
     text_of,
-    value_error,
 )
 from cthulhu.errors import Invalid
 from cthulhu.requests.factory import RequestFactory
@@ -26,8 +25,6 @@ from cthulhu.resource import Query
 from cthulhu.resource_bases import NamedResource
 
 MAX_MATCHES = 100
-
-LIBRARY = OptionLibrary()
 
 
 class ConfigOptionRow(msgspec.Struct):
@@ -101,15 +98,7 @@ class ConfigOptionRequestFactory(RequestFactory):
         target = target_of(who)
         if target is None:
             raise Invalid(f"unrecognized config target {who!r:.200}", field="who")
-        option = LIBRARY.option(self.view, name)
-        if option is None:
-            raise Invalid(f"unrecognized config option {name!r:.200}", field="name")
-        if not option.settable:
-            raise Invalid(f"{name} is special and cannot be stored by the mon", field="name")
-        problem = value_error(option, value)
-        if problem is not None:
-            shown = "Invalid value for this option" if is_secret(name) else problem
-            raise Invalid(shown, field="value")
+        option = LIBRARY.checked(self.view, name, value)
         if target[0].partition(".")[0] in ("global", "osd"):
             check_mclock(self.view, name, target[0])
         # Ceph keeps 0.25 as 0.250000.
