@@ -35,7 +35,8 @@ class Hooks:
         self.on_cluster_change = Listeners[[str]]()
         """A map has changed, or contact was lost or regained."""
         self.on_forget_cluster = Listeners[[str]]()
-        """Called in reverse order, so that a feature goes before those it depends on."""
+        """Drop what was observed, but nothing that a user has asked for: the cluster may report
+        again. Called in reverse order, so that a feature goes before those it depends on."""
         self._subscribers: list[tuple[list[str], Callable[..., object]]] = []
 
     def subscribe(self, tag: str, listener: Callable[..., object]) -> None:

@@ -36,7 +36,8 @@ def adopt(
     }
     seen = engine.full_snapshot(fsid)
     document, notes = document_of(seen, managed)
-    controller = registry.draft(name, document, caller)
+    draft = registry.draft(name, document, caller)
+    controller = draft.controller
     snapshot = engine.snapshot(fsid)
     if changes := changes_between(snapshot, controller.desired_snapshot(snapshot)):
         raise Conflict(
@@ -44,7 +45,7 @@ def adopt(
             " that would spread to more hosts. Add those hosts first, or make the services"
             " unmanaged"
         )
-    registry.declare(controller)
+    registry.declare(draft)
     return controller.row, notes
 
 

@@ -14,7 +14,7 @@ from ..orchestrator.actions import hosts
 from ..orchestrator.engine import Engine
 from ..orchestrator.pending_changes import PlannedRow, pending_changes
 from ..orchestrator.snapshot import NO_SCHEDULE, ClusterSnapshot, HostState
-from ..orchestrator.steps import deletion, locations
+from ..orchestrator.steps import deletion, locations, without_maps
 from ..orchestrator.unmanaged_hosts import with_unmanaged
 from ..persistence.orchestrator import Declaration, DesiredCluster, DesiredHost
 from ..requests.caller import Caller
@@ -89,7 +89,7 @@ class SpecController:
         if is_new or cluster.policy != target.cluster.policy:
             cluster.policy = target.cluster.policy
             self._engine.save_cluster(cluster)
-        if not cluster.paused:
+        if not cluster.paused and not without_maps.is_due(snapshot):
             self._remove_dropped_hosts(cluster)
         if snapshot.current:
             self._config.check()

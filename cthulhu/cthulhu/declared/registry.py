@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import logging
+from dataclasses import dataclass
 from typing import Any
 from uuid import uuid4
 
@@ -12,18 +13,17 @@ import msgspec
 from gevent.lock import RLock
 
 from ..clock import now
-from ..errors import CalamariError, Conflict, Invalid, NotFound
+from ..errors import CalamariError, ClusterUnavailable, Conflict, Invalid, NotFound
 from ..events.eventer import Eventer, Severity
 from ..hooks import Hooks
 from ..mgr import installing
-from ..orchestrator.actions import hosts, upgrades
+from ..orchestrator.actions import clusters, hosts, options, upgrades
 from ..orchestrator.actions.services import with_secrets
 from ..orchestrator.engine import Engine
-from ..orchestrator.pending_changes import pending_changes
 from ..orchestrator.snapshot import ClusterSnapshot
 from ..orchestrator.specs.files import read_document
 from ..orchestrator.specs.making import named
-from ..orchestrator.steps import deletion, settings
+from ..orchestrator.steps import bootstrap, deletion, settings, without_maps
 from ..orchestrator.unmanaged_hosts import with_unmanaged
 from ..persistence import orchestrator as table
 from ..persistence.orchestrator import Declaration, DesiredCluster, Policy
@@ -33,10 +33,23 @@ from . import validation
 from .controller import SpecController
 from .desired_state import APPLIED
 from .document import Document, require
+from .plan import PlanChanged, SpecPlan, plan_of
 
 log = logging.getLogger(__name__)
 
 KEPT_VERSIONS = 100
+NETWORKS = ("public_network", "cluster_network")
+"""The options that `networks` sets; only a monitor could check addresses."""
+
+
+@dataclass(frozen=True)
+class Draft:
+    """The next version of a cluster spec, not stored yet."""
+
+    controller: SpecController
+    plan: SpecPlan
+    notes: list[str]
+    """Of the validation."""
 
 
 class Registry:
@@ -52,7 +65,7 @@ class Registry:
     def register(self, hooks: Hooks) -> None:
         hooks.on_restore.append(self.restore)
         hooks.on_cluster_added.append(lambda _: self.name_clusters())
-        hooks.on_forget_cluster.append(self.release)
+        self.engine.on_drop.append(self.release)
         self.engine.before_pass.append(self._before_pass)
         self.engine.after_pass.append(self._after_pass)
 
@@ -90,18 +103,27 @@ class Registry:
         for cluster in self.engine.monitors.all():
             cluster.view.name = names.get(cluster.fsid, cluster.view.conf_name)
 
-    def draft(self, name: str, given: Any, caller: Caller) -> SpecController:
-        """The next version with its plan; stores nothing. Raises Invalid, Conflict."""
+    def draft_reversion(self, name: str, version: int, caller: Caller) -> Draft:
+        """An earlier version as the next one. Raises NotFound, and as `draft`."""
+        self.get(name)
+        for row in self.versions(name):
+            if row.version == version:
+                return self.draft(name, json.loads(row.document), caller, f"revert to {version}")
+        raise Invalid(f"{name} has no such version", field="version")
+
+    def draft(self, name: str, given: Any, caller: Caller, source: str = "") -> Draft:
+        """Stores nothing. `source` stands for `given` in the plan's id. Raises Invalid, Conflict,
+        ClusterUnavailable."""
         try:
-            return self._draft(name, given, caller)
+            return self._draft(name, given, caller, source)
         except Invalid as error:  # a spec is edited as one text, so the message names the field
             error.detail = f"{error.field}: {error.detail}" if error.field else error.detail
             raise
 
-    def _draft(self, name: str, given: Any, caller: Caller) -> SpecController:
+    def _draft(self, name: str, given: Any, caller: Caller, source: str) -> Draft:
         former = next(reversed(self.versions(name)), None)
-        data = {"name": name, **named(read_document(given) if isinstance(given, str) else given)}
-        data = with_secrets(data, json.loads(former.document)) if former else data
+        asked = {"name": name, **named(read_document(given) if isinstance(given, str) else given)}
+        data = with_secrets(asked, json.loads(former.document)) if former else asked
         top = Document(data).cluster
         require(
             top.name == name, "name", f"This is the cluster spec of {top.name}", f"Call it {name}"
@@ -114,9 +136,8 @@ class Registry:
             and top.external != self.get(name).document.cluster.external
         ):
             raise Conflict(f"Release {name} first", field="external")
-        is_known = any(cluster.fsid == fsid for cluster in self.engine.monitors.all())
         require(
-            former or is_known or top.external or not top.fsid,
+            former or self._is_known(fsid) or top.external or not top.fsid,
             "fsid",
             "No host reports this cluster",
             "Leave it out to create a new cluster",
@@ -128,29 +149,49 @@ class Registry:
         )
         self._check_free(row)
         controller = SpecController(row, self.engine, self._eventer, self.fsids)
-        if not top.external:
-            snapshot = (
-                self.engine.snapshot(fsid)
-                if former or is_known
-                else ClusterSnapshot(fsid, name, DesiredCluster(fsid), {})
-            )
-            row.plan = msgspec.to_builtins(
-                pending_changes(self._validated(snapshot, controller, caller))
-            )
-        return controller
+        notes = [] if top.external else self._validate(self._snapshot(row), controller, caller)
+        source = f"{name} {version} {source or json.dumps(asked, default=str)}"
+        return Draft(controller, self._plan(controller, source), notes)
 
-    def _check_free(self, row: Declaration) -> None:
+    def _is_known(self, fsid: str) -> bool:
+        return any(cluster.fsid == fsid for cluster in self.engine.monitors.all())
+
+    def _snapshot(self, row: Declaration) -> ClusterSnapshot:
+        """Raises ClusterUnavailable if a plan would leave out steps."""
+        if row.version == 1 and not self._is_known(row.fsid):
+            return ClusterSnapshot(row.fsid, row.name, DesiredCluster(row.fsid), {})
+        snapshot = self.engine.snapshot(row.fsid)
+        if row.version > 1 and without_maps.is_due(snapshot) and not bootstrap.is_due(snapshot):
+            raise ClusterUnavailable(f"{without_maps.WHY}, and a plan for {row.name} needs them")
+        return snapshot
+
+    def _plan(self, controller: SpecController, source: str) -> SpecPlan:
+        row, document = controller.row, controller.document
+        if document.cluster.external:
+            return SpecPlan(source, [], [], [])
+        snapshot, former = self._snapshot(row), self._controllers.get(row.name)
+        before = (
+            {host.hostname for host in former.document.hosts}
+            if former
+            else set(snapshot.cluster.policy.get("hosts", ()))
+        )
+        dropped = before - {host.hostname for host in document.hosts}
+        names = {fsid: name for name, fsid in self.fsids().items()}
+        return plan_of(source, snapshot, controller.desired_snapshot(snapshot), dropped, names)
+
+    def _check_free(self, row: Declaration, overtaken: type[Conflict] = Conflict) -> None:
         for name, fsid in self.fsids().items():
             if fsid == row.fsid and name != row.name:
                 raise Conflict(f"This cluster is declared as {name} already", field="fsid")
         if deletion.DELETING in self.engine.cluster(row.fsid).annotations:
             raise Conflict(f"{row.name} is being deleted")
         if any(each.version >= row.version for each in self.versions(row.name)):
-            raise Conflict(f"{row.name} was changed meanwhile: reload it")
+            raise overtaken(f"{row.name} was changed meanwhile: reload it")
 
-    def _validated(
+    def _validate(
         self, snapshot: ClusterSnapshot, controller: SpecController, caller: Caller
-    ) -> ClusterSnapshot:
+    ) -> list[str]:
+        """Returns notes on what could not be checked."""
         document = controller.document
         seen = with_unmanaged(snapshot, self.engine.hosts.servers)
         for at, spec in enumerate(document.hosts):
@@ -179,13 +220,23 @@ class Registry:
             upgrades.checked(self.engine, target, target.cluster.upgrade, "ceph_version")
         if snapshot.mons and target.cluster.mgr_module != snapshot.cluster.mgr_module:
             installing.check(self.engine, target, replace=False)
-        return target
+        config = {
+            who: {name: value for name, value in given.items() if name not in NETWORKS}
+            for who, given in document.config.items()
+        }
+        return options.check(self.engine, target, document.services, config)
 
-    def declare(self, controller: SpecController) -> bool:
-        """Whether anything changed. An identical spec only repairs drift."""
-        row, store = controller.row, self._store
+    def declare(self, draft: Draft, plan_id: str | None = None, may_delete: bool = True) -> bool:
+        """Whether anything changed. An identical spec only repairs drift. Raises Conflict, and as
+        `SpecPlan.check`."""
+        controller, store = draft.controller, self._store
+        row = controller.row
         with self._writing:
-            self._check_free(row)
+            self._check_free(row, Conflict if plan_id is None else PlanChanged)
+            # Again, because the draft has waited for hosts, and this call for the lock
+            plan = self._plan(controller, draft.plan.source)
+            plan.check(plan_id, may_delete)
+            row.plan = msgspec.to_builtins(plan.steps)
             former = self._controllers.get(row.name)
             if former and json.loads(former.row.document) == json.loads(row.document):
                 return former.reapply()
@@ -209,8 +260,8 @@ class Registry:
                 for row in self._versions.pop(name):
                     self._store.run(table.drop, row)
                 cluster = self.engine.cluster(fsid)
-                for who, options in cluster.policy.get("config", {}).items():
-                    for option in options:
+                for who, given in cluster.policy.get("config", {}).items():
+                    for option in given:
                         cluster.annotate(f"{settings.KEY}{who} {option}", None)
                 cluster.annotate(APPLIED, None)
                 cluster.policy = Policy()
@@ -237,11 +288,7 @@ class Registry:
             controller.status(snapshot)
 
     def _end(self, snapshot: ClusterSnapshot) -> None:
-        try:
-            self.engine.monitors.forget(snapshot.fsid)
-        except NotFound:  # it was never bootstrapped
-            self.release(snapshot.fsid)
-            self.engine.forget_cluster(snapshot.fsid)
+        clusters.drop(self.engine, snapshot.fsid)
         self._eventer.emit(Severity.INFO, f"The cluster {snapshot.name} is deleted")
 
     def _notify(self, row: Declaration, message: str) -> None:

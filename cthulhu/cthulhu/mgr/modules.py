@@ -6,6 +6,7 @@ import errno
 import hmac
 import logging
 import time
+from contextlib import suppress
 from functools import cached_property
 from pathlib import Path
 from typing import Any
@@ -17,7 +18,7 @@ from gevent.lock import Semaphore
 from calamari_agent.managing import digest, sealing
 
 from ..config import Config
-from ..errors import GatewayError, GatewayUnavailable
+from ..errors import GatewayError, GatewayUnavailable, NotFound
 from ..events.eventer import Eventer
 from ..hooks import Hooks
 from ..orchestrator.calamari import CalamariOrchestrator
@@ -143,7 +144,8 @@ class Modules:
         if name == "pulse":
             heartbeat = msgspec.convert(given, map_updates.Heartbeat)
             self.last_seen[fsid] = heartbeat.mgr, heartbeat.current, time.time()
-            map_updates.take(engine.cluster_of(fsid), heartbeat)
+            with suppress(NotFound):  # the cluster is forgotten until an agent reports it again
+                map_updates.take(engine.cluster_of(fsid), heartbeat)
             return {"url": url, "checks": status.checks(engine, fsid), **calls.progress()}
         if name == "status":
             return status.status(engine, fsid, url, api.available()[1])

@@ -12,6 +12,7 @@ import msgspec
 from ..aliases import BOOTSTRAP_HOST, HEADLINES
 from ..formats import one_of
 from ..persistence.orchestrator import Declaration, Upgrade
+from .drives import Device
 from .preview import preview
 from .reports import DaemonReport
 from .scheduler import matching
@@ -42,6 +43,10 @@ RESTARTS = {
     "osd": "Its PGs are briefly degraded",
     "mds": "CephFS pauses until an MDS has taken over",
 }
+INTERRUPTS, REDUCES, FORMATS = "interrupts_service", "reduces_redundancy", "formats_disk"
+SECOND_CLUSTER = "second_cluster"
+RESTART_RISKS = {"mon": [REDUCES], "osd": [REDUCES], "mgr": [], "crash": []}
+"""By daemon type; the restart of any other interrupts its service."""
 
 
 class PlannedRow(msgspec.Struct):
@@ -54,6 +59,10 @@ class PlannedRow(msgspec.Struct):
     service: str = ""
     host: str = ""
     done: bool = False
+    risks: list[Annotated[str, one_of(INTERRUPTS, REDUCES, FORMATS, SECOND_CLUSTER)]] = []
+    """Why a person should confirm it first; empty if there is no reason"""
+    disks: dict[str, str] = {}
+    """The devices that a new OSD writes to, its data device first: path to identity"""
 
 
 def pending_changes(snapshot: ClusterSnapshot) -> list[PlannedRow]:
@@ -82,6 +91,7 @@ def pending_changes(snapshot: ClusterSnapshot) -> list[PlannedRow]:
         later = _with(
             later, applied.name, [step.host for step in steps if step.headline.startswith(DEPLOY)]
         )
+        later = _taken(later, [step for step in steps if step.disks])
         rows += steps
     rows += _crush(snapshot, {step.host for step in rows if step.headline.startswith(NEW_OSD)})
     rows += _other_changes(snapshot)
@@ -144,25 +154,58 @@ def _with(snapshot: ClusterSnapshot, service: str, names: list[str]) -> ClusterS
     return replace(snapshot, hosts=hosts) if names else snapshot
 
 
-def _daemons(snapshot: ClusterSnapshot, applied: AppliedSpec) -> Iterator[PlannedRow]:
-    name, there = applied.name, snapshot.daemons(applied.name)
-    effect = RESTARTS.get(applied.spec.service_type, RECONNECT)
-    effect = "The service stops; its data is kept" if applied.service.deleting else effect
+def _taken(snapshot: ClusterSnapshot, new_osds: list[PlannedRow]) -> ClusterSnapshot:
+    """The snapshot with their data devices in use, so that the next drive group chooses others."""
+    taken = {(step.host, next(iter(step.disks))) for step in new_osds}
 
-    def interrupt(headline: str, host: str) -> PlannedRow:
-        return PlannedRow(headline, "interrupts", effect, name, host)
+    def after(host: str, disk: Device) -> Device:
+        if (host, disk.path) in taken:
+            return msgspec.structs.replace(disk, available=False, free=0, volumes=[])
+        return msgspec.structs.replace(disk, volumes=[after(host, it) for it in disk.volumes])
+
+    hosts = dict(snapshot.hosts)
+    for name in {step.host for step in new_osds}:
+        if report := hosts[name].report:
+            disks = tuple(after(name, disk) for disk in report.disks)
+            hosts[name] = replace(hosts[name], report=msgspec.structs.replace(report, disks=disks))
+    return replace(snapshot, hosts=hosts) if new_osds else snapshot
+
+
+def _of_restart(kind: str) -> tuple[str, list[str]]:
+    """Its effect and risks."""
+    return RESTARTS.get(kind, RECONNECT), list(RESTART_RISKS.get(kind, [INTERRUPTS]))
+
+
+def _of_removal(kind: str, before: int, after: int) -> tuple[str, list[str]]:
+    """Its effect and risks, by the service's numbers of daemons. A successor runs first."""
+    if not after:
+        return "The service stops; its data is kept", [INTERRUPTS]
+    effect, risks = _of_restart(kind)
+    risks = [risk for risk in risks if risk != REDUCES]
+    return effect, [*risks, REDUCES] if after < before else risks
+
+
+def _daemons(snapshot: ClusterSnapshot, applied: AppliedSpec) -> Iterator[PlannedRow]:
+    name, kind, there = applied.name, applied.spec.service_type, snapshot.daemons(applied.name)
+
+    def interrupt(headline: str, host: str, effect: str, risks: list[str]) -> PlannedRow:
+        return PlannedRow(headline, "interrupts", effect, name, host, risks=risks)
 
     if applied.service.deleting:
-        yield from (interrupt(f"Remove {d.name} from {h.name}", h.name) for h, d in there)
+        ends = _of_removal(kind, len(there), 0)
+        yield from (interrupt(f"Remove {d.name} from {h.name}", h.name, *ends) for h, d in there)
         return
     changes = preview(snapshot, applied.spec)
     for each in changes.adds:
         yield PlannedRow(f"{DEPLOY} {name} on {each.host}", service=name, host=each.host)
+    goes = _of_removal(kind, len(there), len(there) + len(changes.adds) - len(changes.removes))
     for each in changes.removes:
-        yield interrupt(f"Remove {each.daemon} from {each.host}", each.host)
-    for host, daemon in there:
-        if not applied.spec.unmanaged and is_outdated(applied.spec, daemon):
-            yield interrupt(f"Restart {daemon.name} with its new options", host.name)
+        yield interrupt(f"Remove {each.daemon} from {each.host}", each.host, *goes)
+    removed = {each.daemon for each in changes.removes}
+    for host, daemon in () if applied.spec.unmanaged else there:
+        if daemon.name not in removed and is_outdated(applied.spec, daemon):
+            headline = f"Restart {daemon.name} with its new options"
+            yield interrupt(headline, host.name, *_of_restart(kind))
 
 
 def _osds(snapshot: ClusterSnapshot, applied: AppliedSpec) -> Iterator[PlannedRow]:
@@ -176,13 +219,18 @@ def _osds(snapshot: ClusterSnapshot, applied: AppliedSpec) -> Iterator[PlannedRo
             continue
         if not host.report.disks and (host.report.disks_at is None or host.report.disks_error):
             effect = "Empty disks that match become OSDs"
-            yield PlannedRow(
-                f"Scan the disks of {host.name}", "none", effect, applied.name, host.name
-            )
+            headline = f"Scan the disks of {host.name}"
+            yield PlannedRow(headline, "none", effect, applied.name, host.name, risks=[FORMATS])
         elif any(disk.available for disk in host.report.disks):
             for osd in choice_on(snapshot, applied.spec, host).osds:
                 headline = f"{NEW_OSD} {host.name}:{osd.data}"
-                yield PlannedRow(headline, impact, formats, applied.name, host.name)
+                used = (host.report.device(path) for path in (osd.data, osd.db, osd.wal) if path)
+                disks = {disk.path: disk.identity for disk in used if disk}
+                others = " and ".join(dict.fromkeys(filter(None, (osd.db, osd.wal))))
+                effect = f"{formats}. It also writes to {others}" if others else formats
+                yield PlannedRow(
+                    headline, impact, effect, applied.name, host.name, risks=[FORMATS], disks=disks
+                )
 
 
 def _rebalancing(snapshot: ClusterSnapshot) -> str:
@@ -194,9 +242,10 @@ def _crush(snapshot: ClusterSnapshot, getting_osds: set[str]) -> Iterator[Planne
     impact = _rebalancing(snapshot)
     if domain := failure_domain.planned(snapshot, getting_osds):
         effect = f"Pools of the default CRUSH rule survive the loss of one {domain}"
+        risks = []
         if domain == failure_domain.OSD:
-            effect = "All replicas of an object may be on one host"
-        yield PlannedRow(f"Place {failure_domain.describe(domain)}", impact, effect)
+            effect, risks = "All replicas of an object may be on one host", [REDUCES]
+        yield PlannedRow(f"Place {failure_domain.describe(domain)}", impact, effect, risks=risks)
     for host in locations.to_move(snapshot):
         yield PlannedRow(
             f"Move {host.name} to {locations.describe(snapshot, host)} in the CRUSH map",
@@ -211,7 +260,7 @@ def _other_changes(snapshot: ClusterSnapshot) -> Iterator[PlannedRow]:
         if daemon.type == "osd" and not host.keeps_daemons:
             headline = f"Drain and remove {daemon.name} on {host.name}"
             effect = "Its data is moved to other OSDs first"
-            yield PlannedRow(headline, "moves_data", effect, "osd", host.name)
+            yield PlannedRow(headline, "moves_data", effect, "osd", host.name, risks=[REDUCES])
     if stretch.is_due(snapshot):
         effect = "Every pool gets four replicas, two in each site; this cannot be undone"
         yield PlannedRow("Enable stretch mode", "moves_data", effect)
@@ -233,7 +282,8 @@ def of_upgrade(snapshot: ClusterSnapshot, desired: Upgrade) -> Iterator[PlannedR
     for host, daemon in chosen:
         if daemon in servers[:1]:
             effect = "One MDS serves the file system until all have been restarted"
-            yield from (PlannedRow(headline, "interrupts", effect) for headline in before)
+            for headline in before:
+                yield PlannedRow(headline, "interrupts", effect, risks=[INTERRUPTS])
         if host.name not in seen and host.report and upgrade.old_packages(host, version):
             others = ", ".join(
                 sorted({each.fsid for each in host.report.daemons} - {snapshot.fsid})
@@ -245,22 +295,22 @@ def of_upgrade(snapshot: ClusterSnapshot, desired: Upgrade) -> Iterator[PlannedR
                 host=host.name,
             )
         seen.add(host.name)
-        effect = RESTARTS.get(daemon.type, RECONNECT)
+        effect, risks = _of_restart(daemon.type)
         if daemon.type == "mon" and len(snapshot.mons) < 3:
-            effect = "The cluster is unavailable until it is back"
+            effect, risks = "The cluster is unavailable until it is back", [INTERRUPTS]
         if daemon.state != "stopped":
-            yield PlannedRow(
-                f"Restart {daemon.name} with Ceph {version}", "interrupts", effect, host=host.name
-            )
+            headline = f"Restart {daemon.name} with Ceph {version}"
+            yield PlannedRow(headline, "interrupts", effect, host=host.name, risks=risks)
         if daemon in servers[-1:]:
             yield from map(PlannedRow, after)
 
 
 def _deletion(snapshot: ClusterSnapshot) -> Iterator[PlannedRow]:
     for host, daemon in sorted(snapshot.all_daemons(), key=lambda it: deletion.rank(it[1].type)):
-        yield PlannedRow(f"Remove {daemon.name} from {host.name}", "interrupts", host=host.name)
-    disks = "are wiped" if snapshot.cluster.policy.get("wipe_disks") else "stay as they are"
+        headline = f"Remove {daemon.name} from {host.name}"
+        yield PlannedRow(headline, "interrupts", host=host.name, risks=[INTERRUPTS])
+    wipes = snapshot.cluster.policy.get("wipe_disks")
+    effect, risks = ("are wiped", [FORMATS]) if wipes else ("stay as they are", [])
     for name in snapshot.hosts:
-        yield PlannedRow(
-            f"Erase the cluster from {name}", "destroys_data", f"Its disks {disks}", host=name
-        )
+        headline = f"Erase the cluster from {name}"
+        yield PlannedRow(headline, "destroys_data", f"Its disks {effect}", host=name, risks=risks)

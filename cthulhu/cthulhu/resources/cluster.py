@@ -13,7 +13,7 @@ from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.ctl_commands import TypedResource
 from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
-from cthulhu.orchestrator.actions.clusters import bootstrap
+from cthulhu.orchestrator.actions.clusters import bootstrap, forget
 from cthulhu.resource import Caller, Query, Result
 from cthulhu.wire import RequestAccepted
 
@@ -59,8 +59,8 @@ class ClusterListResource(TypedResource):
         return Result(202, RequestAccepted(known))
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
-        """Forget a cluster and its services. It comes back when an agent reports it again."""
-        manager.forget_cluster(identifier)
+        """Forget what was observed. It comes back when an agent reports it again."""
+        forget(manager.orchestrator, identifier)
         return Result(204)
 
 

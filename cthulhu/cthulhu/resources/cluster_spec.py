@@ -15,7 +15,8 @@ from cthulhu.ctl_commands import TypedResource
 from cthulhu.declared import adoption, deleting
 from cthulhu.declared.conditions import PARTS, ConditionRow
 from cthulhu.declared.controller import SpecController
-from cthulhu.errors import CommandNotValid, Conflict, Invalid
+from cthulhu.declared.registry import Draft
+from cthulhu.errors import CommandNotValid, Conflict
 from cthulhu.formats import Time
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.pending_changes import PlannedRow, progress, stored_plan
@@ -58,7 +59,11 @@ class ClusterDraftRow(msgspec.Struct):
     """From the version before, as a unified diff"""
     plan: list[PlannedRow]
     notes: list[str]
-    """What the spec of an adopted cluster cannot express"""
+    """What the plan leaves out or could not check; what an adopted cluster's spec cannot express"""
+    plan_id: str | None = None
+    """Pass it on to apply exactly this plan, or nothing; null for a stored version"""
+    removes: list[str] = []
+    """The services, hosts and options that a planned version leaves out"""
 
 
 class ClusterSpecResource(TypedResource):
@@ -85,14 +90,10 @@ class ClusterSpecResource(TypedResource):
         attributes: dict[str, Any],
         caller: Caller,
     ) -> Result:
-        controller = manager.declared.draft(identifier, attributes["document"], caller)
-        if attributes.get("version") not in (None, controller.row.version - 1):
+        draft = manager.declared.draft(identifier, attributes["document"], caller)
+        if attributes.get("version") not in (None, draft.controller.row.version - 1):
             raise Conflict(f"{identifier} was changed meanwhile: reload it", field="version")
-        if not manager.declared.declare(controller):
-            return Result(304)
-        return Result(
-            200 if controller.row.version > 1 else 201, self.get(manager, None, identifier)
-        )
+        return _declare(manager, draft, attributes)
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
         deleting.delete(manager.declared, identifier, None, caller.user)
@@ -109,20 +110,15 @@ class ClusterSpecResource(TypedResource):
     ) -> Result:
         declared = manager.declared
         if command == "plan":
-            return Result(
-                200, _draft(manager, declared.draft(identifier, arguments["document"], caller).row)
-            )
+            draft = declared.draft(identifier, arguments["document"], caller)
+            return _plan(manager, draft, arguments)
+        if command in ("plan_revert", "revert"):
+            draft = declared.draft_reversion(identifier, arguments["version"], caller)
+            return (_declare if command == "revert" else _plan)(manager, draft, arguments)
         if command == "adopt":
             adopted, notes = adoption.adopt(manager.declared, identifier, arguments["fsid"], caller)
             return Result(201, _draft(manager, adopted, notes))
         cluster = manager.orchestrator.cluster(declared.get(identifier).row.fsid)
-        if command == "revert":
-            for row in declared.versions(identifier):
-                if row.version == arguments["version"]:
-                    return self.replace(
-                        manager, None, identifier, {"document": json.loads(row.document)}, caller
-                    )
-            raise Invalid(f"{identifier} has no such version", field="version")
         if command == "purge":
             deleting.delete(manager.declared, identifier, arguments["confirm"], caller.user)
         elif command == "release" and deletion.DELETING not in cluster.annotations:
@@ -130,6 +126,22 @@ class ClusterSpecResource(TypedResource):
         else:
             raise CommandNotValid(f"{command} not valid on {identifier}")
         return Result(204)
+
+
+def _plan(manager: Manager, draft: Draft, given: dict[str, Any]) -> Result:
+    plan = draft.plan
+    plan.check(None, given.get("may_delete", True))
+    row = _draft(manager, draft.controller.row, [*plan.notes, *draft.notes])
+    row.plan, row.plan_id, row.removes = plan.steps, plan.id, plan.removes
+    return Result(200, row)
+
+
+def _declare(manager: Manager, draft: Draft, given: dict[str, Any]) -> Result:
+    """The web process sets `may_delete` by the caller's role."""
+    if not manager.declared.declare(draft, given.get("plan_id"), given.get("may_delete", True)):
+        return Result(304)
+    controller = draft.controller
+    return Result(200 if controller.row.version > 1 else 201, _row(manager, controller))
 
 
 def _row(manager: Manager, controller: SpecController) -> ClusterSpecRow:

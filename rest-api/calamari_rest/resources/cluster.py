@@ -38,8 +38,9 @@ FACE = ResourceFace(
     name="cluster",
     scope=Scope.CLUSTER,
     help="Ceph clusters that report to Calamari. DELETE discards a cluster's cached maps; it "
-    "reappears when its monitors report again. POST bootstraps a new cluster on a managed host, "
-    "then adds the other hosts and deploys its services.",
+    "reappears when its monitors report again, and keeps its desired state (see `orchestrator`). "
+    "POST bootstraps a new cluster on a managed host, then adds the other hosts and deploys its "
+    "services.",
     row=ClusterRow,
     is_global=True,
     id_pattern=FSID,

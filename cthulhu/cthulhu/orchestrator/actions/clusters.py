@@ -1,13 +1,14 @@
-"""Bootstrapping, pausing and cancelling."""
+"""Bootstrapping, pausing and cancelling; forgetting a cluster, and giving one up."""
 
 from __future__ import annotations
 
+from contextlib import nullcontext, suppress
 from typing import Any
 from uuid import uuid4
 
 import msgspec
 
-from ...errors import Conflict, Invalid
+from ...errors import Conflict, Invalid, NotFound
 from ...persistence.orchestrator import DesiredCluster, DesiredHost
 from ...requests.caller import Caller
 from ...requests.plan import Plan
@@ -74,6 +75,39 @@ def _member(engine: Engine, name: str, caller: Caller) -> DesiredHost:
         return add(engine, {"name": name, "cluster": None}, caller)
     is_managed(engine, known.minion_id)
     return known
+
+
+def forget(engine: Engine, fsid: str) -> None:
+    """Discard what was observed, until it reports again; its desired state stays. Raises
+    NotFound."""
+    is_orchestrated = any(cluster.fsid == fsid for cluster in engine.clusters())
+    # A pass that has seen the maps must not submit its steps afterwards
+    with engine.reconciler(fsid).passing if is_orchestrated else nullcontext():
+        engine.monitors.forget(fsid)
+    engine.wake([fsid])
+
+
+def give_up(engine: Engine, fsid: str, force: bool) -> None:
+    """Drop a cluster that is gone; with `force` also one that reports. Raises Conflict."""
+    snapshot = engine.snapshot(fsid)
+    # A cluster that was forgotten a moment ago is not current, but its hosts know better
+    runs = any(host.online and it.state == "running" for host, it in snapshot.daemons("mon"))
+    if (snapshot.current or runs) and not force:
+        raise Conflict(
+            f"A monitor of {snapshot.name} is running. To drop its cluster spec, service specs and"
+            " pending removals anyway, use force",
+            field="force",
+        )
+    drop(engine, fsid)
+
+
+def drop(engine: Engine, fsid: str) -> None:
+    """Its desired state and what was observed. Nothing is changed on its hosts."""
+    engine.forget_cluster(fsid)
+    for request in engine.requests.under_way(fsid):
+        engine.requests.cancel(request.id)
+    with suppress(NotFound):
+        engine.monitors.forget(fsid)
 
 
 def set_paused(engine: Engine, fsid: str, paused: bool) -> None:

@@ -1,0 +1,121 @@
+"""The plan of a new version of a cluster spec, and the conditions on which it may be applied."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Set
+from dataclasses import dataclass
+from hashlib import sha256
+
+import msgspec
+
+from ..errors import CalamariError, Conflict
+from ..orchestrator.pending_changes import SECOND_CLUSTER, PlannedRow, pending_changes
+from ..orchestrator.scheduler import matching, schedule
+from ..orchestrator.snapshot import ClusterSnapshot
+from ..orchestrator.steps import bootstrap
+
+MAX_NAMED = 10
+
+
+class PlanChanged(Conflict):
+    code, title = "plan_changed", "The plan has changed"
+
+
+class MayNotDelete(CalamariError):
+    status, code, title = 403, "may_not_delete", "The role may not delete"
+
+
+@dataclass(frozen=True)
+class SpecPlan:
+    source: str
+    """What the caller has submitted, with the cluster's name and the new version. It has no stored
+    secret, which could otherwise be guessed from the id."""
+    steps: list[PlannedRow]
+    removes: list[str]
+    """The services, hosts and options that the spec leaves out, such as `service rgw.web`."""
+    notes: list[str]
+
+    @property
+    def id(self) -> str:
+        return sha256(msgspec.json.encode([self.source, self.steps, self.removes])).hexdigest()[:16]
+
+    def check(self, plan_id: str | None, may_delete: bool) -> None:
+        """Raises MayNotDelete, PlanChanged."""
+        if self.removes and not may_delete:
+            raise MayNotDelete(
+                f"This cluster spec removes: {_listed(self.removes)}. That needs the permission"
+                " `delete` in the scope `orchestrator`",
+                field="document",
+            )
+        if plan_id not in (None, self.id):
+            raise PlanChanged(
+                "The cluster spec or its steps differ from that plan, so nothing was applied:"
+                " review the new plan",
+                field="plan_id",
+            )
+
+
+def plan_of(
+    source: str,
+    snapshot: ClusterSnapshot,
+    target: ClusterSnapshot,
+    dropped_hosts: Set[str],
+    names: Mapping[str, str],
+) -> SpecPlan:
+    """`target` is the snapshot with the spec applied; `names` has those of clusters, by fsid."""
+    steps = pending_changes(target)
+    if bootstrap.is_due(target) and (others := list(_other_clusters(target, names))):
+        steps[0].risks = [SECOND_CLUSTER]  # the bootstrap
+        steps[0].effect = (
+            f"{'. '.join(others)}. This creates another, separate cluster there; to change an"
+            " existing one, use its name"
+        )
+    removes = list(_removed(snapshot, target, dropped_hosts))
+    return SpecPlan(source, steps, removes, list(_notes(target)))
+
+
+def _other_clusters(target: ClusterSnapshot, names: Mapping[str, str]) -> Iterator[str]:
+    """Also those that are not bootstrapped yet, and those that Calamari does not manage."""
+    hosts: dict[str, list[str]] = {}
+    for host in target.hosts.values():
+        running = {daemon.fsid for daemon in host.report.daemons} if host.report else set()
+        for fsid in {*host.desired.clusters, *running} - {target.fsid, ""}:
+            hosts.setdefault(fsid, []).append(host.name)
+    for fsid in sorted(hosts):
+        yield f"The cluster {names.get(fsid, fsid)} is already on {_listed(hosts[fsid])}"
+
+
+def _removed(snapshot: ClusterSnapshot, target: ClusterSnapshot, hosts: Set[str]) -> Iterator[str]:
+    staying = {applied.name for applied in snapshot.services if not applied.service.deleting}
+    for applied in target.services:
+        if applied.service.deleting and applied.name in staying:
+            yield f"service {applied.name}"
+    yield from (f"host {name}" for name in sorted(hosts & snapshot.hosts.keys()))
+    kept = target.cluster.policy.get("config", {})
+    for who, options in sorted(snapshot.cluster.policy.get("config", {}).items()):
+        for name in sorted(options.keys() - kept.get(who, {}).keys()):
+            yield f"option {name} of {who}"
+
+
+def _notes(target: ClusterSnapshot) -> Iterator[str]:
+    """Where the steps are not all that the spec asks for."""
+    if target.cluster.paused:
+        yield "The orchestrator is paused: no step starts until it is resumed"
+    for applied in (each for each in target.services if each.is_managed):
+        if applied.spec.service_type != "osd":
+            if why := schedule(target, applied.spec).why:
+                yield f"{applied.name}: {why}"
+            continue
+        hosts = matching(applied.spec.placement, list(target.hosts.values()))
+        if not hosts:
+            yield f"{applied.name}: No host of this cluster matches the placement"
+        if away := [host.name for host in hosts if host.keeps_daemons and not host.takes_daemons]:
+            yield (
+                f"{applied.name}: Empty disks that match on {_listed(away)} are not in this plan."
+                " They are formatted when the host reports and is out of maintenance"
+            )
+
+
+def _listed(names: list[str]) -> str:
+    more = f" and {len(names) - MAX_NAMED} more" if len(names) > MAX_NAMED else ""
+    return ", ".join(names[:MAX_NAMED]) + more
