@@ -52,3 +52,33 @@ def test_a_disk_is_replaced_without_a_shell(ui: Ui, grown: Grown) -> None:
     expect(ui.button("Replace the disk").last).to_be_visible(timeout=LONG)
     grown.wait_until_settled()
     assert [row["osd"] for row in grown.get("disk?host=n4")] == [old["osd"]]
+
+
+def test_a_plan_with_risks_is_confirmed_and_applied_as_shown(ui: Ui, grown: Grown) -> None:
+    grown.wait_until_ready()
+    before = grown.declared()
+    ui.open("/declared/lab")
+    ui.button("Edit").click()
+    ui.field("Cluster spec").fill("name: lab\nhosts: [n1, n2, n3, n4]\n")
+    expect(ui.dialog).to_contain_text("Interrupts a service: Remove rgw.web", timeout=PATIENCE)
+    expect(ui.button("Apply")).to_be_disabled()
+    assert violations(ui.page) == []
+    ui.dialog.get_by_label("Type lab to confirm").fill("lab")
+    # Meanwhile somebody applies a service, which adds a step to the plan
+    crash = {"service_type": "crash", "placement": {"hosts": ["n2"]}}
+    assert grown.admin.patch(f"orchestrator/{grown.fsid}", {"paused": True}).status_code == 200
+    assert grown.admin.post(grown.path("service"), {"spec": crash}).status_code == 201
+    ui.button("Apply").click()
+    expect(ui.dialog).to_contain_text("nothing was applied", timeout=PATIENCE)
+    expect(ui.dialog).to_contain_text("Deploy crash on n2", timeout=PATIENCE)
+    assert grown.declared()["version"] == before["version"]
+    ui.confirm("Apply")
+    expect(ui.card("Plan")).to_contain_text("Interrupts a service", timeout=PATIENCE)
+    assert grown.admin.delete(grown.path("service/crash")).status_code == 204
+    ui.page.get_by_text(f"Version {before['version']}, by").click()
+    ui.button(f"Revert to version {before['version']}").click()
+    ui.type_if_demanded("lab")
+    ui.confirm("Apply")
+    assert grown.admin.patch(f"orchestrator/{grown.fsid}", {"paused": False}).status_code == 200
+    assert grown.declared()["document"] == before["document"]
+    grown.wait_until_ready()

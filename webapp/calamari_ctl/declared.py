@@ -3,16 +3,29 @@
 from __future__ import annotations
 
 import argparse
+import os
 import re
+import sys
+import termios
 import time
+from collections import Counter
+from collections.abc import Callable
+from contextlib import nullcontext
 from typing import Any
 
 from cthulhu.config import Config
+from cthulhu.rpc.client import Reply, RpcError
 
 from .common import POLL_INTERVAL, AddCommand, Calls, Run, commands_below, read_file, table
 from .errors import CommandError
 
 SPEC = "cluster_spec"
+RISKS = {
+    "second_cluster": "creates a second cluster",
+    "interrupts_service": "interrupts a service",
+    "reduces_redundancy": "reduces redundancy",
+    "formats_disk": "formats a disk",
+}
 
 
 def apply(options: argparse.Namespace, config: Config) -> None:
@@ -21,21 +34,90 @@ def apply(options: argparse.Namespace, config: Config) -> None:
 
     text, calls = text_of(read_file(options.file)), Calls(options, config)
     name = _name(options.name or str(named(read_document(text)).get("name", "")))
-    draft = calls.client.apply(SPEC, name, "plan", {"document": text}, caller=calls.caller).decode()
-    if draft["version"] > 1:
-        print(draft["difference"], end="")
-    _tell(draft["plan"])
-    if options.dry_run:
-        return
-    body = {"document": text, "version": draft["version"] - 1}
-    reply = calls.client.replace(SPEC, name, body, caller=calls.caller)
-    print(
-        f"{name} is unchanged"
-        if reply.status == 304
-        else f"{name} is at version {reply.decode()['version']}"
+    reply = _review(
+        options,
+        lambda: calls.client.apply(SPEC, name, "plan", {"document": text}, caller=calls.caller),
+        lambda draft, more: calls.client.replace(
+            SPEC,
+            name,
+            {"document": text, "version": draft["version"] - 1, **more},
+            caller=calls.caller,
+        ),
     )
+    if reply is None:
+        return
+    _tell_version(name, reply)
     if options.wait:
         _wait(calls, name, time.monotonic() + options.wait)
+
+
+def _review(
+    options: argparse.Namespace,
+    plan: Callable[[], Reply],
+    store: Callable[[dict[str, Any], dict[str, str]], Reply],
+) -> Reply | None:
+    """Show the plan and apply it; None for a dry run. Raises CommandError if it is declined."""
+    asks = _is_interactive(options) and not options.yes and options.plan_id is None
+    while True:
+        draft = plan().decode()
+        _show(draft)
+        if options.dry_run:
+            print(f"Plan id: {draft['plan_id']}")
+            return None
+        if asks:
+            _confirm(draft)
+        plan_id = draft["plan_id"] if asks else options.plan_id
+        try:
+            return store(draft, {} if plan_id is None else {"plan_id": plan_id})
+        except RpcError as error:
+            if not asks or error.problem.code != "plan_changed":
+                raise
+            print("\nThe plan has changed meanwhile, and nothing was applied. It is now:")
+
+
+def _show(draft: dict[str, Any]) -> None:
+    if draft["version"] > 1:
+        print(draft["difference"], end="")
+    if draft["plan"] or not draft["removes"]:
+        _tell(draft["plan"])
+    if draft["removes"]:
+        print(f"Removes: {', '.join(draft['removes'])}")
+    for note in draft["notes"]:
+        print(f"Note: {note}")
+
+
+def _is_interactive(options: argparse.Namespace) -> bool:
+    """Somebody sees the plan and can answer, also if the spec comes through standard input."""
+    if not sys.stdout.isatty():
+        return False
+    if getattr(options, "file", None) != "-":
+        return sys.stdin.isatty()
+    try:
+        return os.tcgetpgrp(sys.stdout.fileno()) == os.getpgrp()
+    except OSError:  # not its controlling terminal
+        return False
+
+
+def _confirm(draft: dict[str, Any]) -> None:
+    """Raises CommandError unless the plan has no risks, or the answer is yes."""
+    counts = Counter(risk for step in draft["plan"] for risk in step["risks"])
+    if not counts:
+        return
+    risks = ", ".join(
+        RISKS.get(risk, risk) + (f" ({count} steps)" if count > 1 else "")
+        for risk, count in counts.items()
+    )
+    try:
+        with nullcontext(sys.stdin) if sys.stdin.isatty() else open("/dev/tty") as terminal:
+            termios.tcflush(terminal, termios.TCIFLUSH)  # what was typed or pasted ahead
+            print(f"\nThis plan {risks}.\nApply it? [y/N] ", end="", flush=True)
+            answer = terminal.readline()
+    except KeyboardInterrupt:
+        answer = ""
+    if not answer:
+        print()
+    if answer.strip().lower() not in ("y", "yes"):
+        raise CommandError("Nothing was applied")
 
 
 def _name(name: str) -> str:
@@ -44,9 +126,18 @@ def _name(name: str) -> str:
     return name
 
 
+def _tell_version(name: str, reply: Reply) -> None:
+    if reply.status == 304:
+        print(f"{name} is unchanged")
+    else:
+        print(f"{name} is at version {reply.decode()['version']}")
+
+
 def _tell(plan: list[dict[str, Any]]) -> None:
     for step in plan:
-        print(f"[{'x' if step['done'] else ' '}] {step['headline']}. {step['effect']}".rstrip(". "))
+        line = f"[{'x' if step['done'] else ' '}] {step['headline']}. {step['effect']}".rstrip(". ")
+        risks = ", ".join(RISKS.get(risk, risk) for risk in step["risks"])
+        print(f"{line} [! {risks}]" if risks and not step["done"] else line)
     if not plan:
         print("Nothing to do")
 
@@ -102,11 +193,15 @@ def history(options: argparse.Namespace, config: Config) -> None:
 
 
 def revert(options: argparse.Namespace, config: Config) -> None:
-    calls = Calls(options, config)
-    reply = calls.client.apply(
-        SPEC, options.name, "revert", {"version": options.version}, caller=calls.caller
-    )
-    _tell([] if reply.status == 304 else reply.decode()["plan"])
+    calls, name = Calls(options, config), options.name
+
+    def post(command: str, more: dict[str, str]) -> Reply:
+        body = {"version": options.version, **more}
+        return calls.client.apply(SPEC, name, command, body, caller=calls.caller)
+
+    reply = _review(options, lambda: post("plan_revert", {}), lambda _, more: post("revert", more))
+    if reply is not None:
+        _tell_version(name, reply)
 
 
 def adopt(options: argparse.Namespace, config: Config) -> None:
@@ -181,13 +276,19 @@ def versions(options: argparse.Namespace, config: Config) -> None:
     )
 
 
+def _add_plan_options(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument("--dry-run", action="store_true", help="only show the plan and its id")
+    parser.add_argument("--plan-id", metavar="ID", help="apply exactly this plan, or nothing")
+    parser.add_argument("-y", "--yes", action="store_true", help="do not ask on a terminal")
+
+
 def add_commands(
     group: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand
 ) -> None:
     made = command(group, "apply", apply, "Apply a cluster spec as the desired state")
     made.add_argument("-f", "--file", required=True, help="YAML or JSON; - for standard input")
     made.add_argument("--name", help="if the cluster spec has none")
-    made.add_argument("--dry-run", action="store_true", help="only show the plan")
+    _add_plan_options(made)
     made.add_argument(
         "--wait", type=int, nargs="?", const=3600, metavar="SECONDS", help="until it is ready"
     )
@@ -207,6 +308,7 @@ def add_commands(
         made.add_argument("name")
         if run is revert:
             made.add_argument("version", type=int)
+            _add_plan_options(made)
         if run is delete:
             made.add_argument(
                 "--confirm", metavar="NAME", help="its name again: destroy its data, too"

@@ -106,7 +106,8 @@ function bootstrapPlan({ host, join, services }: ReturnType<typeof newCluster>, 
       : { key: "mons", tone: "ok", text: t("bootstrap.mons") },
     ...hosts.flatMap((name): Check[] => {
       const here = taken.filter((disk) => disk.host === name).map(({ path }) => path);
-      return here.length > 0 ? [{ key: name, tone: "ok", text: t("plan.osds", { host: name, disks: here.join(", "), count: here.length }) }] : [];
+      const count = here.length;
+      return count > 0 ? [{ key: name, tone: "warn", text: t("plan.osds", { host: name, disks: here.join(", "), count }), detail: t("plan.formats", { count }) }] : [];
     }),
     ...(taken.length === 0 ? [{ key: "none", tone: "warn" as const, text: t("bootstrap.none") }] : []),
   ];

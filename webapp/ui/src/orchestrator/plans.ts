@@ -40,6 +40,7 @@ export function planChecks(plans: readonly Plan[]): Check[] {
       key: `${service} ${host}`,
       tone: "ok",
       text: t("plan.osds", { host, disks: disks.join(", "), count: disks.length }),
+      detail: t("plan.formats", { count: disks.length }),
     })),
     ...notes.map((text): Check => ({ key: `${service} ${text}`, tone: "warn", text })),
   ]);

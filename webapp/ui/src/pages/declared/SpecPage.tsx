@@ -12,6 +12,7 @@ import { useCanWrite } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
 import { type Declared, declared, type Planned } from "./data";
 import { ConditionMark, DeclaredMark, isExpected } from "./marks";
+import { risksOf } from "./review";
 import { edit, end, revert, steer } from "./sheets";
 import { Versions } from "./Versions";
 
@@ -95,12 +96,18 @@ function Plan({ steps }: { steps: Planned[] }) {
     <Card title={t("plan.title")}>
       <p className="calamari-quiet">{steps.length ? t("plan.done", { done: steps.filter(({ done }) => done).length, all: steps.length }) : t("plan.empty")}</p>
       <ol className="calamari-plain">
-        {distinct.map(({ headline, effect, done }) => (
-          <li key={headline}>
-            <StateMark tone={done ? "ok" : "quiet"} icon={done ? "ok" : "clock"}>
-              {t(done ? "plan.isDone" : "plan.toDo")}
+        {distinct.map((step) => (
+          <li key={step.headline}>
+            <StateMark tone={step.done ? "ok" : "quiet"} icon={step.done ? "ok" : "clock"}>
+              {t(step.done ? "plan.isDone" : "plan.toDo")}
             </StateMark>{" "}
-            {headline} {!done && <span className="calamari-quiet">{effect}</span>}
+            {step.headline}{" "}
+            {!step.done && step.risks.length > 0 && (
+              <StateMark tone="warn" icon="warning">
+                {risksOf(step, t)}
+              </StateMark>
+            )}{" "}
+            {!step.done && <span className="calamari-quiet">{step.effect}</span>}
           </li>
         ))}
       </ol>
@@ -115,12 +122,12 @@ function History({ row, mayWrite }: { row: Declared; mayWrite: boolean }) {
   return (
     <Card title={t("history.title")} query={query} lines={2}>
       {(versions) =>
-        versions.map(({ version, changed_by: user, changed_at: at, difference, text }) => (
+        versions.map(({ version, changed_by: user, changed_at: at, difference }) => (
           <details key={version}>
             <summary>{t("history.line", { version, user, time: format.full(at) })}</summary>
             <CodeBlock label={t("history.difference", { version })} text={difference} />
             {mayWrite && version !== row.version && (
-              <Button size="xs" my="xs" variant="default" onClick={(event) => revert(row, version, text, t, event.currentTarget)}>
+              <Button size="xs" my="xs" variant="default" onClick={(event) => revert(row, version, t, event.currentTarget)}>
                 {t("history.back", { version })}
               </Button>
             )}

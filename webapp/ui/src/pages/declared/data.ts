@@ -3,6 +3,7 @@ import { type Data, read, type Row } from "@/api/read";
 
 export type Declared = Row<"/api/v2/cluster_spec">;
 export type Planned = Declared["plan"][number];
+export type Draft = Row<"/api/v2/cluster_spec/{id}/history">;
 export type Offered = Data<"/api/v2/orchestrator/{id}/versions">;
 
 export const declared = {

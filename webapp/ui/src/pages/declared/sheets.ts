@@ -3,21 +3,15 @@ import { action } from "@/api/action";
 import { api } from "@/api/client";
 import { keys } from "@/api/keys";
 import type { ClusterRow } from "@/api/types";
-import { type Check, type FormField, openForm, openSheet } from "@/components/sheets";
+import { type FormField, openForm, openSheet } from "@/components/sheets";
 import type { Declared } from "./data";
+import { Review } from "./review";
 
 type T = TFunction<"declared">;
 type Focus = HTMLElement | null;
 
 const refresh = [keys.declared()];
 const EXAMPLE = "hosts: [n1, n2, n3]\nmon:\n  count: 3\nosds:\n  - data_devices:\n      all: true\n";
-
-/** The plan for a cluster spec. */
-async function planOf(id: string, document: string, t: T, signal: AbortSignal): Promise<Check[]> {
-  const { data } = await api.POST("/api/v2/cluster_spec/{id}/plan", { params: { path: { id } }, body: { document } as never, signal });
-  if (data!.plan.length === 0) return [{ key: "nothing", tone: "ok", text: t("plan.empty") }];
-  return data!.plan.map(({ headline, impact, effect }, at) => ({ key: String(at), tone: impact === "none" ? "ok" : "warn", text: headline, detail: effect }));
-}
 
 function nameField(t: T): FormField {
   return { name: "name", label: t("name"), help: t("nameHelp"), required: true };
@@ -26,6 +20,7 @@ function nameField(t: T): FormField {
 /** A new cluster spec, or the next version of one. */
 export function edit(row: Declared | undefined, t: T, returnTo: Focus): void {
   let id = row?.id ?? "";
+  const review = new Review(t);
   openForm({
     title: row ? t("edit.title", { name: row.id }) : t("declare"),
     text: t("edit.text"),
@@ -34,10 +29,15 @@ export function edit(row: Declared | undefined, t: T, returnTo: Focus): void {
     initial: { name: id, document: row?.text ?? EXAMPLE },
     action: ({ name, document }) => {
       id = row?.id ?? String(name);
-      return action("put", "/api/v2/cluster_spec/{id}", { params: { id }, body: { document, version: row?.version ?? 0 } as never, refresh });
+      const params = { id };
+      return review.action((more) => action("put", "/api/v2/cluster_spec/{id}", { params, body: { document, version: row?.version ?? 0, ...more } as never, refresh }));
     },
     headline: () => t("edit.headline", { name: id }),
-    dryRun: ([first], signal) => planOf(id, (first!.body as { document: string }).document, t, signal),
+    dryRun: ([first], signal) => {
+      const { document } = first!.body as { document: string };
+      return review.show(api.POST("/api/v2/cluster_spec/{id}/plan", { params: { path: { id } }, body: { document } as never, signal }));
+    },
+    typed: row?.id ?? "create",
     desiredState: true,
     returnTo,
   });
@@ -57,12 +57,14 @@ export function adopt(clusters: ClusterRow[], t: T, returnTo: Focus): void {
   });
 }
 
-export function revert({ id }: Declared, version: number, text: string, t: T, returnTo: Focus): void {
+export function revert({ id }: Declared, version: number, t: T, returnTo: Focus): void {
+  const review = new Review(t);
   openSheet({
-    actions: [action("post", "/api/v2/cluster_spec/{id}/revert", { params: { id }, body: { version }, refresh })],
+    actions: [review.action((more) => action("post", "/api/v2/cluster_spec/{id}/revert", { params: { id }, body: { version, ...more }, refresh }))],
     title: t("history.back", { version }),
     button: t("edit.apply"),
-    checks: (signal) => planOf(id, text, t, signal),
+    checks: (signal) => review.show(api.POST("/api/v2/cluster_spec/{id}/plan_revert", { params: { path: { id } }, body: { version }, signal })),
+    typed: id,
     desiredState: true,
     returnTo,
   });

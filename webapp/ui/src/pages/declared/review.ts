@@ -1,0 +1,56 @@
+import type { QueryKey } from "@tanstack/react-query";
+import type { TFunction } from "i18next";
+import type { Action } from "@/api/action";
+import type { Check } from "@/components/sheets";
+import type { Draft, Planned } from "./data";
+
+type T = TFunction<"declared">;
+
+/** No plan has this id, so nothing is applied while none is shown. */
+const NO_PLAN = "none";
+
+/** Shows a plan in a dialog, and applies exactly that plan. */
+export class Review {
+  private planId = NO_PLAN;
+
+  constructor(private readonly t: T) {}
+
+  async show(reply: Promise<{ data?: Draft }>): Promise<Check[]> {
+    this.planId = NO_PLAN;
+    const draft = (await reply).data!;
+    this.planId = draft.plan_id ?? NO_PLAN;
+    return draftChecks(draft, this.t);
+  }
+
+  /** `make` builds the call; the equivalents show it without the plan's id. */
+  action(make: (more: { plan_id?: string }) => Action): Action {
+    const shown = make({});
+    const refresh: QueryKey[] = [...(shown.refresh ?? [])];
+    const run = () =>
+      make({ plan_id: this.planId })
+        .run()
+        .catch((error: unknown) => {
+          refresh.push(["checks"]); // the dialog stays open, and shows the new plan
+          throw error;
+        });
+    return { ...shown, refresh, run };
+  }
+}
+
+/** The risks come first: a plan can have hundreds of steps. A red check makes the dialog ask. */
+export function draftChecks({ plan, removes, notes }: Pick<Draft, "plan" | "removes" | "notes">, t: T): Check[] {
+  const risky = plan.filter(({ risks }) => risks.length > 0);
+  const others = plan.filter(({ risks }) => risks.length === 0);
+  const checks: Omit<Check, "key">[] = [
+    ...risky.map((step) => ({ tone: "err" as const, text: t("plan.risky", { risks: risksOf(step, t), headline: step.headline }), detail: step.effect })),
+    ...(removes.length > 0 ? [{ tone: "warn" as const, text: t("plan.removes", { objects: removes.join(", ") }) }] : []),
+    ...notes.map((text) => ({ tone: "warn" as const, text })),
+    ...others.map(({ headline, impact, effect }) => ({ tone: impact === "none" ? ("ok" as const) : ("warn" as const), text: headline, detail: effect })),
+  ];
+  if (checks.length === 0) checks.push({ tone: "ok", text: t("plan.empty") });
+  return checks.map((check, at) => ({ key: String(at), ...check }));
+}
+
+export function risksOf({ risks }: Planned, t: T): string {
+  return risks.map((risk) => t(`risk.${risk}`)).join(" · ");
+}
