@@ -74,10 +74,15 @@ def test_a_forgotten_cluster_comes_back_as_it_was(orch: Grown) -> None:
         daemons = {row["id"]: row["since"] for row in orch.get("daemon")}
         return orch.declared()["version"], services, daemons, orch.headlines()
 
+    def last_heartbeat() -> str:
+        return str(orch.admin.get(f"orchestrator/{orch.fsid}").json()["mgr_module"]["last_contact"])
+
     orch.wait_until_ready()
     before = state()
     assert orch.admin.delete(f"cluster/{orch.fsid}").status_code == 204
     orch.wait_until_ready()
+    seen = last_heartbeat()
+    orch.until(lambda: last_heartbeat() > seen)
     assert "rgw.web" in orch.says("orch ls")
     assert state() == before
     assert [row["id"] for row in orch.admin.get("cluster").json()] == [orch.fsid]

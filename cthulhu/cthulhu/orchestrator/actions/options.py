@@ -51,7 +51,9 @@ def _not_yet_set(
     snapshot: ClusterSnapshot, specs: Sequence[ServiceSpec], config: Mapping[str, Mapping[str, str]]
 ) -> Iterator[tuple[str, str, str]]:
     """Field, name and value. What the monitors have accepted needs no check."""
-    sections = [(f"config.{who}", who, options) for who, options in config.items()]
+    sections: list[tuple[str, str, Mapping[str, object]]] = [
+        (f"config.{who}", who, options) for who, options in config.items()
+    ]
     sections += [
         (f"{spec.service_name()}.config", settings.section_of(spec), spec.config)
         for spec in specs
