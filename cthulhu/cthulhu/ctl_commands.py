@@ -37,6 +37,7 @@ def lines_for(
 ) -> Iterator[tuple[list[str], str]]:
     """The words of each command, and what it reads from standard input."""
     force = ["--force"] if given.get("force") else []
+    plan = ["--plan-id", given["plan_id"]] if given.get("plan_id") else []
     match (resource, method, *rest):
         case ("host", "POST"):
             labels = [word for label in given.get("labels") or () for word in ("--label", label)]
@@ -68,7 +69,7 @@ def lines_for(
         case ("cluster_spec", "PUT", name):
             text = given["document"]
             yield (
-                ["apply", "--name", name, "-f", "-"],
+                ["apply", "--name", name, *plan, "-f", "-"],
                 (text if isinstance(text, str) else json.dumps(text)).rstrip() + "\n",
             )
         case ("cluster_spec", "DELETE", name):
@@ -77,8 +78,12 @@ def lines_for(
             yield ["declared", "delete", name, "--confirm", name], ""
         case ("cluster_spec", "POST", name, _, "adopt"):
             yield ["declared", "adopt", name, "--cluster", given["fsid"]], ""
-        case ("cluster_spec", "POST", name, _, "revert" | "release" as verb):
-            yield ["declared", verb, name, *map(str, given.values())], ""
+        case ("cluster_spec", "POST", name, _, "revert"):
+            yield ["declared", "revert", name, str(given["version"]), *plan], ""
+        case ("cluster_spec", "POST", name, _, "release"):
+            yield ["declared", "release", name], ""
+        case ("orchestrator", "POST", fsid, _, "give_up"):
+            yield ["cluster", "give-up", *force, fsid], ""
         case ("cluster", "POST") if not given.get("settings"):
             join = ["--join", *given["join"]] if given.get("join") else []
             address = ["--address", str(given["address"])] if given.get("address") else []

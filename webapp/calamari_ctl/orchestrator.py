@@ -23,6 +23,14 @@ def cluster_create(options: argparse.Namespace, config: Config) -> None:
     print(f"fsid {calls.client.get('request', reply['request_id']).decode()['fsid']}")
 
 
+def cluster_give_up(options: argparse.Namespace, config: Config) -> None:
+    calls, body = Calls(options, config), {"force": options.force}
+    declared = {row["id"]: row["fsid"] for row in calls.client.list("cluster_spec").decode()}
+    fsid = declared.get(options.which, options.which)
+    calls.client.apply("orchestrator", fsid, "give_up", body, caller=calls.caller)
+    print(f"The desired state of {options.which} is dropped; nothing was changed on its hosts")
+
+
 def host_list(options: argparse.Namespace, config: Config) -> None:
     rows = Calls(options, config).client.list("host").decode()
     table(
@@ -231,11 +239,14 @@ def add_commands(
     """All of the above, below `cluster`, `host`, `service`, `daemon`, `disk` and `osd`."""
 
     below = partial(commands_below, group, command)
-    add = below("cluster", "Create a cluster")
+    add = below("cluster", "Create or give up a cluster")
     made = add("create", cluster_create, "Bootstrap a cluster: its first monitor and manager")
     made.add_argument("host")
     made.add_argument("--join", nargs="+", default=[], help="other hosts that the cluster may use")
     made.add_argument("--address", help="which of the host's addresses the monitor listens on")
+    made = add("give-up", cluster_give_up, "Drop the desired state of a cluster that is gone")
+    made.add_argument("which", metavar="FSID_OR_NAME")
+    made.add_argument("--force", action="store_true", help="even if a monitor is running")
 
     add = below("host", "Managed hosts")
     add("list", host_list, "List them", False)

@@ -67,7 +67,6 @@ class FlagKeeper:
     def register(self, hooks: Hooks) -> None:
         hooks.on_start.append(lambda: gevent.spawn(self._loop))
         hooks.on_restore.append(self.restore)
-        hooks.on_forget_cluster.append(self.forget_cluster)
 
     def hold(self, fsid: str, scoped: ScopedFlag) -> FlagHold | None:
         return self._holds.get((fsid, scoped))
@@ -144,7 +143,10 @@ class FlagKeeper:
         if hold.unset_request is not None:
             self._check_unsetting(hold)
             return
-        cluster = self._cluster_of(hold.fsid)
+        try:
+            cluster = self._cluster_of(hold.fsid)
+        except NotFound:  # it is forgotten until it reports again
+            return
         held = cluster.sync_objects.peek(SyncType.OSD_MAP)
         scoped = key[1]
         if held is not None and not cluster.stale and not scoped.is_set(held.data):

@@ -78,6 +78,8 @@ class Engine:
         """Fields of ClusterSnapshot that other features supply."""
         self.before_pass = Listeners[[str]]()
         self.after_pass = Listeners[[str]]()
+        self.on_drop = Listeners[[str]]()
+        """Before a cluster's desired state is dropped for good. May block."""
         self._store = store
         self._clusters: dict[str, DesiredCluster] = {}
         self._services: dict[tuple[str, str], AppliedSpec] = {}
@@ -92,7 +94,6 @@ class Engine:
         hooks.on_restore.extend([self.hosts.restore, self.restore])
         hooks.on_start.append(self.start)
         hooks.on_cluster_change.append(lambda fsid: self.wake([fsid]))
-        hooks.on_forget_cluster.append(self.forget_cluster)
         hooks.subscribe("ceph/server", self.hosts.on_server)
         hooks.subscribe("ceph/host", self.hosts.take_report)
         self.hosts.on_change.append(self.wake)
@@ -223,6 +224,7 @@ class Engine:
 
     def forget_cluster(self, fsid: str) -> None:
         """Drop its desired state. Its daemons keep running."""
+        self.on_drop(fsid)
         if (reconciler := self._reconcilers.pop(fsid, None)) is not None:
             reconciler.stop()
         for applied in self.services(fsid):
@@ -231,6 +233,7 @@ class Engine:
         for removal in self.removals(fsid):
             self._store.run(table.drop, removal)
             del self._removals[fsid, removal.osd_id]
+        self._flags.forget_cluster(fsid)
         if (cluster := self._clusters.pop(fsid, None)) is not None:
             self._store.run(table.drop, cluster)
         for host in self.hosts.all(fsid):

@@ -46,6 +46,7 @@ from .steps import (
     settings,
     stretch,
     upgrade,
+    without_maps,
 )
 from .steps.step import Finding, Finished, Step, Wait
 
@@ -217,7 +218,7 @@ def decide(
 
 
 def _findings(snapshot: ClusterSnapshot, pause: Pause) -> Iterator[Finding]:
-    alone = [concern for concern in (deletion, bootstrap) if concern.is_due(snapshot)]
+    alone = [concern for concern in (deletion, bootstrap, without_maps) if concern.is_due(snapshot)]
     later = (mgr_module, daemons, osds) if not alone and monitors.come_first(snapshot) else ()
     for concern in alone[:1] or CONCERNS:
         pause()

@@ -210,8 +210,9 @@ class RequestCollection:
         return request.row()
 
     def forget_cluster(self, fsid: str) -> None:
+        """Cancel the requests that need its ClusterMonitor; those on a host go on."""
         for active in list(self._active.values()):
-            if active.request.record.fsid == fsid:
+            if active.request.record.fsid == fsid and isinstance(active.runner, Runner):
                 self.cancel(active.request.id)
 
     def under_way(self, fsid: str) -> list[UserRequest]:

@@ -96,6 +96,9 @@ class OrchestratorResource(TypedResource):
         fsid = _find(manager, identifier).fsid
         if command == "link":
             return Result(200, installing.link(manager.modules, fsid))
+        if command == "give_up":
+            clusters.give_up(manager.orchestrator, fsid, bool(arguments.get("force")))
+            return Result(204)
         if command == "install_module":
             installing.install(manager.modules, fsid, bool(arguments.get("replace_backend")))
         elif command == "remove_module":

@@ -4,6 +4,7 @@ from rest_framework import serializers
 
 from calamari_rest.faces import FSID, ResourceFace, Scope
 from calamari_rest.inputs import InputSerializer, WholeNumber
+from calamari_rest.openapi import EMPTY
 from cthulhu.resources.orchestrator import CephVersionsRow, OrchestratorRow
 
 
@@ -15,6 +16,10 @@ class InstallModule(InputSerializer):
     replace_backend = serializers.BooleanField(
         required=False, help_text="Replace cephadm or Rook as the orchestrator backend"
     )
+
+
+class ClusterGiveUp(InputSerializer):
+    force = serializers.BooleanField(required=False, help_text="Even if a monitor is running")
 
 
 def _names(text: str) -> serializers.ListField:
@@ -46,13 +51,21 @@ FACE = ResourceFace(
     help="Orchestrator status of each cluster that Calamari manages: operations in progress, and "
     "what blocks the desired state. `retry` retries failed steps immediately. `install_module` "
     "makes Calamari the backend of `ceph orch`, and `remove_module` undoes that. `versions` lists "
-    "the Ceph versions in the hosts' package repositories.",
+    "the Ceph versions in the hosts' package repositories. `give_up` drops the desired state of "
+    "a cluster that is gone.",
     row=OrchestratorRow,
     is_global=True,
     id_pattern=FSID,
     update=OrchestratorUpdate,
     details={"versions": CephVersionsRow},
-    posts=POSTS,
-    arguments={"install_module": InstallModule, "start_upgrade": StartUpgrade},
-    replies={name: {"200": OrchestratorRow} for name in ("partial_update", *POSTS)},
+    posts=(*POSTS, "give_up"),
+    arguments={
+        "install_module": InstallModule,
+        "start_upgrade": StartUpgrade,
+        "give_up": ClusterGiveUp,
+    },
+    replies={
+        **{name: {"200": OrchestratorRow} for name in ("partial_update", *POSTS)},
+        "give_up": {"204": EMPTY},
+    },
 )

@@ -5,6 +5,7 @@ What is published to them is done at once. They stand for real daemons, for whic
 
 from __future__ import annotations
 
+import errno
 import time
 from collections.abc import Callable
 from pathlib import Path
@@ -23,6 +24,14 @@ from .world import osd_map
 
 QUIET = ("redeploy", "reconfigure", "rescan", "light", "trial", "give_access")
 """Functions of `ceph_daemon` that leave the model as it is."""
+CONFIG_QUERIES = ("config dump", "config help", "config ls")
+OPTIONS = {
+    "mds_cache_memory_limit": {"type": "size"},
+    "mds_password": {"type": "str"},
+    "mon_host": {"type": "str", "flags": ["no_mon_update"]},
+    "osd_max_scrubs": {"type": "int"},
+    "osd_memory_target": {"type": "size"},
+}
 
 
 class FakeHosts:
@@ -34,6 +43,7 @@ class FakeHosts:
         """Host, function and arguments of all that was done there."""
         self.offers = {name: ["16.2.15"] for name in self.model.hosts}
         """The versions in each host's package sources; one that is missing here cannot read them."""
+        self.options = dict(OPTIONS)
         gateway: Any = self.manager.gateway
         gateway._error = None
         gateway.publish = self._publish
@@ -90,6 +100,8 @@ class FakeHosts:
             value: Any = self.report_of(host)
         elif function.startswith("ceph_daemon."):
             value = self._work(host, function.removeprefix("ceph_daemon."), arguments[0])
+        elif function == "ceph.rados_commands" and arguments[2][0][0] in CONFIG_QUERIES:
+            value = self._about_options(arguments[2])
         else:
             assert function == "ceph.rados_commands", function
             for command, given in arguments[2]:
@@ -99,6 +111,20 @@ class FakeHosts:
             value = {"error": False, "results": [{}], "versions": versions, "fsid": FSID}
         data = {"id": minion_id, "jid": jid, "return": value, "success": True, "retcode": 0}
         self.manager.jobs.on_return(jid, data)
+
+    def _about_options(self, commands: list[Any]) -> dict[str, Any]:
+        results: list[Any] = []
+        for command, given in commands:
+            if command == "config ls":
+                results.append(list(self.options))
+            elif command == "config dump":
+                stored = self.model.config.items()
+                results.append([{"section": k[0], "name": k[1], "value": v} for k, v in stored])
+            elif given["key"] in self.options:
+                results.append({"name": given["key"], **self.options[given["key"]]})
+            else:
+                return {"error": True, "error_code": errno.ENOENT, "results": results}
+        return {"error": False, "results": results}
 
     def _work(self, host: ModelHost, name: str, given: dict[str, Any]) -> dict[str, Any]:
         self.called.append((host.desired.name, name, given))

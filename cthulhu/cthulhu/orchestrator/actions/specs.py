@@ -10,7 +10,7 @@ from ...requests.caller import Caller
 from ..engine import Engine
 from ..preview import ServicePlanRow, drained, preview
 from ..specs import AnySpec, HostSpec, ServiceSpec
-from . import hosts, services
+from . import hosts, options, services
 
 Outcome = Literal["added", "updated", "unchanged", "skipped"]
 
@@ -39,7 +39,10 @@ def plan(
     """What `apply` would do, with the hosts in `without` drained. Raises as `apply`."""
     _, checked = validate(engine, fsid, specs, caller)
     snapshot = drained(engine.snapshot(fsid), set(without))
-    return [preview(snapshot, spec) for spec in checked]
+    rows = [preview(snapshot, spec) for spec in checked]
+    for row, spec in zip(rows, checked, strict=True):
+        row.notes += options.check(engine, snapshot, [spec])
+    return rows
 
 
 def apply(
@@ -55,6 +58,7 @@ def apply(
     `hosts.attributes_of`. Raises Invalid, Conflict, NoReply."""
     members, checked = validate(engine, fsid, specs, caller)
     services.refuse_previews(checked)
+    options.check(engine, engine.snapshot(fsid), checked)
     done: list[tuple[str, str, Outcome]] = []
     for spec, host in members:  # first, because entering maintenance can still be refused
         attributes = hosts.attributes_of(spec, (explicit or {}).get(spec.hostname, ()))

@@ -8,6 +8,7 @@ from hashlib import sha256
 from ...requests.plan import Command, Plan
 from ..daemon_types import type_of
 from ..snapshot import ClusterSnapshot
+from ..specs import ServiceSpec
 from .step import Finding, Step, by_monitors
 
 KEY = "config "
@@ -25,8 +26,8 @@ def missing(snapshot: ClusterSnapshot) -> Iterator[Step]:
     for about, who, name, value in {each[1:3]: each for each in desired(snapshot)}.values():
         key = f"{KEY}{who} {name}"
         gone.discard(key)
-        mark = sha256(value.encode()).hexdigest()[:16]  # some values are secrets
-        if snapshot.cluster.annotations.get(key) != mark:
+        if not is_set(snapshot, who, name, value):
+            mark = _mark(value)
             command = ("config set", {"who": who, "name": name, "value": value})
             yield _step(f"Setting {name} of {who}", command, key, about).annotating(key, mark)
     for key in sorted(gone):
@@ -40,9 +41,21 @@ def desired(snapshot: ClusterSnapshot) -> Iterator[tuple[str, str, str, str]]:
     for who, options in snapshot.cluster.policy.get("config", {}).items():
         yield from (("config", who, name, value) for name, value in options.items())
     for applied in snapshot.services:
-        who = type_of(applied.spec.service_type).entity(applied.spec.service_id or "").rstrip(".")
+        who = section_of(applied.spec)
         for name, value in applied.spec.config.items():
             yield applied.name, who, name, as_text(value)
+
+
+def section_of(spec: ServiceSpec) -> str:
+    return type_of(spec.service_type).entity(spec.service_id or "").rstrip(".")
+
+
+def is_set(snapshot: ClusterSnapshot, who: str, name: str, value: str) -> bool:
+    return snapshot.cluster.annotations.get(f"{KEY}{who} {name}") == _mark(value)
+
+
+def _mark(value: str) -> str:
+    return sha256(value.encode()).hexdigest()[:16]  # some values are secrets
 
 
 def as_text(value: object) -> str:
