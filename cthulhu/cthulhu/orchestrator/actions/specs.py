@@ -15,7 +15,7 @@ from ..engine import Engine
 from ..preview import ServicePlanRow, drained, preview
 from ..snapshot import ClusterSnapshot
 from ..specs import AnySpec, HostSpec, ServiceSpec
-from . import hosts, services
+from . import hosts, options, services
 
 Outcome = Literal["added", "updated", "unchanged", "skipped"]
 Explicit = Mapping[str, Container[str]]
@@ -81,6 +81,8 @@ def plan(
     members, checked, target = _validated(engine, fsid, specs, caller, explicit or {})
     before, target = (drained(each, set(without)) for each in (engine.snapshot(fsid), target))
     rows = {spec.service_name(): preview(target, spec) for spec in checked}
+    for spec in checked:
+        rows[spec.service_name()].notes += options.check(engine, target, [spec])
     for other in before.services if members else ():
         if other.name not in rows and other.is_managed:
             row = preview(target, other.spec)
@@ -100,6 +102,7 @@ def apply(
     """Returns `host` or `service`, name and outcome of each. Raises Invalid, Conflict, NoReply."""
     members, checked, _ = _validated(engine, fsid, specs, caller, explicit or {})
     services.refuse_previews(checked)
+    options.check(engine, engine.snapshot(fsid), checked)
     done: list[tuple[str, str, Outcome]] = []
     with ExitStack() as locks:
         # No pass may see a part of it: new labels beside an old drive group select other disks
