@@ -20,6 +20,7 @@ from ..persistence import clusters as table
 from ..persistence.store import Store
 from ..remote.jobs import JobFailed, Jobs, NoAnswer
 from ..yielding import Pause, Yielder, no_yield
+from .client_io import ClientIo
 from .cluster_log import ClusterLog
 from .contacts import Contacts
 from .fetching import Fetcher
@@ -75,6 +76,8 @@ class ClusterMonitor:
         self.log = ClusterLog(fsid, stream)
         self._statistics = Statistics(fsid, stream)
         self.view = ClusterView(fsid, name, self.sync_objects, servers, asker, self.health_log)
+        self.client_io = ClientIo(self.view)
+        self._derived = self._derived_state()
         self._on_change = on_change
         """Called when a map or the contact has changed. Must not block."""
         self.changes = 0
@@ -125,6 +128,9 @@ class ClusterMonitor:
     def freshness(self, maps: Iterable[SyncType]) -> tuple[float | None, bool]:
         """Age in seconds and staleness of data derived from these maps. An outdated map is as old
         as its last confirmation."""
+        maps = tuple(maps)
+        if SyncType.PG_SUMMARY in maps and self.view.manager_contact.lost:
+            return self.view.manager_contact.age, True
         confirmed = min(
             self._confirmed, *(self._behind.get(sync_type, self._confirmed) for sync_type in maps)
         )
@@ -164,11 +170,14 @@ class ClusterMonitor:
         self.last_error = None
         sent_at = payload.get("sent_at")
         current_at = float(sent_at) - contact.ahead if isinstance(sent_at, int | float) else now
+        leader_pushes = not contact.leader and self._contacts.has_leader()
+        was_lost = self.view.manager_contact.lost
+        if not leader_pushes:  # the hosts notice a lost manager at different times
+            self.view.manager_contact.observe(payload, now)
         for sync_type, wire in (payload.get("objects") or {}).items():
             if not self._is_overtaken(sync_type, current_at):
                 self._apply_pushed(minion_id, sync_type, wire, now)
         changes = payload.get("changes") or {}
-        leader_pushes = not contact.leader and self._contacts.has_leader()
         for sync_type, version in (payload.get("versions") or {}).items():
             if version is not None and sync_type in SyncType.__members__.values():
                 kind = SyncType(sync_type)
@@ -186,6 +195,8 @@ class ClusterMonitor:
                 else:
                     self._behind.pop(kind, None)
         self._statistics.observe(payload.get("status"))
+        if was_lost != self.view.manager_contact.lost:
+            self._publish_derived()
         self._publish_contact()
 
     def on_manager(
@@ -304,6 +315,20 @@ class ClusterMonitor:
             self._notify()
             data = {"age": self.age, "stale": stale, "error": self.last_error}
             self._stream.publish("contact", self.fsid, data)
+            self._publish_derived()
+
+    def _derived_state(self) -> tuple[object, ...]:
+        io = self.client_io
+        return self.view.manager_contact.lost, self.name, io.state, io.blocked
+
+    def _publish_derived(self) -> None:
+        """Judge the clients' I/O again, and announce what has changed without being in a map."""
+        self.client_io.update(self.stale)
+        before, self._derived = self._derived, self._derived_state()
+        if before == self._derived:
+            return
+        of_pgs = self._resources_of(SyncType.PG_SUMMARY) if before[0] != self._derived[0] else []
+        self._stream.publish("cluster", self.fsid, {"resources": ["blocked_io", *of_pgs]})
 
     def refresh(self, sync_type: SyncType) -> Version:
         """Fetch a map and return a version that was current after the call began.
@@ -409,6 +434,7 @@ class ClusterMonitor:
                 "summary": summary,
             },
         )
+        self._publish_derived()
         pause()
         if emit_changes(self._eventer, self.view, old, new, pause):
             # After a crash the old map would repeat these events, so store the new one at once, but

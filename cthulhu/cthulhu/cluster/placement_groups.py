@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar, overload
 
 import msgspec
 
-from ..errors import AgentFailed, NotFound, NotReady
+from ..errors import AgentFailed, ClusterUnavailable, NotFound, NotReady
 from ..yielding import Yielder, yielding
 from .osd_map import Pool
 from .single_flight import SingleFlight
@@ -144,6 +144,8 @@ class PlacementGroups:
     def of(self, pools: Sequence[Pool]) -> dict[int, PoolGroups]:
         """Pool id to its PGs, with one fetch for all that are missing or expired. If the cluster
         does not respond, the cached ones are returned as unconfirmed."""
+        if self._view.manager_contact.lost:
+            return self._last_known(pools)
         seen = tuple(self._view.version(kind) for kind in (SyncType.PG_SUMMARY, SyncType.OSD_MAP))
 
         held: dict[int, PoolGroups] = {}
@@ -166,6 +168,17 @@ class PlacementGroups:
         found = {pool.id: held[pool.id] for pool in pools}
         self._evict(found)
         return found
+
+    def _last_known(self, pools: Sequence[Pool]) -> dict[int, PoolGroups]:
+        """Without a fetch, which would hang until a manager is back."""
+        for pool in pools:
+            if pool.id not in self._pools:
+                raise ClusterUnavailable(
+                    f"No manager of cluster {self._view.name} answers, so its PGs cannot be listed"
+                )
+            if not self._pools[pool.id].unconfirmed:
+                self._pools[pool.id] = replace(self._pools[pool.id], cost=0.0, unconfirmed=True)
+        return {pool.id: self._pools[pool.id] for pool in pools}
 
     def decoded(self, block: bytes) -> list[PgBrief]:
         rows = self._decoded.get(block)

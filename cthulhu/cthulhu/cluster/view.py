@@ -7,6 +7,7 @@ from typing import Any, cast
 
 from ..errors import ClusterUnavailable
 from .health_log import HealthLog
+from .manager_contact import ManagerContact
 from .maps import Config, Health, MonMap, MonStatus, PgSummary
 from .osd_map import OsdMap
 from .placement_groups import PlacementGroups
@@ -33,6 +34,7 @@ class ClusterView:
         self.name = name
         """The display name: that of its cluster spec, if it has one."""
         self.sync_objects = sync_objects
+        self.manager_contact = ManagerContact(sync_objects)
         self.servers = servers
         self._asker = asker
         self.placement_groups = PlacementGroups(self)

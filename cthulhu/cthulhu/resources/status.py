@@ -7,6 +7,7 @@ from typing import Any
 import msgspec
 
 from cthulhu.cluster.command_output import typed
+from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import ClusterResource
 
@@ -41,7 +42,8 @@ class StatusRow(msgspec.Struct):
 
 class StatusResource(ClusterResource):
     name = "status"
-    maps = ()
+    maps = (SyncType.PG_SUMMARY,)
+    """Or a cached reply would contradict the PG states that the stream has just announced."""
     max_age = 2.0
     singleton = True
 

@@ -22,6 +22,10 @@ class SyncObjectResource(NamedResource):
     def id_of(self, row: str) -> str:
         return row
 
+    def maps_of(self, identifier: str | None) -> Sequence[SyncType]:
+        """The monitors keep confirming the other maps while no manager answers."""
+        return [kind for kind in self.maps if kind is not SyncType.PG_SUMMARY or kind == identifier]
+
     def one(self, view: ClusterView, row: str) -> bytes:
         held = view.sync_objects.peek(SyncType(row))
         if held is None:

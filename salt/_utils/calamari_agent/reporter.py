@@ -56,6 +56,7 @@ class Reporter:
         self._pg_key: Any = None
         self._pg_at = 0.0
         self._pg_earliest = 0.0
+        self._manager_answers = True
         self._poll_pgs_until = 0.0
         self._config_at = 0.0
         self._config_changed_at: float | None = None
@@ -90,6 +91,8 @@ class Reporter:
             if item is not None
         }
         versions.update({name: item.version for name, item in fresh.items()})
+        if not self._manager_answers:
+            versions.pop("pg_summary", None)  # or the server would take the last one as confirmed
         changed = versions != self._versions
         self._versions = versions
         changes = self._changes(status, versions) if monitor.leads else {}
@@ -99,6 +102,8 @@ class Reporter:
         payload = heartbeat.event(
             self._settings, self._name, monitor, self._versions, objects, "watch"
         )
+        if self._pg_at:
+            payload["pg_summary_age"] = time.monotonic() - self._pg_at
         if monitor.leads:
             payload["status"] = {name: status[name] for name in STATISTICS if name in status}
         return payload | {"changes": changes} if changes else payload
@@ -173,6 +178,7 @@ class Reporter:
     ) -> maps.SyncObject | None:
         """The summary, when the placement groups changed and a dump is affordable now."""
         if not maps.manager_available(status):
+            self._manager_answers, self._pg_key = False, None
             return None
         placement = status.get("pgmap") or {}
         states = [(row["state_name"], row["count"]) for row in placement.get("pgs_by_state") or []]
@@ -186,6 +192,7 @@ class Reporter:
         if now >= self._pg_earliest:
             fetched = maps.pg_summary_in_time(self._client)
             ended = time.monotonic()
+            self._manager_answers = fetched is not None
             if fetched is not None:
                 self._pg_key, self._pg_at = key, now
                 self._pg_earliest = now + max(PG_SUMMARY_PAUSE, PG_SUMMARY_SHARE * (ended - now))

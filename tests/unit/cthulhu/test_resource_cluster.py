@@ -25,6 +25,9 @@ def test_a_cluster_is_shown_with_its_health_and_the_age_of_what_we_know(calls: S
         "health": "HEALTH_WARN",
         "error": None,
         "orchestrated": False,
+        "client_io": "unknown",
+        "pg_summary_stale": False,
+        "pg_summary_age": None,
     }
 
 

@@ -1,0 +1,18 @@
+"""Why clients cannot read or write, and in which pools."""
+
+from __future__ import annotations
+
+from cthulhu.cluster.client_io import BlockedIoRow as BlockedIoRow
+from cthulhu.manager import Manager
+from cthulhu.resource import Query
+from cthulhu.resource_bases import ListedResource
+
+
+class BlockedIoResource(ListedResource):
+    name = "blocked_io"
+
+    def list(self, manager: Manager, fsid: str | None, query: Query) -> list[BlockedIoRow]:
+        return sorted(manager.cluster(fsid or "").client_io.blocked, key=self.id_of)
+
+
+RESOURCE = BlockedIoResource()
