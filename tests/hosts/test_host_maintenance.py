@@ -22,6 +22,8 @@ def test_its_daemons_stop_and_start_again(grown: Grown) -> None:
     before = {row["id"] for row in grown.get("daemon") if row["host"] == "n4"}
     rest(grown, "n4")
     grown.wait_until(lambda: states(grown, "n4") == {"stopped"}, lambda: states(grown, "n4"))
+    stops = [row["stopped"] for row in grown.get("daemon?host=n4")]
+    assert {(stop["user"], stop["reason"]) for stop in stops} == {("admin", "maintenance")}
     flags = grown.get("flag")
     assert "noout.host.n4" in {flag["id"] for flag in flags}
     assert grown.admin.post("host/n4/exit_maintenance").status_code == 200

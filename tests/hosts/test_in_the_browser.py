@@ -41,6 +41,25 @@ def test_a_service_is_previewed_added_and_removed(ui: Ui, grown: Grown) -> None:
     assert not grown.daemons("crash")
 
 
+def test_a_stopped_osd_says_who_stopped_it(ui: Ui, grown: Grown) -> None:
+    (disk,) = grown.get("disk?host=n4")
+    path = grown.path(f"daemon/osd.{disk['osd']}")
+    ui.open(f"osds/{disk['osd']}")
+    expect(ui.page).to_have_title(f"osd.{disk['osd']} · lab · Calamari")
+    why = ui.card(f"Why osd.{disk['osd']} is down")
+    grown.wait_for_request(grown.admin.post(f"{path}/stop", {"force": True}))
+    try:
+        expect(why).to_contain_text("Stopped by admin", timeout=PATIENCE)
+        grown.managed.restart("cthulhu")
+        ui.open(f"osds/{disk['osd']}")
+        expect(why).to_contain_text("Stopped by admin", timeout=PATIENCE)
+        assert violations(ui.page) == []
+    finally:
+        grown.until(lambda: grown.admin.post(f"{path}/start").status_code == 202)
+    grown.wait_until_settled()
+    assert grown.admin.get(path).json()["stopped"] is None
+
+
 def test_a_disk_is_replaced_without_a_shell(ui: Ui, grown: Grown) -> None:
     (old,) = grown.get("disk?host=n4")
     ui.open(f"osds/{old['osd']}?tab=replace")
