@@ -41,6 +41,30 @@ def test_one_that_cannot_be_asked_says_so_and_leaves_the_others_alone(
     expect(near).to_contain_text("3 up", timeout=PATIENCE)
 
 
+@pytest.mark.long
+def test_a_cluster_that_is_not_declared_is_given_a_name(ui: Ui, calamari: Calamari) -> None:
+    ui.open("/clusters")
+    ui.menu("ceph", "Give it a name")
+    ui.field("Name").fill("attic")
+    try:
+        ui.confirm("Save the name")
+        ui.page.get_by_role("link", name="attic", exact=True).click(timeout=PATIENCE)
+        expect(ui.page).to_have_title("Overview · attic · Calamari", timeout=PATIENCE)
+        assert calamari.admin.get(f"cluster/{calamari.fsid}").json()["name"] == "ceph"
+    finally:
+        calamari.admin.post("cluster_spec/attic/release")
+    expect(ui.page).to_have_title("Overview · ceph · Calamari", timeout=PATIENCE)
+
+
+@pytest.mark.long
+def test_clusters_of_the_same_name_are_told_apart(ui: Ui, calamari: Calamari) -> None:
+    (known,) = calamari.admin.get("cluster").json()
+    twin = {**known, "id": "00000000-0000-4000-8000-000000000000"}
+    ui.page.route("**/api/v2/cluster", lambda route: route.fulfill(json=[known, twin]))
+    ui.open("pools")
+    expect(ui.page).to_have_title(f"Pools · ceph ({calamari.fsid[:8]}) · Calamari")
+
+
 def test_the_page_is_accessible(states: States, calamari: Calamari) -> None:
     name = calamari.admin.get("cluster").json()[0]["name"]
     states.check(

@@ -47,4 +47,12 @@ describe("why an OSD is down", () => {
     expect(causeOf(host("error"), FSID, 3, told)).toBe("stopped");
     expect(causeOf(host("ok"), FSID, 3, undefined)).toBe("ended");
   });
+
+  it("is a stop through Calamari, whatever its log says", () => {
+    const stop = { user: "ann", at: "2026-11-21T17:20:22Z", reason: "request", request: "r" } as const;
+    expect(causeOf(host("ok"), FSID, 3, readLog(START), stop)).toBe("stopped");
+    expect(causeOf(host("unknown"), FSID, 3, undefined, stop)).toBe("stopped");
+    expect(causeOf(host("late"), FSID, 3, undefined, stop)).toBe("hostSilent");
+    expect(causeOf(host("late"), FSID, 3, undefined, { ...stop, reason: "maintenance" })).toBe("stopped");
+  });
 });

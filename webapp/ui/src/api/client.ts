@@ -20,6 +20,9 @@ export interface Reply<T> {
 
 const SAFE = new Set(["GET", "HEAD", "OPTIONS"]);
 
+/** Stale while no manager answers, which says nothing about the contact with the cluster. */
+const OF_MANAGER = /\/(pg|pg_states|osd_pg_state)(\/|$)/;
+
 let signedOut: () => void = () => undefined;
 
 /** Called when the server reports that the session has ended. */
@@ -33,10 +36,10 @@ const session: Middleware = {
     if (recorder.on()) void recorder.note(request.clone());
     return request;
   },
-  async onResponse({ response, params }) {
+  async onResponse({ response, params, schemaPath }) {
     const age = response.headers.get("X-Calamari-Age");
     const fsid = (params.path as { fsid?: string } | undefined)?.fsid;
-    if (fsid && age !== null) {
+    if (fsid && age !== null && !OF_MANAGER.test(schemaPath)) {
       live.hearReply(fsid, Number(age), response.headers.get("X-Calamari-Stale") === "true");
     }
     if (response.ok || response.status === 304) return undefined;

@@ -2,11 +2,14 @@ import { Title } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useEffect } from "react";
 import { useTranslation } from "react-i18next";
+import { clusterLabel } from "@/api/clusters";
 import { queries } from "@/api/queries";
 import { PageLink, useFsid } from "@/app/links";
 import type { PageName } from "@/app/page";
 import { pageNamed } from "@/app/pages";
 import { Icon } from "@/icons";
+import { BlockedIo } from "./BlockedIo";
+import { LostManagerBanner } from "./LostManager";
 import classes from "./Page.module.css";
 import { StaleBanner } from "./StaleBanner";
 
@@ -23,12 +26,16 @@ interface Props {
   children: ReactNode;
 }
 
+/** The pages that say how the cluster is; they begin with blocked I/O. */
+const OF_HEALTH: readonly PageName[] = ["overview", "health", "pgs"];
+
 /** The inside of every page: breadcrumb, title, actions; and the title of the browser's tab. */
 export function Page({ page, object, summary, actions, lead, children }: Props) {
   const { t } = useTranslation();
   const fsid = useFsid();
-  const clusters = useQuery(queries.clusters()).data?.data;
-  const cluster = fsid ? (clusters?.find(({ id }) => id === fsid)?.name ?? fsid.slice(0, 8)) : null;
+  const clusters = useQuery(queries.clusters()).data?.data ?? [];
+  const row = clusters.find(({ id }) => id === fsid);
+  const cluster = row ? clusterLabel(row, clusters) : fsid?.slice(0, 8);
   const name = t(`nav.page.${page}`);
   const title = object ?? name;
   const overview = pageNamed(page)?.path === "";
@@ -63,6 +70,8 @@ export function Page({ page, object, summary, actions, lead, children }: Props) 
       </div>
       {lead && <p className={classes.lead}>{lead}</p>}
       {fsid && <StaleBanner fsid={fsid} />}
+      {fsid && OF_HEALTH.includes(page) && <BlockedIo fsid={fsid} />}
+      {fsid && <LostManagerBanner fsid={fsid} />}
       {children}
     </>
   );

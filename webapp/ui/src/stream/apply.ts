@@ -142,6 +142,10 @@ export class StreamApplier {
       case "status":
         if (fsid) this.status(fsid, message.data);
         break;
+      case "cluster":
+        this.stale.add(keys.clusters());
+        if (fsid) for (const resource of message.data.resources) this.stale.add(keys.resource(fsid, resource));
+        break;
       case "contact":
         if (fsid) this.contact(fsid, message.data);
         break;

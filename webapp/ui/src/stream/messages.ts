@@ -44,6 +44,7 @@ export type StreamMessage =
   | Base<"output", ProgramOutput>
   | Base<"status", StatusUpdate>
   | Base<"contact", { age: number; stale: boolean; error: string | null }>
+  | Base<"cluster", { resources: string[] }>
   | Base<"server", ServerRow | { fqdn: string; removed: true }>
   | Base<"log", { lines: LogLine[]; dropped: number }>
   | Base<"key", { id: string; status: string }>

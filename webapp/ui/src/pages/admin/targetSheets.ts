@@ -1,5 +1,6 @@
 import type { TFunction } from "i18next";
 import { action } from "@/api/action";
+import { clusterLabel } from "@/api/clusters";
 import type { ClusterRow } from "@/api/types";
 import type { RowAction } from "@/components/RowMenu";
 import { type FormField, type FormValues, openForm, openSheet, type Parsed } from "@/components/sheets";
@@ -91,7 +92,7 @@ function fields(kind: Kind, clusters: ClusterRow[], t: T, known: boolean): FormF
       label: t("targets.clusters"),
       help: t("targets.clustersHelp"),
       kind: "checks",
-      options: clusters.map(({ id, name }) => ({ value: id, label: name })),
+      options: clusters.map((one) => ({ value: one.id, label: clusterLabel(one, clusters) })),
       advanced: true,
     },
     { name: "calamari_url", label: t("targets.link"), help: t("targets.linkHelp"), whenEmpty: "", advanced: true },

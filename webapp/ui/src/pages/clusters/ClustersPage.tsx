@@ -3,7 +3,6 @@ import { useQueries, useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
-import { action } from "@/api/action";
 import { keys } from "@/api/keys";
 import { queries } from "@/api/queries";
 import { read } from "@/api/read";
@@ -11,15 +10,16 @@ import type { ClusterRow, ServerRow } from "@/api/types";
 import { PageLink } from "@/app/links";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
+import { LostManagerMark } from "@/components/LostManager";
 import { Meter } from "@/components/Meter";
 import { Page } from "@/components/Page";
-import { openSheet } from "@/components/sheets";
 import { StateMark } from "@/components/StateMark";
-import { useCanWrite } from "@/components/useCan";
+import { useCan } from "@/components/useCan";
 import { problemText } from "@/components/problemText";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
 import { useLive } from "@/stream/live";
+import { forget, giveName } from "./sheets";
 import { Activity, HealthMark, readStatus, type Status } from "./status";
 
 /** One row per cluster; an error in one does not affect the others. */
@@ -49,7 +49,10 @@ function Clusters({ clusters }: { clusters: ClusterRow[] }) {
   const { t: common } = useTranslation();
   const format = useFormat();
   const navigate = useNavigate();
-  const canWrite = useCanWrite("cluster", "delete");
+  const can = useCan();
+  const mayForget = can("cluster", "delete");
+  const mayName = can("orchestrator", "create") && can("orchestrator", "update");
+  const declared = useQuery({ ...read("/api/v2/cluster_spec", { key: keys.declared() }), enabled: mayName }).data?.data;
   const statuses = useQueries({
     queries: clusters.map(({ id }) =>
       read("/api/v2/cluster/{fsid}/status", {
@@ -90,16 +93,16 @@ function Clusters({ clusters }: { clusters: ClusterRow[] }) {
       {
         key: "health",
         title: t("column.health"),
-        cell: ({ cluster, stale }) => <HealthMark level={cluster.health} stale={stale} />,
-        sort: ({ cluster }) => cluster.health ?? "",
+        cell: ({ cluster, stale }) => <HealthMark level={cluster.health} blocked={cluster.client_io === "blocked"} stale={stale} />,
+        sort: ({ cluster }) => (cluster.client_io === "blocked" ? "BLOCKED" : (cluster.health ?? "")),
       },
       {
         key: "capacity",
         title: t("column.capacity"),
-        cell: ({ status, error, stale }) => {
+        cell: ({ cluster, status, error, stale }) => {
           if (!status) return <NotYet error={error} />;
           const label = t("capacity", { used: format.bytes(status.used), total: format.bytes(status.total) });
-          return stale ? <Last>{label}</Last> : <Meter ratio={status.ratio} label={label} />;
+          return stale || cluster.pg_summary_stale ? <Last>{label}</Last> : <Meter ratio={status.ratio} label={label} />;
         },
         sort: ({ status }) => status?.ratio ?? -1,
       },
@@ -125,8 +128,10 @@ function Clusters({ clusters }: { clusters: ClusterRow[] }) {
       {
         key: "activity",
         title: t("column.activity"),
-        // Its current activity is unknown.
-        cell: ({ status, stale }) => (stale ? <span className="calamari-quiet">{common("unknown")}</span> : status && <Activity status={status} />),
+        cell: ({ cluster, status, stale }) => {
+          if (stale) return <span className="calamari-quiet">{common("unknown")}</span>;
+          return cluster.pg_summary_stale ? <LostManagerMark fsid={cluster.id} /> : status && <Activity status={status} />;
+        },
         optional: true,
       },
       { key: "age", title: t("column.age"), cell: ({ cluster }) => <Confirmed cluster={cluster} /> },
@@ -155,25 +160,10 @@ function Clusters({ clusters }: { clusters: ClusterRow[] }) {
       onOpen={({ cluster }) => void navigate({ to: `/cluster/${cluster.id}` })}
       empty={t("empty")}
       actions={
-        canWrite
+        mayForget || mayName
           ? ({ cluster }) => [
-              {
-                key: "forget",
-                label: t("forget"),
-                icon: "trash",
-                danger: true,
-                run: (returnTo) =>
-                  openSheet({
-                    actions: [action("delete", "/api/v2/cluster/{id}", { params: { id: cluster.id }, refresh: [keys.clusters()] })],
-                    title: t("forgetTitle", { name: cluster.name }),
-                    text: t("forgetText"),
-                    button: t("forgetButton"),
-                    danger: true,
-                    typed: cluster.name,
-                    always: true,
-                    returnTo,
-                  }),
-              },
+              ...(declared?.every(({ fsid }) => fsid !== cluster.id) ? [giveName(cluster, t)] : []),
+              ...(mayForget ? [forget(cluster, t)] : []),
             ]
           : undefined
       }

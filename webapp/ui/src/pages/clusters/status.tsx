@@ -2,6 +2,7 @@ import { useTranslation } from "react-i18next";
 import { StateMark, type Tone } from "@/components/StateMark";
 import { useFormat } from "@/format/useFormat";
 import type { IconName } from "@/icons";
+import { pgLevel } from "@/maps/pgLook";
 
 /** What a row needs of `ceph status`, whose sections the API passes on as Ceph prints them. */
 export interface Status {
@@ -14,12 +15,20 @@ export interface Status {
   mons: number;
   quorum: number;
   /** The worst that some placement group is. */
-  pgs: "clean" | "recovering" | "degraded" | "inactive";
+  pgs: "clean" | "recovering" | "degraded" | "inactive" | "unknown";
   reads: number;
   writes: number;
 }
 
 type Section = Record<string, unknown>;
+
+function worstOf(states: readonly string[][]): Status["pgs"] {
+  const some = (...words: string[]) => states.some((state) => words.some((one) => state.includes(one)));
+  if (states.some((state) => pgLevel(state.join("+")) === "bad" && (!state.includes("active") || state.includes("stale")))) return "inactive";
+  if (some("unknown")) return "unknown";
+  if (some("recovering", "backfilling", "recovery_wait", "backfill_wait", "peering", "activating", "creating")) return "recovering";
+  return some("degraded", "undersized") ? "degraded" : "clean";
+}
 
 export function readStatus(reply: { osdmap?: unknown; pgmap?: unknown; monmap?: unknown; quorum?: unknown }): Status {
   const [osdmap, pgmap, monmap] = [reply.osdmap, reply.pgmap, reply.monmap].map((part) => (part ?? {}) as Section);
@@ -27,7 +36,6 @@ export function readStatus(reply: { osdmap?: unknown; pgmap?: unknown; monmap?: 
   const used = number(pgmap!.bytes_used);
   const total = number(pgmap!.bytes_total);
   const states = ((pgmap!.pgs_by_state as { state_name: string }[] | undefined) ?? []).map(({ state_name: name }) => name.split("+"));
-  const some = (...words: string[]) => states.some((state) => words.some((one) => state.includes(one)));
   return {
     used,
     total,
@@ -37,13 +45,7 @@ export function readStatus(reply: { osdmap?: unknown; pgmap?: unknown; monmap?: 
     in: number(osdmap!.num_in_osds),
     mons: number(monmap!.num_mons),
     quorum: Array.isArray(reply.quorum) ? reply.quorum.length : 0,
-    pgs: states.some((state) => !state.includes("active"))
-      ? "inactive"
-      : some("recovering", "backfilling", "recovery_wait", "backfill_wait")
-        ? "recovering"
-        : some("degraded", "undersized")
-          ? "degraded"
-          : "clean",
+    pgs: worstOf(states),
     reads: number(pgmap!.read_bytes_sec),
     writes: number(pgmap!.write_bytes_sec),
   };
@@ -55,13 +57,20 @@ const HEALTH: Record<string, { tone: Tone; icon: IconName }> = {
   HEALTH_ERR: { tone: "err", icon: "error" },
 };
 
-export function HealthMark({ level, stale }: { level: string | null; stale: boolean }) {
+export function HealthMark({ level, blocked, stale }: { level: string | null; blocked: boolean; stale: boolean }) {
   const { t } = useTranslation("clusters");
   const known = level === "HEALTH_OK" || level === "HEALTH_WARN" || level === "HEALTH_ERR" ? level : "unknown";
   if (stale) {
     return (
       <StateMark tone="quiet" icon="clock">
         {t("last", { state: t(`health.${known}`) })}
+      </StateMark>
+    );
+  }
+  if (blocked) {
+    return (
+      <StateMark tone="err" icon="error">
+        {t("blocked.short", { ns: "common" })}
       </StateMark>
     );
   }
@@ -73,6 +82,7 @@ const PGS: Record<Status["pgs"], { tone: Tone; icon: IconName }> = {
   recovering: { tone: "info", icon: "recovery" },
   degraded: { tone: "warn", icon: "warning" },
   inactive: { tone: "err", icon: "error" },
+  unknown: { tone: "quiet", icon: "question" },
 };
 
 export function Activity({ status }: { status: Status }) {

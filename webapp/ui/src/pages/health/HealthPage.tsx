@@ -1,6 +1,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
+import { useCluster } from "@/api/clusters";
 import { type Command, useCommands } from "@/app/commands";
 import { useFsid } from "@/app/links";
 import { list, useUrlState } from "@/app/urlState";
@@ -28,6 +29,7 @@ const LOOK: Record<Level, { tone: Tone; icon: IconName }> = {
 export default function HealthPage() {
   const { t } = useTranslation("health");
   const query = useQuery(checksQuery(useFsid()));
+  const blocked = useCluster(useFsid())?.client_io === "blocked";
   const level = query.data && sorted(query.data.data).level;
   const tabs = useMemo(
     () => [
@@ -43,8 +45,8 @@ export default function HealthPage() {
       lead={t("lead")}
       summary={
         level && (
-          <StateMark {...LOOK[level]} strong>
-            {t(`level.${level}`)}
+          <StateMark {...LOOK[blocked ? "err" : level]} strong>
+            {blocked ? t("blocked.short", { ns: "common" }) : t(`level.${level}`)}
           </StateMark>
         )
       }

@@ -1,5 +1,6 @@
 import type { TFunction } from "i18next";
 import { action } from "@/api/action";
+import { clusterLabel } from "@/api/clusters";
 import type { ClusterRow } from "@/api/types";
 import type { RowAction } from "@/components/RowMenu";
 import { type FormField, openForm, openSheet, type Parsed } from "@/components/sheets";
@@ -74,7 +75,7 @@ function fields(clusters: ClusterRow[], t: T, when: FormField[]): FormField[] {
       name: "fsid",
       label: t("alerts.clusters"),
       kind: "select",
-      options: [{ value: ALL, label: t("alerts.allClusters") }, ...clusters.map(({ id, name }) => ({ value: id, label: name }))],
+      options: [{ value: ALL, label: t("alerts.allClusters") }, ...clusters.map((one) => ({ value: one.id, label: clusterLabel(one, clusters) }))],
       advanced: true,
     },
   ];

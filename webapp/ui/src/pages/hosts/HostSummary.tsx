@@ -17,6 +17,7 @@ import { useNow } from "@/format/useNow";
 import { daemonActions } from "@/orchestrator/daemons";
 import { type DaemonRow, type HostRow, labelsOf, orchestrator } from "@/orchestrator/data";
 import { DaemonMark as ManagedDaemonMark } from "@/orchestrator/marks";
+import { useStopText } from "@/orchestrator/stops";
 import { trafficText } from "./columns";
 import { BUSY, hostLoad, hostQueries, type OsdDfRow, rounded, type Service } from "./data";
 import classes from "./Hosts.module.css";
@@ -114,6 +115,7 @@ function DaemonTable({ fsid, row, managed }: Omit<Props, "fetchedAt">) {
           daemon && daemon.state !== "running" ? (
             <>
               <ManagedDaemonMark state={daemon.state} />
+              <StoppedBy stop={daemon.stopped} />
               {daemon.why && <div className="calamari-quiet calamari-break">{daemon.why}</div>}
             </>
           ) : (
@@ -145,6 +147,11 @@ function DaemonTable({ fsid, row, managed }: Omit<Props, "fetchedAt">) {
       empty={t("daemon.empty")}
     />
   );
+}
+
+function StoppedBy({ stop }: { stop: DaemonRow["stopped"] }) {
+  const text = useStopText(stop);
+  return text && <div className="calamari-quiet calamari-break">{text}</div>;
 }
 
 function DaemonMark({ running, out }: { running: boolean; out: boolean }) {

@@ -14,6 +14,7 @@ import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
 import { daemonActions } from "@/orchestrator/daemons";
 import type { DaemonRow } from "@/orchestrator/data";
+import { useStopText } from "@/orchestrator/stops";
 import { osdQueries } from "./data";
 import { type Cause, causeOf, downQueries, logOf, readLog } from "./down";
 import classes from "./Osds.module.css";
@@ -44,7 +45,11 @@ export function OsdDown({ fsid, osd, daemon }: Props) {
   const analysis = log.data && readLog(log.data.data.lines);
   const since = useQuery(downQueries.since(fsid, id)).data?.data.results[0]?.when;
   const contained = (useQuery(osdQueries.metadata(fsid, id)).data?.data as { container_image?: string } | undefined)?.container_image;
-  const cause = causeOf(server, fsid, id, analysis);
+  const stop = daemon?.stopped;
+  const stopText = useStopText(stop);
+  const cause = causeOf(server, fsid, id, analysis, stop);
+  // While its host is in maintenance, or while it is being removed, Calamari would stop it again.
+  const held = stop && stop.reason !== "request" ? stop.reason : undefined;
   const host = server?.hostname ?? osd.server ?? common("unknown");
   const unit = contained ? `ceph-${fsid}@osd.${id}` : `ceph-osd@${id}`;
   const command = cause === "unreachable" ? `systemctl restart ${unit}` : STARTED.includes(cause) && `systemctl start ${unit}`;
@@ -53,9 +58,15 @@ export function OsdDown({ fsid, osd, daemon }: Props) {
     <Card title={t("down.title", { osd: `osd.${id}` })} query={servers}>
       {() => (
         <div className={classes.down}>
-          <StateMark tone="err" icon="error" wrap strong>
-            {t(`down.cause.${cause}`, { host })}
-          </StateMark>
+          {stopText && cause === "stopped" ? (
+            <StateMark tone="warn" icon="warning" wrap strong>
+              {stopText}
+            </StateMark>
+          ) : (
+            <StateMark tone="err" icon="error" wrap strong>
+              {t(`down.cause.${cause === "ended" && !analysis ? "unread" : cause}`, { host })}
+            </StateMark>
+          )}
           <Facts
             facts={[
               {
@@ -63,13 +74,14 @@ export function OsdDown({ fsid, osd, daemon }: Props) {
                 value: since ? t("down.sinceWhen", { time: format.full(since), age: format.age(since, now) }) : t("down.sinceUnknown"),
               },
               { label: t("column.host"), value: server && <PageLink page="hosts" id={server.fqdn}>{server.fqdn}</PageLink> },
+              { label: t("down.request"), value: stop && <PageLink page="requests" search={{ task: stop.request }}>{stop.request.slice(0, 8)}</PageLink> },
               { label: t("down.says"), value: analysis?.line && <span className="calamari-code calamari-break">{analysis.line}</span> },
             ]}
           />
           <section>
             <h3>{t("down.back.title")}</h3>
-            <p>{t(daemon ? `down.managed.${cause}` : `down.back.${cause}`, { host })}</p>
-            {command && (daemon ? <Start fsid={fsid} daemon={daemon} /> : <CodeBlock text={command} label={t("down.back.title")} />)}
+            <p>{t(daemon ? `down.managed.${held ?? cause}` : `down.back.${cause}`, { host })}</p>
+            {command && !held && (daemon ? <Start fsid={fsid} daemon={daemon} /> : <CodeBlock text={command} label={t("down.back.title")} />)}
             {cause === "disk" && <PageLink page="osds" id={id} search={{ tab: "replace" }}>{t("tab.replace")}</PageLink>}
           </section>
           {answers && (

@@ -1,6 +1,7 @@
 import { keys } from "@/api/keys";
 import { read } from "@/api/read";
 import type { ServerRow } from "@/api/types";
+import type { DaemonRow } from "@/orchestrator/data";
 
 /** After a crash a log ends with some hundred lines about the log itself. */
 const READ = 400;
@@ -58,8 +59,16 @@ export function readLog(text: string): LogAnalysis {
 
 export type Cause = "noAgent" | "hostSilent" | "notYet" | "unreachable" | "ended" | NonNullable<LogAnalysis["sign"]>;
 
-/** Why an OSD is down: from its host's report, then from its log. */
-export function causeOf(server: ServerRow | undefined, fsid: string, id: number, analysis: LogAnalysis | undefined): Cause {
+/** Why an OSD is down: from a stop through Calamari and its host's report, then from its log. */
+export function causeOf(
+  server: ServerRow | undefined,
+  fsid: string,
+  id: number,
+  analysis: LogAnalysis | undefined,
+  stop?: DaemonRow["stopped"],
+): Cause {
+  // A host in maintenance is expected to be silent; any other must come back before the OSD can.
+  if (stop && (stop.reason === "maintenance" || server?.agent.state !== "late")) return "stopped";
   if (!server?.managed) return "noAgent";
   if (server.agent.state === "late") return "hostSilent";
   if (server.agent.state === "unknown") return "notYet";

@@ -1,6 +1,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
+import { useLostManager } from "@/api/clusters";
 import { metrics } from "@/api/metrics";
 import { PageLink } from "@/app/links";
 import { Card } from "@/components/Card";
@@ -32,7 +33,8 @@ export function IoCard({ fsid, graph }: Props) {
   const words = useGraphWords();
   const query = useQuery(metrics.graph(fsid, graph, null, SPAN, MINUTE));
   const status = useQuery(overview.status(fsid)).data?.data as unknown as Status | undefined;
-  const now = (legend: string) => status && Number(status.pgmap[NOW[graph][legend]!] ?? 0);
+  const lostManager = useLostManager(fsid);
+  const now = (legend: string) => (status && !lostManager ? Number(status.pgmap[NOW[graph][legend]!] ?? 0) : undefined);
   const data = query.data?.data as GraphData | undefined;
   const columns = useMemo(() => data && columnsOf(data.series, data.kind === "stacked"), [data]);
   const title = words.title({ id: graph, title: graph });

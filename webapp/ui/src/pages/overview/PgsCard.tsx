@@ -3,6 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import { PageLink } from "@/app/links";
 import { Card } from "@/components/Card";
+import { LostManagerMark } from "@/components/LostManager";
 import { useFormat } from "@/format/useFormat";
 import { overview, type Status } from "./data";
 import classes from "./Overview.module.css";
@@ -18,7 +19,7 @@ export function PgsCard({ fsid }: { fsid: string }) {
   const format = useFormat();
   const query = useQuery(overview.status(fsid));
   return (
-    <Card title={t("pgs.title")} query={query} lines={6} actions={<PageLink page="pgs">{t("pgs.all")}</PageLink>}>
+    <Card title={t("pgs.title")} query={query} lines={6} summary={<LostManagerMark fsid={fsid} />} actions={<PageLink page="pgs">{t("pgs.all")}</PageLink>}>
       {(body) => {
         const { pgmap, progress_events: events } = body as unknown as Status;
         const states = pgStates(pgmap.pgs_by_state ?? []);

@@ -3,11 +3,13 @@ import { useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { type ReactNode, useId } from "react";
 import { useTranslation } from "react-i18next";
 import type { Reply } from "@/api/client";
+import { useCluster, useLostManager } from "@/api/clusters";
 import { queries } from "@/api/queries";
 import { PageLink } from "@/app/links";
 import type { PageName } from "@/app/page";
 import { Age } from "@/components/Age";
 import { Contained } from "@/components/Card";
+import { LostManagerMark } from "@/components/LostManager";
 import { problemText } from "@/components/problemText";
 import { StateMark, type Tone } from "@/components/StateMark";
 import { useFormat } from "@/format/useFormat";
@@ -28,17 +30,21 @@ export function Tiles({ fsid }: { fsid: string }) {
   const mons = useQuery(queries.mons(fsid));
   const servers = useQuery(queries.servers(fsid));
   const full = fullOsds(checks.data?.data ?? []);
+  const blocked = useCluster(fsid)?.client_io === "blocked";
+  const lostManager = useLostManager(fsid) !== undefined;
   return (
     <div className={classes.tiles}>
       <Tile title={t("health.title")} page="health" query={checks}>
         {(rows) => {
           const { level, speaking, muted } = sorted(rows);
+          // To Ceph, blocked I/O is mostly a warning, and nothing if the check is muted.
+          const tone = blocked ? "err" : level;
           const silenced = muted.filter(({ active }) => active).length;
           return (
             <>
               <span className={classes.health} data-testid="health">
-                <StateMark tone={level} icon={LEVEL_ICONS[level]} strong>
-                  {t(`health.${level}`)}
+                <StateMark tone={tone} icon={LEVEL_ICONS[tone]} strong>
+                  {blocked ? t("blocked.short", { ns: "common" }) : t(`health.${level}`)}
                 </StateMark>
               </span>
               <StatusLine>
@@ -73,11 +79,21 @@ export function Tiles({ fsid }: { fsid: string }) {
       <Tile title={t("pgs.title")} page="pgs" query={status}>
         {(body) => {
           const { total, clean, worst, some, tone } = pgCounts((body as unknown as Status).pgmap.pgs_by_state ?? []);
+          const said = total ? (`pgs.level.${worst}` as const) : "pgs.empty";
           const numbers = { count: some, some: format.number(some), total: format.number(total) };
+          if (lostManager) {
+            return (
+              <>
+                <Big value={t("pgs.notKnown")} />
+                <StatusLine>{t("pgs.last", { state: t(said, numbers) })}</StatusLine>
+                <Stale fsid={fsid} />
+              </>
+            );
+          }
           return (
             <>
               <Big value={t("pgs.clean", { share: format.percent(total ? Math.floor((clean / total) * 1000) / 1000 : 0) })} />
-              <StatusLine tone={tone}>{t(total ? `pgs.level.${worst}` : "pgs.empty", numbers)}</StatusLine>
+              <StatusLine tone={tone}>{t(said, numbers)}</StatusLine>
             </>
           );
         }}
@@ -92,7 +108,7 @@ export function Tiles({ fsid }: { fsid: string }) {
               <StatusLine tone={ratio >= 0.85 ? "err" : ratio >= 0.75 ? "warn" : "quiet"}>
                 {t("space.of", { used: format.bytes(used), total: format.bytes(total) })}
               </StatusLine>
-              <Pools fsid={fsid} />
+              {lostManager ? <Stale fsid={fsid} /> : <Pools fsid={fsid} />}
             </>
           );
         }}
@@ -118,7 +134,9 @@ export function Tiles({ fsid }: { fsid: string }) {
       </Tile>
       <Tile title={t("mgrs.title")} page="hosts" query={status}>
         {(body) => {
-          const { available = false, num_standbys: standbys = 0 } = (body as unknown as Status).mgrmap;
+          const { available: listed = false, num_standbys: standbys = 0 } = (body as unknown as Status).mgrmap;
+          // The monitors list a dead manager for half a minute.
+          const available = listed && !lostManager;
           return (
             <>
               <Big value={t("mgrs.active", { count: available ? 1 : 0 })} />
@@ -167,6 +185,14 @@ export function Tiles({ fsid }: { fsid: string }) {
         }}
       </Tile>
     </div>
+  );
+}
+
+function Stale({ fsid }: { fsid: string }) {
+  return (
+    <span className={classes.said}>
+      <LostManagerMark fsid={fsid} />
+    </span>
   );
 }
 

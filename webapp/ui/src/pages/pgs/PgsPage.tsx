@@ -9,6 +9,7 @@ import { useFsid } from "@/app/links";
 import { Card } from "@/components/Card";
 import { DataTable } from "@/components/DataTable";
 import { FilterInput } from "@/components/FilterInput";
+import { LostManagerMark } from "@/components/LostManager";
 import { Page } from "@/components/Page";
 import { useCanWrite } from "@/components/useCan";
 import { useServerList } from "@/components/useServerList";
@@ -35,7 +36,7 @@ export default function PgsPage() {
   return (
     <Page page="pgs" lead={t("lead")}>
       <div className="calamari-stack">
-        <Card title={t("card.map")} query={query} lines={8}>
+        <Card title={t("card.map")} query={query} lines={8} summary={<LostManagerMark fsid={fsid} confirmedAt={query.data?.confirmedAt} />}>
           {() => cells && <MapPart fsid={fsid} cells={cells} />}
         </Card>
         <TablePart fsid={fsid} cells={cells} />
@@ -115,7 +116,12 @@ function TablePart({ fsid, cells }: { fsid: string; cells: PgCells | undefined }
           bulk={(found) => (canWrite ? sheets.bulk(found) : [])}
           remote={remote}
           empty={t("noMatch")}
-          toolbar={<Filters fsid={fsid} cells={cells} />}
+          toolbar={
+            <>
+              <Filters fsid={fsid} cells={cells} />
+              <LostManagerMark fsid={fsid} confirmedAt={query.data?.confirmedAt} />
+            </>
+          }
         />
       )}
     </Card>

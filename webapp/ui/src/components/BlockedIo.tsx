@@ -1,0 +1,56 @@
+import { Alert, Text } from "@mantine/core";
+import { useQuery } from "@tanstack/react-query";
+import { Fragment } from "react";
+import { useTranslation } from "react-i18next";
+import { useCluster } from "@/api/clusters";
+import { keys } from "@/api/keys";
+import { read, type Row } from "@/api/read";
+import { PageLink } from "@/app/links";
+import { useFormat } from "@/format/useFormat";
+import { Icon } from "@/icons";
+
+type Cause = Row<"/api/v2/cluster/{fsid}/blocked_io">;
+
+/** More pools than this are counted, not named. */
+const NAMED = 12;
+
+/** Shown while clients cannot read or write; only then are the causes fetched. */
+export function BlockedIo({ fsid }: { fsid: string }) {
+  return useCluster(fsid)?.client_io === "blocked" ? <Causes fsid={fsid} /> : null;
+}
+
+function Causes({ fsid }: { fsid: string }) {
+  const { t } = useTranslation();
+  const causes = useQuery(read("/api/v2/cluster/{fsid}/blocked_io", { params: { fsid }, key: keys.resource(fsid, "blocked_io") })).data?.data;
+  return (
+    <Alert color="red" variant="light" mb="md" icon={<Icon name="error" />} title={t("blocked.title")} data-testid="blocked-io">
+      {causes?.map((cause) => (
+        <Text key={cause.id} size="sm" mt={4}>
+          <strong>{t(`blocked.waits.${!cause.reads ? "writes" : cause.writes ? "both" : "reads"}`)}</strong> <Pools cause={cause} />
+          <br />
+          {t(`blocked.cause.${cause.id}`)}
+        </Text>
+      ))}
+    </Alert>
+  );
+}
+
+function Pools({ cause: { id: cause, pools } }: { cause: Cause }) {
+  const { t } = useTranslation();
+  const format = useFormat();
+  const ofPgs = cause === "inactive" || cause === "unfound";
+  return (
+    <>
+      {pools.slice(0, NAMED).map(({ id, name, pgs, pg_num: total }, at) => (
+        <Fragment key={id}>
+          {at > 0 && ", "}
+          <PageLink page="pools" id={id} className="calamari-inlink">
+            {name}
+          </PageLink>
+          {ofPgs && ` ${t("blocked.pgs", { some: format.number(pgs), total: format.number(total) })}`}
+        </Fragment>
+      ))}
+      {pools.length > NAMED && ` ${t("blocked.more", { more: format.number(pools.length - NAMED) })}`}
+    </>
+  );
+}
