@@ -18,6 +18,7 @@ from .notifications.notifier import Notifier
 from .orchestrator.engine import Engine
 from .orchestrator.hosts import HostInventory
 from .orchestrator.sources import Sources
+from .orchestrator.stops import Stops
 from .plugins.monitor import PluginMonitor
 from .pools import kinds as pool_kinds
 
@@ -42,6 +43,7 @@ class Manager(Core):
         self.orchestrator = Engine(
             store, self.hosts, requests, self.cluster_table, self.stream, self.flags, self.sources
         )
+        self.stops = Stops(store, self.hosts, requests)
         self.modules = Modules(config, store, eventer, self.orchestrator)
         self.declared = Registry(store, eventer, self.orchestrator)
         pool_kinds.register(requests)
@@ -49,6 +51,6 @@ class Manager(Core):
         # A feature comes after those that it depends on
         for feature in (
             *(self.notifier, self.alerts, self.housekeeper, self.agents, self.plugins, self.flags),
-            *(self.orchestrator, self.modules, self.declared),
+            *(self.orchestrator, self.stops, self.modules, self.declared),
         ):
             feature.register(self.hooks)

@@ -82,6 +82,10 @@ class ClusterResource(ABC):
     def id_of(self, row: Any) -> Any:
         return row.id
 
+    def maps_of(self, identifier: str | None) -> Sequence[SyncType]:
+        """The maps whose age is that of one object, or of the list."""
+        return self.maps
+
     def one(self, view: ClusterView, row: Any) -> Any:
         """The reply to a GET of one object: its row, or JSON as bytes."""
         return row

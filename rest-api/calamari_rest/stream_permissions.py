@@ -30,6 +30,7 @@ RESOURCE_OF: Final = {
     "request": "request",
     "output": "request",
     "contact": "cluster",
+    "cluster": "cluster",
     "status": "status",
     "server": "server",
     "key": "key",

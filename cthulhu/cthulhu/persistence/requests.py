@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import datetime, timedelta
 from typing import Any
 
 from django.db import IntegrityError, transaction
+from django.db.models import Q
 
 from ..clock import now
 from ..listing.parameters import Listing
@@ -50,6 +52,15 @@ def unfinished() -> list[UserRequestRecord]:
     return list(
         UserRequestRecord.objects.exclude(state__in=FINISHED).order_by("requested_at", "id")
     )
+
+
+def completed(kind: str, functions: Sequence[str]) -> list[UserRequestRecord]:
+    """The successful requests whose first command is one of these, oldest first."""
+    wanted = Q()
+    for function in functions:
+        wanted |= Q(params__commands__0__0=function)
+    found = UserRequestRecord.objects.filter(wanted, kind=kind, state="complete")
+    return list(found.order_by("completed_at"))
 
 
 def get(identifier: str) -> UserRequestRecord | None:

@@ -38,6 +38,12 @@ class ClusterRow(msgspec.Struct):
     """Why the data is not being updated"""
     orchestrated: bool
     """Calamari manages its daemons"""
+    client_io: Annotated[str, one_of("ok", "blocked", "unknown")]
+    """Whether clients can read and write; `blocked_io` has the causes and the pools"""
+    pg_summary_stale: bool
+    """No manager answers: PG states, usage and throughput are the last known, also in `status`"""
+    pg_summary_age: float | None
+    """While that is so: seconds since a manager last answered, if one ever has"""
 
 
 class ClusterListResource(TypedResource):
@@ -67,7 +73,7 @@ class ClusterListResource(TypedResource):
 def _row(manager: Manager, cluster: ClusterMonitor) -> ClusterRow:
     held = cluster.view.sync_objects.peek(SyncType.HEALTH)
     health: Health | None = held.data if held else None
-    age = cluster.age
+    age, managers = cluster.age, cluster.view.manager_contact
     return ClusterRow(
         id=cluster.fsid,
         name=cluster.view.conf_name,
@@ -78,6 +84,9 @@ def _row(manager: Manager, cluster: ClusterMonitor) -> ClusterRow:
         health=health.level or None if health else None,
         error=cluster.last_error,
         orchestrated=bool(manager.hosts.all(cluster.fsid)),
+        client_io=cluster.client_io.state,
+        pg_summary_stale=managers.lost,
+        pg_summary_age=managers.age if managers.lost else None,
     )
 
 

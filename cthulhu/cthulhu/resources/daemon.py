@@ -16,6 +16,7 @@ from cthulhu.orchestrator.actions.lookup import find_daemon
 from cthulhu.orchestrator.reports import DaemonReport
 from cthulhu.orchestrator.snapshot import HostState, service_of
 from cthulhu.orchestrator.steps.step import VERB_HEADLINES
+from cthulhu.orchestrator.stops import StopRow, StopsByDaemon, stop_row
 from cthulhu.resource import Caller, Query, Result
 from cthulhu.resource_bases import UnmanagedRows
 from cthulhu.wire import RequestAccepted
@@ -44,6 +45,8 @@ class DaemonRow(msgspec.Struct):
     ports: list[int]
     commands: list[str]
     """The commands that are valid now"""
+    stopped: StopRow | None
+    """Who stopped it through Calamari; null once it has run again"""
 
 
 class DaemonResource(TypedResource):
@@ -53,7 +56,8 @@ class DaemonResource(TypedResource):
         return _ROWS.of(manager, fsid or "")
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> DaemonRow:
-        return _row(*find_daemon(manager.orchestrator.full_snapshot(fsid or ""), identifier))
+        found = find_daemon(manager.orchestrator.full_snapshot(fsid or ""), identifier)
+        return _row(*found, manager.stops.of(fsid or ""))
 
     def apply(
         self,
@@ -80,7 +84,7 @@ def _order(found: tuple[HostState, DaemonReport]) -> tuple[str, int, str]:
     return daemon.type, int(daemon.id) if daemon.id.isdigit() else -1, daemon.id
 
 
-def _row(host: HostState, daemon: DaemonReport) -> DaemonRow:
+def _row(host: HostState, daemon: DaemonReport, stops: StopsByDaemon) -> DaemonRow:
     return DaemonRow(
         id=daemon.name,
         type=daemon.type,
@@ -94,13 +98,15 @@ def _row(host: HostState, daemon: DaemonReport) -> DaemonRow:
         memory=daemon.memory,
         ports=list(daemon.ports),
         commands=list(daemons.commands_for(host, daemon)),
+        stopped=stop_row(stops.get((host.name, daemon.name)), daemon),
     )
 
 
 def _rows(manager: Manager, fsid: str) -> list[DaemonRow]:
     pause, found = Yielder(), manager.orchestrator.full_snapshot(fsid).all_daemons()
     pause()
-    return [_row(host, daemon) for host, daemon in yielding(sorted(found, key=_order), pause)]
+    stops = manager.stops.of(fsid)
+    return [_row(*each, stops) for each in yielding(sorted(found, key=_order), pause)]
 
 
 _ROWS = UnmanagedRows(_rows)

@@ -103,7 +103,8 @@ class HostResource(TypedResource):
             case "stop_draining":
                 hosts.stop_draining(manager.orchestrator, host, caller)
             case "enter_maintenance":
-                hosts.enter_maintenance(manager.orchestrator, host, bool(arguments.get("force")))
+                force = bool(arguments.get("force"))
+                hosts.enter_maintenance(manager.orchestrator, host, force, caller)
             case "exit_maintenance":
                 hosts.exit_maintenance(manager.orchestrator, host)
             case "give_up":

@@ -132,7 +132,7 @@ class ClusterCalls:
         else:
             value = resource.one(cluster.view, _find(resource, rows, rest[0]))
         body = value if isinstance(value, bytes) else encode(value)
-        return self._reply(cluster, resource, body, rows, etag_of(body), if_none_match)
+        return self._reply(cluster, resource, body, rows, etag_of(body), if_none_match, *rest[:1])
 
     def _read_fetched(
         self,
@@ -267,12 +267,13 @@ class ClusterCalls:
         rows: Rows | FetchedRows | None = None,
         etag: str | None = None,
         if_none_match: str | None = None,
+        identifier: str | None = None,
     ) -> Answer:
         headers = dict(JSON)
         if rows is not None and (resource.max_age is not None or isinstance(rows, FetchedRows)):
             headers |= freshness(max(0.0, time.time() - rows.when), rows.unconfirmed)
         else:
-            headers |= freshness(*cluster.freshness(resource.maps))
+            headers |= freshness(*cluster.freshness(resource.maps_of(identifier)))
         # Newer maps may have arrived while the rows were built: report the rows' own versions.
         headers[VERSION] = _versions(cluster, resource) if rows is None else rows.versions
         if etag is not None:

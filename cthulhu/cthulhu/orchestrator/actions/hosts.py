@@ -22,7 +22,7 @@ from ..specs import HostSpec
 from ..specs.hosts import check_labels, check_location
 from ..steps import locations
 from ..steps.host_removal import osds_on
-from ..steps.maintenance import ACTIVE, flags_to_keep
+from ..steps.maintenance import ACTIVE, flags_to_keep, user_key
 from ..steps.monitors import quorum_without
 from ..steps.step import on_host
 from . import osds
@@ -202,7 +202,7 @@ def stop_draining(engine: Engine, host: DesiredHost, caller: Caller, wait: bool 
             osds.stop_removal(engine, removal, caller)
 
 
-def enter_maintenance(engine: Engine, host: DesiredHost, force: bool) -> None:
+def enter_maintenance(engine: Engine, host: DesiredHost, force: bool, caller: Caller) -> None:
     """Raises NotManaged, NotControllable; unless forced, also as `check_to_stop`."""
     with _ONE_AT_A_TIME:  # two hosts may each be ok to stop, but not together
         if host.maintenance:
@@ -215,6 +215,8 @@ def enter_maintenance(engine: Engine, host: DesiredHost, force: bool) -> None:
             its = [daemon.name for daemon in daemons if daemon.fsid == fsid]
             for key in flags_to_keep(snapshot, snapshot.hosts[host.name], its):
                 engine.annotate(fsid, key, "kept")
+        for fsid in {daemon.fsid for daemon in daemons}:
+            engine.annotate(fsid, user_key(host.name), caller.user)
         # The last maintenance may not have started all of its daemons yet
         names = [[daemon.fsid, daemon.name] for daemon in daemons]
         host.stopped = [*host.stopped, *(name for name in names if name not in host.stopped)]

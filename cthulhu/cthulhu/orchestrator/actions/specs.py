@@ -66,7 +66,7 @@ def apply(
             host = hosts.add(engine, {"name": spec.hostname, "cluster": fsid, **attributes}, caller)
             done.append(("host", host.name, "added"))
         if spec.status == "maintenance":
-            hosts.enter_maintenance(engine, host, force=False)
+            hosts.enter_maintenance(engine, host, force=False, caller=caller)
     there = {applied.name for applied in engine.services(fsid)}
     for service in checked:
         name = service.service_name()

@@ -114,7 +114,7 @@ class HostAdapter(AdapterBase):
 
     def enter_host_maintenance(self, hostname: str, force: bool = False) -> Completion[str]:
         def enter() -> str:
-            hosts.enter_maintenance(self._engine, self._host(hostname).desired, force)
+            hosts.enter_maintenance(self._engine, self._host(hostname).desired, force, self.caller)
             return f"Host {hostname} enters maintenance mode"
 
         def progress() -> float:

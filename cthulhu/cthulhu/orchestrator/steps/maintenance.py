@@ -41,6 +41,11 @@ def flags_to_keep(snapshot: ClusterSnapshot, host: HostState, names: list[str]) 
     ]
 
 
+def user_key(host: str) -> str:
+    """The annotation that names who began the maintenance."""
+    return f"maintenance of {host} by"
+
+
 def _enter(snapshot: ClusterSnapshot, host: HostState, names: list[str]) -> Iterator[Finding]:
     if snapshot.current and snapshot.osd_map:
         places = _places(snapshot.osd_map, host, names)
@@ -50,7 +55,8 @@ def _enter(snapshot: ClusterSnapshot, host: HostState, names: list[str]) -> Iter
             return
     for name in names if host.online else ():
         if _state(snapshot, host, name) in ACTIVE:
-            yield _do(snapshot, host, "stop", name)
+            user = snapshot.cluster.annotations.get(user_key(host.name), "")
+            yield _do(snapshot, host, "stop", name).on_behalf("maintenance", user)
 
 
 def _exit(snapshot: ClusterSnapshot, host: HostState, names: list[str]) -> Iterator[Finding]:
@@ -88,6 +94,8 @@ def _exit(snapshot: ClusterSnapshot, host: HostState, names: list[str]) -> Itera
     )
     if not (is_under_way or is_starting or (has_osds and not snapshot.current)):
         yield Finished(host.desired)
+        if user_key(host.name) in snapshot.cluster.annotations:
+            yield Finished(user_key(host.name))
         yield from (Finished(_annotation_key(host, name)) for name in names if recorded[name])
         yield from _forget_kept(snapshot, host, places)
 

@@ -82,7 +82,8 @@ def _next(snapshot: ClusterSnapshot, removal: OsdRemoval) -> Iterator[Finding]:
         case Phase.STOPPING:
             daemon = _runs(snapshot, removal)
             if host is not None and host.online and daemon is not None:
-                yield on_daemon(snapshot, host, "stop", name, key=f"stop {name}")
+                stop = on_daemon(snapshot, host, "stop", name, key=f"stop {name}")
+                yield stop.on_behalf("removal", removal.user)
             else:
                 yield Wait(name, f"{name} is still up in the OSD map")
         case Phase.ENDING:

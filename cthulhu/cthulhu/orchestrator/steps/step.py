@@ -38,6 +38,11 @@ class Step:
         self.plan.note = {**self.plan.note, ON_SUCCESS: [name, value]}
         return self
 
+    def on_behalf(self, reason: str, user: str) -> Step:
+        """Record whose maintenance or removal a stop belongs to (`stops.StopRow`)."""
+        self.plan.note = {**self.plan.note, ON_BEHALF: [reason, user]}
+        return self
+
 
 @dataclass(frozen=True)
 class Wait:
@@ -58,6 +63,7 @@ class Finished:
 Finding = Step | Wait | Finished
 
 UPGRADE = "upgrade"
+ON_BEHALF = "on_behalf"
 VERB_HEADLINES = {
     "start": "Starting",
     "stop": "Stopping",
