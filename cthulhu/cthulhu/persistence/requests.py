@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import datetime, timedelta
 from typing import Any
 
 from django.db import IntegrityError, transaction
+from django.db.models import Q
 
 from ..clock import now
 from ..listing.parameters import Listing
@@ -55,6 +57,15 @@ def unfinished() -> list[UserRequestRecord]:
 def ended_within(seconds: float, kind: str) -> list[UserRequestRecord]:
     since = now() - timedelta(seconds=seconds)
     return list(UserRequestRecord.objects.filter(kind=kind, completed_at__gt=since))
+
+
+def completed(kind: str, functions: Sequence[str]) -> list[UserRequestRecord]:
+    """The successful requests whose first command is one of these, oldest first."""
+    wanted = Q()
+    for function in functions:
+        wanted |= Q(params__commands__0__0=function)
+    found = UserRequestRecord.objects.filter(wanted, kind=kind, state="complete")
+    return list(found.order_by("completed_at"))
 
 
 def get(identifier: str) -> UserRequestRecord | None:

@@ -51,7 +51,9 @@ def test_of_calls_at_once_only_one_takes_a_monitor(three):
     calls = [
         gevent.spawn(attempt, act, three, "stop", "mon.a"),
         gevent.spawn(attempt, act, three, "stop", "mon.b"),
-        gevent.spawn(attempt, hosts.enter_maintenance, engine, engine.hosts.get("n3"), False),
+        gevent.spawn(
+            attempt, hosts.enter_maintenance, engine, engine.hosts.get("n3"), False, ADMIN
+        ),
     ]
     refusals = [why for call in calls if (why := call.get())]
     assert len(refusals) == 2
@@ -99,9 +101,9 @@ def test_a_request_that_had_to_wait_is_checked_again(three, monkeypatch):
 def test_maintenance_holds_back_a_stop_that_has_become_unsafe_until_it_is_forced(three):
     engine = three.manager.orchestrator
     with engine.reconciler(FSID).passing:
-        hosts.enter_maintenance(engine, engine.hosts.get("n2"), False)
+        hosts.enter_maintenance(engine, engine.hosts.get("n2"), False, ADMIN)
         three.model.silent_mons.add("c")
     wait_for(lambda: any("lose quorum" in wait.why for wait in engine.reconciler(FSID).waits))
     assert three.model.hosts["n2"].daemons["mon.b"].state == "running"
-    hosts.enter_maintenance(engine, engine.hosts.get("n2"), True)
+    hosts.enter_maintenance(engine, engine.hosts.get("n2"), True, ADMIN)
     wait_for(lambda: three.model.hosts["n2"].daemons["mon.b"].state == "stopped")

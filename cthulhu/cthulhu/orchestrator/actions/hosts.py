@@ -20,7 +20,7 @@ from ..specs import HostSpec
 from ..specs.hosts import check_labels, check_location
 from ..steps import locations
 from ..steps.host_removal import osds_on
-from ..steps.maintenance import flags_to_keep, force_key
+from ..steps.maintenance import flags_to_keep, force_key, user_key
 from ..steps.step import on_host
 from . import osds
 from .lookup import MANAGE, NotManaged, managed_host
@@ -198,7 +198,7 @@ def stop_draining(engine: Engine, host: DesiredHost, caller: Caller, wait: bool 
             osds.stop_removal(engine, removal, caller)
 
 
-def enter_maintenance(engine: Engine, host: DesiredHost, force: bool) -> None:
+def enter_maintenance(engine: Engine, host: DesiredHost, force: bool, caller: Caller) -> None:
     """Raises NotManaged, NotControllable; unless forced, also as `check_to_stop`. Repeating it with
     `force` stops the daemons that the admission check holds back."""
     if host.maintenance and not force:
@@ -213,6 +213,8 @@ def enter_maintenance(engine: Engine, host: DesiredHost, force: bool) -> None:
             its = [daemon.name for daemon in daemons if daemon.fsid == fsid]
             for key in flags_to_keep(snapshot, snapshot.hosts[host.name], its):
                 engine.annotate(fsid, key, "kept")
+        for fsid in {daemon.fsid for daemon in daemons}:
+            engine.annotate(fsid, user_key(host.name), caller.user)
         # The last maintenance may not have started all of its daemons yet
         names = [[daemon.fsid, daemon.name] for daemon in daemons]
         host.stopped = [*host.stopped, *(name for name in names if name not in host.stopped)]

@@ -128,7 +128,7 @@ def apply(
                 done.append(("service", name, "unchanged"))
         with ExitStack() as undo:
             for member in (each for each in changed if each.maintenance):
-                _enter_maintenance(engine, fsid, member.host, undo)
+                _enter_maintenance(engine, fsid, member.host, caller, undo)
             engine.save_together([*(member.after(fsid) for member in changed), *rows])
             undo.pop_all()
         for member in changed:
@@ -139,13 +139,15 @@ def apply(
     return done
 
 
-def _enter_maintenance(engine: Engine, fsid: str, host: DesiredHost, undo: ExitStack) -> None:
+def _enter_maintenance(
+    engine: Engine, fsid: str, host: DesiredHost, caller: Caller, undo: ExitStack
+) -> None:
     """The only change that can still be refused, for the sake of the hosts before it as well."""
     former = deepcopy(host)
     undo.callback(engine.hosts.save if engine.hosts.peek(host.name) else engine.hosts.drop, former)
     _join(host, fsid)
     engine.save_host(host)
-    hosts.enter_maintenance(engine, host, force=False)
+    hosts.enter_maintenance(engine, host, force=False, caller=caller)
 
 
 def _join(host: DesiredHost, fsid: str) -> None:

@@ -47,6 +47,11 @@ def force_key(host: str) -> str:
     return f"maintenance {host} forced"
 
 
+def user_key(host: str) -> str:
+    """The annotation that names who began the maintenance."""
+    return f"maintenance of {host} by"
+
+
 def _enter(snapshot: ClusterSnapshot, host: HostState, names: list[str]) -> Iterator[Finding]:
     if snapshot.current and snapshot.osd_map:
         places = _places(snapshot.osd_map, host, names)
@@ -57,8 +62,9 @@ def _enter(snapshot: ClusterSnapshot, host: HostState, names: list[str]) -> Iter
     force = force_key(host.name) in snapshot.cluster.annotations
     for name in names if host.online else ():
         if _state(snapshot, host, name) in ACTIVE:
-            step = replace(_do(snapshot, host, "stop", name), about=host.name, force=force)
-            yield step
+            user = snapshot.cluster.annotations.get(user_key(host.name), "")
+            step = _do(snapshot, host, "stop", name).on_behalf("maintenance", user)
+            yield replace(step, about=host.name, force=force)
             if step.key not in snapshot.failures:
                 return  # if the admission check refuses it, the order still holds
 
@@ -98,6 +104,8 @@ def _exit(snapshot: ClusterSnapshot, host: HostState, names: list[str]) -> Itera
     )
     if not (is_under_way or is_starting or (has_osds and not snapshot.current)):
         yield Finished(host.desired)
+        if user_key(host.name) in snapshot.cluster.annotations:
+            yield Finished(user_key(host.name))
         yield from (Finished(_annotation_key(host, name)) for name in names if recorded[name])
         yield from _forget_kept(snapshot, host, places)
 

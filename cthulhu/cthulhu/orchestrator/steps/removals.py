@@ -85,7 +85,7 @@ def _next(snapshot: ClusterSnapshot, removal: OsdRemoval) -> Iterator[Finding]:
             daemon = _runs(snapshot, removal)
             if host is not None and host.online and daemon is not None:
                 step = on_daemon(snapshot, host, "stop", name, key=f"stop {name}")
-                yield replace(step, force=removal.force)
+                yield replace(step.on_behalf("removal", removal.user), force=removal.force)
             else:
                 yield Wait(name, f"{name} is still up in the OSD map")
         case Phase.ENDING:
