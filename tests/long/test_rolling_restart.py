@@ -22,15 +22,18 @@ def restart_all(lab: Grown, limit: int) -> float:
         rows = lab.get("sync_object/osd_map")["osds"]
         return {row["osd"]: row["up_from"] for row in rows if row["up"]}
 
-    reply = lab.admin.patch(f"orchestrator/{lab.fsid}", {"max_parallel_osds": limit})
-    assert reply.json()["max_parallel_osds"] == limit
+    def is_done() -> bool:
+        now = up_from()
+        return all(now.get(osd, 0) > at for osd, at in before.items())
+
+    assert lab.managed.server.ctl("osd", "max-parallel", str(limit)).stdout == f"{limit}\n"
     lab.until(lambda: is_clean(lab))
     time.sleep(10)
     before, began = up_from(), time.monotonic()
-    lab.says("orch restart osd.all")
-    lab.wait_until(
-        lambda: all(up_from().get(osd, 0) > at for osd, at in before.items()), lab.missing, 900
-    )
+    assert lab.admin.post(lab.path("service/osd.all/restart")).status_code == 200
+    lab.wait_until(is_done, lab.missing, 900)
+    for row in lab.get("request?page_size=12")["results"][::-1]:
+        print(row["requested_at"], row["completed_at"], row["headline"])
     return time.monotonic() - began
 
 
@@ -41,7 +44,7 @@ def test_four_hosts_with_three_osds_each_restart_two_and_a_half_times_as_fast(ne
             "lab",
             hosts=list(managed.rack.hosts),
             mon={"count": 1},
-            mgr={"count": 1, "module": True},
+            mgr={"count": 1},
             osds=[{"data_devices": {"all": True}}],
         )
         lab.wait_until(lambda: lab.declared()["state"] == "Ready", lab.declared, 1200)

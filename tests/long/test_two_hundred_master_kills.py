@@ -53,15 +53,21 @@ def publish(client: GatewayClient, host: Host, function: str, *arg: object) -> t
     return jid, "ok" if kind == "ok" else value["code"]
 
 
-def wait_for_a_return(client: GatewayClient, host: Host) -> None:
-    """Salt drops jobs until the minion has connected again."""
+def wait_for_a_return(client: GatewayClient, salt: SaltCluster) -> None:
+    """Salt drops jobs until the minion has connected again. One whose master keeps dying while it
+    authenticates may never do so: that is no fault of the gateway."""
+    (host,) = salt.hosts
     client.events.clear()
 
     def returned() -> bool:
         publish(client, host, "test.ping")
         return processes.wait_until(lambda: any("/ret/" in tag for _, tag, _ in client.events), 3)
 
-    assert processes.wait_until(returned, LIMIT)
+    if not processes.wait_until(returned, 30):
+        print("The minion has not connected again")
+        salt.stop_minion(host, signal.SIGKILL)
+        salt.start_minion(host)
+        assert processes.wait_until(returned, LIMIT)
 
 
 def one_round(seed: int, salt: SaltCluster, client: GatewayClient, gateway: int) -> str:
@@ -69,7 +75,7 @@ def one_round(seed: int, salt: SaltCluster, client: GatewayClient, gateway: int)
     chance, (host,) = random.Random(seed), salt.hosts
     with_restart = seed % RESTART_EVERY == 0
     if with_restart:
-        wait_for_a_return(client, host)
+        wait_for_a_return(client, salt)
     outstanding, outcome = publish(client, host, "ceph.selftest_wait", 5)
     assert outcome == "ok"
     if with_restart:
@@ -120,7 +126,7 @@ def test_the_gateway_answers_after_each_kill(salt: SaltCluster, new_path: NewPat
             files = len(os.listdir(f"/proc/{process.pid}/fd"))
             print(f"{time.strftime('%X')} seed {seed}: {files} open files, {outcomes}", flush=True)
             assert files < 100
-        wait_for_a_return(client, salt.hosts[0])
+        wait_for_a_return(client, salt)
     except (AssertionError, pytest.fail.Exception) as error:
         process.send_signal(signal.SIGABRT)  # prints its stacks
         process.wait(30)

@@ -131,6 +131,14 @@ def _tell_plan(plan: dict[str, Any]) -> None:
         print(f"  {line}")
 
 
+def service_restart(options: argparse.Namespace, config: Config) -> None:
+    calls = Calls(options, config)
+    reply = calls.client.apply(
+        "service", options.service, "restart", fsid=calls.cluster(), caller=calls.caller
+    )
+    print(f"restarting {len(reply.decode()['daemons'])} daemons of {options.service}")
+
+
 def service_remove(options: argparse.Namespace, config: Config) -> None:
     calls = Calls(options, config)
     calls.client.delete("service", options.service, fsid=calls.cluster(), caller=calls.caller)
@@ -231,6 +239,16 @@ def osd_keep(options: argparse.Namespace, config: Config) -> None:
         print(f"osd.{number} stays")
 
 
+def osd_max_parallel(options: argparse.Namespace, config: Config) -> None:
+    calls = Calls(options, config)
+    if options.limit is None:
+        reply = calls.client.get("orchestrator", calls.cluster())
+    else:
+        body = {"max_parallel_osds": options.limit}
+        reply = calls.client.update("orchestrator", calls.cluster(), body, caller=calls.caller)
+    print(reply.decode()["max_parallel_osds"])
+
+
 def osd_removals(options: argparse.Namespace, config: Config) -> None:
     calls = Calls(options, config)
     rows = calls.client.list("osd_removal", fsid=calls.cluster()).decode()
@@ -280,9 +298,7 @@ def add_commands(
         made = add(verb, host_command(applied), text)
         made.add_argument("host", nargs="+")
         if verb == "enter-maintenance":
-            made.add_argument(
-                "--force", action="store_true", help="even if data becomes unavailable"
-            )
+            made.add_argument("--force", action="store_true", help="skip the admission check")
     made = add("remove", host_remove, "Remove drained hosts from their clusters")
     made.add_argument("host", nargs="+")
     made.add_argument(
@@ -300,6 +316,8 @@ def add_commands(
     )
     made.add_argument("-f", "--file", required=True, help="- for standard input")
     made.add_argument("--dry-run", action="store_true", help="only show what would change")
+    made = add("restart", service_restart, "Restart its daemons, each as soon as that is safe")
+    made.add_argument("service")
     add("remove", service_remove, "Remove a service with its daemons; OSDs stay").add_argument(
         "service"
     )
@@ -309,7 +327,7 @@ def add_commands(
     for verb in ("start", "stop", "restart", "reconfigure", "redeploy", "remove"):
         made = add(verb, daemon_command(verb), f"{verb.capitalize()} daemons such as osd.3")
         made.add_argument("daemon", nargs="+")
-        made.add_argument("--force", action="store_true", help="even if data becomes unavailable")
+        made.add_argument("--force", action="store_true", help="skip the admission check")
 
     add = below("disk", "The disks of the hosts")
     made = add("list", disk_list, "List those of all managed hosts, or of one cluster", False)
@@ -319,7 +337,7 @@ def add_commands(
     made.add_argument("path", help="any of its names, such as /dev/disk/by-id/wwn-0x5000c500a1b2")
     made.add_argument("--uuid", help="wipe only this OSD, also one of an unknown cluster")
 
-    add = below("osd", "Remove or replace OSDs")
+    add = below("osd", "Remove, replace and restart OSDs")
     add("removals", osd_removals, "Show what is being removed or replaced", False)
     for verb, replace, text in (
         ("remove", False, "Drain OSDs, then remove them"),
@@ -332,5 +350,7 @@ def add_commands(
     made = add("new-disk", osd_new_disk, "Choose the disk for an OSD that is being replaced")
     made.add_argument("osd", type=int)
     made.add_argument("path")
+    made = add("max-parallel", osd_max_parallel, "Show or set how many OSDs may restart together")
+    made.add_argument("limit", nargs="?", type=int)
     made = add("keep", osd_keep, "Cancel a removal: the OSD stays")
     made.add_argument("osd", nargs="+", type=int)

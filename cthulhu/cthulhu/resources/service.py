@@ -12,7 +12,7 @@ from cthulhu.ctl_commands import TypedResource
 from cthulhu.errors import Invalid, MethodNotAllowed
 from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
-from cthulhu.orchestrator.actions import services, specs
+from cthulhu.orchestrator.actions import daemons, services, specs
 from cthulhu.orchestrator.snapshot import ClusterSnapshot
 from cthulhu.orchestrator.specs import DriveGroupSpec, HostSpec
 from cthulhu.orchestrator.specs.files import read_with_fields
@@ -68,7 +68,11 @@ class ServiceSpecResource(ListedResource, TypedResource):
         arguments: dict[str, Any],
         caller: Caller,
     ) -> Result:
-        """`apply` and `plan` of the `text` of a whole file, for calamari-ctl. They have no URL."""
+        """`apply` and `plan` take the `text` of a whole file, for calamari-ctl, and have no URL."""
+        if command == "restart":
+            row = self.get(manager, fsid, identifier)
+            daemons.roll(manager.orchestrator, fsid or "", identifier, command)
+            return Result(200, row)
         read = read_with_fields(arguments["text"], services.check_types)
         given = manager.orchestrator, fsid or "", [spec for spec, _ in read], caller
         explicit = {spec.hostname: fields for spec, fields in read if isinstance(spec, HostSpec)}

@@ -269,6 +269,8 @@ def stop(host: Host, fsid: Uuid, name: DaemonName) -> Result:
             daemon = ours(host, fsid, name)
             host.units.stop(daemon.unit)
         with Site(host, daemon) as site:
+            if not found:
+                files.remove(site.socket)  # OSDs and managers leave it, which looks like a crash
             _hand_over(site)
     return {}
 
