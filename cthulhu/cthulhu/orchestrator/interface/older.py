@@ -139,7 +139,7 @@ class OsdCreationSpec:
         claims = {self.node: [str(osd) for osd in claimed]} if self.osd_id_claims else {}
         return DriveGroupSpec(
             placement=PlacementSpec(hosts=[HostPlacementSpec(self.node)]),
-            data_devices=DeviceSelection(paths=self.drive_group),
+            data_devices=DeviceSelection(paths=[*self.drive_group]),
             objectstore=self.format,  # type: ignore[arg-type]  # checked there
             osd_id_claims=claims,
             **self.extended,
