@@ -68,3 +68,7 @@ CORRECTIONS |= dict.fromkeys(
     ),
     "A sentence for people that is computed when it is read, and now uses the glossary's terms.",
 )
+
+CORRECTIONS["disk: [n1:loop3].kept_empty is True and was False"] = (
+    "The list of all hosts' disks always said false; that of the cluster said true."
+)
