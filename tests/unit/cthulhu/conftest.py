@@ -1,5 +1,6 @@
 from __future__ import annotations
 
+import sqlite3
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
@@ -7,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from cthulhu.orchestrator.specs import HostSpec
+from cthulhu.persistence import yielding_sqlite
 from cthulhu.persistence.store import Store
 
 from .fake_hosts import FakeHosts
@@ -65,8 +67,11 @@ def cthulhu(_running: CthulhuProcess) -> CthulhuProcess:
 
 
 @pytest.fixture
-def there(tmp_path: Path, transactional_db: None) -> Iterator[FakeHosts]:
+def there(tmp_path: Path, transactional_db: None, monkeypatch) -> Iterator[FakeHosts]:
     """Three hosts, of which the first has a monitor and a manager; they have been added."""
+    # The test's thread and cthulhu's share one database in memory, which has a lock code of its own
+    retryable = {*yielding_sqlite.RETRYABLE, sqlite3.SQLITE_LOCKED_SHAREDCACHE}
+    monkeypatch.setattr(yielding_sqlite, "RETRYABLE", retryable)
     hosts = FakeHosts(tmp_path)
     for name in hosts.model.hosts:
         hosts.result_of(hosts.orchestrator.add_host(HostSpec(name, labels=["all"])), effective=True)

@@ -389,7 +389,7 @@ class SimulatedWorld:
         )
         pool_kinds.register(self.requests)
         hosts = cast(HostInventory, HostsInContact())
-        self.requests.drivers["host"] = partial(HostRunner, hosts=hosts, turns={})
+        self.requests.drivers["host"] = partial(HostRunner, hosts=hosts, turns={}, check=None)
         maps = list(self.store.maps.values())
         self.monitor.restore(clusters.StoredCluster(FSID, "ceph", now(), maps))
         self.heartbeat()
