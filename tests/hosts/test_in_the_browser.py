@@ -60,6 +60,22 @@ def test_a_stopped_osd_says_who_stopped_it(ui: Ui, grown: Grown) -> None:
     assert grown.admin.get(path).json()["stopped"] is None
 
 
+def test_a_stop_shows_what_the_admission_check_says(ui: Ui, grown: Grown) -> None:
+    (gateway,), (manager, _) = grown.daemons("rgw").values(), grown.daemons("mgr").values()
+    for row, text, risky in (
+        (manager, "Nothing becomes unavailable", False),
+        (gateway, "no daemon would serve rgw.web", True),
+    ):
+        ui.open(f"hosts/{grown.hosts[row['host']].fqdn}")
+        ui.menu(row["id"], "Stop")
+        expect(ui.dialog).to_contain_text(text, timeout=PATIENCE)
+        expect(ui.dialog.get_by_label(f"Type {row['id']} to confirm")).to_have_count(int(risky))
+        assert violations(ui.page) == []
+    path = f"host/{gateway['host']}"
+    assert "rgw.web" in grown.admin.get(f"{path}/ok_to_stop").json()["reason"]
+    assert grown.admin.post(f"{path}/enter_maintenance").json()["field"] == "force"
+
+
 def test_a_disk_is_replaced_without_a_shell(ui: Ui, grown: Grown) -> None:
     (old,) = grown.get("disk?host=n4")
     ui.open(f"osds/{old['osd']}?tab=replace")
