@@ -50,6 +50,8 @@ def lines_for(
             yield ["host", verb.replace("_", "-"), *force, name], ""
         case ("daemon", "POST", name, _, verb):
             yield ["daemon", verb, *force, name], ""
+        case ("service", "POST", name, _, "restart"):
+            yield ["service", "restart", name], ""
         case ("service", "POST" | "PUT", *_):
             yield _apply(given["spec"])
         case ("service", "DELETE", name):

@@ -68,6 +68,14 @@ def test_each_command_that_ends_the_only_manager_needs_force(there, verb):
     assert not ended(there, act(there, verb, "mgr.n1", force=True)).error
 
 
+def test_a_service_restarts_one_monitor_after_the_other(three):
+    three.service.write("POST", "service", FSID, spec={"service_type": "mon", "unmanaged": True})
+    assert three.service.write("POST", "service/mon/command/restart", FSID).status == 200
+    wait_for(lambda: not three.manager.orchestrator.cluster(FSID).daemon_actions)
+    restarted = [given["name"] for _, function, given in three.called if function == "restart"]
+    assert restarted == ["mon.a", "mon.b", "mon.c"]
+
+
 def test_several_daemons_are_admitted_together_or_not_at_all(three):
     with pytest.raises(Conflict, match="lose quorum"):
         daemons.act_on_all(three.manager.orchestrator, FSID, ["mon.b", "mon.c"], "stop", ADMIN)

@@ -19,6 +19,7 @@ CALLS = [
     ("host", "POST", ("n1", "command", "give_up"), {}, "host remove --dead n1"),
     ("host", "DELETE", ("n1",), {}, "host remove n1"),
     ("daemon", "POST", ("osd.3", "command", "stop"), {}, "daemon stop osd.3"),
+    ("service", "POST", ("osd.all", "command", "restart"), {}, "service restart osd.all"),
     ("service", "POST", (), {"spec": MDS}, "service apply -f -"),
     ("service", "PUT", ("mds.home",), {"spec": MDS}, "service apply -f -"),
     ("service", "DELETE", ("mds.home",), {}, "service remove mds.home"),
