@@ -51,7 +51,7 @@ def test_from_a_report_to_its_step_takes_two_seconds_and_300_megabytes(stage) ->
         (request,) = stack.admin.get(f"{path}/request?page_size=1").json()["results"]
         assert request["headline"] == f"Creating an OSD on {name}:/dev/sim20"
         seconds.append(datetime.fromisoformat(request["requested_at"]).timestamp() - began)
-    memory = psutil.Process(stack.pids()["cthulhu"]).memory_info().rss / 1e6
+    memory = psutil.Process(stage.pids()["cthulhu"]).memory_info().rss / 1e6
     print(f"to the step: {sorted(seconds)} s; cthulhu: {memory:.0f} MB")
     assert statistics.median(seconds) <= 2
     assert memory <= 300
