@@ -171,3 +171,9 @@ class GatewayError(CalamariError):
     def __init__(self, gateway_code: str, message: str) -> None:
         super().__init__(message)
         self.gateway_code = gateway_code
+
+
+def listed(names: Sequence[str], most: int) -> str:
+    """For a message: `a, b and 3 more`."""
+    more = f" and {len(names) - most} more" if len(names) > most else ""
+    return ", ".join(names[:most]) + more

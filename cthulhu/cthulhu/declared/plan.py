@@ -8,7 +8,7 @@ from hashlib import sha256
 
 import msgspec
 
-from ..errors import CalamariError, Conflict
+from ..errors import CalamariError, Conflict, listed
 from ..orchestrator.pending_changes import SECOND_CLUSTER, PlannedRow, pending_changes
 from ..orchestrator.scheduler import matching, schedule
 from ..orchestrator.snapshot import ClusterSnapshot
@@ -117,5 +117,4 @@ def _notes(target: ClusterSnapshot) -> Iterator[str]:
 
 
 def _listed(names: list[str]) -> str:
-    more = f" and {len(names) - MAX_NAMED} more" if len(names) > MAX_NAMED else ""
-    return ", ".join(names[:MAX_NAMED]) + more
+    return listed(names, MAX_NAMED)

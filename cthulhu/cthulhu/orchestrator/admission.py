@@ -17,14 +17,15 @@ from dataclasses import dataclass
 
 import msgspec
 
+from ..errors import listed
 from ..requests.plan import Plan
 from . import live_state
 from .disruptions import BACK_AFTER, CHECKED, NEVER, interrupted_by, is_rolling
 from .live_state import LiveState, osd_ids
 from .pg_availability import PgAvailability
+from .reports import ACTIVE
 from .snapshot import ClusterSnapshot
 
-ACTIVE = ("running", "starting")
 GATEWAYS = ("rgw", "nfs", "iscsi")
 LISTED = 5
 """The most names in a message."""
@@ -250,5 +251,4 @@ def _type(name: str) -> str:
 
 
 def _listed(names: Collection[str]) -> str:
-    shown = ", ".join(sorted(names)[:LISTED])
-    return shown if len(names) <= LISTED else f"{shown} and {len(names) - LISTED} more"
+    return listed(sorted(names), LISTED)

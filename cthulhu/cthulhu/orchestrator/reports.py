@@ -11,6 +11,9 @@ from .drives import Device
 from .drives.disk import meant_by
 from .drives.layout import OsdLayout
 
+ACTIVE = ("running", "starting")
+"""The states of a daemon that has a process."""
+
 
 class DaemonReport(msgspec.Struct, frozen=True, gc=False):
     """A daemon that has a unit on the host, running or not."""

@@ -18,7 +18,7 @@ from ..requests.collection import RequestCollection
 from ..requests.user_request import State, UserRequest
 from .host_runner import KIND
 from .hosts import HostInventory
-from .reports import DaemonReport
+from .reports import ACTIVE, DaemonReport
 from .steps.step import ON_BEHALF
 
 STOP = "ceph_daemon.stop"
@@ -97,7 +97,7 @@ class Stops:
             return False
         ahead = self._hosts.clock_of(minion_id) - time.time()
         return report.sent_at - ahead > record.completed_at.timestamp() and any(
-            daemon.name == name and daemon.state in ("running", "starting")
+            daemon.name == name and daemon.state in ACTIVE
             for daemon in report.daemons_of(record.fsid or "")
         )
 

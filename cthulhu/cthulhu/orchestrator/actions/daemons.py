@@ -10,7 +10,7 @@ from ...requests.caller import Caller
 from ..admission import AdmissionRow
 from ..disruptions import INTERRUPTING
 from ..engine import Engine
-from ..reports import DaemonReport
+from ..reports import ACTIVE, DaemonReport
 from ..scheduler import schedule
 from ..snapshot import ClusterSnapshot, HostState
 from ..specs import ServiceSpec
@@ -156,6 +156,6 @@ def set_max_parallel_osds(engine: Engine, fsid: str, limit: int) -> None:
 def commands_for(host: HostState, daemon: DaemonReport) -> Sequence[str]:
     if not (host.online and host.managed):
         return ()
-    running = daemon.state in ("running", "starting")
+    running = daemon.state in ACTIVE
     names = ["restart", "stop"] if running else ["start"]
     return [*names, "reconfigure", "redeploy"] if daemon.ours else names

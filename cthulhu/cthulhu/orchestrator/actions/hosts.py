@@ -12,9 +12,9 @@ from ...errors import Conflict, GatewayError, GatewayUnavailable, Invalid, NoRep
 from ...persistence.orchestrator import DesiredHost
 from ...remote.jobs import FunctionMissing, JobFailed, NoAnswer
 from ...requests.caller import Caller
-from ..admission import ACTIVE, AdmissionRow
+from ..admission import AdmissionRow
 from ..engine import Engine
-from ..reports import DaemonReport
+from ..reports import ACTIVE, DaemonReport
 from ..snapshot import NO_SCHEDULE
 from ..specs import HostSpec
 from ..specs.hosts import check_labels, check_location

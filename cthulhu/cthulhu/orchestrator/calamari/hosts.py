@@ -12,7 +12,6 @@ from ...clock import from_epoch
 from ...errors import CalamariError
 from ...remote.jobs import JobFailed, NoAnswer
 from ..actions import hosts, specs
-from ..admission import ACTIVE
 from ..drives.disk import kind_of, size_of
 from ..interface import (
     Completion,
@@ -21,6 +20,7 @@ from ..interface import (
     InventoryHost,
     OrchestratorValidationError,
 )
+from ..reports import ACTIVE
 from ..snapshot import HostState
 from ..specs import HostSpec
 from ..steps import access

@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from ...cluster.osd_map import OsdMap
 from ...flags.scopes import ScopedFlag
-from ..admission import ACTIVE
+from ..reports import ACTIVE
 from ..snapshot import ClusterSnapshot, HostState
 from .step import Finding, Finished, Step, Wait, on_daemon
 

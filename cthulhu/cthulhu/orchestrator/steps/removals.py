@@ -18,7 +18,7 @@ from ...osds.changes import plan_marking
 from ...osds.commands import plan_removal
 from ...persistence.orchestrator import OsdRemoval
 from ..drives import Device
-from ..reports import DaemonReport
+from ..reports import ACTIVE, DaemonReport
 from ..snapshot import ClusterSnapshot, HostState
 from .osd_disks import layout_of, new_disks
 from .replacements import replace_on
@@ -177,7 +177,7 @@ def _daemon(snapshot: ClusterSnapshot, removal: OsdRemoval) -> DaemonReport | No
 
 def _runs(snapshot: ClusterSnapshot, removal: OsdRemoval) -> DaemonReport | None:
     daemon = _daemon(snapshot, removal)
-    return daemon if daemon is not None and daemon.state in ("running", "starting") else None
+    return daemon if daemon is not None and daemon.state in ACTIVE else None
 
 
 def _left_on_host(snapshot: ClusterSnapshot, removal: OsdRemoval) -> bool:
