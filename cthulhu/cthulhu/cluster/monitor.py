@@ -76,12 +76,11 @@ class ClusterMonitor:
         self.log = ClusterLog(fsid, stream)
         self._statistics = Statistics(fsid, stream)
         self.view = ClusterView(fsid, name, self.sync_objects, servers, asker, self.health_log)
+        self.view.announce = lambda names: stream.publish("cluster", fsid, {"resources": [*names]})
         self.client_io = ClientIo(self.view)
         self._derived = self._derived_state()
         self._on_change = on_change
         """Called when a map or the contact has changed. Must not block."""
-        self.changes = 0
-        """Incremented whenever a request has changed something, which expires cached queries."""
         self._contacts = Contacts(config)
         self._confirmed = 0.0
         """Epoch seconds of the last heartbeat from any mon host; 0: never."""
@@ -277,6 +276,7 @@ class ClusterMonitor:
     def forget(self) -> None:
         """A fetch in flight would otherwise bring the cluster's services and rows back."""
         self._fetcher.close()
+        self.view.close()
 
     def tick(self) -> None:
         """Every ten seconds: emit an event when contact is lost or regained."""
@@ -328,7 +328,7 @@ class ClusterMonitor:
         if before == self._derived:
             return
         of_pgs = self._resources_of(SyncType.PG_SUMMARY) if before[0] != self._derived[0] else []
-        self._stream.publish("cluster", self.fsid, {"resources": ["blocked_io", *of_pgs]})
+        self.view.announce(["blocked_io", *of_pgs])
 
     def refresh(self, sync_type: SyncType) -> Version:
         """Fetch a map and return a version that was current after the call began.

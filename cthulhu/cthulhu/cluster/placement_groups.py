@@ -10,7 +10,7 @@ import time
 import zlib
 from collections import OrderedDict
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Generic, TypeVar, overload
 
 import msgspec
@@ -18,7 +18,7 @@ import msgspec
 from ..errors import AgentFailed, ClusterUnavailable, NotFound, NotReady
 from ..yielding import Yielder, yielding
 from .osd_map import Pool
-from .single_flight import SingleFlight
+from .query_cache import Cached, QueryCache
 from .sync_objects import SyncType
 
 if TYPE_CHECKING:
@@ -70,16 +70,10 @@ _decode = msgspec.json.Decoder(list[PgBrief]).decode
 
 @dataclass(frozen=True)
 class PoolGroups:
-    """The PGs of one pool, compressed, and their freshness."""
+    """The PGs of one pool, compressed."""
 
     blocks: tuple[bytes, ...]
-    when: float
-    """Epoch seconds."""
-    seen: tuple[Any, ...]
-    """The versions of the maps at the time of the fetch."""
-    cost: float
     count: int
-    unconfirmed: bool = False
     made: dict[str, Any] = field(default_factory=dict, compare=False, repr=False)
     """Cache of derived values, by name."""
 
@@ -108,9 +102,12 @@ class PlacementGroups:
         self._view = view
         self._function = STATS_FUNCTION if with_stats else FUNCTION
         self._fields = STATS_FIELDS if with_stats else FIELDS
-        self._pools: OrderedDict[int, PoolGroups] = OrderedDict()
+        self._cache = QueryCache[int, PoolGroups](
+            lambda: (view.version(SyncType.PG_SUMMARY), view.version(SyncType.OSD_MAP)),
+            MAX_BYTES,
+            lambda groups: groups.size,
+        )
         self._decoded: OrderedDict[bytes, list[PgBrief]] = OrderedDict()
-        self._flight = SingleFlight()
         self.scans: OrderedDict[tuple[Any, ...], Scan[Any]] = OrderedDict()
 
     def pool(self, pool_id: int) -> Pool:
@@ -128,11 +125,11 @@ class PlacementGroups:
             raise NotFound.of("pg", pgid)
         return pool
 
-    def one(self, pgid: str) -> tuple[PgBrief, PoolGroups]:
+    def one(self, pgid: str) -> tuple[PgBrief, Cached[PoolGroups]]:
         """One placement group. Raises NotFound; NotReady when no OSD has reported it yet."""
         pool = self.pool_of(pgid)
         held = self.of([pool])[pool.id]
-        for block in held.blocks:
+        for block in held.value.blocks:
             rows = self.decoded(block)
             if int(rows[-1].pgid.partition(".")[2], 16) < int(pgid.partition(".")[2], 16):
                 continue
@@ -141,44 +138,24 @@ class PlacementGroups:
                     return row, held
         raise NotReady(f"The mgr has not reported placement group {pgid} yet")
 
-    def of(self, pools: Sequence[Pool]) -> dict[int, PoolGroups]:
-        """Pool id to its PGs, with one fetch for all that are missing or expired. If the cluster
-        does not respond, the cached ones are returned as unconfirmed."""
-        if self._view.manager_contact.lost:
-            return self._last_known(pools)
-        seen = tuple(self._view.version(kind) for kind in (SyncType.PG_SUMMARY, SyncType.OSD_MAP))
-
-        held: dict[int, PoolGroups] = {}
-
-        def wanted() -> list[int]:
-            held.update({pool.id: self._pools[pool.id] for pool in pools if pool.id in self._pools})
-            return [pool.id for pool in pools if not _is_current(held.get(pool.id), pool, seen)]
-
-        old = wanted()
-        if old and not self._flight.settle(
-            lambda: not wanted(),
-            lambda: held.update(self._fetch(wanted(), seen)),
-            has_older=all(pool_id in held for pool_id in old),
-            mark=seen[0],
-        ):
-            for pool_id in wanted():
-                if not held[pool_id].unconfirmed:
-                    held[pool_id] = replace(held[pool_id], cost=0.0, unconfirmed=True)
-                    self._pools[pool_id] = held[pool_id]
-        found = {pool.id: held[pool.id] for pool in pools}
-        self._evict(found)
-        return found
-
-    def _last_known(self, pools: Sequence[Pool]) -> dict[int, PoolGroups]:
-        """Without a fetch, which would hang until a manager is back."""
-        for pool in pools:
-            if pool.id not in self._pools:
+    def of(self, pools: Sequence[Pool]) -> dict[int, Cached[PoolGroups]]:
+        """Pool id to its PGs, with one fetch for all that are missing or expired."""
+        pg_nums = {pool.id: pool.pg_num for pool in pools}
+        if self._view.manager_contact.lost:  # a fetch would hang until a manager is back
+            held = self._cache.last_known(list(pg_nums))
+            if len(held) < len(pg_nums):
                 raise ClusterUnavailable(
                     f"No manager of cluster {self._view.name} answers, so its PGs cannot be listed"
                 )
-            if not self._pools[pool.id].unconfirmed:
-                self._pools[pool.id] = replace(self._pools[pool.id], cost=0.0, unconfirmed=True)
-        return {pool.id: self._pools[pool.id] for pool in pools}
+            return held
+        version = self._cache.version()
+
+        def is_current(pool_id: int, held: Cached[PoolGroups]) -> bool:
+            age = time.time() - held.when
+            most = INCOMPLETE_MAX_AGE if held.value.count < pg_nums[pool_id] else MAX_AGE
+            return 0 <= age < max(held.cost * COST_FACTOR, most if held.version == version else 0)
+
+        return self._cache.get_many(list(pg_nums), self._fetch, is_current)
 
     def decoded(self, block: bytes) -> list[PgBrief]:
         rows = self._decoded.get(block)
@@ -188,39 +165,20 @@ class PlacementGroups:
                 self._decoded.popitem(last=False)
         return rows
 
-    def _fetch(self, wanted: list[int], seen: tuple[Any, ...]) -> dict[int, PoolGroups]:
-        began = time.time()
+    def _fetch(self, wanted: list[int]) -> dict[int, PoolGroups]:
         answer = self._view.call(
             self._function, self._view.fsid, self._view.conf_name, wanted, timeout=TIMEOUT
         )
         if not isinstance(answer, dict) or answer.get("fields") != self._fields:
             raise AgentFailed(f"The agent returned {answer!r:.200}")
-        cost = time.time() - began
         fetched, pause = {}, Yielder()
         for pool_id in wanted:
             blocks, count = tuple(answer["pools"].get(str(pool_id)) or ()), 0
             for block in blocks:
                 count += _rows_in(block)
                 pause()
-            fetched[pool_id] = PoolGroups(blocks, began, seen, cost, count)
-        self._pools.update(fetched)
+            fetched[pool_id] = PoolGroups(blocks, count)
         return fetched
-
-    def _evict(self, used: dict[int, PoolGroups]) -> None:
-        for pool_id, groups in used.items():
-            self._pools.setdefault(pool_id, groups)
-            self._pools.move_to_end(pool_id)
-        total = sum(held.size for held in self._pools.values())
-        while total > MAX_BYTES and len(self._pools) > len(used):
-            total -= self._pools.popitem(last=False)[1].size
-
-
-def _is_current(held: PoolGroups | None, pool: Pool, seen: tuple[Any, ...]) -> bool:
-    if held is None or held.unconfirmed:
-        return False
-    age = time.time() - held.when
-    most = INCOMPLETE_MAX_AGE if held.count < pool.pg_num else MAX_AGE
-    return 0 <= age < held.cost * COST_FACTOR or (held.seen == seen and 0 <= age < most)
 
 
 def _rows_in(block: bytes) -> int:
@@ -244,7 +202,7 @@ class GroupList(Sequence[T]):
         self._groups = groups
         self._pools = list(pools)
         self._row_of = row_of
-        self._touched: list[PoolGroups] = []
+        self._touched: list[Cached[PoolGroups]] = []
 
     @property
     def when(self) -> float:
@@ -254,7 +212,7 @@ class GroupList(Sequence[T]):
     @property
     def unconfirmed(self) -> bool:
         """Whether any of the rows read had expired and could not be fetched again."""
-        return any(held.unconfirmed for held in self._touched)
+        return any(held.stale for held in self._touched)
 
     def by_pool(self) -> Iterator[tuple[Pool, PoolGroups]]:
         for number, pool in enumerate(self._pools):
@@ -354,4 +312,4 @@ class GroupList(Sequence[T]):
             bundle.append(pool)
         held = self._groups.of(bundle)[bundle[0].id]
         self._touched.append(held)
-        return held
+        return held.value

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import Any, cast
 
 from ..errors import ClusterUnavailable
@@ -12,6 +12,7 @@ from .maps import Config, Health, MonMap, MonStatus, PgSummary
 from .osd_map import OsdMap
 from .placement_groups import PlacementGroups
 from .queries import QUERY_TIMEOUT, Command, QueryClient
+from .query_cache import QueryCache
 from .servers import ServerMonitor
 from .sync_objects import SyncObject, SyncObjects, SyncType, Version
 
@@ -41,6 +42,24 @@ class ClusterView:
         self.placement_group_stats = PlacementGroups(self, with_stats=True)
         self.health_log = health_log
         """None for a view without a cluster."""
+        self.changes = 0
+        """Incremented whenever a request has changed something, which expires cached queries."""
+        self.announce: Callable[[Sequence[str]], None] = lambda _: None
+        """Tells the stream's readers that the rows of these resources have changed."""
+        self._caches: dict[str, QueryCache[Any, Any]] = {}
+
+    def cache(
+        self, name: str, depends_on: Callable[[], object] = lambda: None
+    ) -> QueryCache[Any, Any]:
+        """This cluster's cache of that name. It expires when a request changes the cluster, and
+        when the result of `depends_on` changes."""
+        if name not in self._caches:
+            self._caches[name] = QueryCache(lambda: (self.changes, depends_on()))
+        return self._caches[name]
+
+    def close(self) -> None:
+        for cache in self._caches.values():
+            cache.close()
 
     @property
     def asker(self) -> QueryClient:

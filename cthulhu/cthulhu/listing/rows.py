@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import operator
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 from itertools import islice
 from typing import Any, Protocol, runtime_checkable
@@ -45,6 +45,21 @@ class Scanned(Protocol):
     """Lazily fetched rows that can also be fetched whole and cached."""
 
     def scan(self) -> InMemory: ...
+
+
+class RowList(list[Any]):
+    """Rows in the order of their ids, which keep their sort orders. Never change one."""
+
+    def __init__(self, rows: Iterable[Any] = ()) -> None:
+        super().__init__(rows)
+        self.orders: Orders = {}
+
+    def scan(self) -> InMemory:
+        return self
+
+    @property
+    def rows(self) -> Sequence[Any]:
+        return self[:]  # `orders` will refer to it, and must not keep this list alive
 
 
 def query_rows(

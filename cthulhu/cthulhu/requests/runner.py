@@ -41,7 +41,7 @@ class Runner(JournalledRunner):
 
     def _move(self, state: State, **changes: Any) -> None:
         if state is State.VERIFYING or not TRANSITIONS[state]:
-            self._cluster.changes += 1
+            self._cluster.view.changes += 1
         super()._move(state, **changes)
 
     def _minion(self) -> str | None:
@@ -101,7 +101,7 @@ class Runner(JournalledRunner):
         held = self._cluster.view.sync_objects.peek(SyncType.OSD_MAP)
         submitted = self.request.record.submitted_at
         # A map from before the request was sent proves nothing.
-        if held is None or submitted is None or held.when <= submitted.timestamp():
+        if held is None or submitted is None or (expect and held.when <= submitted.timestamp()):
             return False
         try:
             return all_hold(expect, held.data) and self._queries_confirm()

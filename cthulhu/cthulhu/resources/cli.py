@@ -46,7 +46,7 @@ class CliResource(PostOnlyResource):
         program = checked(program, cluster.view)
         function, given = _call_of(program, cluster.fsid)
         answer = cluster.view.call(function, *given, timeout, timeout=timeout + GRACE, resume=False)
-        cluster.changes += 1  # any command may have made cached replies stale
+        cluster.view.changes += 1  # any command may have made cached replies stale
         return Result(200, typed(answer, CliReply))
 
 

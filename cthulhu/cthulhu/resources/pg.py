@@ -133,7 +133,7 @@ class PgResource(FetchedResource):
                 detail.query = _query(view, identifier, brief.acting_primary)
             except (CommandRefused, NoReply) as error:
                 detail.query_error = error.detail
-        return Fetched(detail, lambda: (held.when, held.unconfirmed))
+        return Fetched(detail, held.age)
 
     def check(self, view: ClusterView, identifier: str) -> None:
         view.placement_groups.pool_of(identifier)

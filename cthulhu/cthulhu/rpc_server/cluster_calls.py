@@ -15,7 +15,7 @@ from django.db import Error as DatabaseError
 from gevent.lock import Semaphore
 
 from ..cluster.monitor import ClusterMonitor
-from ..cluster.single_flight import SingleFlight
+from ..cluster.query_cache import Cached
 from ..errors import CalamariError, DatabaseUnavailable, MethodNotAllowed, NotFound
 from ..listing.encoding import encode, etag_of
 from ..listing.parameters import parse
@@ -99,7 +99,6 @@ class ClusterCalls:
         self._manager = manager
         self._cache: dict[tuple[str, str], tuple[object, Rows]] = {}
         self._building: dict[tuple[str, str], Semaphore] = {}
-        self._flights: dict[tuple[str, str], SingleFlight] = {}
 
     def read(
         self,
@@ -216,38 +215,20 @@ class ClusterCalls:
             cached = self._cache.get(key)
             if cached is not None and cached[0] == self._state(cluster, resource):
                 return cached[1]
-            return self._build(cluster, resource)
+            state = self._state(cluster, resource)
+            self._cache[key] = state, (rows := _build(cluster, resource))
+            return rows
 
     def _queried_rows(
         self, cluster: ClusterMonitor, resource: ClusterResource, max_age: float
     ) -> Rows:
         """Cached for `max_age` seconds; if a refresh then fails, the old rows are unconfirmed."""
-        key = (cluster.fsid, resource.name)
-
-        def is_current() -> bool:
-            state, rows = self._cache.get(key, (None, None))
-            return (
-                rows is not None
-                and not rows.unconfirmed
-                and 0 <= time.time() - rows.when < max_age
-                and state == self._state(cluster, resource)
-            )
-
-        flight = self._flights.setdefault(key, SingleFlight())
-        if not flight.settle(
-            is_current,
-            lambda: self._build(cluster, resource),
-            has_older=key in self._cache,
-            mark=cluster.changes,
-        ):
-            self._cache[key][1].unconfirmed = True
-        return self._cache[key][1]
-
-    def _build(self, cluster: ClusterMonitor, resource: ClusterResource) -> Rows:
-        state, versions = self._state(cluster, resource), _versions(cluster, resource)
-        rows = Rows(resource, resource.rows(cluster.view), versions)
-        self._cache[cluster.fsid, resource.name] = (state, rows)
-        return rows
+        cache = cluster.view.cache(
+            f"rows of {resource.name}", lambda: self._state(cluster, resource)
+        )
+        cached: Cached[Rows] = cache.get(None, lambda: _build(cluster, resource), max_age)
+        cached.value.unconfirmed = cached.stale
+        return cached.value
 
     def _state(self, cluster: ClusterMonitor, resource: ClusterResource) -> object:
         """The cache key: everything that the rows depend on."""
@@ -256,7 +237,6 @@ class ClusterCalls:
             *((o.version, o.when) if o else None for o in objects),
             self._manager.servers.generation if resource.follows_servers else 0,
             cluster.health_log.generation if resource.follows_health_log else 0,
-            cluster.changes if resource.max_age is not None else 0,
         )
 
     def _reply(
@@ -283,6 +263,11 @@ class ClusterCalls:
         return Answer(
             200, value if isinstance(value, bytes) else msgspec.json.encode(value), headers
         )
+
+
+def _build(cluster: ClusterMonitor, resource: ClusterResource) -> Rows:
+    versions = _versions(cluster, resource)
+    return Rows(resource, resource.rows(cluster.view), versions)
 
 
 def _selected(resource: ClusterResource, cluster: ClusterMonitor, rows: Rows, query: Query) -> Any:

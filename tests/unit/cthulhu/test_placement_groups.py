@@ -164,7 +164,7 @@ def test_a_partly_reported_pool_is_fetched_again_soon(
 
 def test_what_is_kept_is_bounded(maps: Maps, agent: Agent, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(placement_groups, "MAX_BYTES", 1)
-    groups: PlacementGroups = maps.view.placement_groups
+    groups = PlacementGroups(maps.view)
     groups.one("3.0")
     groups.one("4.0")
     groups.one("3.0")

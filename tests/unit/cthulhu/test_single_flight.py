@@ -152,7 +152,7 @@ def test_the_last_rows_are_served_as_stale_while_the_cluster_is_silent(
     rows, stale = read(calls, service)
     assert not stale
     silent.answers.clear()
-    service.manager.cluster(FSID).changes += 1
+    service.manager.cluster(FSID).view.changes += 1
     with patience_running_out(silent):
         assert read(calls, service) == (rows, True)
     assert read(calls, service) == (rows, True)
@@ -166,7 +166,7 @@ def test_ceph_s_own_time_out_is_silence_too_and_other_errors_are_not(
     calls = ClusterCalls(service.manager)
     silent.answers.set()
     rows, _ = read(calls, service)
-    service.manager.cluster(FSID).changes += 1
+    service.manager.cluster(FSID).view.changes += 1
     silent.error = CommandRefused(errno.ETIMEDOUT, "the monitors did not answer in time")
     assert read(calls, service) == (rows, True)
     silent.error = CommandRefused(errno.EACCES, "access denied")
