@@ -160,7 +160,8 @@ def request_outcome(request_key: str, forbid: bool = False) -> dict[str, Any]:
     """The state of an attempt: `{"state": absent|started|finished|forbidden, "result"}`.
 
     With `forbid`, an absent attempt is forbidden permanently, which proves that it never ran.
-    `started` comes with `"lost": True` if the process that ran it is gone.
+    `started` comes with `"lost": True` if the process that ran it is gone, or with `percent` if it
+    reports its progress.
     """
     answer: dict[str, Any] = _agent.request_outcome(_settings(), request_key, forbid)
     return answer

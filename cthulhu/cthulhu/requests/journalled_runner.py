@@ -222,6 +222,9 @@ class JournalledRunner(Driver):
         if not isinstance(answer, dict) or "state" not in answer:
             raise JobFailed(f"request_outcome returned {answer!r:.200}")
         self._lost = bool(answer.get("lost"))
+        if answer.get("percent") is not None:
+            self.request.reached((int(answer["percent"]), 100))
+            self._set_status(self.request, f"Running: {answer['percent']} %")
         return str(answer["state"]), answer.get("result")
 
     def _executed(self, result: Any) -> None:

@@ -24,7 +24,7 @@ class Plan(msgspec.Struct, kw_only=True):
     - `kind`: the name of a registered `Kind`.
     - `commands`: executed in order on one minion, up to the first failure.
     - `expect`: the effect on the OSD map, checked when the outcome is unknown.
-    - `asks`: the same for effects that no map shows, checked by querying the mons.
+    - `asks`: the same for effects that no map shows, checked by querying the cluster.
     - `repeatable`: the commands are safe to run again if the outcome stays unknown.
     - `note`: extra data for the kind, such as a user's reason.
     - `about`: resource and id of the changed object; only the resource if it has no id yet.

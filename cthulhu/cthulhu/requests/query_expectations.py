@@ -1,4 +1,4 @@
-"""Expectations that no map shows, and that are checked by querying the mons."""
+"""Expectations that no map shows, and that are checked by querying the cluster."""
 
 from __future__ import annotations
 
@@ -59,7 +59,30 @@ class ModuleIs(msgspec.Struct, frozen=True, tag="mgr_module"):
         return (self.name in answer.get("modules", [])) == self.enabled
 
 
-QueryExpectation = DeviceClassExists | OptionIs | ModuleIs
+class AnswerHas(msgspec.Struct, frozen=True, tag="answer"):
+    """For any feature: the answer to a reading command, of Ceph or of the agent, has `value`.
+
+    It contains an object if it has at least its members, and a list if it has at least its
+    elements, each by the same rule. With `present` False, it must not contain `value`.
+    """
+
+    query: Command
+    value: Any
+    present: bool = True
+
+    def holds(self, answer: Any) -> bool:
+        return _contains(answer, self.value) == self.present
+
+
+def _contains(answer: Any, part: Any) -> bool:
+    if isinstance(part, dict) and isinstance(answer, dict):
+        return all(key in answer and _contains(answer[key], part[key]) for key in part)
+    if isinstance(part, list) and isinstance(answer, list):
+        return all(any(_contains(each, wanted) for each in answer) for wanted in part)
+    return bool(answer == part)
+
+
+QueryExpectation = DeviceClassExists | OptionIs | ModuleIs | AnswerHas
 
 
 def all_confirmed(

@@ -7,6 +7,7 @@ import logging
 import os
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -189,14 +190,15 @@ def rados_commands(
     not_after: float | None = None,
 ) -> commands.Result:
     """With a `request_key`, execute at most once. Ceph's errors are returned, not raised."""
-
-    def execute() -> commands.Result:
-        return commands.execute(settings, fsid, cluster_name, batch, not_after)
-
     if request_key is None:
-        return execute()
-    return Journal(settings).execute(
-        request_key, execute, lambda code, text: commands.failure(fsid, code, text), not_after
+        return commands.execute(settings, fsid, cluster_name, batch, not_after)
+    journal = Journal(settings)
+    on_progress = partial(journal.report_progress, request_key)
+    return journal.execute(
+        request_key,
+        lambda: commands.execute(settings, fsid, cluster_name, batch, not_after, on_progress),
+        partial(commands.failure, fsid),
+        not_after,
     )
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import errno
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import Any
 
 from . import cache_pools, ceph_conf, crush_maps, live_state, maps
@@ -37,6 +37,7 @@ def execute(
     cluster_name: str,
     commands: Sequence[Sequence[Any]],
     not_after: float | None = None,
+    on_progress: Callable[[int], None] = lambda percent: None,
 ) -> Result:
     """Run `[[prefix, {arguments}], ...]`. Never raises: Ceph's errors are in the result.
 
@@ -48,6 +49,7 @@ def execute(
     results: list[Any] = []
     try:
         client = connect(settings, ceph_conf.resolve(settings, cluster_name, fsid))
+        client.on_progress = on_progress
         with client:
             if not_after is not None and time.time() > not_after:
                 return failure(fsid, errno.ECANCELED, "The request expired before it could run")

@@ -14,6 +14,7 @@ after seven days.
 
 from __future__ import annotations
 
+import contextlib
 import errno
 import json
 import os
@@ -84,7 +85,15 @@ class Journal:
         answer: Entry = {"state": state, "result": entry.get("result")}
         if entry["state"] == "lost":
             answer["lost"] = True
+        if entry["state"] == "started":
+            with contextlib.suppress(OSError, ValueError):
+                answer["percent"] = int(path.with_suffix(".percent").read_text())
         return answer
+
+    def report_progress(self, key: str, percent: int) -> None:
+        """For `outcome`, while the attempt runs."""
+        with contextlib.suppress(OSError):
+            self._path(key).with_suffix(".percent").write_text(str(percent))
 
     def executor(self, key: str) -> int | None:
         """The pid of the process that is running this attempt, if any."""

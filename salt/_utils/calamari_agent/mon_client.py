@@ -66,6 +66,8 @@ class MonClient:
         self.settings = settings
         self.conf = conf
         self.credentials = ceph_conf.credentials(settings, conf)
+        self.on_progress: Callable[[int], None] = lambda percent: None
+        """For the agent's own commands that take long."""
 
     @functools.cached_property
     def tools(self) -> containers.Tools:
