@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any, ClassVar
 
 import msgspec
-from django.http import HttpResponse, HttpResponseNotModified
+from django.http import HttpRequest, HttpResponse, HttpResponseNotModified
 from django.http.response import HttpResponseBase
 from rest_framework.request import Request
 from rest_framework.response import Response
@@ -22,6 +22,7 @@ from .listing import Pairs, page_url
 from .openapi import EndpointSchema
 from .problems import ProblemError
 from .remote import caller_of, rpc
+from .slashes import with_slashes
 
 DEFAULT_PAGE_SIZE = "10"
 
@@ -55,6 +56,9 @@ class ResourceViewSet(CalamariView, ViewSet):
     @property
     def resource(self) -> str:
         return self.endpoint.name
+
+    def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
+        return super().dispatch(request, *args, **with_slashes(kwargs))
 
     def input_serializers(self) -> dict[str, type[InputSerializer]]:
         found = {

@@ -59,6 +59,7 @@ MIDDLEWARE = [
     # The three above are lazy: nothing is read before the audit trail and the limits have run.
     "calamari_rest.audit.audit_trail",
     "calamari_web.middleware.limits",
+    "calamari_rest.slashes.encoded_slashes",
 ]
 
 ROOT_URLCONF = "calamari_web.urls"

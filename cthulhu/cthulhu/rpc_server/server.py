@@ -16,7 +16,7 @@ from urllib.parse import parse_qs, unquote
 
 import msgspec
 from gevent import socket
-from gevent.pywsgi import WSGIServer
+from gevent.pywsgi import WSGIHandler, WSGIServer
 
 from .. import __version__
 from ..clock import iso, now
@@ -109,9 +109,10 @@ class RpcServer:
 
     def _dispatch(self, environ: dict[str, Any]) -> Answer:
         method = environ["REQUEST_METHOD"]
-        # WSGI decodes the raw bytes of PATH_INFO as latin-1.
-        path = environ["PATH_INFO"].encode("latin-1").decode("utf-8", "replace")
-        parts = path.split("/")[1:]
+        # Split before decoding: an id may contain slashes. WSGI gives raw bytes as latin-1.
+        raw = environ["RAW_URI"].partition("?")[0].encode("latin-1")
+        parts = [unquote(part) for part in raw.split(b"/")[1:]]
+        path = "/" + "/".join(parts)
         query: Query = parse_qs(environ.get("QUERY_STRING", ""), keep_blank_values=True)
         if "\0" in path or "%00" in environ.get("QUERY_STRING", ""):
             raise Invalid("The URL must not contain the character NUL")
@@ -238,8 +239,15 @@ def _allowed_uids(names: tuple[str, ...]) -> frozenset[int]:
     return frozenset(uids)
 
 
+class _RawUriHandler(WSGIHandler):
+    def get_environ(self) -> Any:
+        return {**super().get_environ(), "RAW_URI": self.path}
+
+
 class _CheckedServer(WSGIServer):
     """Checks the peer's uid on each connection."""
+
+    handler_class = _RawUriHandler
 
     def __init__(self, *arguments: Any, allowed: frozenset[int], **keywords: Any) -> None:
         super().__init__(*arguments, **keywords)

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 from copy import copy
 from typing import Any
-from urllib.parse import unquote
 
 from django.urls import Resolver404, resolve
 from drf_spectacular.utils import extend_schema
@@ -21,6 +20,7 @@ from calamari_rest.inputs import InputSerializer, read_body
 from calamari_rest.openapi import tagged
 from calamari_rest.permissions import permits
 from calamari_rest.roles import role_of_request
+from calamari_rest.slashes import decoded, with_slashes
 from calamari_rest.viewsets import ResourceViewSet
 
 MAX_ITEMS = 1000
@@ -71,7 +71,7 @@ class PreviewCommandsView(CalamariView):
 def _commands_of(request: Request, call: dict[str, Any]) -> list[str]:
     """Raises ValidationError for an invalid call, PermissionDenied, or the call's own errors."""
     try:
-        found = resolve(f"/api/v2/{unquote(call['path'])}")
+        found = resolve(f"/api/v2/{decoded(call['path'])}")
     except Resolver404:
         raise ValidationError({"path": ["There is no such API path"]}) from None
     route: Any = found.func  # as_view gives it the class, its methods and their arguments
@@ -84,11 +84,11 @@ def _commands_of(request: Request, call: dict[str, Any]) -> list[str]:
             {"method": [f"{call['method']} is not supported for a single object here"]}
         )
     view = kind(**route.initkwargs)
-    view.request, view.kwargs = request, found.kwargs
+    view.request, view.kwargs = request, with_slashes(found.kwargs)
     view.action, view.action_map = action, route.actions
     if not permits(role_of_request(request), view, call["method"]):
         raise PermissionDenied
-    reply = getattr(view, action)(_DryRun(request, call), **found.kwargs)
+    reply = getattr(view, action)(_DryRun(request, call), **view.kwargs)
     commands: list[str] = json.loads(reply.content)["commands"]
     return commands
 
