@@ -28,6 +28,8 @@ class Scope(StrEnum):
     """A host whose minion key is accepted reports to Calamari and receives commands."""
     OSD = "osd"
     POOL = "pool"
+    RBD = "rbd"
+    """Block storage: images, their snapshots, the trash, namespaces and mirroring."""
     PG = "pg"
     CRUSH = "crush"
     CONFIG = "config"
