@@ -30,6 +30,7 @@ packages=(libcairo2 fonts-dejavu-core)
 [[ $kind = server || $kind = package ]] || packages+=(ceph-mon ceph-mgr ceph-osd ceph-common ceph-mgr-modules-core
   python3-rados python3-ceph-argparse)
 case $kind in hosts | test) packages+=(ceph-mds radosgw udev iproute2) ;; esac
+[ "$kind" != test ] || packages+=(qemu-utils qemu-block-extra)
 # A package of its own from Debian 13 on
 case $kind in hosts | test) grep -qs '^12' /etc/debian_version || packages+=(ceph-volume) ;; esac
 [ "$kind" != test ] || packages+=(chromium-headless-shell postgresql carbon-c-relay systemd-container mmdebstrap)

@@ -15,6 +15,7 @@ FUNCTIONS = frozenset(
         "ceph.preview",
         "ceph.program_output",
         "ceph.rados_commands",
+        "ceph.rbd_images",
         "ceph.request_outcome",
         "ceph.ceph_command",
         "ceph.rbd_command",

@@ -118,6 +118,23 @@ def perf_counters(fsid: str, daemon: str) -> dict[str, Any]:
     return _salt_call(_agent.perf_counters, fsid, daemon)
 
 
+def rbd_images(
+    fsid: str,
+    cluster_name: str,
+    pools: Sequence[Sequence[Any]],
+    since: str | None = None,
+    full: bool = True,
+    touched: Sequence[str] = (),
+) -> dict[str, Any]:
+    """The RBD images in these pools (`[[id, name], ...]`) that differ from the reply whose `token`
+    was `since`: `{"token", "since", "namespaces", "changed", "removed", "unread"}`.
+
+    Without `full`, only headers of new and renamed images are read, and those with the ids in
+    `touched`. Raises CommandExecutionError.
+    """
+    return _salt_call(_agent.rbd_images, fsid, cluster_name, pools, since, full, touched)
+
+
 def crush_check(fsid: str, cluster_name: str, text: str) -> dict[str, Any]:
     """Check that a text compiles to a CRUSH map. Changes nothing.
 

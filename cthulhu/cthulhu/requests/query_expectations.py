@@ -7,6 +7,8 @@ from typing import Any
 
 import msgspec
 
+from calamari_agent.answers import contains
+
 from ..cluster.queries import Command
 
 
@@ -60,26 +62,15 @@ class ModuleIs(msgspec.Struct, frozen=True, tag="mgr_module"):
 
 
 class AnswerHas(msgspec.Struct, frozen=True, tag="answer"):
-    """For any feature: the answer to a reading command, of Ceph or of the agent, has `value`.
-
-    It contains an object if it has at least its members, and a list if it has at least its
-    elements, each by the same rule. With `present` False, it must not contain `value`.
-    """
+    """For any feature: the answer to a reading command, of Ceph or of the agent, contains
+    `value` (`answers.contains`); or, with `present` False, it does not."""
 
     query: Command
     value: Any
     present: bool = True
 
     def holds(self, answer: Any) -> bool:
-        return _contains(answer, self.value) == self.present
-
-
-def _contains(answer: Any, part: Any) -> bool:
-    if isinstance(part, dict) and isinstance(answer, dict):
-        return all(key in answer and _contains(answer[key], part[key]) for key in part)
-    if isinstance(part, list) and isinstance(answer, list):
-        return all(any(_contains(each, wanted) for each in answer) for wanted in part)
-    return bool(answer == part)
+        return contains(answer, self.value) == self.present
 
 
 QueryExpectation = DeviceClassExists | OptionIs | ModuleIs | AnswerHas

@@ -33,6 +33,7 @@ from . import preview as previews
 from .heartbeat import boot_time
 from .journal import Journal
 from .problems import AgentError, CommandError, problem
+from .rbd import listing as rbd_listing
 from .settings import Settings
 
 __all__ = [
@@ -56,6 +57,7 @@ __all__ = [
     "program",
     "program_output",
     "rados_commands",
+    "rbd_images",
     "renew_minion",
     "request_outcome",
     "start_program",
@@ -167,6 +169,20 @@ def pg_stats(settings: Settings, fsid: str, cluster_name: str, pools: Sequence[i
 
 pg_query = placement_groups.query
 perf_counters = counters.read
+
+
+def rbd_images(
+    settings: Settings,
+    fsid: str,
+    cluster_name: str,
+    pools: Sequence[Sequence[Any]],
+    since: str | None,
+    full: bool,
+    touched: Sequence[str],
+) -> Payload:
+    client = mon_client.connect(settings, ceph_conf.resolve(settings, cluster_name, fsid))
+    names = {int(number): str(name) for number, name in pools}
+    return rbd_listing.changes(client, names, since, full, frozenset(touched))
 
 
 def crush_check(settings: Settings, fsid: str, cluster_name: str, text: str) -> Payload:

@@ -129,19 +129,6 @@ class RadosClient(MonClient):
         self._log: Any = None
 
     def open(self) -> None:
-        timeout = str(self.settings.command_timeout)
-        options = {
-            "keyring": str(self.credentials.keyring),
-            "client_mount_timeout": timeout,
-            "rados_mon_op_timeout": timeout,
-            "rados_osd_op_timeout": timeout,
-            "log_file": "",
-            "log_to_stderr": "false",
-            "err_to_stderr": "false",
-            "admin_socket": "",
-            # a few commands need neither three messenger threads nor their buffers
-            "ms_async_op_threads": "1",
-        }
         handle: Any = None
         borrowed = (not HAS_RADOS or self.credentials.key_type() > ceph_conf.AES) and self.tools.pid
         try:
@@ -149,7 +136,7 @@ class RadosClient(MonClient):
                 name=self.credentials.client,
                 clustername=self.conf.stem,
                 conffile=str(self.conf.path),
-                conf=options,
+                conf=connection_options(self),
             )
             handle.connect(timeout=self.settings.command_timeout)
         except Exception as error:  # rados' own classes differ between its releases
@@ -301,6 +288,23 @@ class ProgramClient(MonClient):
             else:
                 args.append(str(value))
         return args
+
+
+def connection_options(client: MonClient) -> dict[str, str]:
+    """For librados."""
+    timeout = str(client.settings.command_timeout)
+    return {
+        "keyring": str(client.credentials.keyring),
+        "client_mount_timeout": timeout,
+        "rados_mon_op_timeout": timeout,
+        "rados_osd_op_timeout": timeout,
+        "log_file": "",
+        "log_to_stderr": "false",
+        "err_to_stderr": "false",
+        "admin_socket": "",
+        # a few commands need neither three messenger threads nor their buffers
+        "ms_async_op_threads": "1",
+    }
 
 
 def connect(settings: Settings, conf: ceph_conf.ClusterConf) -> MonClient:

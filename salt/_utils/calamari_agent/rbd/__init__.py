@@ -1,0 +1,1 @@
+"""RBD images: listed from their RADOS objects, and changed with the `rbd` program."""

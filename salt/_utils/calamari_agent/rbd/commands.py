@@ -1,0 +1,183 @@
+"""The agent's commands for images (docs/agent.md).
+
+Each checks, right before it changes anything, that the name still belongs to the image with the
+given id. Each may run again after it was killed at any point.
+"""
+
+from __future__ import annotations
+
+import errno
+import fcntl
+import re
+import time
+import zlib
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from ..answers import contains
+from ..maps import compact
+from ..mon_client import MonClient, Reply
+from ..objects import reader_of
+from ..problems import CommandError
+from . import caps, images, program
+from .formats import Row
+from .listing import unreadable
+
+STATE, WATCHERS, QUERY = "calamari rbd state", "calamari rbd watchers", "calamari rbd query"
+CHANGE, MAKE, ROLLBACK = "calamari rbd change", "calamari rbd make", "calamari rbd rollback"
+DONE_BY = "calamari.request"
+"""Metadata: the token of the request that made the image, or last rolled it back."""
+ROLLING_BACK = "calamari.rollback"
+"""Metadata: `<image id>@<snapshot>`, while a rollback is unfinished. Clones inherit metadata."""
+TEMPORARY = "calamari-unfinished-"
+"""An image has this name and a token until it is whole."""
+WATCH_TIMEOUT = 40.0
+"""Seconds within which OSDs drop the watch of a killed client, such as our own last attempt."""
+USAGE_LIMIT = 100.0
+_WATCHER = re.compile(r"watcher=(?:v[12]:|any:)?(\S+) (\S+) cookie=")
+
+Arguments = Mapping[str, Any]
+
+
+def state(client: MonClient, image: Arguments) -> Row | None:
+    """The row of the image with this `id`, or else this `name`; None if there is none."""
+    with reader_of(client) as read:
+        (directory,) = images.read_directories(read, [(image["pool_id"], image["namespace"])])
+        if directory.code == errno.EPERM and caps.obtain(client, caps.TO_LIST):
+            return state(client, image)
+        field = "id" if image.get("id") else "name"
+        found = [each for each in directory.entries if getattr(each, field) == image[field]][:1]
+        images.read_headers(read, found)
+        code = directory.code or next((each.header.code for each in found), 0)
+        if code not in (0, errno.ENOENT):
+            why = unreadable(client, code)
+            raise CommandError(code, f"{why['message']} (fix: {why['fix']})")
+        rows = images.Describer(client, read, {image["pool_id"]: image["pool"]}).rows(found)
+    return {"trash": None, "parent": None, "mirroring": None, **rows[0]} if rows else None
+
+
+def watchers(client: MonClient, image: Arguments) -> list[Row]:
+    """The clients that have it open."""
+    place = program.place_args(image["pool"], image["namespace"])
+    listed = program.query(client, "rados", [*place, "listwatchers", f"rbd_header.{image['id']}"])
+    lines = str(listed or "").splitlines()
+    found = [_WATCHER.match(line) for line in lines]
+    if not all(found):
+        raise CommandError(errno.EPROTO, f"Unexpected list of watchers: {lines!r:.200}")
+    return [{"address": each[1], "client": each[2]} for each in found if each]
+
+
+def query(client: MonClient, arguments: Arguments) -> Any:
+    return program.query(client, "rbd", [*arguments["args"], "--format=json"], USAGE_LIMIT)
+
+
+def change(client: MonClient, arguments: Arguments) -> None:
+    """Run `rbd` with `args`, unless the image's row shows the effect already: it contains `effect`
+    or, with `present` False, it does not."""
+    if "image" in arguments:
+        row = state(client, arguments["image"])
+        if "effect" in arguments and contains(row, arguments["effect"]) == arguments["present"]:
+            return
+        _check(client, arguments, row)
+    program.change(client, arguments["args"], arguments.get("tolerated", ()))
+
+
+def make(client: MonClient, arguments: Arguments) -> None:
+    """Create, clone or copy under a temporary name, so that the name only ever has a whole image,
+    and so that an image of somebody else is never taken for ours."""
+    target, token = arguments["target"], arguments["token"]
+    if existing := state(client, target):
+        if existing.get("metadata", {}).get(DONE_BY) == token:
+            return
+        raise CommandError(errno.EEXIST, f"There is an image {target['name']} already")
+    place = program.place_args(target["pool"], target["namespace"])
+    name = TEMPORARY + token
+    temporary = [*place, f"--image={name}"]
+    _remove_temporary(client, {**target, "name": name})
+    if "image" in arguments:
+        _check(client, arguments, state(client, arguments["image"]))
+    try:
+        option = "--dest" if "image" in arguments else "--image"
+        program.change(client, [*arguments["args"], f"{option}={name}"])
+        for key, value in {**arguments["metadata"], DONE_BY: token}.items():
+            program.change(client, ["image-meta", "set", *temporary, "--", key, value])
+        destination = program.place_args(target["pool"], target["namespace"], "dest-")
+        program.change(client, ["rename", *temporary, *destination, f"--dest={target['name']}"])
+    except CommandError:
+        _remove_temporary(client, {**target, "name": name})
+        raise
+
+
+def _remove_temporary(client: MonClient, image: Arguments) -> None:
+    row = state(client, image)
+    if row is None:
+        return
+    if "error" not in row:
+        _require_unused(client, {**image, "id": row["id"]})
+    place = program.place_args(image["pool"], image["namespace"])
+    program.change(client, ["rm", *place, f"--image={image['name']}"], [errno.ENOENT])
+
+
+def rollback(client: MonClient, arguments: Arguments) -> None:
+    """Nothing in an image shows that a rollback has stopped half-way, so its metadata does."""
+    image, token = arguments["image"], arguments["token"]
+    named = [*program.place_args(image["pool"], image["namespace"]), f"--image={image['name']}"]
+    with (client.settings.make_state_dir() / "rbd-rollbacks.lock").open("w") as lock:
+        # Or the first of two would remove the mark of the second
+        fcntl.lockf(lock, fcntl.LOCK_EX, 1, zlib.crc32(image["id"].encode()))
+        row = state(client, image)
+        if not contains(row, {"metadata": {DONE_BY: token}}):
+            _check(client, arguments, row)
+            mark = f"{image['id']}@{arguments['snapshot']['name']}"
+            program.change(client, ["image-meta", "set", *named, "--", ROLLING_BACK, mark])
+            program.change(client, arguments["args"])
+            program.change(client, ["image-meta", "set", *named, DONE_BY, token])
+        program.change(client, ["image-meta", "remove", *named, ROLLING_BACK], [errno.ENOENT])
+
+
+def _check(client: MonClient, arguments: Arguments, row: Row | None) -> None:
+    """Raises CommandError unless it is the image, and the snapshot, that the user has seen."""
+    image = arguments["image"]
+    if row and arguments.get("unused") and _require_unused(client, image):
+        row = state(client, image)
+    if not row or row["name"] != image["name"] or bool(row["trash"]) != image["in_trash"]:
+        raise CommandError(
+            errno.ESTALE, f"Image {image['name']} was renamed, removed or restored meanwhile"
+        )
+    if "snapshot" in arguments and not contains(row, {"snapshots": [arguments["snapshot"]]}):
+        name = arguments["snapshot"]["name"]
+        raise CommandError(errno.ESTALE, f"Snapshot {name} was renamed or removed meanwhile")
+
+
+def _require_unused(client: MonClient, image: Arguments) -> bool:
+    """Whether it had to wait."""
+    deadline, waited = time.monotonic() + WATCH_TIMEOUT, False
+    while found := watchers(client, image):
+        if time.monotonic() > deadline:
+            addresses = ", ".join(each["address"] for each in found[:5])
+            raise CommandError(errno.EBUSY, f"Image {image['name']} is in use by {addresses}")
+        time.sleep(2)
+        waited = True
+    return waited
+
+
+def _command(
+    function: Callable[[MonClient, Arguments], Any],
+) -> Callable[[MonClient, Arguments], Reply]:
+    def command(client: MonClient, arguments: Arguments) -> Reply:
+        try:
+            return 0, compact(function(client, arguments)), ""
+        except CommandError as error:
+            return -error.code, b"", error.message
+
+    return command
+
+
+COMMANDS = {
+    STATE: _command(state),
+    WATCHERS: _command(watchers),
+    QUERY: _command(query),
+    CHANGE: _command(change),
+    MAKE: _command(make),
+    ROLLBACK: _command(rollback),
+}

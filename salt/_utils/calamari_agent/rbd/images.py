@@ -1,0 +1,208 @@
+"""Reading images from their RADOS objects, which costs a hundredth of opening them with librbd.
+
+Nothing is opened, so the time at which a client last opened an image stays as it is.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import errno
+import re
+import time
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+
+from ..containers.object_reader import Found, Read
+from ..mon_client import MonClient
+from ..objects import ReadObjects
+from ..problems import CommandError, error_text
+from . import formats, program
+from .formats import Decoder, Row, UnknownFormat
+
+LIBRBD_BUDGET = 3.0
+"""Seconds for which one call may describe images with librbd; the next call goes on."""
+MAX_OBJECT_MAP = 64 << 20
+"""Bytes: librbd allows no larger one."""
+_CSI_VOLUME = re.compile(r"csi-vol-([0-9a-f-]{36})")
+
+
+@dataclass
+class Entry:
+    """An image in the directory or the trash of a namespace. Format 1 has no `id`."""
+
+    pool: int
+    namespace: str
+    id: str
+    name: str
+    trash: bytes = b""
+    mirroring: bytes = b""
+    header: Found = field(default=Found(errno.ENOENT), repr=False)
+
+    @property
+    def key(self) -> str:
+        return f"{self.pool}/{self.namespace}/{self.id or '@' + self.name}"
+
+    def read(self, name: str, prefix: str | None = None, length: int = 0) -> Read:
+        return Read(self.pool, self.namespace, name, prefix, length)
+
+    def bare_row(self) -> Row:
+        return {"pool": self.pool, "namespace": self.namespace, "id": self.id, "name": self.name}
+
+
+@dataclass
+class Directory:
+    """`code`: the errno with which it could not be read."""
+
+    code: int
+    mirroring: str = "disabled"
+    entries: list[Entry] = field(default_factory=list)
+
+
+def read_directories(read: ReadObjects, places: Sequence[tuple[int, str]]) -> list[Directory]:
+    """For each pool and namespace."""
+    objects = (
+        ("rbd_directory", "id_", 0),
+        ("rbd_directory", None, 1 << 16),
+        ("rbd_trash", "id_", 0),
+        ("rbd_mirroring", "image_", 0),
+        ("rbd_mirroring", "mirror_mode", 0),
+    )
+    found = iter(read([Read(*place, *each) for place in places for each in objects]))
+    return [_directory(place, [next(found) for _ in objects]) for place in places]
+
+
+def _directory(place: tuple[int, str], found: list[Found]) -> Directory:
+    if code := next((each.code for each in found if each.code not in (0, errno.ENOENT)), 0):
+        return Directory(code)
+    names, old, trash, mirrored, mode = found
+    entries, directory = {}, Directory(0)
+    for key in {**names.omap, **trash.omap}:
+        name = names.omap.get(key, b"")[4:].decode(errors="replace")
+        entry = entries[key] = Entry(*place, key[3:].decode(errors="replace"), name)
+        entry.mirroring = mirrored.omap.get(b"image_" + key[3:], b"")
+        entry.trash = trash.omap.get(key, b"")
+    directory.entries = list(entries.values())
+    with contextlib.suppress(UnknownFormat):
+        directory.entries += [Entry(*place, "", name) for name in formats.format_1_names(old.data)]
+    with contextlib.suppress(UnknownFormat):
+        raw = mode.omap.get(b"mirror_mode", b"")
+        directory.mirroring = Decoder(raw).choice(formats.MIRROR_MODES, 4)
+    return directory
+
+
+def read_headers(read: ReadObjects, entries: Sequence[Entry]) -> None:
+    reads = [entry.read(f"rbd_header.{entry.id}", "") for entry in entries if entry.id]
+    found = iter(read(reads))
+    for entry in entries:
+        if entry.id:
+            entry.header = next(found)
+
+
+class Describer:
+    """Makes rows of entries whose headers have been read. `pools` are the names by id."""
+
+    def __init__(self, client: MonClient, read: ReadObjects, pools: Mapping[int, str]) -> None:
+        self._client, self._read, self._pools = client, read, pools
+        self._librbd_seconds = 0.0
+
+    def rows(self, entries: Sequence[Entry]) -> list[Row]:
+        """A row has `error` if the image cannot be read, and `partial` if a part timed out."""
+        rows = [self._row(entry) for entry in entries]
+        wanted = [
+            (row, read) for at, row in enumerate(rows) for read in _more_reads(entries[at], row)
+        ]
+        found = self._read([read for _, read in wanted])
+        for at, (row, read) in enumerate(wanted):
+            _add(row, read, found[at])
+        return rows
+
+    def _row(self, entry: Entry) -> Row:
+        row, header = entry.bare_row(), entry.header
+        try:
+            if entry.trash:
+                row["trash"] = {}
+                row["name"], row["trash"] = formats.trash_entry(entry.trash)
+            if entry.id and header.code:
+                row["error"] = f"Its header cannot be read: {error_text(header.code, '')}"
+                return row
+            row["opened"] = header.mtime
+            if locks := formats.locks(header.xattrs):
+                row["locks"] = locks
+            if entry.mirroring:
+                row["mirroring"] = formats.mirroring(entry.mirroring)
+            row.update(formats.header(header.omap))
+        except UnknownFormat as unknown:
+            try:
+                row.update(self._by_librbd(entry))
+            except (CommandError, KeyError, TypeError, ValueError) as error:
+                why = f"Its header is damaged or of an unknown format ({unknown})"
+                row["error"] = f"{why if entry.id else 'It has format 1'}; librbd: {error}"
+        if "mirroring" in row:
+            roles = [each["primary"] for each in row.get("snapshots", ()) if "primary" in each]
+            if roles:
+                row["mirroring"]["primary"] = roles[-1]
+        return row
+
+    def _by_librbd(self, entry: Entry) -> Row:
+        """These commands open the image read-only."""
+        if self._librbd_seconds > LIBRBD_BUDGET:
+            raise CommandError(errno.EAGAIN, "not asked yet")
+        began = time.monotonic()
+        place = program.place_args(self._pools[entry.pool], entry.namespace)
+        image = [*place, f"--image-id={entry.id}" if entry.id else f"--image={entry.name}"]
+        try:
+            info = program.query(self._client, "rbd", ["info", "--format=json", *image])
+            words = ["snap", "ls", "--all", "--format=json", *image]
+            snapshots = program.query(self._client, "rbd", words)
+        finally:
+            self._librbd_seconds += time.monotonic() - began
+        row: Row = {name: info[name] for name in ("size", "order")}
+        row |= {"features": info.get("features", []), "by_librbd": True}
+        row["snapshots"] = [
+            {name: each[name] for name in ("id", "name", "size")}
+            | {"protected": each.get("protected") == "true"}
+            | {"kind": each.get("namespace", {}).get("type", "user")}
+            for each in snapshots
+        ]
+        ids = {name: number for number, name in self._pools.items()}
+        if info.get("data_pool") in ids:
+            row["data_pool"] = ids[info["data_pool"]]
+        if (parent := info.get("parent")) and parent["pool"] in ids:
+            row["parent"] = {"pool": ids[parent["pool"]], "namespace": parent["pool_namespace"]}
+            row["parent"] |= {
+                "id": parent["id"],
+                "snapshot": parent["snapshot"],
+                "only_snapshots": False,
+            }
+        row["metadata"] = formats.metadata_of(entry.header.omap)
+        return row
+
+
+def _more_reads(entry: Entry, row: Row) -> list[Read]:
+    if "error" in row or "by_librbd" in row:
+        return []
+    reads = []
+    length = formats.object_map_length(row)
+    is_valid = not row.pop("invalid_object_map", False) and length <= MAX_OBJECT_MAP
+    if "object-map" in row["features"] and is_valid:
+        reads.append(entry.read(f"rbd_object_map.{entry.id}", length=length))
+    if row.get("mirroring", {}).get("mode") == "journal":
+        reads.append(entry.read(f"journal.{entry.id}", "tag_"))
+    if volume := _CSI_VOLUME.fullmatch(row["name"]):
+        reads.append(entry.read(f"csi.volume.{volume[1]}", "csi.vol"))
+    return reads
+
+
+def _add(row: Row, read: Read, found: Found) -> None:
+    if found.code == errno.ETIMEDOUT:
+        row["partial"] = True
+    elif found.code:
+        return
+    elif read.length:
+        row["used"] = formats.used_bytes(row, found.data)
+    elif read.prefix == "tag_":
+        with contextlib.suppress(UnknownFormat):
+            row["mirroring"]["primary"] = formats.journal_is_primary(found.omap)
+    else:
+        keys = b"csi.volname", b"csi.volume.owner"
+        row["csi"] = [found.omap.get(key, b"")[:253].decode(errors="replace") for key in keys]

@@ -1,0 +1,85 @@
+"""Running `rbd` and `rados` as the agent's cephx user."""
+
+from __future__ import annotations
+
+import errno
+import os
+import re
+import subprocess
+from collections.abc import Sequence
+from typing import Any
+
+from .. import objects, programs
+from ..mon_client import MonClient, decoded
+from ..problems import CommandError, error_text
+from . import caps
+
+QUERY_LIMIT = 15.0
+_PROGRESS = re.compile(rb"(\d+)% complete")
+_LOG_PREFIX = re.compile(r"^\d{4}-\S+ \S+ +-?\d+ (librbd\S*: )?(0x\w+ \w+: )?")
+
+
+def place_args(pool: str, namespace: str, prefix: str = "") -> list[str]:
+    return [f"--{prefix}pool={pool}", *([f"--{prefix}namespace={namespace}"] if namespace else [])]
+
+
+def _command(client: MonClient, program: str, args: Sequence[str]) -> list[str]:
+    quiet = "--log-file=", "--admin-socket="
+    return client.tools.command([program, *client.credentials.args(client.conf), *quiet, *args])
+
+
+def query(client: MonClient, program: str, args: Sequence[str], limit: float = QUERY_LIMIT) -> Any:
+    """The decoded output of a call that only reads. Raises CommandError."""
+    timeout = f"--rados-osd-op-timeout={objects.TIMEOUT}"
+    done = programs.run(_command(client, program, [timeout, *args]), limit=limit, dies_with_us=True)
+    if done["status"]:
+        raise _failure(client, done["status"], done["err"])
+    return decoded(done["out"].encode())
+
+
+def change(client: MonClient, args: Sequence[str], tolerated: Sequence[int] = ()) -> None:
+    """Run `rbd` for as long as it takes, and report its progress. It ends with this process.
+
+    Raises CommandError.
+    """
+    status, errors = _run(client, args)
+    if status == errno.EPERM and caps.obtain(client, caps.TO_CHANGE):
+        status, errors = _run(client, args)
+    if status and status not in tolerated:
+        raise _failure(client, status, errors)
+
+
+def _run(client: MonClient, args: Sequence[str]) -> tuple[int, str]:
+    try:
+        process = subprocess.Popen(
+            _command(client, "rbd", args),
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.PIPE,
+            env=programs.environment(),
+            preexec_fn=programs.die_with_parent,
+        )
+    except FileNotFoundError:
+        raise CommandError(errno.ENOEXEC, "rbd is not installed on this host") from None
+    errors = b""
+    with process:
+        assert process.stderr
+        while chunk := os.read(process.stderr.fileno(), 65536):
+            errors = (errors + chunk)[-65536:]
+            if percents := _PROGRESS.findall(chunk):
+                client.on_progress(int(percents[-1]))
+    return process.returncode, errors.decode(errors="replace")
+
+
+def _failure(client: MonClient, status: int, errors: str) -> CommandError:
+    """Both programs exit with an errno, or with 1 and its text."""
+    if status < 0 or status > 128:  # a signal, on the host or in a container
+        return CommandError(errno.EINTR, "The program was killed")
+    named = re.findall(r": \((\d+)\) [A-Z]", errors)
+    code = int(named[-1]) if status == 1 and named else status
+    if os.strerror(errno.EPERM) in errors and "Deferment" not in errors:
+        found = caps.lacking(client, caps.TO_CHANGE)
+        return CommandError(errno.EPERM, f"{found['message']} (fix: {found['fix']})")
+    lines = [_LOG_PREFIX.sub("", line).strip() for line in errors.splitlines()]
+    told = dict.fromkeys(line for line in lines if line and "% complete" not in line)
+    return CommandError(code, error_text(code, "; ".join(list(told)[-3:])))
