@@ -22,6 +22,7 @@ from .orchestrator.sources import Sources
 from .orchestrator.stops import Stops
 from .plugins.monitor import PluginMonitor
 from .pools import kinds as pool_kinds
+from .rbd import kinds as rbd_kinds
 
 
 class Manager(Core):
@@ -49,6 +50,7 @@ class Manager(Core):
         self.modules = Modules(config, store, eventer, self.orchestrator)
         self.declared = Registry(store, eventer, self.orchestrator)
         pool_kinds.register(requests)
+        rbd_kinds.register(requests)
         muting.register(requests)
         # A feature comes after those that it depends on
         for feature in (

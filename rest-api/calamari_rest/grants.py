@@ -23,7 +23,19 @@ FOR_EVERYBODY: Final = frozenset(
 """Any role may read these, as far as the view allows; no scope grants more."""
 DRY_RUNS: Final = frozenset({"preview_commands", "service_plan"})
 """A POST to these only reads."""
-DESTRUCTIVE: Final = frozenset({"destroy", "give_up", "lost", "purge", "remove", "zap"})
+DESTRUCTIVE: Final = frozenset(
+    {
+        "destroy",
+        "give_up",
+        "lost",
+        "purge",
+        "remove",
+        "zap",
+        "rollback",
+        "resync",
+        "disable_mirroring",
+    }
+)
 """Commands that remove an object or its data."""
 
 

@@ -1,0 +1,1 @@
+"""Block storage: RBD images, their snapshots, the trash and namespaces."""

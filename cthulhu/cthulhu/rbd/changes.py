@@ -1,0 +1,130 @@
+"""Plans that change an existing image. None: there is nothing to do."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from datetime import timedelta
+from typing import Any
+
+from calamari_agent.rbd.program import place_args
+
+from ..clock import now
+from ..errors import Conflict, Invalid
+from ..requests.plan import Command, Plan
+from . import validation
+from .creation import require_free
+from .kinds import ImageChange
+from .targets import InUse, Target
+
+MAX_DAYS = 3650
+BLOCKLIST_SECONDS = 7 * 86400.0
+"""Ceph's default of an hour would let a frozen client write again over a weekend."""
+
+
+def update(target: Target, attributes: Mapping[str, Any]) -> Plan | None:
+    """The name is changed last: the other commands find the image by it."""
+    image, commands = target.image, list(_metadata(target, attributes))
+    is_long = shrinks = False
+    if "features" in attributes:
+        commands += (changed := list(_features(target, attributes["features"])))
+        is_long = bool(changed)
+    if "size" in attributes and (size := validation.size(attributes["size"])) != image.size:
+        shrinks, force = size < (image.size or 0), bool(attributes.get("force"))
+        if shrinks and not (attributes.get("allow_shrink") or force):
+            lost = f"{target.spec} has {image.size} bytes; the data beyond {size} would be lost"
+            raise Conflict(f"{lost}. Set allow_shrink", field="allow_shrink")
+        if shrinks and not force:
+            target.require_unused()
+        words = f"--size={size}B", *(["--allow-shrink"] if shrinks else [])
+        unused = shrinks and not force
+        commands.append(target.command("resize", *words, effect={"size": size}, unused=unused))
+    if "name" in attributes and (name := validation.name(attributes["name"])) != image.name:
+        require_free(target.view, target.spec._replace(name=name))
+        place = place_args(target.pool.name, image.namespace, "dest-")
+        commands.append(target.command("rename", *place, f"--dest={name}", effect={"name": name}))
+    if not commands:
+        return None
+    names = [name for name in ("name", "size", "features", "qos", "metadata") if name in attributes]
+    headline = f"Changing {', '.join(names)} of image {target.spec}"
+    return target.plan(headline, commands, is_long=is_long or shrinks)
+
+
+def _metadata(target: Target, attributes: Mapping[str, Any]) -> Iterator[Command]:
+    keys, present = validation.metadata(attributes), target.image.metadata
+    if attributes.get("qos"):
+        validation.bursts({**present, **keys})
+    for key, value in keys.items():
+        if value is None and key in present:
+            effect = {"metadata": {key: present[key]}}
+            yield target.command("image-meta remove", "--", key, effect=effect, present=False)
+        elif value is not None and value != present.get(key):
+            yield target.command(
+                "image-meta set", "--", key, value, effect={"metadata": {key: value}}
+            )
+
+
+def _features(target: Target, given: list[str]) -> Iterator[Command]:
+    wanted, current = validation.features(given), validation.features(target.image.features)
+    added = [each for each in wanted if each not in current]
+    dropped = [each for each in current if each not in wanted]
+    if fixed := {"layering", "deep-flatten"}.intersection(added) | {"layering"}.intersection(
+        dropped
+    ):
+        raise Invalid(f"{min(fixed)} is chosen when an image is made", field="features")
+    if (added or dropped) and ("object-map" in wanted) != ("fast-diff" in wanted):
+        raise Invalid("object-map and fast-diff go together", field="features")
+    if dropped:
+        yield target.command(
+            "feature disable", *dropped, effect={"features": dropped}, present=False
+        )
+    if added:
+        yield target.command("feature enable", *added, effect={"features": added})
+    if "object-map" in added:
+        yield target.command("object-map rebuild")
+
+
+def remove(target: Target, arguments: Mapping[str, Any]) -> Plan:
+    """To the trash."""
+    force, days = bool(arguments.get("force")), arguments.get("keep_days") or 0
+    if type(days) is not int or not 0 <= days <= MAX_DAYS:
+        raise Invalid(f"Must be from 0 to {MAX_DAYS}", field="keep_days")
+    if target.image.migration:
+        raise Conflict(f"{target.spec} is being migrated: commit or abort that first")
+    if not force:
+        target.require_unused()
+    expiry = [f"--expires-at={now() + timedelta(days):%Y-%m-%d %H:%M:%S}"] if days else []
+    command = target.command("trash move", *expiry, effect={"trash": {}}, unused=not force)
+    return target.plan(f"Moving image {target.spec} to the trash", [command], frees_space=True)
+
+
+def flatten(target: Target, _: Mapping[str, Any]) -> Plan | None:
+    parent = target.image.parent
+    if parent is None or parent.only_snapshots:
+        return None
+    effect = {"parent": {"id": parent.id, "only_snapshots": False}}
+    command = target.command("flatten", effect=effect, present=False)
+    return target.plan(f"Flattening image {target.spec}", [command], is_long=True)
+
+
+def blocklist(target: Target, arguments: Mapping[str, Any]) -> Plan:
+    """One client instance, never a whole host; then its locks on this image are removed."""
+    address = str(arguments.get("address"))
+    locks = [lock for lock in target.image.locks if lock.address == address]
+    is_watching = any(each.address == address for each in target.watchers())
+    if address.endswith("/0") or not (locks or is_watching):
+        raise Invalid(f"No such client has {target.spec} open or locked", field="address")
+    if is_watching and not arguments.get("force"):
+        alive = f"{address} has answered within the last 30 seconds"
+        raise InUse(f"{alive}. It would lose access to all of its images", field="force")
+    listing = {"blocklistop": "add", "addr": address, "expire": BLOCKLIST_SECONDS}
+    commands: list[Command] = [("osd blocklist", listing)]
+    for lock in locks:
+        effect = {"locks": [{"address": address, "cookie": lock.cookie}]}
+        words = "--rbd-blocklist-on-break-lock=false", "--", lock.cookie, lock.client
+        commands.append(target.command("lock remove", *words, effect=effect, present=False))
+    return Plan(
+        kind=ImageChange.name,
+        headline=f"Blocklisting {address}, a client of image {target.spec}",
+        commands=commands,
+        note={"images": [target.image.id]},
+    )

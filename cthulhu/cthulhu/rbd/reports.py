@@ -1,0 +1,131 @@
+"""What the agent reports about images (`calamari_agent.rbd`). Times are in epoch seconds."""
+
+from __future__ import annotations
+
+import msgspec
+
+from calamari_agent.rbd.commands import ROLLING_BACK
+
+
+class RbdLock(msgspec.Struct, frozen=True, gc=False):
+    """A client's lock on an image."""
+
+    client: str
+    """The instance, such as client.4155"""
+    address: str
+    """With its nonce, such as 10.0.0.5:0/3039273873"""
+    cookie: str
+    """`auto <number>` for librbd's exclusive lock; otherwise chosen with `rbd lock add`"""
+
+
+class RbdMirroring(msgspec.Struct, frozen=True, gc=False):
+    """How an image is mirrored."""
+
+    mode: str
+    """`snapshot` or `journal`"""
+    state: str
+    """`enabled`, `creating` or `disabling`"""
+    primary: bool | None = None
+    """Clients may write it in this cluster; null: not known"""
+
+
+class RbdProblem(msgspec.Struct, frozen=True):
+    """Why the agent cannot list or change images."""
+
+    code: str
+    """`no_list_caps`, `no_change_caps`, `no_answer` or `unreadable`"""
+    message: str
+    fix: str
+    """A command for an administrator; may be empty"""
+
+
+class Snapshot(msgspec.Struct, frozen=True, gc=False):
+    id: int
+    name: str
+    size: int
+    protected: bool
+    kind: str = "user"
+    created: int = 0
+    original_name: str = ""
+
+
+class Parent(msgspec.Struct, frozen=True, gc=False):
+    pool: int
+    namespace: str | None
+    """None in the old format, which has parents only in the clone's own namespace."""
+    id: str
+    snapshot: int | str
+    """Its id; from librbd, its name."""
+    only_snapshots: bool = False
+
+
+class Trash(msgspec.Struct, frozen=True, gc=False):
+    source: str = "unknown"
+    deleted: int = 0
+    expires: int = 0
+    removing: bool = False
+
+
+class Image(msgspec.Struct, frozen=True, gc=False):
+    pool: int
+    namespace: str
+    id: str
+    """Empty for format 1."""
+    name: str
+    error: str | None = None
+    size: int | None = None
+    order: int | None = None
+    used: int | None = None
+    features: tuple[str, ...] = ()
+    data_pool: int | None = None
+    created: int = 0
+    opened: int = 0
+    parent: Parent | None = None
+    snapshots: tuple[Snapshot, ...] = ()
+    locks: tuple[RbdLock, ...] = ()
+    metadata: dict[str, str] = {}
+    mirroring: RbdMirroring | None = None
+    migration: str | None = None
+    trash: Trash | None = None
+    csi: tuple[str, str] | None = None
+    """The name of its PersistentVolume, and its Kubernetes namespace."""
+
+    @property
+    def key(self) -> str:
+        """As the agent's `Entry.key`."""
+        return f"{self.pool}/{self.namespace}/{self.id or '@' + self.name}"
+
+    @property
+    def parent_key(self) -> str | None:
+        if self.parent is None:
+            return None
+        pool, namespace, image_id, *_ = msgspec.structs.astuple(self.parent)
+        return f"{pool}/{self.namespace if namespace is None else namespace}/{image_id}"
+
+    @property
+    def unfinished_rollback(self) -> str | None:
+        """The name of the snapshot."""
+        image_id, _, snapshot = self.metadata.get(ROLLING_BACK, "").partition("@")
+        return snapshot if snapshot and image_id == self.id else None
+
+    def snapshot(self, id_or_name: int | str) -> Snapshot | None:
+        return next((each for each in self.snapshots if id_or_name in (each.id, each.name)), None)
+
+
+class Namespace(msgspec.Struct, frozen=True):
+    pool: int
+    name: str
+    mirroring: str | None = None
+    problem: RbdProblem | None = None
+
+
+class Changes(msgspec.Struct):
+    """The reply of `ceph.rbd_images`."""
+
+    token: str
+    since: str | None
+    """None: `changed` has all images."""
+    namespaces: list[Namespace]
+    changed: bytes
+    removed: list[str]
+    unread: list[str]

@@ -1,0 +1,52 @@
+"""RbdResource: the base of the resources whose rows come from the list of images."""
+
+from __future__ import annotations
+
+from abc import abstractmethod
+from bisect import bisect_left
+from collections.abc import Sequence
+from operator import attrgetter
+from typing import Any, ClassVar
+
+import msgspec
+
+from .cluster.view import ClusterView
+from .errors import NotFound
+from .rbd import cache
+from .rbd.inventory import Inventory
+from .resource import Fetched, FetchedResource, Query
+
+
+class RbdResource(FetchedResource):
+    maps = ()  # the cache announces its own changes
+    row_type: ClassVar[type[msgspec.Struct]]
+
+    @abstractmethod
+    def rows_of(self, inventory: Inventory, query: Query) -> Sequence[Any]:
+        """In the order of their ids."""
+
+    def listed(self, view: ClusterView) -> cache.Listed:
+        return cache.readable(view)
+
+    def rows(self, view: ClusterView) -> Sequence[Any]:
+        return self.rows_of(self.listed(view).inventory, {})
+
+    def parse_id(self, text: str) -> str:
+        return text
+
+    def fetch(self, view: ClusterView, query: Query) -> Fetched:
+        found = self.listed(view)
+        return Fetched(self.rows_of(found.inventory, query), found.age, self.row_type)
+
+    def fetch_one(self, view: ClusterView, identifier: str) -> Fetched:
+        found = self.listed(view)
+        rows = self.rows_of(found.inventory, {})
+        at = bisect_left(rows, identifier, key=attrgetter("id"))
+        if at < len(rows) and rows[at].id == identifier:
+            return Fetched(rows[at], found.age)
+        if found.stale:
+            raise cache.Unreadable(f"It is not known if {identifier} exists: the list is stale")
+        raise NotFound.of(self.name, identifier)
+
+    def check(self, view: ClusterView, identifier: str) -> None:
+        """The factories look at the cluster itself."""

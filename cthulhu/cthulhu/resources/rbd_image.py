@@ -1,0 +1,161 @@
+"""RBD images of all pools and namespaces."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+from datetime import timedelta
+from typing import Any
+
+import msgspec
+
+from calamari_agent.rbd import commands as agent
+from cthulhu.cephx.sessions import users_by_address
+from cthulhu.clock import now
+from cthulhu.cluster.command_output import typed
+from cthulhu.cluster.view import ClusterView
+from cthulhu.errors import Conflict
+from cthulhu.rbd import changes, mirroring
+from cthulhu.rbd.creation import plan_creation
+from cthulhu.rbd.inventory import Inventory
+from cthulhu.rbd.rows import RbdImageRow
+from cthulhu.rbd.specs import parse_image
+from cthulhu.rbd.targets import Target
+from cthulhu.rbd_resource import RbdResource
+from cthulhu.requests.factory import RequestFactory
+from cthulhu.requests.plan import Plan
+from cthulhu.resource import Query, integer_of
+from cthulhu.yielding import yielding
+
+COMMANDS = {
+    "remove": changes.remove,
+    "flatten": changes.flatten,
+    "blocklist": changes.blocklist,
+    "enable_mirroring": mirroring.enable,
+    "disable_mirroring": mirroring.disable,
+    "promote": mirroring.promote,
+    "demote": mirroring.demote,
+    "resync": mirroring.resync,
+}
+
+
+class RbdClient(msgspec.Struct):
+    """A client that has an image open or locked."""
+
+    address: str
+    """With its nonce, such as 10.0.0.5:0/3039273873"""
+    client: str
+    """The instance, such as client.4155"""
+    user: str | None
+    """Its cephx user; null if no monitor that answered has its session"""
+    watching: bool
+    """It has the image open, and has answered within 30 seconds"""
+    locked: bool
+    """It holds a lock. Without `watching`, it is dead or took the lock with `rbd lock add`"""
+
+
+class RbdUsage(msgspec.Struct):
+    """One line of `rbd du`."""
+
+    snapshot: str | None = None
+    """null for the image itself"""
+    provisioned_size: int = 0
+    used_size: int = 0
+    """Bytes that were written since the snapshot before it"""
+
+
+class RbdMirrorSite(msgspec.Struct):
+    """What an rbd-mirror daemon says about an image."""
+
+    site_name: str = ""
+    """Empty for this cluster"""
+    state: str = ""
+    """Such as `up+replaying`"""
+    description: str = ""
+    last_update: str = ""
+    """In the host's time zone"""
+
+
+class RbdImageRequestFactory(RequestFactory):
+    def create(self, attributes: dict[str, Any]) -> Plan | None:
+        return plan_creation(self.view, attributes)
+
+    def update(self, identifier: str, attributes: dict[str, Any]) -> Plan | None:
+        return changes.update(Target.find(self.view, parse_image(identifier)), attributes)
+
+    def delete(self, identifier: str) -> Plan | None:
+        return self.apply(identifier, "remove", {})
+
+    def apply(self, identifier: str, command: str, arguments: dict[str, Any]) -> Plan | None:
+        return COMMANDS[command](Target.find(self.view, parse_image(identifier)), arguments)
+
+    def valid_commands(self, identifiers: Iterable[str]) -> dict[str, list[str]]:
+        """All: one that does not apply says why, which a 403 would not."""
+        return {identifier: list(COMMANDS) for identifier in identifiers}
+
+
+class RbdImageResource(RbdResource):
+    name = "rbd_image"
+    row_type = RbdImageRow
+    factory = RbdImageRequestFactory
+    commands = tuple(COMMANDS)
+
+    def rows_of(self, inventory: Inventory, query: Query) -> Sequence[RbdImageRow]:
+        rows: Sequence[RbdImageRow] = inventory.image_rows
+        if words := query.get("search", [""])[-1].casefold().split():
+            rows = [row for row in yielding(rows) if _matches(row, words)]
+        if "unused_days" in query:
+            days = min(integer_of("unused_days", query["unused_days"][-1]), 36500)
+            limit = (now() - timedelta(days)).isoformat()
+            rows = [
+                row
+                for row in rows
+                if (row.last_opened or limit) < limit
+                if not row.locked and not row.clones
+            ]
+        return rows
+
+    def detail(self, view: ClusterView, identifier: str, name: str, query: Query) -> Any:
+        if name not in _DETAILS:
+            return super().detail(view, identifier, name, query)
+        return _DETAILS[name](Target.find(view, parse_image(identifier)))
+
+
+def _matches(row: RbdImageRow, words: list[str]) -> bool:
+    owner = f"{row.owner.namespace or ''}/{row.owner.name}" if row.owner else ""
+    text = f"{row.id} {row.image_id} {owner}".casefold()
+    return all(word in text for word in words)
+
+
+def _clients(target: Target) -> list[RbdClient]:
+    watching = {each.address: each.client for each in target.watchers()}
+    locking = {each.address: each.client for each in target.image.locks}
+    users = users_by_address(target.view) if watching or locking else {}
+    return [
+        RbdClient(address, client, users.get(address), address in watching, address in locking)
+        for address, client in sorted({**locking, **watching}.items())
+    ]
+
+
+def _query(target: Target, verb: str) -> Any:
+    command = agent.QUERY, {"args": [*verb.split(), *target.args]}
+    return target.view.ask([command], agent.USAGE_LIMIT + 10)[0]
+
+
+def _usage(target: Target) -> list[RbdUsage]:
+    return typed(_query(target, "du").get("images"), list[RbdUsage])
+
+
+def _mirror_status(target: Target) -> list[RbdMirrorSite]:
+    if target.image.mirroring is None:
+        raise Conflict(f"{target.spec} is not mirrored")
+    status = _query(target, "mirror image status")
+    return typed([status, *status.get("peer_sites", ())], list[RbdMirrorSite])
+
+
+_DETAILS: dict[str, Callable[[Target], Any]] = {
+    "clients": _clients,
+    "usage": _usage,
+    "mirror_status": _mirror_status,
+}
+
+RESOURCE = RbdImageResource()

@@ -1,0 +1,92 @@
+"""RBD pools and their namespaces."""
+
+from __future__ import annotations
+
+import errno
+from collections.abc import Sequence
+from typing import Any
+
+from calamari_agent.rbd.program import place_args
+from cthulhu.cluster.view import ClusterView
+from cthulhu.errors import Conflict, Invalid, NotFound
+from cthulhu.rbd import cache, validation
+from cthulhu.rbd.inventory import Inventory
+from cthulhu.rbd.kinds import ImageChange
+from cthulhu.rbd.rows import RbdNamespaceRow
+from cthulhu.rbd.specs import Spec, parse_namespace
+from cthulhu.rbd.targets import pool_command, pool_named, require_writable
+from cthulhu.rbd_resource import RbdResource
+from cthulhu.requests.factory import RequestFactory
+from cthulhu.requests.plan import Plan
+from cthulhu.resource import Query
+
+MODES = ("disabled", "image", "pool")
+
+
+class RbdNamespaceRequestFactory(RequestFactory):
+    """Its commands can be repeated, and `rbd` refuses to remove a namespace that has images."""
+
+    def create(self, attributes: dict[str, Any]) -> Plan | None:
+        pool = pool_named(self.view, str(attributes.get("pool")), "pool")
+        spec = Spec(pool.name, validation.name(attributes.get("name")))
+        if self._row(spec):
+            raise Conflict(f"There is a namespace {spec} already", field="name")
+        return self._plan(f"Creating namespace {spec}", spec, "namespace create", errno.EEXIST)
+
+    def update(self, identifier: str, attributes: dict[str, Any]) -> Plan | None:
+        spec, row = self._find(identifier)
+        if (mode := attributes.get("mirroring", row.mirroring)) == row.mirroring:
+            return None
+        if mode not in MODES:
+            raise Invalid(f"Must be one of {', '.join(MODES)}", field="mirroring")
+        default = self._row(Spec(spec.pool))
+        if spec.namespace and mode != "disabled" and default and default.mirroring == "disabled":
+            raise Conflict(f"Enable mirroring of pool {spec.pool} first", field="mirroring")
+        if mode == "disabled" and row.mirroring != "image" and not attributes.get("force"):
+            raise Conflict("The other cluster would delete its copies of all images", field="force")
+        verb, more = ("disable", []) if mode == "disabled" else ("enable", [mode])
+        headline = f"Setting the mirroring of {spec} to {mode}"
+        return self._plan(headline, spec, f"mirror pool {verb}", 0, *more)
+
+    def delete(self, identifier: str) -> Plan | None:
+        spec, row = self._find(identifier)
+        if not spec.namespace:
+            raise Conflict("The default namespace is deleted only with its pool")
+        if row.images or row.trash_images:
+            raise Conflict(f"{spec} has {row.images} images, and {row.trash_images} in its trash")
+        return self._plan(f"Deleting namespace {spec}", spec, "namespace remove", errno.ENOENT)
+
+    def _plan(self, headline: str, spec: Spec, verb: str, tolerated: int, *more: str) -> Plan:
+        require_writable(self.view, pool_named(self.view, spec.pool))
+        words = [*verb.split(), *place_args(spec.pool, spec.namespace), *more]
+        commands = [pool_command(words, [tolerated])]
+        about = ["rbd_namespace", str(spec)]
+        return Plan(kind=ImageChange.name, headline=headline, commands=commands, about=about)
+
+    def _find(self, identifier: str) -> tuple[Spec, RbdNamespaceRow]:
+        spec = parse_namespace(identifier)
+        if (row := self._row(spec)) is None:
+            raise NotFound.of("rbd_namespace", identifier)
+        if row.problem and row.mirroring is None:
+            raise cache.Unreadable(row.problem.message, field="pool")
+        return spec, row
+
+    def _row(self, spec: Spec) -> RbdNamespaceRow | None:
+        rows = cache.readable(self.view).inventory.namespace_rows
+        return next((row for row in rows if (row.pool, row.name) == spec[:2]), None)
+
+
+class RbdNamespaceResource(RbdResource):
+    name = "rbd_namespace"
+    row_type = RbdNamespaceRow
+    factory = RbdNamespaceRequestFactory
+
+    def listed(self, view: ClusterView) -> cache.Listed:
+        """Also if no pool can be read: the rows say why."""
+        return cache.listed(view)
+
+    def rows_of(self, inventory: Inventory, query: Query) -> Sequence[RbdNamespaceRow]:
+        return inventory.namespace_rows
+
+
+RESOURCE = RbdNamespaceResource()
