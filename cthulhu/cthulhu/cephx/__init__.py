@@ -1,0 +1,1 @@
+"""cephx users: their caps, keys and sessions (docs/cephx.md)."""
