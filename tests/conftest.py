@@ -27,6 +27,7 @@ pytest_plugins = [
     "tests.fixtures.stack",
     "tests.fixtures.agent",
     "tests.fixtures.contact",
+    "tests.fixtures.images",
 ]
 
 

@@ -1,0 +1,200 @@
+"""Operations on images through the API, read back with librbd."""
+
+from __future__ import annotations
+
+import contextlib
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+import rbd
+
+from tests.fixtures.images import MIB, refused
+
+pytestmark = pytest.mark.slow
+
+
+def test_an_image_is_created_changed_and_renamed(images):
+    pool = images.pool
+    body = {"size": 8 * MIB, "features": ["layering"], "metadata": {"--id": "-x y"}}
+    request = images.done(images.post("rbd_image", pool=pool, name="-ä b", **body))
+    commands = images.calamari.admin.get(f"request/{request['id']}").json()["commands"]
+    assert commands == [
+        f"rbd create --pool={pool} --size={8 * MIB}B '--image=-ä b' --image-feature=layering"
+    ]
+    assert images.get("rbd_image", f"{pool}/-ä b")["metadata"] == {"--id": "-x y"}
+    features = ["layering", "exclusive-lock", "object-map", "fast-diff"]
+    body = {"size": 16 * MIB, "features": features, "qos": {"iops_limit": 500}}
+    images.done(
+        images.patch("rbd_image", f"{pool}/-ä b", name="c", metadata={"--id": None}, **body)
+    )
+    row = images.get("rbd_image", f"{pool}/c")
+    assert {name: row[name] for name in body} == body
+    assert (row["used_bytes"], row["metadata"]) == (0, {})
+    with images.opened("c", read_only=True) as image:
+        assert {each["name"]: each["value"] for each in image.config_list()}[
+            "rbd_qos_iops_limit"
+        ] == "500"
+    assert images.patch("rbd_image", f"{pool}/c", **body).status_code == 304
+    assert not [name for name in images.rbd("ls", pool).split() if "calamari" in name]
+
+
+def test_a_snapshot_is_cloned_copied_and_rolled_back_to(images):
+    source = images.create("source")
+    images.write("source", b"before")
+    images.done(images.post("rbd_snapshot", image=source, name="s"))
+    images.write("source", b"after!")
+    images.done(images.patch("rbd_snapshot", f"{source}@s", protected=True, name="t"))
+    images.done(images.post("rbd_image", pool=images.pool, name="clone", clone_of=f"{source}@t"))
+    images.done(images.post("rbd_image", pool=images.pool, name="copy", copy_of=source))
+    assert images.get("rbd_snapshot", f"{source}@t")["clones"] == 1
+    assert refused(images.delete("rbd_snapshot", f"{source}@t")) == (409, "protected")
+    assert "clone" in images.patch("rbd_snapshot", f"{source}@t", protected=False).json()["detail"]
+    images.done(images.command("rbd_image", f"{images.pool}/clone", "flatten"))
+    images.done(images.command("rbd_snapshot", f"{source}@t", "rollback"))
+    assert [images.read(name, 6) for name in ("source", "clone", "copy")] == [
+        b"before",
+        b"before",
+        b"after!",
+    ]
+    assert images.get("rbd_image", source)["unfinished"] is None
+    images.done(images.patch("rbd_snapshot", f"{source}@t", protected=False))
+    images.done(images.delete("rbd_snapshot", f"{source}@t"))
+    assert images.get("rbd_image", source)["snapshots"] == 0
+
+
+def test_deleting_goes_through_the_trash(images):
+    parent = images.create("parent")
+    images.write("parent", b"data")
+    images.rbd("snap", "create", f"{parent}@s")
+    images.rbd("snap", "protect", f"{parent}@s")
+    images.rbd("clone", f"{parent}@s", f"{images.pool}/child")
+    images.done(images.delete("rbd_image", parent))
+    (spec,) = images.rows("rbd_trash")
+    assert images.get("rbd_clone_tree", spec)["trash_bytes"] == 4 * MIB
+    assert "child" in images.delete("rbd_trash", spec).json()["detail"]
+    images.create("parent")
+    assert refused(images.command("rbd_trash", spec, "restore")) == (409, "name")
+    images.done(images.command("rbd_trash", spec, "restore", name="back"))
+    assert images.read("back", 4) == b"data"
+    images.rbd("rm", f"{images.pool}/child")
+    images.done(images.command("rbd_image", f"{images.pool}/back", "remove", keep_days=3))
+    assert refused(images.delete("rbd_trash", spec)) == (409, "force")
+    assert refused(images.command("rbd_trash", spec, "purge", force=True)) == (409, "snapshots")
+    images.done(images.command("rbd_trash", spec, "purge", force=True, snapshots=True))
+    assert images.rbd("trash", "ls", images.pool) == ""
+    assert images.rows("rbd_trash") == {}
+
+
+def test_an_image_in_use_is_not_shrunk_rolled_back_or_deleted_without_force(images):
+    spec = images.create("busy")
+    images.rbd("snap", "create", f"{spec}@s")
+    assert refused(images.patch("rbd_image", spec, size=MIB)) == (409, "allow_shrink")
+    with images.opened("busy"):
+        (client,) = images.get("rbd_image", spec, "/clients")
+        assert (client["user"], client["watching"]) == ("client.admin", True)
+        for reply in (
+            images.patch("rbd_image", spec, size=MIB, allow_shrink=True),
+            images.command("rbd_snapshot", f"{spec}@s", "rollback"),
+            images.delete("rbd_image", spec),
+            images.command("rbd_image", spec, "blocklist", address=client["address"]),
+        ):
+            assert (*refused(reply), reply.json()["code"]) == (409, "force", "in_use")
+            assert client["address"] in reply.json()["detail"]
+        images.done(images.patch("rbd_image", spec, size=MIB, force=True))
+    assert images.get("rbd_image", spec)["size"] == MIB
+
+
+def test_a_blocklisted_client_can_no_longer_write_and_has_lost_its_lock(images):
+    spec = images.create("stuck")
+    with contextlib.suppress(rbd.ConnectionShutdown), images.opened("stuck") as image:
+        image.write(b"x", 0)
+        (client,) = images.get("rbd_image", spec, "/clients")
+        assert refused(images.command("rbd_image", spec, "blocklist", address="127.0.0.1:0/0")) == (
+            400,
+            "address",
+        )
+        images.done(
+            images.command("rbd_image", spec, "blocklist", address=client["address"], force=True)
+        )
+        assert client["address"] in images.calamari.ceph("osd", "blocklist", "ls")
+        assert not images.get("rbd_image", spec)["locked"]
+        with pytest.raises(rbd.Error):
+            image.write(b"y", 0), image.flush()
+    assert images.read("stuck", 1) != b"y"
+
+
+def test_a_namespace_is_deleted_only_when_it_is_empty(images):
+    place = f"{images.pool}/team a"
+    images.done(images.post("rbd_namespace", pool=images.pool, name="team a"))
+    assert refused(images.post("rbd_namespace", pool=images.pool, name="team a")) == (409, "name")
+    images.done(images.post("rbd_image", pool=images.pool, namespace="team a", name="x", size=MIB))
+    assert images.get("rbd_namespace", place)["size"] == MIB
+    assert images.delete("rbd_namespace", place).status_code == 409
+    images.rbd("rm", f"{place}/x")
+    images.calamari.wait_for(lambda: not images.get("rbd_namespace", place)["images"], 10)
+    images.done(images.delete("rbd_namespace", place))
+    assert images.rbd("namespace", "ls", images.pool, "--format=json") == []
+
+
+@pytest.mark.parametrize("mode", ["snapshot", pytest.param("journal", marks=pytest.mark.long)])
+def test_mirroring_is_enabled_and_an_image_is_demoted_and_promoted(images, mode):
+    spec = images.create(f"mirrored-{mode}")
+    assert images.command("rbd_image", spec, "enable_mirroring").status_code == 409
+    images.done(images.patch("rbd_namespace", images.pool, mirroring="image"))
+    images.done(images.command("rbd_image", spec, "enable_mirroring", mode=mode))
+    assert images.command("rbd_image", spec, "resync").status_code == 409
+    for command, primary in (("demote", False), ("promote", True)):
+        images.done(images.command("rbd_image", spec, command))
+        assert images.rbd("info", spec, "--format=json")["mirroring"]["primary"] is primary
+        expected = {"mode": mode, "state": "enabled", "primary": primary}
+        assert images.get("rbd_image", spec)["mirroring"] == expected
+    assert images.get("rbd_image", spec, "/mirror_status")[0]["site_name"] == ""
+    images.done(images.command("rbd_image", spec, "disable_mirroring"))
+    images.done(images.patch("rbd_namespace", images.pool, mirroring="disabled"))
+    assert images.get("rbd_image", spec)["mirroring"] is None
+
+
+def test_of_two_creations_at_once_one_succeeds_and_nothing_is_left(images):
+    with ThreadPoolExecutor() as threads:
+        sizes = (MIB, 2 * MIB)
+        replies = list(
+            threads.map(
+                lambda size: images.post("rbd_image", pool=images.pool, name="twin", size=size),
+                sizes,
+            )
+        )
+    succeeded = [
+        size
+        for size, reply in zip(sizes, replies, strict=True)
+        if reply.status_code == 202
+        and not images.calamari.wait_for_request(reply.json()["request_id"])["error"]
+    ]
+    assert succeeded == [images.get("rbd_image", f"{images.pool}/twin")["size"]]
+    assert not [row for row in images.rows().values() if row["unfinished"]]
+
+
+@pytest.mark.parametrize(
+    ("given", "expected"),
+    [
+        ({"name": "a/b"}, (400, "name")),
+        ({"name": "a@b"}, (400, "name")),
+        ({"name": "é" * 101}, (400, "name")),
+        ({"size": 0}, (400, "size")),
+        ({"size": "10G"}, (400, "size")),
+        ({"size": 2**60}, (400, "size")),
+        ({"size": None}, (400, "size")),
+        ({"copy_of": "rbd/x"}, (400, "copy_of")),
+        ({"pool": "data"}, (404, "pool")),
+        ({"namespace": "nobody"}, (404, "namespace")),
+        ({"data_pool": "nowhere"}, (404, "data_pool")),
+        ({"object_size": 5000}, (400, "object_size")),
+        ({"features": ["layerng"]}, (400, "features")),
+        ({"features": ["object-map"]}, (400, "features")),
+        ({"qos": {"iops": 1}}, (400, "qos")),
+        ({"qos": {"iops_limit": 9, "iops_burst": 1}}, (400, "qos")),
+        ({"metadata": {"luks-passphrase": "x"}}, (400, "metadata")),
+    ],
+)
+def test_bad_input_is_refused_with_its_field(images, given, expected):
+    body = {"pool": images.pool, "name": "new", "size": MIB} | given
+    assert refused(images.post("rbd_image", **body)) == expected
