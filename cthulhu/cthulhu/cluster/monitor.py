@@ -130,9 +130,7 @@ class ClusterMonitor:
         maps = tuple(maps)
         if SyncType.PG_SUMMARY in maps and self.view.manager_contact.lost:
             return self.view.manager_contact.age, True
-        confirmed = min(
-            self._confirmed, *(self._behind.get(sync_type, self._confirmed) for sync_type in maps)
-        )
+        confirmed = min([self._confirmed, *(self._behind.get(it, self._confirmed) for it in maps)])
         age = max(0.0, time.time() - confirmed) if confirmed else None
         return age, self._contacts.is_stale(age)
 
