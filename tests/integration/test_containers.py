@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import errno
 import json
+import zlib
 from pathlib import Path
 
 import pytest
@@ -79,6 +80,26 @@ def test_the_code_that_rewrites_and_removes_ceph_conf_does_not_see_cephadms(clus
 
 def test_the_container_of_another_cluster_is_not_used(host):
     assert containers.of_cluster(host.run_dir, "another") == containers.OF_HOST
+
+
+def test_images_are_listed_and_changed_with_the_containers_librados_and_rbd(cluster, host):
+    cluster.add_storage()
+    cluster.ceph("osd pool create images 1")
+    pool = next(it["poolnum"] for it in cluster.ceph("osd lspools") if it["poolname"] == "images")
+    caps = "mon", "allow rw", "mgr", "allow rw", "osd", "profile rbd"
+    cluster.run("ceph", "auth", "caps", "client.calamari", *caps)
+    cluster.run("rbd", "create", "images/first", "--size=1M")
+    target = {"pool": "images", "pool_id": pool, "namespace": "", "name": "zweite-ü"}
+    args = ["create", "--pool=images", "--size=2M"]
+    make = {"args": args, "target": target, "token": "t", "metadata": {}}
+    done = api.rados_commands(host, cluster.fsid, "ceph", [["calamari rbd make", make]], None)
+    assert done["error_status"] == ""
+    reply = api.rbd_images(host, cluster.fsid, "ceph", [[pool, "images"]], None, True, [])
+    rows = json.loads(zlib.decompress(reply["changed"]))
+    assert {row["name"]: (row["size"] >> 20, row["used"]) for row in rows} == {
+        "first": (1, 0),
+        "zweite-ü": (2, 0),
+    }
 
 
 def test_the_log_is_followed_until_the_container_ends_and_then_nothing_is_known(cluster, host):

@@ -6,6 +6,7 @@ and whatever is not known raises UnknownFormat.
 
 from __future__ import annotations
 
+import functools
 import re
 import socket
 import struct
@@ -26,6 +27,10 @@ OBJECT_MAP_HEADER = 18
 MAX_METADATA, MAX_VALUE = 256, 1024
 """Entries of an image, and characters of each. Whoever may write the image chooses them."""
 SECRET = re.compile(r"/dek$|passphrase|password|secret", re.IGNORECASE)
+_BASICS = struct.Struct("<QQB")
+_PLAIN = frozenset(
+    b"features size order snap_seq object_prefix access_timestamp modify_timestamp".split()
+)
 _EXISTING = bytes(bin(byte & 0x55).count("1") for byte in range(256))
 
 
@@ -72,21 +77,20 @@ class Decoder:
 def header(omap: Mapping[bytes, bytes]) -> Row:
     """From the omap of `rbd_header.<id>`."""
 
-    def value(key: bytes) -> Decoder:
-        return Decoder(omap.get(key, b""))
-
-    bits = value(b"features").number()
+    try:
+        bits, size, order = _BASICS.unpack(omap[b"features"] + omap[b"size"] + omap[b"order"])
+    except (KeyError, struct.error):
+        raise UnknownFormat("it lacks its features, size or order") from None
     if bits >> len(FEATURES):
         raise UnknownFormat(f"it has the features {bits:#x}")
-    row: Row = {
-        "size": value(b"size").number(),
-        "order": value(b"order").number(1),
-        "features": [name for bit, name in enumerate(FEATURES) if bits >> bit & 1],
-    }
-    if not 12 <= row["order"] <= 25:
-        raise UnknownFormat(f"its objects have the order {row['order']}")
-    for key, raw in omap.items():
-        if key.startswith(b"snapshot_"):
+    if not 12 <= order <= 25:
+        raise UnknownFormat(f"its objects have the order {order}")
+    row: Row = {"size": size, "order": order, "features": _features(bits)}
+    for key in sorted(omap.keys() - _PLAIN):
+        raw = omap[key]
+        if key.startswith(b"metadata_"):
+            row["metadata"] = row.get("metadata") or metadata_of(omap)
+        elif key.startswith(b"snapshot_"):
             row.setdefault("snapshots", []).append(_snapshot(Decoder(raw).struct(8)))
         elif key == b"create_timestamp":
             row["created"] = Decoder(raw).time()
@@ -98,9 +102,12 @@ def header(omap: Mapping[bytes, bytes]) -> Row:
             row["migration"] = _migration(Decoder(raw).struct(3))
         elif key == b"flags" and Decoder(raw).number() & 1:
             row["invalid_object_map"] = True
-    if metadata := metadata_of(omap):
-        row["metadata"] = metadata
     return row
+
+
+@functools.cache
+def _features(bits: int) -> tuple[str, ...]:
+    return tuple(name for bit, name in enumerate(FEATURES) if bits >> bit & 1)
 
 
 def metadata_of(omap: Mapping[bytes, bytes]) -> dict[str, str]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import contextlib
 import errno
+import gc
 import json
 import time
 import uuid
@@ -72,9 +73,13 @@ def _list(
     full: bool,
     touched: Collection[str],
 ) -> _Listing:
-    with reader_of(client) as read:
-        listing = _Listing(client, read, pools, old)
-        listing.add_images(listing.read_directories(), full, touched)
+    gc.disable()  # nothing here has cycles, and each pass would walk all of Salt's objects
+    try:
+        with reader_of(client) as read:
+            listing = _Listing(client, read, pools, old)
+            listing.add_images(listing.read_directories(), full, touched)
+    finally:
+        gc.enable()
     return listing
 
 

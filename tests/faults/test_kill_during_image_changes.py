@@ -1,0 +1,115 @@
+"""cthulhu, or the agent's job, is killed at a seeded moment of each operation on an image. The
+request still completes, and its effect is there once."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import random
+import signal
+import time
+
+import pytest
+
+from tests.fixtures.images import MIB
+from tests.integration.changes import accepted
+
+pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(1800)]
+
+SLOW = "--object-size=4K"
+"""So that an operation on all objects takes a while."""
+
+
+def job_of(calamari, request):
+    """The pid of the process that executes it, from the agent's journal."""
+
+    def entry():
+        found = calamari.salt.directory.glob(f"*/**/calamari/requests/{request}.1.json")
+        return next((json.loads(path.read_text()) for path in found), None)
+
+    started = calamari.wait_for(entry, 30)
+    return started["by"]["pid"] if started["state"] == "started" else None
+
+
+def kill(calamari, victim, request, delay):
+    pid = job_of(calamari, request)
+    time.sleep(delay)
+    if victim == "cthulhu":
+        calamari.kill("cthulhu")
+        calamari.start("cthulhu")
+    elif pid:
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(pid, signal.SIGKILL)
+
+
+def operations(images, name):
+    """Each yields the reply to a call, and checks its effect afterwards."""
+    pool, spec = images.pool, f"{images.pool}/{name}"
+
+    def names(*words):
+        listed = images.rbd(*words, "--format=json")
+        return sorted(each if isinstance(each, str) else each["name"] for each in listed)
+
+    yield images.post("rbd_image", pool=pool, name=name, size=MIB, object_size=4096)
+    images.write(name, b"a" * MIB)
+    yield images.post("rbd_snapshot", image=spec, name="s")
+    assert names("snap", "ls", spec) == ["s"]
+    yield images.post("rbd_image", pool=pool, name=f"{name}-clone", clone_of=f"{spec}@s")
+    yield images.command("rbd_image", f"{spec}-clone", "flatten")
+    assert "parent" not in images.rbd("info", f"{spec}-clone", "--format=json")
+    images.write(name, b"b" * MIB)
+    yield images.post("rbd_image", pool=pool, name=f"{name}-copy", copy_of=spec)
+    assert images.read(f"{name}-copy", MIB) == b"b" * MIB
+    yield images.command("rbd_snapshot", f"{spec}@s", "rollback")
+    assert images.read(name, MIB) == images.read(f"{name}-clone", MIB) == b"a" * MIB
+    assert images.get("rbd_image", spec)["unfinished"] is None
+    yield images.patch("rbd_snapshot", f"{spec}@s", protected=True, name="t")
+    changes = {"size": MIB // 2, "allow_shrink": True, "qos": {"iops_limit": 10**6}}
+    yield images.patch("rbd_image", spec, name=f"{name}-2", features=["layering"], **changes)
+    row = images.get("rbd_image", f"{spec}-2")
+    assert (row["size"], row["features"], row["qos"]) == (MIB // 2, ["layering"], changes["qos"])
+    in_trash = f"{pool}/{row['image_id']}"
+    yield images.delete("rbd_image", f"{spec}-2")
+    yield images.command("rbd_trash", in_trash, "restore", name=name)
+    images.rbd("snap", "create", f"{spec}@u")
+    yield images.delete("rbd_snapshot", f"{spec}@u")
+    assert names("snap", "ls", spec) == ["t"]
+    images.rbd("trash", "mv", spec)
+    yield images.command("rbd_trash", in_trash, "purge", snapshots=True)
+    assert names("trash", "ls", "--all", pool) == []
+    left = [each for each in names("ls", pool) if each.startswith((name, "calamari"))]
+    assert left == [f"{name}-clone", f"{name}-copy"]
+
+
+@pytest.mark.parametrize("seed", range(2))
+@pytest.mark.parametrize("victim", ["agent", "cthulhu"])
+def test_every_operation_completes_once(calamari, images, victim, seed):
+    chance, attempts = random.Random(seed), []
+    for reply in operations(images, f"{victim}{seed}"):
+        kill(calamari, victim, accepted(reply), chance.uniform(0, 0.5))
+        attempts.append(images.done(reply, 180)["attempt"])
+    print(victim, attempts)
+    assert victim == "agent" or set(attempts) == {1}
+
+
+def test_a_rollback_that_is_stopped_half_way_is_marked_until_one_finishes(calamari, images):
+    spec = images.create("halved", SLOW, "--image-feature=layering", size="32M")
+    images.write("halved", b"a", 32 * MIB - 1)
+    images.rbd("snap", "create", f"{spec}@s")
+    images.write("halved", b"b", 32 * MIB - 1)
+    request = accepted(images.command("rbd_snapshot", f"{spec}@s", "rollback"))
+    pid = job_of(calamari, request)
+    calamari.wait_for(lambda: list(calamari.salt.directory.glob(f"*/**/{request}.1.percent")), 30)
+    os.kill(pid, signal.SIGSTOP)
+    progress = calamari.wait_for(
+        lambda: calamari.admin.get(f"request/{request}").json()["progress"], 30
+    )
+    assert progress["done"] < progress["total"] == 100
+    calamari.admin.post(f"request/{request}/cancel")
+    os.kill(pid, signal.SIGKILL)
+    calamari.wait_for(lambda: images.shown(spec)["unfinished"] == "rollback", 10)
+    assert images.post("rbd_image", pool=images.pool, name="x", copy_of=spec).status_code == 409
+    images.done(images.command("rbd_snapshot", f"{spec}@s", "rollback", force=True))
+    assert images.get("rbd_image", spec)["unfinished"] is None
+    assert images.read("halved", 1, 32 * MIB - 1) == b"a"
