@@ -66,11 +66,11 @@ def test_only_changed_rows_travel_and_a_lost_reply_costs_one_whole_list(images, 
 
 def test_a_header_with_more_keys_than_one_reply_holds_is_read_whole(images, agent):
     images.create("wordy")
-    with images.opened("wordy", read_only=True) as image, images.ioctx() as ioctx:
-        with rados.WriteOpCtx() as write:
-            keys = tuple(f"metadata_{number:04}" for number in range(2500))
-            ioctx.set_omap(write, keys, (b"v",) * len(keys))
-            ioctx.operate_write_op(write, f"rbd_header.{image.id()}")
+    header = f"rbd_header.{agent.reference('wordy')['id']}"
+    with images.ioctx() as ioctx, rados.WriteOpCtx() as write:
+        keys = tuple(f"metadata_{number:04}" for number in range(2500))
+        ioctx.set_omap(write, keys, (b"v",) * len(keys))
+        ioctx.operate_write_op(write, header)
     row = agent.list()["changed"]["wordy"]
     assert (row["size"], len(row["metadata"])) == (16 * MIB, 256)
 
@@ -135,9 +135,10 @@ def interrupted_after(calls, monkeypatch, action):
         if next(left) == 1:
             raise Killed
 
-    with monkeypatch.context() as patch, pytest.raises(Killed):
+    with monkeypatch.context() as patch:
         patch.setattr(programs, "change", last)
-        action()
+        with pytest.raises(Killed):
+            action()
 
 
 @pytest.mark.parametrize("calls", [1, 2, 3])
