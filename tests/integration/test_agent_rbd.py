@@ -141,7 +141,7 @@ def interrupted_after(calls, monkeypatch, action):
             action()
 
 
-@pytest.mark.parametrize("calls", [1, 2, 3])
+@pytest.mark.parametrize("calls", [2, 3, 4])
 def test_a_creation_that_ended_after_any_step_is_finished_once(images, agent, monkeypatch, calls):
     args = ["create", f"--pool={images.pool}", "--size=1M"]
     arguments = {"args": args, "target": agent.reference(f"made{calls}"), "metadata": {}}
@@ -149,6 +149,38 @@ def test_a_creation_that_ended_after_any_step_is_finished_once(images, agent, mo
     assert not agent.run(commands.MAKE, **arguments, token="t")["error"]
     assert agent.run(commands.MAKE, **arguments, token="other")["error_code"] == errno.EEXIST
     assert commands.TEMPORARY not in images.rbd("ls", images.pool)
+
+
+@pytest.mark.parametrize("stray", ["old", "new"])
+def test_a_rename_that_was_killed_leaves_no_name_blocked(images, agent, stray):
+    old, new = f"{stray}-old", f"{stray}-new"
+    images.create(old)
+    image = agent.reference(old)
+    args = ["rename", f"{images.pool}/{old}", f"{images.pool}/{new}"]
+    with images.ioctx() as ioctx:
+        content = ioctx.read(f"rbd_id.{old}")
+        if stray == "old":
+            images.rbd(*args)
+        ioctx.write_full(f"rbd_id.{stray}-{stray}", content)
+    done = agent.run(commands.RENAME, args=args, image=image, effect={"name": new}, present=True)
+    assert done["error_status"] == ""
+    assert images.rbd("info", f"{images.pool}/{new}", "--format=json")["id"] == image["id"]
+    images.create(old)
+
+
+def test_a_move_to_the_trash_that_was_killed_is_finished(images, agent):
+    spec = images.create("moving")
+    image = agent.reference("moving")
+    images.rbd("trash", "move", spec)
+    key = f"id_{image['id']}"
+    with images.ioctx() as ioctx, rados.ReadOpCtx() as read, rados.WriteOpCtx() as write:
+        entries, _ = ioctx.get_omap_vals_by_keys(read, (key,))
+        ioctx.operate_read_op(read, "rbd_trash")
+        ioctx.set_omap(write, (key,), (dict(entries)[key][:-1] + b"\1",))
+        ioctx.operate_write_op(write, "rbd_trash")
+    assert "trash" not in agent.list()["changed"]["moving"]
+    assert agent.trash(image, effect={"trash": {}}, present=True)["error_status"] == ""
+    images.rbd("trash", "restore", f"{images.pool}/{image['id']}")
 
 
 def test_a_finished_rollback_is_not_repeated_over_newer_data(images, agent, monkeypatch):

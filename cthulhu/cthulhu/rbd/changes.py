@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping
 from datetime import timedelta
 from typing import Any
 
+from calamari_agent.rbd.commands import RENAME
 from calamari_agent.rbd.program import place_args
 
 from ..clock import now
@@ -41,7 +42,8 @@ def update(target: Target, attributes: Mapping[str, Any]) -> Plan | None:
     if "name" in attributes and (name := validation.name(attributes["name"])) != image.name:
         require_free(target.view, target.spec._replace(name=name))
         place = place_args(target.pool.name, image.namespace, "dest-")
-        commands.append(target.command("rename", *place, f"--dest={name}", effect={"name": name}))
+        _, arguments = target.command("rename", *place, f"--dest={name}", effect={"name": name})
+        commands.append((RENAME, arguments))
     if not commands:
         return None
     names = [name for name in ("name", "size", "features", "qos", "metadata") if name in attributes]

@@ -176,7 +176,7 @@ class Target:
         is_long: bool = False,
         frees_space: bool = False,
     ) -> Plan:
-        """After a crash it is complete if all commands have an effect and the image shows them,
+        """After a crash it is complete if all are `command`s with an effect that the image shows,
         and is repeated otherwise. Raises Conflict."""
         image = self.image
         if image.error and not image.trash:
@@ -185,12 +185,14 @@ class Target:
         if data_pool := self.view.osd_map.pool_by_id.get(image.data_pool or -1):
             require_writable(self.view, data_pool, "data_pool", frees_space=frees_space)
         query = agent.STATE, self.reference
-        effects = [arguments for _, arguments in commands if "effect" in arguments]
+        effects = [it for name, it in commands if name == agent.CHANGE and "effect" in it]
         asks = [AnswerHas(query, each["effect"], each["present"]) for each in effects]
+        if all(each["effect"] for each in effects):  # it is not removed, so it must be readable
+            asks.append(AnswerHas(query, {"error": None}))
         return Plan(
             kind=(LongImageChange if is_long else ImageChange).name,
             headline=headline,
             commands=list(commands),
-            asks=[*asks] if len(asks) == len(commands) else [],
+            asks=[*asks] if len(effects) == len(commands) else [],
             note={"images": [image.id, *([image.parent.id] if image.parent else [])]},
         )

@@ -6,15 +6,17 @@ given id. Each may run again after it was killed at any point.
 
 from __future__ import annotations
 
+import contextlib
 import errno
 import fcntl
 import re
 import time
 import zlib
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
 from ..answers import contains
+from ..containers.object_reader import Read
 from ..maps import compact
 from ..mon_client import MonClient, Reply
 from ..objects import reader_of
@@ -25,6 +27,7 @@ from .listing import unreadable
 
 STATE, WATCHERS, QUERY = "calamari rbd state", "calamari rbd watchers", "calamari rbd query"
 CHANGE, MAKE, ROLLBACK = "calamari rbd change", "calamari rbd make", "calamari rbd rollback"
+RENAME = "calamari rbd rename"
 DONE_BY = "calamari.request"
 """Metadata: the token of the request that made the image, or last rolled it back."""
 ROLLING_BACK = "calamari.rollback"
@@ -46,14 +49,19 @@ def state(client: MonClient, image: Arguments) -> Row | None:
         if directory.code == errno.EPERM and caps.obtain(client, caps.TO_LIST):
             return state(client, image)
         field = "id" if image.get("id") else "name"
-        found = [each for each in directory.entries if getattr(each, field) == image[field]][:1]
+        found = [
+            each
+            for each in directory.entries
+            if getattr(each, field) == image[field]
+            if field == "id" or each.trash is None
+        ][:1]
         images.read_headers(read, found)
         code = directory.code or next((each.header.code for each in found), 0)
         if code not in (0, errno.ENOENT):
             why = unreadable(client, code)
             raise CommandError(code, f"{why['message']} (fix: {why['fix']})")
         rows = images.Describer(client, read, {image["pool_id"]: image["pool"]}).rows(found)
-    return {"trash": None, "parent": None, "mirroring": None, **rows[0]} if rows else None
+    return {"trash": None, "mirroring": None, "error": None, **rows[0]} if rows else None
 
 
 def watchers(client: MonClient, image: Arguments) -> list[Row]:
@@ -75,11 +83,42 @@ def change(client: MonClient, arguments: Arguments) -> None:
     """Run `rbd` with `args`, unless the image's row shows the effect already: it contains `effect`
     or, with `present` False, it does not."""
     if "image" in arguments:
-        row = state(client, arguments["image"])
-        if "effect" in arguments and contains(row, arguments["effect"]) == arguments["present"]:
+        row, effect = state(client, arguments["image"]), arguments.get("effect")
+        # That an effect is absent from a missing or unreadable image proves only its removal
+        is_evidence = effect == {} or (effect and row and not row["error"])
+        if is_evidence and contains(row, effect) == arguments["present"]:
             return
         _check(client, arguments, row)
     program.change(client, arguments["args"], arguments.get("tolerated", ()))
+
+
+def rename(client: MonClient, arguments: Arguments) -> None:
+    """`change`, after cleaning up what a rename that was killed has left."""
+    image = arguments["image"]
+    with _exclusive(client, image["id"]):
+        _remove_stray_ids(client, image, [image["name"], arguments["effect"]["name"]])
+        change(client, arguments)
+
+
+def _remove_stray_ids(client: MonClient, image: Arguments, names: list[str]) -> None:
+    """librbd writes `rbd_id.<new name>`, changes the directory, and then removes the old object.
+    One that is left blocks its name."""
+    row = state(client, image)
+    others = [f"rbd_id.{name}" for name in names if row and name != row["name"]]
+    with reader_of(client) as read:
+        found = read([Read(image["pool_id"], image["namespace"], it, None, 256) for it in others])
+    for at, name in enumerate(others):
+        if found[at].data[4:] == image["id"].encode():
+            place = program.place_args(image["pool"], image["namespace"])
+            program.query(client, "rados", [*place, "rm", name])
+
+
+@contextlib.contextmanager
+def _exclusive(client: MonClient, image_id: str) -> Iterator[None]:
+    """Among this host's jobs, or one would take the other's traces for those of a killed one."""
+    with (client.settings.make_state_dir() / "rbd.lock").open("w") as lock:
+        fcntl.lockf(lock, fcntl.LOCK_EX, 1, zlib.crc32(image_id.encode()))
+        yield
 
 
 def make(client: MonClient, arguments: Arguments) -> None:
@@ -93,7 +132,7 @@ def make(client: MonClient, arguments: Arguments) -> None:
     place = program.place_args(target["pool"], target["namespace"])
     name = TEMPORARY + token
     temporary = [*place, f"--image={name}"]
-    _remove_temporary(client, {**target, "name": name})
+    _remove_temporary(client, target, name)
     if "image" in arguments:
         _check(client, arguments, state(client, arguments["image"]))
     try:
@@ -104,27 +143,26 @@ def make(client: MonClient, arguments: Arguments) -> None:
         destination = program.place_args(target["pool"], target["namespace"], "dest-")
         program.change(client, ["rename", *temporary, *destination, f"--dest={target['name']}"])
     except CommandError:
-        _remove_temporary(client, {**target, "name": name})
+        _remove_temporary(client, target, name)
         raise
 
 
-def _remove_temporary(client: MonClient, image: Arguments) -> None:
-    row = state(client, image)
-    if row is None:
-        return
-    if "error" not in row:
-        _require_unused(client, {**image, "id": row["id"]})
-    place = program.place_args(image["pool"], image["namespace"])
-    program.change(client, ["rm", *place, f"--image={image['name']}"], [errno.ENOENT])
+def _remove_temporary(client: MonClient, target: Arguments, name: str) -> None:
+    """`rbd rm` also removes the beginnings of an image that is in no directory."""
+    if row := state(client, {**target, "name": name}):
+        image = {**target, "name": name, "id": row["id"]}
+        _remove_stray_ids(client, image, [target["name"]])
+        if not row["error"]:
+            _require_unused(client, image)
+    place = program.place_args(target["pool"], target["namespace"])
+    program.change(client, ["rm", *place, f"--image={name}"], [errno.ENOENT])
 
 
 def rollback(client: MonClient, arguments: Arguments) -> None:
     """Nothing in an image shows that a rollback has stopped half-way, so its metadata does."""
     image, token = arguments["image"], arguments["token"]
     named = [*program.place_args(image["pool"], image["namespace"]), f"--image={image['name']}"]
-    with (client.settings.make_state_dir() / "rbd-rollbacks.lock").open("w") as lock:
-        # Or the first of two would remove the mark of the second
-        fcntl.lockf(lock, fcntl.LOCK_EX, 1, zlib.crc32(image["id"].encode()))
+    with _exclusive(client, image["id"]):
         row = state(client, image)
         if not contains(row, {"metadata": {DONE_BY: token}}):
             _check(client, arguments, row)
@@ -140,7 +178,7 @@ def _check(client: MonClient, arguments: Arguments, row: Row | None) -> None:
     image = arguments["image"]
     if row and arguments.get("unused") and _require_unused(client, image):
         row = state(client, image)
-    if not row or row["name"] != image["name"] or bool(row["trash"]) != image["in_trash"]:
+    if not row or row["name"] != image["name"] or (row["trash"] is not None) != image["in_trash"]:
         raise CommandError(
             errno.ESTALE, f"Image {image['name']} was renamed, removed or restored meanwhile"
         )
@@ -178,6 +216,7 @@ COMMANDS = {
     WATCHERS: _command(watchers),
     QUERY: _command(query),
     CHANGE: _command(change),
+    RENAME: _command(rename),
     MAKE: _command(make),
     ROLLBACK: _command(rollback),
 }

@@ -187,12 +187,13 @@ def _address(data: Decoder) -> str:
     return f"{socket.inet_ntoa(raw[4:8])}:{port}/{nonce}"
 
 
-def trash_entry(raw: bytes) -> tuple[str, Row]:
-    """The image's name, and the entry."""
+def trash_entry(raw: bytes) -> tuple[str, Row | None]:
+    """The image's name, and the entry; None while it is being moved there."""
     data = Decoder(raw).struct(2)
     source, name = data.choice(TRASH_SOURCES), data.text()
     row: Row = {"source": source, "deleted": data.time(), "expires": data.time()}
-    return name, {**row, "removing": data.version >= 2 and data.number(1) == 2}
+    state = data.choice(("normal", "moving", "removing", "restoring")) if data.version >= 2 else ""
+    return name, None if state == "moving" else {**row, "removing": state == "removing"}
 
 
 def mirroring(raw: bytes) -> Row:

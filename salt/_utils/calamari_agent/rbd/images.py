@@ -34,7 +34,7 @@ class Entry:
     namespace: str
     id: str
     name: str
-    trash: bytes = b""
+    trash: Row | None = None
     mirroring: bytes = b""
     header: Found = field(default=Found(errno.ENOENT), repr=False)
 
@@ -80,7 +80,10 @@ def _directory(place: tuple[int, str], found: list[Found]) -> Directory:
         name = names.omap.get(key, b"")[4:].decode(errors="replace")
         entry = entries[key] = Entry(*place, key[3:].decode(errors="replace"), name)
         entry.mirroring = mirrored.omap.get(b"image_" + key[3:], b"")
-        entry.trash = trash.omap.get(key, b"")
+        if key in trash.omap:
+            entry.trash = {}
+            with contextlib.suppress(UnknownFormat):
+                entry.name, entry.trash = formats.trash_entry(trash.omap[key])
     directory.entries = list(entries.values())
     with contextlib.suppress(UnknownFormat):
         directory.entries += [Entry(*place, "", name) for name in formats.format_1_names(old.data)]
@@ -118,10 +121,9 @@ class Describer:
 
     def _row(self, entry: Entry) -> Row:
         row, header = entry.bare_row(), entry.header
+        if entry.trash is not None:
+            row["trash"] = entry.trash
         try:
-            if entry.trash:
-                row["trash"] = {}
-                row["name"], row["trash"] = formats.trash_entry(entry.trash)
             if entry.id and header.code:
                 row["error"] = f"Its header cannot be read: {error_text(header.code, '')}"
                 return row

@@ -180,7 +180,7 @@ def _is_written(entry: Entry) -> bool:
 
 
 def _entry_sum(entry: Entry) -> int:
-    return zlib.crc32(entry.name.encode() + entry.trash + entry.mirroring)
+    return zlib.crc32(f"{entry.name}{entry.trash}".encode() + entry.mirroring)
 
 
 def _header_sum(entry: Entry) -> int:

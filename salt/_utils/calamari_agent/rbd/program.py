@@ -29,7 +29,7 @@ def _command(client: MonClient, program: str, args: Sequence[str]) -> list[str]:
 
 
 def query(client: MonClient, program: str, args: Sequence[str], limit: float = QUERY_LIMIT) -> Any:
-    """The decoded output of a call that only reads. Raises CommandError."""
+    """The decoded output of a short call. Raises CommandError."""
     timeout = f"--rados-osd-op-timeout={objects.TIMEOUT}"
     done = programs.run(_command(client, program, [timeout, *args]), limit=limit, dies_with_us=True)
     if done["status"]:
