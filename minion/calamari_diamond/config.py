@@ -49,6 +49,7 @@ class HostConfig:
     detail: str = "useful"
     max_series: int = 20_000
     stock_collectors: Path = field(default_factory=lambda: stock_collectors())
+    rbd_images: bool = True
 
 
 class NoDiamond(Exception):
@@ -129,6 +130,7 @@ def _collectors(host: HostConfig) -> dict[str, dict[str, str]]:
             "client": host.client,
             "keyring": _quoted(host.keyring),
             "state_dir": _quoted(str(host.spool_dir)),
+            "rbd_images": str(host.rbd_images),
         },
     }
 
@@ -187,6 +189,7 @@ def parser() -> argparse.ArgumentParser:
     top.add_argument("--keyring", default="", help="its keyring, if not Ceph's default")
     top.add_argument("--detail", choices=["essential", "useful", "all"], default="useful")
     top.add_argument("--max-series", type=int, default=HostConfig.max_series)
+    top.add_argument("--no-rbd-images", action="store_true", help="no series of the busiest images")
     top.add_argument("--state", action="store_true", help="print in Salt's stateful format")
     return top
 
@@ -210,6 +213,7 @@ def main() -> int:
             keyring=given.keyring,
             detail=given.detail,
             max_series=given.max_series,
+            rbd_images=not given.no_rbd_images,
         )
         changed = write(host, given.dir.resolve())
     except (NoDiamond, OSError, ValueError) as error:

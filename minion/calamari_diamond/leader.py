@@ -14,10 +14,11 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from calamari_agent import admin_socket, ceph_conf, mon_client
+from calamari_agent import admin_socket, ceph_conf, mon_client, rbd_load
 from calamari_agent.problems import AgentError, CommandError
 from calamari_agent.settings import Settings
 from calamari_diamond import cluster
+from calamari_diamond.images import BusiestImages
 from calamari_diamond.totals import Totals
 
 Publish = Callable[[str, float], None]
@@ -48,9 +49,11 @@ class ClusterState:
 
     totals: Totals
     groups: cluster.PlacementGroups
+    images: BusiestImages
     client: mon_client.MonClient | None = None
 
     def close(self) -> None:
+        self.images.stop()
         client, self.client = self.client, None
         if client is not None:
             client.close()
@@ -63,7 +66,8 @@ class LeaderWatch:
     once.
     """
 
-    def __init__(self, access: Access, host: str, interval: float) -> None:
+    def __init__(self, access: Access, host: str, interval: float, rbd_images: bool = True) -> None:
+        self._rbd_images = rbd_images
         self._access = access
         self._host = host
         # The mgr gets PG stats every 5 s: rates over less than half an interval are noisy.
@@ -81,7 +85,7 @@ class LeaderWatch:
         for fsid, path in monitors.items():
             points: list[cluster.Point] = []
             try:
-                for point in self._points(fsid):
+                for point in self._points(fsid, path):
                     points.append(point)
             except AgentError as error:
                 self._warn(fsid, f"{error}. {error.problem['fix']}")
@@ -91,7 +95,7 @@ class LeaderWatch:
             # Checked last: commands block during an election, which may change the leader
             if points and self._leads(path):
                 for name, value in points:
-                    publish(f"ceph.cluster.{fsid}.{name}", value)
+                    publish(name, value)
 
     def has_saved_totals(self) -> bool:
         """Whether an earlier process saved totals that are recent enough for rates."""
@@ -134,7 +138,9 @@ class LeaderWatch:
             state_dir = self._access.state_dir
             keep = state_dir / f"totals-{fsid}.json" if state_dir else None
             totals = Totals(self._least_time, keep, LONGEST_GAP * self._interval, time.monotonic())
-            self._followed[fsid] = ClusterState(totals, cluster.PlacementGroups(totals))
+            self._followed[fsid] = ClusterState(
+                totals, cluster.PlacementGroups(totals), BusiestImages(self._interval)
+            )
         return self._followed[fsid]
 
     def _connected(self, fsid: str, followed: ClusterState) -> mon_client.MonClient:
@@ -146,8 +152,9 @@ class LeaderWatch:
             followed.client = client
         return followed.client
 
-    def _points(self, fsid: str) -> Iterator[cluster.Point]:
+    def _points(self, fsid: str, path: Path) -> Iterator[cluster.Point]:
         followed = self._follow(fsid)
+        followed.images.stop()
         client = self._connected(fsid, followed)
         try:
             status = client.json("status")
@@ -158,6 +165,15 @@ class LeaderWatch:
             followed.close()
             words = f"{client.conf.path} leads to the monitors of {status['fsid']}"
             raise CommandError(errno.EINVAL, words)
+        for name, value in self._cluster_points(followed, client, status):
+            yield f"ceph.cluster.{fsid}.{name}", value
+        if self._rbd_images and cluster.mgr_is_available(status) and self._leads(path):
+            for name, value in followed.images.points(client, status):
+                yield f"{rbd_load.SERIES}.{fsid}.{name}", value
+
+    def _cluster_points(
+        self, followed: ClusterState, client: mon_client.MonClient, status: cluster.Reply
+    ) -> Iterator[cluster.Point]:
         yield from cluster.status_points(status)
         yield f"publisher.{self._host}", 1
         if not cluster.mgr_is_available(status):
@@ -171,7 +187,7 @@ class LeaderWatch:
         try:
             followed.totals.save()
         except OSError as error:
-            self._warn(fsid, f"cannot save the totals: {error}")
+            self._warn(status["fsid"], f"cannot save the totals: {error}")
 
     def _warn(self, fsid: str, text: str) -> None:
         """Log a warning, at most hourly."""

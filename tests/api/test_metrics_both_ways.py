@@ -33,6 +33,7 @@ OBJECT = {
     "host": "node1_demo",
     "mon": "a",
     "mds": "b",
+    "rbd_image": "rbd__vm",
 }
 RANGES = {
     "an hour": (3600, 1000),

@@ -20,8 +20,9 @@ pytestmark = pytest.mark.slow
 
 WITHIN = 120
 """Seconds after the start of the collectors in which every graph must have points."""
-MISSING_HERE = {"BlueStore"}
-"""The OSDs of the tests keep their data in memory, so nothing of a disk's object store is told."""
+MISSING_HERE = {"BlueStore", "RBD images in use"}
+"""The OSDs of the tests keep their data in memory, so nothing of a disk's object store is told.
+test_busiest_images.py has the graphs of images."""
 
 
 @pytest.fixture(scope="module")

@@ -88,6 +88,9 @@ def test_the_state_brings_diamond_to_a_host_and_is_idempotent(
         "calamari-diamond-unit",
     } <= first
     assert changed(operator.apply()) == set()
+    assert changed(operator.apply(rbd_images=False)) == {"calamari-diamond-config"}
+    collector = operator.root / "etc/calamari-diamond/collectors/CephClusterCollector.conf"
+    assert "rbd_images = False" in collector.read_text()
     assert changed(operator.apply(interval=30)) == {"calamari-diamond-config"}
     unit = (operator.root / "etc/systemd/system/calamari-diamond.service").read_text()
     assert f"ExecStart={operator.root}/opt/calamari-diamond/venv/bin/python" in unit

@@ -1,4 +1,4 @@
-"""Periodically archives the series of removed daemons, pools and hosts."""
+"""Periodically archives the series of removed daemons, pools and hosts, and prunes those of images."""
 
 from __future__ import annotations
 
@@ -17,6 +17,7 @@ from ..config import Config
 from ..events.event import Severity
 from ..events.eventer import Eventer
 from ..hooks import Hooks
+from . import image_series
 from .archiver import DAEMONS, DAY, Archived, Archiver, Present, daemon_component
 from .names import component
 
@@ -46,6 +47,7 @@ class Housekeeper:
         self._eventer = eventer
         self._servers = servers
         self._clusters = clusters
+        self._whisper = config.whisper_path
         self._days = config.archive_after_days
         self._archiver = Archiver(
             config.whisper_path, config.archive_path, self._days, config.delete_after_days
@@ -68,6 +70,10 @@ class Housekeeper:
 
     def _sweep(self, present: Present) -> list[Archived]:
         """Runs in the thread; gevent would print the traceback of an exception."""
+        try:
+            image_series.prune(self._whisper)
+        except OSError as error:
+            log.error("The series of RBD images cannot be pruned: %s", error)
         try:
             return self._archiver.sweep(present)
         except OSError as error:

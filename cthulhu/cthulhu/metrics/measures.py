@@ -18,6 +18,7 @@ class Scope(StrEnum):
     HOST = "host"
     MON = "mon"
     MDS = "mds"
+    RBD_IMAGE = "rbd_image"
     CALAMARI = "calamari"
 
     @property

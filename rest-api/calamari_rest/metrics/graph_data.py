@@ -32,9 +32,13 @@ def graph_data(
     most = max_points or DEFAULT_POINTS
     expressions = [filled(target.expression, names) for target in graph.targets]
     lines = [
-        _line(graph.targets[place].legend.replace("{}", name), found, until)
+        _line(graph.targets[place].legend_of(name), found, until)
         for place, name, found in series(expressions, start, until, most)
     ]
+    if graph.most is not None:
+        lines = [line for line in lines if line["newest"] is not None]
+        lines.sort(key=lambda line: -sum(filter(None, line["values"])))
+        del lines[graph.most :]
     newest = max((line["newest"] for line in lines if line["newest"] is not None), default=None)
     interval: int = settings.CALAMARI_METRICS_INTERVAL
     step = max((line["step"] for line in lines), default=interval)

@@ -14,6 +14,7 @@ from rest_framework.exceptions import ValidationError
 from rest_framework.request import Request
 from rest_framework.response import Response
 
+from calamari_agent.rbd_load import Image
 from calamari_rest.base import CalamariView, json_response
 from calamari_rest.inputs import Parameter, WholeNumber, read_parameters
 from calamari_rest.openapi import tagged
@@ -44,8 +45,8 @@ DEFAULT_ROWS: Final = 10
 _object = Parameter(
     "object",
     serializers.CharField(max_length=255),
-    "Id of the pool or OSD, FQDN of the host, name of the monitor or MDS; not for graphs of the"
-    " cluster",
+    "Id of the pool, OSD or RBD image, FQDN of the host, name of the monitor or MDS; not for graphs"
+    " of the cluster",
 )
 _window = Parameter(
     "window",
@@ -292,7 +293,13 @@ def graph_of(
     graph = _graph(id)
     identifier = _identifier(graph, given)
     names = {"fsid": component(objects.fsid)}
-    if identifier is not None:
+    if identifier is not None and graph.scope is Scope.RBD_IMAGE:
+        # It need not exist: a removed image keeps its history.
+        try:
+            names[str(graph.scope)] = Image.of_id(identifier).component
+        except ValueError as error:
+            raise ProblemError(404, "not_found", str(error)) from error
+    elif identifier is not None:
         identifier = objects.checked(graph.scope, identifier)
         names[str(graph.scope)] = component(identifier)
     return graph_data(graph, names, identifier, start, until, points, now)

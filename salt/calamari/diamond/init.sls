@@ -81,6 +81,7 @@ calamari-diamond-config:
         {%- for path in given.get('run_dirs', ['/var/run/ceph']) %} --run-dir {{ path }}{% endfor %}
         {%- for path in given.get('ceph_conf', ['/etc/ceph/*.conf']) %} --ceph-conf '{{ path }}'{% endfor %}
         {%- if given.get('keyring') %} --keyring {{ given['keyring'] }}{% endif %}
+        {%- if not given.get('rbd_images', True) %} --no-rbd-images{% endif %}
         --state
     - env:
       - PYTHONPATH: {{ home }}/lib:{{ home }}/libraries

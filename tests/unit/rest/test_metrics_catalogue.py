@@ -10,7 +10,8 @@ from typing import Any
 import pyparsing
 import pytest
 
-from calamari_diamond import cluster, perf
+from calamari_agent import rbd_load
+from calamari_diamond import cluster, images, perf
 from calamari_diamond.totals import Totals
 from calamari_rest.metrics.catalogue import GRAPH, GRAPHS
 from calamari_rest.metrics.graphs.graph import Graph
@@ -21,6 +22,7 @@ pytestmark = pytest.mark.filterwarnings("ignore::DeprecationWarning")
 
 RECORDED = Path(__file__).resolve().parents[2] / "fixtures" / "recorded"
 OBJECT = {"fsid": "FSID", "pool": "7", "osd": "3", "host": "node1_demo", "mon": "a", "mds": "b"}
+OBJECT["rbd_image"] = "rbd__vm"
 HOST = r"servers\.node1_demo\."
 OF_HOST = (
     r"cpu\.(total|cpu(\d|\*))\.(user|system|idle|iowait)",
@@ -86,7 +88,13 @@ def of_osd() -> set[str]:
     return found | {f"{name}.last_interval_avg" for name in found}
 
 
-PUBLISHED = published()
+def of_images() -> set[str]:
+    load = {rbd_load.Image("rbd", "", "vm"): dict.fromkeys(rbd_load.RATES, 1.0)}
+    found = {f"ceph.rbd.FSID.{name}" for name, _ in images.top_points(load)}
+    return found | {name.replace("rbd__vm", "*") for name in found}
+
+
+PUBLISHED = published() | of_images()
 OSD = of_osd()
 PATTERNS = [re.compile(f"{HOST}{each}") for each in OF_HOST]
 PATTERNS += [re.compile(each) for each in (*OF_SERVER, *OF_DAEMONS)]

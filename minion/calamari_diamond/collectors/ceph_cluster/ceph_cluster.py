@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-from diamond.collector import Collector
+from diamond.collector import Collector, str_to_bool
 
 from calamari_agent.settings import Settings
 from calamari_diamond.leader import Access, LeaderWatch
@@ -16,7 +16,7 @@ MIN_TIMEOUT = 5
 
 
 class CephClusterCollector(Collector):
-    """Pools, space, client IO, recovery, placement groups, OSDs, monitors, health."""
+    """Pools, space, client IO, recovery, placement groups, OSDs, monitors, health, RBD images."""
 
     def get_default_config_help(self) -> Any:
         return {
@@ -27,6 +27,7 @@ class CephClusterCollector(Collector):
             "keyring": "Its keyring; empty: Ceph's default",
             "timeout": "Command timeout in seconds",
             "state_dir": "Where totals are saved across restarts; empty: not saved",
+            "rbd_images": "Collect the busiest RBD images, which makes the OSDs count by image",
         }
 
     def get_default_config(self) -> Any:
@@ -39,6 +40,7 @@ class CephClusterCollector(Collector):
             "keyring": "",
             "timeout": 10,
             "state_dir": "",
+            "rbd_images": True,
         }
 
     def process_config(self) -> None:
@@ -54,7 +56,8 @@ class CephClusterCollector(Collector):
             ),
             state_dir=_path(self.config["state_dir"]),
         )
-        self._watch = LeaderWatch(access, self.get_hostname(), interval)
+        rbd_images = str_to_bool(self.config["rbd_images"])
+        self._watch = LeaderWatch(access, self.get_hostname(), interval, rbd_images)
 
     def has_saved_totals(self) -> bool:
         """The runner then skips the warm-up collection, which would overwrite the saved totals."""

@@ -1,5 +1,6 @@
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Literal
 
@@ -17,6 +18,11 @@ class Target:
 
     legend: str
     expression: str
+    decode: Callable[[str], str] = str
+    """Turns the match's name into that of its object."""
+
+    def legend_of(self, name: str) -> str:
+        return self.legend.replace("{}", self.decode(name))
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -29,6 +35,8 @@ class Graph:
     counted."""
     kind: Kind = "line"
     targets: tuple[Target, ...]
+    most: int | None = None
+    """Show only so many lines: those with the highest sums, and none that is empty."""
     help: str = ""
     sparse: bool = False
     """Has no points for idle intervals: gaps are normal."""
