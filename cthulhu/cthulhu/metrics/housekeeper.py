@@ -1,4 +1,4 @@
-"""Periodically archives the series of removed daemons, pools and hosts, and prunes those of images."""
+"""Periodically archives the series of removed daemons, pools and hosts; prunes those of images."""
 
 from __future__ import annotations
 

@@ -7,7 +7,7 @@ import msgspec
 from calamari_agent.rbd_load import RATES
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
-from cthulhu.rbd.load import State, latency, measure
+from cthulhu.rbd.load import latency, measure
 from cthulhu.resource import ClusterResource
 
 
@@ -39,8 +39,8 @@ class RbdImageLoad(msgspec.Struct):
 class RbdLoadRow(msgspec.Struct):
     """The images that have I/O now."""
 
-    state: State
-    """measuring: not known yet, ask again; idle: no image has I/O; no_pools: no pool has the
+    state: str
+    """busy; idle: no image has I/O; measuring: not known yet, ask again; no_pools: no pool has the
     application rbd; no_manager: no manager is active"""
     images: list[RbdImageLoad]
     """The top 64 by each of the four rates, most operations first; empty unless busy"""
@@ -57,7 +57,9 @@ class RbdLoadResource(ClusterResource):
         rows = [
             RbdImageLoad(
                 id=image.id,
-                **image._asdict(),
+                pool=image.pool,
+                namespace=image.namespace,
+                name=image.name,
                 **{name: figures[name] for name in RATES},
                 read_latency=latency(figures["read_latency"], figures["read_ops"]),
                 write_latency=latency(figures["write_latency"], figures["write_ops"]),
