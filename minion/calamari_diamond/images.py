@@ -12,6 +12,7 @@ from typing import Any
 from calamari_agent import rbd_load
 from calamari_agent.mon_client import MonClient
 from calamari_agent.problems import CommandError
+from calamari_agent.rbd.spec import Spec
 from calamari_diamond.cluster import Point, Reply
 
 TOP = 10
@@ -66,9 +67,9 @@ def _ask(client: MonClient, prefix: str, arguments: Mapping[str, str]) -> Any:
     return json.loads(out)
 
 
-def top_points(images: Mapping[rbd_load.Image, Mapping[str, float]]) -> Iterator[Point]:
+def top_points(images: Mapping[Spec, Mapping[str, float]]) -> Iterator[Point]:
     series = {
-        image.component: {
+        rbd_load.component_of(image): {
             **{name: rates[name] for name in rbd_load.RATES},
             **{name: rates[f"read_{name}"] + rates[f"write_{name}"] for name in ("ops", "bytes")},
         }

@@ -8,7 +8,8 @@ from pathlib import Path
 import pytest
 from django.test import Client
 
-from calamari_agent.rbd_load import Image
+from calamari_agent.rbd.spec import Spec
+from calamari_agent.rbd_load import component_of
 from cthulhu.metrics import image_series
 from cthulhu.metrics.storage_classes import class_of, storage_classes
 
@@ -25,7 +26,7 @@ def test_the_ten_images_with_the_most_io_in_the_range_are_drawn(
     reader: Client, store: Path
 ) -> None:
     for n in range(12):
-        write(store, f"{SERIES}.{Image('rbd', '', f'vm.{n} é').component}.ops", [n] * 20)
+        write(store, f"{SERIES}.{component_of(Spec('rbd', '', f'vm.{n} é'))}.ops", [n] * 20)
     write(store, f"{SERIES}.rbd__peak.ops", [30])
     found = get(reader, f"{METRICS}/cluster_rbd_ops?from=-1h")
     legends = [line["legend"] for line in found["series"]]
@@ -35,7 +36,7 @@ def test_the_ten_images_with_the_most_io_in_the_range_are_drawn(
 
 
 def test_an_image_with_a_comma_is_percent_encoded_in_a_batch(reader: Client, store: Path) -> None:
-    write(store, f"{SERIES}.{Image('rbd', 'ns', 'a,b').component}.write_ops", [5])
+    write(store, f"{SERIES}.{component_of(Spec('rbd', 'ns', 'a,b'))}.write_ops", [5])
     [part] = get(reader, f"{METRICS}/batch?graphs=rbd_image_ops:rbd/ns/a%252Cb")["graphs"]
     assert [line["legend"] for line in part["data"]["series"]] == ["write"]
 

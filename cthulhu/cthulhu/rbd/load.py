@@ -7,10 +7,11 @@ from dataclasses import dataclass
 from typing import Literal
 from weakref import WeakKeyDictionary
 
-from calamari_agent.rbd_load import COMMANDS, EXPIRES, TARGET, Image, images_of
+from calamari_agent.rbd_load import COMMANDS, EXPIRES, TARGET, images_of
 
 from ..cluster.view import ClusterView
 from ..errors import ClusterUnavailable, CommandRefused
+from .specs import Spec
 
 State = Literal["busy", "idle", "measuring", "no_pools", "no_manager"]
 
@@ -33,7 +34,7 @@ class _Counting:
 _counting = WeakKeyDictionary[ClusterView, _Counting]()
 
 
-def measure(view: ClusterView) -> tuple[State, dict[Image, dict[str, float]]]:
+def measure(view: ClusterView) -> tuple[State, dict[Spec, dict[str, float]]]:
     """Raises what `ClusterView.ask` raises."""
     pools = [pool.name for pool in view.osd_map.pools if "rbd" in pool.application_metadata]
     if not pools:

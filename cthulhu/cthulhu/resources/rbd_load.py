@@ -56,7 +56,7 @@ class RbdLoadResource(ClusterResource):
         state, images = measure(view)
         rows = [
             RbdImageLoad(
-                id=image.id,
+                id=str(image),
                 pool=image.pool,
                 namespace=image.namespace,
                 name=image.name,

@@ -14,7 +14,8 @@ from rest_framework.exceptions import ValidationError
 from rest_framework.request import Request
 from rest_framework.response import Response
 
-from calamari_agent.rbd_load import Image
+from calamari_agent.rbd.spec import Spec
+from calamari_agent.rbd_load import component_of
 from calamari_rest.base import CalamariView, json_response
 from calamari_rest.inputs import Parameter, WholeNumber, read_parameters
 from calamari_rest.openapi import tagged
@@ -296,7 +297,7 @@ def graph_of(
     if identifier is not None and graph.scope is Scope.RBD_IMAGE:
         # It need not exist: a removed image keeps its history.
         try:
-            names[str(graph.scope)] = Image.of_id(identifier).component
+            names[str(graph.scope)] = component_of(Spec.of_image(identifier))
         except ValueError as error:
             raise ProblemError(404, "not_found", str(error)) from error
     elif identifier is not None:

@@ -5,8 +5,9 @@ from __future__ import annotations
 import hashlib
 import re
 from collections.abc import Collection, Iterable, Mapping
-from typing import Any, NamedTuple
-from urllib.parse import unquote
+from typing import Any
+
+from .rbd.spec import Spec
 
 RATES = ("read_ops", "write_ops", "read_bytes", "write_bytes")
 COMMANDS = [("rbd perf image stats", {"sort_by": rate}) for rate in RATES]
@@ -22,40 +23,20 @@ LONGEST_COMPONENT = 200
 """It is the name of a directory."""
 
 
-class Image(NamedTuple):
-    pool: str
-    namespace: str
-    name: str
-
-    @classmethod
-    def of_id(cls, text: str) -> Image:
-        """Raises ValueError."""
-        parts = [unquote(part) for part in text.split("/")]
-        if len(parts) not in (2, 3) or not all(parts):
-            raise ValueError(f"{text} is neither pool/name nor pool/namespace/name")
-        return cls(parts[0], parts[1] if len(parts) == 3 else "", parts[-1])
-
-    @property
-    def id(self) -> str:
-        return "/".join(
-            re.sub("[%/@]", lambda found: f"%{ord(found[0]):02X}", part) for part in self if part
-        )
-
-    @property
-    def component(self) -> str:
-        """The id within the name of a series: `rbd/vm.1` is `rbd__vm_2E1`. Unique and reversible."""
-        raw = self.id.encode(errors="replace")
-        text = re.sub(rb"[^A-Za-z0-9/-]", lambda found: b"_%02X" % found[0][0], raw).decode()
-        text = text.replace("/", "__")
-        if len(text) <= LONGEST_COMPONENT:
-            return text
-        end = "_x" + hashlib.sha256(raw).hexdigest()[:16]
-        pieces = re.findall("__|_.?.?|.", text[: LONGEST_COMPONENT - len(end)])
-        return "".join(pieces[:-1]) + end  # the last may be half an escape
+def component_of(image: Spec) -> str:
+    """The id within the name of a series: `rbd/vm.1` is `rbd__vm_2E1`. Unique and reversible."""
+    raw = str(image).encode(errors="replace")
+    text = re.sub(rb"[^A-Za-z0-9/-]", lambda found: b"_%02X" % found[0][0], raw).decode()
+    text = text.replace("/", "__")
+    if len(text) <= LONGEST_COMPONENT:
+        return text
+    end = "_x" + hashlib.sha256(raw).hexdigest()[:16]
+    pieces = re.findall("__|_.?.?|.", text[: LONGEST_COMPONENT - len(end)])
+    return "".join(pieces[:-1]) + end  # the last may be half an escape
 
 
 def id_of_component(component: str) -> str:
-    """The reverse of `Image.component`; a shortened id ends with an ellipsis."""
+    """The reverse of `component_of`; a shortened id ends with an ellipsis."""
 
     def plain(found: re.Match[bytes]) -> bytes:
         if found[1].startswith(b"x"):
@@ -67,16 +48,16 @@ def id_of_component(component: str) -> str:
 
 def images_of(
     replies: Iterable[Mapping[str, Any]], pools: Collection[str]
-) -> dict[Image, dict[str, float]]:
+) -> dict[Spec, dict[str, float]]:
     """The figures of each image in the replies to COMMANDS, under the manager's names."""
-    found: dict[Image, dict[str, float]] = {}
+    found: dict[Spec, dict[str, float]] = {}
     for reply in replies:
         names = reply["stat_descriptors"]
         for entry in reply["stats"]:
             for key, values in entry.items():
                 index, _, name = key.partition("/")
                 place = _pool_and_namespace(reply["pool_descriptors"][index], pools)
-                found[Image(*place, name)] = {names[i]: value for i, value in enumerate(values)}
+                found[Spec(*place, name)] = {names[i]: value for i, value in enumerate(values)}
     return found
 
 

@@ -11,7 +11,8 @@ from typing import Any
 
 import pytest
 
-from calamari_agent.rbd_load import RATES, Image, id_of_component, images_of
+from calamari_agent.rbd.spec import Spec
+from calamari_agent.rbd_load import RATES, component_of, id_of_component, images_of
 from calamari_diamond import config, images
 from calamari_diamond.runner import Runner
 
@@ -72,7 +73,7 @@ def test_ten_images_by_operations_and_ten_by_bytes_are_sent() -> None:
 
 def test_a_slash_in_a_pool_s_name_is_not_taken_for_a_namespace() -> None:
     replies = [reply(place, {"x/y": [1, 1, 1, 1]}) for place in ("a/b", "a/c", "a/b/c")]
-    ids = [image.id for image in images_of(replies, ["a", "a/b"])]
+    ids = [str(image) for image in images_of(replies, ["a", "a/b"])]
     assert ids == ["a%2Fb/x%2Fy", "a/c/x%2Fy", "a%2Fb/c/x%2Fy"]
 
 
@@ -83,13 +84,13 @@ def test_every_image_has_a_series_name_of_its_own_that_tells_its_id() -> None:
     def word(least: int) -> str:
         return "".join(chance.choices(letters, k=chance.randint(least, chance.choice([2, 60]))))
 
-    made = {Image(word(1), word(0), word(1)) for _ in range(2000)}
-    assert len({image.component for image in made}) == len(made)
+    made = {Spec(word(1), word(0), word(1)) for _ in range(2000)}
+    assert len({component_of(image) for image in made}) == len(made)
     for image in made:
-        assert Image.of_id(image.id) == image
-        assert re.fullmatch(r"[A-Za-z0-9_-]{1,200}", image.component)
-        told = id_of_component(image.component)
-        assert told == image.id or (told[-1] == "…" and image.id.startswith(told[:-1]))
+        assert Spec.of_image(str(image)) == image
+        assert re.fullmatch(r"[A-Za-z0-9_-]{1,200}", component_of(image))
+        told = id_of_component(component_of(image))
+        assert told == str(image) or (told[-1] == "…" and str(image).startswith(told[:-1]))
 
 
 @pytest.mark.parametrize("wanted", [True, False])
