@@ -40,7 +40,7 @@ def link_bindings(directory: Path) -> None:
         sys.exit(
             "Debian's python3-rados and python3-ceph-argparse are needed: apt-get install them"
         )
-    wanted += DIST_PACKAGES.glob("rbd.cpython-3*.so")  # for tests and benchmarks
+    wanted += DIST_PACKAGES.glob("rbd.cpython-3*.so")  # ceph-common depends on them
     directory.mkdir(parents=True, exist_ok=True)
     for target in wanted:
         link = directory / target.name

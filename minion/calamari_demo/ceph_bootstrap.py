@@ -34,6 +34,8 @@ ALWAYS_ON = [
 # out cephx keys.
 AGENT = "client.calamari"
 AGENT_CAPS = {"mon": "allow rw", "mgr": "allow rw", "osd": "allow rwx"}
+USERS_CAP = "allow service auth rwx"
+"""The monitor cap with which it can. Only `make run` adds it."""
 ADMIN_CAPS = {"mon": "allow *", "osd": "allow *", "mds": "allow *", "mgr": "allow *"}
 MGR_CAPS = {"mon": "allow profile mgr", "osd": "allow *", "mds": "allow *"}
 MDS_CAPS = {

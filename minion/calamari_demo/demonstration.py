@@ -14,7 +14,8 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from calamari_demo import mgr_module, ports, processes
+from calamari_demo import examples, mgr_module, ports, processes
+from calamari_demo.ceph_bootstrap import AGENT, USERS_CAP
 from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.cluster_spec import SPEC_FILE, ClusterSpec
 from calamari_demo.diamond_hosts import DiamondHosts, diamond_name
@@ -88,6 +89,7 @@ class Demonstration:
         )
         self.description = self.directory / "demo.json"
         self.log = self.directory / "log" / "demo.log"
+        self._examples_due = self.directory / "examples-due"
 
     # -- the lock -- -----------------------------------------------------------------------------
 
@@ -141,6 +143,7 @@ class Demonstration:
         self.salt.configure()
         self.salt.start_master()
         self._start_ceph()
+        self._let_agent_manage_users()
         mgr_module.enable(self.ceph)
         self.server.configure()
         for host in self.ceph.hosts:
@@ -159,6 +162,7 @@ class Demonstration:
         mgr_module.connect(self.ceph, self.server)
         self._say("Ceph: waiting for health")
         self.ceph.wait_for_health()
+        self._add_examples()
         self._describe()
         self._say(f"Ready after {time.monotonic() - began:.0f} s")
 
@@ -176,8 +180,25 @@ class Demonstration:
             self._say("Ceph: starting the cluster")
             self.ceph.start_daemons()
         else:
+            self._examples_due.touch()
             directory = self.ceph.directory
             self.ceph = CephCluster.create(directory, self.ceph.spec, self._say)
+
+    def _let_agent_manage_users(self) -> None:
+        """Also in a cluster that an earlier release created. Its other caps stay."""
+        with self.ceph.commands() as command:
+            caps = command("auth get", entity=AGENT)[0]["caps"]
+            if USERS_CAP not in caps["mon"]:
+                caps["mon"] += f", {USERS_CAP}"
+                words = [word for pair in caps.items() for word in pair]
+                command.text("auth caps", entity=AGENT, caps=words)
+
+    def _add_examples(self) -> None:
+        """At most once: a second attempt would meet the half-made images of the first."""
+        if self._examples_due.exists():
+            self._examples_due.unlink()
+            marks = processes.marks(self.directory, "examples")
+            examples.add(partial(processes.run, environment=marks), str(self.ceph.conf), self._say)
 
     def supervise(self) -> None:
         """Restart what exits, until a signal arrives. Ceph daemons are only reported: a user who

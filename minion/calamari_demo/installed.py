@@ -33,9 +33,9 @@ def main() -> None:
 
 
 def _bindings() -> Path:
-    """A directory with only Debian's librados bindings: its other packages would shadow ours."""
+    """A directory with only Debian's bindings for Ceph: its other packages would shadow ours."""
     wanted = [
-        DEBIANS / f"rados{sysconfig.get_config_var('EXT_SUFFIX')}",
+        *(DEBIANS / f"{name}{sysconfig.get_config_var('EXT_SUFFIX')}" for name in ("rados", "rbd")),
         DEBIANS / "ceph_argparse.py",
     ]
     programs = (shutil.which(f"ceph-{kind}") for kind in ("mon", "mgr", "osd"))

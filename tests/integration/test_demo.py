@@ -18,7 +18,7 @@ from typing import Any
 
 import pytest
 
-from calamari_demo import ports, processes, reaper
+from calamari_demo import mon_commands, ports, processes, reaper
 from calamari_demo.api_client import ApiClient
 from tests.fixtures.ceph import CARBON_OFFSET, SALT_OFFSET, WEB_OFFSET
 from tests.fixtures.house import BAND
@@ -56,6 +56,11 @@ class Demo:
         client = ApiClient(known["url"])
         client.login(known["username"], known["password"])
         return client
+
+    def rows(self, resource: str) -> list[dict[str, Any]]:
+        reply = self.client().get(f"cluster/{self.described()['fsids'][0]}/{resource}")
+        assert reply.status_code == 200, reply.text
+        return list(reply.json())
 
     def log(self) -> str:
         return (self.directory / "log/demo.log").read_text()
@@ -96,6 +101,38 @@ def test_ceph_orch_answers_at_once(running: Demo) -> None:
     assert (
         "is not managed" in processes.run([*words, "daemon", "stop", "osd.0"], check=False).stderr
     )
+
+
+def test_a_new_cluster_has_example_images(running: Demo) -> None:
+    rows = running.rows("rbd_image")
+    owners = {row["owner"]["kind"] for row in rows if row["owner"]}
+    assert owners == {"proxmox", "kubernetes", "cinder"}
+    assert not any(row["error"] for row in rows)
+    assert [row["name"] for row in running.rows("rbd_image?unused_days=90")] == ["old-fileserver"]
+    assert [(row["name"], row["clones"]) for row in running.rows("rbd_trash")] == [("debian-12", 1)]
+
+
+def test_the_agents_key_may_read_the_example_users(running: Demo) -> None:
+    conf = running.directory / "ceph/hosts/node1/etc/ceph/ceph.conf"
+    with mon_commands.connect(conf, "client.calamari") as command:
+        names = {user["entity"] for user in command("auth export")}
+    assert {"client.proxmox", "client.kubernetes", "client.backup"} <= names
+
+
+@pytest.mark.long
+def test_deleted_examples_do_not_come_back_after_a_restart(running: Demo) -> None:
+    conf = running.described()["ceph_conf"][0]
+    processes.run(["rbd", "-c", conf, "rm", "vm-103-disk-0"])
+    processes.run(["ceph", "-c", conf, "auth", "rm", "client.monitoring"])
+    running("stop")
+    done = running("start")
+    assert done.returncode == 0, done.stdout + done.stderr
+    names = {row["name"] for row in running.rows("rbd_image")}
+    assert "vm-102-disk-0" in names
+    assert "vm-103-disk-0" not in names
+    assert processes.run(
+        ["ceph", "-c", conf, "auth", "get", "client.monitoring"], check=False
+    ).returncode
 
 
 @pytest.mark.long

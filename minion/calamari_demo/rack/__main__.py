@@ -8,7 +8,7 @@ import sys
 import time
 from pathlib import Path
 
-from calamari_demo import ports, reaper
+from calamari_demo import examples, ports, reaper
 from calamari_demo.console import ignore_signals, interrupt_on_signals, say
 from calamari_demo.demonstration import require_short
 from calamari_demo.errors import DemoError
@@ -48,6 +48,7 @@ def run(directory: Path, port: int, hosts: int, disks: int, empty: bool) -> None
         if not empty:
             say("Calamari: deploying a cluster on the hosts")
             create_cluster(server.admin(), rack)
+            examples.add(lambda argv: rack.hosts["n1"].run(*argv), "/etc/ceph/ceph.conf", say)
         announce(server, rack)
         supervisor = Supervisor(server.watched(), say)
         while True:
