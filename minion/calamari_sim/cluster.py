@@ -83,7 +83,9 @@ class SimulatedCluster:
         self.pools: dict[int, Pool] = {}
         self._next_pool = 1
         for number in range(pools):
-            self.create_pool(f"pool-{number}", 128)
+            pool = self.create_pool(f"pool-{number}", 128)
+            if number == 0:
+                pool.options["application_metadata"] = {"rbd": {}}
         self._quorum = self._running_majority()
 
     # Reading

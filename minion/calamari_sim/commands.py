@@ -25,6 +25,8 @@ class Refused(Exception):
 def run(cluster: SimulatedCluster, prefix: str, arguments: Arguments) -> Any:
     """Returns the decoded output. Raises Refused."""
     command = _COMMANDS.get(prefix)
+    if command is None and prefix.startswith("calamari rbd "):
+        raise Refused(errno.EOPNOTSUPP, "this is not simulated: RBD images can only be listed")
     if command is None:
         raise Refused(errno.EINVAL, f"command not known: the simulator has no {prefix!r}")
     if not cluster.quorum:

@@ -16,7 +16,7 @@ from calamari_agent import admin_socket, daemons, heartbeat, journal, placement_
 from calamari_agent import commands as agent_commands
 from calamari_agent import maps as agent_maps
 from calamari_agent import settings as agent_settings
-from calamari_sim import commands, maps
+from calamari_sim import commands, images, maps
 from calamari_sim.ceph_daemon import DaemonModule
 from calamari_sim.cluster import Mon, SimulatedCluster
 from calamari_sim.jobs import Return
@@ -67,6 +67,7 @@ class SimulatedHost:
             "ceph.rados_commands": self._rados_commands,
             "ceph.pg_brief": self._pg_brief,
             "ceph.pg_stats": self._pg_stats,
+            "ceph.rbd_images": self._rbd_images,
             "ceph.request_outcome": self._request_outcome,
             "ceph.ceph_command": self._no_program,
             "ceph.rbd_command": self._no_program,
@@ -240,6 +241,19 @@ class SimulatedHost:
         fields = placement_groups.FIELDS + placement_groups.STATS
         packed = placement_groups.pack(maps.pg_stats(self.cluster), pools, fields)
         return {"fields": list(fields), "pools": packed}
+
+    def _rbd_images(
+        self,
+        fsid: str,
+        cluster_name: str,
+        pools: Sequence[Sequence[Any]],
+        since: str | None = None,
+        full: bool = True,
+        touched: Sequence[str] = (),
+    ) -> Payload:
+        self._require_cluster(fsid)
+        del cluster_name, since, full, touched
+        return images.listing([number for number, _ in pools])
 
     def _rados_commands(
         self,

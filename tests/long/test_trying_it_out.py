@@ -60,6 +60,8 @@ def test_pretend_hosts_get_a_cluster_and_a_new_disk_becomes_an_osd(new_path):
         admin = logged_in(*login)
         (cluster,) = admin.get("cluster").json()
         assert typed(*rack, "enter", "n1", "ceph", "fsid").stdout.strip() == cluster["id"]
+        images = f"cluster/{cluster['id']}/rbd_image"
+        assert processes.wait_until(lambda: "vm-101-disk-0" in admin.get(images).text, 30, 1)
         assert "there are n1, n2, n3" in typed(*rack, "boot", "n4").stderr
         assert typed(*rack, "add-disk", "n2").returncode == 0
         osds = f"cluster/{cluster['id']}/osd"
@@ -82,6 +84,9 @@ def test_simulated_hosts_are_told_what_happens():
         admin, tell = logged_in(url, password), ("calamari_sim", "--dir", directory, "--tell")
         (cluster,) = admin.get("cluster").json()
         assert json.loads(typed(*tell, "status").stdout)["connected"] == 3
+        images = f"cluster/{cluster['id']}/rbd_image"
+        assert admin.get(f"{images}/pool-0/vm-101-disk-0").json()["owner"]["name"] == "101"
+        assert "not simulated" in admin.delete(f"{images}/pool-0/vm-101-disk-0").text
         assert "nowhere" in typed(*tell, "osd_fails", "cluster=nowhere", "osd=3").stderr
         assert typed(*tell, "osd_fails", "cluster=cluster0", "osd=3").returncode == 0
         osd = f"cluster/{cluster['id']}/osd/3"

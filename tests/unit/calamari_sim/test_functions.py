@@ -39,6 +39,7 @@ def host(tmp_path: Path) -> SimulatedHost:
         "request_outcome",
         "pg_brief",
         "pg_stats",
+        "rbd_images",
         "selftest_wait",
     ],
 )
