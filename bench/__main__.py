@@ -24,6 +24,7 @@ from . import (
     mgr_module,
     osd_change,
     pool_create,
+    rbd_images,
     ui_maps,
     ui_pages,
 )
@@ -44,6 +45,9 @@ BIG: dict[str, Callable[[Stack], Report]] = {
     "osd_change": osd_change.run,
     "big_lists": lambda stack: big_lists.run(stack, _dashboard(stack)),
     "metrics_api": metrics_api.run,
+}
+IMAGES: dict[str, Callable[[Stack], Report]] = {
+    "rbd_images": lambda stack: rbd_images.run(stack, _dashboard(stack)),
 }
 STANDALONE: dict[str, Callable[[], Report]] = {
     "many_hosts": many_hosts.run,
@@ -77,14 +81,19 @@ def _run(benchmark: Callable[[], Report]) -> bool:
 
 
 def main() -> int:
-    known = {*SMALL, *UNTOUCHED, *BIG, *STANDALONE}
+    known = {*SMALL, *UNTOUCHED, *BIG, *IMAGES, *STANDALONE}
     names = set(sys.argv[1:]) or known
     if names - known:
         print(f"Unknown: {', '.join(sorted(names - known))}. There are: {', '.join(sorted(known))}")
         return 2
     met = []
     big = partial(create_big_cluster, say=print)
-    for group, create in ((SMALL, _small_cluster), (UNTOUCHED, _small_cluster), (BIG, big)):
+    for group, create in (
+        (SMALL, _small_cluster),
+        (UNTOUCHED, _small_cluster),
+        (BIG, big),
+        (IMAGES, rbd_images.create_cluster),
+    ):
         if selected := [run for name, run in group.items() if name in names]:
             with (
                 scratch() as (directory, port),

@@ -44,12 +44,16 @@ class Dashboard:
     def time_of(self, path: str) -> tuple[float, int]:
         """Seconds until the whole body has arrived, and its size."""
         start = time.perf_counter()
-        reply = self._pool.request("GET", self.url + path, headers=self.headers, timeout=120)
-        size = len(reply.data)
-        took = time.perf_counter() - start
+        size = len(self.get(path))
+        return time.perf_counter() - start, size
+
+    def get(self, path: str, version: str = "1.0", timeout: float = 120) -> bytes:
+        """Each of its routes has a version of its own."""
+        headers = self.headers | {"Accept": ACCEPT.replace("1.0", version)}
+        reply = self._pool.request("GET", self.url + path, headers=headers, timeout=timeout)
         if reply.status != 200:
             raise RuntimeError(f"Dashboard {path}: {reply.status}")
-        return took, size
+        return reply.data
 
     def _retry(self, *words: str) -> None:
         """A module that was just enabled takes a while to respond."""
