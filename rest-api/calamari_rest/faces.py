@@ -69,6 +69,8 @@ class ResourceFace:
     replace: type[InputSerializer] | None = None
     """PUT creates or replaces the object with that id."""
     delete: bool = False
+    deleting: tuple[str, ...] = ()
+    """Fields of `update` that, if true, let it delete data: the role must be allowed to DELETE."""
     read_only_in_cluster: bool = False
     """The routes below `cluster/<fsid>` are read-only."""
     listed_globally: bool = False

@@ -7,6 +7,7 @@ from typing import Any, ClassVar
 import msgspec
 from django.http import HttpRequest, HttpResponse, HttpResponseNotModified
 from django.http.response import HttpResponseBase
+from rest_framework.exceptions import PermissionDenied
 from rest_framework.request import Request
 from rest_framework.response import Response
 from rest_framework.viewsets import ViewSet
@@ -20,8 +21,10 @@ from .faces import ResourceFace
 from .inputs import InputSerializer, read_body, read_parameters
 from .listing import Pairs, page_url
 from .openapi import EndpointSchema
+from .permissions import permits
 from .problems import ProblemError
 from .remote import caller_of, rpc
+from .roles import role_of_request
 from .slashes import with_slashes
 
 DEFAULT_PAGE_SIZE = "10"
@@ -175,7 +178,11 @@ class ResourceViewSet(CalamariView, ViewSet):
             f"{self.endpoint.name} routes a verb without a serializer"
         )
         partial = request.method == "PATCH"
-        return read_body(request, serializer_class, partial=partial, kwargs=self.kwargs)
+        body = read_body(request, serializer_class, partial=partial, kwargs=self.kwargs)
+        for name in self.endpoint.deleting if partial else ():
+            if body.get(name) and not permits(role_of_request(request), self, "DELETE"):
+                raise PermissionDenied(f"`{name}` deletes data, which this role may not")
+        return body
 
     def passed(self, request: Request, reply: Reply) -> HttpResponseBase:
         """Forward cthulhu's reply byte for byte, except to the browsable API."""

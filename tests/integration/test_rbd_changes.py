@@ -35,6 +35,8 @@ def test_an_image_is_created_changed_and_renamed(images):
             "rbd_qos_iops_limit"
         ] == "500"
     assert images.patch("rbd_image", f"{pool}/c", **body).status_code == 304
+    images.done(images.patch("rbd_image", f"{pool}/c", features=["layering"]))
+    assert images.rbd("info", f"{pool}/c", "--format=json")["features"] == ["layering"]
     assert not [name for name in images.rbd("ls", pool).split() if "calamari" in name]
 
 
@@ -45,7 +47,9 @@ def test_a_snapshot_is_cloned_copied_and_rolled_back_to(images):
     images.write("source", b"after!")
     images.done(images.patch("rbd_snapshot", f"{source}@s", protected=True, name="t"))
     images.done(images.post("rbd_image", pool=images.pool, name="clone", clone_of=f"{source}@t"))
-    images.done(images.post("rbd_image", pool=images.pool, name="copy", copy_of=source))
+    images.done(
+        images.post("rbd_image", pool=images.pool, name="copy", copy_of=source, object_size=MIB)
+    )
     assert images.get("rbd_snapshot", f"{source}@t")["clones"] == 1
     assert refused(images.delete("rbd_snapshot", f"{source}@t")) == (409, "protected")
     assert "clone" in images.patch("rbd_snapshot", f"{source}@t", protected=False).json()["detail"]

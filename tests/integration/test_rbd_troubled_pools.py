@@ -11,9 +11,11 @@ from tests.fixtures.images import MIB, refused
 pytestmark = [pytest.mark.slow, pytest.mark.long]
 
 
-def test_a_full_pool_takes_no_new_image_but_its_images_can_be_purged(calamari, images):
+def test_a_full_pool_takes_no_new_image_but_its_trash_can_be_purged(calamari, images):
     spec = images.create("big")
     images.write("big", b"x" * 8 * MIB)
+    images.rbd("snap", "create", images.create("old") + "@s")
+    images.rbd("trash", "move", f"{images.pool}/old")
     calamari.ceph("osd", "pool", "set-quota", images.pool, "max_bytes", str(MIB))
     try:
         calamari.wait_for(lambda: any(it["id"] == "quota" for it in images.get("blocked_io")), 60)
@@ -21,9 +23,9 @@ def test_a_full_pool_takes_no_new_image_but_its_images_can_be_purged(calamari, i
         assert (*refused(reply), reply.json()["detail"][-5:]) == (409, "pool", "quota")
         assert refused(images.post("rbd_snapshot", image=spec, name="s")) == (409, "pool")
         assert images.shown(spec)["used_bytes"] == 8 * MIB
-        images.done(images.delete("rbd_image", spec))
+        assert refused(images.delete("rbd_image", spec)) == (409, "pool")
         (in_trash,) = images.rows("rbd_trash")
-        images.done(images.delete("rbd_trash", in_trash))
+        images.done(images.command("rbd_trash", in_trash, "purge", snapshots=True))
     finally:
         calamari.ceph("osd", "pool", "set-quota", images.pool, "max_bytes", "0")
 

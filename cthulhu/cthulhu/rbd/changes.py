@@ -15,7 +15,7 @@ from ..requests.plan import Command, Plan
 from . import validation
 from .creation import require_free
 from .kinds import ImageChange
-from .targets import InUse, Target
+from .targets import FULL, InUse, Target
 
 MAX_DAYS = 3650
 BLOCKLIST_SECONDS = 7 * 86400.0
@@ -92,6 +92,12 @@ def remove(target: Target, arguments: Mapping[str, Any]) -> Plan:
         raise Invalid(f"Must be from 0 to {MAX_DAYS}", field="keep_days")
     if target.image.migration:
         raise Conflict(f"{target.spec} is being migrated: commit or abort that first")
+    if target.pool.flags & FULL:
+        raise Conflict(
+            f"Pool {target.pool.name} is full, so Ceph moves nothing to its trash. Purge images that "
+            "are there, delete snapshots, make room, or delete this image for good with `rbd rm`",
+            field="pool",
+        )
     if not force:
         target.require_unused()
     expiry = [f"--expires-at={now() + timedelta(days):%Y-%m-%d %H:%M:%S}"] if days else []

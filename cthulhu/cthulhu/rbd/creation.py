@@ -39,10 +39,12 @@ def plan_creation(view: ClusterView, attributes: Mapping[str, Any]) -> Plan:
     keys = validation.metadata(attributes)
     validation.bursts(keys)
     require_writable(view, pool)
+    arguments: dict[str, Any] = {}
+    images: list[str] = []
     if sources == ["size"]:
         size = validation.size(attributes["size"])
         words = ["create", *place_args(pool.name, spec.namespace), f"--size={size}B"]
-        headline, arguments, images = f"Creating image {spec}", {}, []
+        headline = f"Creating image {spec}"
     else:
         headline, arguments, images = _from_source(view, sources[0], attributes[sources[0]], spec)
         words = [*arguments["args"], *place_args(pool.name, spec.namespace, "dest-")]
@@ -99,7 +101,9 @@ def _options(view: ClusterView, attributes: Mapping[str, Any]) -> list[str]:
             raise Invalid("Must include layering", field="features")
         options += [f"--image-feature={feature}" for feature in features]
     if attributes.get("object_size") is not None:
-        options.append(f"--object-size={validation.object_size(attributes['object_size'])}B")
+        # A clone or copy would keep the stripe unit of its source
+        size = validation.object_size(attributes["object_size"])
+        options += [f"--object-size={size}B", f"--stripe-unit={size}B", "--stripe-count=1"]
     if name := attributes.get("data_pool"):
         pool = next((each for each in view.osd_map.pools if each.name == name), None)
         if pool is None:

@@ -90,7 +90,7 @@ class Inventory:
         )
 
     def _row(self, kind: type[R], identifier: str, image: Image, **more: Any) -> R:
-        qos, metadata = {}, {}
+        qos, metadata, data = {}, {}, image.data_pool
         for key, value in image.metadata.items():
             if key.startswith(QOS) and value.isdecimal() and len(value) < 19:
                 qos[key.removeprefix(QOS)] = int(value)
@@ -107,8 +107,7 @@ class Inventory:
             used_bytes=image.used,
             object_size=None if image.order is None else 1 << image.order,
             features=image.features,
-            data_pool=(image.data_pool and self.pools.get(image.data_pool, str(image.data_pool)))
-            or None,
+            data_pool=None if data is None else self.pools.get(data, str(data)),
             parent=self._parent(image)
             if image.parent and not image.parent.only_snapshots
             else None,
@@ -136,7 +135,7 @@ class Inventory:
         return RbdParent(
             id=self.id_of(parent),
             name=parent.name,
-            snapshot=snapshot and (snapshot.original_name or snapshot.name),
+            snapshot=(snapshot.original_name or snapshot.name) if snapshot else None,
             in_trash=parent.trash is not None,
             snapshot_deleted=snapshot is not None and snapshot.kind == "trash",
         )

@@ -31,7 +31,7 @@ class LongImageChange(Kind):
 
 
 class ImageRunner(Runner):
-    """Each kind has job slots of its own: a queue of copies must not hold up a snapshot, nor a
+    """Each kind has job slots of its own: a queue of long operations must not hold up a snapshot, nor a
     pool that does not answer the request that would repair it."""
 
     _slots_of = WeakKeyDictionary[ClusterMonitor, dict[str, Semaphore]]()

@@ -78,7 +78,7 @@ def rollback(target: Target, snapshot: Snapshot, force: bool) -> Plan:
 def require_no_clones(target: Target, snapshot: Snapshot | None, field: str | None = None) -> None:
     """For a clear message, from the cached list: librbd checks it again. Raises Conflict."""
     inventory = cache.readable(target.view).inventory
-    if clones := inventory.clones_of(target.image, snapshot and snapshot.id):
+    if clones := inventory.clones_of(target.image, snapshot.id if snapshot else None):
         names = [f"{each.name} (in the trash)" if each.trash else each.name for each in clones]
         raise Conflict(
             f"These clones need it: {listed(names, 5)}. Flatten or purge them", field=field

@@ -27,6 +27,8 @@ from .kinds import ImageChange, LongImageChange
 from .reports import Image, Snapshot
 from .specs import Spec
 
+FULL = frozenset({"full", "full_quota"})
+
 
 class InUse(Conflict):
     """A client has the image open."""
@@ -54,7 +56,7 @@ def require_writable(
     view: ClusterView, pool: Pool, field: str = "pool", *, frees_space: bool = False
 ) -> None:
     """`rbd` would wait for ever. Raises Conflict."""
-    if not frees_space and pool.flags & {"full", "full_quota"}:
+    if not frees_space and pool.flags & FULL:
         why = "has reached its quota" if "full_quota" in pool.flags else "is full"
         raise Conflict(f"Pool {pool.name} {why}", field=field)
     states = view.pg_summary.by_pool.get(str(pool.id), {})
@@ -158,7 +160,11 @@ class Target:
         `present` False, does not. `unused`: the agent refuses it if the image is open."""
         named = [f"--snap={snapshot.name}"] if snapshot else []
         words = [*verb.split(), *self.args, *named, *more]
-        arguments = {"args": words, "image": self.reference, "__words__": ["rbd", *words]}
+        arguments: dict[str, Any] = {
+            "args": words,
+            "image": self.reference,
+            "__words__": ["rbd", *words],
+        }
         optional = {
             "unused": unused,
             "snapshot": snapshot and {"id": snapshot.id, "name": snapshot.name},

@@ -12,7 +12,7 @@ from ..requests.plan import Plan
 from . import snapshots, validation
 from .creation import require_free
 from .reports import Trash
-from .targets import Target
+from .targets import Target, require_writable
 
 
 def restore(target: Target, arguments: Mapping[str, Any]) -> Plan:
@@ -40,6 +40,8 @@ def purge(target: Target, arguments: Mapping[str, Any]) -> Plan:
     if is_whole := not target.image.error:
         target.require_unused(None)  # librbd refuses that even by force
     commands = [snapshots.protect_command(target, each, False) for each in own if each.protected]
+    if commands:  # unlike deleting, that waits for room
+        require_writable(target.view, target.pool)
     if own:
         effect = {"snapshots": [{"kind": "user"}]}
         commands.append(target.command("snap purge", effect=effect, present=False, unused=True))

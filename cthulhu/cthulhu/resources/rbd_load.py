@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from typing import Annotated
+
 import msgspec
 
 from calamari_agent.rbd_load import RATES
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
+from cthulhu.formats import one_of
 from cthulhu.rbd.load import latency, measure
 from cthulhu.resource import ClusterResource
 
@@ -39,7 +42,7 @@ class RbdImageLoad(msgspec.Struct):
 class RbdLoadRow(msgspec.Struct):
     """The images that have I/O now."""
 
-    state: str
+    state: Annotated[str, one_of("busy", "idle", "measuring", "no_pools", "no_manager")]
     """busy; idle: no image has I/O; measuring: not known yet, ask again; no_pools: no pool has the
     application rbd; no_manager: no manager is active"""
     images: list[RbdImageLoad]

@@ -43,7 +43,7 @@ class RbdNamespaceRequestFactory(RequestFactory):
         if spec.namespace and mode != "disabled" and default and default.mirroring == "disabled":
             raise Conflict(f"Enable mirroring of pool {spec.pool} first", field="mirroring")
         if mode == "disabled" and row.mirroring != "image" and not attributes.get("force"):
-            raise Conflict("The other cluster would delete its copies of all images", field="force")
+            raise Conflict("The other cluster would delete all mirrored images", field="force")
         verb, more = ("disable", []) if mode == "disabled" else ("enable", [mode])
         headline = f"Setting the mirroring of {spec} to {mode}"
         return self._plan(headline, spec, f"mirror pool {verb}", 0, *more)

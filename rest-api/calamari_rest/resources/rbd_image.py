@@ -2,18 +2,11 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from rest_framework import serializers
-from rest_framework.exceptions import PermissionDenied
-from rest_framework.request import Request
 
 from calamari_rest.faces import ResourceFace, Scope
 from calamari_rest.inputs import InputSerializer, Parameter, WholeNumber
-from calamari_rest.permissions import permits
-from calamari_rest.roles import role_of_request
 from calamari_rest.slashes import PATH
-from calamari_rest.viewsets import ResourceViewSet
 from cthulhu.resources.rbd_image import RbdClient, RbdImageRow, RbdMirrorSite, RbdUsage
 
 IN_USE = "Also if a client has the image open"
@@ -96,18 +89,6 @@ class RbdDemote(InputSerializer):
     force = serializers.BooleanField(required=False, help_text=IN_USE)
 
 
-class RbdImageViewSet(ResourceViewSet):
-    def validated(
-        self, request: Request, serializer_class: type[InputSerializer] | None
-    ) -> dict[str, Any]:
-        """Shrinking deletes data."""
-        body = super().validated(request, serializer_class)
-        may_shrink = request.method == "PATCH" and (body.get("allow_shrink") or body.get("force"))
-        if may_shrink and not permits(role_of_request(request), self, "DELETE"):
-            raise PermissionDenied("Shrinking an image needs the permission to delete images")
-        return body
-
-
 FACE = ResourceFace(
     name="rbd_image",
     scope=Scope.RBD,
@@ -146,5 +127,5 @@ FACE = ResourceFace(
         ),
     ),
     timeout=140.0,
-    view=RbdImageViewSet,
+    deleting=("allow_shrink", "force"),
 )

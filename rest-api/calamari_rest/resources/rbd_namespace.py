@@ -19,7 +19,7 @@ class RbdNamespaceUpdate(InputSerializer):
     mirroring = serializers.ChoiceField(("disabled", "image", "pool"), required=False)
     force = serializers.BooleanField(
         required=False,
-        help_text="Disable the mode `pool`, although the other cluster then deletes its copies",
+        help_text="Disable the mode `pool`, although the other cluster then deletes its images",
     )
 
 
@@ -34,4 +34,5 @@ FACE = ResourceFace(
     update=RbdNamespaceUpdate,
     delete=True,
     bulk=False,
+    deleting=("force",),
 )

@@ -106,8 +106,8 @@ def header(omap: Mapping[bytes, bytes]) -> Row:
 
 
 @functools.cache
-def _features(bits: int) -> tuple[str, ...]:
-    return tuple(name for bit, name in enumerate(FEATURES) if bits >> bit & 1)
+def _features(bits: int) -> list[str]:
+    return [name for bit, name in enumerate(FEATURES) if bits >> bit & 1]
 
 
 def metadata_of(omap: Mapping[bytes, bytes]) -> dict[str, str]:
@@ -223,13 +223,16 @@ def format_1_names(directory: bytes) -> list[str]:
 
 def object_map_length(image: Row) -> int:
     """Two bits for each object."""
-    return OBJECT_MAP_HEADER + -(-int(image["size"]) // (4 << image["order"]))
+    return OBJECT_MAP_HEADER + (_objects(image) + 3) // 4
+
+
+def _objects(image: Row) -> int:
+    return -(-int(image["size"]) >> int(image["order"]))
 
 
 def used_bytes(image: Row, object_map: bytes) -> int | None:
     """None while the map is that of another size."""
-    objects = -(-int(image["size"]) // (1 << image["order"]))
-    if int.from_bytes(object_map[10:OBJECT_MAP_HEADER], "little") != objects:
+    if int.from_bytes(object_map[10:OBJECT_MAP_HEADER], "little") != _objects(image):
         return None
     existing = sum(object_map[OBJECT_MAP_HEADER:].translate(_EXISTING))
-    return min(existing << image["order"], int(image["size"]))
+    return min(existing << int(image["order"]), int(image["size"]))
