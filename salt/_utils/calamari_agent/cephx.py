@@ -1,0 +1,234 @@
+"""cephx users: the agent's commands `calamari cephx …` (docs/cephx.md).
+
+Many of Ceph's `auth` commands print keys, from Ceph 20 on even `auth caps`. None of their output
+leaves this module. Each change names the caps or the key that it was planned for, so it can be
+repeated after a crash. A key is named by its creation time, which is not part of the secret.
+"""
+
+from __future__ import annotations
+
+import base64
+import contextlib
+import dataclasses
+import errno
+import os
+import re
+import shlex
+import struct
+import time
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from .managing import sealing
+from .managing.host import deploy_user_of
+from .maps import compact
+from .mon_client import MonClient, Reply, connect
+from .problems import AgentError, CommandError
+
+SERVICES = ("mon", "mgr", "osd", "mds")
+CAP = "allow service auth rwx"
+PENDING_KEYS_SINCE = 18
+PROTECTED = re.compile(
+    r"(?!client\.).*|client\.(admin|calamari|bootstrap-.*|rbd-mirror-peer|(calamari-host|agent|"
+    r"ceph-exporter|cephfs-mirror|crash|iscsi|nfs|node-proxy|nvmeof|osd-lockbox|radosgw|rbd-mirror|"
+    r"rgw|smb)(\..*)?)",
+    re.DOTALL,
+)
+"""cthulhu has the same rule, with reasons (`cephx/protection.py`)."""
+Arguments = Mapping[str, Any]
+User = dict[str, Any]
+
+
+def created(key: str | None) -> str | None:
+    """When a key was created: epoch seconds with nine decimals."""
+    if not key:
+        return None
+    _, seconds, nanoseconds = struct.unpack_from("<HII", base64.b64decode(key).ljust(10, b"\0"))
+    return f"{seconds}.{nanoseconds:09d}"
+
+
+def without_keys(user: Mapping[str, Any]) -> User:
+    """Every service is in `caps`, so that a missing cap can be compared, too."""
+    return {
+        "entity": user["entity"],
+        "caps": {**dict.fromkeys(SERVICES, ""), **user.get("caps", {})},
+        "key_created": created(user.get("key")),
+        "pending_created": created(user.get("pending_key")),
+    }
+
+
+def grant_command(user: str) -> str:
+    """Adds CAP to a user's caps. `ceph auth caps` would need all of them, and a user without CAP
+    cannot read its own."""
+    edit = f"""sed '/caps mon/s/"$/, {CAP}"/'"""
+    return f"ceph auth get {shlex.quote(user)} | {edit} | ceph auth import -i -"
+
+
+def _list(client: MonClient, arguments: Arguments) -> Any:
+    """All users, or only `entity`. Unlike `auth ls`, `auth export` shows pending keys."""
+    users = client.json("auth export")
+    return {
+        "users": [
+            without_keys(user)
+            for user in users
+            if arguments.get("entity") in (None, user["entity"])
+        ],
+        "own": [client.settings.client_name, client.credentials.client],
+        "pending_keys": _has_pending_keys(client),
+    }
+
+
+def _add(client: MonClient, arguments: Arguments) -> None:
+    """Ceph accepts this for an existing user if the caps are the same, and keeps its key."""
+    client.bytes("auth add", entity=arguments["entity"], caps=_words(arguments["caps"]))
+
+
+def _set_caps(client: MonClient, arguments: Arguments) -> None:
+    entity = arguments["entity"]
+    caps = _get(client, entity)["caps"]
+    if caps == arguments["caps"]:
+        return
+    if caps != arguments["before"]:
+        raise _changed_meanwhile(f"The caps of {entity}")
+    client.bytes("auth caps", entity=entity, caps=_words(arguments["caps"]))
+
+
+def _remove(client: MonClient, arguments: Arguments) -> None:
+    entity = arguments["entity"]
+    try:
+        user = _get(client, entity)
+    except CommandError as error:
+        if error.code == errno.ENOENT:
+            return
+        raise
+    if user["key_created"] != arguments["key_created"]:
+        raise _changed_meanwhile(f"The key of {entity}")
+    client.bytes("auth rm", entity=entity)
+
+
+def _rotate(client: MonClient, arguments: Arguments) -> None:
+    """Does nothing if the key has been replaced already. `auth rotate` could not be repeated."""
+    entity = arguments["entity"]
+    user = _get(client, entity)
+    if user["key_created"] != arguments["key_created"]:
+        return
+    if not arguments["immediately"]:
+        client.bytes("auth get-or-create-pending", entity=entity)
+    elif _has_pending_keys(client):
+        # An earlier pending key may have been handed out.
+        for prefix in ("auth clear-pending", "auth get-or-create-pending", "auth commit-pending"):
+            client.bytes(prefix, entity=entity)
+    else:
+        _import_new_key(client, user)
+
+
+def _import_new_key(client: MonClient, user: User) -> None:
+    """The key is the command's input, which Ceph does not log."""
+    seconds, nanoseconds = divmod(time.time_ns(), 10**9)
+    key = base64.b64encode(struct.pack("<HIIH", 1, seconds, nanoseconds, 16) + os.urandom(16))
+    caps = {service: cap for service, cap in user["caps"].items() if cap}
+    if not re.fullmatch(r"[\w.@+-]+", user["entity"]) or not "".join(caps.values()).isprintable():
+        raise CommandError(errno.EINVAL, "A keyring cannot hold the name or caps of this user")
+    lines = [f"[{user['entity']}]", f"key = {key.decode()}"]
+    for service, cap in caps.items():
+        escaped = re.sub(r'(["\\#;])', r"\\\1", cap)
+        lines.append(f'caps {service} = "{escaped}"')
+    code, _, message = client.raw({"prefix": "auth import"}, "\n".join([*lines, ""]).encode())
+    if code:
+        raise CommandError.from_reply(code, message.replace(key.decode(), "(hidden)"))
+
+
+def _commit_key(client: MonClient, arguments: Arguments) -> None:
+    entity, wanted = arguments["entity"], arguments["pending_created"]
+    user = _get(client, entity)
+    if user["key_created"] == wanted:
+        return
+    if user["pending_created"] != wanted:
+        raise _changed_meanwhile(f"The pending key of {entity}")
+    client.bytes("auth commit-pending", entity=entity)
+
+
+def _discard_key(client: MonClient, arguments: Arguments) -> None:
+    entity, unwanted = arguments["entity"], arguments["pending_created"]
+    user = _get(client, entity)
+    if user["key_created"] == unwanted:
+        message = f"A client has used the pending key of {entity}, which has replaced the old one"
+        raise CommandError(errno.EBUSY, message)
+    if user["pending_created"] == unwanted:
+        client.bytes("auth clear-pending", entity=entity)
+
+
+def _export(client: MonClient, arguments: Arguments) -> Any:
+    """The newest key, sealed for `public_key`, and a ceph.conf for a client."""
+    user = client.json("auth get", entity=arguments["entity"])[0]
+    key = user.get("pending_key") or user["key"]
+    return {
+        "conf": client.bytes("config generate-minimal-conf").decode(),
+        "sealed": sealing.seal({"key": key}, arguments["public_key"]),
+        "pending": key != user["key"],
+    }
+
+
+def _get(client: MonClient, entity: str) -> User:
+    return without_keys(client.json("auth get", entity=entity)[0])
+
+
+def _has_pending_keys(client: MonClient) -> bool:
+    return bool(client.json("mon dump").get("min_mon_release", 0) >= PENDING_KEYS_SINCE)
+
+
+def _words(caps: Mapping[str, str]) -> list[str]:
+    return [word for service, cap in caps.items() if cap for word in (service, cap)]
+
+
+def _changed_meanwhile(what: str) -> CommandError:
+    return CommandError(errno.EBUSY, f"{what} changed after this request was made")
+
+
+def _privileged(client: MonClient) -> contextlib.AbstractContextManager[MonClient]:
+    """A managed host has a cephx user that may manage the others."""
+    if client.settings.manage:
+        name = deploy_user_of(client.settings.hostname)
+        with contextlib.suppress(AgentError):  # not of this cluster
+            other = connect(
+                dataclasses.replace(client.settings, client_name=name, keyring=None), client.conf
+            )
+            other.settings = client.settings  # whose `client_name` stays protected
+            return other
+    return contextlib.nullcontext(client)
+
+
+def _command(run: Callable[[MonClient, Arguments], Any]) -> Callable[[MonClient, Arguments], Reply]:
+    def command(agent: MonClient, arguments: Arguments) -> Reply:
+        entity = arguments.get("entity", "")
+        if run is not _list and (
+            PROTECTED.fullmatch(entity) or entity == agent.settings.client_name
+        ):
+            return -errno.EPERM, b"", f"{entity} is protected: Ceph or Calamari needs it"
+        with _privileged(agent) as client:
+            try:
+                return 0, compact(run(client, arguments)), ""
+            except CommandError as error:
+                if error.code != errno.EACCES:
+                    return -error.code, b"", error.message
+                user = client.credentials.client
+        missing = {"cap": f"mon '{CAP}'", "command": grant_command(user)}
+        message = (
+            f"The agent's cephx user {user} lacks the cap {missing['cap']}. Unlike `ceph auth "
+            f"caps`, which replaces all caps, this adds it: {missing['command']}"
+        )
+        return -errno.EPERM, compact(missing), message
+
+    return command
+
+
+COMMANDS = {
+    "calamari cephx ls": _command(_list),
+    "calamari cephx add": _command(_add),
+    "calamari cephx caps": _command(_set_caps),
+    "calamari cephx rm": _command(_remove),
+    "calamari cephx rotate": _command(_rotate),
+    "calamari cephx commit": _command(_commit_key),
+    "calamari cephx discard": _command(_discard_key),
+    "calamari cephx export": _command(_export),
+}
