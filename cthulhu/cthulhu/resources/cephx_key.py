@@ -1,0 +1,45 @@
+"""A cephx user's key, sealed for the process that asks: cthulhu cannot read it."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import msgspec
+
+from cthulhu.cephx import users
+from cthulhu.cephx.protection import require_unprotected
+from cthulhu.cluster.command_output import typed
+from cthulhu.errors import Invalid
+from cthulhu.manager import Manager
+from cthulhu.resource import Caller, Result
+from cthulhu.resource_bases import PostOnlyResource
+from cthulhu.rpc.cephx_keys import CephxKey as CephxKey
+from cthulhu.rpc.cephx_keys import SealedKey
+
+
+class _Asked(msgspec.Struct):
+    user: str
+    public_key: str
+
+
+class CephxKeyResource(PostOnlyResource):
+    name = "cephx_key"
+
+    def create(
+        self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
+    ) -> Result:
+        view = manager.cluster(fsid or "").view
+        try:
+            asked = msgspec.convert(attributes, _Asked)
+        except msgspec.ValidationError as error:
+            raise Invalid(str(error)) from error
+        known = users.current(view)
+        known.get(asked.user)
+        require_unprotected(asked.user, known.own, "user")
+        reply = users.ask(
+            view, "calamari cephx export", entity=asked.user, public_key=asked.public_key
+        )
+        return Result(200, typed(reply, SealedKey))
+
+
+RESOURCE = CephxKeyResource()

@@ -1,0 +1,102 @@
+"""cephx users, with their caps and who is connected. No row has a key."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Sequence
+from datetime import UTC, datetime
+
+import gevent
+import msgspec
+
+from cthulhu.cephx import caps, changes, sessions, users
+from cthulhu.cephx.protection import protection_of
+from cthulhu.clock import iso
+from cthulhu.cluster.view import ClusterView
+from cthulhu.errors import NotFound
+from cthulhu.formats import Time
+from cthulhu.resource import Fetched, FetchedResource, Query
+
+
+class CephxSession(msgspec.Struct):
+    """A client's session with a monitor."""
+
+    address: str
+    """With its nonce, such as 10.0.0.5:0/3141592653"""
+    host: str
+    """The name that the client reports; may be empty"""
+
+
+class CephxUserRow(msgspec.Struct):
+    """A cephx user."""
+
+    id: str
+    """Its name, such as client.backup"""
+    caps: dict[str, str]
+    """By service: mon, mgr, osd, mds"""
+    protected: str | None
+    """admin, bootstrap, calamari or daemon: neither changed nor its key shown; null: not"""
+    key_created: Time | None
+    """When its key was created"""
+    pending_key_created: Time | None
+    """null: it has no pending key"""
+    supports_pending_key: bool
+    """The cluster can keep the old key valid until the new one is first used"""
+    in_use: bool | None
+    """Somebody is connected as this user; null: not known, because a monitor did not answer"""
+    sessions: list[CephxSession]
+    """Those that are known"""
+
+
+class CephxUserResource(FetchedResource):
+    name = "cephx_user"
+    maps = ()
+    factory = changes.CephxUserRequestFactory
+    commands = changes.COMMANDS
+
+    def rows(self, view: ClusterView) -> Sequence[CephxUserRow]:
+        rows: list[CephxUserRow] = self.fetch(view, {}).value
+        return rows
+
+    def fetch(self, view: ClusterView, query: Query) -> Fetched:
+        asking = gevent.spawn(sessions.recent, view)
+        cached = users.recent(view)
+        found = asking.get()
+        by_user = defaultdict(list)
+        for session in found.known:
+            by_user[session.entity].append(CephxSession(session.address, session.host))
+        rows = [
+            CephxUserRow(
+                id=user.entity,
+                caps=caps.present(user.caps),
+                protected=protection_of(user.entity, cached.value.own),
+                key_created=_time(user.key_created),
+                pending_key_created=_time(user.pending_created),
+                supports_pending_key=cached.value.pending_keys,
+                in_use=user.entity in by_user or (None if found.silent else False),
+                sessions=by_user.get(user.entity, []),
+            )
+            for user in sorted(cached.value.users, key=lambda user: user.entity)
+        ]
+        return Fetched(rows, cached.age)
+
+    def fetch_one(self, view: ClusterView, identifier: str) -> Fetched:
+        fetched = self.fetch(view, {})
+        for row in fetched.value:
+            if row.id == identifier:
+                return Fetched(row, fetched.age)
+        raise NotFound.of(self.name, identifier)
+
+    def check(self, view: ClusterView, identifier: str) -> None:
+        if users.recent(view).value.find(identifier) is None:
+            users.current(view).get(identifier)
+
+    def parse_id(self, text: str) -> str:
+        return text
+
+
+def _time(seconds: str | None) -> str | None:
+    return iso(datetime.fromtimestamp(float(seconds), UTC)) if seconds else None
+
+
+RESOURCE = CephxUserResource()
