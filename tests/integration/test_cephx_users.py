@@ -134,6 +134,9 @@ def test_an_agent_without_the_cap_gives_the_command_that_adds_it(
     assert user_in_ceph(ceph, AGENT) == {**(before or {}), "caps": caps}
     protected = {row["id"]: row["protected"] for row in calamari.admin.get(path).json()}
     assert (protected[AGENT], protected["osd.0"]) == ("calamari", "daemon")
+    # A preview is not audited, so it must not get a key.
+    call = {"method": "POST", "path": calamari.cluster_path("cephx_key"), "body": {"user": "a"}}
+    assert calamari.admin.post("preview/commands", {"changes": [call]}).status_code == 405
     for name in (AGENT, "client.admin", "osd.0"):
         showing = calamari.admin.post(calamari.cluster_path("cephx_key"), {"user": name})
         assert refusal(showing) == (403, "protected")

@@ -18,10 +18,8 @@ LIMIT = 5.0
 def prune(settings: Settings) -> None:
     """Never raises; the next pass continues."""
     oldest, deadline = time.time() - KEEP, time.monotonic() + LIMIT
-    with (
-        contextlib.suppress(OSError),
-        os.scandir(settings.state_dir.parent / "minion_jobs") as jobs,
-    ):
+    cache = settings.state_dir.parent / "minion_jobs"
+    with contextlib.suppress(OSError), os.scandir(cache) as jobs:
         for job in jobs:
             if time.monotonic() > deadline:
                 return

@@ -1,0 +1,77 @@
+import { Alert, Button, Group, Text } from "@mantine/core";
+import { useMutation } from "@tanstack/react-query";
+import { useState } from "react";
+import { useTranslation } from "react-i18next";
+import { Dialog } from "@/components/Dialog";
+import { CodeBlock } from "@/components/Equivalent";
+import { problemText } from "@/components/problemText";
+import { Icon } from "@/icons";
+import { showKey } from "./actions";
+import type { UserRow } from "./data";
+import { tar } from "./tar";
+
+interface Key {
+  user: string;
+  keyring: string;
+  conf: string;
+}
+
+interface Props {
+  fsid: string;
+  user: UserRow;
+  onClose: () => void;
+  returnTo: HTMLElement | null;
+}
+
+/** The key is fetched only on request, and is in no query cache: it goes with the dialog. */
+export function KeyDialog({ fsid, user, onClose, returnTo }: Props) {
+  const { t } = useTranslation("cephx");
+  const { t: common } = useTranslation();
+  const [shown, setShown] = useState<Key | null>(null);
+  const { mutate, isPending, error } = useMutation({
+    mutationFn: async (then: (key: Key) => void) => then((await showKey(fsid, user.id).run()).data as Key),
+    gcTime: 0,
+  });
+  return (
+    <Dialog opened onClose={onClose} title={t("key.title", { name: user.id })} returnTo={returnTo}>
+      <div className="calamari-stack">
+        <Text>{t("key.text")}</Text>
+        {user.pending_key_created && (
+          <Alert color="orange" variant="light" role="status">
+            {t("key.pending")}
+          </Alert>
+        )}
+        {error && (
+          <Alert color="red" variant="light" role="alert">
+            {problemText(error, common)}
+          </Alert>
+        )}
+        {shown && <CodeBlock text={shown.keyring} label={t("key.keyring")} />}
+        {shown && <CodeBlock text={shown.conf} label={t("key.conf")} />}
+        <Group justify="flex-end">
+          {!shown && (
+            <Button variant="default" disabled={isPending} onClick={() => mutate(setShown)}>
+              {t("key.show")}
+            </Button>
+          )}
+          <Button loading={isPending} leftSection={<Icon name="download" size={14} />} onClick={() => (shown ? download(shown) : mutate(download))}>
+            {t("key.download")}
+          </Button>
+        </Group>
+      </div>
+    </Dialog>
+  );
+}
+
+function download({ user, keyring, conf }: Key): void {
+  const name = user.replaceAll("/", "_");
+  const archive = tar([
+    { name: "ceph.conf", text: conf, mode: 0o644 },
+    { name: `ceph.${name}.keyring`, text: keyring, mode: 0o600 },
+  ]);
+  const link = document.createElement("a");
+  link.href = URL.createObjectURL(archive);
+  link.download = `${name}.tar`;
+  link.click();
+  URL.revokeObjectURL(link.href);
+}
