@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { difference, grantsOf } from "./caps";
+import { difference, grantsOf } from "@/pages/cephx/caps";
 
 it("splits a cap only between its grants", () => {
   expect(grantsOf('allow r path="/a,b"; allow rw uid=1 gids=1,2, allow r')).toEqual(['allow r path="/a,b"', "allow rw uid=1 gids=1,2", "allow r"]);
