@@ -29,7 +29,7 @@ def replaced_keys(calamari: Calamari) -> int:
     )
 
 
-@pytest.mark.parametrize("victim", ["cthulhu", "agent"])
+@pytest.mark.parametrize("victim", ["agent", "cthulhu"])
 def test_each_change_is_made_once(
     calamari: Calamari, cephx_user: str, secret_search: SecretSearch, victim: str
 ) -> None:
@@ -40,7 +40,7 @@ def test_each_change_is_made_once(
     def survives(reply: Any) -> Any:
         request = accepted(reply)
         minion = calamari.wait_for(
-            lambda: admin.get(f"request/{request}").json()["minion_id"], interval=0.01
+            lambda: admin.get(f"request/{request}").json()["server"], interval=0.01
         )
         time.sleep(moments.uniform(0, 0.4))
         if victim == "cthulhu":
