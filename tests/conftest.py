@@ -27,6 +27,8 @@ pytest_plugins = [
     "tests.fixtures.stack",
     "tests.fixtures.agent",
     "tests.fixtures.contact",
+    "tests.fixtures.cephx",
+    "tests.fixtures.secret_search",
 ]
 
 

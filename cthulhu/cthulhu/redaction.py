@@ -15,8 +15,9 @@ _SECRET = re.compile(
     r"|(^|[_.-])key$",
     re.IGNORECASE,
 )
-_HOLDS_SECRET = re.compile(r"PRIVATE KEY-----|(password|secret)\w{0,20}: ")
-"""A PEM key, or YAML with a secret."""
+CEPHX_KEY = re.compile(r"A[Qg][A-D][A-Za-z0-9+/]{11}AA(?:[A-Za-z0-9+/]{22}==|[A-Za-z0-9+/]{43}=)")
+_HOLDS_SECRET = re.compile(rf"PRIVATE KEY-----|(password|secret)\w{{0,20}}: |{CEPHX_KEY.pattern}")
+"""A PEM key, YAML with a secret, or a cephx key."""
 # `config-key set <name> <value>` and the like: any value may be a secret.
 _VALUES_FOLLOW = (("config-key", "set"), ("config-key", "put"), ("dashboard",), ("auth", "import"))
 
@@ -64,7 +65,7 @@ def _words(command: Any) -> Any:
         elif equals and names_a_secret(option):
             shown.append(f"{option}={HIDDEN}")
         else:
-            shown.append(word)
+            shown.append(CEPHX_KEY.sub(HIDDEN, word))
         hide_next = word.startswith("--") and not equals and names_a_secret(option)
     return _without_values(shown)
 

@@ -16,6 +16,7 @@ from typing import Any
 
 from calamari_demo import mgr_module, ports, processes
 from calamari_demo.ceph_cluster import CephCluster
+from calamari_demo.cephx_users import create_users
 from calamari_demo.cluster_spec import SPEC_FILE, ClusterSpec
 from calamari_demo.diamond_hosts import DiamondHosts, diamond_name
 from calamari_demo.errors import DemoError
@@ -178,6 +179,7 @@ class Demonstration:
         else:
             directory = self.ceph.directory
             self.ceph = CephCluster.create(directory, self.ceph.spec, self._say)
+            create_users(self.ceph)
 
     def supervise(self) -> None:
         """Restart what exits, until a signal arrives. Ceph daemons are only reported: a user who

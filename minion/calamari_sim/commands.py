@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from calamari_agent import live_state
+from calamari_agent import cephx_sessions, live_state
 from calamari_sim import maps, metadata
 from calamari_sim.cluster import NoSuch, SimulatedCluster
 
@@ -157,6 +157,16 @@ def _live_state(cluster: SimulatedCluster, arguments: Arguments) -> dict[str, An
     return live_state.read(query, arguments["osds"])
 
 
+def _cephx_users(_cluster: SimulatedCluster, _arguments: Arguments) -> dict[str, Any]:
+    """Two protected users. The simulator has no authentication, so there is nothing to change."""
+    caps = {"client.admin": "allow *", "client.calamari": "allow rw"}
+    users = [
+        {"entity": name, "caps": {"mon": cap}, "key_created": None, "pending_created": None}
+        for name, cap in caps.items()
+    ]
+    return {"users": users, "own": [], "pending_keys": False}
+
+
 _COMMANDS: dict[str, Callable[[SimulatedCluster, Arguments], Any]] = {
     "osd in": _in,
     "osd out": _out,
@@ -195,6 +205,8 @@ _COMMANDS: dict[str, Callable[[SimulatedCluster, Arguments], Any]] = {
     ),
     "pg stat": _pg_stat,
     "fs dump": lambda _cluster, _: {"epoch": 1, "filesystems": [], "standbys": []},
+    "calamari cephx ls": _cephx_users,
+    cephx_sessions.COMMAND: lambda _cluster, given: {name: [] for name in given["monitors"]},
     live_state.COMMAND: _live_state,
     "pg dump": lambda cluster, _: {"pg_stats": maps.pg_rows(cluster)},
 }

@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import parse_qsl, unquote, urlsplit
 
+from calamari_agent.managing.sealing import seal
 from calamari_rest.faces import all_endpoints
 
 FSID = "12345678-90ab-cdef-1234-567890abcdef"
@@ -152,6 +153,9 @@ class FakeCthulhu:
     def _default(self, call: Call) -> Scripted:
         if call.method == "POST" and call.path.endswith("/bulk"):
             return Scripted(202, bulk_summary(call.body["objects"]))
+        if call.path.endswith("/cephx_key"):
+            sealed = seal({"key": "secret"}, call.body["public_key"])
+            return Scripted(200, {"conf": "", "sealed": sealed, "pending": False})
         if call.method != "GET":
             return Scripted(202, {"request_id": REQUEST_ID})
         tail = call.path.rpartition("/")[2]

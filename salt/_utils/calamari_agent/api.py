@@ -15,12 +15,14 @@ from . import (
     IMPORTED,
     async_programs,
     ceph_conf,
+    cephx_hiding,
     code_files,
     code_stamps,
     commands,
     containers,
     crush_maps,
     daemons,
+    job_cache,
     maps,
     mon_client,
     placement_groups,
@@ -100,6 +102,7 @@ def heartbeat(settings: Settings, send: Callable[[str, Payload], bool]) -> bool:
         taken = send(f"ceph/cluster/{fsid}", payload) and taken
     if clusters:
         beats.remember_sent(settings, list(clusters))
+    job_cache.prune(settings)
     return taken
 
 
@@ -234,12 +237,13 @@ def program(
     cluster_name: str | None = None,
     limit: float = programs.LIMIT,
 ) -> Payload:
-    """Run a Ceph program as the agent's cephx user."""
+    """Run a Ceph program as the agent's cephx user. cephx keys in its output are hidden."""
     try:
         argv = command_line(settings, name, args, cluster_name)
     except AgentError as error:
         return {"out": "", "err": str(error), "status": error.error_code}
-    return programs.run(argv, limit=limit)
+    done = programs.run(argv, limit=limit)
+    return done | {name: cephx_hiding.hidden(done[name]) for name in ("out", "err")}
 
 
 def command_line(

@@ -29,6 +29,7 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any
 
+from .cephx_hiding import KeyFilter
 from .commands import Result, failure
 from .journal import KEEP, Journal
 from .program_output import Output
@@ -147,6 +148,7 @@ class _Runner:
         self._job = job
         self._directory = directory_of(settings, job["key"])
         self._output = Output(self._directory)
+        self._filter = KeyFilter()
         self._ended: str | None = None
         self._cancelled = False
         self._ran = False
@@ -175,6 +177,8 @@ class _Runner:
             return failure(self._job["fsid"], errno.ENOENT, message)
         with program:
             status = self._follow(program)
+        if self._filter.rest:
+            self._output.append(self._filter.rest)
         return self._result(status)
 
     def finish(self) -> None:
@@ -204,7 +208,7 @@ class _Runner:
                 if reading and selector.select(0.2):
                     data = os.read(program.stdout.fileno(), 65536)
                     if data:
-                        self._output.append(data)
+                        self._output.append(self._filter.feed(data))
                         continue
                     reading = False
                 elif not reading:

@@ -7,7 +7,7 @@ import time
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from . import cache_pools, ceph_conf, crush_maps, live_state, maps
+from . import cache_pools, ceph_conf, cephx, cephx_sessions, crush_maps, live_state, maps
 from .mon_client import MonClient, connect, decoded
 from .problems import CAPS_WITH_DATA, AgentError, CommandError, error_text
 from .settings import Settings
@@ -17,6 +17,7 @@ LONGEST_PAUSE = 10.0
 """Seconds between two commands after which the rest is not sent: this process was suspended, and
 the request may have finished meanwhile."""
 COMMANDS = {**crush_maps.COMMANDS, **cache_pools.COMMANDS, **live_state.COMMANDS}
+COMMANDS |= {**cephx.COMMANDS, **cephx_sessions.COMMANDS}
 
 
 def failure(fsid: str, code: int, message: str, results: list[Any] | None = None) -> Result:

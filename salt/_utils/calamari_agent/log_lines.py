@@ -59,6 +59,7 @@ _READS = frozenset(
         "exists",
         "help",
         "dump_stuck",
+        "sessions",
     ]
 )
 

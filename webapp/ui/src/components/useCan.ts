@@ -17,6 +17,8 @@ export type Scope =
   | "pool"
   | "pg"
   | "crush"
+  | "cephx"
+  | "cephx_key"
   | "config"
   | "map"
   | "orchestrator"

@@ -1,6 +1,7 @@
 import "i18next";
 import type admin from "./en/admin.json";
 import type api from "./en/api.json";
+import type cephx from "./en/cephx.json";
 import type clusters from "./en/clusters.json";
 import type common from "./en/common.json";
 import type configuration from "./en/configuration.json";
@@ -33,6 +34,7 @@ declare module "i18next" {
     resources: {
       admin: typeof admin;
       api: typeof api;
+      cephx: typeof cephx;
       clusters: typeof clusters;
       common: typeof common;
       configuration: typeof configuration;
