@@ -28,6 +28,8 @@ pytest_plugins = [
     "tests.fixtures.agent",
     "tests.fixtures.contact",
     "tests.fixtures.images",
+    "tests.fixtures.cephx",
+    "tests.fixtures.secret_search",
 ]
 
 

@@ -218,12 +218,17 @@ def program_output(request_key: str, offset: int = 0, most: int = 262144) -> dic
     return answer
 
 
-def ceph_command(cluster_name: str, args: Sequence[str], timeout: float = 60) -> dict[str, Any]:
+def ceph_command(
+    cluster_name: str, args: Sequence[str], timeout: float = 60, public_key: str | None = None
+) -> dict[str, Any]:
     """Run `ceph` with a list of arguments: `{"out", "err", "status"}`; time limit in seconds.
 
-    `cluster_name` may be the fsid, here and in the next two functions.
+    `cluster_name` may be the fsid, here and in the next two functions. In all three, cephx keys in
+    the output are hidden; with `public_key` (`ceph`, `rbd`), the whole output is then also in `sealed`.
     """
-    answer: dict[str, Any] = _agent.program(_settings(), "ceph", args, cluster_name, timeout)
+    answer: dict[str, Any] = _agent.program(
+        _settings(), "ceph", args, cluster_name, timeout, public_key
+    )
     return answer
 
 
@@ -232,11 +237,14 @@ def rbd_command(
     pool: str | None = None,
     cluster_name: str | None = None,
     timeout: float = 60,
+    public_key: str | None = None,
 ) -> dict[str, Any]:
     """Run `rbd` with a list of arguments: `{"out", "err", "status"}`; time limit in seconds."""
     pooled = ["--pool", pool] if pool else []
     argv = [*pooled, *args]
-    answer: dict[str, Any] = _agent.program(_settings(), "rbd", argv, cluster_name, timeout)
+    answer: dict[str, Any] = _agent.program(
+        _settings(), "rbd", argv, cluster_name, timeout, public_key
+    )
     return answer
 
 
