@@ -39,3 +39,10 @@ def test_no_right_to_read_and_no_other_scope_shows_a_key(reader: Client) -> None
         client_of(make_role("others", parse_grants(others))),
     ):
         assert show(client).status_code == 403
+
+
+def test_cli_asks_for_the_keys_in_its_output_only_for_a_role_that_may_see_them(cthulhu, operator):
+    plain = client_of(make_role("plain", parse_grants({"command": ["update"]})))
+    for client, may_see in ((plain, False), (operator, True)):
+        client.post(f"{CLUSTER}/cli", {"command": "auth ls"}, content_type="application/json")
+        assert ("public_key" in cthulhu.calls[-1].body) is may_see

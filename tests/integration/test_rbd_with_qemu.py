@@ -33,7 +33,7 @@ def test_a_rollback_brings_data_back_and_a_read_only_key_cannot_write(
     images.done(images.post("rbd_image", pool=images.pool, name="guest", size=MIB))
     writer = url_for(cephx_user, template="rbd")
     try:
-        reader = url_for(f"{cephx_user}-ro", template="rbd", read_only=True)
+        reader = url_for(f"{cephx_user}-ro", template="rbd_read_only")
         disk.write_bytes(b"\x41" * MIB)
         converted = qemu("qemu-img", "convert", "-n", "-f", "raw", "-O", "raw", disk, writer)
         assert converted.returncode == 0, converted.stderr
