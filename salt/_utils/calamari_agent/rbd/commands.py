@@ -45,7 +45,9 @@ Arguments = Mapping[str, Any]
 def state(client: MonClient, image: Arguments) -> Row | None:
     """The row of the image with this `id`, or else this `name`; None if there is none."""
     with reader_of(client) as read:
-        (directory,) = images.read_directories(read, [(image["pool_id"], image["namespace"])])
+        place = image["pool_id"], image["namespace"]
+        image_id = image.get("id") or images.id_of(read, place, image["name"])
+        (directory,) = images.read_directories(read, [place], image_id)
         if directory.code == errno.EPERM and caps.obtain(client, caps.TO_LIST):
             return state(client, image)
         field = "id" if image.get("id") else "name"

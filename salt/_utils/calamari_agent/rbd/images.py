@@ -23,6 +23,8 @@ LIBRBD_BUDGET = 3.0
 """Seconds for which one call may describe images with librbd; the next call goes on."""
 MAX_OBJECT_MAP = 64 << 20
 """Bytes: librbd allows no larger one."""
+NO_ID = "-"
+"""For an image that has format 1, or is on its way to the trash, or does not exist."""
 _CSI_VOLUME = re.compile(r"csi-vol-([0-9a-f-]{36})")
 
 
@@ -58,17 +60,27 @@ class Directory:
     entries: list[Entry] = field(default_factory=list)
 
 
-def read_directories(read: ReadObjects, places: Sequence[tuple[int, str]]) -> list[Directory]:
-    """For each pool and namespace."""
+def read_directories(
+    read: ReadObjects, places: Sequence[tuple[int, str]], image_id: str = ""
+) -> list[Directory]:
+    """For each pool and namespace. With `image_id`, most other images are left out."""
     objects = (
-        ("rbd_directory", "id_", 0),
+        ("rbd_directory", f"id_{image_id}", 0),
         ("rbd_directory", None, 1 << 16),
-        ("rbd_trash", "id_", 0),
-        ("rbd_mirroring", "image_", 0),
+        ("rbd_trash", "id_" if image_id == NO_ID else f"id_{image_id}", 0),
+        ("rbd_mirroring", f"image_{image_id}", 0),
         ("rbd_mirroring", "mirror_mode", 0),
     )
     found = iter(read([Read(*place, *each) for place in places for each in objects]))
     return [_directory(place, [next(found) for _ in objects]) for place in places]
+
+
+def id_of(read: ReadObjects, place: tuple[int, str], name: str) -> str:
+    """Empty if the directory cannot be read."""
+    (found,) = read([Read(*place, "rbd_directory", f"name_{name}")])
+    if found.code not in (0, errno.ENOENT):
+        return ""
+    return found.omap.get(f"name_{name}".encode(), b"")[4:].decode(errors="replace") or NO_ID
 
 
 def _directory(place: tuple[int, str], found: list[Found]) -> Directory:
