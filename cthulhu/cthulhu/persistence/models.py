@@ -352,3 +352,25 @@ class OsdRemovalRecord(models.Model):
         constraints = [
             models.UniqueConstraint(fields=["fsid", "osd_id"], name="one_removal_per_osd")
         ]
+
+
+class RbdScheduleRecord(models.Model):
+    """A snapshot schedule (`rbd_schedules.Schedule`)."""
+
+    id = models.CharField(max_length=12, primary_key=True)
+    fsid = models.CharField(max_length=36)
+    pool_id = models.BigIntegerField()
+    pool = models.TextField()
+    namespace = models.TextField(null=True)
+    image_id = models.TextField(null=True)
+    image_name = models.TextField()
+    interval = models.IntegerField()
+    start = models.DateTimeField()
+    keep = models.IntegerField()
+    enabled = models.BooleanField()
+    created_by = models.CharField(max_length=150)
+    done_until = models.DateTimeField()
+    last_run = models.JSONField(null=True)
+
+    class Meta:
+        db_table = "cthulhu_rbd_schedule"

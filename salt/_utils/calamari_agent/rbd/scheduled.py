@@ -1,0 +1,31 @@
+"""The changes of a snapshot schedule, of which one request has many (docs/agent.md)."""
+
+from __future__ import annotations
+
+from ..maps import compact
+from ..mon_client import MonClient, Reply
+from ..problems import CommandError
+from . import commands
+
+TRY = "calamari rbd try"
+LIMIT = 120.0
+"""Seconds. `rbd` waits for ever for a client that holds the lock and does not finish its writes."""
+
+
+def attempt(client: MonClient, arguments: commands.Arguments) -> Reply:
+    """As `calamari rbd change`, but an error is its result, so that the next command still runs.
+
+    Nothing is done unless the image has all snapshots in `keeps`, which are ids or names.
+    """
+    try:
+        if "keeps" in arguments:
+            snapshots = (commands.state(client, arguments["image"]) or {}).get("snapshots", ())
+            if set(arguments["keeps"]) - {it[key] for it in snapshots for key in ("id", "name")}:
+                return 0, compact({"done": False}), ""
+        commands.change(client, {**arguments, "limit": LIMIT})
+    except CommandError as error:
+        return 0, compact({"done": False, "error": error.message}), ""
+    return 0, compact({"done": True}), ""
+
+
+COMMANDS = {TRY: attempt}
