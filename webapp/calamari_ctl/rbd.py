@@ -1,0 +1,163 @@
+"""The commands of `calamari-ctl rbd` (docs/calamari-ctl.md)."""
+
+from __future__ import annotations
+
+import argparse
+from collections.abc import Callable
+from functools import partial
+from typing import Any
+
+from . import rbd_arguments as parse
+from . import rbd_load
+from . import rbd_output as columns
+from .common import AddCommand, command_adder, commands_below
+from .rbd_arguments import Argument, argument, flag
+from .rbd_calls import Command
+
+IMAGE = argument("IMAGE", "pool/image or pool/namespace/image", parse.image, "id")
+SNAPSHOT = argument("SNAPSHOT", "pool/image@snapshot", parse.snapshot, "id")
+TRASHED = argument("ID", "as in `trash list`", parse.image, "id")
+NAMESPACE = argument("NAMESPACE", "pool/namespace, or pool for its default one", field="id")
+SCHEDULE = argument("ID", "as in `schedule list`")
+NAME = argument("NAME", "the new name, without a pool")
+IN_USE = flag("--force", "also if a client has the image open")
+SORT = (
+    argument("--sort", "fields of the API's rows, such as size or last_opened", default="id"),
+    flag("--reverse", "in descending order"),
+)
+OF_POOL = argument("--pool", "only those of this pool", field="pool__eq")
+FILTERS = (
+    OF_POOL,
+    argument("--namespace", "only those of this namespace", parse.name, "namespace__eq"),
+    *SORT,
+)
+SEARCH = (
+    argument("--search", "words in the name, id or owner"),
+    argument("--unused-days", "not opened for so long, without locks or clones", parse.number),
+)
+FEATURES = "such as layering,exclusive-lock"
+NEW_IMAGE = (
+    argument("NEW_IMAGE", IMAGE.help, parse.new_image, "name"),
+    argument("--features", FEATURES, parse.words),
+    argument("--data-pool", "another pool for its data"),
+    argument("--object-size", "such as 4M", parse.size),
+)
+SIZE = argument("--size", "with a unit, such as 10G", parse.size, required=True)
+SHRINK = flag("--allow-shrink", "discard the data beyond a smaller size")
+EVERY = partial(argument, "--every", "such as 15m, 6h or 1d", parse.duration, "interval")
+KEEP = partial(argument, "--keep", "snapshots of each image", parse.number)
+START = argument("--start", "02:00 (UTC), or a time such as 2030-01-31T02:00Z", parse.start)
+
+
+def _on(resource: str, group: str = "") -> Callable[..., Command]:
+    def command(word: str, text: str, call: str, *arguments: Argument, **more: Any) -> Command:
+        return Command(f"{group} {word}".strip(), text, resource, call, arguments, **more)
+
+    return command
+
+
+image, mirror = _on("rbd_image"), _on("rbd_image", "mirror")
+snap, trash = _on("rbd_snapshot", "snap"), _on("rbd_trash", "trash")
+namespace, schedule = _on("rbd_namespace", "namespace"), _on("rbd_schedule", "schedule")
+
+GROUPS = {
+    "snap": "Snapshots",
+    "schedule": "Snapshot schedules",
+    "trash": "Removed images",
+    "namespace": "Namespaces",
+    "mirror": "Mirroring",
+}
+# fmt: off
+COMMANDS = (
+    image("list", "List images", "list", *FILTERS, *SEARCH, columns=columns.IMAGES),
+    image("show", "Show all about an image", "get", IMAGE),
+    image("create", "Create an image", "create", *NEW_IMAGE, SIZE),
+    image("clone", "Clone a snapshot", "create",
+          argument("SNAPSHOT", SNAPSHOT.help, parse.snapshot, "clone_of"), *NEW_IMAGE),
+    image("copy", "Copy an image or a snapshot", "create",
+          argument("SOURCE", "pool/image[@snapshot]", field="copy_of"), *NEW_IMAGE),
+    image("resize", "Resize an image", "update", IMAGE, SIZE, SHRINK,
+          flag("--force", "shrink it, also if a client has it open")),
+    image("rename", "Rename an image", "update", IMAGE, NAME),
+    image("flatten", "Make a clone independent of its parent", "flatten", IMAGE),
+    image("features", "Set all features of an image", "update", IMAGE,
+          argument("FEATURES", FEATURES, parse.words)),
+    image("qos", "Set or remove limits", "update", IMAGE,
+          argument("KEY=VALUE", "such as iops_limit=500 or bps_limit=100M; KEY= removes one",
+                   parse.limit, "qos", nargs="+")),
+    image("metadata", "Set or remove metadata", "update", IMAGE,
+          argument("KEY=VALUE", "KEY= removes one", parse.metadata, "metadata", nargs="+")),
+    image("remove", "Move an image to the trash", "remove", IMAGE, IN_USE,
+          argument("--keep-days", "until then, purging it needs --force", parse.number)),
+    image("clients", "Show who has an image open or locked", "get clients", IMAGE,
+          columns=columns.CLIENTS),
+    image("blocklist", "Blocklist a client of an image, and remove its locks", "blocklist", IMAGE,
+          argument("ADDRESS", "as in `clients`"), flag("--force", "also if it still answers")),
+    image("du", "Measure an image and its snapshots", "get usage", IMAGE, columns=columns.USAGE),
+    _on("rbd_clone_tree")("tree", "Show the trees of clones", "list", columns=columns.TREE),
+
+    snap("list", "List the snapshots of all images, or of one", "list",
+         argument("IMAGE", IMAGE.help, parse.image, nargs="?"),
+         columns=columns.SNAPSHOTS, fixed={"sort": "image,snapshot_id"}),
+    snap("create", "Create a snapshot", "create",
+         argument("SNAPSHOT", SNAPSHOT.help, parse.new_snapshot, "name")),
+    snap("rename", "Rename a snapshot", "update", SNAPSHOT, NAME),
+    snap("protect", "Protect it from deletion", "update", SNAPSHOT, fixed={"protected": True}),
+    snap("unprotect", "Allow its deletion", "update", SNAPSHOT, fixed={"protected": False}),
+    snap("rollback", "Replace the image's data by the snapshot's", "rollback", SNAPSHOT, IN_USE),
+    snap("remove", "Delete a snapshot", "delete", SNAPSHOT),
+
+    schedule("list", "List schedules", "list", OF_POOL, columns=columns.SCHEDULES),
+    schedule("show", "Show a schedule and the problems of its last run", "get", SCHEDULE),
+    schedule("create", "Create a schedule for an image, a namespace or a pool", "create",
+             argument("--image", IMAGE.help, parse.image), argument("--pool", "all of its images"),
+             argument("--namespace", "only these of the pool; '' is the default one", parse.name),
+             EVERY(required=True), KEEP(required=True), START,
+             flag("--paused", "until it is resumed", "enabled", False)),
+    schedule("update", "Change a schedule", "update", SCHEDULE, EVERY(), KEEP(), START,
+             flag("--allow-deletion", "also if old snapshots are then deleted earlier")),
+    schedule("pause", "Pause a schedule", "update", SCHEDULE, fixed={"enabled": False}),
+    schedule("resume", "Resume a schedule", "update", SCHEDULE, fixed={"enabled": True}),
+    schedule("remove", "Delete a schedule; its snapshots stay", "delete", SCHEDULE),
+
+    trash("list", "List the trash", "list", *FILTERS, columns=columns.TRASH),
+    trash("show", "Show all about an image in the trash", "get", TRASHED),
+    trash("restore", "Restore an image", "restore", TRASHED, argument("--name", NAME.help)),
+    trash("purge", "Delete an image and its data for good", "purge", TRASHED,
+          flag("--snapshots", "with its snapshots"), flag("--force", "also before it expires")),
+
+    namespace("list", "List RBD pools and namespaces", "list", OF_POOL, columns=columns.NAMESPACES),
+    namespace("create", "Create a namespace", "create",
+              argument("NAMESPACE", "pool/namespace", parse.new_namespace, "name")),
+    namespace("remove", "Delete an empty namespace", "delete", NAMESPACE),
+    namespace("mirroring", "Set the mirroring of a pool or namespace", "update", NAMESPACE,
+              argument("MODE", "disabled, image or pool", field="mirroring"),
+              flag("--force", "also if the other cluster then deletes its copies")),
+
+    mirror("status", "Show what rbd-mirror reports", "get mirror_status", IMAGE,
+           columns=columns.SITES),
+    mirror("enable", "Mirror an image", "enable_mirroring", IMAGE,
+           argument("--mode", "snapshot (the default) or journal")),
+    mirror("disable", "Stop mirroring; the other cluster deletes its copy", "disable_mirroring",
+           IMAGE, flag("--force", "also if it is not the primary")),
+    mirror("promote", "Make an image the primary", "promote", IMAGE,
+           flag("--force", "also if the other cluster has not demoted it")),
+    mirror("demote", "Make an image a copy", "demote", IMAGE, IN_USE),
+    mirror("resync", "Discard a copy and fetch the primary again", "resync", IMAGE),
+)
+# fmt: on
+
+
+def add_commands(
+    group: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand
+) -> None:
+    text = "Block storage: RBD images and their snapshots"
+    parser = group.add_parser("rbd", help=text, description=text)
+    inner = parser.add_subparsers(required=True, metavar="command")
+    adders = {"": command_adder(inner, command, "rbd")}
+    adders[""]("top", rbd_load.top, "Show the busiest images", False)
+    for each in COMMANDS:
+        name = each.words.rpartition(" ")[0]
+        if name not in adders:
+            adders[name] = commands_below(inner, command, name, GROUPS[name])
+        each.add_to(adders[name])
