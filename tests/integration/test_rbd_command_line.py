@@ -16,7 +16,7 @@ def ctl(calamari):
     def run(*words, status=0):
         done = calamari.server.ctl("rbd", *words, "--cluster", calamari.fsid, check=False)
         assert done.returncode == status, done.stderr
-        print(f"$ {' '.join(words)!r}\n{done.stdout}{done.stderr}")
+        print(words, done.stdout, sep="\n")
         return done.stderr if status else done.stdout
 
     return run
@@ -49,7 +49,7 @@ def test_images_and_snapshots_are_changed(images, ctl):
     ctl("snap", "rename", f"{spec}@s", "t")
     ctl("snap", "protect", f"{spec}@t")
     ctl("clone", f"{spec}@t", f"{pool}/clone")
-    ctl("copy", spec, f"{pool}/copy", "--features=layering", "--object-size=1M")
+    ctl("copy", spec, f"{pool}/copy", "--features=layering")
     ctl("features", f"{pool}/copy", "layering,exclusive-lock")
     assert f"\n  {pool}/clone " in ctl("tree")
     assert ctl("snap", "list", spec).splitlines()[1].split()[-2:] == ["yes", "1"]
@@ -71,7 +71,7 @@ def test_images_and_snapshots_are_changed(images, ctl):
 def test_an_image_of_a_namespace_goes_through_the_trash(images, ctl):
     place = f"{images.pool}/ns"
     ctl("namespace", "create", place)
-    ctl("create", f"{place}/a", "--size=8M")
+    ctl("create", f"{place}/a", "--size=8M", "--object-size=1M")
     assert place in ctl("namespace", "list")
     ctl("remove", f"{place}/a")
     identifier = ctl("trash", "list", "--pool", images.pool).splitlines()[1].split()[0]

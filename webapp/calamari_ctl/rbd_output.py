@@ -88,8 +88,9 @@ def _notes(row: Row) -> str:
 
 
 def _problem(row: Row) -> str | None:
-    problem = row["problem"]
-    return problem and problem["message"] + (f" (fix: {problem['fix']})" if problem["fix"] else "")
+    if not (problem := row["problem"]):
+        return None
+    return f"{problem['message']}" + (f" (fix: {problem['fix']})" if problem["fix"] else "")
 
 
 def _covered(row: Row) -> str:
