@@ -132,7 +132,7 @@ COMMANDS = (
     namespace("remove", "Delete an empty namespace", "delete", NAMESPACE),
     namespace("mirroring", "Set the mirroring of a pool or namespace", "update", NAMESPACE,
               argument("MODE", "disabled, image or pool", field="mirroring"),
-              flag("--force", "also if the other cluster then deletes its copies")),
+              flag("--force", "also if the other cluster then deletes the images")),
 
     mirror("status", "Show what rbd-mirror reports", "get mirror_status", IMAGE,
            columns=columns.SITES),
