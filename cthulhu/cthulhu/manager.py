@@ -23,6 +23,7 @@ from .orchestrator.stops import Stops
 from .plugins.monitor import PluginMonitor
 from .pools import kinds as pool_kinds
 from .rbd import kinds as rbd_kinds
+from .rbd.schedules import Schedules
 
 
 class Manager(Core):
@@ -49,6 +50,7 @@ class Manager(Core):
         self.stops = Stops(store, self.hosts, requests)
         self.modules = Modules(config, store, eventer, self.orchestrator)
         self.declared = Registry(store, eventer, self.orchestrator)
+        self.rbd_schedules = Schedules(store, eventer, requests, self.cluster)
         pool_kinds.register(requests)
         rbd_kinds.register(requests)
         muting.register(requests)
@@ -56,5 +58,6 @@ class Manager(Core):
         for feature in (
             *(self.notifier, self.alerts, self.housekeeper, self.agents, self.plugins, self.flags),
             *(self.orchestrator, self.stops, self.modules, self.declared, self.diamond),
+            self.rbd_schedules,
         ):
             feature.register(self.hooks)

@@ -44,14 +44,14 @@ class Calls:
             raise CommandError(f"Choose a cluster with --cluster: {', '.join(found)}")
         raise CommandError("There is no cluster" + (f" {self._given}" if self._given else " yet"))
 
-    def follow(self, request: str) -> None:
+    def follow(self, request: str, show: Callable[[str], None] = print) -> None:
         """Print what becomes of a request, until it has ended. Raises CommandError when it fails."""
         said = ""
         while True:
             row = self.client.get("request", request).decode()
             if row["status"] != said:
                 said = row["status"]
-                print(f"{row['headline']}: {said}")
+                show(f"{row['headline']}: {said}")
             if row["state"] == "complete":
                 break
             time.sleep(POLL_INTERVAL)
@@ -87,8 +87,12 @@ def commands_below(
 ) -> AddCommand:
     """What adds the commands that begin with this word."""
     parser = group.add_parser(name, help=text, description=text)
-    inner = parser.add_subparsers(required=True, metavar="command")
+    return command_adder(parser.add_subparsers(required=True, metavar="command"), command, name)
 
+
+def command_adder(
+    inner: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand, name: str
+) -> AddCommand:
     def add(verb: str, run: Run, text: str, audited: bool = True) -> argparse.ArgumentParser:
         made = command(inner, verb, run, text, audited)
         made.set_defaults(command=f"{name} {verb}")

@@ -106,6 +106,8 @@ def clear(options: argparse.Namespace, config: Config) -> None:
     from django.apps import apps
     from django.db import transaction
 
+    from cthulhu.persistence.models import RbdScheduleRecord
+
     if not options.yes_i_am_sure:
         raise CommandError(
             "This forgets all clusters, servers, events and requests. "
@@ -115,6 +117,8 @@ def clear(options: argparse.Namespace, config: Config) -> None:
         raise CommandError("cthulhu is running and would write it all again: stop it first")
     with transaction.atomic():
         for model in apps.get_app_config("cthulhu").get_models():
+            if model is RbdScheduleRecord:  # the cluster reappears, and must go on with snapshots
+                continue
             count, _ = model._default_manager.all().delete()
             print(f"Dropped {count} rows of {model._meta.db_table}")
 

@@ -11,6 +11,7 @@ from . import cache_pools, ceph_conf, cephx_sessions, crush_maps, live_state, ma
 from .mon_client import MonClient, connect, decoded
 from .problems import CAPS_WITH_DATA, AgentError, CommandError, error_text
 from .rbd import commands as rbd
+from .rbd import scheduled
 from .settings import Settings
 
 Result = dict[str, Any]
@@ -23,6 +24,7 @@ COMMANDS = {
     **live_state.COMMANDS,
     **cephx_sessions.COMMANDS,
     **rbd.COMMANDS,
+    **scheduled.COMMANDS,
 }
 
 

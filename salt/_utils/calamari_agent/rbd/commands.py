@@ -89,7 +89,9 @@ def change(client: MonClient, arguments: Arguments) -> None:
         if is_evidence and contains(row, effect) == arguments["present"]:
             return
         _check(client, arguments, row)
-    program.change(client, arguments["args"], arguments.get("tolerated", ()))
+    program.change(
+        client, arguments["args"], arguments.get("tolerated", ()), arguments.get("limit")
+    )
 
 
 def rename(client: MonClient, arguments: Arguments) -> None:

@@ -5,7 +5,9 @@ from __future__ import annotations
 import errno
 import os
 import re
+import select
 import subprocess
+import time
 from collections.abc import Sequence
 from typing import Any
 
@@ -37,19 +39,24 @@ def query(client: MonClient, program: str, args: Sequence[str], limit: float = Q
     return decoded(done["out"].encode())
 
 
-def change(client: MonClient, args: Sequence[str], tolerated: Sequence[int] = ()) -> None:
-    """Run `rbd` for as long as it takes, and report its progress. It ends with this process.
+def change(
+    client: MonClient,
+    args: Sequence[str],
+    tolerated: Sequence[int] = (),
+    limit: float | None = None,
+) -> None:
+    """Run `rbd`, and report its progress. It ends with this process, or after `limit` seconds.
 
     Raises CommandError.
     """
-    status, errors = _run(client, args)
+    status, errors = _run(client, args, limit)
     if status == errno.EPERM and caps.obtain(client, caps.TO_CHANGE):
-        status, errors = _run(client, args)
+        status, errors = _run(client, args, limit)
     if status and status not in tolerated:
         raise _failure(client, status, errors)
 
 
-def _run(client: MonClient, args: Sequence[str]) -> tuple[int, str]:
+def _run(client: MonClient, args: Sequence[str], limit: float | None) -> tuple[int, str]:
     try:
         process = subprocess.Popen(
             _command(client, "rbd", args),
@@ -61,10 +68,16 @@ def _run(client: MonClient, args: Sequence[str]) -> tuple[int, str]:
         )
     except FileNotFoundError:
         raise CommandError(errno.ENOEXEC, "rbd is not installed on this host") from None
-    errors = b""
+    errors, began = b"", time.monotonic()
     with process:
         assert process.stderr
-        while chunk := os.read(process.stderr.fileno(), 65536):
+        while True:
+            left = None if limit is None else began + limit - time.monotonic()
+            if (left or 0) < 0 or not select.select([process.stderr], [], [], left)[0]:
+                process.kill()
+                raise CommandError(errno.ETIMEDOUT, f"rbd did not finish within {limit:g} s")
+            if not (chunk := os.read(process.stderr.fileno(), 65536)):
+                break
             errors = (errors + chunk)[-65536:]
             if percents := _PROGRESS.findall(chunk):
                 client.on_progress(int(percents[-1]))
