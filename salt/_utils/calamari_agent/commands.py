@@ -11,6 +11,7 @@ from . import cache_pools, ceph_conf, cephx, cephx_sessions, crush_maps, live_st
 from .mon_client import MonClient, connect, decoded
 from .problems import CAPS_WITH_DATA, AgentError, CommandError, error_text
 from .rbd import commands as rbd
+from .rbd import scheduled
 from .settings import Settings
 
 Result = dict[str, Any]
@@ -24,6 +25,7 @@ COMMANDS = {
     **cephx.COMMANDS,
     **cephx_sessions.COMMANDS,
     **rbd.COMMANDS,
+    **scheduled.COMMANDS,
 }
 
 
