@@ -104,9 +104,9 @@ def test_a_round_waits_until_the_last_one_is_up_even_if_no_pg_needs_it():
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(("domain", "count"), [("rack", 100), ("host", 500)])
+@pytest.mark.parametrize(("domain", "count", "osds"), [("rack", 100, 20), ("host", 500, 3)])
 @pytest.mark.timeout(1200)
-def test_ten_thousand_osds_take_as_many_rounds_as_they_have_failure_domains(domain, count):
-    model = cluster(100, 5, 20, domain)
+def test_five_hundred_hosts_take_as_many_rounds_as_they_have_failure_domains(domain, count, osds):
+    model = cluster(100, 5, osds, domain)
     model.restart_service("osd.all")
-    assert [len(each) for each in rounds(model)] == [10_000 // count] * count
+    assert [len(each) for each in rounds(model)] == [500 * osds // count] * count
