@@ -23,11 +23,11 @@ def test_a_rollback_brings_data_back_and_a_read_only_key_cannot_write(
         keyring.write_text(shown["keyring"])
         return f"rbd:{spec}:id={user.removeprefix('client.')}:conf={conf}:keyring={keyring}"
 
-    def qemu(*words):
+    def run(*words):
         return subprocess.run(words, capture_output=True, text=True, timeout=60)
 
-    def io(url, command, *options):
-        return qemu("qemu-io", "-f", "raw", *options, "-c", command, url).returncode
+    def io(url, command):
+        return run("qemu-io", "-f", "raw", "-c", command, url).returncode
 
     spec, disk = f"{images.pool}/guest", tmp_path / "disk.raw"
     images.done(images.post("rbd_image", pool=images.pool, name="guest", size=MIB))
@@ -35,13 +35,17 @@ def test_a_rollback_brings_data_back_and_a_read_only_key_cannot_write(
     try:
         reader = url_for(f"{cephx_user}-ro", template="rbd_read_only")
         disk.write_bytes(b"\x41" * MIB)
-        converted = qemu("qemu-img", "convert", "-n", "-f", "raw", "-O", "raw", disk, writer)
+        converted = run("qemu-img", "convert", "-n", "-f", "raw", "-O", "raw", disk, writer)
         assert converted.returncode == 0, converted.stderr
         images.done(images.post("rbd_snapshot", image=spec, name="before"))
         assert io(writer, "write -P 0x42 0 64k") == 0
-        assert io(reader, "read -P 0x41 0 64k", "-r") != 0
+        assert io(writer, "read -P 0x42 0 64k") == 0
         images.done(images.command("rbd_snapshot", f"{spec}@before", "rollback"))
         assert io(reader, "write -P 0x43 0 64k") != 0
-        assert io(reader, "read -P 0x41 0 1M", "-r") == 0
+        assert io(writer, "read -P 0x41 0 1M") == 0
+        # qemu registers a watch even to read, which such a key may not
+        key = f"--name={cephx_user}-ro", f"--keyring={tmp_path}/{cephx_user}-ro.keyring"
+        exported = run("rbd", "-c", tmp_path / "ceph.conf", *key, "export", spec, "-")
+        assert exported.stdout == "A" * MIB
     finally:
         calamari.cluster.command("auth rm", entity=f"{cephx_user}-ro")
