@@ -20,8 +20,8 @@ export interface Reply<T> {
 
 const SAFE = new Set(["GET", "HEAD", "OPTIONS"]);
 
-/** Stale while no manager answers, which says nothing about the contact with the cluster. */
-const OF_MANAGER = /\/(pg|pg_states|osd_pg_state)(\/|$)/;
+/** Stale while no manager answers, or one pool does not, which says nothing about the contact with the cluster. */
+const OWN_AGE = /\/(pg|pg_states|osd_pg_state|rbd_\w+)(\/|$)/;
 
 let signedOut: () => void = () => undefined;
 
@@ -39,7 +39,7 @@ const session: Middleware = {
   async onResponse({ response, params, schemaPath }) {
     const age = response.headers.get("X-Calamari-Age");
     const fsid = (params.path as { fsid?: string } | undefined)?.fsid;
-    if (fsid && age !== null && !OF_MANAGER.test(schemaPath)) {
+    if (fsid && age !== null && !OWN_AGE.test(schemaPath)) {
       live.hearReply(fsid, Number(age), response.headers.get("X-Calamari-Stale") === "true");
     }
     if (response.ok || response.status === 304) return undefined;

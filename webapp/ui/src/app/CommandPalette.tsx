@@ -1,5 +1,6 @@
 import { Modal, Text } from "@mantine/core";
-import { useQueries, useQuery } from "@tanstack/react-query";
+import { useDebouncedValue } from "@mantine/hooks";
+import { keepPreviousData, useQueries, useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 import { type KeyboardEvent, useEffect, useId, useMemo, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
@@ -9,7 +10,7 @@ import { Icon, type IconName } from "@/icons";
 import classes from "./CommandPalette.module.css";
 import { type Scope, useCan } from "@/components/useCan";
 import { runWhenOffered, useRegisteredCommands } from "./commands";
-import type { PageName } from "./page";
+import type { PageDefinition, PageName, PageObject } from "./page";
 import { pageHref, pageNamed, PAGES } from "./pages";
 
 type Kind = "page" | "action" | "object" | "cluster";
@@ -25,6 +26,8 @@ interface Item {
 
 /** Maximum number of results. */
 const SHOWN = 40;
+/** Pause in typing after which the server is searched; ms. */
+const TYPING = 150;
 
 /** Actions available everywhere, by the id of the command that their page registers. */
 const ANYWHERE: readonly { id: "pool.create" | "profile.create" | "flag.part" | "host.add"; page: PageName; tab?: string; scope: Scope }[] = [
@@ -71,13 +74,13 @@ function Finder({ fsid, onClose }: { fsid: string | undefined; onClose: () => vo
   const [at, setAt] = useState(0);
   const listId = useId();
   const options = useRef<HTMLDivElement>(null);
-  const items = useItems(fsid);
+  const items = useItems(fsid, text.trim());
 
   const found = useMemo(() => {
     const query = text.trim();
     if (!query) return items.filter(({ kind }) => kind !== "object").slice(0, SHOWN);
     return items
-      .map((item) => ({ item, rank: rank(item.label, query) ?? (item.hint ? rank(item.hint, query) : null) }))
+      .map((item) => ({ item, rank: rank(item.label, query) ?? (item.hint ? (rank(item.hint, query) ?? rank(`${item.hint} ${item.label}`, query)) : null) }))
       .filter((one) => one.rank !== null)
       .toSorted((a, b) => a.rank! - b.rank!)
       .slice(0, SHOWN)
@@ -164,7 +167,25 @@ function bodies(results: { data?: Reply<never> }[]): (Reply<never> | undefined)[
   return results.map(({ data }) => data);
 }
 
-function useItems(fsid: string | undefined): Item[] {
+/** Objects of the pages that search on the server. A search that fails finds nothing. */
+function useSearched(fsid: string | undefined, typed: string): [PageDefinition, PageObject[]][] | undefined {
+  const [text] = useDebouncedValue(typed, TYPING);
+  return useQuery({
+    queryKey: ["palette", fsid, text],
+    queryFn: ({ client, signal }) =>
+      Promise.all(
+        PAGES.map(async (page): Promise<[PageDefinition, PageObject[]]> => {
+          const found = page.search?.().then(({ findObjects }) => findObjects(client, fsid!, text, signal));
+          return [page, (await found?.catch(() => undefined)) ?? []];
+        }),
+      ),
+    enabled: fsid !== undefined && text !== "",
+    placeholderData: keepPreviousData,
+    gcTime: 0,
+  }).data;
+}
+
+function useItems(fsid: string | undefined, text: string): Item[] {
   const { t } = useTranslation();
   const navigate = useNavigate();
   const commands = useRegisteredCommands();
@@ -175,6 +196,7 @@ function useItems(fsid: string | undefined): Item[] {
     [fsid],
   );
   const objects = useQueries({ queries: sources.map(({ query }) => query), combine: bodies });
+  const searched = useSearched(fsid, text);
 
   return useMemo(() => {
     const go = (to: string | undefined) => () => to && void navigate({ to });
@@ -208,10 +230,9 @@ function useItems(fsid: string | undefined): Item[] {
         items.push({ key: `cluster ${id}`, kind: "cluster", label, icon: "clusters", run: go(`/cluster/${id}`) });
       }
     }
-    sources.forEach(({ page, list }, index) => {
-      const reply = objects[index];
-      if (!reply) return;
-      for (const { id, label, hint } of list(reply.data)) {
+    const listed = sources.map(({ page, list }, index) => [page, objects[index] ? list(objects[index].data) : []] as const);
+    for (const [page, found] of [...listed, ...(searched ?? [])]) {
+      for (const { id, label, hint } of found) {
         items.push({
           key: `object ${page.name} ${id}`,
           kind: "object",
@@ -221,7 +242,7 @@ function useItems(fsid: string | undefined): Item[] {
           run: go(pageHref(page, fsid, id)),
         });
       }
-    });
+    }
     return items;
-  }, [commands, clusters, sources, fsid, t, navigate, objects, can]);
+  }, [commands, clusters, sources, fsid, t, navigate, objects, searched, can]);
 }

@@ -1,4 +1,4 @@
-import type { UseQueryOptions } from "@tanstack/react-query";
+import type { QueryClient, UseQueryOptions } from "@tanstack/react-query";
 import type { ComponentType } from "react";
 import type { Reply } from "@/api/client";
 import type { IconName } from "@/icons";
@@ -23,6 +23,9 @@ export interface PageObject {
   hint?: string;
 }
 
+/** Asks the server for the objects that match what was typed. */
+export type ObjectSearch = (client: QueryClient, fsid: string, text: string, signal: AbortSignal) => Promise<PageObject[]>;
+
 export interface PageDefinition {
   name: PageName;
   group: GroupName;
@@ -37,7 +40,7 @@ export interface PageDefinition {
   goKey?: string;
   /** The page's code, a chunk of its own; its default export is the page. */
   load: Load;
-  /** Subpages by path: `{"$id": …}` is `/pools/<id>`, and `useObjectId()` returns the id. */
+  /** Subpages by path: `{"$id": …}` is `/pools/<id>`, and `useObjectId()` returns the id. `$` in place of `$id` allows slashes. */
   below?: Record<string, Load>;
   /** Catalogues besides the page's own and `common`. */
   catalogues?: string[];
@@ -48,6 +51,8 @@ export interface PageDefinition {
     query: UseQueryOptions<Reply<never>>;
     list: (data: never) => PageObject[];
   };
+  /** In place of `objects`, where there are too many to read them all. */
+  search?: () => Promise<{ findObjects: ObjectSearch }>;
 }
 
 /** Declares a page; `src/pages/<name>/route.ts` exports it as `page` and is discovered automatically. */

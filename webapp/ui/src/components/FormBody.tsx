@@ -6,8 +6,8 @@ import { Equivalent } from "./Equivalent";
 import { changedOnly, type Fault, readForm } from "./forms";
 import { MatrixField } from "./MatrixField";
 import classes from "./Sheet.module.css";
-import { SheetEnd, useChecks } from "./SheetEnd";
-import type { FieldValue, Form, FormField } from "./sheets";
+import { isForced, SheetEnd, useChecks } from "./SheetEnd";
+import { type FieldValue, type Form, type FormField, openSheet } from "./sheets";
 import { useSend } from "./useSend";
 
 /** A form's fields with their errors: validated here immediately, and by the server on submit. */
@@ -21,14 +21,16 @@ export function FormBody({ form }: { form: Form }) {
   const { parsed: all, faults: found } = useMemo(() => readForm(form.fields, values), [form, values]);
   const parsed = form.changesOnly ? changedOnly(form, all) : all;
   const valid = Object.keys(found).length === 0;
-  const action = valid ? form.action(parsed, values) : null;
+  const action = valid ? ((isForced(form, results.list) && form.forced) || form.action)(parsed, values) : null;
+  const confirmation = valid ? form.confirm?.(parsed, values) : undefined;
   const changed = !form.changesOnly || Object.keys(parsed).length > 0;
-  const actions = action && changed ? [action] : [];
+  const actions = action && changed && !confirmation ? [action] : [];
 
   function submit(event: FormEvent<HTMLFormElement>) {
     event.preventDefault();
     setFaults(found);
-    if (action) send.mutate({ actions: [action], headline: form.headline(parsed, values), undo: form.undo?.(parsed, values) });
+    if (confirmation) openSheet(confirmation);
+    else if (action) send.mutate({ actions: [action], headline: form.headline(parsed, values), undo: form.undo?.(parsed, values) });
     else {
       const name = fields.find((field) => found[field.name])?.name;
       event.currentTarget.querySelector<HTMLElement>(`[name="${name}"]`)?.focus();

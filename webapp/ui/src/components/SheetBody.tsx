@@ -1,7 +1,7 @@
 import { Text } from "@mantine/core";
 import { useTranslation } from "react-i18next";
 import { Equivalent } from "./Equivalent";
-import { isRisky, SheetEnd, useChecks } from "./SheetEnd";
+import { isForced, SheetEnd, useChecks } from "./SheetEnd";
 import type { Sheet } from "./sheets";
 import { useSend } from "./useSend";
 
@@ -10,7 +10,7 @@ export function SheetBody({ sheet }: { sheet: Sheet }) {
   const { i18n } = useTranslation();
   const { title, text, facts, headline } = sheet;
   const results = useChecks(sheet.checks);
-  const actions = (isRisky(results.list) && sheet.forced) || sheet.actions;
+  const actions = (isForced(sheet, results.list) && sheet.forced) || sheet.actions;
   const send = useSend(sheet);
   return (
     <form

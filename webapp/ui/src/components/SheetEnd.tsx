@@ -100,8 +100,13 @@ export function SheetEnd({ open, results, send, actions, ready, fields, children
 }
 
 /** A check failed or is inconclusive. */
-export function isRisky(list: readonly Check[]): boolean {
+function isRisky(list: readonly Check[]): boolean {
   return list.some(({ tone }) => tone === "err" || tone === "unknown");
+}
+
+/** Whether `forced` is what is shown and sent. */
+export function isForced({ forcedBy }: Sheet | Form, list: readonly Check[]): boolean {
+  return isRisky(list.filter(({ key }) => forcedBy === undefined || key === forcedBy));
 }
 
 interface CheckResults {

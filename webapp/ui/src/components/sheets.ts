@@ -39,6 +39,8 @@ interface Common {
   typed?: string;
   /** Demand it always: what cannot be undone, and nothing can be checked. */
   always?: boolean;
+  /** The key of the one check that calls for `forced`; by default any that is red or not known does. */
+  forcedBy?: string;
   alternatives?: Alternative[];
   onSent?: (outcomes: Outcome[]) => void;
   /** The call only stores desired state; the page shows the progress. */
@@ -98,6 +100,10 @@ export interface Form extends Common {
   changesOnly?: boolean;
   /** The action that the values mean, with its equivalents. */
   action: (parsed: Parsed, values: FormValues) => Action;
+  /** As in a sheet. */
+  forced?: Form["action"];
+  /** For values that destroy something: the sheet that opens in place of sending them. */
+  confirm?: (parsed: Parsed, values: FormValues) => Sheet | undefined;
   headline: (parsed: Parsed, values: FormValues) => string;
   /** What takes it back, where that is known. */
   undo?: (parsed: Parsed, values: FormValues) => Sheet["undo"];

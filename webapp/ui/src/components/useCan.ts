@@ -16,6 +16,7 @@ export type Scope =
   | "osd"
   | "pool"
   | "pg"
+  | "rbd"
   | "crush"
   | "config"
   | "map"

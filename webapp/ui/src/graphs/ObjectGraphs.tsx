@@ -11,12 +11,14 @@ interface ObjectGraphsProps {
   fsid: string;
   /** The catalogue's word for what it is, and which of these. */
   scope: CatalogueGraph["scope"];
-  object: string;
+  object: string | null;
+  /** Ids of the graphs to show; by default all of the scope. */
+  only?: readonly string[];
   title: string;
 }
 
 /** All graphs of the catalogue for one OSD, host, … */
-export function ObjectGraphs({ fsid, scope, object, title }: ObjectGraphsProps) {
+export function ObjectGraphs({ fsid, scope, object, only, title }: ObjectGraphsProps) {
   const theme = useMapTheme();
   const range = useGraphRange();
   const marks = useMarks(fsid, range.range, range.marks);
@@ -27,7 +29,7 @@ export function ObjectGraphs({ fsid, scope, object, title }: ObjectGraphsProps) 
       {query.data ? (
         <div className={classes.wall}>
           {query.data.data.graphs
-            .filter(({ scope: of }) => of === scope)
+            .filter(({ id, scope: of }) => of === scope && (only?.includes(id) ?? true))
             .map((graph) => (
               <GraphPanel
                 key={graph.id}

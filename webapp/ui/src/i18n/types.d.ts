@@ -16,6 +16,7 @@ import type health from "./en/health.json";
 import type healthAdvice from "./zh-CN/healthAdvice.json";
 import type healthCodes from "./zh-CN/healthCodes.json";
 import type hosts from "./en/hosts.json";
+import type images from "./en/images.json";
 import type impact from "./en/impact.json";
 import type login from "./en/login.json";
 import type maps from "./en/maps.json";
@@ -47,6 +48,7 @@ declare module "i18next" {
       healthAdvice: typeof healthAdvice;
       healthCodes: typeof healthCodes;
       hosts: typeof hosts;
+      images: typeof images;
       impact: typeof impact;
       login: typeof login;
       maps: typeof maps;

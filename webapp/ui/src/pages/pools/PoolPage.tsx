@@ -142,6 +142,10 @@ function Summary({ fsid, pool }: { fsid: string; pool: PoolRow }) {
         <Facts
           facts={[
             { label: t("column.applications"), value: pool.applications.join(", ") || t("none", { ns: "common" }) },
+            {
+              label: t("fact.images"),
+              value: pool.type === "replicated" && pool.applications.includes("rbd") ? <PageLink page="images" search={{ place: pool.name ?? "" }}>{t("fact.showImages")}</PageLink> : null,
+            },
             { label: t("column.autoscale"), value: autoscale(pool, t) },
             { label: t("fact.target"), value: pool.target_size_ratio ? format.percent(pool.target_size_ratio) : null },
             { label: t("fact.compression"), value: pool.compression_mode === "unset" ? t("field.unset") : [pool.compression_mode, pool.compression_algorithm].join(" · ") },

@@ -4,7 +4,8 @@ import { PageLink } from "@/app/links";
 
 interface Place {
   page: PageName;
-  own?: boolean;
+  /** It has a page of its own; a function gives the id of the page that shows it. */
+  own?: boolean | ((id: string) => string);
   search?: (id: string) => Record<string, string>;
 }
 
@@ -24,6 +25,10 @@ const PAGES: Record<string, Place> = {
   snapshot: { page: "pools" },
   erasure_profile: { page: "pools", search: () => ({ tab: "profiles" }) },
   pg: { page: "pgs", own: true },
+  rbd_image: { page: "images", own: true },
+  rbd_snapshot: { page: "images", own: (id) => id.split("@")[0]!, search: () => ({ tab: "snapshots" }) },
+  rbd_trash: { page: "images", search: () => ({ tab: "trash" }) },
+  rbd_namespace: { page: "images", search: () => ({ tab: "namespaces" }) },
   crush_node: { page: "crush" },
   crush_map: { page: "crush" },
   crush_rule: { page: "crush", search: () => ({ tab: "rules" }) },
@@ -38,11 +43,12 @@ const PAGES: Record<string, Place> = {
 /** A link to a request's object. */
 export function RequestObject({ row: { object_type: type, object_id: id, fsid } }: { row: RequestRow }) {
   if (!type) return null;
-  const name = id === null ? type : `${type} ${id.replaceAll("~", "/")}`;
+  const name = id === null ? type : `${type} ${type.startsWith("rbd_") ? id : id.replaceAll("~", "/")}`;
   const place = PAGES[type];
   if (!place || !fsid) return name;
+  const own = id === null || !place.own ? undefined : place.own === true ? id : place.own(id);
   return (
-    <PageLink page={place.page} fsid={fsid} id={place.own && id !== null ? id : undefined} search={place.search?.(id ?? "")}>
+    <PageLink page={place.page} fsid={fsid} id={own} search={place.search?.(id ?? "")}>
       {name}
     </PageLink>
   );

@@ -1,0 +1,129 @@
+import { Alert, Button } from "@mantine/core";
+import { useQuery } from "@tanstack/react-query";
+import { useNavigate } from "@tanstack/react-router";
+import { useEffect, useMemo } from "react";
+import { type Command, useCommands } from "@/app/commands";
+import { useObjectId } from "@/app/links";
+import { pageHref } from "@/app/pages";
+import { Missing } from "@/components/Missing";
+import { ObjectGate } from "@/components/ObjectGate";
+import { Page } from "@/components/Page";
+import { RowMenu } from "@/components/RowMenu";
+import { type Tab, TabbedView } from "@/components/TabbedView";
+import { ObjectGraphs } from "@/graphs/ObjectGraphs";
+import { Icon } from "@/icons";
+import { ImageMarks } from "./cells";
+import { type Context, useImageContext } from "./context";
+import { imageQueries, type ImageRow, isNotFound } from "./data";
+import { ImageList } from "./ImageList";
+import classes from "./Images.module.css";
+import { imageActions } from "./imageSheets";
+import { ImageSummary } from "./ImageSummary";
+import { AccessNotes, Running, StaleNote } from "./Notes";
+import { page } from "./route";
+import { SchedulesCard } from "./SchedulesCard";
+import { SnapshotsCard } from "./SnapshotsCard";
+import { graphObject, namespaceOf } from "./words";
+
+/** Actions that have a button; the others are in the menu. */
+const BUTTONS = new Set(["resize", "snapshot", "remove"]);
+
+export default function ImagePage() {
+  const context = useImageContext();
+  const { t, fsid, namespaces } = context;
+  const id = useObjectId();
+  const query = useQuery(imageQueries.image(fsid, id));
+  const gone = isNotFound(query.error);
+  const image = gone ? undefined : query.data?.data;
+  useFollowRename(fsid, gone ? query.data?.data : undefined);
+  return (
+    <Page page="images" object={id} summary={image && !image.error && <ImageMarks image={image} />} actions={image && <Actions context={context} image={image} />}>
+      <div className={`calamari-stack ${classes.notes}`}>
+        {image && <Trouble context={context} image={image} />}
+        <AccessNotes namespaces={namespaces.filter((row) => row.id === namespaceOf(id))} />
+        {image && <StaleNote reply={query.data} />}
+        {image && <Missing parts={[{ what: t("note.notReloaded"), query }]} />}
+        <Running image={id} />
+      </div>
+      <ObjectGate page="images" name={id} query={gone ? { isPending: false, error: null } : query} found={image}>
+        {(found) => <Parts key={id} context={context} image={found} />}
+      </ObjectGate>
+    </Page>
+  );
+}
+
+/** Goes to the new address of an image that has disappeared from this one. */
+function useFollowRename(fsid: string, lost: ImageRow | undefined): void {
+  const navigate = useNavigate();
+  const { pool = "", namespace = "", image_id: imageId = "" } = lost ?? {};
+  const found = useQuery({ ...imageQueries.ids(fsid, { pool, namespace, image_id: imageId }), enabled: imageId !== "", gcTime: 0 }).data?.data[0]?.id;
+  useEffect(() => {
+    if (found) void navigate({ to: pageHref(page, fsid, found), search: true, replace: true });
+  }, [found, fsid, navigate]);
+}
+
+function Trouble({ context: { t }, image: { error, unfinished } }: { context: Context; image: ImageRow }) {
+  if (!error && !unfinished) return null;
+  return (
+    <Alert role="note" color={error || unfinished === "rollback" ? "red" : "orange"} variant="light" icon={<Icon name="error" />}>
+      {error && <p>{t("state.damaged", { reason: error })}</p>}
+      {unfinished && <p>{t(`note.${unfinished}`)}</p>}
+    </Alert>
+  );
+}
+
+function Actions({ context, image }: { context: Context; image: ImageRow }) {
+  const { t, fsid } = context;
+  const navigate = useNavigate();
+  const actions = useMemo(() => imageActions(context, image, () => void navigate({ to: pageHref(page, fsid) })), [context, image, navigate, fsid]);
+  useCommands(
+    useMemo<Command[]>(
+      () => actions.map(({ key, label, icon, run }) => ({ id: `image.${key}`, label: t("command", { action: label, image: image.name }), icon, run: () => run(null) })),
+      [actions, image.name, t],
+    ),
+  );
+  const others = actions.filter(({ key }) => !BUTTONS.has(key));
+  return (
+    <div className="calamari-line">
+      {actions
+        .filter(({ key }) => BUTTONS.has(key))
+        .map(({ key, label, icon, run }) => (
+          <Button key={key} size="xs" variant="default" leftSection={icon && <Icon name={icon} size={14} />} onClick={(event) => run(event.currentTarget)}>
+            {label}
+          </Button>
+        ))}
+      {others.length > 0 && <RowMenu name={image.id} actions={others} />}
+    </div>
+  );
+}
+
+function Parts({ context, image }: { context: Context; image: ImageRow }) {
+  const { t, fsid, format } = context;
+  const count = (number: number) => number > 0 && format.number(number);
+  const tabs: Tab[] = [
+    { key: "summary", label: t("tab.summary"), content: () => <ImageSummary context={context} image={image} /> },
+    {
+      key: "snapshots",
+      label: t("column.snapshots"),
+      hint: count(image.snapshots),
+      content: () => (
+        <div className="calamari-stack">
+          <SnapshotsCard context={context} image={image} />
+          <SchedulesCard context={context} image={image} />
+        </div>
+      ),
+    },
+    { key: "clones", label: t("column.clones"), hint: count(image.clones), content: () => <ImageList context={context} parent={image.id} /> },
+    {
+      key: "graphs",
+      label: t("tab.graphs"),
+      content: () => (
+        <>
+          <p className={`calamari-quiet ${classes.text}`}>{t("busiest.sparse")}</p>
+          <ObjectGraphs fsid={fsid} scope="rbd_image" object={graphObject(image.id)} title={t("tab.graphs")} />
+        </>
+      ),
+    },
+  ];
+  return <TabbedView label={image.id} tabs={tabs} />;
+}

@@ -1,0 +1,151 @@
+import { useQuery } from "@tanstack/react-query";
+import { PageLink } from "@/app/links";
+import { Card } from "@/components/Card";
+import { type Column, DataTable } from "@/components/DataTable";
+import { Facts } from "@/components/Facts";
+import { StateMark } from "@/components/StateMark";
+import { Ago } from "@/pages/pgs/Ago";
+import { CardButton, mirroringText, parentLink } from "./cells";
+import { type Context, offered } from "./context";
+import { type ClientRow, imageQueries, type ImageRow } from "./data";
+import classes from "./Images.module.css";
+import { blocklist, QOS, removeMetadata, setMetadata } from "./imageSheets";
+import { namespaceOf, ownerText } from "./words";
+
+interface Props {
+  context: Context;
+  image: ImageRow;
+}
+
+export function ImageSummary({ context, image }: Props) {
+  const { t, format, pools } = context;
+  const bytes = (value: number | null) => (value === null ? null : format.bytes(value));
+  const poolLink = (name: string | null) => {
+    const id = pools.find((pool) => pool.name === name)?.id;
+    return id === undefined || id === null ? name : <PageLink page="pools" id={id}>{name}</PageLink>;
+  };
+  const limits = QOS.flatMap((name) => {
+    const value = image.qos[name];
+    if (value === undefined) return [];
+    return { label: t(`qos.name.${name}`), value: value === 0 ? t("qos.none") : name.includes("bps") ? format.rate(value) : format.number(value) };
+  });
+  return (
+    <div className="calamari-stack">
+      <div className="calamari-grid">
+        <Card title={t("column.image")}>
+          <Facts
+            facts={[
+              { label: t("column.size"), value: bytes(image.size) },
+              { label: t("column.used"), value: bytes(image.used_bytes) ?? (!image.error && t("usage.unknown")) },
+              { label: t("column.owner"), value: ownerText(image.owner) },
+              { label: t("column.parent"), value: parentLink(context, image.parent) },
+              { label: t("column.opened"), value: <Ago time={image.last_opened} never={t("unknown")} /> },
+              { label: t("column.created"), value: image.created_at && format.full(image.created_at) },
+              { label: t("column.imageId"), value: image.image_id },
+            ]}
+          />
+        </Card>
+        <Card title={t("card.settings")}>
+          <Facts
+            facts={[
+              { label: t("column.pool"), value: poolLink(image.pool) },
+              { label: t("column.namespace"), value: image.namespace && <PageLink page="images" search={{ place: namespaceOf(image.id) }}>{image.namespace}</PageLink> },
+              { label: t("column.dataPool"), value: poolLink(image.data_pool) },
+              { label: t("column.objectSize"), value: bytes(image.object_size) },
+              { label: t("column.features"), value: image.features.join(", ") },
+              ...limits,
+            ]}
+          />
+        </Card>
+        {!image.error && <Mirroring context={context} image={image} />}
+      </div>
+      {!image.error && <Clients context={context} image={image} />}
+      {!image.error && <Metadata context={context} image={image} />}
+    </div>
+  );
+}
+
+function Mirroring({ context, image }: Props) {
+  const { t, fsid, namespaces } = context;
+  const query = useQuery({ ...imageQueries.mirrorStatus(fsid, image.id), enabled: image.mirroring !== null });
+  if (!image.mirroring) {
+    const mode = namespaces.find(({ id }) => id === namespaceOf(image.id))?.mirroring;
+    return (
+      <Card title={t("column.mirroring")}>
+        <p className={classes.text}>{t(mode === "pool" ? "mirroring.needsJournaling" : mode === "disabled" ? "mirroring.needsNamespace" : "mirroring.off")}</p>
+      </Card>
+    );
+  }
+  return (
+    <Card title={t("column.mirroring")} summary={mirroringText(context, image.mirroring)} query={query} lines={2}>
+      {(sites) => (
+        <Facts
+          facts={sites.map(({ site_name: site, state, description, last_update: updated }) => ({
+            label: site || t("mirroring.here"),
+            value: [state, description, updated].filter(Boolean).join(" · ") || t("mirroring.noStatus"),
+          }))}
+        />
+      )}
+    </Card>
+  );
+}
+
+function Clients({ context, image }: Props) {
+  const { t, fsid } = context;
+  const query = useQuery(imageQueries.clients(fsid, image.id));
+  const columns: Column<ClientRow>[] = [
+    { key: "address", title: t("clients.address"), cell: (row) => <span className="calamari-code calamari-break">{row.address}</span> },
+    { key: "user", title: t("clients.user"), cell: (row) => row.user ?? <span className="calamari-quiet">{t("unknown")}</span> },
+    { key: "client", title: t("clients.instance"), optional: true, cell: (row) => row.client },
+    {
+      key: "state",
+      title: t("column.state"),
+      cell: ({ watching, locked }) => (
+        <StateMark tone={watching ? "ok" : "warn"} icon={watching ? "ok" : "warning"} wrap>
+          {t(watching ? (locked ? "clients.writing" : "clients.watching") : "clients.silent")}
+        </StateMark>
+      ),
+    },
+  ];
+  return (
+    <Card title={t("clients.title")} query={query} lines={2}>
+      {(rows) => (
+        <DataTable
+          caption={t("caption.clients")}
+          columns={columns}
+          rows={rows}
+          rowKey={({ address }) => address}
+          actions={(row) =>
+            offered(context, [{ key: "blocklist", label: t("blocklist.label"), icon: "cancel", danger: true, needs: "update", run: (from) => blocklist(context, image, row, from) }])
+          }
+          empty={t("check.unused")}
+        />
+      )}
+    </Card>
+  );
+}
+
+function Metadata({ context, image }: Props) {
+  const { t, may } = context;
+  const columns: Column<[string, string]>[] = [
+    { key: "key", title: t("metadata.key"), cell: ([key]) => <span className="calamari-code calamari-break">{key}</span> },
+    { key: "value", title: t("metadata.value"), cell: ([, value]) => <span className="calamari-break">{value}</span> },
+  ];
+  return (
+    <Card title={t("metadata.title")} actions={may("update") && <CardButton icon="plus" run={(from) => setMetadata(context, image, null, from)}>{t("metadata.add")}</CardButton>}>
+      <DataTable
+        caption={t("caption.metadata")}
+        columns={columns}
+        rows={Object.entries(image.metadata)}
+        rowKey={([key]) => key}
+        actions={([key]) =>
+          offered(context, [
+            { key: "edit", label: t("button.edit"), icon: "edit", needs: "update", run: (from) => setMetadata(context, image, key, from) },
+            { key: "remove", label: t("button.delete"), icon: "trash", danger: true, needs: "update", run: (from) => removeMetadata(context, image, key, from) },
+          ])
+        }
+        empty={t("empty.metadata")}
+      />
+    </Card>
+  );
+}

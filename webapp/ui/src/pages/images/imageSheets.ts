@@ -1,0 +1,279 @@
+import type { RowAction } from "@/components/RowMenu";
+import { type Check, type FormField, openForm, openSheet, type Parsed, type Sheet } from "@/components/sheets";
+import { writeBytes } from "@/format/bytes";
+import { command, create, update } from "./actions";
+import { FORCE, known, notInUse } from "./checks";
+import { type Context, type Focus, offered } from "./context";
+import type { ClientRow, ImageRow, UnusedRow } from "./data";
+import { mirroringOffers } from "./mirroringSheets";
+import { createSchedule } from "./scheduleSheets";
+import { namespaceOf, ownerText } from "./words";
+
+const FEATURES = ["layering", "exclusive-lock", "object-map", "fast-diff", "deep-flatten", "journaling"];
+const DIRECTIONS = ["", "read_", "write_"] as const;
+export const QOS = (["limit", "burst"] as const).flatMap((what) =>
+  DIRECTIONS.flatMap((direction) => (["iops", "bps"] as const).map((unit) => `${direction}${unit}_${what}` as const)),
+);
+
+const options = (values: readonly string[]) => values.map((value) => ({ value, label: value }));
+
+/** A damaged image accepts no change. `onRemoved` is for its own page. */
+export function imageActions(context: Context, image: ImageRow, onRemoved?: () => void): RowAction[] {
+  const { t } = context;
+  if (image.error) return [];
+  return offered(context, [
+    { key: "resize", label: t("resize.label"), icon: "edit", needs: "update", run: (from) => resize(context, image, from) },
+    { key: "snapshot", label: t("snapshot.label"), icon: "camera", needs: "create", run: (from) => createSnapshot(context, image, from) },
+    { key: "schedule", label: t("schedule.label"), icon: "clock", needs: "create", run: (from) => createSchedule(context, image, from) },
+    { key: "copy", label: t("copy.label"), icon: "copy", needs: "create", run: (from) => createFrom(context, "copy", image.id, image, from) },
+    { key: "rename", label: t("rename.label"), needs: "update", run: (from) => rename(context, image, from) },
+    { key: "flatten", label: t("flatten.label"), needs: "update", when: image.parent !== null, run: (from) => flatten(context, image.id, from) },
+    { key: "features", label: t("features.label"), needs: "update", run: (from) => features(context, image, from) },
+    { key: "qos", label: t("qos.label"), needs: "update", run: (from) => qos(context, image, from) },
+    ...mirroringOffers(context, image),
+    { key: "remove", label: t("remove.label"), icon: "trash", danger: true, needs: "delete", run: (from) => moveToTrash(context, image, from, onRemoved) },
+  ]);
+}
+
+/** Of a new image: where it goes, and its name; then `more`; then how it is stored. */
+function newImageFields({ t, namespaces, pools }: Context, ...more: FormField[]): FormField[] {
+  const dataPools = pools.filter(
+    ({ type, allow_ec_overwrites: overwrites, applications }) =>
+      (type === "replicated" || overwrites) && (applications.length === 0 || applications.includes("rbd")),
+  );
+  return [
+    { name: "name", label: t("field.name"), required: true },
+    { name: "pool", label: t("field.place"), kind: "select", required: true, options: options(namespaces.map(({ id }) => id)) },
+    ...more,
+    {
+      name: "data_pool",
+      label: t("column.dataPool"),
+      help: t("field.dataPoolHelp"),
+      kind: "select",
+      advanced: true,
+      options: [{ value: "", label: t("field.samePool") }, ...options(dataPools.map(({ name }) => name ?? ""))],
+    },
+    { name: "object_size", label: t("column.objectSize"), help: t("field.objectSizeHelp"), kind: "bytes", advanced: true },
+    { name: "features", label: t("column.features"), help: t("field.featuresHelp"), kind: "checks", advanced: true, options: options(FEATURES) },
+  ];
+}
+
+function newImage({ fsid, namespaces }: Context, { pool, features: chosen, ...rest }: Parsed) {
+  const place = namespaces.find(({ id }) => id === pool);
+  return create(fsid, "rbd_image", {
+    pool: place?.pool ?? pool,
+    namespace: place?.name || undefined,
+    ...rest,
+    features: (chosen as string[]).length > 0 ? chosen : undefined,
+  });
+}
+
+export function createImage(context: Context, returnTo: Focus = null, place?: string): void {
+  const { t, namespaces } = context;
+  openForm({
+    title: t("create.title"),
+    button: t("button.create"),
+    fields: newImageFields(context, { name: "size", label: t("column.size"), help: t("field.sizeHelp"), kind: "bytes", required: true }),
+    initial: { pool: (namespaces.find(({ id }) => id === place) ?? namespaces[0])?.id ?? "" },
+    action: (parsed) => newImage(context, parsed),
+    headline: ({ pool, name }) => t("create.headline", { image: `${pool}/${name}` }),
+    returnTo,
+  });
+}
+
+/** `source` is the id of `image`, or of one of its snapshots. */
+export function createFrom(context: Context, how: "copy" | "clone", source: string, image: ImageRow, returnTo: Focus): void {
+  const { t } = context;
+  openForm({
+    title: t(`${how}.title`, { source }),
+    text: t(`${how}.text`),
+    button: t(`${how}.label`),
+    fields: newImageFields(context),
+    initial: { pool: namespaceOf(image.id) },
+    checks: source === image.id ? known(image.locked && { key: "locked", tone: "warn", text: t("copy.locked") }) : undefined,
+    action: (parsed) => newImage(context, { ...parsed, [`${how}_of`]: source }),
+    headline: ({ pool, name }) => t(`${how}.headline`, { source, image: `${pool}/${name}` }),
+    returnTo,
+  });
+}
+
+export function createSnapshot({ fsid, t }: Context, { id }: ImageRow, returnTo: Focus): void {
+  openForm({
+    title: t("snapshot.title", { image: id }),
+    text: t("snapshot.text"),
+    button: t("button.create"),
+    fields: [{ name: "name", label: t("field.name"), required: true }],
+    initial: {},
+    action: ({ name }) => create(fsid, "rbd_snapshot", { image: id, name }),
+    headline: ({ name }) => t("snapshot.headline", { snapshot: `${id}@${name}` }),
+    returnTo,
+  });
+}
+
+function resize(context: Context, image: ImageRow, returnTo: Focus): void {
+  const { fsid, t, format, may } = context;
+  const { id } = image;
+  const present = image.size ?? 0;
+  const shrink = (size: number): Sheet => ({
+    title: t("shrink.title", { image: id, size: format.bytes(size) }),
+    text: t("shrink.text", { lost: format.bytes(present - size) }),
+    button: t("shrink.button"),
+    danger: true,
+    actions: [update(fsid, "rbd_image", id, { size, allow_shrink: true })],
+    forced: [update(fsid, "rbd_image", id, { size, allow_shrink: true, force: true })],
+    forcedBy: FORCE,
+    checks: notInUse(context, id),
+    typed: image.name,
+    always: true,
+    headline: t("resize.headline", { image: id }),
+    returnTo,
+  });
+  openForm({
+    title: t("resize.title", { image: id }),
+    text: t(may("delete") ? "resize.text" : "resize.onlyLarger", { size: format.bytes(present) }),
+    button: t("resize.label"),
+    fields: [{ name: "size", label: t("column.size"), help: t("field.sizeHelp"), kind: "bytes", required: true }],
+    initial: { size: writeBytes(present) },
+    changesOnly: true,
+    action: (parsed) => update(fsid, "rbd_image", id, parsed),
+    confirm: ({ size }) => (Number(size) < present && may("delete") ? shrink(Number(size)) : undefined),
+    headline: () => t("resize.headline", { image: id }),
+    returnTo,
+  });
+}
+
+function rename({ fsid, t }: Context, { id, name, owner }: ImageRow, returnTo: Focus): void {
+  openForm({
+    title: t("rename.title", { name: id }),
+    button: t("rename.label"),
+    fields: [{ name: "name", label: t("field.name"), required: true }],
+    initial: { name },
+    changesOnly: true,
+    checks: known(owner !== null && { key: "owner", tone: "warn", text: t("check.owner", { owner: ownerText(owner) }) }),
+    action: (parsed) => update(fsid, "rbd_image", id, parsed),
+    headline: () => t("rename.headline", { name: id }),
+    returnTo,
+  });
+}
+
+export function flatten({ fsid, t }: Context, id: string, returnTo: Focus): void {
+  openSheet({
+    title: t("flatten.title", { image: id }),
+    text: t("flatten.text"),
+    button: t("flatten.label"),
+    actions: [command(fsid, "rbd_image", id, "flatten")],
+    headline: t("flatten.headline", { image: id }),
+    returnTo,
+  });
+}
+
+function features({ fsid, t }: Context, { id, features: present }: ImageRow, returnTo: Focus): void {
+  // layering cannot be changed, and deep-flatten can only be disabled.
+  const free = FEATURES.filter((one) => one !== "layering" && (one !== "deep-flatten" || present.includes(one)));
+  openForm({
+    title: t("features.title", { image: id }),
+    button: t("button.save"),
+    fields: [{ name: "features", label: t("column.features"), help: t("features.help"), kind: "checks", options: options(free) }],
+    initial: { features: present.filter((one) => FEATURES.includes(one)).join(" ") },
+    changesOnly: true,
+    action: (parsed) => update(fsid, "rbd_image", id, parsed),
+    headline: () => t("features.headline", { image: id }),
+    returnTo,
+  });
+}
+
+function qos({ fsid, t }: Context, { id, qos: present }: ImageRow, returnTo: Focus): void {
+  const written = (name: string, value: number) => (name.includes("bps") && writeBytes(value)) || String(value);
+  const limits = (changed: Parsed, value: (name: string) => unknown) =>
+    update(fsid, "rbd_image", id, { qos: Object.fromEntries(Object.keys(changed).map((name) => [name, value(name)])) });
+  openForm({
+    title: t("qos.title", { image: id }),
+    text: t("qos.text"),
+    button: t("button.save"),
+    fields: QOS.map((name, at) => ({
+      name,
+      label: t(`qos.name.${name}`),
+      kind: name.includes("bps") ? "bytes" : "integer",
+      min: 0,
+      whenEmpty: "",
+      advanced: at >= 2 && present[name] === undefined,
+    })),
+    initial: Object.fromEntries(Object.entries(present).map(([name, value]) => [name, written(name, value)])),
+    changesOnly: true,
+    action: (parsed) => limits(parsed, (name) => (parsed[name] === "" ? null : parsed[name])),
+    headline: () => t("qos.headline", { image: id }),
+    undo: (parsed) => ({ headline: t("qos.undo", { image: id }), action: limits(parsed, (name) => present[name] ?? null) }),
+    returnTo,
+  });
+}
+
+/** Without `key`, it adds one. */
+export function setMetadata({ fsid, t }: Context, { id, metadata }: ImageRow, key: string | null, returnTo: Focus): void {
+  openForm({
+    title: key === null ? t("metadata.addTitle", { image: id }) : t("metadata.editTitle", { key }),
+    button: t("button.save"),
+    fields: [
+      { name: "key", label: t("metadata.key"), required: true, when: () => key === null },
+      { name: "value", label: t("metadata.value"), kind: "area", required: true },
+    ],
+    initial: { value: key === null ? "" : (metadata[key] ?? "") },
+    action: (parsed) => update(fsid, "rbd_image", id, { metadata: { [key ?? String(parsed.key)]: parsed.value } }),
+    headline: () => t("metadata.headline", { image: id }),
+    returnTo,
+  });
+}
+
+export function removeMetadata({ fsid, t }: Context, { id }: ImageRow, key: string, returnTo: Focus): void {
+  openSheet({
+    title: t("metadata.removeTitle", { key, image: id }),
+    button: t("button.delete"),
+    danger: true,
+    actions: [update(fsid, "rbd_image", id, { metadata: { [key]: null } })],
+    headline: t("metadata.headline", { image: id }),
+    returnTo,
+  });
+}
+
+export function moveToTrash(context: Context, image: UnusedRow, returnTo: Focus, onSent?: () => void): void {
+  const { fsid, t, may } = context;
+  const { id, owner, clones, mirroring } = image;
+  const warnings: Check[] = [];
+  if (owner) warnings.push({ key: "owner", tone: "warn", text: t("check.owner", { owner: ownerText(owner) }) });
+  if (clones > 0) warnings.push({ key: "clones", tone: "warn", text: t("check.clones", { count: clones }) });
+  if (mirroring) warnings.push({ key: "mirrored", tone: "warn", text: t("remove.mirrored") });
+  const restore = command(fsid, "rbd_trash", `${namespaceOf(id)}/${image.image_id}`, "restore");
+  openForm({
+    title: t("remove.title", { image: id }),
+    text: t("remove.text"),
+    button: t("remove.label"),
+    danger: true,
+    fields: [{ name: "keep_days", label: t("remove.keepDays"), help: t("remove.keepDaysHelp"), kind: "integer", min: 0 }],
+    initial: {},
+    checks: notInUse(context, id, warnings),
+    typed: image.name,
+    action: (parsed) => command(fsid, "rbd_image", id, "remove", parsed),
+    forced: (parsed) => command(fsid, "rbd_image", id, "remove", { ...parsed, force: true }),
+    forcedBy: FORCE,
+    headline: () => t("remove.headline", { image: id }),
+    undo: () => (may("update") ? { headline: t("restore.headline", { image: id }), action: restore } : undefined),
+    onSent,
+    returnTo,
+  });
+}
+
+export function blocklist(context: Context, image: ImageRow, { address, watching }: ClientRow, returnTo: Focus): void {
+  const { fsid, t } = context;
+  openSheet({
+    title: t("blocklist.title", { address }),
+    text: t("blocklist.text"),
+    button: t("blocklist.label"),
+    danger: true,
+    checks: known(watching ? { key: FORCE, tone: "err", text: t("blocklist.alive") } : { key: "silent", tone: "ok", text: t("blocklist.silent") }),
+    typed: image.name,
+    actions: [command(fsid, "rbd_image", image.id, "blocklist", { address })],
+    forced: [command(fsid, "rbd_image", image.id, "blocklist", { address, force: true })],
+    forcedBy: FORCE,
+    headline: t("blocklist.headline", { address }),
+    returnTo,
+  });
+}

@@ -1,0 +1,14 @@
+import { definePage } from "@/app/page";
+
+export const page = definePage({
+  name: "images",
+  group: "data",
+  position: 30,
+  icon: "images",
+  scope: "cluster",
+  goKey: "b",
+  load: () => import("./ImagesPage"),
+  below: { $: () => import("./ImagePage") },
+  catalogues: ["graph", "requests"],
+  search: () => import("./search"),
+});

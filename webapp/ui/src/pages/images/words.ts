@@ -1,0 +1,56 @@
+/** Texts that are the same in every language, and the arithmetic of forms. */
+
+import type { ImageRow, ScheduleRow } from "./data";
+
+const PLATFORMS = { kubernetes: "Kubernetes", proxmox: "Proxmox VM", cinder: "Cinder", nova: "Nova" } as const;
+export const OWNER_KINDS = Object.keys(PLATFORMS) as (keyof typeof PLATFORMS)[];
+
+export function ownerText(owner: ImageRow["owner"]): string {
+  return owner ? `${PLATFORMS[owner.kind]} ${owner.namespace ? `${owner.namespace}/` : ""}${owner.name}` : "";
+}
+
+/** The id of an image's namespace. A slash within a name is percent-encoded in ids. */
+export function namespaceOf(id: string): string {
+  return id.slice(0, id.lastIndexOf("/"));
+}
+
+/** The metrics' batch call splits its list at commas, and trims it. */
+export function graphObject(id: string): string {
+  return id.replaceAll(",", "%2C").replaceAll(" ", "%20");
+}
+
+/** Whether a schedule makes snapshots of this image. */
+export function covers(
+  schedule: Pick<ScheduleRow, "pool" | "namespace" | "image_id">,
+  image: Pick<ImageRow, "pool" | "namespace" | "image_id">,
+): boolean {
+  return (
+    schedule.pool === image.pool &&
+    (schedule.namespace ?? image.namespace) === image.namespace &&
+    (schedule.image_id ?? image.image_id) === image.image_id
+  );
+}
+
+/** In seconds, the largest first. */
+export const UNITS = { weeks: 604_800, days: 86_400, hours: 3600, minutes: 60, seconds: 1 } as const;
+export type Unit = keyof typeof UNITS;
+
+/** In the largest unit that divides it. */
+export function inUnits(seconds: number): { count: number; unit: Unit } {
+  const unit = (Object.keys(UNITS) as Unit[]).find((each) => seconds % UNITS[each] === 0) ?? "seconds";
+  return { count: seconds / UNITS[unit], unit };
+}
+
+/** `2027-01-31 02:00`, or `02:00` of today, in the browser's zone. Any other text is left to the server. */
+export function readStart(text: string, now = new Date()): string {
+  const [, day, hour, minute] = /^(?:(\d{4}-\d\d-\d\d)[ T])?(\d\d?):(\d\d)$/.exec(text) ?? [];
+  if (!hour) return text;
+  const date = day ?? writeStart(now).slice(0, 10);
+  const time = new Date(`${date}T${hour.padStart(2, "0")}:${minute}`);
+  // Date accepts 31 February.
+  return Number.isNaN(time.getTime()) || !writeStart(time).startsWith(date) ? text : time.toISOString();
+}
+
+export function writeStart(time: Date): string {
+  return new Date(time.getTime() - time.getTimezoneOffset() * 60_000).toISOString().slice(0, 16).replace("T", " ");
+}
