@@ -19,7 +19,7 @@ PASSWORD = "a-quiet-harbour-9"
 ROLES = ("ui pools", "ui pools too")
 PAGES = (
     *("", "health", "graphs", "events", "hosts", "osds", "crush", "pools", "pgs", "tasks"),
-    *("configuration", "/clusters", "/administration", "/administration?tab=roles"),
+    *("images", "configuration", "/clusters", "/administration", "/administration?tab=roles"),
 )
 
 

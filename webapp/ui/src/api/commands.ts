@@ -3,7 +3,7 @@ import type { Action } from "./action";
 import { api } from "./client";
 
 /** Calls to these resources map to Ceph, Salt or calamari-ctl commands; the others are internal to Calamari. */
-const RUNS = /^\/api\/v2\/(cluster(?:\/[^/]+\/.|$)|cluster_spec\b|key\b|host\b|orchestrator\b)/;
+const RUNS = /^\/api\/v2\/(cluster(?:\/[^/]+\/(?!rbd_schedule).|$)|cluster_spec\b|key\b|host\b|orchestrator\b)/;
 
 interface Change {
   method: Action["method"];
