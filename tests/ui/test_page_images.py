@@ -211,7 +211,7 @@ def test_force_is_sent_only_for_a_client_that_the_dialog_shows(ui: Ui, images: I
         ui.page.unroute("**/clients")
         shrink()
         shows(checks(ui), "A client has the image open")
-        shows(checks(ui), "client.admin")
+        shows(checks(ui), images.get("rbd_image", image, "/clients")[0]["address"])
         type_name(ui, "busy")
         ui.confirm("Shrink and discard the data")
         shows(ui.card("Image"), "8 MiB")
@@ -296,7 +296,7 @@ def test_a_parent_in_the_trash_is_purged_once_its_clone_is_flattened(
     ui.confirm("Move to the trash")
     ui.done_and_undone(f"move image {parent} to the trash", f"restore image {parent}")
     ui.menu(parent, "Move to the trash")
-    ui.field("Days to keep it").fill("3")
+    ui.field("Days before it may be purged").fill("3")
     ui.confirm("Move to the trash")
     expect(ui.row(parent)).to_have_count(0, timeout=DONE)
 

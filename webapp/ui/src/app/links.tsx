@@ -9,10 +9,10 @@ export function useFsid(): string {
   return fsid ?? "";
 }
 
-/** The `$id` of a page's object, or its `$` if it may contain slashes; decoded. */
+/** The `$id` of a page's object, or its `$id/$`; decoded. */
 export function useObjectId(): string {
-  const { id, _splat: path } = useParams({ strict: false }) as { id?: string; _splat?: string };
-  return id ?? path ?? "";
+  const { id, _splat: rest } = useParams({ strict: false }) as { id?: string; _splat?: string };
+  return rest ? `${id}/${rest}` : (id ?? "");
 }
 
 interface Props {
@@ -38,7 +38,7 @@ export function PageLink({ page, id, fsid, search, className, onClick, children 
   const definition = pageNamed(page);
   const below = id === undefined ? undefined : String(id);
   const to = definition && pageHref(definition, fsid ?? current, below);
-  const known = definition && (below === undefined || definition.below?.$id || definition.below?.$);
+  const known = definition && (below === undefined || definition.below?.$id || definition.below?.["$id/$"]);
   if (!to || !known) return <span className={className}>{children}</span>;
   return (
     <Link to={to} search={search as never} className={className ?? "calamari-link"} onClick={onClick}>

@@ -40,7 +40,7 @@ export interface PageDefinition {
   goKey?: string;
   /** The page's code, a chunk of its own; its default export is the page. */
   load: Load;
-  /** Subpages by path: `{"$id": …}` is `/pools/<id>`, and `useObjectId()` returns the id. `$` in place of `$id` allows slashes. */
+  /** Subpages by path: `{"$id": …}` is `/pools/<id>`, and `useObjectId()` returns the id. `$id/$` allows slashes in it. */
   below?: Record<string, Load>;
   /** Catalogues besides the page's own and `common`. */
   catalogues?: string[];

@@ -57,10 +57,14 @@ export function ImageSummary({ context, image }: Props) {
             ]}
           />
         </Card>
-        {!image.error && <Mirroring context={context} image={image} />}
       </div>
-      {!image.error && <Clients context={context} image={image} />}
-      {!image.error && <Metadata context={context} image={image} />}
+      {!image.error && (
+        <>
+          <Clients context={context} image={image} />
+          <Metadata context={context} image={image} />
+          <Mirroring context={context} image={image} />
+        </>
+      )}
     </div>
   );
 }

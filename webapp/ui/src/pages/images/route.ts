@@ -8,7 +8,7 @@ export const page = definePage({
   scope: "cluster",
   goKey: "b",
   load: () => import("./ImagesPage"),
-  below: { $: () => import("./ImagePage") },
+  below: { "$id/$": () => import("./ImagePage") },
   catalogues: ["graph", "requests"],
   search: () => import("./search"),
 });
