@@ -68,7 +68,7 @@ def test_an_image_is_created_found_by_its_owner_and_survives_a_reload(
     ui: Ui, images: Images
 ) -> None:
     name = "vm-4711-disk é 100% #1?"
-    image = f"{images.pool}/{name}"
+    image = f"{images.pool}/{name.replace('%', '%25')}"
     ui.open(f"images?place={images.pool}")
     ui.button("Create image").click(timeout=PATIENCE)
     ui.field("Name").fill(name)
@@ -76,12 +76,12 @@ def test_an_image_is_created_found_by_its_owner_and_survives_a_reload(
     shows(ui.dialog, f"rbd create --pool={images.pool} --size={12 * MIB}B")
     ui.confirm("Create")
     shows(ui.row(image), "Proxmox VM 4711")
-    assert info(images, image)["size"] == 12 * MIB
+    assert info(images, f"{images.pool}/{name}")["size"] == 12 * MIB
 
     ui.open("pools")
     ui.page.keyboard.press("Control+k")
     ui.dialog.get_by_role("combobox").fill("4711")
-    ui.page.get_by_role("option", name=name).click(timeout=PATIENCE)
+    ui.page.get_by_role("option", name=image).click(timeout=PATIENCE)
     shows(ui.card("Image"), "12 MiB")
     ui.page.reload()
     shows(ui.card("Image"), "12 MiB")
@@ -370,6 +370,9 @@ def test_a_schedule_is_created_shortened_paused_and_deleted(ui: Ui, images: Imag
     ui.menu(image, "Pause")
     ui.confirm("Pause")
     shows(ui.row(image), "Paused")
+    ui.menu(image, "Resume")
+    ui.confirm("Resume")
+    expect(ui.row(image)).not_to_contain_text("Paused", timeout=PATIENCE)
     assert [row["keep"] for row in images.get("rbd_schedule") if row["image"] == image] == [2]
     ui.menu(image, "Delete")
     ui.confirm("Delete")
@@ -409,6 +412,40 @@ def test_missing_caps_come_with_their_command_and_stale_rows_with_their_age(
         ui.open("images")
         shows(ui.card("No pool for images"), "with the application rbd")
         expect(ui.button("Create image")).to_have_count(0)
+
+
+@pytest.mark.long
+def test_an_image_that_is_written_is_among_the_busiest(ui: Ui, images: Images) -> None:
+    image = made(images, "hot, busy")
+    ui.open("images?tab=busiest")
+    with images.opened("hot, busy") as opened:
+
+        def is_listed() -> bool:
+            opened.write(b"x" * 4096, 0)
+            opened.flush()
+            return ui.row(image).is_visible()
+
+        images.calamari.wait_for(is_listed, 90)
+        ui.page.get_by_role("link", name=image).click()
+    ui.page.get_by_role("tab", name="Graphs").click()
+    expect(ui.card("Throughput")).to_have_attribute("aria-busy", "false", timeout=PATIENCE)
+    expect(ui.button("Try again")).to_have_count(0)
+
+
+@pytest.mark.long
+def test_a_long_request_shows_its_progress_and_links_to_its_image(ui: Ui, images: Images) -> None:
+    image = made(images, "slow")
+    snapshot = snapshot_of(images, image, "one")
+    requests = images.get("request", rest="?page_size=5")["results"]
+    request = next(row for row in requests if snapshot in row["headline"])
+    running = {"state": "submitted", "phase": "submitted", "progress": {"done": 40, "total": 100}}
+    with changed_replies(ui, "request", lambda page: page.update(results=[request | running])):
+        ui.open("images")
+        bar = ui.card("Running requests").get_by_role("progressbar")
+        expect(bar).to_have_attribute("value", "40", timeout=PATIENCE)
+    ui.open(f"tasks?task={request['id']}")
+    ui.dialog.get_by_role("link", name=image).click(timeout=PATIENCE)
+    shows(ui.card("Snapshots"), "one")
 
 
 @pytest.mark.long

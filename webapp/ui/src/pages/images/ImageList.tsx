@@ -11,6 +11,7 @@ import { useServerList } from "@/components/useServerList";
 import { Cut, ImageMarks, mirroringText, parentLink, parentText, sharedColumns } from "./cells";
 import type { Context } from "./context";
 import { type ImageRow, KEEP_WATCHED } from "./data";
+import classes from "./Images.module.css";
 import { imageActions } from "./imageSheets";
 import { page } from "./route";
 import { OWNER_KINDS } from "./words";
@@ -42,14 +43,14 @@ function imageColumns(context: Context): Column<ImageRow>[] {
   return [
     shared.image,
     own("locked", t("column.state"), (image) => <ImageMarks image={image} />, { optional: false }),
-    shared.size,
+    { ...shared.size, optional: true },
     { ...shared.used, optional: true },
     shared.owner,
-    own("parent.name", t("column.parent"), ({ parent }) => parent && <Cut title={parentText(context, parent)}>{parentLink(context, parent)}</Cut>),
+    own("parent.name", t("column.parent"), ({ parent }) => parent && <Cut title={parentText(context, parent)} part="parent">{parentLink(context, parent)}</Cut>),
     shared.snapshots,
     own("clones", t("column.clones"), ({ clones }) => (clones ? format.number(clones) : null), { end: true, extra: true }),
     shared.opened,
-    own("mirroring.primary", t("column.mirroring"), ({ mirroring }) => <Cut title={mirroringText(context, mirroring)} />),
+    own("mirroring.primary", t("column.mirroring"), ({ mirroring }) => <Cut title={mirroringText(context, mirroring)} />, { extra: true }),
     own("features", t("column.features"), ({ features }) => <Cut title={features.join(", ")} />, { field: undefined, extra: true }),
     own("data_pool", t("column.dataPool"), (image) => <Cut title={image.data_pool ?? ""} />, { extra: true }),
     own("created_at", t("column.created"), (image) => image.created_at && <Cut title={format.full(image.created_at)} />, { extra: true }),
@@ -102,19 +103,21 @@ export function ImageList({ context, parent }: { context: Context; parent?: stri
   return (
     <Card title={t(parent ? "column.clones" : "tab.images")} titleHidden query={query} lines={8}>
       {() => (
-        <DataTable
-          main="images"
-          caption={t("caption.images")}
-          columns={columns}
-          rows={rows}
-          rowKey={({ id }) => id}
-          onOpen={({ id }) => void navigate({ to: pageHref(page, fsid, id) })}
-          actions={(image) => imageActions(context, image)}
-          remote={remote}
-          empty={t(filtered ? "empty.filtered" : parent ? "empty.clones" : "empty.images")}
-          toolbar={filters}
-          maxHeight="max(20rem, calc(100dvh - 18rem))"
-        />
+        <div className={classes.list}>
+          <DataTable
+            main="images"
+            caption={t("caption.images")}
+            columns={columns}
+            rows={rows}
+            rowKey={({ id }) => id}
+            onOpen={({ id }) => void navigate({ to: pageHref(page, fsid, id) })}
+            actions={(image) => imageActions(context, image)}
+            remote={remote}
+            empty={t(filtered ? "empty.filtered" : parent ? "empty.clones" : "empty.images")}
+            toolbar={filters}
+            maxHeight="max(20rem, calc(100dvh - 18rem))"
+          />
+        </div>
       )}
     </Card>
   );

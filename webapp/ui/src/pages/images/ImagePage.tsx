@@ -1,4 +1,4 @@
-import { Alert, Button } from "@mantine/core";
+import { Alert, Button, Group } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 import { useEffect, useMemo } from "react";
@@ -84,7 +84,7 @@ function Actions({ context, image }: { context: Context; image: ImageRow }) {
   );
   const others = actions.filter(({ key }) => !BUTTONS.has(key));
   return (
-    <div className="calamari-line">
+    <Group gap="xs">
       {actions
         .filter(({ key }) => BUTTONS.has(key))
         .map(({ key, label, icon, run }) => (
@@ -93,7 +93,7 @@ function Actions({ context, image }: { context: Context; image: ImageRow }) {
           </Button>
         ))}
       {others.length > 0 && <RowMenu name={image.id} actions={others} />}
-    </div>
+    </Group>
   );
 }
 

@@ -81,7 +81,7 @@ function CloneTrees({ context }: { context: Context }) {
     <Card
       title={t("trees.title")}
       query={query}
-      summary={trees && t("trees.total", { bytes: format.bytes(total((row) => row.trash_bytes)), count: total((row) => row.deleted_snapshots) })}
+      summary={trees?.some(keepsDeleted) && t("trees.total", { bytes: format.bytes(total((row) => row.trash_bytes)), count: total((row) => row.deleted_snapshots) })}
       actions={<Switch size="xs" label={t("trees.all")} checked={all} onChange={(event) => set({ all: event.currentTarget.checked })} />}
     >
       {() => (
@@ -120,7 +120,7 @@ function Unused({ context }: { context: Context }) {
     <Card
       title={t("unused.title")}
       query={query}
-      summary={rows && t(unmeasured > 0 ? "unused.atLeast" : "unused.total", { count: rows.length, bytes })}
+      summary={rows && rows.length > 0 && t(unmeasured > 0 ? "unused.atLeast" : "unused.total", { count: rows.length, bytes })}
       actions={
         <NativeSelect
           size="xs"

@@ -12,9 +12,9 @@ import classes from "./Images.module.css";
 import { ownerText } from "./words";
 
 /** One line, cut if it is long; `title` has all of it. */
-export function Cut({ title, children = title }: { title: string; children?: ReactNode }) {
+export function Cut({ title, part, children = title }: { title: string; part?: "image" | "owner" | "parent"; children?: ReactNode }) {
   return (
-    <span className={classes.cut} title={title}>
+    <span className={classes.cut} title={title} data-part={part}>
       {children}
     </span>
   );
@@ -38,7 +38,7 @@ export function CardButton({ icon, run, children }: { icon: IconName; run: (retu
 }
 
 /** What is unusual about an image; nothing for most. */
-export function ImageMarks({ image: { error, unfinished, migration, locked } }: { image: ImageRow }) {
+export function ImageMarks({ image: { error, unfinished, migration, locked, mirroring } }: { image: ImageRow }) {
   const { t } = useTranslation("images");
   return (
     <span className={classes.marks}>
@@ -60,6 +60,11 @@ export function ImageMarks({ image: { error, unfinished, migration, locked } }: 
       {locked && (
         <StateMark tone="info" icon="lock">
           {t("state.locked")}
+        </StateMark>
+      )}
+      {mirroring && (
+        <StateMark tone="info" icon="copy">
+          {t(mirroring.primary === false ? "state.secondary" : "state.mirrored")}
         </StateMark>
       )}
     </span>
@@ -98,7 +103,7 @@ export function sharedColumns({ t, format }: Context) {
       field: "id",
       title: t("column.image"),
       cell: ({ id }) => (
-        <Cut title={id}>
+        <Cut title={id} part="image">
           <ImageLink id={id} />
         </Cut>
       ),
@@ -118,7 +123,7 @@ export function sharedColumns({ t, format }: Context) {
       field: "owner.name",
       title: t("column.owner"),
       optional: true,
-      cell: (row) => <Cut title={ownerText(row.owner)} />,
+      cell: (row) => <Cut title={ownerText(row.owner)} part="owner" />,
       sort: (row) => ownerText(row.owner),
     } as Column<Pick<Sized, "owner">>,
     snapshots: {
