@@ -93,7 +93,8 @@ function edit(context: Context, schedule: ScheduleRow, returnTo: Focus): void {
     action: (parsed, values) => change(timing(parsed, values)),
     confirm: (parsed, values) => {
       const body = timing(parsed, values);
-      const sooner = body.interval < schedule.interval || Number(body.keep) < schedule.keep || body.start !== undefined;
+      // A longer interval can bring the next run forward too.
+      const sooner = body.interval !== schedule.interval || Number(body.keep) < schedule.keep || body.start !== undefined;
       if (!sooner || !may("delete")) return undefined;
       return {
         title: t("schedule.soonerTitle"),
