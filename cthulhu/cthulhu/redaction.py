@@ -9,14 +9,17 @@ from urllib.parse import parse_qsl, quote_plus, urlencode
 
 import msgspec
 
+from calamari_agent.cephx_hiding import KEY
+
 HIDDEN = "(hidden)"
 _SECRET = re.compile(
     r"passw(or)?d|passphrase|secret|token|keyring|credential|private|webhook(_url|s$)"
     r"|(^|[_.-])key$",
     re.IGNORECASE,
 )
-_HOLDS_SECRET = re.compile(r"PRIVATE KEY-----|(password|secret)\w{0,20}: ")
-"""A PEM key, or YAML with a secret."""
+CEPHX_KEY = re.compile(KEY.pattern.decode())
+_HOLDS_SECRET = re.compile(rf"PRIVATE KEY-----|(password|secret)\w{{0,20}}: |{CEPHX_KEY.pattern}")
+"""A PEM key, YAML with a secret, or a cephx key."""
 # `config-key set <name> <value>` and the like: any value may be a secret.
 _VALUES_FOLLOW = (("config-key", "set"), ("config-key", "put"), ("dashboard",), ("auth", "import"))
 
@@ -64,7 +67,7 @@ def _words(command: Any) -> Any:
         elif equals and names_a_secret(option):
             shown.append(f"{option}={HIDDEN}")
         else:
-            shown.append(word)
+            shown.append(CEPHX_KEY.sub(HIDDEN, word))
         hide_next = word.startswith("--") and not equals and names_a_secret(option)
     return _without_values(shown)
 

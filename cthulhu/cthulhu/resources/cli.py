@@ -31,6 +31,11 @@ class CliReply(msgspec.Struct):
     """Exit status; 110 after a timeout"""
 
 
+class _Sealed(CliReply, omit_defaults=True):
+    sealed: str = ""
+    """The output with its cephx keys, for the process that sent `public_key`."""
+
+
 class CliResource(PostOnlyResource):
     name = "cli"
 
@@ -45,9 +50,12 @@ class CliResource(PostOnlyResource):
             raise Invalid(f"Must be from 1 to {MAX_TIMEOUT} seconds", field="timeout")
         program = checked(program, cluster.view)
         function, given = _call_of(program, cluster.fsid)
-        answer = cluster.view.call(function, *given, timeout, timeout=timeout + GRACE, resume=False)
+        given = [*given, timeout]
+        if attributes.get("public_key") and program.tool != "radosgw-admin":
+            given.append(attributes["public_key"])
+        answer = cluster.view.call(function, *given, timeout=timeout + GRACE, resume=False)
         cluster.view.changes += 1  # any command may have made cached replies stale
-        return Result(200, typed(answer, CliReply))
+        return Result(200, typed(answer, _Sealed))
 
 
 def _call_of(program: Program, fsid: str) -> tuple[str, Sequence[Any]]:

@@ -15,12 +15,14 @@ from . import (
     IMPORTED,
     async_programs,
     ceph_conf,
+    cephx_hiding,
     code_files,
     code_stamps,
     commands,
     containers,
     crush_maps,
     daemons,
+    job_cache,
     maps,
     mon_client,
     placement_groups,
@@ -32,6 +34,7 @@ from . import perf_counters as counters
 from . import preview as previews
 from .heartbeat import boot_time
 from .journal import Journal
+from .managing import sealing
 from .problems import AgentError, CommandError, problem
 from .rbd import listing as rbd_listing
 from .settings import Settings
@@ -102,6 +105,7 @@ def heartbeat(settings: Settings, send: Callable[[str, Payload], bool]) -> bool:
         taken = send(f"ceph/cluster/{fsid}", payload) and taken
     if clusters:
         beats.remember_sent(settings, list(clusters))
+    job_cache.prune(settings)
     return taken
 
 
@@ -249,13 +253,20 @@ def program(
     args: Sequence[str],
     cluster_name: str | None = None,
     limit: float = programs.LIMIT,
+    public_key: str | None = None,
 ) -> Payload:
-    """Run a Ceph program as the agent's cephx user."""
+    """Run a Ceph program as the agent's cephx user. cephx keys in its output are hidden; with
+    `public_key`, the whole output is then also in `sealed`."""
     try:
         argv = command_line(settings, name, args, cluster_name)
     except AgentError as error:
         return {"out": "", "err": str(error), "status": error.error_code}
-    return programs.run(argv, limit=limit)
+    done = programs.run(argv, limit=limit)
+    whole = {name: done[name] for name in ("out", "err")}
+    shown = {name: cephx_hiding.hidden(text) for name, text in whole.items()}
+    if public_key and shown != whole:
+        shown["sealed"] = sealing.seal(whole, public_key)
+    return done | shown
 
 
 def command_line(

@@ -7,7 +7,7 @@ import time
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from . import cache_pools, ceph_conf, cephx_sessions, crush_maps, live_state, maps
+from . import cache_pools, ceph_conf, cephx, cephx_sessions, crush_maps, live_state, maps
 from .mon_client import MonClient, connect, decoded
 from .problems import CAPS_WITH_DATA, AgentError, CommandError, error_text
 from .rbd import commands as rbd
@@ -21,6 +21,7 @@ COMMANDS = {
     **crush_maps.COMMANDS,
     **cache_pools.COMMANDS,
     **live_state.COMMANDS,
+    **cephx.COMMANDS,
     **cephx_sessions.COMMANDS,
     **rbd.COMMANDS,
 }

@@ -47,6 +47,7 @@ const PATHS = {
   pools: "M12 3l8.5 4.5L12 12 3.5 7.5zM3.5 12l8.5 4.5 8.5-4.5M3.5 16.5L12 21l8.5-4.5",
   images: "M5.5 5h13L21 13v6H3v-6zM3 13h18M17 16v.1M13.5 16v.1",
   pgs: "M4 4h4v4H4zM10 4h4v4h-4zM16 4h4v4h-4zM4 10h4v4H4zM10 10h4v4h-4zM16 10h4v4h-4zM4 16h4v4H4zM10 16h4v4h-4z",
+  cephx: "M8 11a4 4 0 1 0 0 8 4 4 0 0 0 0-8zM11 12l9-9M16.5 6.5l3 3M14 9l2 2",
   requests: "M4 6.5l1.5 1.5L8.5 5M4 12.5L5.5 14l3-3M4 18.5L5.5 20l3-3M12 7h8M12 13h8M12 19h8",
   configuration: "M4 7h9M17 7h3M4 17h3M11 17h9M15 5v4M9 15v4",
   clusters: "M12 3l3.5 2v4L12 11 8.5 9V5zM6.5 12l3.5 2v4l-3.5 2L3 18v-4zM17.5 12l3.5 2v4l-3.5 2-3.5-2v-4z",

@@ -37,12 +37,29 @@ def seal(secrets: Mapping[str, str], public_key: str) -> str:
 
 def unseal(sealed: str, private_key: Path) -> dict[str, str]:
     """Raises AgentError (`sealed_for_another`)."""
-    from cryptography.fernet import Fernet, InvalidToken
-    from cryptography.hazmat.primitives.asymmetric.rsa import RSAPrivateKey
     from cryptography.hazmat.primitives.serialization import load_pem_private_key
 
-    ours = load_pem_private_key(private_key.read_bytes(), None)
-    assert isinstance(ours, RSAPrivateKey)
+    return _unseal(sealed, load_pem_private_key(private_key.read_bytes(), None))
+
+
+class OneTimeKey:
+    """A key pair that exists only in memory, so what is stored on the way can never be opened."""
+
+    def __init__(self) -> None:
+        from cryptography.hazmat.primitives.asymmetric import rsa
+        from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
+
+        self._private = rsa.generate_private_key(public_exponent=65537, key_size=2048)
+        public = self._private.public_key()
+        self.public = public.public_bytes(Encoding.PEM, PublicFormat.SubjectPublicKeyInfo).decode()
+
+    def unseal(self, sealed: str) -> dict[str, str]:
+        return _unseal(sealed, self._private)
+
+
+def _unseal(sealed: str, ours: Any) -> dict[str, str]:
+    from cryptography.fernet import Fernet, InvalidToken
+
     size = ours.key_size // 8
     try:
         data = base64.b64decode(sealed, validate=True)

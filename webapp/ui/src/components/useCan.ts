@@ -18,6 +18,8 @@ export type Scope =
   | "pg"
   | "rbd"
   | "crush"
+  | "cephx"
+  | "cephx_key"
   | "config"
   | "map"
   | "orchestrator"
