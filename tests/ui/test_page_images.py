@@ -217,9 +217,14 @@ def test_force_is_sent_only_for_a_client_that_the_dialog_shows(ui: Ui, images: I
         shows(ui.card("Image"), "8 MiB")
 
         ui.button("Move to the trash").click()
+        shows(ui.dialog, "rbd trash move")
         type_name(ui, "busy")
         ui.confirm("Move to the trash")
         ui.done(f"move image {image} to the trash")
+    ui.page.get_by_role("tab", name="Trash").click()
+    ui.menu(image, "Restore")
+    ui.confirm("Restore")
+    ui.done(f"restore image {image}")
 
 
 @pytest.mark.long
@@ -253,6 +258,7 @@ def test_a_snapshot_is_protected_rolled_back_to_and_deleted(ui: Ui, images: Imag
     shows(ui.row("first one"), "Protected")
     ui.menu("first one", "Roll back")
     shows(checks(ui), "No client has the image open")
+    shows(ui.dialog, "rbd snap rollback")
     expect(ui.dialog.get_by_role("button", name="Roll back")).to_be_disabled()
     type_name(ui, "rolled")
     ui.confirm("Roll back")
@@ -436,8 +442,9 @@ def test_an_image_that_is_written_is_among_the_busiest(ui: Ui, images: Images) -
 def test_a_long_request_shows_its_progress_and_links_to_its_image(ui: Ui, images: Images) -> None:
     image = made(images, "slow")
     snapshot = snapshot_of(images, image, "one")
+    images.done(images.patch("rbd_snapshot", snapshot, protected=True))
     requests = images.get("request", rest="?page_size=5")["results"]
-    request = next(row for row in requests if snapshot in row["headline"])
+    request = next(row for row in requests if row["object_id"] == snapshot)
     running = {"state": "submitted", "phase": "submitted", "progress": {"done": 40, "total": 100}}
     with changed_replies(ui, "request", lambda page: page.update(results=[request | running])):
         ui.open("images")

@@ -96,7 +96,7 @@ function createNamespace({ fsid, t, namespaces }: Context, returnTo: Focus): voi
   });
 }
 
-function setMirroring({ fsid, t }: Context, { id, mirroring: present }: NamespaceRow, returnTo: Focus): void {
+function setMirroring({ fsid, t, may }: Context, { id, mirroring: present }: NamespaceRow, returnTo: Focus): void {
   const headline = t("namespace.mirroringHeadline", { namespace: id });
   openForm({
     title: t("namespace.mirroringTitle", { namespace: id }),
@@ -107,7 +107,7 @@ function setMirroring({ fsid, t }: Context, { id, mirroring: present }: Namespac
     changesOnly: true,
     action: (parsed) => update(fsid, "rbd_namespace", id, parsed),
     confirm: ({ mirroring }) =>
-      mirroring === "disabled" && present !== "image"
+      mirroring === "disabled" && present !== "image" && may("delete")
         ? {
             title: t("namespace.disableTitle", { namespace: id }),
             text: t("namespace.disableText"),
