@@ -17,8 +17,8 @@ suite=$1
 mkdir -p "$2"
 dir=$(cd "$2" && pwd)
 root=$dir/root apt=$dir/apt
-# base-files: the daemons report their Debian release
-packages=(base-files ceph-mon ceph-mgr ceph-osd ceph-mds ceph-common ceph-mgr-modules-core ceph-volume radosgw)
+# base-files: the daemons report their Debian release; coreutils: `rbd trash move` runs date
+packages=(base-files coreutils ceph-mon ceph-mgr ceph-osd ceph-mds ceph-common ceph-mgr-modules-core ceph-volume radosgw)
 programs=(ceph ceph-mon ceph-mgr ceph-osd ceph-mds ceph-authtool ceph-conf monmaptool osdmaptool crushtool
   rados rbd radosgw radosgw-admin ceph-volume ceph-bluestore-tool)
 
@@ -103,13 +103,13 @@ END
   chmod +x "$dir/bin/$1"
 }
 
-if [ "$(cat "$dir/suite" 2>/dev/null)" != "$suite" ]; then
+if [ "$(cat "$dir/suite" 2>/dev/null)" != "$suite ${packages[*]}" ]; then
   rm -f "$dir/suite"
   fetch
   unpack
   mend_mgr
   rm -r "$apt"
-  echo "$suite" >"$dir/suite"
+  echo "$suite ${packages[*]}" >"$dir/suite"
 fi
 rm -rf "$dir/bin"
 mkdir "$dir/bin"

@@ -33,8 +33,11 @@ def protect_command(target: Target, snapshot: Snapshot, protected: bool) -> Comm
 
 def create(target: Target, name: Any) -> Plan:
     _require_free(target, validation.name(name))
-    headline = f"Creating snapshot {target.spec._replace(snapshot=name)}"
-    return target.plan(headline, [create_command(target, name)])
+    spec = target.spec._replace(snapshot=name)
+    headline = f"Creating snapshot {spec}"
+    plan = target.plan(headline, [create_command(target, name)])
+    plan.about = ["rbd_snapshot", str(spec)]
+    return plan
 
 
 def update(target: Target, snapshot: Snapshot, attributes: Mapping[str, Any]) -> Plan | None:

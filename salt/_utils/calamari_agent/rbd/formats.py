@@ -209,7 +209,7 @@ def journal_is_primary(tags: Mapping[bytes, bytes]) -> bool:
     """Its last tag names no other cluster as the owner."""
     data = Decoder(tags[max(tags)] if tags else b"").struct(1)
     data.take(20)
-    return not data.struct(1).text()
+    return not data.text()
 
 
 def format_1_names(directory: bytes) -> list[str]:
