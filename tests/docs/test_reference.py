@@ -13,6 +13,7 @@ from pathlib import Path
 import pytest
 
 from tests.docs.roles import roles, scope_table
+from tests.fixtures.cephx import agent_managing_users
 from tests.fixtures.release import ceph_release
 from tests.fixtures.stack import Calamari
 from tests.integration.changes import wait_until_it_knows_enough
@@ -37,7 +38,8 @@ def test_the_reference_says_what_the_api_is(calamari: Calamari) -> None:
     for _attempt in range(ATTEMPTS):
         calamari.cluster.wait_for_health()
         wait_until_it_knows_enough(calamari)
-        made = written(calamari)
+        with agent_managing_users(calamari.cluster):
+            made = written(calamari)
         if made.keys() - committed.keys():
             for name in {pages.INDEX, *(made.keys() - committed.keys())}:
                 (REFERENCE / name).write_text(made[name])

@@ -31,6 +31,9 @@ _LAST_CHANGE = "Modifying pool 'documents' (quota_max_objects=1000)"
 
 PICKS: Mapping[str, Mapping[str, Any]] = {
     f"{CLUSTER}/pool": {"name": "documents"},
+    f"{CLUSTER}/rbd_image": {"pool": "disks"},
+    f"{CLUSTER}/rbd_namespace": {"pool": "disks"},
+    f"{CLUSTER}/cephx_user": {"id": "client.proxmox"},
     f"{CLUSTER}/osd": {"id": 0},
     f"{CLUSTER}/sync_object": {"": "mon_map"},
     f"{CLUSTER}/config": {"key": "osd_pool_default_size"},
@@ -50,6 +53,23 @@ PICKS: Mapping[str, Mapping[str, Any]] = {
 
 BEFORE: tuple[Change, ...] = (
     Change("POST", f"{CLUSTER}/flag", {"flag": "noout", "reason": "Moving a rack"}),
+    Change(
+        "POST",
+        f"{CLUSTER}/pool",
+        {"name": "disks", "pg_num": 4, "applications": ["rbd"]},
+        shown=False,
+    ),
+    Change(
+        "POST", f"{CLUSTER}/rbd_image", {"pool": "disks", "name": "vm-100-disk-0", "size": 2**30}
+    ),
+    Change(
+        "POST", f"{CLUSTER}/rbd_snapshot", {"image": "disks/vm-100-disk-0", "name": "installed"}
+    ),
+    Change(
+        "POST",
+        f"{CLUSTER}/cephx_user",
+        {"name": "client.proxmox", "template": "proxmox", "pool": "disks"},
+    ),
     Change("POST", f"{CLUSTER}/pool", {"name": "documents", "pg_num": 8}),
     Change(
         "POST", f"{CLUSTER}/pool/{{parent}}/snapshot", {"name": "monday"}, {"name": "documents"}
@@ -67,6 +87,8 @@ BEFORE: tuple[Change, ...] = (
     Change("PATCH", f"{CLUSTER}/pool/{{id}}", {"quota_max_objects": 1000}, {"name": "documents"}),
 )
 AFTER: tuple[Change, ...] = (
+    Change("DELETE", f"{CLUSTER}/cephx_user/{{id}}", None, {"id": "client.proxmox"}),
+    Change("DELETE", f"{CLUSTER}/pool/{{id}}", None, {"name": "disks"}, shown=False),
     Change("PATCH", "metrics/board/{id}", {"shared": True}, {"name": "Morning"}),
     Change("DELETE", "metrics/board/{id}", None, {"name": "Morning"}),
     Change("PATCH", "role/{id}", {"description": "Looks after pools"}, {"name": "pool-keeper"}),
@@ -117,6 +139,11 @@ ALWAYS_NEW = frozenset(
         f"{CLUSTER}/pg/{{id}}/query",
         f"{CLUSTER}/pool/{{parent}}/pg/{{id}}",
         f"{CLUSTER}/pool/{{parent}}/pg/{{id}}/query",
+        *(
+            f"{CLUSTER}/{name}{rest}"
+            for name in ("cephx_user", "rbd_image", "rbd_load", "rbd_namespace", "rbd_snapshot")
+            for rest in ("", "/{id}")
+        ),
         f"{CLUSTER}/server/{{id}}/log",
         f"{CLUSTER}/status",
         f"{CLUSTER}/sync_object",
