@@ -7,6 +7,7 @@ from datetime import timedelta
 from typing import Any
 
 import msgspec
+from gevent.lock import Semaphore
 
 from calamari_agent.rbd import commands as agent
 from cthulhu.cephx.sessions import users_by_address
@@ -36,6 +37,11 @@ COMMANDS = {
     "demote": mirroring.demote,
     "resync": mirroring.resync,
 }
+
+
+MAX_MEASURING = 4
+"""Without an object map, `rbd du` asks the OSDs for every object."""
+_measuring = Semaphore(MAX_MEASURING)
 
 
 class RbdClient(msgspec.Struct):
@@ -142,7 +148,10 @@ def _query(target: Target, verb: str) -> Any:
 
 
 def _usage(target: Target) -> list[RbdUsage]:
-    return typed(_query(target, "du").get("images"), list[RbdUsage])
+    if _measuring.locked():
+        raise Conflict(f"{MAX_MEASURING} images are being measured already: try again")
+    with _measuring:
+        return typed(_query(target, "du").get("images"), list[RbdUsage])
 
 
 def _mirror_status(target: Target) -> list[RbdMirrorSite]:
