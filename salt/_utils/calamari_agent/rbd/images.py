@@ -1,4 +1,4 @@
-"""Reading images from their RADOS objects, which costs a hundredth of opening them with librbd.
+"""Reading images from their RADOS objects, which costs far less than opening them with librbd.
 
 Nothing is opened, so the time at which a client last opened an image stays as it is.
 """
