@@ -2,17 +2,10 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from rest_framework import serializers
-from rest_framework.exceptions import PermissionDenied
-from rest_framework.request import Request
 
 from calamari_rest.faces import WORD, ResourceFace, Scope
 from calamari_rest.inputs import InputSerializer, WholeNumber
-from calamari_rest.permissions import permits
-from calamari_rest.roles import role_of_request
-from calamari_rest.viewsets import ResourceViewSet
 from cthulhu.resources.rbd_schedule import RbdScheduleRow
 
 
@@ -48,16 +41,6 @@ class RbdScheduleUpdate(_Settings):
     )
 
 
-class RbdScheduleViewSet(ResourceViewSet):
-    def validated(
-        self, request: Request, serializer_class: type[InputSerializer] | None
-    ) -> dict[str, Any]:
-        body = super().validated(request, serializer_class)
-        if body.get("allow_deletion") and not permits(role_of_request(request), self, "DELETE"):
-            raise PermissionDenied("allow_deletion needs the permission to delete snapshots")
-        return body
-
-
 FACE = ResourceFace(
     name="rbd_schedule",
     scope=Scope.RBD,
@@ -71,5 +54,5 @@ FACE = ResourceFace(
     delete=True,
     bulk=False,
     replies={"create": {"201": RbdScheduleRow}, "partial_update": {"200": RbdScheduleRow}},
-    view=RbdScheduleViewSet,
+    deleting=("allow_deletion",),
 )
