@@ -40,6 +40,7 @@ def test_an_image_is_created_changed_and_renamed(images):
     assert not [name for name in images.rbd("ls", pool).split() if "calamari" in name]
 
 
+@pytest.mark.long
 def test_a_snapshot_is_cloned_copied_and_rolled_back_to(images):
     source = images.create("source")
     images.write("source", b"before")
@@ -108,6 +109,7 @@ def test_an_image_in_use_is_not_shrunk_rolled_back_or_deleted_without_force(imag
     assert images.get("rbd_image", spec)["size"] == MIB
 
 
+@pytest.mark.long
 def test_a_blocklisted_client_can_no_longer_write_and_has_lost_its_lock(images):
     spec = images.create("stuck")
     with contextlib.suppress(rbd.ConnectionShutdown), images.opened("stuck") as image:
@@ -127,6 +129,7 @@ def test_a_blocklisted_client_can_no_longer_write_and_has_lost_its_lock(images):
     assert images.read("stuck", 1) != b"y"
 
 
+@pytest.mark.long
 def test_a_namespace_is_deleted_only_when_it_is_empty(images):
     place = f"{images.pool}/team a"
     images.done(images.post("rbd_namespace", pool=images.pool, name="team a"))
@@ -140,7 +143,8 @@ def test_a_namespace_is_deleted_only_when_it_is_empty(images):
     assert images.rbd("namespace", "ls", images.pool, "--format=json") == []
 
 
-@pytest.mark.parametrize("mode", ["snapshot", pytest.param("journal", marks=pytest.mark.long)])
+@pytest.mark.long
+@pytest.mark.parametrize("mode", ["snapshot", "journal"])
 def test_mirroring_is_enabled_and_an_image_is_demoted_and_promoted(images, mode):
     spec = images.create(f"mirrored-{mode}")
     assert images.command("rbd_image", spec, "enable_mirroring").status_code == 409
@@ -158,6 +162,7 @@ def test_mirroring_is_enabled_and_an_image_is_demoted_and_promoted(images, mode)
     assert images.get("rbd_image", spec)["mirroring"] is None
 
 
+@pytest.mark.long
 def test_of_two_creations_at_once_one_succeeds_and_nothing_is_left(images):
     with ThreadPoolExecutor() as threads:
         sizes = (MIB, 2 * MIB)

@@ -101,7 +101,7 @@ class Runner(JournalledRunner):
         held = self._cluster.view.sync_objects.peek(SyncType.OSD_MAP)
         submitted = self.request.record.submitted_at
         # A map from before the request was sent proves nothing.
-        if held is None or submitted is None or (expect and held.when <= submitted.timestamp()):
+        if held is None or submitted is None or held.when <= submitted.timestamp():
             return False
         try:
             return all_hold(expect, held.data) and self._queries_confirm()
