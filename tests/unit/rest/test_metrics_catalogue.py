@@ -11,6 +11,7 @@ import pyparsing
 import pytest
 
 from calamari_agent import rbd_load
+from calamari_agent.rbd.spec import Spec
 from calamari_diamond import cluster, images, perf
 from calamari_diamond.totals import Totals
 from calamari_rest.metrics.catalogue import GRAPH, GRAPHS
@@ -89,7 +90,7 @@ def of_osd() -> set[str]:
 
 
 def of_images() -> set[str]:
-    load = {rbd_load.Image("rbd", "", "vm"): dict.fromkeys(rbd_load.RATES, 1.0)}
+    load = {Spec("rbd", "", "vm"): dict.fromkeys(rbd_load.RATES, 1.0)}
     found = {f"ceph.rbd.FSID.{name}" for name, _ in images.top_points(load)}
     return found | {name.replace("rbd__vm", "*") for name in found}
 
