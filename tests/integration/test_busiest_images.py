@@ -66,7 +66,8 @@ def test_the_images_that_have_io_are_listed_with_their_rates(calamari: Calamari)
     def steady() -> list[dict[str, Any]] | None:
         found = load(calamari)
         rows = [row for row in found["images"] if row["id"] in (WRITTEN_ID, READ)]
-        assert found["state"] == ("busy" if found["images"] else "measuring")
+        # Without images it is `measuring`, or what an earlier test on this cluster has caused
+        assert (found["state"] == "busy") == bool(found["images"])
         near = len(rows) == 2 and 0.5 < rows[0]["write_ops"] / IOPS < 1.5
         near = near and not rows[1]["write_ops"]
         return rows if near else None
