@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from abc import abstractmethod
 from bisect import bisect_left
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from operator import attrgetter
 from typing import Any, ClassVar
 
@@ -14,7 +14,16 @@ from .cluster.view import ClusterView
 from .errors import NotFound
 from .rbd import cache
 from .rbd.inventory import Inventory
+from .requests.factory import RequestFactory
 from .resource import Fetched, FetchedResource, Query
+
+
+class RbdRequestFactory(RequestFactory):
+    commands: ClassVar[tuple[str, ...]]
+
+    def valid_commands(self, identifiers: Iterable[str]) -> dict[str, list[str]]:
+        """All: one that does not apply says why, which a 403 would not."""
+        return {identifier: list(self.commands) for identifier in identifiers}
 
 
 class RbdResource(FetchedResource):

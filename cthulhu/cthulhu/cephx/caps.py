@@ -6,10 +6,11 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
+from calamari_agent.cephx import SERVICES as SERVICES
+
 from ..errors import Invalid
 from ..redaction import CEPHX_KEY
 
-SERVICES = ("mon", "mgr", "osd", "mds")
 MAX_LENGTH = 16384
 _QUOTED = re.compile(r""""[^"]*"|'[^']*'""")
 _GRANT = {

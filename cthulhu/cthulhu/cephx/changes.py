@@ -6,6 +6,8 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from calamari_agent.cephx import words_of
+
 from ..errors import Conflict, Invalid, listed
 from ..requests.factory import RequestFactory
 from ..requests.plan import Plan
@@ -42,7 +44,7 @@ class CephxUserRequestFactory(RequestFactory):
         return _plan(
             f"Creating the cephx user {name}",
             ("add", name, {"caps": wanted}),
-            ["add", name, *_words(wanted)],
+            ["add", name, *words_of(wanted)],
             [_has(name, caps=wanted)],
             about=["cephx_user", name],
         )
@@ -69,7 +71,7 @@ class CephxUserRequestFactory(RequestFactory):
         return _plan(
             f"Changing the caps of {name}",
             ("caps", name, {"caps": wanted, "before": user.caps}),
-            ["caps", name, *_words(wanted)],
+            ["caps", name, *words_of(wanted)],
             [_has(name, caps=wanted)],
         )
 
@@ -180,7 +182,3 @@ def _has(name: str, present: bool = True, **facts: Any) -> AnswerHas:
     return AnswerHas(
         (users.LIST, {"entity": name}), {"users": [{"entity": name, **facts}]}, present
     )
-
-
-def _words(wanted: Mapping[str, str]) -> list[str]:
-    return [word for pair in caps.present(wanted).items() for word in pair]

@@ -126,7 +126,7 @@ class Schedules:
             run.carry_out()
         except CalamariError as refusal:
             error, stays_due = refusal.detail, is_unavailable(refusal)
-        except Exception:
+        except Exception:  # a bug must end this run, or the schedule would stay busy for ever
             log.exception("Snapshot schedule %s", schedule.id)
             error = "Internal error; see cthulhu's log"
         if stays_due:

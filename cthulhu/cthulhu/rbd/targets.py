@@ -1,6 +1,7 @@
 """Target: the image that a request changes, as it is now, and the commands that change it.
 
-Plans are never made from the cached list, which may be a minute old.
+`Target.find` asks the cluster, since the cached list may be a minute old. Only snapshot schedules
+plan from that list; the agent checks every image again.
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Sequence
 from datetime import timedelta
 from typing import Any
 
@@ -21,8 +21,7 @@ from cthulhu.rbd.inventory import Inventory
 from cthulhu.rbd.rows import RbdImageRow
 from cthulhu.rbd.specs import parse_image
 from cthulhu.rbd.targets import Target
-from cthulhu.rbd_resource import RbdResource
-from cthulhu.requests.factory import RequestFactory
+from cthulhu.rbd_resource import RbdRequestFactory, RbdResource
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Query, integer_of
 from cthulhu.yielding import yielding
@@ -81,7 +80,9 @@ class RbdMirrorSite(msgspec.Struct):
     """In the host's time zone"""
 
 
-class RbdImageRequestFactory(RequestFactory):
+class RbdImageRequestFactory(RbdRequestFactory):
+    commands = tuple(COMMANDS)
+
     def create(self, attributes: dict[str, Any]) -> Plan | None:
         return plan_creation(self.view, attributes)
 
@@ -93,10 +94,6 @@ class RbdImageRequestFactory(RequestFactory):
 
     def apply(self, identifier: str, command: str, arguments: dict[str, Any]) -> Plan | None:
         return COMMANDS[command](Target.find(self.view, parse_image(identifier)), arguments)
-
-    def valid_commands(self, identifiers: Iterable[str]) -> dict[str, list[str]]:
-        """All: one that does not apply says why, which a 403 would not."""
-        return {identifier: list(COMMANDS) for identifier in identifiers}
 
 
 class RbdImageResource(RbdResource):

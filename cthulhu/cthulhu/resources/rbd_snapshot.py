@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from typing import Any
 
 from cthulhu.errors import NotFound
@@ -12,15 +12,16 @@ from cthulhu.rbd.reports import Snapshot
 from cthulhu.rbd.rows import RbdSnapshotRow
 from cthulhu.rbd.specs import parse_image, parse_snapshot
 from cthulhu.rbd.targets import Target
-from cthulhu.rbd_resource import RbdResource
-from cthulhu.requests.factory import RequestFactory
+from cthulhu.rbd_resource import RbdRequestFactory, RbdResource
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Query
 
 COMMANDS = ("rollback",)
 
 
-class RbdSnapshotRequestFactory(RequestFactory):
+class RbdSnapshotRequestFactory(RbdRequestFactory):
+    commands = COMMANDS
+
     def create(self, attributes: dict[str, Any]) -> Plan | None:
         spec = parse_image(str(attributes.get("image")), "image")
         return snapshots.create(Target.find(self.view, spec, field="image"), attributes.get("name"))
@@ -33,9 +34,6 @@ class RbdSnapshotRequestFactory(RequestFactory):
 
     def apply(self, identifier: str, command: str, arguments: dict[str, Any]) -> Plan | None:
         return snapshots.rollback(*self._find(identifier), bool(arguments.get("force")))
-
-    def valid_commands(self, identifiers: Iterable[str]) -> dict[str, list[str]]:
-        return {identifier: list(COMMANDS) for identifier in identifiers}
 
     def _find(self, identifier: str) -> tuple[Target, Snapshot]:
         spec = parse_snapshot(identifier)

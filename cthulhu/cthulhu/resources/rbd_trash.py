@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from typing import Any
 
 from cthulhu.rbd import trash
@@ -10,24 +10,22 @@ from cthulhu.rbd.inventory import Inventory
 from cthulhu.rbd.rows import RbdTrashRow
 from cthulhu.rbd.specs import parse_image
 from cthulhu.rbd.targets import Target
-from cthulhu.rbd_resource import RbdResource
-from cthulhu.requests.factory import RequestFactory
+from cthulhu.rbd_resource import RbdRequestFactory, RbdResource
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Query
 
 COMMANDS = {"restore": trash.restore, "purge": trash.purge}
 
 
-class RbdTrashRequestFactory(RequestFactory):
+class RbdTrashRequestFactory(RbdRequestFactory):
+    commands = tuple(COMMANDS)
+
     def delete(self, identifier: str) -> Plan | None:
         return self.apply(identifier, "purge", {})
 
     def apply(self, identifier: str, command: str, arguments: dict[str, Any]) -> Plan | None:
         target = Target.find(self.view, parse_image(identifier), in_trash=True)
         return COMMANDS[command](target, arguments)
-
-    def valid_commands(self, identifiers: Iterable[str]) -> dict[str, list[str]]:
-        return {identifier: list(COMMANDS) for identifier in identifiers}
 
 
 class RbdTrashResource(RbdResource):

@@ -74,7 +74,7 @@ def _list(client: MonClient, arguments: Arguments) -> Any:
 
 def _add(client: MonClient, arguments: Arguments) -> None:
     """Ceph accepts this for an existing user if the caps are the same, and keeps its key."""
-    client.bytes("auth add", entity=arguments["entity"], caps=_words(arguments["caps"]))
+    client.bytes("auth add", entity=arguments["entity"], caps=words_of(arguments["caps"]))
 
 
 def _set_caps(client: MonClient, arguments: Arguments) -> None:
@@ -84,7 +84,7 @@ def _set_caps(client: MonClient, arguments: Arguments) -> None:
         return
     if caps != arguments["before"]:
         raise _changed_meanwhile(f"The caps of {entity}")
-    client.bytes("auth caps", entity=entity, caps=_words(arguments["caps"]))
+    client.bytes("auth caps", entity=entity, caps=words_of(arguments["caps"]))
 
 
 def _remove(client: MonClient, arguments: Arguments) -> None:
@@ -171,7 +171,7 @@ def _has_pending_keys(client: MonClient) -> bool:
     return bool(client.json("mon dump").get("min_mon_release", 0) >= PENDING_KEYS_SINCE)
 
 
-def _words(caps: Mapping[str, str]) -> list[str]:
+def words_of(caps: Mapping[str, str]) -> list[str]:
     return [word for service, cap in caps.items() if cap for word in (service, cap)]
 
 
