@@ -16,6 +16,7 @@ from typing import Any
 
 from ..programs import environment
 from . import files, standalone
+from .standalone.supervisor import mark_of
 from .units import CRASH_WINDOW, STOP_LIMIT, STOPPED, Unit, Units, UnitState, did_not_stop
 
 HOST_PYTHON = "/usr/bin/python3"
@@ -91,12 +92,14 @@ class SupervisedUnits(Units):
 
     def _state(self, name: str) -> UnitState:
         actual = self._read("states", name)
-        if self._read("units", name).get("run") is None and actual.get("state") != "ending":
+        is_wanted = self._read("units", name).get("run") is not None
+        if not is_wanted and actual.get("state") != "ending":
             return STOPPED
-        if actual.get("state") in ("running", "ending") and os.path.exists(
-            f"/proc/{actual['pid']}"
-        ):
-            return UnitState("running", actual["pid"])
+        if actual.get("state") in ("running", "ending"):
+            if mark_of(actual["pid"]) == actual["mark"]:
+                return UnitState("running", actual["pid"])
+            # The supervisor has yet to record the exit, and `why` is about an earlier one
+            return UnitState("error", None, "It has exited") if is_wanted else STOPPED
         if actual.get("state") == "ended":
             return UnitState("stopped", None, actual["why"])
         return UnitState("error", None, actual.get("why") or "Not started yet")

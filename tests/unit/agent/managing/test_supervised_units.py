@@ -48,9 +48,21 @@ def test_a_daemon_that_was_killed_is_started_again(host: Host) -> None:
     before = state(units).pid
     assert before is not None
     os.kill(before, signal.SIGKILL)
-    wait_for(lambda: state(units).state == "error")
-    assert state(units).why == "It was killed by SIGKILL"
+    wait_for(lambda: state(units) == UnitState("error", None, "It was killed by SIGKILL"))
     wait_for(lambda: state(units).pid not in (None, before))
+
+
+def test_an_exit_is_reported_before_the_supervisor_has_recorded_it(host: Host) -> None:
+    units = put(host, "sleep", "100")
+    units.start(NAME)
+    supervisor = int((host.places.home / "supervisor.pid").read_text())
+    os.kill(supervisor, signal.SIGSTOP)
+    try:
+        os.kill(state(units).pid, signal.SIGKILL)
+        wait_for(lambda: state(units).state != "running")
+        assert state(units) == UnitState("error", None, "It has exited")
+    finally:
+        os.kill(supervisor, signal.SIGCONT)
 
 
 def test_a_restart_takes_what_is_defined_now(host: Host) -> None:
