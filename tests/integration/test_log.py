@@ -49,6 +49,26 @@ def test_a_line_of_the_log_is_shown_as_text_and_as_a_row(calamari: Calamari) -> 
     assert one.json() == row
 
 
+@pytest.mark.long
+def test_lines_arrive_once_and_also_while_the_minion_of_the_leader_is_down(calamari: Calamari):
+    def arrivals(words: str) -> int:
+        return sum(line["message"] == words for m in messages for line in m["data"]["lines"])
+
+    leader = calamari.cluster.hosts[0]
+    both, one = f"by both {uuid.uuid4()}", f"by one {uuid.uuid4()}"
+    with heard(calamari, "log") as messages:
+        calamari.ceph("log", both)
+        calamari.wait_for(lambda: arrivals(both), 15)
+        calamari.salt.stop_minion(leader)
+        try:
+            calamari.ceph("log", one)
+            calamari.wait_for(lambda: arrivals(one), 15)
+        finally:
+            calamari.salt.start_minion(leader)
+            calamari.salt.wait_for_minions()
+    assert (arrivals(both), arrivals(one)) == (1, 1)
+
+
 def test_the_audit_channel_shows_commands_and_levels_choose(calamari: Calamari) -> None:
     calamari.ceph("osd", "set", "noscrub")
     calamari.ceph("osd", "unset", "noscrub")

@@ -34,6 +34,11 @@ class Monitor:
     def leads(self) -> bool:
         return self.status.get("state") == "leader"
 
+    @property
+    def forwards_log(self) -> bool:
+        """All monitors' hosts receive the same lines. Two send them, so that one may be silent."""
+        return self.status.get("rank") in sorted(self.status.get("quorum") or [])[:2]
+
 
 @dataclass(frozen=True)
 class Found:

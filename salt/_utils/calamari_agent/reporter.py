@@ -65,9 +65,9 @@ class Reporter:
         self.due: float | None = None  # monotonic time of the next poll, if one is needed
 
     @property
-    def leads(self) -> bool:
-        """Whether this host's monitor led the quorum at the last poll."""
-        return self._monitor is not None and self._monitor.leads
+    def forwards_log(self) -> bool:
+        """As of the last poll."""
+        return self._monitor is not None and self._monitor.forwards_log
 
     def poll(self, keepalive: bool, reasons: set[str]) -> dict[str, Any] | None:
         """The payload to send, or None if nothing changed and no keepalive is due.

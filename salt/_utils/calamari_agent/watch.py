@@ -139,10 +139,9 @@ class ClusterWatch(threading.Thread):
         return True
 
     def _forward(self, reporter: Reporter) -> None:
-        """Forward log lines only from the leader's host: all monitors' hosts receive the same."""
         if self._forwarder is None:
             return
-        if not reporter.leads:
+        if not reporter.forwards_log:
             self._forwarder.clear()
             return
         payload = self._forwarder.payload(self.fsid)
