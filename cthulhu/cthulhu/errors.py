@@ -69,6 +69,12 @@ class Conflict(CalamariError):
     status, code, title = 409, "conflict", "Conflict"
 
 
+class InUse(Conflict):
+    """Clients use the object."""
+
+    code, title = "in_use", "In use"
+
+
 class CommandNotValid(CalamariError):
     """The command cannot be applied to the object in its present state."""
 

@@ -12,6 +12,7 @@ from cthulhu.wire import AGE, STALE
 
 from .common import Calls, table
 from .errors import CommandError
+from .rbd_output import printable
 
 PAUSE = 2.0
 TRIES = 20
@@ -53,7 +54,7 @@ def _load(calls: Calls, fsid: str) -> Any:
 def _cells(row: dict[str, Any]) -> list[str]:
     latencies = (row["read_latency"], row["write_latency"])
     return [
-        row["id"] if row["id"].isprintable() else repr(row["id"]),
+        printable(row["id"]),
         *(f"{row[name]:.1f}" for name in ("read_ops", "write_ops")),
         *(f"{row[name] / 2**20:.2f}" for name in ("read_bytes", "write_bytes")),
         *("-" if seconds is None else f"{seconds * 1000:.2f}" for seconds in latencies),

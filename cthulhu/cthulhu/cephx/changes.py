@@ -8,7 +8,7 @@ from typing import Any
 
 from calamari_agent.cephx import words_of
 
-from ..errors import Conflict, Invalid, listed
+from ..errors import Conflict, InUse, Invalid, listed
 from ..requests.factory import RequestFactory
 from ..requests.plan import Plan
 from ..requests.query_expectations import AnswerHas
@@ -18,10 +18,6 @@ from .users import User
 
 COMMANDS = ("rotate", "commit_key", "discard_key", "remove")
 _NAME = re.compile(r"client\.[A-Za-z0-9_][A-Za-z0-9_.@+-]{0,127}")
-
-
-class InUse(Conflict):
-    code, title = "in_use", "In use"
 
 
 class CapsChanged(Conflict):

@@ -10,12 +10,12 @@ from calamari_agent.rbd.commands import RENAME
 from calamari_agent.rbd.program import place_args
 
 from ..clock import now
-from ..errors import Conflict, Invalid
+from ..errors import Conflict, InUse, Invalid
 from ..requests.plan import Command, Plan
 from . import validation
 from .creation import require_free
 from .kinds import ImageChange
-from .targets import FULL, InUse, Target
+from .targets import FULL, Target
 
 MAX_DAYS = 3650
 BLOCKLIST_SECONDS = 7 * 86400.0

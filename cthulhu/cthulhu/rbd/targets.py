@@ -20,7 +20,7 @@ from ..cluster.client_io import Service, service_of
 from ..cluster.command_output import typed
 from ..cluster.osd_map import Pool
 from ..cluster.view import ClusterView
-from ..errors import CommandRefused, Conflict, NotFound, listed
+from ..errors import CommandRefused, Conflict, InUse, NotFound, listed
 from ..requests.plan import Command, Plan
 from ..requests.query_expectations import AnswerHas
 from .cache import rbd_pools
@@ -29,12 +29,6 @@ from .reports import Image, Snapshot
 from .specs import Spec
 
 FULL = frozenset({"full", "full_quota"})
-
-
-class InUse(Conflict):
-    """A client has the image open."""
-
-    code, title = "in_use", "The image is in use"
 
 
 class Watcher(msgspec.Struct):
