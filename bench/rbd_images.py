@@ -112,7 +112,9 @@ def _costs(stack: Stack, ioctx: Any, report: Report) -> None:
         refreshes.append(meter.take())
         changed.append(reply)
         most = max(most, _resident(stack))
-    for what, samples in (("first list", [first]), ("full refresh", refreshes)):
+    locked = _refreshes_in_use(stack, ioctx, meter, replies)
+    costs = {"first list": [first], "full refresh": refreshes, "full refresh, all locked": locked}
+    for what, samples in costs.items():
         seconds = _add_cpu(report, what, samples)
         report.aim(f"{what}: agent and cthulhu <= {MAX_SECONDS:g} s", seconds <= MAX_SECONDS)
     _add_cpu(report, "check", checks)
@@ -121,6 +123,22 @@ def _costs(stack: Stack, ioctx: Any, report: Report) -> None:
     report.rows[f"{MANY:,}: reply with one changed image, bytes"] = max(it.size for it in changed)
     report.rows[f"{MANY:,}: reply of a check, bytes"] = max(sizes)
     report.aim("only the changed row travels", all(it.rows == 1 for it in changed))
+
+
+def _refreshes_in_use(
+    stack: Stack, ioctx: Any, meter: _Meter, replies: _Replies
+) -> list[dict[str, float]]:
+    """With a lock on each image, as its client would hold: their object maps are read each time."""
+    for image in rbd.RBD().list2(ioctx):
+        ioctx.lock_exclusive(f"rbd_header.{image['id']}", "rbd_lock", "auto 1")
+    refreshes: list[dict[str, float]] = []
+    while len(refreshes) < FULL_REFRESHES:
+        stack.api.time_of(f"{_list(stack)}?limit=100")
+        meter.take()
+        reply = replies.wait()
+        if reply.full and not reply.rows:  # until then the new locks are reported
+            refreshes.append(meter.take())
+    return refreshes
 
 
 def _add_cpu(report: Report, what: str, samples: Sequence[Mapping[str, float]]) -> float:
