@@ -9,6 +9,7 @@ import os
 import random
 import signal
 import time
+import uuid
 
 import pytest
 
@@ -19,6 +20,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(1800)]
 
 SLOW = "--object-size=4K"
 """So that an operation on all objects takes a while."""
+VOLUME_KEY = "made-up-key-of-a-volume"
 
 
 def job_of(calamari, request):
@@ -53,11 +55,13 @@ def operations(images, name):
 
     yield images.post("rbd_image", pool=pool, name=name, size=MIB, object_size=4096)
     images.write(name, b"a" * MIB)
+    images.rbd("image-meta", "set", spec, "rbd.csi.ceph.com/dek", VOLUME_KEY)
     yield images.post("rbd_snapshot", image=spec, name="s")
     assert names("snap", "ls", spec) == ["s"]
     yield images.post("rbd_image", pool=pool, name=f"{name}-clone", clone_of=f"{spec}@s")
     yield images.command("rbd_image", f"{spec}-clone", "flatten")
-    assert "parent" not in images.rbd("info", f"{spec}-clone", "--format=json")
+    flat = images.rbd("info", f"{spec}-clone", "--format=json")
+    assert ("parent" in flat, "fast-diff" in flat["features"], flat["flags"]) == (False, True, [])
     images.write(name, b"b" * MIB)
     yield images.post("rbd_image", pool=pool, name=f"{name}-copy", copy_of=spec)
     assert images.read(f"{name}-copy", MIB) == b"b" * MIB
@@ -84,13 +88,32 @@ def operations(images, name):
 
 @pytest.mark.parametrize("seed", range(2))
 @pytest.mark.parametrize("victim", ["agent", "cthulhu"])
-def test_every_operation_completes_once(calamari, images, victim, seed):
+def test_every_operation_completes_once(calamari, images, secret_search, victim, seed):
+    secret_search.add_key(calamari.ceph("auth", "get-key", "client.calamari"), "the agent's key")
+    secret_search.add(VOLUME_KEY, "the key of an encrypted volume")
     chance, attempts = random.Random(seed), []
-    for reply in operations(images, f"{victim}{seed}"):
+    for reply in operations(images, f"{victim}{seed}-{uuid.uuid4().hex[:4]}"):
         kill(calamari, victim, accepted(reply), chance.uniform(0, 0.5))
         attempts.append(images.done(reply, 180)["attempt"])
     print(victim, attempts)
     assert victim == "agent" or set(attempts) == {1}
+
+
+def test_a_flatten_that_is_killed_half_way_loses_no_data(calamari, images):
+    name, data = f"flat-{uuid.uuid4().hex[:4]}", b"a" * 8 * MIB
+    parent = images.create(f"{name}-parent", SLOW, size="8M")
+    images.write(f"{name}-parent", data)
+    images.rbd("snap", "create", f"{parent}@s")
+    spec = f"{images.pool}/{name}"
+    images.rbd("clone", f"{parent}@s", spec, "--rbd-default-clone-format=2")
+    reply = images.command("rbd_image", spec, "flatten")
+    request = accepted(reply)
+    pid = job_of(calamari, request)
+    calamari.wait_for(lambda: list(calamari.salt.directory.glob(f"*/**/{request}.1.percent")), 30)
+    os.kill(pid, signal.SIGKILL)
+    assert images.done(reply, 300)["attempt"] == 2
+    assert images.get("rbd_image", spec)["used_bytes"] == len(data)
+    assert images.read(name, len(data)) == data
 
 
 def test_a_rollback_that_is_stopped_half_way_is_marked_until_one_finishes(calamari, images):

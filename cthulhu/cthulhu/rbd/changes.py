@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from datetime import timedelta
 from typing import Any
 
-from calamari_agent.rbd.commands import RENAME
+from calamari_agent.rbd.commands import FLATTEN, RENAME
 from calamari_agent.rbd.program import place_args
 
 from ..clock import now
@@ -110,7 +110,8 @@ def flatten(target: Target, _: Mapping[str, Any]) -> Plan | None:
     if parent is None or parent.only_snapshots:
         return None
     effect = {"parent": {"id": parent.id, "only_snapshots": False}}
-    command = target.command("flatten", effect=effect, present=False)
+    _, arguments = target.command("flatten", effect=effect, present=False)
+    command = FLATTEN, {**arguments, "object_map": "object-map" in target.image.features}
     return target.plan(f"Flattening image {target.spec}", [command], is_long=True)
 
 

@@ -21,13 +21,13 @@ from ..maps import compact
 from ..mon_client import MonClient, Reply
 from ..objects import reader_of
 from ..problems import CommandError
-from . import caps, images, program
+from . import caps, images, object_map, program
 from .formats import Row
 from .listing import unreadable
 
 STATE, WATCHERS, QUERY = "calamari rbd state", "calamari rbd watchers", "calamari rbd query"
 CHANGE, MAKE, ROLLBACK = "calamari rbd change", "calamari rbd make", "calamari rbd rollback"
-RENAME = "calamari rbd rename"
+RENAME, FLATTEN = "calamari rbd rename", "calamari rbd flatten"
 DONE_BY = "calamari.request"
 """Metadata: the token of the request that made the image, or last rolled it back."""
 ROLLING_BACK = "calamari.rollback"
@@ -123,6 +123,49 @@ def _exclusive(client: MonClient, image_id: str) -> Iterator[None]:
     with (client.settings.make_state_dir() / "rbd.lock").open("w") as lock:
         fcntl.lockf(lock, fcntl.LOCK_EX, 1, zlib.crc32(image_id.encode()))
         yield
+
+
+def flatten(client: MonClient, arguments: Arguments) -> None:
+    """librbd before 18.2.5 and 19.2.1 skips objects that the object map wrongly marks as existing,
+    and so loses their data (Ceph's bug 68998). A flatten that is killed leaves such marks. The
+    image's lock owner may do the work, and its release is unknown: so the map is always checked,
+    and a wrong one is disabled meanwhile. `object_map`: the image had one when it was planned."""
+    image = arguments["image"]
+    with _exclusive(client, image["id"]):
+        row = _readable(client, arguments)
+        try:
+            if contains(row, arguments["effect"]):
+                if "object-map" in row["features"] and not object_map.is_consistent(client, row):
+                    _change_checked(client, arguments, "feature", "disable", "object-map")
+                _change_checked(client, arguments, "flatten")
+        finally:
+            if arguments["object_map"]:
+                _restore_object_map(client, arguments)
+
+
+def _restore_object_map(client: MonClient, arguments: Arguments) -> None:
+    row = _readable(client, arguments)
+    if "object-map" not in row["features"]:
+        _change_checked(client, arguments, "feature", "enable", "object-map")
+    if "used" not in row:  # it was disabled, or is flagged as invalid
+        _change_checked(client, arguments, "object-map", "rebuild")
+
+
+def _readable(client: MonClient, arguments: Arguments) -> Row:
+    """The image's row. Raises CommandError."""
+    row = state(client, arguments["image"])
+    _check(client, arguments, row)
+    assert row
+    if row["error"]:
+        raise CommandError(errno.EIO, row["error"])
+    return row
+
+
+def _change_checked(client: MonClient, arguments: Arguments, *words: str) -> None:
+    """An earlier step may have taken hours, in which the name has passed to another image."""
+    row = _readable(client, arguments)
+    place = program.place_args(arguments["image"]["pool"], row["namespace"])
+    program.change(client, [*words[:2], *place, f"--image={row['name']}", *words[2:]])
 
 
 def make(client: MonClient, arguments: Arguments) -> None:
@@ -221,6 +264,7 @@ COMMANDS = {
     QUERY: _command(query),
     CHANGE: _command(change),
     RENAME: _command(rename),
+    FLATTEN: _command(flatten),
     MAKE: _command(make),
     ROLLBACK: _command(rollback),
 }

@@ -230,9 +230,13 @@ def _objects(image: Row) -> int:
     return -(-int(image["size"]) >> int(image["order"]))
 
 
+def mapped_objects(object_map: bytes) -> int:
+    return int.from_bytes(object_map[10:OBJECT_MAP_HEADER], "little")
+
+
 def used_bytes(image: Row, object_map: bytes) -> int | None:
     """None while the map is that of another size."""
-    if int.from_bytes(object_map[10:OBJECT_MAP_HEADER], "little") != _objects(image):
+    if mapped_objects(object_map) != _objects(image):
         return None
     existing = sum(object_map[OBJECT_MAP_HEADER:].translate(_EXISTING))
     return min(existing << int(image["order"]), int(image["size"]))

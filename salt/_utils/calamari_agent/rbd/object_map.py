@@ -1,0 +1,73 @@
+"""Checking an image's object map against its data objects."""
+
+from __future__ import annotations
+
+import errno
+from collections.abc import Iterator, Sequence
+from itertools import islice
+
+from ..containers.object_reader import Found, Read
+from ..mon_client import MonClient
+from ..objects import reader_of
+from ..problems import CommandError
+from . import caps
+from .formats import OBJECT_MAP_HEADER, Row, mapped_objects
+from .images import MAX_OBJECT_MAP
+from .listing import unreadable
+
+BATCH = 10_000
+
+
+def is_consistent(client: MonClient, image: Row) -> bool:
+    """Whether every object that it marks as existing does exist. Raises CommandError.
+
+    librbd updates the map before it writes an object, so a client that is killed leaves such marks.
+    """
+    try:
+        return _is_consistent(client, image)
+    except CommandError as error:
+        if error.code != errno.EPERM or not caps.obtain(client, caps.TO_CHANGE):
+            raise
+    return _is_consistent(client, image)
+
+
+def _is_consistent(client: MonClient, image: Row) -> bool:
+    pool, namespace = image["pool"], image["namespace"]
+    the_map = Read(pool, namespace, f"rbd_object_map.{image['id']}", length=OBJECT_MAP_HEADER)
+    header = Read(pool, namespace, f"rbd_header.{image['id']}", "object_prefix")
+    with reader_of(client) as read:
+        start, names = found = read([the_map, header])
+        if not _all_exist(client, found):
+            return False
+        count = mapped_objects(start.data)
+        length = OBJECT_MAP_HEADER + (count + 3) // 4
+        if length > MAX_OBJECT_MAP or b"object_prefix" not in names.omap:
+            return False
+        (whole,) = found = read([the_map._replace(length=length)])
+        if not _all_exist(client, found) or len(whole.data) != length:
+            return False
+        prefix = names.omap[b"object_prefix"][4:].decode(errors="replace")
+        reads = (
+            Read(image.get("data_pool", pool), namespace, f"{prefix}.{number:016x}", length=1)
+            for number in _existing(whole.data[OBJECT_MAP_HEADER:])
+        )
+        while batch := list(islice(reads, BATCH)):
+            if not _all_exist(client, read(batch)):
+                return False
+    return True
+
+
+def _existing(states: bytes) -> Iterator[int]:
+    """Two bits for each object, the first in the highest; the states 1 and 3 mean "exists"."""
+    for at, byte in enumerate(states):
+        if byte:
+            yield from (4 * at + part for part in range(4) if byte & 0x40 >> 2 * part)
+
+
+def _all_exist(client: MonClient, found: Sequence[Found]) -> bool:
+    """Raises CommandError if that is not known."""
+    for code in {each.code for each in found} - {0, errno.ENOENT}:
+        is_denied = code == errno.EPERM
+        why = caps.lacking(client, caps.TO_CHANGE) if is_denied else unreadable(client, code)
+        raise CommandError(code, f"{why['message']} (fix: {why['fix']})")
+    return not any(each.code for each in found)

@@ -1,0 +1,54 @@
+"""Flattening keeps every byte, also if the object map names objects that were never written."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.fixtures.images import MIB
+
+pytestmark = pytest.mark.slow
+
+DATA = b"a" * MIB
+
+
+def clone_with_one_write(images, name, *options):
+    parent = images.create(f"{name}-parent", "--object-size=64K", size="1M")
+    images.write(f"{name}-parent", DATA)
+    images.rbd("snap", "create", f"{parent}@s")
+    spec = f"{images.pool}/{name}"
+    images.rbd("clone", f"{parent}@s", spec, "--rbd-default-clone-format=2", *options)
+    images.write(name, b"a", 6 * 65536)
+    return spec
+
+
+@pytest.mark.parametrize("data_pool", [None, pytest.param("data", marks=pytest.mark.long)])
+def test_an_object_that_only_the_object_map_has_is_copied_from_the_parent(images, data_pool):
+    name = f"interrupted-{data_pool}"
+    spec = clone_with_one_write(images, name, *([f"--data-pool={data_pool}"] if data_pool else []))
+    before = images.rbd("info", spec, "--format=json")
+    # As after a client that was killed between updating the map and writing the object
+    with images.ioctx(pool=data_pool) as ioctx:
+        ioctx.remove_object(f"{before['block_name_prefix']}.{6:016x}")
+    assert images.read(name, MIB) == DATA
+
+    images.done(images.command("rbd_image", spec, "flatten"))
+
+    assert images.read(name, MIB) == DATA
+    after = images.rbd("info", spec, "--format=json")
+    assert "parent" not in after
+    assert (set(after["features"]), after["flags"]) == (
+        set(before["features"]) - {"operations"},
+        [],
+    )
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("options", [(), ("--data-pool=data",)])
+def test_a_consistent_object_map_is_left_enabled(images, options):
+    """Disabling it would invalidate the maps of the snapshots."""
+    name = f"consistent-{len(options)}"
+    spec = clone_with_one_write(images, name, *options)
+    images.rbd("snap", "create", f"{spec}@s")
+    images.done(images.command("rbd_image", spec, "flatten"))
+    assert images.read(name, MIB) == DATA
+    assert images.rbd("info", f"{spec}@s", "--format=json")["flags"] == []
