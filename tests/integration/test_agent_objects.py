@@ -162,6 +162,7 @@ def test_without_the_bindings_the_ceph_program_serves_and_says_so(
     assert answer["error_code"] == 22
 
 
+@pytest.mark.long
 def test_without_the_bindings_every_kind_of_change_is_carried_out(
     ceph: CephCluster, load_agent: LoadAgent, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -41,6 +41,7 @@ def rados(calamari: Calamari, *words: str, given: bytes = b"") -> str:
     return done.stdout.decode()
 
 
+@pytest.mark.long
 def test_a_cache_tier_is_set_up_and_removed_without_losing_an_object(
     calamari: Calamari, pool_name: str, cache_name: str
 ) -> None:

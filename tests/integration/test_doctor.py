@@ -189,6 +189,7 @@ def test_a_silent_host_an_old_agent_and_a_key_that_waits(
     assert "saltutil.sync_all" in link(outdated, "module")["fix"]
 
 
+@pytest.mark.long
 def test_a_host_that_never_became_a_server_has_a_doctor_too(calamari: Calamari) -> None:
     name = "never.calamari.demo"
     pki = calamari.salt.master_dir / "pki"

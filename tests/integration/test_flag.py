@@ -68,6 +68,7 @@ def test_a_flag_is_set_with_a_reason_and_unset(calamari: Calamari) -> None:
     assert not [text for text in messages(calamari)[:5] if "by hand" in text]
 
 
+@pytest.mark.long
 def test_parts_of_the_cluster_have_flags_of_their_own(calamari: Calamari) -> None:
     carried_out(calamari, post(calamari, flag="noout", scope="host", target="node2"))
     fqdn = calamari.cluster.hosts[1].fqdn

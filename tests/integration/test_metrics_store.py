@@ -122,6 +122,7 @@ def impatient(
     server.stop()
 
 
+@pytest.mark.long
 def test_series_of_an_osd_and_a_pool_that_are_gone_are_archived_and_that_is_an_event(
     calamari: Calamari, impatient: CalamariServer
 ) -> None:

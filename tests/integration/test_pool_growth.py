@@ -62,6 +62,7 @@ def test_a_pool_shrinks_by_merging(calamari: Calamari, pool_name: str) -> None:
     assert (shown["pg_num"], shown["pgp_num"]) == (4, 4)
 
 
+@pytest.mark.long
 def test_an_explicit_pg_num_makes_the_autoscaler_an_adviser(
     calamari: Calamari, pool_name: str
 ) -> None:

@@ -89,6 +89,7 @@ def test_a_size_that_ceph_refuses_leaves_no_pool(calamari: Calamari, pool_name: 
     assert pool_name not in ceph_pools(calamari)
 
 
+@pytest.mark.long
 def test_a_small_pool_is_created_on_a_rule_for_small_pools(
     calamari: Calamari, pool_name: str
 ) -> None:

@@ -75,6 +75,7 @@ def test_applications_compression_targets_and_flags_are_set_and_unset(
     assert calamari.admin.patch(path, undone).status_code == 304
 
 
+@pytest.mark.long
 def test_a_pool_is_moved_to_a_rule_by_its_name(calamari: Calamari, pool_name: str) -> None:
     rule = f"{pool_name}-hdd"
     calamari.ceph("osd", "crush", "rule", "create-replicated", rule, "default", "osd", "hdd")

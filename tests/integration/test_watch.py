@@ -200,6 +200,7 @@ def test_a_lost_quorum_is_told_and_the_watch_comes_back_with_it(
     watching.wait_event(f"ceph/cluster/{ceph.fsid}", newer_than(epoch), timeout=15, since=back)
 
 
+@pytest.mark.long
 def test_the_loss_of_the_leader_moves_the_reports_to_the_next_one(
     ceph: CephCluster, watching: GatewayClient, all_mons: list[str]
 ) -> None:
@@ -216,6 +217,7 @@ def test_the_loss_of_the_leader_moves_the_reports_to_the_next_one(
     assert data["id"] != old.fqdn
 
 
+@pytest.mark.long
 def test_a_keyring_that_is_lost_and_found_again(ceph: CephCluster, watching: GatewayClient) -> None:
     host = ceph.hosts[1]
     keyring = host.etc_dir / "ceph.client.calamari.keyring"

@@ -43,6 +43,7 @@ def test_what_is_typed_in_a_shell_is_on_the_screen_in_a_moment(
     expect(event).to_be_visible(timeout=PATIENCE)
 
 
+@pytest.mark.long
 def test_a_second_tab_goes_on_when_the_first_is_closed(
     browser: Browser, calamari: Calamari, admin_state: Any
 ) -> None:

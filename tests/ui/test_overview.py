@@ -106,6 +106,7 @@ def test_what_metrics_say_is_drawn_and_each_card_fails_alone(
 
 
 @pytest.mark.usefixtures("flagged")
+@pytest.mark.long
 def test_a_check_is_explained_muted_for_a_while_and_unmuted(
     ui: Ui, calamari: Calamari, browser: Browser
 ) -> None:

@@ -70,6 +70,7 @@ def test_a_role_is_made_copied_given_and_deleted(ui: Ui, calamari: Calamari) -> 
 
 
 @pytest.mark.usefixtures("nothing_left")
+@pytest.mark.long
 def test_pages_tell_a_role_what_it_may_not_read_and_show_the_rest(
     browser: Browser, calamari: Calamari
 ) -> None:

@@ -48,6 +48,7 @@ def flag(calamari: Calamari) -> dict[str, Any]:
     return found
 
 
+@pytest.mark.long
 def test_an_option_is_found_set_undone_and_followed(
     ui: Ui, calamari: Calamari, no_option: None
 ) -> None:
@@ -110,6 +111,7 @@ def test_a_daemon_shows_its_values_and_their_sources(ui: Ui) -> None:
     expect(row).to_contain_text("ceph.conf", timeout=PATIENCE)
 
 
+@pytest.mark.long
 def test_a_flag_is_set_for_a_reason_and_a_time_and_taken_back(
     ui: Ui, calamari: Calamari, no_flags: None
 ) -> None:

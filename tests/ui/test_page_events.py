@@ -24,6 +24,7 @@ def log(ui: Ui) -> Locator:
     return ui.page.get_by_role("log")
 
 
+@pytest.mark.long
 def test_an_event_appears_automatically_and_is_found_again(ui: Ui, calamari: Calamari) -> None:
     page = ui.page
     ui.open("events?object=osd.2")
@@ -129,6 +130,7 @@ def test_lines_of_the_log_come_as_they_are_written(ui: Ui, calamari: Calamari) -
     expect(log(ui).get_by_text("nodeep-scrub").first).to_be_visible(timeout=DONE)
 
 
+@pytest.mark.long
 def test_the_log_of_a_stretch_of_time_is_asked_for(ui: Ui, calamari: Calamari) -> None:
     words = f"just now {uuid.uuid4()}"
     calamari.ceph("log", words)

@@ -42,6 +42,7 @@ def test_the_range_is_in_the_address(ui: Ui) -> None:
 
 
 @pytest.mark.usefixtures("no_board")
+@pytest.mark.long
 def test_a_board_is_saved_shown_as_it_was_changed_and_deleted(ui: Ui) -> None:
     page = ui.page
     ui.open("graphs?board=osd&osd=1&from=-7d&compare=1")

@@ -89,6 +89,7 @@ def test_a_check_that_comes_is_explained_muted_and_unmuted(
     assert violations(ui.page) == []
 
 
+@pytest.mark.long
 def test_a_check_leads_to_what_it_is_about(ui: Ui, calamari: Calamari) -> None:
     calamari.cluster.stop_daemon("osd.1")
     try:

@@ -75,6 +75,7 @@ def test_hosts_are_listed_and_one_shows_what_runs_on_it(
     expect(ui.card("Load average")).to_be_visible(timeout=PATIENCE)
 
 
+@pytest.mark.long
 def test_the_doctor_names_the_failed_check_and_sees_it_fixed(
     ui: Ui, calamari: Calamari, host: Host
 ) -> None:
@@ -128,6 +129,7 @@ def test_a_host_is_added_by_one_command(ui: Ui) -> None:
     expect(ui.card("Add a host")).to_contain_text("/bootstrap", timeout=PATIENCE)
 
 
+@pytest.mark.long
 def test_keys_are_accepted_by_their_fingerprints_rejected_and_deleted(
     ui: Ui, calamari: Calamari, strangers: str
 ) -> None:

@@ -178,6 +178,7 @@ def test_an_osd_shows_its_perf_counters(ui: Ui) -> None:
     assert violations(ui.page) == []
 
 
+@pytest.mark.long
 def test_an_osd_shows_its_disk_or_why_there_is_none(ui: Ui) -> None:
     ui.open("osds/0?tab=devices")
     expect(ui.card("Disks")).to_contain_text("Ceph reports no disks here", timeout=PATIENCE)

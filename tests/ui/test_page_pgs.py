@@ -69,6 +69,7 @@ def test_the_map_and_the_table_show_and_filter_the_same(ui: Ui, pool: int, pool_
     expect(ui.page.get_by_role("row")).to_have_count(9, timeout=PATIENCE)
 
 
+@pytest.mark.long
 def test_a_group_has_a_page_and_is_scrubbed_and_repaired_there(
     ui: Ui, pool: int, calamari: Calamari
 ) -> None:

@@ -66,6 +66,7 @@ def test_a_pool_is_created_changed_and_deleted(ui: Ui, calamari: Calamari, pool_
     assert pool_name not in calamari.cluster.command("osd pool ls")
 
 
+@pytest.mark.long
 def test_a_quota_is_set_and_taken_away(ui: Ui, calamari: Calamari, pool_name: str) -> None:
     calamari.ceph("osd", "pool", "create", pool_name, "8")
     ui.open("pools")
@@ -107,6 +108,7 @@ def test_a_pool_that_holds_data_is_deleted_only_after_its_name_was_typed(
     expect(ui.row(pool_name)).to_have_count(0, timeout=DONE)
 
 
+@pytest.mark.long
 def test_a_pool_has_a_page_of_its_own_with_its_snapshots(
     ui: Ui, calamari: Calamari, pool_name: str
 ) -> None:
@@ -129,6 +131,7 @@ def test_a_pool_has_a_page_of_its_own_with_its_snapshots(
     expect(ui.row("before")).to_have_count(0, timeout=DONE)
 
 
+@pytest.mark.long
 def test_a_profile_is_created_and_deleted(ui: Ui, calamari: Calamari, profile: str) -> None:
     ui.open("pools?tab=profiles")
     ui.button("Create profile").click()

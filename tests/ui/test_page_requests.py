@@ -75,6 +75,7 @@ def request_tray(ui: Ui, says: str) -> Locator:
     return ui.dialog
 
 
+@pytest.mark.long
 def test_a_command_streams_its_output_and_is_cancelled(
     ui: Ui, calamari: Calamari, pool_name: str
 ) -> None:
