@@ -99,6 +99,18 @@ def test_every_operation_completes_once(calamari, images, secret_search, victim,
     assert victim == "agent" or set(attempts) == {1}
 
 
+def job_under_way(calamari, request):
+    """Its pid, once `rbd` has reported progress."""
+    pid = job_of(calamari, request)
+    calamari.wait_for(lambda: list(calamari.salt.directory.glob(f"*/**/{request}.1.percent")), 30)
+    return pid
+
+
+def complete_after_a_kill(calamari, images, reply):
+    os.kill(job_under_way(calamari, accepted(reply)), signal.SIGKILL)
+    assert images.done(reply, 300)["attempt"] == 2
+
+
 def test_a_flatten_that_is_killed_half_way_loses_no_data(calamari, images):
     name, data = f"flat-{uuid.uuid4().hex[:4]}", b"a" * 8 * MIB
     parent = images.create(f"{name}-parent", SLOW, size="8M")
@@ -106,14 +118,38 @@ def test_a_flatten_that_is_killed_half_way_loses_no_data(calamari, images):
     images.rbd("snap", "create", f"{parent}@s")
     spec = f"{images.pool}/{name}"
     images.rbd("clone", f"{parent}@s", spec, "--rbd-default-clone-format=2")
-    reply = images.command("rbd_image", spec, "flatten")
-    request = accepted(reply)
-    pid = job_of(calamari, request)
-    calamari.wait_for(lambda: list(calamari.salt.directory.glob(f"*/**/{request}.1.percent")), 30)
-    os.kill(pid, signal.SIGKILL)
-    assert images.done(reply, 300)["attempt"] == 2
+    complete_after_a_kill(calamari, images, images.command("rbd_image", spec, "flatten"))
     assert images.get("rbd_image", spec)["used_bytes"] == len(data)
     assert images.read(name, len(data)) == data
+
+
+def test_a_rollback_that_is_killed_half_way_leaves_no_later_data_behind(calamari, images):
+    name, size = f"back-{uuid.uuid4().hex[:4]}", 16 * MIB
+    spec = images.create(name, SLOW)
+    images.rbd("snap", "create", f"{spec}@s")
+    images.write(name, b"b" * size)
+    complete_after_a_kill(calamari, images, images.command("rbd_snapshot", f"{spec}@s", "rollback"))
+    # The map would hide what is left, until a client writes a part of the object
+    images.rbd("feature", "disable", spec, "object-map")
+    assert images.read(name, size).count(b"b") == 0
+
+
+def test_a_shrink_that_is_killed_half_way_keeps_the_rest_and_the_snapshots(calamari, images):
+    name, size = f"small-{uuid.uuid4().hex[:4]}", 8 * MIB
+    parent = images.create(f"{name}-parent", SLOW, size="8M")
+    images.write(f"{name}-parent", b"a" * size)
+    images.rbd("snap", "create", f"{parent}@s")
+    spec = f"{images.pool}/{name}"
+    images.rbd("clone", f"{parent}@s", spec, "--rbd-default-clone-format=2")
+    images.write(name, b"b" * (size // 2), size // 2)
+    images.rbd("snap", "create", f"{spec}@s")
+    reply = images.patch("rbd_image", spec, size=MIB, allow_shrink=True)
+    complete_after_a_kill(calamari, images, reply)
+    with images.opened(name, snapshot="s", read_only=True) as snapshot:
+        assert snapshot.read(0, size) == b"a" * (size // 2) + b"b" * (size // 2)
+    images.rbd("resize", spec, "--size=8M")
+    images.rbd("feature", "disable", spec, "object-map")
+    assert images.read(name, size) == b"a" * MIB + bytes(size - MIB)
 
 
 def test_a_rollback_that_is_stopped_half_way_is_marked_until_one_finishes(calamari, images):
@@ -122,8 +158,7 @@ def test_a_rollback_that_is_stopped_half_way_is_marked_until_one_finishes(calama
     images.rbd("snap", "create", f"{spec}@s")
     images.write("halved", b"b", 32 * MIB - 1)
     request = accepted(images.command("rbd_snapshot", f"{spec}@s", "rollback"))
-    pid = job_of(calamari, request)
-    calamari.wait_for(lambda: list(calamari.salt.directory.glob(f"*/**/{request}.1.percent")), 30)
+    pid = job_under_way(calamari, request)
     os.kill(pid, signal.SIGSTOP)
     progress = calamari.wait_for(
         lambda: calamari.admin.get(f"request/{request}").json()["progress"], 30

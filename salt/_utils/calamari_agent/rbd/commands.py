@@ -213,11 +213,21 @@ def rollback(client: MonClient, arguments: Arguments) -> None:
         row = state(client, image)
         if not contains(row, {"metadata": {DONE_BY: token}}):
             _check(client, arguments, row)
+            if row and _has_map_of_snapshot(row):
+                _change_checked(client, arguments, "object-map", "rebuild")
+                _check(client, arguments, state(client, image))
             mark = f"{image['id']}@{arguments['snapshot']['name']}"
             program.change(client, ["image-meta", "set", *named, "--", ROLLING_BACK, mark])
             program.change(client, arguments["args"])
             program.change(client, ["image-meta", "set", *named, DONE_BY, token])
         program.change(client, ["image-meta", "remove", *named, ROLLING_BACK], [errno.ENOENT])
+
+
+def _has_map_of_snapshot(row: Row) -> bool:
+    """librbd rolls the object map back before the objects. After an unfinished rollback, the next
+    would skip the objects that are newer than the snapshot, and their data would come back."""
+    is_unfinished = row.get("metadata", {}).get(ROLLING_BACK, "").startswith(f"{row['id']}@")
+    return is_unfinished and "object-map" in row["features"]
 
 
 def _check(client: MonClient, arguments: Arguments, row: Row | None) -> None:

@@ -1,4 +1,4 @@
-"""Flattening keeps every byte, also if the object map names objects that were never written."""
+"""Flattening and rolling back give the right data, also after a kill left a wrong object map."""
 
 from __future__ import annotations
 
@@ -52,3 +52,19 @@ def test_a_consistent_object_map_is_left_enabled(images, options):
     images.done(images.command("rbd_image", spec, "flatten"))
     assert images.read(name, MIB) == DATA
     assert images.rbd("info", f"{spec}@s", "--format=json")["flags"] == []
+
+
+def test_a_rollback_after_an_unfinished_one_removes_the_objects_that_the_map_lacks(images):
+    spec = images.create("unfinished", "--object-size=64K", size="1M")
+    images.rbd("snap", "create", f"{spec}@s")
+    image_id = images.rbd("info", spec, "--format=json")["id"]
+    with images.ioctx() as ioctx:
+        map_of_snapshot = ioctx.read(f"rbd_object_map.{image_id}")
+        images.write("unfinished", DATA)
+        ioctx.write_full(f"rbd_object_map.{image_id}", map_of_snapshot)
+    images.rbd("image-meta", "set", spec, "calamari.rollback", f"{image_id}@s")
+
+    images.done(images.command("rbd_snapshot", f"{spec}@s", "rollback"))
+
+    images.rbd("feature", "disable", spec, "object-map")  # which would hide them
+    assert images.read("unfinished", MIB) == bytes(MIB)
