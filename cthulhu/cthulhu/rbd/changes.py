@@ -110,7 +110,7 @@ def flatten(target: Target, _: Mapping[str, Any]) -> Plan | None:
     if parent is None or parent.only_snapshots:
         return None
     effect = {"parent": {"id": parent.id, "only_snapshots": False}}
-    _, arguments = target.command("flatten", effect=effect, present=False)
+    arguments = target.command("flatten", effect=effect, present=False)[1]
     command = FLATTEN, {**arguments, "object_map": "object-map" in target.image.features}
     return target.plan(f"Flattening image {target.spec}", [command], is_long=True)
 

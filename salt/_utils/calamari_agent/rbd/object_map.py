@@ -47,8 +47,9 @@ def _is_consistent(client: MonClient, image: Row) -> bool:
         if not _all_exist(client, found) or len(whole.data) != length:
             return False
         prefix = names.omap[b"object_prefix"][4:].decode(errors="replace")
+        data_pool = image.get("data_pool", int(pool))
         reads = (
-            Read(image.get("data_pool", pool), namespace, f"{prefix}.{number:016x}", length=1)
+            Read(data_pool, namespace, f"{prefix}.{number:016x}", length=1)
             for number in _existing(whole.data[OBJECT_MAP_HEADER:])
         )
         while batch := list(islice(reads, BATCH)):
