@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import fcntl
 import json
 import os
@@ -127,8 +128,9 @@ class SupervisedUnits(Units):
         while time.monotonic() < deadline:
             pid = self._supervisor()
             if pid is not None:
-                os.kill(pid, signal.SIGUSR1 if is_new else signal.SIGHUP)
-                return
+                with contextlib.suppress(ProcessLookupError):  # it has just died: start another
+                    os.kill(pid, signal.SIGUSR1 if is_new else signal.SIGHUP)
+                    return
             if started is None or started.poll() is not None:  # slow to start on a busy host
                 started = subprocess.Popen(
                     [python(), "-I", "-S", str(program), str(self._home)],
@@ -160,6 +162,7 @@ class SupervisedUnits(Units):
             if time.monotonic() > deadline:
                 raise did_not_stop(name)
             time.sleep(0.05)
+            self.ensure_started()  # the supervisor that was signalled may have died since
 
     def _read(self, kind: str, name: str) -> dict[str, Any]:
         try:

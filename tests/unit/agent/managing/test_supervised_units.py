@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import signal
+import threading
 import time
 from collections.abc import Callable
 
@@ -86,6 +87,16 @@ def test_daemons_survive_the_supervisor_and_are_looked_after_again(host: Host) -
     assert state(units) == before
     units.stop(NAME)
     assert state(units).state == "stopped"
+
+
+def test_a_stop_completes_if_the_supervisor_dies_after_it_was_signalled(host: Host) -> None:
+    units = put(host, "sleep", "100")
+    units.start(NAME)
+    supervisor = int((host.places.home / "supervisor.pid").read_text())
+    os.kill(supervisor, signal.SIGSTOP)
+    threading.Timer(0.5, os.kill, [supervisor, signal.SIGKILL]).start()
+    units.stop(NAME)
+    assert state(units) == UnitState("stopped")
 
 
 def test_a_program_that_is_missing_is_an_error_with_its_words(host: Host) -> None:
