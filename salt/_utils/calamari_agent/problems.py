@@ -38,6 +38,10 @@ class CommandError(Exception):
     def from_reply(cls, code: int, message: str) -> CommandError:
         return cls(abs(code), error_text(abs(code), message))
 
+    @classmethod
+    def from_problem(cls, code: int, found: Problem) -> CommandError:
+        return cls(code, f"{found['message']} (fix: {found['fix']})")
+
 
 def error_text(code: int, message: str) -> str:
     """Ceph's error message, or the errno's if it is empty."""

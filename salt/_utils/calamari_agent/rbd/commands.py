@@ -60,8 +60,7 @@ def state(client: MonClient, image: Arguments) -> Row | None:
         images.read_headers(read, found)
         code = directory.code or next((each.header.code for each in found), 0)
         if code not in (0, errno.ENOENT):
-            why = unreadable(client, code)
-            raise CommandError(code, f"{why['message']} (fix: {why['fix']})")
+            raise CommandError.from_problem(code, unreadable(client, code))
         rows = images.Describer(client, read, {image["pool_id"]: image["pool"]}).rows(found)
     return {"trash": None, "mirroring": None, "error": None, **rows[0]} if rows else None
 
@@ -136,7 +135,7 @@ def flatten(client: MonClient, arguments: Arguments) -> None:
         try:
             if contains(row, arguments["effect"]):
                 if "object-map" in row["features"] and not object_map.is_consistent(client, row):
-                    _change_checked(client, arguments, "feature", "disable", "object-map")
+                    _change_checked(client, arguments, "feature disable", "object-map")
                 _change_checked(client, arguments, "flatten")
         finally:
             if arguments["object_map"]:
@@ -146,9 +145,9 @@ def flatten(client: MonClient, arguments: Arguments) -> None:
 def _restore_object_map(client: MonClient, arguments: Arguments) -> None:
     row = _readable(client, arguments)
     if "object-map" not in row["features"]:
-        _change_checked(client, arguments, "feature", "enable", "object-map")
+        _change_checked(client, arguments, "feature enable", "object-map")
     if "used" not in row:  # it was disabled, or is flagged as invalid
-        _change_checked(client, arguments, "object-map", "rebuild")
+        _change_checked(client, arguments, "object-map rebuild")
 
 
 def _readable(client: MonClient, arguments: Arguments) -> Row:
@@ -161,11 +160,11 @@ def _readable(client: MonClient, arguments: Arguments) -> Row:
     return row
 
 
-def _change_checked(client: MonClient, arguments: Arguments, *words: str) -> None:
+def _change_checked(client: MonClient, arguments: Arguments, verb: str, *more: str) -> None:
     """An earlier step may have taken hours, in which the name has passed to another image."""
     row = _readable(client, arguments)
     place = program.place_args(arguments["image"]["pool"], row["namespace"])
-    program.change(client, [*words[:2], *place, f"--image={row['name']}", *words[2:]])
+    program.change(client, [*verb.split(), *place, f"--image={row['name']}", *more])
 
 
 def make(client: MonClient, arguments: Arguments) -> None:
@@ -214,7 +213,7 @@ def rollback(client: MonClient, arguments: Arguments) -> None:
         if not contains(row, {"metadata": {DONE_BY: token}}):
             _check(client, arguments, row)
             if row and _has_map_of_snapshot(row):
-                _change_checked(client, arguments, "object-map", "rebuild")
+                _change_checked(client, arguments, "object-map rebuild")
                 _check(client, arguments, state(client, image))
             mark = f"{image['id']}@{arguments['snapshot']['name']}"
             program.change(client, ["image-meta", "set", *named, "--", ROLLING_BACK, mark])

@@ -222,8 +222,12 @@ def format_1_names(directory: bytes) -> list[str]:
 
 
 def object_map_length(image: Row) -> int:
+    return map_length(_objects(image))
+
+
+def map_length(objects: int) -> int:
     """Two bits for each object."""
-    return OBJECT_MAP_HEADER + (_objects(image) + 3) // 4
+    return OBJECT_MAP_HEADER + (objects + 3) // 4
 
 
 def _objects(image: Row) -> int:

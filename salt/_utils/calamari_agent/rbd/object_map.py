@@ -11,7 +11,7 @@ from ..mon_client import MonClient
 from ..objects import reader_of
 from ..problems import CommandError
 from . import caps
-from .formats import OBJECT_MAP_HEADER, Row, mapped_objects
+from .formats import OBJECT_MAP_HEADER, Row, map_length, mapped_objects
 from .images import MAX_OBJECT_MAP
 from .listing import unreadable
 
@@ -39,8 +39,7 @@ def _is_consistent(client: MonClient, image: Row) -> bool:
         start, names = found = read([the_map, header])
         if not _all_exist(client, found):
             return False
-        count = mapped_objects(start.data)
-        length = OBJECT_MAP_HEADER + (count + 3) // 4
+        length = map_length(mapped_objects(start.data))
         if length > MAX_OBJECT_MAP or b"object_prefix" not in names.omap:
             return False
         (whole,) = found = read([the_map._replace(length=length)])
@@ -70,5 +69,5 @@ def _all_exist(client: MonClient, found: Sequence[Found]) -> bool:
     for code in {each.code for each in found} - {0, errno.ENOENT}:
         is_denied = code == errno.EPERM
         why = caps.lacking(client, caps.TO_CHANGE) if is_denied else unreadable(client, code)
-        raise CommandError(code, f"{why['message']} (fix: {why['fix']})")
+        raise CommandError.from_problem(code, why)
     return not any(each.code for each in found)

@@ -91,8 +91,7 @@ def _failure(client: MonClient, status: int, errors: str) -> CommandError:
     named = re.findall(r": \((\d+)\) [A-Z]", errors)
     code = int(named[-1]) if status == 1 and named else status
     if os.strerror(errno.EPERM) in errors and "Deferment" not in errors:
-        found = caps.lacking(client, caps.TO_CHANGE)
-        return CommandError(errno.EPERM, f"{found['message']} (fix: {found['fix']})")
+        return CommandError.from_problem(errno.EPERM, caps.lacking(client, caps.TO_CHANGE))
     lines = [_LOG_PREFIX.sub("", line).strip() for line in errors.splitlines()]
     told = dict.fromkeys(line for line in lines if line and "% complete" not in line)
     return CommandError(code, error_text(code, "; ".join(list(told)[-3:])))
