@@ -29,6 +29,7 @@ pytest_plugins = [
     "tests.fixtures.contact",
     "tests.fixtures.images",
     "tests.fixtures.cephx",
+    "tests.fixtures.storage",
     "tests.fixtures.secret_search",
 ]
 

@@ -29,8 +29,10 @@ for_python=(python3-venv python3-dev gcc libc6-dev)
 packages=(libcairo2 fonts-dejavu-core)
 [[ $kind = server || $kind = package ]] || packages+=(ceph-mon ceph-mgr ceph-osd ceph-common ceph-mgr-modules-core
   python3-rados python3-ceph-argparse)
-case $kind in hosts | test) packages+=(ceph-mds radosgw udev iproute2) ;; esac
-[ "$kind" != test ] || packages+=(qemu-utils qemu-block-extra)
+case $kind in hosts | test) packages+=(udev iproute2 nfs-ganesha nfs-ganesha-ceph nfs-ganesha-rgw
+  nfs-ganesha-rados-grace) ;; esac
+case $kind in hosts | test | bench) packages+=(ceph-mds radosgw) ;; esac
+[ "$kind" != test ] || packages+=(qemu-utils qemu-block-extra ceph-fuse fuse3 libnfs-utils)
 # A package of its own from Debian 13 on
 case $kind in hosts | test) grep -qs '^12' /etc/debian_version || packages+=(ceph-volume) ;; esac
 [ "$kind" != test ] || packages+=(chromium-headless-shell postgresql carbon-c-relay systemd-container mmdebstrap)

@@ -7,6 +7,7 @@ from typing import Any
 
 from .agents import AgentKeeper
 from .alerts.watch import AlertWatch
+from .cephfs import kinds as cephfs_kinds
 from .config import Config
 from .core import Core
 from .declared.registry import Registry
@@ -15,6 +16,7 @@ from .flags.keeper import FlagKeeper
 from .health import muting
 from .metrics.housekeeper import Housekeeper
 from .mgr.modules import Modules
+from .nfs import kinds as nfs_kinds
 from .notifications.notifier import Notifier
 from .orchestrator.engine import Engine
 from .orchestrator.hosts import HostInventory
@@ -24,6 +26,8 @@ from .plugins.monitor import PluginMonitor
 from .pools import kinds as pool_kinds
 from .rbd import kinds as rbd_kinds
 from .rbd.schedules import Schedules
+from .s3 import kinds as s3_kinds
+from .subvolumes import kinds as subvolume_kinds
 
 
 class Manager(Core):
@@ -51,8 +55,8 @@ class Manager(Core):
         self.modules = Modules(config, store, eventer, self.orchestrator)
         self.declared = Registry(store, eventer, self.orchestrator)
         self.rbd_schedules = Schedules(store, eventer, requests, self.cluster)
-        pool_kinds.register(requests)
-        rbd_kinds.register(requests)
+        for kinds in (pool_kinds, rbd_kinds, cephfs_kinds, subvolume_kinds, nfs_kinds, s3_kinds):
+            kinds.register(requests)
         muting.register(requests)
         # A feature comes after those that it depends on
         for feature in (

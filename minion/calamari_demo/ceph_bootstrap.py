@@ -30,6 +30,8 @@ ALWAYS_ON = [
     "volumes",
     "iostat",
 ]
+FOR_STORAGE = ["nfs", "snap_schedule", "stats", "osd_perf_query"]
+"""Installed, but enabled only by whoever needs them."""
 # The caps that an agent needs; only `rbd` and flushing cache pools need the OSD cap. It cannot hand
 # out cephx keys.
 AGENT = "client.calamari"
@@ -91,7 +93,8 @@ def link_mgr_modules(spec: ClusterSpec, directory: Path) -> None:
     target.mkdir(exist_ok=True)
     hide_bcrypt(target)
     shared = [path.name for path in MGR_MODULES.glob("*.py")]
-    sources = {name: MGR_MODULES / name for name in (*shared, *ALWAYS_ON, *spec.mgr_modules)}
+    names = (*shared, *ALWAYS_ON, *FOR_STORAGE, *spec.mgr_modules)
+    sources = {name: MGR_MODULES / name for name in names}
     for name, source in {**sources, OUR_MODULE.name: OUR_MODULE}.items():
         if not source.exists():
             raise DemoError(f"The mgr module {name} is not installed in {MGR_MODULES}")

@@ -34,6 +34,8 @@ DESTRUCTIVE: Final = frozenset(
         "rollback",
         "resync",
         "disable_mirroring",
+        "remove_key",
+        "remove_subuser",
     }
 )
 """Commands that remove an object or its data."""

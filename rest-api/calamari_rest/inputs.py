@@ -154,3 +154,11 @@ def read_body(
     serializer = kind(data=request.data, partial=partial, context={"request": request, **context})
     serializer.is_valid(raise_exception=True)
     return dict(serializer.validated_data)
+
+
+class ConfirmedRemoval(InputSerializer):
+    confirm = serializers.CharField(
+        max_length=2048,
+        required=False,
+        help_text="If it has data or clients: `confirm` of its `deletion`, which states both",
+    )

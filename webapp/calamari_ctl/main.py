@@ -24,7 +24,7 @@ from cthulhu.config import Config, ConfigError
 from cthulhu.errors import CalamariError
 from cthulhu.rpc.client import LostRemote, RpcClient, RpcError, Sender
 
-from . import backup, cephx, declared, mgr_module, orchestrator, rbd
+from . import backup, cephx, declared, fs, mgr_module, nfs, orchestrator, rbd, s3, subvolume, usage
 from .common import Run
 from .errors import CommandError
 from .failures import hidden, real_user, write_failure
@@ -192,7 +192,8 @@ def _parser() -> argparse.ArgumentParser:
         change.set_defaults(command=f"key {name}")
         change.add_argument("minion", nargs="+")
         change.add_argument("--fingerprint", help="Refuse a key that has another fingerprint")
-    for module in (backup, orchestrator, declared, mgr_module, rbd, cephx):
+    storage = rbd, fs, subvolume, nfs, s3, usage, cephx
+    for module in (backup, orchestrator, declared, mgr_module, *storage):
         module.add_commands(group, _command)
     _add_metrics(group)
     return parser

@@ -3,16 +3,15 @@
 from __future__ import annotations
 
 import argparse
-from collections.abc import Callable
 from functools import partial
-from typing import Any
 
+from . import arguments as given
 from . import rbd_arguments as parse
 from . import rbd_load
 from . import rbd_output as columns
-from .common import AddCommand, command_adder, commands_below
-from .rbd_arguments import Argument, argument, flag
-from .rbd_calls import Command
+from .arguments import argument, flag
+from .common import AddCommand
+from .resource_command import add_subject, on
 
 IMAGE = argument("IMAGE", "pool/image or pool/namespace/image", parse.image, "id")
 SNAPSHOT = argument("SNAPSHOT", "pool/image@snapshot", parse.snapshot, "id")
@@ -28,37 +27,30 @@ SORT = (
 OF_POOL = argument("--pool", "only those of this pool", field="pool__eq")
 FILTERS = (
     OF_POOL,
-    argument("--namespace", "only those of this namespace", parse.name, "namespace__eq"),
+    argument("--namespace", "only those of this namespace", given.name, "namespace__eq"),
     *SORT,
 )
 SEARCH = (
     argument("--search", "words in the name, id or owner"),
-    argument("--unused-days", "not opened for so long, without locks or clones", parse.number),
+    argument("--unused-days", "not opened for so long, without locks or clones", given.number),
 )
 FEATURES = "such as layering,exclusive-lock"
 NEW_IMAGE = (
     argument("NEW_IMAGE", IMAGE.help, parse.new_image, "name"),
-    argument("--features", FEATURES, parse.words),
+    argument("--features", FEATURES, given.words),
     argument("--data-pool", "another pool for its data"),
-    argument("--object-size", "such as 4M", parse.size),
+    argument("--object-size", "such as 4M", given.size),
 )
-SIZE = argument("--size", "with a unit, such as 10G", parse.size, required=True)
+SIZE = argument("--size", "with a unit, such as 10G", given.size, required=True)
 SHRINK = flag("--allow-shrink", "discard the data beyond a smaller size")
-EVERY = partial(argument, "--every", "such as 15m, 6h or 1d", parse.duration, "interval")
-KEEP = partial(argument, "--keep", "snapshots of each image", parse.number)
-START = argument("--start", "02:00 (UTC), or a time such as 2030-01-31T02:00Z", parse.start)
+EVERY = partial(argument, "--every", "such as 15m, 6h or 1d", given.duration, "interval")
+KEEP = partial(argument, "--keep", "snapshots of each image", given.number)
+START = argument("--start", "02:00 (UTC), or a time such as 2030-01-31T02:00Z", given.start)
 
 
-def _on(resource: str, group: str = "") -> Callable[..., Command]:
-    def command(word: str, text: str, call: str, *arguments: Argument, **more: Any) -> Command:
-        return Command(f"{group} {word}".strip(), text, resource, call, arguments, **more)
-
-    return command
-
-
-image, mirror = _on("rbd_image"), _on("rbd_image", "mirror")
-snap, trash = _on("rbd_snapshot", "snap"), _on("rbd_trash", "trash")
-namespace, schedule = _on("rbd_namespace", "namespace"), _on("rbd_schedule", "schedule")
+image, mirror = on("rbd_image"), on("rbd_image", "mirror")
+snap, trash = on("rbd_snapshot", "snap"), on("rbd_trash", "trash")
+namespace, schedule = on("rbd_namespace", "namespace"), on("rbd_schedule", "schedule")
 
 GROUPS = {
     "snap": "Snapshots",
@@ -81,20 +73,20 @@ COMMANDS = (
     image("rename", "Rename an image", "update", IMAGE, NAME),
     image("flatten", "Make a clone independent of its parent", "flatten", IMAGE),
     image("features", "Set all features of an image", "update", IMAGE,
-          argument("FEATURES", FEATURES, parse.words)),
+          argument("FEATURES", FEATURES, given.words)),
     image("qos", "Set or remove limits", "update", IMAGE,
           argument("KEY=VALUE", "such as iops_limit=500 or bps_limit=100M; KEY= removes one",
                    parse.limit, "qos", nargs="+")),
     image("metadata", "Set or remove metadata", "update", IMAGE,
           argument("KEY=VALUE", "KEY= removes one", parse.metadata, "metadata", nargs="+")),
     image("remove", "Move an image to the trash", "remove", IMAGE, IN_USE,
-          argument("--keep-days", "until then, purging it needs --force", parse.number)),
+          argument("--keep-days", "until then, purging it needs --force", given.number)),
     image("clients", "Show who has an image open or locked", "get clients", IMAGE,
           columns=columns.CLIENTS),
     image("blocklist", "Blocklist a client of an image, and remove its locks", "blocklist", IMAGE,
           argument("ADDRESS", "as in `clients`"), flag("--force", "also if it still answers")),
     image("du", "Measure an image and its snapshots", "get usage", IMAGE, columns=columns.USAGE),
-    _on("rbd_clone_tree")("tree", "Show the trees of clones", "list", columns=columns.TREE),
+    on("rbd_clone_tree")("tree", "Show the trees of clones", "list", columns=columns.TREE),
 
     snap("list", "List the snapshots of all images, or of one", "list",
          argument("IMAGE", IMAGE.help, parse.image, nargs="?"),
@@ -111,7 +103,7 @@ COMMANDS = (
     schedule("show", "Show a schedule and the problems of its last run", "get", SCHEDULE),
     schedule("create", "Create a schedule for an image, a namespace or a pool", "create",
              argument("--image", IMAGE.help, parse.image), argument("--pool", "all of its images"),
-             argument("--namespace", "only these of the pool; '' is the default one", parse.name),
+             argument("--namespace", "only these of the pool; '' is the default one", given.name),
              EVERY(required=True), KEEP(required=True), START,
              flag("--paused", "until it is resumed", "enabled", False)),
     schedule("update", "Change a schedule", "update", SCHEDULE, EVERY(), KEEP(), START,
@@ -152,12 +144,5 @@ def add_commands(
     group: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand
 ) -> None:
     text = "Block storage: RBD images and their snapshots"
-    parser = group.add_parser("rbd", help=text, description=text)
-    inner = parser.add_subparsers(required=True, metavar="command")
-    adders = {"": command_adder(inner, command, "rbd")}
+    adders = add_subject(group, command, "rbd", text, COMMANDS, GROUPS)
     adders[""]("top", rbd_load.top, "Show the busiest images", False)
-    for each in COMMANDS:
-        name = each.words.rpartition(" ")[0]
-        if name not in adders:
-            adders[name] = commands_below(inner, command, name, GROUPS[name])
-        each.add_to(adders[name])

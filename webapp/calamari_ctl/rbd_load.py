@@ -12,7 +12,7 @@ from cthulhu.wire import AGE, STALE
 
 from .common import Calls, table
 from .errors import CommandError
-from .rbd_output import printable
+from .output import printable
 
 PAUSE = 2.0
 TRIES = 20

@@ -1,8 +1,4 @@
-"""Fetches a cephx key for the web process or calamari-ctl.
-
-The agent seals it for a key pair that exists only during this call, so whatever is stored on the
-way can never be opened.
-"""
+"""Fetches a cephx key for the web process or calamari-ctl."""
 
 from __future__ import annotations
 
@@ -10,14 +6,12 @@ from typing import Unpack
 
 import msgspec
 
-from calamari_agent.managing.sealing import OneTimeKey
-
 from .client import Options, RpcClient
+from .sealed import Sealed, fetch_sealed
 
 
-class SealedKey(msgspec.Struct):
+class SealedKey(Sealed):
     conf: str
-    sealed: str
     pending: bool
 
 
@@ -38,8 +32,6 @@ class CephxKey(msgspec.Struct):
 
 def fetch_key(client: RpcClient, user: str, **options: Unpack[Options]) -> CephxKey:
     """Raises what `client.create` raises."""
-    ours = OneTimeKey()
-    reply = client.create("cephx_key", {"user": user, "public_key": ours.public}, **options)
-    found = msgspec.json.decode(reply.body, type=SealedKey)
-    key = ours.unseal(found.sealed)["key"]
+    found, secret = fetch_sealed(client, "cephx_key", {"user": user}, SealedKey, **options)
+    key = secret["key"]
     return CephxKey(user, key, found.pending, f"[{user}]\n\tkey = {key}\n", found.conf)

@@ -8,11 +8,16 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from . import cache_pools, ceph_conf, cephx, cephx_sessions, crush_maps, live_state, maps
+from .cephfs import commands as cephfs
 from .mon_client import MonClient, connect, decoded
+from .nfs import commands as nfs
 from .problems import CAPS_WITH_DATA, AgentError, CommandError, error_text
 from .rbd import commands as rbd
 from .rbd import scheduled
+from .s3 import commands as s3
 from .settings import Settings
+from .subvolumes import commands as subvolumes
+from .usage import commands as usage
 
 Result = dict[str, Any]
 LONGEST_PAUSE = 10.0
@@ -26,6 +31,11 @@ COMMANDS = {
     **cephx_sessions.COMMANDS,
     **rbd.COMMANDS,
     **scheduled.COMMANDS,
+    **cephfs.COMMANDS,
+    **subvolumes.COMMANDS,
+    **nfs.COMMANDS,
+    **s3.COMMANDS,
+    **usage.COMMANDS,
 }
 
 

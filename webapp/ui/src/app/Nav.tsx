@@ -13,7 +13,7 @@ interface Props {
   onClose: () => void;
 }
 
-/** The pages of this build, in five groups; those of a cluster only where there is one. */
+/** The pages of this build, in groups; those of a cluster only where there is one. */
 export function Nav({ fsid, opened, onClose }: Props) {
   const { t } = useTranslation();
   const { narrowNav } = usePreferences();

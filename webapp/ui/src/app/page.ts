@@ -9,7 +9,7 @@ export type PageName = keyof typeof common.nav.page;
 export type GroupName = keyof typeof common.nav.group;
 
 /** In the order of the navigation. */
-export const GROUPS: readonly GroupName[] = ["watch", "hardware", "data", "operate", "server"];
+export const GROUPS: readonly GroupName[] = ["storage", "watch", "hardware", "data", "operate", "server"];
 
 type Load = () => Promise<{ default: ComponentType }>;
 

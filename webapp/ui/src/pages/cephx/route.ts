@@ -2,8 +2,8 @@ import { definePage } from "@/app/page";
 
 export const page = definePage({
   name: "cephx",
-  group: "data",
-  position: 40,
+  group: "storage",
+  position: 80,
   icon: "cephx",
   scope: "cluster",
   goKey: "k",

@@ -2,8 +2,8 @@ import { definePage } from "@/app/page";
 
 export const page = definePage({
   name: "images",
-  group: "data",
-  position: 30,
+  group: "storage",
+  position: 10,
   icon: "images",
   scope: "cluster",
   goKey: "b",

@@ -1,9 +1,10 @@
-"""Command: one command of `calamari-ctl rbd`, which is one call to cthulhu."""
+"""Command: a command that is one call to a resource of cthulhu."""
 
 from __future__ import annotations
 
 import argparse
 import sys
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
@@ -11,10 +12,10 @@ from cthulhu.config import Config
 from cthulhu.rpc.client import Options, Reply, RpcError
 from cthulhu.wire import AGE, STALE, Problem
 
-from .common import AddCommand, Calls
+from .arguments import Argument
+from .common import AddCommand, Calls, command_adder, commands_below
 from .errors import CommandError
-from .rbd_arguments import Argument
-from .rbd_output import Columns, print_json, print_object, print_rows, printable
+from .output import Columns, print_json, print_object, print_rows, printable
 
 TIMEOUT = 140.0
 """Seconds: `du` may read all of an image."""
@@ -38,9 +39,9 @@ class Command:
     def reads(self) -> bool:
         return self.call.split()[0] in ("list", "get")
 
-    def add_to(self, add: AddCommand) -> None:
+    def add_to(self, add: AddCommand, subject: str) -> None:
         parser = add(self.words.split()[-1], self.run, self.help, not self.reads)
-        parser.set_defaults(command=f"rbd {self.words}")
+        parser.set_defaults(command=f"{subject} {self.words}")
         for each in self.arguments:
             more = {"type": each.parse, **each.more} if each.parse else each.more
             if each.word.startswith("--"):
@@ -119,6 +120,35 @@ class Command:
             print_object(value)
         else:  # a tree is printed as its nodes
             print_rows([node for row in value for node in row.get("nodes", [row])], self.columns)
+
+
+def on(resource: str, group: str = "") -> Callable[..., Command]:
+    """Makes the commands of one resource; with `group`, they begin with that word."""
+
+    def command(word: str, text: str, call: str, *arguments: Argument, **more: Any) -> Command:
+        return Command(f"{group} {word}".strip(), text, resource, call, arguments, **more)
+
+    return command
+
+
+def add_subject(
+    group: argparse._SubParsersAction[argparse.ArgumentParser],
+    command: AddCommand,
+    subject: str,
+    text: str,
+    commands: Iterable[Command],
+    groups: Mapping[str, str],
+) -> dict[str, AddCommand]:
+    """Add `calamari-ctl <subject> …`. Returns what adds more, by the word of its group."""
+    parser = group.add_parser(subject, help=text, description=text)
+    inner = parser.add_subparsers(required=True, metavar="command")
+    adders = {"": command_adder(inner, command, subject)}
+    for each in commands:
+        name = each.words.rpartition(" ")[0]
+        if name not in adders:
+            adders[name] = commands_below(inner, command, name, groups[name])
+        each.add_to(adders[name], subject)
+    return adders
 
 
 def _follow(calls: Calls, request: str) -> None:

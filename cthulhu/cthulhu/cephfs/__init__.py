@@ -1,0 +1,1 @@
+"""CephFS file systems, their clients, directories and snapshot schedules."""

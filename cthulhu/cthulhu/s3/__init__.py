@@ -1,0 +1,1 @@
+"""Object storage: S3 users and buckets."""

@@ -1,0 +1,138 @@
+"""File and object storage on a demo cluster, for as long as a test or benchmark needs it."""
+
+from __future__ import annotations
+
+import contextlib
+import signal
+import socket
+from collections.abc import Callable, Iterator
+from pathlib import Path
+
+from calamari_demo import ceph_bootstrap, processes
+from calamari_demo.ceph_cluster import CephCluster
+from calamari_demo.errors import DemoError
+from calamari_demo.waiting import cpu_meter, wait_while_progressing
+
+RGW = "client.rgw.a"
+RGW_CAPS = {"mon": "allow *", "mgr": "allow rw", "osd": "allow rwx tag rgw *=*"}
+RGW_POOLS = (".rgw.root", "default.rgw.")
+GATEWAY_OFFSET = 490
+PG_NUM = 2
+
+
+@contextlib.contextmanager
+def metadata_servers(ceph: CephCluster, count: int = 1) -> Iterator[list[str]]:
+    """Standby daemons. Afterwards all file systems are gone, with their pools."""
+    names = [ceph.add_mds() for _ in range(count)]
+    try:
+        _wait(ceph, names, lambda: len(ceph.command("fs dump")["standbys"]) >= count)
+        yield names
+    finally:
+        with ceph.commands() as command:
+            for each in command("fs ls"):
+                command("fs fail", fs_name=each["name"])
+                command("fs rm", fs_name=each["name"], yes_i_really_mean_it=True)
+                _delete_pools(ceph, [each["metadata_pool"], *each["data_pools"]])
+        for name in names:
+            ceph.kill_daemon(name)
+            ceph.command("mds fail", role_or_gid=name.removeprefix("mds."))
+            ceph.remove_daemon(name)
+
+
+def create_filesystem(ceph: CephCluster, name: str) -> None:
+    """It is active on return. Needs a standby."""
+    metadata, data = f"cephfs.{name}.meta", f"cephfs.{name}.data"
+    with ceph.commands() as command:
+        for pool in (metadata, data):
+            command("osd pool create", pool=pool, pg_num=PG_NUM)
+        command("fs new", fs_name=name, metadata=metadata, data=data)
+        command("fs set", fs_name=name, var="standby_count_wanted", val="0")
+
+        def is_active() -> bool:
+            daemons = command("fs get", fs_name=name)["mdsmap"]["info"].values()
+            return any(each["state"] == "up:active" for each in daemons)
+
+        _wait(ceph, [it for it in ceph.daemons() if it.startswith("mds.")], is_active)
+
+
+class Gateway:
+    """One radosgw on the loopback interface."""
+
+    def __init__(self, ceph: CephCluster) -> None:
+        self.ceph = ceph
+        self.port = ceph.spec.base_port + GATEWAY_OFFSET
+        self.url = f"http://127.0.0.1:{self.port}"
+
+    @property
+    def pid(self) -> int | None:
+        return processes.pid_of(self.ceph.directory, RGW)
+
+    def start(self) -> None:
+        """Returns when it serves and the service map has it."""
+        directory, host = self.ceph.directory, self.ceph.hosts[0]
+        options = {
+            "keyring": directory / RGW / "keyring",
+            "rgw-data": directory / RGW,
+            "rgw-frontends": f"beast endpoint=127.0.0.1:{self.port}",
+            "rgw-thread-pool-size": 16,
+            "admin-socket": host.run_dir / f"ceph-{RGW}.asok",
+            "log-file": directory / "log" / f"{RGW}.log",
+            "debug-rgw": 0,
+        }
+        argv = ["env", "-C", "/", "radosgw", "-f", "-n", RGW, "-c", str(self.ceph.conf)]
+        argv += [f"--{name}={value}" for name, value in options.items()]
+        identity = {"NODE_NAME": host.name, "CONTAINER_NAME": RGW}
+        log = directory / "log" / f"{RGW}.out"
+        if not self.pid:
+            processes.spawn(directory, RGW, argv, log=log, environment=identity)
+        _wait(self.ceph, [RGW], self._serves)
+
+    def kill(self) -> None:
+        processes.end(self.ceph.directory, [RGW], number=signal.SIGKILL)
+        Path(self.ceph.hosts[0].run_dir, f"ceph-{RGW}.asok").unlink(missing_ok=True)
+
+    def admin(self, *words: str) -> str:
+        """The output of `radosgw-admin`. CommandFailed."""
+        return processes.run(["radosgw-admin", "-c", str(self.ceph.conf), *words]).stdout
+
+    def _serves(self) -> bool:
+        with socket.socket() as probe:
+            if probe.connect_ex(("127.0.0.1", self.port)):
+                return False
+        return "rgw" in self.ceph.command("service dump")["services"]
+
+
+@contextlib.contextmanager
+def gateway(ceph: CephCluster) -> Iterator[Gateway]:
+    """Afterwards its pools are gone, and so all users and buckets."""
+    entity = ceph_bootstrap.write_key(ceph.directory, RGW, RGW_CAPS)
+    parts = ("log", "control", "meta", "buckets.index", "buckets.data")
+    with ceph.commands() as command:
+        command("auth import", inbuf=entity.section().encode())
+        # It would create them one after the other, and with more PGs
+        for pool in (RGW_POOLS[0], *(RGW_POOLS[1] + part for part in parts)):
+            command("osd pool create", pool=pool, pg_num=PG_NUM)
+            command("osd pool application enable", pool=pool, app="rgw")
+    made = Gateway(ceph)
+    try:
+        made.start()
+        yield made
+    finally:
+        made.kill()
+        ceph.command("auth rm", entity=RGW)
+        pools = [each["poolname"] for each in ceph.command("osd lspools")]
+        _delete_pools(ceph, [name for name in pools if name.startswith(RGW_POOLS)])
+
+
+def _delete_pools(ceph: CephCluster, names: list[str]) -> None:
+    with ceph.commands() as command:
+        for name in names:
+            command("osd pool delete", pool=name, pool2=name, yes_i_really_really_mean_it=True)
+
+
+def _wait(ceph: CephCluster, daemons: list[str], is_ready: Callable[[], bool]) -> None:
+    def missing() -> str | None:
+        return None if is_ready() else f"{', '.join(daemons)} did not become ready"
+
+    if why := wait_while_progressing(missing, 90, 0.3, cpu_meter(ceph.directory, daemons)):
+        raise DemoError(why)

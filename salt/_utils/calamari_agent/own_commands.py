@@ -1,0 +1,28 @@
+"""The form of a `calamari …` command, which the agent executes itself."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from .maps import compact
+from .mon_client import MonClient, Reply
+from .problems import CommandError
+
+Arguments = Mapping[str, Any]
+Commands = Mapping[str, Callable[[MonClient, Arguments], Reply]]
+
+
+def commands_of(prefix: str, functions: Mapping[str, Callable[..., Any]]) -> Commands:
+    """Each function takes the client and the arguments, and returns JSON or raises CommandError."""
+
+    def command(run: Callable[..., Any]) -> Callable[[MonClient, Arguments], Reply]:
+        def replying(client: MonClient, arguments: Arguments) -> Reply:
+            try:
+                return 0, compact(run(client, arguments)), ""
+            except CommandError as error:
+                return -error.code, b"", error.message
+
+        return replying
+
+    return {f"{prefix} {words}": command(run) for words, run in functions.items()}

@@ -1,0 +1,7 @@
+"""S3 users and buckets: the agent's commands."""
+
+from __future__ import annotations
+
+from ..own_commands import Commands
+
+COMMANDS: Commands = {}

@@ -1,0 +1,7 @@
+"""CephFS subvolumes: the agent's commands."""
+
+from __future__ import annotations
+
+from ..own_commands import Commands
+
+COMMANDS: Commands = {}

@@ -1,0 +1,1 @@
+"""Load across the kinds of storage."""

@@ -1,0 +1,74 @@
+"""Prints rows and objects. Whoever may create an object chooses much of this text."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from typing import Any
+
+from .arguments import SECONDS, SIZE_UNITS
+from .common import table
+
+Row = Mapping[str, Any]
+Columns = Mapping[str, str | Callable[[Row], object]]
+"""Each heading with its field, or a function of the row."""
+
+
+def printable(text: str) -> str:
+    """With escapes in place of what a terminal would act on."""
+    return "".join(each if each.isprintable() else ascii(each)[1:-1] for each in text)
+
+
+def print_rows(rows: Sequence[Row], columns: Columns) -> None:
+    cells = [
+        [
+            printable(cell(it, row[it]) if isinstance(it, str) else cell("", it(row)))
+            for it in columns.values()
+        ]
+        for row in rows
+    ]
+    table(cells, list(columns))
+
+
+def print_object(row: Row) -> None:
+    for name, value in row.items():
+        for line in _lines(name, value):
+            print(printable(line))
+
+
+def print_json(value: Any) -> None:
+    print(json.dumps(value, indent=1))
+
+
+def _lines(name: str, value: Any) -> Iterator[str]:
+    if value and isinstance(value, dict):
+        yield f"{name}:"
+        yield from (f"  {key}: {cell('', each)}" for key, each in value.items())
+    elif value and isinstance(value, list) and isinstance(value[0], dict):
+        yield f"{name}:"
+        for each in value:
+            yield "  " + ", ".join(f"{key}: {cell('', it)}" for key, it in each.items())
+    else:
+        yield f"{name}: {cell(name, value)}"
+
+
+def cell(field: str, value: Any) -> str:
+    """The end of the field's name tells sizes and times."""
+    if value in (None, "", [], {}):
+        return "-"
+    if isinstance(value, bool):
+        return "yes" if value else "no"
+    if field.endswith(("size", "_bytes")) and isinstance(value, int):
+        power = min(max(value.bit_length() - 1, 0) // 10, len(SIZE_UNITS) - 1)
+        return f"{round(value / 1024**power, 1):g}{SIZE_UNITS[power]}"
+    if field == "interval" and isinstance(value, int):
+        return next(f"{value // it}{unit}" for unit, it in SECONDS.items() if not value % it)
+    if field.endswith(("_at", "_run", "_opened", "start")):
+        return f"{value[:19]}Z"
+    return ",".join(map(str, value)) if isinstance(value, list) else str(value)
+
+
+def fields(*names: str, **headings: str | Callable[[Row], object]) -> Columns:
+    """`names` are their own headings."""
+    columns = {name: name for name in names} | headings
+    return {heading.upper().replace("_", " "): it for heading, it in columns.items()}

@@ -1,0 +1,13 @@
+"""CephFS subvolumes (docs/calamari-ctl.md)."""
+
+from __future__ import annotations
+
+import argparse
+
+from .common import AddCommand
+
+
+def add_commands(
+    group: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand
+) -> None:
+    pass

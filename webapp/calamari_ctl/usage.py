@@ -1,0 +1,13 @@
+"""Load, quotas and the contents of pools (docs/calamari-ctl.md)."""
+
+from __future__ import annotations
+
+import argparse
+
+from .common import AddCommand
+
+
+def add_commands(
+    group: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand
+) -> None:
+    pass
