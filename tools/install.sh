@@ -32,7 +32,8 @@ packages=(libcairo2 fonts-dejavu-core)
 case $kind in hosts | test) packages+=(udev iproute2 nfs-ganesha nfs-ganesha-ceph nfs-ganesha-rgw
   nfs-ganesha-rados-grace) ;; esac
 case $kind in hosts | test | bench) packages+=(ceph-mds radosgw) ;; esac
-[ "$kind" != test ] || packages+=(qemu-utils qemu-block-extra ceph-fuse fuse3 libnfs-utils)
+# The clients of the tutorial
+case $kind in hosts | test) packages+=(qemu-utils qemu-block-extra ceph-fuse fuse3 libnfs-utils s3cmd) ;; esac
 # A package of its own from Debian 13 on
 case $kind in hosts | test) grep -qs '^12' /etc/debian_version || packages+=(ceph-volume) ;; esac
 [ "$kind" != test ] || packages+=(chromium-headless-shell postgresql carbon-c-relay systemd-container mmdebstrap)

@@ -79,7 +79,8 @@ def lines_for(
         case ("cluster_spec", "POST", name, _, "purge"):
             yield ["declared", "delete", name, "--confirm", name], ""
         case ("cluster_spec", "POST", name, _, "adopt"):
-            yield ["declared", "adopt", name, "--cluster", given["fsid"]], ""
+            storage = ["--storage"] if given.get("storage") else []
+            yield ["declared", "adopt", name, *storage, "--cluster", given["fsid"]], ""
         case ("cluster_spec", "POST", name, _, "revert"):
             yield ["declared", "revert", name, str(given["version"]), *plan], ""
         case ("cluster_spec", "POST", name, _, "release"):

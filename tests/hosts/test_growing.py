@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from calamari_demo.rack.initial_cluster import SERVICES
+from tests.fixtures.grown import SERVICES
 from tests.fixtures.grown import Grown
 
 pytestmark = pytest.mark.slow

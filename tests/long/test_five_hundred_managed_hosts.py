@@ -12,7 +12,7 @@ import psutil
 import pytest
 
 from calamari_demo import ports
-from calamari_demo.rack.initial_cluster import SERVICES
+from tests.fixtures.grown import SERVICES
 from calamari_sim.control import Shape
 from calamari_sim.stack import SimulatedStack
 from tests.fixtures.ceph import NewPath

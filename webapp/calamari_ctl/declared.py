@@ -25,6 +25,7 @@ RISKS = {
     "interrupts_service": "interrupts a service",
     "reduces_redundancy": "reduces redundancy",
     "formats_disk": "formats a disk",
+    "deletes_data": "deletes data",
 }
 
 
@@ -206,9 +207,8 @@ def revert(options: argparse.Namespace, config: Config) -> None:
 
 def adopt(options: argparse.Namespace, config: Config) -> None:
     calls = Calls(options, config)
-    row = calls.client.apply(
-        SPEC, _name(options.name), "adopt", {"fsid": calls.cluster()}, caller=calls.caller
-    ).decode()
+    body = {"fsid": calls.cluster(), "storage": options.storage}
+    row = calls.client.apply(SPEC, _name(options.name), "adopt", body, caller=calls.caller).decode()
     print("".join(f"# {note}\n" for note in row["notes"]) + row["text"], end="")
 
 
@@ -309,6 +309,8 @@ def add_commands(
         if run is revert:
             made.add_argument("version", type=int)
             _add_plan_options(made)
+        if run is adopt:
+            made.add_argument("--storage", action="store_true", help="with its storage and users")
         if run is delete:
             made.add_argument(
                 "--confirm", metavar="NAME", help="its name again: destroy its data, too"

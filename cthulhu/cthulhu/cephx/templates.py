@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from ..cluster.maps import MdsMap
@@ -81,6 +82,15 @@ FIELDS = frozenset(field for each in TEMPLATES.values() for field in each.requir
 
 def caps_of(view: ClusterView, name: Any, attributes: Mapping[str, Any]) -> dict[str, str]:
     """Raises Invalid."""
+    return plain_caps(name, attributes, partial(_problem_in, view))
+
+
+def plain_caps(
+    name: Any,
+    attributes: Mapping[str, Any],
+    check: Callable[[str, str], str | None] = lambda field, value: None,
+) -> dict[str, str]:
+    """Its pools and file system need not exist. Raises Invalid."""
     template = TEMPLATES.get(name) if isinstance(name, str) else None
     if template is None:
         raise Invalid(f"Must be one of {', '.join(TEMPLATES)}", field="template")
@@ -91,26 +101,30 @@ def caps_of(view: ClusterView, name: Any, attributes: Mapping[str, Any]) -> dict
     for field, value in values.items():
         if field not in template.required + template.optional:
             raise Invalid(f"The template {name} has no {field}", field=field)
-        if problem := _problem_of(view, field, value):
+        if problem := _problem_of(field, value) or check(field, value):
             raise Invalid(problem, field=field)
     return template.caps(values)
 
 
-def _problem_of(view: ClusterView, field: str, value: Any) -> str | None:
+def _problem_of(field: str, value: Any) -> str | None:
     if not isinstance(value, str) or len(value) > 1024 or not value.isprintable():
         return "Must be one line of at most 1024 characters"
     if found := _SYNTAX.search(value):
         return f"Must not contain {found[0]}, which has a meaning in caps"
+    if field == "fs" and (value == "all" or not re.fullmatch(r"[A-Za-z0-9_.-]+", value)):
+        return f"Caps cannot be limited to a file system named {value}"
+    if field == "path" and (value[0] != "/" or {".", ".."} & set(value.split("/"))):
+        return "Must begin with /, and have neither . nor .. as a component"
+    if field == "subvolume_group" and ("/" in value or value in (".", "..")):
+        return "Must be the name of one directory"
+    return None
+
+
+def _problem_in(view: ClusterView, field: str, value: str) -> str | None:
     if field.endswith("pool") and all(pool.name != value for pool in view.osd_map.pools):
         return f"There is no pool {value}"
     if field == "fs":
         mds_map: MdsMap = view.object(SyncType.MDS_MAP).data
         if all(system.mdsmap.fs_name != value for system in mds_map.filesystems):
             return f"There is no file system {value}"
-        if value == "all" or not re.fullmatch(r"[A-Za-z0-9_.-]+", value):
-            return f"Caps cannot be limited to a file system named {value}"
-    if field == "path" and (value[0] != "/" or {".", ".."} & set(value.split("/"))):
-        return "Must begin with /, and have neither . nor .. as a component"
-    if field == "subvolume_group" and ("/" in value or value in (".", "..")):
-        return "Must be the name of one directory"
     return None

@@ -15,13 +15,16 @@ from ..orchestrator.steps import locations
 from ..persistence.orchestrator import Declaration
 from ..requests.caller import Caller
 from .document import MAX_MONS
+from .plan import ALL_RIGHTS, Rights
 from .registry import Registry
+from .storage.adoption import storage_of
 
 
 def adopt(
-    registry: Registry, name: str, fsid: str, caller: Caller
+    registry: Registry, name: str, fsid: str, caller: Caller, with_storage: Rights | None = None
 ) -> tuple[Declaration, list[str]]:
-    """Also returns what the spec cannot express. Raises NotFound, Conflict, NoReply."""
+    """Also returns what the spec cannot express. Raises NotFound, Conflict, NoReply, and as
+    `Registry.declare`."""
     engine = registry.engine
     engine.cluster_of(fsid).require_contact()
     if registry.versions(name):
@@ -36,7 +39,15 @@ def adopt(
     }
     seen = engine.full_snapshot(fsid)
     document, notes = document_of(seen, managed)
+    if with_storage:
+        document["storage"], more = storage_of(engine.cluster_of(fsid).view)
+        notes += more
     draft = registry.draft(name, document, caller)
+    if draft.storage.steps:
+        raise Conflict(
+            f"The storage changed or became unreadable meanwhile ({draft.storage.steps[0].storage}):"
+            " try again"
+        )
     controller = draft.controller
     snapshot = engine.snapshot(fsid)
     if changes := changes_between(snapshot, controller.desired_snapshot(snapshot)):
@@ -45,7 +56,7 @@ def adopt(
             " that would spread to more hosts. Add those hosts first, or make the services"
             " unmanaged"
         )
-    registry.declare(draft)
+    registry.declare(draft, rights=with_storage or ALL_RIGHTS)
     return controller.row, notes
 
 

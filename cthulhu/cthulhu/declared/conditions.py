@@ -13,8 +13,10 @@ from ..orchestrator.scheduler import schedule
 from ..orchestrator.snapshot import ClusterSnapshot
 from ..orchestrator.steps import bootstrap, deletion
 from ..orchestrator.steps.step import UPGRADE, Wait
+from .storage.controller import StorageStatus
 
 PARTS = {"mon": "MonsReady", "mgr": "MgrReady", "osd": "OsdsReady", "": "ServicesReady"}
+STORAGE_READY = "StorageReady"
 TYPES = (
     "Deleting",
     "Failure",
@@ -26,6 +28,7 @@ TYPES = (
     "Connecting",
     "Connected",
     *PARTS.values(),
+    STORAGE_READY,
 )
 MAX_REASONS = 5
 Reason = tuple[str, str]
@@ -50,20 +53,23 @@ def conditions(
     waits: Sequence[Wait],
     version: int,
     external: bool,
+    storage: StorageStatus | None = None,
 ) -> list[ConditionRow]:
     """In the order of TYPES. `snapshot` includes unmanaged hosts."""
     unreachable = [] if snapshot.current else [("", "No host with a monitor reports this cluster")]
     rows = [_when("Connecting", unreachable), _unless("Connected", unreachable)]
-    if external:
+    if external and storage is None:
         return rows
+    waiting = [wait.why for wait in waits] + (storage.waits if storage else [])
+    todo = [("", why) for why in waiting if left] + [(step.host, step.headline) for step in left]
+    failures = [(_host_in(snapshot, key), why) for key, why in snapshot.failures.items()]
+    failures += [("", why) for why in (storage.failures if storage else ())]
+    stored = [_of_storage(storage)] if storage else []
+    if external:
+        return [_when("Failure", failures), _when("Progressing", todo), *rows, *stored]
     problems = {name: list(_problems(snapshot, left, kind)) for kind, name in PARTS.items()}
-    parts = [_unless(name, reasons) for name, reasons in problems.items()]
+    parts = [_unless(name, reasons) for name, reasons in problems.items()] + stored
     ends, upgrade = deletion.is_due(snapshot), snapshot.cluster.upgrade
-    todo = (
-        [("", wait.why) for wait in waits] + [(step.host, step.headline) for step in left]
-        if left
-        else []
-    )
     ready = _unless(
         "Ready", [reason for reasons in problems.values() for reason in reasons] or todo
     )
@@ -73,9 +79,7 @@ def conditions(
     upgrading += [("", wait.why) for wait in waits if upgrade and wait.about == UPGRADE]
     return [
         _when("Deleting", (todo or [("", "No steps are left")]) if ends else []),
-        _when(
-            "Failure", [(_host_in(snapshot, key), why) for key, why in snapshot.failures.items()]
-        ),
+        _when("Failure", failures),
         _when("Upgrading", upgrading),
         _when(
             "Updating", todo if version > 1 and not ends and not bootstrap.is_due(snapshot) else []
@@ -86,6 +90,12 @@ def conditions(
         *rows,
         *parts,
     ]
+
+
+def _of_storage(storage: StorageStatus) -> ConditionRow:
+    pending = [*storage.failures, *storage.waits, *(f"Pending: {s.headline}" for s in storage.left)]
+    row = _unless(STORAGE_READY, [("", why) for why in pending or storage.unknown])
+    return msgspec.structs.replace(row, holds=None) if storage.unknown and not pending else row
 
 
 def _problems(snapshot: ClusterSnapshot, left: Sequence[PlannedRow], part: str) -> Iterator[Reason]:

@@ -22,6 +22,7 @@ from . import desired_state
 from .conditions import ConditionRow, conditions
 from .config_drift import ConfigDrift
 from .document import Document
+from .storage.controller import StorageController
 
 
 class SpecController:
@@ -41,6 +42,8 @@ class SpecController:
         self._fsids = fsids
         self._caller = Caller(user=row.changed_by)
         self._config = ConfigDrift(self._engine, row.fsid)
+        repairs = self.document.cluster.drift == "repair"
+        self.storage = StorageController(row, self.document.storage, repairs, engine, eventer)
 
     def desired_snapshot(self, snapshot: ClusterSnapshot) -> ClusterSnapshot:
         """Includes the hosts that could join now. Queries no host."""
@@ -139,8 +142,10 @@ class SpecController:
 
     def drift(self, snapshot: ClusterSnapshot) -> list[str]:
         """All differences from the spec, including those that are never repaired."""
-        if self.document.cluster.external or deletion.is_due(snapshot):
+        if deletion.is_due(snapshot):
             return []
+        if self.document.cluster.external:
+            return self.storage.status().drift
         target, version = self.desired_snapshot(snapshot), self.document.cluster.ceph_version
         policy, seen = target.cluster.policy, with_unmanaged(target, self._engine.hosts.servers)
         found = self._repairable(snapshot, target)
@@ -169,15 +174,19 @@ class SpecController:
                 for it in versions.running(seen)
                 if versions.numbers(it) != versions.numbers(version)
             ]
-        return found
+        return found + self.storage.status().drift
 
     def status(self, snapshot: ClusterSnapshot) -> tuple[list[PlannedRow], list[ConditionRow]]:
         """Pending steps and conditions. A condition keeps its timestamp while it is unknown."""
         external = self.document.cluster.external
         left = [] if external else pending_changes(snapshot)
+        storage = None
+        if self.document.storage and not deletion.is_due(snapshot):
+            storage = self.storage.status()
+            left += storage.left
         waits = self._engine.reconciler(snapshot.fsid).waits
         seen = with_unmanaged(snapshot, self._engine.hosts.servers)
-        rows = conditions(seen, left, waits, self.row.version, external)
+        rows = conditions(seen, left, waits, self.row.version, external, storage)
         for row in rows:
             if row.holds is not None:
                 held, _, row.since = snapshot.cluster.annotations.get(row.type, "").partition(" ")

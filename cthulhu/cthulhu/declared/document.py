@@ -22,6 +22,8 @@ from ..orchestrator.specs.making import Record, named
 from ..orchestrator.specs.options import option_value
 from ..orchestrator.specs.service import fields_of, type_in
 from ..orchestrator.steps.settings import as_text
+from .fields import inside, read_each, require
+from .storage.spec import entries_of
 
 MAX_MONS = 9
 Name = Annotated[str, msgspec.Meta(pattern=r"\A[A-Za-z0-9][A-Za-z0-9_.-]{0,63}\Z")]
@@ -89,6 +91,7 @@ class Cluster(Record, kw_only=True):
     config: dict[str, dict[str, str | int | float | bool]] = {}
     mirroring: list[Any] = []
     cleanup: Any = {}
+    storage: Any = {}
 
 
 class Document:
@@ -110,14 +113,16 @@ class Document:
             managers = read(self.mgr.service("mgr", min(2, len(top.hosts)) or 1))
         with inside("cleanup"):
             self.cleanup = Cleanup.from_json(top.cleanup)
-        self.hosts: list[HostSpec] = _each("hosts", top.hosts, _host)
-        self.mirroring: list[Mirror] = _each("mirroring", top.mirroring, Mirror.from_json)
+        with inside("storage"):
+            self.storage = entries_of(top.storage)
+        self.hosts: list[HostSpec] = read_each("hosts", top.hosts, _host)
+        self.mirroring: list[Mirror] = read_each("mirroring", top.mirroring, Mirror.from_json)
         if len({type_in(each) for each in top.services} - {*TYPES, ""}) > 1:
             with inside("services"):
                 check_types(top.services)
         listed = [
-            *_each("osds", top.osds, partial(_osds, stored=stored)),
-            *_each("services", top.services, partial(_service, stored=stored)),
+            *read_each("osds", top.osds, partial(_osds, stored=stored)),
+            *read_each("services", top.services, partial(_service, stored=stored)),
         ]
         self.services: list[ServiceSpec] = [mons, managers]
         self.services += [spec for spec in listed if not spec.is_placeholder]
@@ -133,7 +138,8 @@ class Document:
             )
         if top.external:
             require(top.fsid, "fsid", "An external cluster needs its fsid", "See `ceph fsid`")
-            for field in sorted(named(data).keys() - {"name", "fsid", "external"}):
+            allowed = {"name", "fsid", "external", *(("storage", "drift") if top.storage else ())}
+            for field in sorted(named(data).keys() - allowed):
                 require(False, field, "An external cluster is only monitored", "Leave this out")
         else:
             self._check(mons.placement.count or 0)
@@ -244,24 +250,3 @@ def _check_network(network: str) -> None:
         raise SpecInvalid(str(error), "Write it like 10.0.0.0/24") from None
 
 
-def _each(field: str, given: list[Any], read: Any) -> list[Any]:
-    found = []
-    for at, each in enumerate(given):
-        with inside(f"{field}[{at}]"):
-            found.append(read(each))
-    return found
-
-
-def require(holds: object, field: str, cause: str, remedy: str) -> None:
-    if not holds:
-        raise SpecInvalid(cause, remedy, field=field)
-
-
-@contextmanager
-def inside(field: str) -> Iterator[None]:
-    """Prefix the field of any Invalid raised inside."""
-    try:
-        yield
-    except Invalid as error:
-        error.field = f"{field}.{error.field}" if error.field else field
-        raise

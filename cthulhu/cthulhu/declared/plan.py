@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Set
+from collections.abc import Collection, Iterator, Mapping, Set
 from dataclasses import dataclass
 from hashlib import sha256
 
@@ -13,6 +13,7 @@ from ..orchestrator.pending_changes import SECOND_CLUSTER, PlannedRow, pending_c
 from ..orchestrator.scheduler import matching, schedule
 from ..orchestrator.snapshot import ClusterSnapshot
 from ..orchestrator.steps import bootstrap
+from .storage.plan import StoragePlan
 
 MAX_NAMED = 10
 
@@ -25,6 +26,22 @@ class MayNotDelete(CalamariError):
     status, code, title = 403, "may_not_delete", "The role may not delete"
 
 
+class MayNotDeclare(CalamariError):
+    status, code, title = 403, "may_not_declare", "The role may not change this storage"
+
+
+@dataclass(frozen=True)
+class Rights:
+    """Of the caller's role, which only the web process knows."""
+
+    may_delete: bool = True
+    lacking: Collection[str] = ()
+    """Permissions such as `s3:create`."""
+
+
+ALL_RIGHTS = Rights()
+
+
 @dataclass(frozen=True)
 class SpecPlan:
     source: str
@@ -34,14 +51,23 @@ class SpecPlan:
     removes: list[str]
     """The services, hosts and options that the spec leaves out, such as `service rgw.web`."""
     notes: list[str]
+    permissions: Mapping[str, str]
+    """As in StoragePlan."""
 
     @property
     def id(self) -> str:
         return sha256(msgspec.json.encode([self.source, self.steps, self.removes])).hexdigest()[:16]
 
-    def check(self, plan_id: str | None, may_delete: bool) -> None:
-        """Raises MayNotDelete, PlanChanged."""
-        if self.removes and not may_delete:
+    def check(self, plan_id: str | None, rights: Rights) -> None:
+        """Raises MayNotDeclare, MayNotDelete, PlanChanged."""
+        for permission in sorted(self.permissions.keys() & set(rights.lacking)):
+            scope, _, verb = permission.partition(":")
+            raise MayNotDeclare(
+                f"The {self.permissions[permission]} needs the permission `{verb}` in the scope"
+                f" `{scope}`",
+                field="document",
+            )
+        if self.removes and not rights.may_delete:
             raise MayNotDelete(
                 f"This cluster spec removes: {_listed(self.removes)}. That needs the permission"
                 " `delete` in the scope `orchestrator`",
@@ -61,6 +87,7 @@ def plan_of(
     target: ClusterSnapshot,
     dropped_hosts: Set[str],
     names: Mapping[str, str],
+    storage: StoragePlan,
 ) -> SpecPlan:
     """`target` is the snapshot with the spec applied; `names` has those of clusters, by fsid."""
     steps = pending_changes(target)
@@ -71,7 +98,8 @@ def plan_of(
             " existing one, use its name"
         )
     removes = list(_removed(snapshot, target, dropped_hosts))
-    return SpecPlan(source, steps, removes, list(_notes(target)))
+    notes = [*_notes(target), *storage.notes]
+    return SpecPlan(source, steps + storage.steps, removes, notes, storage.permissions)
 
 
 def _other_clusters(target: ClusterSnapshot, names: Mapping[str, str]) -> Iterator[str]:

@@ -29,11 +29,15 @@ from ..persistence import orchestrator as table
 from ..persistence.orchestrator import Declaration, DesiredCluster, Policy
 from ..persistence.store import Store
 from ..requests.caller import Caller
+from ..requests.user_request import UserRequest
 from . import validation
 from .controller import SpecController
 from .desired_state import APPLIED
-from .document import Document, require
-from .plan import PlanChanged, SpecPlan, plan_of
+from .document import Document
+from .fields import require
+from .plan import ALL_RIGHTS, PlanChanged, Rights, SpecPlan, plan_of
+from .storage import controller as storage
+from .storage.plan import StoragePlan, plan_storage
 
 log = logging.getLogger(__name__)
 
@@ -50,6 +54,7 @@ class Draft:
     plan: SpecPlan
     notes: list[str]
     """Of the validation."""
+    storage: StoragePlan
 
 
 class Registry:
@@ -64,6 +69,8 @@ class Registry:
 
     def register(self, hooks: Hooks) -> None:
         hooks.on_restore.append(self.restore)
+        hooks.on_start.append(self.start)
+        self.engine.requests.on_end.append(self._on_end)
         hooks.on_cluster_added.append(lambda _: self.name_clusters())
         self.engine.on_drop.append(self.release)
         self.engine.before_pass.append(self._before_pass)
@@ -80,6 +87,10 @@ class Registry:
             except CalamariError as error:
                 log.error("The cluster spec of %s cannot be read: %s", name, error)
         self.name_clusters()
+
+    def start(self) -> None:
+        for controller in self._controllers.values():
+            controller.storage.start()
 
     def all(self) -> list[SpecController]:
         return [self._controllers[name] for name in sorted(self._controllers)]
@@ -151,7 +162,10 @@ class Registry:
         controller = SpecController(row, self.engine, self._eventer, self.fsids)
         notes = [] if top.external else self._validate(self._snapshot(row), controller, caller)
         source = f"{name} {version} {source or json.dumps(asked, default=str)}"
-        return Draft(controller, self._plan(controller, source), notes)
+        view = self.engine.cluster_of(fsid).view if self._is_known(fsid) else None
+        before = self.get(name).document.storage if name in self._controllers else {}
+        planned = plan_storage(view, controller.document.storage, before)
+        return Draft(controller, self._plan(controller, source, planned), notes, planned)
 
     def _is_known(self, fsid: str) -> bool:
         return any(cluster.fsid == fsid for cluster in self.engine.monitors.all())
@@ -165,10 +179,10 @@ class Registry:
             raise ClusterUnavailable(f"{without_maps.WHY}, and a plan for {row.name} needs them")
         return snapshot
 
-    def _plan(self, controller: SpecController, source: str) -> SpecPlan:
+    def _plan(self, controller: SpecController, source: str, planned: StoragePlan) -> SpecPlan:
         row, document = controller.row, controller.document
         if document.cluster.external:
-            return SpecPlan(source, [], [], [])
+            return SpecPlan(source, planned.steps, [], planned.notes, planned.permissions)
         snapshot, former = self._snapshot(row), self._controllers.get(row.name)
         before = (
             {host.hostname for host in former.document.hosts}
@@ -177,7 +191,8 @@ class Registry:
         )
         dropped = before - {host.hostname for host in document.hosts}
         names = {fsid: name for name, fsid in self.fsids().items()}
-        return plan_of(source, snapshot, controller.desired_snapshot(snapshot), dropped, names)
+        target = controller.desired_snapshot(snapshot)
+        return plan_of(source, snapshot, target, dropped, names, planned)
 
     def _check_free(self, row: Declaration, overtaken: type[Conflict] = Conflict) -> None:
         for name, fsid in self.fsids().items():
@@ -226,7 +241,7 @@ class Registry:
         }
         return options.check(self.engine, target, document.services, config)
 
-    def declare(self, draft: Draft, plan_id: str | None = None, may_delete: bool = True) -> bool:
+    def declare(self, draft: Draft, plan_id: str | None = None, rights: Rights = ALL_RIGHTS) -> bool:
         """Whether anything changed. An identical spec only repairs drift. Raises Conflict, and as
         `SpecPlan.check`."""
         controller, store = draft.controller, self._store
@@ -234,17 +249,20 @@ class Registry:
         with self._writing:
             self._check_free(row, Conflict if plan_id is None else PlanChanged)
             # Again, because the draft has waited for hosts, and this call for the lock
-            plan = self._plan(controller, draft.plan.source)
-            plan.check(plan_id, may_delete)
+            plan = self._plan(controller, draft.plan.source, draft.storage)
+            plan.check(plan_id, rights)
             row.plan = msgspec.to_builtins(plan.steps)
             former = self._controllers.get(row.name)
             if former and json.loads(former.row.document) == json.loads(row.document):
-                return former.reapply()
+                return former.reapply() | former.storage.apply(plan.steps)
             self.engine.save_cluster(self.engine.cluster(row.fsid))
             store.run(table.save, row)
             versions = self._versions.setdefault(row.name, [])
             versions.append(row)
             self._controllers[row.name] = controller
+            if former:
+                former.storage.stop()
+            controller.storage.start()
             self.name_clusters()
             if len(versions) > KEPT_VERSIONS:
                 store.later(table.drop, versions.pop(0))
@@ -256,7 +274,8 @@ class Registry:
         """Drop the cluster's spec, if any. The cluster and its options stay as they are."""
         with self._writing:
             for name in [name for name, each in self.fsids().items() if each == fsid]:
-                self._controllers.pop(name, None)
+                if controller := self._controllers.pop(name, None):
+                    controller.storage.stop()
                 for row in self._versions.pop(name):
                     self._store.run(table.drop, row)
                 cluster = self.engine.cluster(fsid)
@@ -264,6 +283,7 @@ class Registry:
                     for option in given:
                         cluster.annotate(f"{settings.KEY}{who} {option}", None)
                 cluster.annotate(APPLIED, None)
+                cluster.annotate(storage.ANNOTATION, None)
                 cluster.policy = Policy()
                 self.engine.save_cluster(cluster)
                 self.engine.notify(fsid)
@@ -271,6 +291,10 @@ class Registry:
 
     def _of(self, fsid: str) -> SpecController | None:
         return next((each for each in self._controllers.values() if each.row.fsid == fsid), None)
+
+    def _on_end(self, request: UserRequest) -> None:
+        if controller := self._of(request.record.fsid or ""):
+            controller.storage.on_end(request)
 
     def _before_pass(self, fsid: str) -> None:
         with self._writing:

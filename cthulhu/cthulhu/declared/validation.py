@@ -9,7 +9,8 @@ from ..orchestrator.actions.services import check_hosts
 from ..orchestrator.addresses import in_networks
 from ..orchestrator.scheduler import matching
 from ..orchestrator.snapshot import ClusterSnapshot, HostState
-from .document import Document, inside, require
+from .document import Document
+from .fields import inside, require
 
 
 def check(

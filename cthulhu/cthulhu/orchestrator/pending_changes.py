@@ -43,7 +43,7 @@ RESTARTS = {
     "mds": "CephFS pauses until an MDS has taken over",
 }
 INTERRUPTS, REDUCES, FORMATS = "interrupts_service", "reduces_redundancy", "formats_disk"
-SECOND_CLUSTER = "second_cluster"
+SECOND_CLUSTER, DELETES = "second_cluster", "deletes_data"
 RESTART_RISKS = {"mon": [REDUCES], "osd": [REDUCES], "mgr": [], "crash": []}
 """By daemon type; the restart of any other interrupts its service."""
 
@@ -58,10 +58,12 @@ class PlannedRow(msgspec.Struct):
     service: str = ""
     host: str = ""
     done: bool = False
-    risks: list[Annotated[str, one_of(INTERRUPTS, REDUCES, FORMATS, SECOND_CLUSTER)]] = []
+    risks: list[Annotated[str, one_of(INTERRUPTS, REDUCES, FORMATS, SECOND_CLUSTER, DELETES)]] = []
     """Why a person should confirm it first; empty if there is no reason"""
     disks: dict[str, str] = {}
     """The devices that a new OSD writes to, its data device first: path to identity"""
+    storage: str = ""
+    """The object of `storage` that it creates or changes, such as `bucket photos`"""
 
 
 def pending_changes(snapshot: ClusterSnapshot) -> list[PlannedRow]:

@@ -13,8 +13,9 @@ import yaml
 from cthulhu.clock import iso
 from cthulhu.ctl_commands import TypedResource
 from cthulhu.declared import adoption, deleting
-from cthulhu.declared.conditions import PARTS, ConditionRow
+from cthulhu.declared.conditions import PARTS, STORAGE_READY, ConditionRow
 from cthulhu.declared.controller import SpecController
+from cthulhu.declared.plan import Rights
 from cthulhu.declared.registry import Draft
 from cthulhu.errors import CommandNotValid, Conflict
 from cthulhu.formats import Time
@@ -116,7 +117,8 @@ class ClusterSpecResource(TypedResource):
             draft = declared.draft_reversion(identifier, arguments["version"], caller)
             return (_declare if command == "revert" else _plan)(manager, draft, arguments)
         if command == "adopt":
-            adopted, notes = adoption.adopt(manager.declared, identifier, arguments["fsid"], caller)
+            rights = _rights(arguments) if arguments.get("storage") else None
+            adopted, notes = adoption.adopt(declared, identifier, arguments["fsid"], caller, rights)
             return Result(201, _draft(manager, adopted, notes))
         cluster = manager.orchestrator.cluster(declared.get(identifier).row.fsid)
         if command == "purge":
@@ -128,17 +130,21 @@ class ClusterSpecResource(TypedResource):
         return Result(204)
 
 
+def _rights(given: dict[str, Any]) -> Rights:
+    """The web process sets these by the caller's role."""
+    return Rights(given.get("may_delete", True), given.get("lacking", ()))
+
+
 def _plan(manager: Manager, draft: Draft, given: dict[str, Any]) -> Result:
     plan = draft.plan
-    plan.check(None, given.get("may_delete", True))
+    plan.check(None, _rights(given))
     row = _draft(manager, draft.controller.row, [*plan.notes, *draft.notes])
     row.plan, row.plan_id, row.removes = plan.steps, plan.id, plan.removes
     return Result(200, row)
 
 
 def _declare(manager: Manager, draft: Draft, given: dict[str, Any]) -> Result:
-    """The web process sets `may_delete` by the caller's role."""
-    if not manager.declared.declare(draft, given.get("plan_id"), given.get("may_delete", True)):
+    if not manager.declared.declare(draft, given.get("plan_id"), _rights(given)):
         return Result(304)
     controller = draft.controller
     return Result(200 if controller.row.version > 1 else 201, _row(manager, controller))
@@ -147,7 +153,8 @@ def _declare(manager: Manager, draft: Draft, given: dict[str, Any]) -> Result:
 def _row(manager: Manager, controller: SpecController) -> ClusterSpecRow:
     row, snapshot = controller.row, manager.orchestrator.snapshot(controller.row.fsid)
     left, conditions = controller.status(snapshot)
-    holds = {each.type: each.holds for each in conditions if each.type not in PARTS.values()}
+    parts = (*PARTS.values(), STORAGE_READY)
+    holds = {each.type: each.holds for each in conditions if each.type not in parts}
     state = next(name for name in holds if holds[name] or (name, holds[name]) == ("Ready", False))
     return ClusterSpecRow(
         id=row.name,

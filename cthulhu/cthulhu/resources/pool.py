@@ -13,6 +13,7 @@ from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotReady
 from cthulhu.formats import one_of
+from cthulhu.pools.changes import PoolRequestFactory
 from cthulhu.pools.commands import changes_for_new, changes_of, commands_for
 from cthulhu.pools.deletion import check_deletion, deletion_of
 from cthulhu.pools.settings import number
@@ -86,87 +87,6 @@ class PoolRow(msgspec.Struct):
     """No scrubbing of this pool"""
     nodeep_scrub: bool = msgspec.field(name="nodeep-scrub", default=False)
     """No deep scrubbing of this pool"""
-
-
-class PoolRequestFactory(RequestFactory):
-    def create(self, attributes: dict[str, Any]) -> Plan | None:
-        check_new(self.view, attributes)
-        name = attributes["name"]
-        kind = attributes.get("type") or "replicated"
-        arguments: dict[str, Any] = {
-            "pool": name,
-            "pg_num": attributes["pg_num"],
-            "pool_type": kind,
-        }
-        if attributes.get("size") is not None:
-            # Set at creation: its rule may not allow the default size.
-            arguments["size"] = attributes["size"]
-        if attributes.get("size") == 1:
-            arguments["yes_i_really_mean_it"] = True
-        if kind == "erasure" and attributes.get("erasure_code_profile"):
-            arguments["erasure_code_profile"] = attributes["erasure_code_profile"]
-        rule = self._rule_name(attributes)
-        if rule is not None:
-            arguments["rule"] = rule
-        commands: list[Command] = [("osd pool create", arguments)]
-        changes = changes_for_new(self.view, attributes)
-        commands += commands_for(self.view, name, changes, {})
-        expect: list[Expectation] = [PoolExists(name)]
-        if changes:
-            expect.append(PoolIs(values=changes, name=name))
-        return Plan(
-            kind="pool_create",
-            headline=f"Creating pool '{name}'",
-            commands=commands,
-            expect=expect,
-            note={"pg_num": attributes["pg_num"]},
-            warnings=pool_warnings(self.view, attributes, None),
-        )
-
-    def update(self, pool_id: int, attributes: dict[str, Any]) -> Plan | None:
-        pool = self.view.osd_map.pool_by_id[pool_id]
-        check_change(self.view, attributes, pool)
-        changes = changes_of(self.view, attributes, pool)
-        if not changes:
-            return None
-        commands = commands_for(self.view, pool.name, changes, current(pool))
-        # pgp_num follows a new pg_num automatically.
-        follows = {"pgp_num"} if "pg_num" in changes else set()
-        values = {name: value for name, value in changes.items() if name not in follows}
-        expect: list[Expectation] = [PoolIs(values=values, id=pool_id)]
-        warnings = pool_warnings(self.view, changes, pool)
-        if "pg_num" in changes:
-            grows = changes["pg_num"] > pool.pg_num_goal
-            verb, kind = ("Growing", "pg_create") if grows else ("Shrinking", "pg_merge")
-            headline = f"{verb} pool '{pool.name}' to {changes['pg_num']} PGs"
-            return Plan(
-                kind=kind, headline=headline, commands=commands, expect=expect, warnings=warnings
-            )
-        listed = ", ".join(f"{name}={_listed(value)}" for name, value in changes.items())
-        headline = f"Modifying pool '{pool.name}' ({listed})"
-        return Plan(
-            kind="osd_map", headline=headline, commands=commands, expect=expect, warnings=warnings
-        )
-
-    def delete(self, pool_id: int) -> Plan | None:
-        pool = self.view.osd_map.pool_by_id[pool_id]
-        check_deletion(self.view, pool)
-        return Plan(
-            kind="osd_map",
-            headline=f"Deleting pool '{pool.name}'",
-            commands=[deletion_of(pool)],
-            expect=[PoolGone(pool_id)],
-        )
-
-    def _rule_name(self, attributes: dict[str, Any]) -> str | None:
-        name = attributes.get("crush_rule")
-        if name is None and attributes.get("crush_ruleset") is not None:
-            name = self.view.osd_map.rule_by_id[attributes["crush_ruleset"]].rule_name
-        return name
-
-
-def _listed(value: Any) -> str:
-    return "+".join(value) if isinstance(value, list) else str(value)
 
 
 class PoolResource(ClusterResource):

@@ -14,6 +14,7 @@ from calamari_demo.demonstration import require_short
 from calamari_demo.errors import DemoError
 from calamari_demo.rack import Rack, RackHost
 from calamari_demo.rack.initial_cluster import create_cluster, wait_for_hosts
+from calamari_demo.rack.switch import Switch
 from calamari_demo.salt_conf import REPOSITORY
 from calamari_demo.server import ADMIN, CalamariServer
 from calamari_demo.supervisor import Supervisor
@@ -69,6 +70,7 @@ def announce(server: CalamariServer, rack: Rack) -> None:
         f"\nCalamari is ready: {server.url}/  {ADMIN} / {server.password()}\n"
         f"The hosts are {', '.join(rack.hosts)}. In another shell:\n\n"
         f"  {command} enter n1             a shell on a host\n"
+        f"  {command} client               a shell on this machine, in their network\n"
         f"  {command} power-off n2         or: {', '.join(list(HOST_ACTIONS)[1:])}\n",
         flush=True,
     )
@@ -89,6 +91,11 @@ def enter(host: RackHost, command: list[str]) -> None:
     os.execvp(words[0], [*words, *(command or ["bash"])])
 
 
+def client(directory: Path, command: list[str]) -> None:
+    words = Switch(directory).entrance
+    os.execvp(words[0], [*words, *(command or ["bash"])])
+
+
 def parser() -> argparse.ArgumentParser:
     top = argparse.ArgumentParser(prog="calamari_demo.rack", description="Simulated hosts")
     top.add_argument("--dir", type=Path, default=DIRECTORY, help="data directory (%(default)s)")
@@ -101,6 +108,8 @@ def parser() -> argparse.ArgumentParser:
     inside = commands.add_parser("enter", help="run a shell or a command on a host")
     inside.add_argument("host")
     inside.add_argument("program", nargs=argparse.REMAINDER)
+    outside = commands.add_parser("client", help="the same on this machine, in the hosts' network")
+    outside.add_argument("program", nargs=argparse.REMAINDER)
     for name in HOST_ACTIONS:
         commands.add_parser(name).add_argument("host")
     return top
@@ -114,6 +123,8 @@ def main() -> int:
             run(directory, given.port, given.hosts, given.disks, given.empty)
         elif given.command == "enter":
             enter(host_of(directory, given.host), given.program)
+        elif given.command == "client":
+            client(directory, given.program)
         else:
             HOST_ACTIONS[given.command](host_of(directory, given.host))
     except (DemoError, OSError) as error:

@@ -2,25 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from typing import Any
+import yaml
 
 from calamari_demo.api_client import ApiClient
 from calamari_demo.errors import DemoError
 from calamari_demo.rack.rack import Rack
+from calamari_demo.salt_conf import REPOSITORY
 from calamari_demo.waiting import wait_while_progressing
 
-SERVICES: Sequence[Mapping[str, Any]] = (
-    {
-        "service_type": "osd",
-        "service_id": "all",
-        "placement": {"host_pattern": "*"},
-        "spec": {"data_devices": {"all": True}},
-    },
-    {"service_type": "mds", "service_id": "home", "placement": {"count": 1}},
-    {"service_type": "rgw", "service_id": "web", "placement": {"count": 1}},
-)
-"""The service specs of a new rack, besides monitors and managers."""
+LAB = REPOSITORY / "conf/lab.yaml"
 
 
 def wait_for_hosts(admin: ApiClient, rack: Rack, timeout: float = 60) -> None:
@@ -39,28 +29,31 @@ def wait_for_hosts(admin: ApiClient, rack: Rack, timeout: float = 60) -> None:
 
 
 def create_cluster(admin: ApiClient, rack: Rack, timeout: float = 120) -> str:
-    """Declare a cluster on all hosts; returns its fsid when all daemons run.
+    """Apply the tutorial's cluster spec to all hosts; returns the fsid when it is ready.
 
     DemoError when the spec is refused, or after `timeout` seconds without progress.
     """
-    count = len(rack.hosts)
-    document = {
-        "hosts": list(rack.hosts),
-        "mon": {"count": 3 if count >= 3 else 1},
-        "mgr": {"module": True},
-        "services": SERVICES,
-        # The monitors are on this machine's disk, which need not have 30 % free
-        "config": {"mon": {"mon_data_avail_warn": 2}},
-        "drift": "report",  # do not revert the user's experiments
-    }
+    names = list(rack.hosts)
+    document = yaml.safe_load(LAB.read_text()) | {"hosts": names}
+    document["mon"]["count"] = 3 if len(names) >= 3 else 1
+    document["mgr"]["count"] = min(2, len(names))
+    for service in document["services"]:
+        if not set(service["placement"].get("hosts", ())) <= set(names):
+            service["placement"] = {"hosts": names[-1:]}
+    if len(names) == 2:  # three replicas on two hosts would never be clean
+        document["config"]["global"] = {"osd_pool_default_size": 2}
     reply = admin.put("cluster_spec/lab", {"document": document})
     if reply.status_code != 201:
         raise DemoError(f"Calamari refused the cluster spec: {reply.text}")
     fsid: str = reply.json()["fsid"]
     osds = sum(len(host.disks) for host in rack.hosts.values())
-    if unfinished := wait_while_progressing(
-        lambda: missing(admin, fsid, osds), timeout, 0.5, rack.salt.cpu_seconds
-    ):
+
+    def not_ready() -> str | None:
+        conditions = admin.get("cluster_spec/lab").json()["conditions"]
+        ready = next(each for each in conditions if each["type"] == "Ready")
+        return missing(admin, fsid, osds) if ready["holds"] else str(ready["reason"])
+
+    if unfinished := wait_while_progressing(not_ready, timeout, 1, rack.salt.cpu_seconds):
         raise DemoError(f"The deployment made no progress for {timeout:g} s: {unfinished}")
     return fsid
 

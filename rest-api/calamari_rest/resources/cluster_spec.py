@@ -10,7 +10,8 @@ from calamari_rest.fields import SpecField
 from calamari_rest.inputs import InputSerializer, WholeNumber
 from calamari_rest.openapi import EMPTY
 from calamari_rest.permissions import permits
-from calamari_rest.roles import role_of_request
+from calamari_rest.roles import GrantedRole, role_of_request
+from calamari_rest.scopes import Permission
 from calamari_rest.viewsets import ResourceViewSet
 from cthulhu.resources.cluster_spec import ClusterDraftRow, ClusterSpecRow
 
@@ -41,6 +42,9 @@ class ClusterAdoption(InputSerializer):
     fsid = serializers.RegexField(
         rf"^{FSID}\Z", help_text="fsid of a cluster that reports to Calamari"
     )
+    storage = serializers.BooleanField(
+        required=False, help_text="Also declare its pools, file systems, buckets and their users"
+    )
 
 
 class ClusterVersion(InputSerializer):
@@ -59,10 +63,17 @@ class ClusterSpecViewSet(ResourceViewSet):
     def validated(
         self, request: Request, serializer_class: type[InputSerializer] | None
     ) -> dict[str, Any]:
-        """Only cthulhu knows what a spec leaves out, and only this process knows the role."""
+        """Only cthulhu knows what a spec changes, and only this process knows the role."""
         body = super().validated(request, serializer_class)
-        may_delete = permits(role_of_request(request), self, "DELETE")
-        return body if may_delete else {**body, "may_delete": False}
+        role = role_of_request(request)
+        if isinstance(role, GrantedRole):
+            body["lacking"] = [
+                f"{scope}:{permission}"
+                for scope in Scope
+                for permission in Permission
+                if permission not in role.grants.get(scope, ())
+            ]
+        return body if permits(role, self, "DELETE") else {**body, "may_delete": False}
 
 
 FACE = ResourceFace(

@@ -110,6 +110,9 @@ def _refusal(kind: type[Record], message: str) -> SpecInvalid:
         return SpecInvalid(
             f"`{unknown[1]}` is not a field of {kind.__name__}", cure, field=unknown[1]
         )
+    if missing := re.search("missing required field `(.*)`", message):
+        field = f"{field}.{missing[1]}" if field else missing[1]
+        return SpecInvalid(f"`{field}` is missing", field=field)
     if message.startswith("Invalid enum value") and field:
         hint = get_type_hints(kind)[field]
         choices = [

@@ -49,9 +49,9 @@ export function adopt(clusters: ClusterRow[], t: T, returnTo: Focus): void {
     title: t("adopt.title"),
     text: t("adopt.text"),
     button: t("adopt.button"),
-    fields: [nameField(t), { name: "fsid", label: t("adopt.cluster"), kind: "select", options, required: true }],
-    initial: { name: "", fsid: clusters[0]?.id ?? "" },
-    action: ({ name, fsid }) => action("post", "/api/v2/cluster_spec/{id}/adopt", { params: { id: String(name) }, body: { fsid: String(fsid) }, refresh }),
+    fields: [nameField(t), { name: "fsid", label: t("adopt.cluster"), kind: "select", options, required: true }, { name: "storage", label: t("adopt.storage"), help: t("adopt.storageHelp"), kind: "switch" }],
+    initial: { name: "", fsid: clusters[0]?.id ?? "", storage: false },
+    action: ({ name, fsid, storage }) => action("post", "/api/v2/cluster_spec/{id}/adopt", { params: { id: String(name) }, body: { fsid: String(fsid), ...(storage === true && { storage }) }, refresh }),
     headline: ({ name }) => t("edit.headline", { name }),
     returnTo,
   });

@@ -1,0 +1,147 @@
+"""Writes the storage of an existing cluster as `storage`, such that applying it changes nothing."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any
+
+from ...cephfs import filesystems
+from ...cephx import caps
+from ...cephx import users as cephx_users
+from ...cephx.protection import protection_of
+from ...cluster.view import ClusterView
+from ...errors import CalamariError, Invalid
+from ...nfs import exports
+from ...s3 import buckets, users
+from ...subvolumes import access, inventory
+from ...subvolumes.names import NO_GROUP
+from .entry import POOL
+from .kinds import KINDS, Found
+from .spec import MAX_ENTRIES, entries_of
+
+Entries = Iterator[dict[str, Any]]
+_SYSTEM_POOL = re.compile(r"\..*|device_health_metrics")
+MAX_WITH_ACCESS = 20
+"""Subvolumes: reading the users of each takes two jobs."""
+
+
+class TooMany(CalamariError):
+    def __init__(self, count: int) -> None:
+        super().__init__(f"there are {count}")
+
+
+def storage_of(view: ClusterView) -> tuple[dict[str, list[Any]], list[str]]:
+    """Also returns notes on what is left out."""
+    storage: dict[str, list[Any]] = {}
+    notes: list[str] = []
+    for name, read in _READERS.items():
+        try:
+            found = [each for each in map(_tidy, read(view)) if _is_valid(name, each, notes)]
+            if len(found) + sum(map(len, storage.values())) > MAX_ENTRIES:
+                raise TooMany(len(found))
+        except CalamariError as error:
+            notes.append(f"The {name} are not declared: {error.detail}")
+            continue
+        if found:
+            storage[name] = found
+    authorized = {user for each in storage.get("subvolumes", ()) for user in each.get("access", ())}
+    if authorized and "cephx_users" in storage:
+        storage["cephx_users"] = [it for it in storage["cephx_users"] if it["name"] not in authorized]
+    return storage, notes
+
+
+def _is_valid(name: str, entry: dict[str, Any], notes: list[str]) -> bool:
+    try:
+        entries_of({name: [entry]})
+    except Invalid as error:
+        notes.append(f"{entry.get('name') or entry['pseudo_path']} is not declared: {error.detail}")
+        return False
+    return True
+
+
+def _tidy(entry: Mapping[str, Any]) -> dict[str, Any]:
+    """Without what is empty, and with the quota in the largest unit that is exact."""
+    kept = {name: value for name, value in entry.items() if value}
+    if size := kept.get("quota"):
+        power = next(it for it in range(5, -1, -1) if not size % 1024**it)
+        kept["quota"] = f"{size // 1024**power}{'BKMGTP'[power]}"
+    return kept
+
+
+def _of(row: Any, *names: str) -> dict[str, Any]:
+    return {name: getattr(row, "quota_bytes" if name == "quota" else name) for name in names}
+
+
+def _few(ids: list[str]) -> list[str]:
+    if len(ids) > MAX_ENTRIES:
+        raise TooMany(len(ids))
+    return ids
+
+
+def _pools(view: ClusterView) -> Entries:
+    for name, found in KINDS[POOL].read(view, ()).items():
+        assert isinstance(found, Found)
+        held, applications = found.settings, found.settings["application"]
+        if _SYSTEM_POOL.fullmatch(name) or {"cephfs", "rgw"} & set(applications):
+            continue
+        layout = ("size",) if held["type"] == "replicated" else ("type", "erasure_code_profile")
+        yield {
+            "name": name,
+            "application": next(iter(applications), None),
+            **{it: held[it] for it in (*layout, "min_size", "crush_rule", "pg_num")},
+            "quota": held["quota_max_bytes"],
+            "quota_objects": held["quota_max_objects"],
+        }
+
+
+def _filesystems(view: ClusterView) -> Entries:
+    return (_of(row, "name", "max_mds", "standby_replay") for row in filesystems.current(view))
+
+
+def _subvolumes(view: ClusterView) -> Entries:
+    ids = _few([row.id for row in inventory.current(view) if not row.owner])
+    for row in (row for row in inventory.measured(view, ids) if row.path and not row.owner):
+        yield {
+            **_of(row, "filesystem", "name", "quota"),
+            "group": row.group != NO_GROUP and row.group,
+            "access": len(ids) <= MAX_WITH_ACCESS and access.authorized(view, row.id),
+        }
+
+
+def _cephx_users(view: ClusterView) -> Entries:
+    known = cephx_users.current(view)
+    for user in known.users:
+        if not protection_of(user.entity, known.own):
+            yield {"name": user.entity, "caps": caps.present(user.caps)}
+
+
+def _s3_users(view: ClusterView) -> Entries:
+    for row in users.measured(view, _few([row.id for row in users.current(view)])):
+        if not row.protected and not row.error:
+            fields = "display_name", "email", "suspended", "quota", "quota_objects"
+            yield {"name": row.id, **_of(row, *fields)}
+
+
+def _buckets(view: ClusterView) -> Entries:
+    for row in buckets.measured(view, _few([row.id for row in buckets.current(view)])):
+        if not row.error:
+            yield _of(row, "name", "owner", "versioning", "object_lock", "quota", "quota_objects")
+
+
+def _exports(view: ClusterView) -> Entries:
+    for row in exports.current(view):
+        source = ("subvolume",) if row.subvolume else ("filesystem", "path", "bucket")
+        rules = () if row.custom_rules else ("read_only", "squash", "clients")
+        yield _of(row, "nfs_cluster", "pseudo_path", *source, *rules)
+
+
+_READERS: Mapping[str, Callable[[ClusterView], Entries]] = {
+    "pools": _pools,
+    "filesystems": _filesystems,
+    "subvolumes": _subvolumes,
+    "cephx_users": _cephx_users,
+    "s3_users": _s3_users,
+    "buckets": _buckets,
+    "nfs_exports": _exports,
+}

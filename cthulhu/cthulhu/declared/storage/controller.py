@@ -1,0 +1,292 @@
+"""Creates and updates the storage of one version of a cluster spec. It never deletes.
+
+    pending ──seen as declared──► applied ──differs──► drift: listed, or with `repair` pending again
+       ▲                             │
+       └──the spec is applied again──┘
+
+What is pending is stored, so that a restart neither skips an object nor repairs a reported one.
+"""
+
+from __future__ import annotations
+
+import logging
+import time
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+import gevent
+import msgspec
+from gevent.event import Event
+
+from ...backoff import backoff
+from ...cluster.view import ClusterView
+from ...errors import CalamariError
+from ...events.eventer import Eventer, Severity
+from ...orchestrator.engine import Engine
+from ...orchestrator.pending_changes import PlannedRow, pending_changes, stored_plan
+from ...orchestrator.steps import bootstrap, deletion
+from ...persistence.orchestrator import Declaration
+from ...requests.caller import Caller
+from ...requests.user_request import State, UserRequest
+from .entry import Entry
+from .kinds import KINDS
+from .survey import Difference, survey
+
+log = logging.getLogger(__name__)
+
+ANNOTATION = "storage"
+NOTE = "declared"
+"""In a request's plan: the key of its object."""
+MAX_RUNNING = 16
+READ_TIMEOUT = 120.0
+MIN_PAUSE, DRIFT_INTERVAL = 1.0, 60.0
+REST_FACTOR = 50
+"""Looking for drift takes at most one part of the time in so many."""
+FIRST_BACKOFF, MAX_BACKOFF = 2.0, 600.0
+FAILED_AFTER = 3
+"""Attempts. A manager that restarts, or a map that is a moment late, fails one or two."""
+
+
+class Progress(msgspec.Struct):
+    """Stored in the cluster's annotation."""
+
+    version: int = 0
+    pending: set[str] = set()
+    known: set[str] = set()
+    """Objects that any version has declared, until they are seen to be gone."""
+    begun: bool = False
+    """The cluster's daemons have been deployed once."""
+
+
+@dataclass(frozen=True)
+class Attempts:
+    count: int
+    why: str
+    retry_at: float
+    is_failure: bool
+
+
+@dataclass(frozen=True)
+class StorageStatus:
+    left: list[PlannedRow]
+    waits: list[str]
+    failures: list[str]
+    drift: list[str]
+    unknown: list[str]
+    """Why it is not known whether applied objects are still as declared."""
+
+
+class StorageController:
+    def __init__(
+        self,
+        row: Declaration,
+        entries: Mapping[str, Entry],
+        repairs: bool,
+        engine: Engine,
+        eventer: Eventer,
+    ) -> None:
+        self._row, self._entries, self._repairs = row, entries, repairs
+        self._engine, self._eventer = engine, eventer
+        self._progress = Progress()
+        self._steps: dict[str, PlannedRow] = {}
+        self._waits: dict[str, str] = {}
+        self._attempts: dict[str, Attempts] = {}
+        self._completed = Counter[str]()
+        """Requests that have completed since their object was last seen as declared."""
+        self._drift: dict[str, str] = {}
+        self._unknown = dict.fromkeys(entries, "It has not been read yet")
+        self._woken = Event()
+        self._stopped = False
+        self._active_at = self._survey_at = time.monotonic()
+
+    def start(self) -> None:
+        stored = self._engine.cluster(self._row.fsid).annotations.get(ANNOTATION, "{}")
+        self._progress = msgspec.json.decode(stored, type=Progress)
+        if not self._entries and not self._progress.known:
+            return
+        if self._progress.version != self._row.version:
+            self.apply(stored_plan(self._row))
+        else:
+            self._take_steps(stored_plan(self._row))
+        gevent.spawn(self._run)
+
+    def apply(self, plan: Sequence[PlannedRow]) -> bool:
+        """Make all objects pending. Returns whether the plan has a step for any."""
+        if not self._entries and not self._progress.known:
+            return False
+        progress = self._progress
+        progress.version, progress.pending = self._row.version, set(self._entries)
+        progress.known |= progress.pending
+        self._take_steps(plan)
+        self._attempts.clear()
+        self._completed.clear()
+        self._drift = {key: it for key, it in self._drift.items() if key not in self._entries}
+        self._save()
+        self._wake()
+        return bool(self._steps)
+
+    def stop(self) -> None:
+        """Its requests go on."""
+        self._stopped = True
+        self._woken.set()
+
+    def on_end(self, request: UserRequest) -> None:
+        if (key := request.plan.note.get(NOTE)) in self._entries:
+            if request.state is State.COMPLETE:
+                self._completed[key] += 1
+            else:
+                self._failed(key, request.record.error_message or request.record.status)
+            self._wake()
+
+    def status(self) -> StorageStatus:
+        attempts = [(key, it) for key, it in self._attempts.items() if key in self._steps]
+        waits = [why for key, why in self._waits.items() if key in self._steps]
+        return StorageStatus(
+            left=[self._steps[key] for key in self._entries if key in self._steps],
+            waits=waits + [f"{key}: {it.why}" for key, it in attempts if not it.is_failure],
+            failures=[f"{key}: {it.why}" for key, it in attempts if it.is_failure],
+            drift=sorted(self._drift.values()),
+            unknown=[f"{key}: {why}" for key, why in self._unknown.items()],
+        )
+
+    def _take_steps(self, plan: Sequence[PlannedRow]) -> None:
+        self._steps = {it.storage: it for it in plan if it.storage in self._progress.pending}
+
+    def _wake(self) -> None:
+        self._active_at = time.monotonic()
+        self._woken.set()
+
+    def _run(self) -> None:
+        while not self._stopped:
+            self._woken.clear()
+            before = self.status()
+            try:
+                self._pass()
+            except Exception:  # the next pass starts from scratch
+                log.exception("A pass over the storage of %s failed", self._row.name)
+            if self.status() != before and not self._stopped:
+                self._engine.wake([self._row.fsid])
+            gevent.sleep(MIN_PAUSE)
+            # The longer nothing has happened, the less often it looks
+            pause = min((time.monotonic() - self._active_at) / 20, DRIFT_INTERVAL)
+            rest = max(self._survey_at - time.monotonic(), MIN_PAUSE)
+            self._woken.wait(pause if self._progress.pending else rest)
+
+    def _pass(self) -> None:
+        pending = self._progress.pending
+        if why := self._blocked():
+            self._waits = dict.fromkeys(pending, why)
+            self._unknown = dict.fromkeys(self._entries, why)
+            self._survey_at = time.monotonic() + DRIFT_INTERVAL / 6
+            return
+        view, began = self._engine.cluster_of(self._row.fsid).view, time.monotonic()
+        is_full = began >= self._survey_at
+        # Before the reading: a request that ends during it may not show in it
+        running = self._running()
+        keys = (self._progress.known if is_full else pending) - running
+        keys -= {key for key, it in self._attempts.items() if it.retry_at > began}
+        seen = survey(view, keys, READ_TIMEOUT)
+        if is_full:
+            cost = time.monotonic() - began
+            rest = DRIFT_INTERVAL if seen.unknown else max(DRIFT_INTERVAL, REST_FACTOR * cost)
+            self._survey_at = time.monotonic() + rest
+        if self._stopped:
+            return
+        self._waits = {}
+        for key in keys - self._entries.keys() - seen.unknown.keys():
+            self._note_undeclared(key, key in seen.found)
+        due = []
+        for key in (key for key in self._entries if key in keys):
+            if key in seen.unknown:
+                self._unknown[key] = seen.unknown[key]
+                self._waits[key] = f"{key}: {seen.unknown[key]}"
+            elif self._is_due(difference := Difference(self._entries[key], seen.found.get(key))):
+                due.append(difference)
+        self._save()
+        for difference in due:
+            if len(self._running()) < MAX_RUNNING:
+                self._begin(view, difference)
+
+    def _blocked(self) -> str:
+        """Why nothing is read or changed now."""
+        if self._stopped:
+            return "The cluster spec has changed"
+        snapshot = self._engine.snapshot(self._row.fsid)
+        if deletion.is_due(snapshot):
+            return "The cluster is being deleted"
+        if snapshot.cluster.paused:
+            return "The orchestrator is paused"
+        if not self._progress.begun:
+            parts = {step.service.partition(".")[0] for step in pending_changes(snapshot)}
+            if bootstrap.is_due(snapshot) or not parts.isdisjoint(("mon", "mgr", "osd")):
+                return "Storage is created when monitors, managers and OSDs are deployed"
+        if not snapshot.current or not snapshot.osd_map:
+            return "No host with a monitor reports this cluster"
+        if not any(osd.up for osd in snapshot.osd_map.osds):
+            return "No OSD is up"
+        self._progress.begun = True
+        return ""
+
+    def _note_undeclared(self, key: str, exists: bool) -> None:
+        if exists:
+            self._drift[key] = f"The {key} is no longer declared; it is not deleted"
+        else:
+            self._drift.pop(key, None)
+            self._progress.known.discard(key)
+
+    def _is_due(self, difference: Difference) -> bool:
+        """Record what was seen of a declared object. Returns whether it needs a request."""
+        key, pending = difference.entry.key, self._progress.pending
+        self._unknown.pop(key, None)
+        self._drift.pop(key, None)
+        if difference.is_settled:
+            pending.discard(key)
+            self._steps.pop(key, None)
+            self._attempts.pop(key, None)
+            self._completed.pop(key, None)
+            return False
+        if key not in pending:
+            if not self._repairs or difference.conflict:
+                self._drift[key] = difference.drift()
+                return False
+            pending.add(key)
+            self._active_at = time.monotonic()
+            message = f"{self._row.name}: {difference.drift()}; repairing it"
+            self._eventer.emit(Severity.INFO, message, fsid=self._row.fsid)
+        self._steps.setdefault(key, difference.step())
+        return True
+
+    def _begin(self, view: ClusterView, difference: Difference) -> None:
+        entry = difference.entry
+        if not self._progress.pending.isdisjoint(entry.needs):
+            return
+        try:
+            if why := KINDS[entry.kind].waits_for(view, entry):
+                self._waits[entry.key] = why
+                return
+            # Ceph may store a value in another form, which no further request would change
+            is_futile = difference.conflict or self._completed[entry.key] >= FAILED_AFTER
+            plan = None if is_futile else difference.plan(view)
+        except CalamariError as error:
+            self._failed(entry.key, error.detail, is_known=error.status != 503)
+            return
+        if plan is None:
+            self._failed(entry.key, difference.conflict or difference.drift())
+        elif not self._blocked():
+            plan.note = {**plan.note, NOTE: entry.key}
+            self._engine.requests.submit(self._row.fsid, plan, Caller(user=self._row.changed_by))
+
+    def _failed(self, key: str, why: str, is_known: bool = True) -> None:
+        count = self._attempts[key].count + 1 if key in self._attempts else 1
+        retry_at = time.monotonic() + backoff(count, FIRST_BACKOFF, MAX_BACKOFF)
+        self._attempts[key] = Attempts(count, why, retry_at, is_known and count >= FAILED_AFTER)
+
+    def _running(self) -> set[str]:
+        requests = self._engine.requests.under_way(self._row.fsid)
+        return {request.plan.note[NOTE] for request in requests if NOTE in request.plan.note}
+
+    def _save(self) -> None:
+        text = msgspec.json.encode(self._progress, order="sorted").decode()
+        if self._engine.cluster(self._row.fsid).annotations.get(ANNOTATION) != text:
+            self._engine.annotate(self._row.fsid, ANNOTATION, text)

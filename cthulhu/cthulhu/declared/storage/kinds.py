@@ -1,0 +1,277 @@
+"""For each kind of declared object: how it is read, and which RequestFactory changes it."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Mapping
+from dataclasses import dataclass
+from typing import Any, ClassVar
+
+import msgspec
+
+from ...cephx import caps
+from ...cephx import users as cephx_users
+from ...cephx.changes import CephxUserRequestFactory
+from ...cephfs import filesystems
+from ...cluster import pool_attributes
+from ...cluster.view import ClusterView
+from ...errors import NotFound
+from ...nfs import exports
+from ...nfs import inventory as nfs
+from ...nfs import values as nfs_values
+from ...orchestrator.pending_changes import DELETES, INTERRUPTS, REDUCES
+from ...pools.changes import PoolRequestFactory
+from ...requests.factory import RequestFactory
+from ...requests.plan import Plan
+from ...s3 import buckets, documents, gateways, users
+from ...s3.bucket_changes import BucketRequestFactory
+from ...s3.user_changes import S3UserRequestFactory
+from ...subvolumes import access, groups, inventory
+from ...subvolumes.changes import SubvolumeRequestFactory
+from . import entry as names
+from .entry import Entry
+
+
+@dataclass(frozen=True)
+class Found:
+    """An existing object: its id in the API, and its settings under the names of `Entry`."""
+
+    id: Any
+    settings: Mapping[str, Any]
+
+
+Reading = Mapping[str, Found | str]
+"""The existing objects by id. A string says why one cannot be read."""
+
+
+class Kind:
+    name: ClassVar[str]
+    scope: ClassVar[str]
+    factory: ClassVar[type[RequestFactory]]
+    fixed: ClassVar[Collection[str]] = ()
+    """Settings that are chosen at creation."""
+    disruptive: ClassVar[Collection[str]] = ()
+    """Settings whose change can lock clients out."""
+
+    def read(self, view: ClusterView, ids: Collection[str]) -> Reading:
+        """Now; it may have more than `ids`. Raises a CalamariError if that is not known."""
+        raise NotImplementedError
+
+    def waits_for(self, view: ClusterView, entry: Entry) -> str:
+        """The daemon that it needs, if that is not there yet."""
+        return ""
+
+    def matches(self, name: str, declared: Any, held: Any) -> bool:
+        return bool(declared == (held or 0 if name.startswith("quota_") else held))
+
+    def create(self, view: ClusterView, entry: Entry) -> Plan | None:
+        return self.factory(view).create(entry.creation | entry.settings)
+
+    def update(self, view: ClusterView, found: Found, changed: dict[str, Any]) -> Plan | None:
+        return self.factory(view).update(found.id, changed)
+
+    def impact_of(self, changed: Mapping[str, Any], found: Found | None) -> tuple[str, list[str]]:
+        """Of an update, as in PlannedRow. `found` is None for an object that cannot be read."""
+        held = found.settings if found else {}
+        is_tighter = any(
+            name.startswith("quota_") and value and value < (held.get(name) or 2**64)
+            for name, value in changed.items()
+        )
+        if is_tighter or not changed.keys().isdisjoint(self.disruptive):
+            return "interrupts", [INTERRUPTS]
+        return "none", []
+
+    def permissions(self, entry: Entry) -> list[str]:
+        return [f"{self.scope}:create", f"{self.scope}:update"]
+
+
+class Pools(Kind):
+    name, scope, factory = names.POOL, "pool", PoolRequestFactory
+    fixed = ("type", "erasure_code_profile")
+
+    def read(self, view: ClusterView, ids: Collection[str]) -> Reading:
+        found, rules = {}, view.osd_map.rule_by_id
+        for pool in view.osd_map.pools:
+            settings = pool_attributes.current(pool) | {
+                "type": pool_attributes.type_of(pool),
+                "erasure_code_profile": pool.erasure_code_profile,
+                "crush_rule": rules[pool.rule_id].rule_name if pool.rule_id in rules else None,
+                "application": sorted(pool.application_metadata),
+            }
+            found[pool.name] = Found(pool.id, settings)
+        return found
+
+    def matches(self, name: str, declared: Any, held: Any) -> bool:
+        return declared in held if name == "application" else bool(declared == held)
+
+    def create(self, view: ClusterView, entry: Entry) -> Plan | None:
+        return self.factory(view).create(entry.creation | _adding_application(entry.settings, []))
+
+    def update(self, view: ClusterView, found: Found, changed: dict[str, Any]) -> Plan | None:
+        enabled = found.settings["application"]
+        return super().update(view, found, _adding_application(changed, enabled))
+
+    def impact_of(self, changed: Mapping[str, Any], found: Found | None) -> tuple[str, list[str]]:
+        impact, risks = super().impact_of(changed, found)
+        held = found.settings if found else {}
+        sizes = changed.keys() & {"size", "min_size"}
+        if "crush_rule" in changed or any(changed[it] < held.get(it, 256) for it in sizes):
+            risks.append(REDUCES)
+        return "moves_data" if changed.keys() & {"size", "crush_rule"} else impact, risks
+
+
+def _adding_application(settings: Mapping[str, Any], enabled: list[str]) -> dict[str, Any]:
+    given = dict(settings)
+    if "application" in given:
+        given["applications"] = [*enabled, given.pop("application")]
+    return given
+
+
+class Filesystems(Kind):
+    name, scope, factory = names.FILESYSTEM, "cephfs", filesystems.FilesystemRequestFactory
+    fixed = ("metadata_pool", "data_pool")
+
+    def read(self, view: ClusterView, ids: Collection[str]) -> Reading:
+        rows = filesystems.current(view)
+        return {row.id: _found(row, data_pool=row.data_pools[0]) for row in rows}
+
+
+class InFilesystem(Kind):
+    scope = "cephfs"
+
+    def waits_for(self, view: ClusterView, entry: Entry) -> str:
+        name = names.filesystem_of(entry)
+        if any(row.id == name and row.state == "active" for row in filesystems.current(view)):
+            return ""
+        return f"The file system {name} is not active"
+
+
+def _in_filesystems(view: ClusterView, ids: Iterable[str]) -> list[str]:
+    """The ids whose file system exists."""
+    existing = {row.id for row in filesystems.current(view)}
+    return [each for each in ids if each.partition("/")[0] in existing]
+
+
+class Groups(InFilesystem):
+    name, factory = names.GROUP, groups.SubvolumeGroupRequestFactory
+
+    def read(self, view: ClusterView, ids: Collection[str]) -> Reading:
+        systems = {each.partition("/")[0] for each in _in_filesystems(view, ids)}
+        found = [f"{it}/{group}" for it in systems for group in groups.of_filesystem(view, it)]
+        return {each: Found(each, {}) for each in found}
+
+
+class Subvolumes(InFilesystem):
+    name, factory = names.SUBVOLUME, SubvolumeRequestFactory
+    fixed = ("data_pool", "namespace_isolated")
+
+    def read(self, view: ClusterView, ids: Collection[str]) -> Reading:
+        rows = inventory.measured(view, _in_filesystems(view, ids))
+        return {row.id: _found(row) if row.path else f"It is {row.state}" for row in rows}
+
+
+class Access(InFilesystem):
+    name, factory = names.ACCESS, SubvolumeRequestFactory
+    disruptive = ("access",)
+
+    def read(self, view: ClusterView, ids: Collection[str]) -> Reading:
+        found = {}
+        for subvolume in _in_filesystems(view, {names.parse_access_id(it)[1] for it in ids}):
+            try:
+                authorized = access.authorized(view, subvolume)
+            except NotFound:
+                continue
+            for user, level in authorized.items():
+                found[names.access_id(user, subvolume)] = Found((user, subvolume), {"access": level})
+        return found
+
+    def create(self, view: ClusterView, entry: Entry) -> Plan | None:
+        return self.update(view, Found(names.parse_access_id(entry.id), {}), entry.settings)
+
+    def update(self, view: ClusterView, found: Found, changed: dict[str, Any]) -> Plan | None:
+        user, subvolume = found.id
+        return self.factory(view).apply(subvolume, "authorize", {"user": user, **changed})
+
+
+class CephxUsers(Kind):
+    name, scope, factory = names.CEPHX_USER, "cephx", CephxUserRequestFactory
+    disruptive = ("caps",)
+
+    def read(self, view: ClusterView, ids: Collection[str]) -> Reading:
+        known = cephx_users.current(view).users
+        return {user.entity: Found(user.entity, {"caps": user.caps}) for user in known}
+
+    def matches(self, name: str, declared: Any, held: Any) -> bool:
+        return caps.present(declared) == caps.present(held)
+
+    def create(self, view: ClusterView, entry: Entry) -> Plan | None:
+        """By its template if it has one, whose pools are then checked."""
+        more = {} if "template" in entry.creation else entry.settings
+        return self.factory(view).create(entry.creation | more)
+
+
+class InGateway(Kind):
+    scope = "s3"
+
+    def waits_for(self, view: ClusterView, entry: Entry) -> str:
+        return "" if gateways.has_gateway(view) else "There is no S3 gateway"
+
+
+class S3Users(InGateway):
+    name, factory = names.S3_USER, S3UserRequestFactory
+    disruptive = ("suspended",)
+
+    def read(self, view: ClusterView, ids: Collection[str]) -> Reading:
+        return {row.id: row.error or _found(row) for row in users.measured(view, ids)}
+
+    def matches(self, name: str, declared: Any, held: Any) -> bool:
+        return super().matches(name, declared.lower() if name == "email" else declared, held)
+
+
+class Buckets(InGateway):
+    name, factory = names.BUCKET, BucketRequestFactory
+    fixed = ("object_lock",)
+    disruptive = ("owner", "policy")
+
+    def read(self, view: ClusterView, ids: Collection[str]) -> Reading:
+        return {row.id: row.error or _found(row) for row in buckets.measured(view, ids)}
+
+    def matches(self, name: str, declared: Any, held: Any) -> bool:
+        same = {"policy": documents.same_policy, "lifecycle": documents.same_lifecycle}.get(name)
+        return same(declared, held) if same else super().matches(name, declared, held)
+
+    def impact_of(self, changed: Mapping[str, Any], found: Found | None) -> tuple[str, list[str]]:
+        impact, risks = super().impact_of(changed, found)
+        return ("destroys_data", [*risks, DELETES]) if changed.get("lifecycle") else (impact, risks)
+
+    def permissions(self, entry: Entry) -> list[str]:
+        return super().permissions(entry) + ["s3:delete"] * ("lifecycle" in entry.settings)
+
+
+class Exports(Kind):
+    name, scope, factory = names.EXPORT, "nfs", exports.NfsExportRequestFactory
+    fixed = ("filesystem", "path", "subvolume", "bucket")
+    disruptive = nfs_values.ACCESS_FIELDS
+
+    def read(self, view: ClusterView, ids: Collection[str]) -> Reading:
+        rows = exports.current(view)
+        return {names.export_id(row.nfs_cluster, row.pseudo_path): _found(row) for row in rows}
+
+    def waits_for(self, view: ClusterView, entry: Entry) -> str:
+        name = entry.creation["nfs_cluster"]
+        return "" if name in nfs.recent(view).value.clusters else f"There is no NFS cluster {name}"
+
+    def matches(self, name: str, declared: Any, held: Any) -> bool:
+        return sorted(declared) == sorted(held) if name == "clients" else bool(declared == held)
+
+
+def _found(row: Any, **more: Any) -> Found:
+    return Found(row.id, msgspec.structs.asdict(row) | more)
+
+
+KINDS: Mapping[str, Kind] = {
+    kind.name: kind()
+    for kind in (
+        *(Pools, Filesystems, Groups, Subvolumes, Access),
+        *(CephxUsers, S3Users, Buckets, Exports),
+    )
+}

@@ -1,0 +1,90 @@
+"""The storage part of a new version's plan, and the permissions that it needs."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+
+import gevent
+
+from ...cluster.view import ClusterView
+from ...errors import CalamariError, Invalid, listed
+from ...orchestrator.pending_changes import PlannedRow
+from ...orchestrator.specs.errors import SpecInvalid
+from .entry import Entry
+from .kinds import KINDS
+from .survey import Difference, Survey, survey
+
+READ_TIMEOUT = 12.0
+CHECK_TIMEOUT = 6.0
+"""Seconds; together well within those of an API call."""
+MAX_NAMED = 5
+
+
+@dataclass(frozen=True)
+class StoragePlan:
+    steps: list[PlannedRow] = field(default_factory=list)
+    notes: list[str] = field(default_factory=list)
+    permissions: dict[str, str] = field(default_factory=dict)
+    """Such as `s3:create`, with the first object that needs it."""
+
+
+def plan_storage(
+    view: ClusterView | None, entries: Mapping[str, Entry], before: Mapping[str, Entry]
+) -> StoragePlan:
+    """`view` is None for a cluster that does not exist yet; `before` is the present version.
+    Raises Invalid."""
+    seen = survey(view, entries, READ_TIMEOUT) if view else Survey()
+    plan, open_items = StoragePlan(), []
+    for key, entry in entries.items():
+        difference = Difference(entry, seen.found.get(key))
+        is_new = not entry.means_the_same(before.get(key))
+        if key in seen.unknown:
+            plan.steps.append(_unknown_step(entry))
+        elif difference.conflict and is_new:
+            raise SpecInvalid(difference.conflict, "Declare it as it is", field=entry.field)
+        elif not difference.is_settled:
+            plan.steps.append(difference.step())
+            open_items.append(difference)
+        # Also if it matches now: `drift: repair` would act for the caller later
+        if is_new or not difference.is_settled:
+            for permission in KINDS[entry.kind].permissions(entry):
+                plan.permissions.setdefault(permission, key)
+    for why in dict.fromkeys(seen.unknown.values()):
+        keys = [key for key, reason in seen.unknown.items() if reason == why]
+        plan.notes.append(f"Could not be read: {listed(keys, MAX_NAMED)} ({why})")
+    if dropped := [key for key in before if key not in entries]:
+        plan.notes.append(f"No longer declared, and not deleted: {listed(dropped, MAX_NAMED)}")
+    if view:
+        missing = entries.keys() - seen.found.keys()
+        _check(view, (it for it in open_items if missing.isdisjoint(it.entry.needs)))
+    return plan
+
+
+def _unknown_step(entry: Entry) -> PlannedRow:
+    effect = "It cannot be read now. It is created or changed if it differs"
+    impact, risks = KINDS[entry.kind].impact_of(entry.settings, None)
+    return PlannedRow(f"Check {entry.key}", impact, effect, risks=risks, storage=entry.key)
+
+
+def _check(view: ClusterView, differences: Iterable[Difference]) -> None:
+    """Refuse the values that the API would refuse. What there is no time for, or what depends on
+    other steps, is checked when it is applied."""
+    deadline = time.monotonic() + CHECK_TIMEOUT
+
+    def refusal() -> Invalid | None:
+        for each in differences:
+            try:
+                if time.monotonic() < deadline and not each.conflict:
+                    each.plan(view)
+            except Invalid as error:
+                return SpecInvalid(error.detail, field=each.entry.field)
+            except CalamariError:
+                continue
+        return None
+
+    checker = gevent.spawn(refusal)
+    checker.join(CHECK_TIMEOUT)
+    if checker.value:
+        raise checker.value

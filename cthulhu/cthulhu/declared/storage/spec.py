@@ -1,0 +1,327 @@
+"""Parses `storage`. Its fields are those of the API, with sizes as people write them."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import Annotated, Any, ClassVar, Literal
+
+import msgspec
+
+from ...cephx import caps, templates
+from ...cephx.protection import protection_of
+from ...nfs import values as nfs_values
+from ...nfs.inventory import Access
+from ...orchestrator.specs.errors import SpecInvalid
+from ...orchestrator.specs.making import Record, named
+from ...orchestrator.specs.sizes import parse_size
+from ...redaction import CEPHX_KEY, names_a_secret
+from ...s3 import documents
+from ...s3.bucket_changes import id_of_new
+from ...s3.user_changes import checked_uid
+from ...subvolumes.names import NO_GROUP
+from ..fields import inside, require
+from .entry import (
+    ACCESS,
+    BUCKET,
+    CEPHX_USER,
+    EXPORT,
+    FILESYSTEM,
+    GROUP,
+    POOL,
+    S3_USER,
+    SUBVOLUME,
+    Entry,
+    access_id,
+    export_id,
+    key_of,
+)
+
+MAX_ENTRIES = 1000
+MAX_BYTES = 2**63 - 1
+NEW_POOL_PGS = 32
+Text = Annotated[str, msgspec.Meta(min_length=1, max_length=1024)]
+Count = Annotated[int, msgspec.Meta(ge=0, le=2**31 - 1)]
+Positive = Annotated[int, msgspec.Meta(ge=1, le=2**31 - 1)]
+Objects = Annotated[int, msgspec.Meta(ge=0, le=MAX_BYTES)]
+Quota = str | int | None
+
+
+class Declared(Record, kw_only=True):
+    LIST: ClassVar[str]
+
+    def entries(self) -> Iterator[Entry]:
+        raise NotImplementedError
+
+    def _given(self, *names: str) -> dict[str, Any]:
+        return {name: value for name in names if (value := getattr(self, name)) is not None}
+
+
+class Pool(Declared, kw_only=True):
+    LIST = "pools"
+
+    name: Text
+    application: Text | None = None
+    type: Literal["replicated", "erasure"] | None = None
+    erasure_code_profile: Text | None = None
+    allow_ec_overwrites: bool | None = None
+    size: Positive | None = None
+    min_size: Positive | None = None
+    crush_rule: Text | None = None
+    pg_num: Positive = NEW_POOL_PGS
+    pg_autoscale_mode: Literal["on", "warn", "off"] | None = None
+    target_size_ratio: float | None = None
+    compression_mode: Literal["none", "passive", "aggressive", "force", "unset"] | None = None
+    quota: Quota = None
+    quota_objects: Objects | None = None
+
+    def entries(self) -> Iterator[Entry]:
+        settings = self._given(
+            *("application", "type", "erasure_code_profile", "allow_ec_overwrites", "size"),
+            *("min_size", "crush_rule", "pg_autoscale_mode", "target_size_ratio"),
+            "compression_mode",
+        )
+        if self.quota_objects is not None:
+            settings["quota_max_objects"] = self.quota_objects
+        settings |= _quota(self.quota, "quota_max_bytes")
+        yield Entry(POOL, self.name, self._given("name", "pg_num"), settings)
+
+
+class Filesystem(Declared, kw_only=True):
+    LIST = "filesystems"
+
+    name: Text
+    metadata_pool: Text | None = None
+    data_pool: Text | None = None
+    max_mds: Positive | None = None
+    standby_replay: bool | None = None
+
+    def entries(self) -> Iterator[Entry]:
+        pools = self._given("metadata_pool", "data_pool")
+        settings = pools | self._given("max_mds", "standby_replay")
+        needs = tuple(key_of(POOL, pool) for pool in pools.values())
+        yield Entry(FILESYSTEM, self.name, self._given("name"), settings, needs)
+
+
+class Subvolume(Declared, kw_only=True):
+    LIST = "subvolumes"
+
+    filesystem: Text
+    name: Text
+    group: Text | None = None
+    quota: Quota = None
+    data_pool: Text | None = None
+    namespace_isolated: bool | None = None
+    mode: Annotated[str, msgspec.Meta(pattern=r"\A[0-7]{3,4}\Z")] | None = None
+    uid: Count | None = None
+    gid: Count | None = None
+    access: dict[str, str] = {}
+
+    def entries(self) -> Iterator[Entry]:
+        for field, name in self._given("filesystem", "group", "name").items():
+            require("/" not in name, field, "A name cannot contain /", "Leave it out")
+        needs = [key_of(FILESYSTEM, self.filesystem)]
+        creation = self._given("filesystem", "name", "mode", "uid", "gid")
+        if self.group not in (None, NO_GROUP):
+            place = {"filesystem": self.filesystem, "name": self.group}
+            group = Entry(GROUP, f"{self.filesystem}/{self.group}", place, {}, tuple(needs))
+            yield group
+            needs.append(group.key)
+            creation["group"] = self.group
+        identifier = f"{self.filesystem}/{self.group or NO_GROUP}/{self.name}"
+        settings = self._given("data_pool", "namespace_isolated") | _quota(self.quota)
+        yield Entry(SUBVOLUME, identifier, creation, settings, tuple(needs))
+        for user, access in self.access.items():
+            _check_cephx_name(user, "access")
+            require(access in ("r", "rw"), "access", f"{user} has no such access", "Write r or rw")
+            yield Entry(
+                ACCESS,
+                access_id(user, identifier),
+                {"user": user},
+                {"access": access},
+                (key_of(SUBVOLUME, identifier),),
+            )
+
+
+class Export(Declared, kw_only=True):
+    LIST = "nfs_exports"
+
+    nfs_cluster: Text
+    pseudo_path: Text
+    filesystem: Text | None = None
+    path: Text | None = None
+    subvolume: Text | None = None
+    bucket: Text | None = None
+    read_only: bool | None = None
+    squash: Text | None = None
+    clients: list[Text] | None = None
+
+    def entries(self) -> Iterator[Entry]:
+        source = self._given("filesystem", "subvolume", "bucket")
+        require(
+            len(source) == 1 and (self.filesystem or not self.path),
+            "subvolume",
+            "An export has one source",
+            "Give `subvolume`, `bucket`, or `filesystem` with `path`",
+        )
+        if self.subvolume:
+            parts = self.subvolume.split("/")
+            require(
+                len(parts) in (2, 3) and all(parts),
+                "subvolume",
+                "This is not a subvolume",
+                "Write filesystem/name or filesystem/group/name",
+            )
+            source["subvolume"] = "/".join([parts[0], *(parts[1:-1] or [NO_GROUP]), parts[-1]])
+        kinds = {"filesystem": FILESYSTEM, "subvolume": SUBVOLUME, "bucket": BUCKET}
+        needs = tuple(key_of(kinds[field], name) for field, name in source.items())
+        if self.filesystem:
+            source["path"] = nfs_values.path(self.path or "/", "path")
+        path = nfs_values.path(self.pseudo_path, "pseudo_path")
+        given = self._given(*nfs_values.ACCESS_FIELDS)
+        access = nfs_values.access(Access(), given)
+        settings = source | {name: getattr(access, name) for name in given}
+        place = {"nfs_cluster": self.nfs_cluster, "pseudo_path": path}
+        yield Entry(EXPORT, export_id(self.nfs_cluster, path), place, settings, needs)
+
+
+class S3User(Declared, kw_only=True):
+    LIST = "s3_users"
+
+    name: Text
+    display_name: Text | None = None
+    email: Text | None = None
+    max_buckets: Count | None = None
+    suspended: bool | None = None
+    quota: Quota = None
+    quota_objects: Objects | None = None
+
+    def entries(self) -> Iterator[Entry]:
+        settings = self._given("display_name", "email", "max_buckets", "suspended", "quota_objects")
+        uid = checked_uid(self.name)
+        yield Entry(S3_USER, uid, {"name": uid}, settings | _quota(self.quota))
+
+
+class Bucket(Declared, kw_only=True):
+    LIST = "buckets"
+
+    name: Text
+    owner: Text
+    versioning: bool | None = None
+    object_lock: bool | None = None
+    quota: Quota = None
+    quota_objects: Objects | None = None
+    policy: dict[str, Any] | str | None = None
+    lifecycle: Any = None
+
+    def entries(self) -> Iterator[Entry]:
+        settings = self._given("owner", "versioning", "object_lock", "quota_objects")
+        checks = {"policy": documents.policy_of, "lifecycle": documents.lifecycle_of}
+        for field, value in self._given(*checks).items():
+            # Through JSON, because YAML takes `Version: 2012-10-17` for a date
+            text = value if isinstance(value, str) else json.dumps(value, default=str)
+            settings[field] = checks[field](text)
+        identifier, needs = id_of_new(self.name, self.owner), (key_of(S3_USER, self.owner),)
+        yield Entry(BUCKET, identifier, self._given("name"), settings | _quota(self.quota), needs)
+
+
+class CephxUser(Declared, kw_only=True):
+    LIST = "cephx_users"
+
+    name: Text
+    caps: dict[str, str] | None = None
+    template: Text | None = None
+    pool: Text | None = None
+    namespace: Text | None = None
+    data_pool: Text | None = None
+    vms_pool: Text | None = None
+    images_pool: Text | None = None
+    fs: Text | None = None
+    path: Text | None = None
+    subvolume_group: Text | None = None
+
+    def entries(self) -> Iterator[Entry]:
+        _check_cephx_name(self.name, "name")
+        values = self._given(*sorted(templates.FIELDS))
+        require(
+            self.template if self.caps is None else not (self.template or values),
+            "template",
+            "A cephx user has either `caps` or a `template`",
+            "Give one of them",
+        )
+        wanted = self.caps if self.template is None else templates.plain_caps(self.template, values)
+        needs = [key_of(POOL, pool) for field, pool in values.items() if field.endswith("pool")]
+        needs += [key_of(FILESYSTEM, self.fs)] if self.fs else []
+        creation = self._given("name", "template") | values
+        yield Entry(CEPHX_USER, self.name, creation, {"caps": caps.merged({}, wanted)}, (*needs,))
+
+
+class Storage(Record, kw_only=True):
+    pools: list[Any] = []
+    filesystems: list[Any] = []
+    subvolumes: list[Any] = []
+    cephx_users: list[Any] = []
+    s3_users: list[Any] = []
+    buckets: list[Any] = []
+    nfs_exports: list[Any] = []
+
+
+DECLARED = (Pool, Filesystem, Subvolume, CephxUser, S3User, Bucket, Export)
+"""Each needs only those before it."""
+
+
+def entries_of(data: Any) -> dict[str, Entry]:
+    """By key, in the order of their creation. Raises Invalid."""
+    storage = Storage.from_json(data)
+    if sum(len(getattr(storage, each.LIST)) for each in DECLARED) > MAX_ENTRIES:
+        raise SpecInvalid(f"It has more than {MAX_ENTRIES} entries", "Create others by the API")
+    found: dict[str, Entry] = {}
+    for declared in DECLARED:
+        for at, given in enumerate(getattr(storage, declared.LIST)):
+            with inside(field := f"{declared.LIST}[{at}]"):
+                _refuse_secrets(given)
+                for entry in declared.from_json(given).entries():
+                    _check_unique(entry, found)
+                    found.setdefault(entry.key, replace(entry, field=f"storage.{field}"))
+    return found
+
+
+def _check_unique(entry: Entry, before: dict[str, Entry]) -> None:
+    if entry.key in before and entry.kind != GROUP:
+        raise SpecInvalid(f"The {entry.key} is listed twice", "Keep one")
+    if entry.kind == CEPHX_USER:
+        require(
+            all(it.creation["user"] != entry.id for it in before.values() if it.kind == ACCESS),
+            "name",
+            f"The `access` of a subvolume sets the caps of {entry.id}",
+            "Leave it out here",
+        )
+
+
+def _refuse_secrets(given: Any) -> None:
+    remedy = "Ceph generates the keys, and Calamari shows them on request"
+    for field, value in named(given).items():
+        is_secret = names_a_secret(field) or field == "keys" or CEPHX_KEY.search(str(value))
+        require(not is_secret, field, "A cluster spec holds no secret", remedy)
+
+
+def _check_cephx_name(name: str, field: str) -> None:
+    require(
+        name.startswith("client.") and len(name.split()) == 1 and not protection_of(name),
+        field,
+        f"{name!r:.80} is not the name of a client, or is reserved",
+        "Write it like client.backup",
+    )
+
+
+def _quota(given: Quota, name: str = "quota_bytes") -> dict[str, int]:
+    if given is None:
+        return {}
+    with inside("quota"):
+        size = parse_size(0 if given == "none" else given)
+    # A forgotten unit would stop every writer
+    is_plain = size.unit == 1 and 0 < size.number < 2**20
+    require(not is_plain, "quota", f"A quota of {given} bytes is too small", "Add a unit: 10G")
+    require(size.number * size.unit < MAX_BYTES, "quota", "This is too large", "0 is no quota")
+    return {name: size.bytes}

@@ -1,0 +1,133 @@
+"""Compares declared storage with the cluster. It changes nothing."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Collection, Iterable, Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+import gevent
+
+from ...cluster.view import ClusterView
+from ...errors import CalamariError
+from ...orchestrator.pending_changes import PlannedRow
+from ...orchestrator.specs.sizes import readable
+from ...requests.plan import Plan
+from .entry import ACCESS, Entry, parse_key
+from .kinds import KINDS, Found, Reading
+
+MAX_SHOWN = 120
+
+
+@dataclass(frozen=True)
+class Survey:
+    """An object that is in neither mapping does not exist."""
+
+    found: dict[str, Found] = field(default_factory=dict)
+    unknown: dict[str, str] = field(default_factory=dict)
+    """Key to the reason."""
+
+
+def survey(view: ClusterView, keys: Iterable[str], timeout: float) -> Survey:
+    """All kinds at once, so that a gateway that is down hides only its own objects."""
+    asked: dict[str, dict[str, str]] = {}
+    for key in keys:
+        kind, identifier = parse_key(key)
+        asked.setdefault(kind, {})[identifier] = key
+
+    def read(name: str) -> Reading | str:
+        try:
+            return KINDS[name].read(view, asked[name].keys())
+        except CalamariError as error:
+            return error.detail
+
+    readers = {name: gevent.spawn(read, name) for name in asked}
+    gevent.joinall(list(readers.values()), timeout)
+    result = Survey()
+    for name, reader in readers.items():
+        reply = reader.value if reader.successful() else f"No answer within {timeout:g} s"
+        for identifier, key in asked[name].items():
+            found = reply if isinstance(reply, str) else reply.get(identifier)
+            if isinstance(found, str):
+                result.unknown[key] = found
+            elif found:
+                result.found[key] = found
+    return result
+
+
+@dataclass(frozen=True)
+class Difference:
+    """Of an object that is known to exist, or known not to."""
+
+    entry: Entry
+    found: Found | None
+
+    @property
+    def changed(self) -> dict[str, Any]:
+        """The declared values that an update would set."""
+        fixed = KINDS[self.entry.kind].fixed
+        return {name: value for name, value in self._differing().items() if name not in fixed}
+
+    @property
+    def conflict(self) -> str:
+        """It exists, but differs in what is chosen at creation. So it may be another object than
+        the one that is meant, and is not touched."""
+        fixed = KINDS[self.entry.kind].fixed
+        names = [name for name in self._differing() if name in fixed]
+        if not names:
+            return ""
+        return f"The {self.entry.key} exists, and this cannot be changed: {self._changes(names)}"
+
+    @property
+    def is_settled(self) -> bool:
+        return self.found is not None and not self._differing()
+
+    def step(self) -> PlannedRow:
+        entry, kind = self.entry, KINDS[self.entry.kind]
+        if self.found is None:
+            verb = "Grant" if entry.kind == ACCESS else "Create"
+            return PlannedRow(f"{verb} {entry.key}", storage=entry.key)
+        impact, risks = kind.impact_of(self.changed, self.found)
+        effect = self.conflict or self._changes(self.changed)
+        return PlannedRow(f"Change {entry.key}", impact, effect, risks=risks, storage=entry.key)
+
+    def drift(self) -> str:
+        if self.found is None:
+            return f"The {self.entry.key} does not exist"
+        changes = self._changes(self._differing())
+        return f"The {self.entry.key} differs from the cluster spec: {changes}"
+
+    def plan(self, view: ClusterView) -> Plan | None:
+        """As the API would make it. Raises what its factory raises."""
+        kind = KINDS[self.entry.kind]
+        if self.found is None:
+            return kind.create(view, self.entry)
+        return kind.update(view, self.found, self.changed)
+
+    def _differing(self) -> dict[str, Any]:
+        if self.found is None:
+            return {}
+        kind, held = KINDS[self.entry.kind], self.found.settings
+        return {
+            name: value
+            for name, value in self.entry.settings.items()
+            if not kind.matches(name, value, held.get(name))
+        }
+
+    def _changes(self, names: Collection[str]) -> str:
+        assert self.found
+        held, wanted = self.found.settings, self.entry.settings
+        return "; ".join(
+            f"{name} from {_shown(name, held.get(name))} to {_shown(name, wanted[name])}"
+            for name in names
+        )
+
+
+def _shown(name: str, value: Any) -> str:
+    if name.endswith("_bytes"):
+        return readable(value) if value else "none"
+    if name == "caps":
+        value = {service: cap for service, cap in value.items() if cap}
+    text = json.dumps(value, ensure_ascii=False)
+    return text if len(text) <= MAX_SHOWN else f"{text[:MAX_SHOWN]}…"
