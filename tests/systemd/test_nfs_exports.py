@@ -47,13 +47,12 @@ def test_both_kinds_of_exports_are_served_after_the_agent_s_update(new_path: New
         agent.call("create", type="mds", id="a", service="mds.home")
         agent.call("create", type="nfs", id="share.a", service="nfs.share")
         conf = f"/var/lib/ceph/{FSID}/nfs.share.a/ganesha.conf"
-        host.run("sed", "-i", r"/^\(CEPH\|RGW\) {/,/^}/d", conf)  # as an older agent wrote it
+        host.run("sed", "-i", "s/Versions = 0, /Versions = /", conf)  # as an older agent wrote it
         agent.evaluate("agent_upgrade.run(settings)")
         host.shell(CLUSTER + EXPORTS)
-        host.run("sed", "-i", "s/Versions = 1/Versions = 0, 1/", conf)  # libnfs speaks only 4.0
         agent.call("restart", name="nfs.share.a")
         for export in ("files", "buckets"):
-            url = f"nfs://127.0.0.1/{export}?version=4"
+            url = f"nfs://127.0.0.1/{export}?version=4"  # libnfs speaks only 4.0
             listed = host.run("nfs-ls", url, check=False, timeout=120)
             assert listed.returncode == 0, host.shell(f"cat /var/log/ceph/{FSID}/nfs.*.log")
         assert host.run("nfs-ls", "nfs://127.0.0.1/other?version=4", check=False).returncode

@@ -1,13 +1,63 @@
-"""NFS exports (docs/calamari-ctl.md)."""
+"""The commands of `calamari-ctl nfs` (docs/nfs.md)."""
 
 from __future__ import annotations
 
 import argparse
 
+from . import arguments as given
+from .arguments import argument, flag
 from .common import AddCommand
+from .output import Row, fields
+from .resource_command import add_subject, on
+
+
+def _clients(text: str) -> dict[str, list[str]]:
+    return {"clients": [] if text == "all" else given.words(text)}
+
+
+def _source(row: Row) -> str:
+    if row["filesystem"]:
+        return f"{row['filesystem']}:{row['path']}"
+    return f"bucket {row['bucket']}" if row["bucket"] else f"all buckets of {row['s3_user']}"
+
+
+def _gateways(row: Row) -> list[str]:
+    return [f"{it['host']}:{it['port']} ({it['state']})" for it in row["gateways"]]
+
+
+EXPORT = argument("ID", "as in `list`, such as share/1")
+ACCESS = (
+    argument("--clients", "such as 10.0.0.0/24,10.0.1.5; `all` admits everybody", _clients),
+    argument("--squash", "who is anonymous: none, root, root_id or all"),
+    flag("--read-only", "clients cannot write"),
+)
+EXPORTS = fields(
+    "id", "pseudo_path", "read_only", "squash", source=_source,
+    clients=lambda row: "custom rules" if row["custom_rules"] else row["clients"] or "all",
+)  # fmt: skip
+
+export = on("nfs_export")
+# fmt: off
+COMMANDS = (
+    on("nfs_cluster")("clusters", "List NFS clusters and their gateways", "list",
+                      columns=fields("id", "exports", gateways=_gateways)),
+    export("list", "List exports", "list", *given.SORT, columns=EXPORTS),
+    export("show", "Show an export, with its mount command", "get", EXPORT),
+    export("create", "Export a directory, a subvolume or a bucket", "create",
+           argument("PSEUDO_PATH", "what clients mount, such as /projects"),
+           argument("--nfs-cluster", "needed if there are several"),
+           argument("--filesystem", "export a directory of this file system"),
+           argument("--path", "that directory; by default /"),
+           argument("--subvolume", "such as shared/_nogroup/projects"),
+           argument("--bucket", "its name"), *ACCESS),
+    export("update", "Change who may do what", "update", EXPORT, *ACCESS,
+           flag("--read-write", "clients can write", "read_only", False)),
+    export("remove", "Delete an export; its data stays", "delete", EXPORT),
+)
+# fmt: on
 
 
 def add_commands(
     group: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand
 ) -> None:
-    pass
+    add_subject(group, command, "nfs", "NFS exports", COMMANDS, {})

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import Any, cast
+from typing import Any, NamedTuple, cast
 
 from ..errors import ClusterUnavailable
 from .health_log import HealthLog
@@ -15,6 +15,16 @@ from .queries import QUERY_TIMEOUT, Command, QueryClient
 from .query_cache import QueryCache
 from .servers import ServerMonitor
 from .sync_objects import SyncObject, SyncObjects, SyncType, Version
+
+
+class Endpoint(NamedTuple):
+    """Where clients reach a daemon."""
+
+    service: str
+    host: str
+    address: str
+    port: int | None
+    state: str
 
 
 class ClusterView:
@@ -46,6 +56,8 @@ class ClusterView:
         """Incremented whenever a request has changed something, which expires cached queries."""
         self.announce: Callable[[Sequence[str]], None] = lambda _: None
         """Tells the stream's readers that the rows of these resources have changed."""
+        self.endpoints: Callable[[str], list[Endpoint]] = lambda _: []
+        """Of the daemons of this type that Calamari has deployed."""
         self._caches: dict[str, QueryCache[Any, Any]] = {}
 
     def cache(

@@ -6,7 +6,7 @@ from ..requests.collection import RequestCollection
 from ..requests.kind import Kind
 from ..requests.separate_runner import SeparateRunner
 
-RESOURCES = ("nfs_export",)
+RESOURCES = ("nfs_cluster", "nfs_export")
 
 
 class ExportChange(Kind):

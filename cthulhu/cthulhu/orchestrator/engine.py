@@ -39,6 +39,7 @@ from ..requests.collection import RequestCollection
 from ..requests.user_request import State, UserRequest
 from .admission import Admission, Refusal
 from .disruptions import GRACE, Disruptions, interrupted_by
+from .endpoints import endpoints_of
 from .host_runner import KIND, HostRunner
 from .hosts import HostInventory
 from .reconciler import Reconciler
@@ -99,6 +100,7 @@ class Engine:
     def register(self, hooks: Hooks) -> None:
         hooks.on_restore.extend([self.hosts.restore, self.restore])
         hooks.on_start.append(self.start)
+        hooks.on_cluster_added.append(self._offer_endpoints)
         hooks.on_cluster_change.append(lambda fsid: self.wake([fsid]))
         hooks.subscribe("ceph/server", self.hosts.on_server)
         hooks.subscribe("ceph/host", self.hosts.take_report)
@@ -107,6 +109,9 @@ class Engine:
         self.requests.drivers[KIND] = partial(
             HostRunner, hosts=self.hosts, turns={}, check=self._check_again
         )
+
+    def _offer_endpoints(self, fsid: str) -> None:
+        self.cluster_of(fsid).view.endpoints = lambda kind: endpoints_of(self.snapshot(fsid), kind)
 
     def restore(self) -> None:
         """Load the desired state. The reconcilers begin with `start`."""

@@ -31,7 +31,9 @@ class Mgr(CephDaemonType):
         return not there.is_file() or there.read_bytes() != standalone.source_of("mgr_bcrypt.py")
 
     def environment(self, site: Site) -> dict[str, str]:
-        return {**super().environment(site), "PYTHONPATH": str(site.directory)}
+        """Modules run programs such as radosgw-admin without naming a configuration."""
+        own = {"PYTHONPATH": str(site.directory), "CEPH_CONF": str(site.conf)}
+        return {**super().environment(site), **own}
 
     def hand_over(self, site: Site) -> None:
         """It exits silently, and the monitors would wait another half minute before a failover."""

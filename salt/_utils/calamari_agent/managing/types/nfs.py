@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
+import contextlib
+import os
+import signal
 from collections.abc import Mapping
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from .. import tools
@@ -23,7 +27,7 @@ NFS_CORE_PARAM {{
 NFSv4 {{
     Delegations = false;
     RecoveryBackend = "rados_cluster";
-    Minor_Versions = 1, 2;
+    Minor_Versions = 0, 1, 2;
 }}
 RADOS_KV {{
     ceph_conf = "{conf}";
@@ -70,7 +74,19 @@ class Nfs(DaemonType):
         return {"mon": "allow r", "osd": f"{exports}, allow rwx tag rgw *=*"}
 
     def is_outdated(self, site: Site) -> bool:
-        return "RGW {" not in (site.directory / "ganesha.conf").read_text()
+        text = (site.directory / "ganesha.conf").read_text()
+        return "RGW {" not in text or "Minor_Versions = 0" not in text
+
+    def answers(self, site: Site) -> bool:
+        """Also makes it read the exports again. It reads them before it watches for changes, and
+        would miss one that is created in between."""
+        pid = site.state().pid
+        if pid is None or not super().answers(site):
+            return False
+        with contextlib.suppress(OSError):
+            if Path(f"/proc/{pid}/comm").read_text().strip() == self.program:
+                os.kill(pid, signal.SIGHUP)
+        return True
 
     def prepare(self, site: Site) -> None:
         """Create the pool and the exports object, and add this gateway to the grace database."""

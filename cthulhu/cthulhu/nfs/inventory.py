@@ -1,0 +1,72 @@
+"""The NFS clusters and exports of a cluster, as the agent lists them: without secrets."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import msgspec
+
+from ..cluster.command_output import typed
+from ..cluster.query_cache import Cached
+from ..cluster.view import ClusterView
+from ..errors import ClusterUnavailable, NotFound
+
+LIST = ("calamari nfs ls", dict[str, Any]())
+POOL = ".nfs"
+MAX_AGE = 5.0
+
+
+class Access(msgspec.Struct):
+    read_only: bool = False
+    squash: str = "none"
+    clients: list[str] = []
+    custom: bool = False
+
+
+class Export(msgspec.Struct):
+    nfs_cluster: str
+    export_id: int
+    pseudo_path: str
+    filesystem: str | None
+    s3_user: str | None
+    path: str
+    """In the file system; or a bucket's name, with `/` for all buckets of `s3_user`."""
+    access: Access
+
+    @property
+    def id(self) -> str:
+        return f"{self.nfs_cluster}/{self.export_id}"
+
+    @property
+    def identity(self) -> dict[str, Any]:
+        """What tells it from a later export that gets its id."""
+        return {name: it for name, it in msgspec.structs.asdict(self).items() if name != "access"}
+
+
+class Inventory(msgspec.Struct):
+    clusters: list[str] = []
+    exports: list[Export] = []
+
+    def get(self, identifier: str) -> Export:
+        for export in self.exports:
+            if export.id == identifier:
+                return export
+        raise NotFound.of("nfs_export", identifier)
+
+
+def recent(view: ClusterView, max_age: float = MAX_AGE) -> Cached[Inventory]:
+    def has_pool() -> bool:
+        return any(pool.name == POOL for pool in view.osd_map.pools)
+
+    def fetch() -> Inventory:
+        return typed(view.ask([LIST])[0], Inventory) if has_pool() else Inventory()
+
+    return view.cache(LIST[0], has_pool).get(None, fetch, max_age)
+
+
+def current(view: ClusterView) -> Inventory:
+    """For planning a change. Raises ClusterUnavailable instead of returning stale exports."""
+    cached = recent(view, max_age=0)
+    if cached.stale:
+        raise ClusterUnavailable(f"The NFS exports of {view.name} cannot be read now")
+    return cached.value

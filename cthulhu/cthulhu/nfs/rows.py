@@ -1,0 +1,130 @@
+"""The rows of NFS clusters and their exports."""
+
+from __future__ import annotations
+
+import re
+import shlex
+from collections import defaultdict
+from typing import Annotated
+
+import msgspec
+
+from ..cluster.view import ClusterView
+from ..formats import one_of
+from .inventory import Export, Inventory
+
+SQUASH = ("none", "root", "root_id", "all")
+DEFAULT_PORT = 2049
+_SUBVOLUME = re.compile(r"/volumes/([^/]+/[^/]+)/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
+
+
+class NfsGateway(msgspec.Struct):
+    """An NFS-Ganesha daemon that Calamari has deployed."""
+
+    host: str
+    """The name of its host"""
+    address: str
+    """Where clients reach it"""
+    port: int
+    """TCP"""
+    state: str
+    """As that of a daemon: running, starting, stopped, error or unknown"""
+
+
+class NfsClusterRow(msgspec.Struct):
+    """Gateways that serve the same exports."""
+
+    id: str
+    """Its name; that of the service without `nfs.`"""
+    gateways: list[NfsGateway]
+    """Running ones first. Empty if Calamari has not deployed them"""
+    exports: int
+    """How many it has"""
+
+
+class NfsExportRow(msgspec.Struct):
+    """A directory of CephFS, or a bucket, that NFS clients can mount."""
+
+    id: str
+    """NFS cluster and export id, such as share/1. Ceph reuses the ids of deleted exports"""
+    nfs_cluster: str
+    """The gateways that serve it"""
+    pseudo_path: str
+    """The path that clients mount, such as /projects"""
+    filesystem: str | None
+    """null: it exports buckets"""
+    path: str | None
+    """The directory in the file system"""
+    subvolume: str | None
+    """The id of the subvolume whose path that is"""
+    bucket: str | None
+    """null with an `s3_user`: all buckets of that user"""
+    s3_user: str | None
+    """The user with whose key the gateways access buckets"""
+    read_only: bool
+    """Clients cannot write"""
+    squash: Annotated[str, one_of(*SQUASH)]
+    """Who is mapped to the anonymous user: none, root, root_id (root's uid and gid alone), all"""
+    clients: list[str]
+    """Addresses and networks that may mount it; everybody else is refused. Empty: everybody"""
+    custom_rules: bool
+    """It has rules that differ between clients, or admits nobody. `read_only`, `squash` and
+    `clients` then describe the widest access, and a change must give all three"""
+    mount: str
+    """The command for a client; it has GATEWAY in place of an address that is not known"""
+
+
+def gateways(view: ClusterView) -> defaultdict[str, list[NfsGateway]]:
+    """By NFS cluster."""
+    found = defaultdict(list)
+    for each in sorted(view.endpoints("nfs"), key=lambda it: (it.state != "running", it.host)):
+        gateway = NfsGateway(each.host, each.address, each.port or DEFAULT_PORT, each.state)
+        found[each.service.partition(".")[2]].append(gateway)
+    return found
+
+
+def cluster_rows(view: ClusterView, known: Inventory) -> list[NfsClusterRow]:
+    deployed = gateways(view)
+    return [
+        NfsClusterRow(name, deployed[name], sum(it.nfs_cluster == name for it in known.exports))
+        for name in known.clusters
+    ]
+
+
+def export_rows(view: ClusterView, known: Inventory) -> list[NfsExportRow]:
+    deployed = gateways(view)
+    rows = [_row(each, deployed[each.nfs_cluster]) for each in known.exports]
+    return sorted(rows, key=lambda row: row.id)
+
+
+def _row(export: Export, served_by: list[NfsGateway]) -> NfsExportRow:
+    subvolume = _SUBVOLUME.fullmatch(export.path) if export.filesystem else None
+    return NfsExportRow(
+        id=export.id,
+        nfs_cluster=export.nfs_cluster,
+        pseudo_path=export.pseudo_path,
+        filesystem=export.filesystem,
+        path=export.path if export.filesystem else None,
+        subvolume=f"{export.filesystem}/{subvolume[1]}" if subvolume else None,
+        bucket=_bucket(export),
+        s3_user=export.s3_user,
+        read_only=export.access.read_only,
+        squash=export.access.squash,
+        clients=export.access.clients,
+        custom_rules=export.access.custom,
+        mount=_mount(export.pseudo_path, served_by),
+    )
+
+
+def _bucket(export: Export) -> str | None:
+    if export.s3_user is None or export.path == "/":
+        return None
+    tenant, name = export.s3_user.rpartition("$")[0], export.path.strip("/")
+    return f"{tenant}/{name}" if tenant else name
+
+
+def _mount(pseudo_path: str, served_by: list[NfsGateway]) -> str:
+    address, port = (served_by[0].address, served_by[0].port) if served_by else ("GATEWAY", 0)
+    options = "nfsvers=4.1" + ("" if port in (0, DEFAULT_PORT) else f",port={port}")
+    host = f"[{address}]" if ":" in address else address
+    return shlex.join(["mount", "-t", "nfs", "-o", options, f"{host}:{pseudo_path}", "/mnt"])

@@ -1,0 +1,37 @@
+"""NFS clusters, with the gateways that Calamari has deployed."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from cthulhu.cluster.view import ClusterView
+from cthulhu.errors import NotFound
+from cthulhu.nfs import inventory
+from cthulhu.nfs.rows import NfsClusterRow as NfsClusterRow
+from cthulhu.nfs.rows import cluster_rows
+from cthulhu.resource import Fetched, FetchedResource, Query
+
+
+class NfsClusterResource(FetchedResource):
+    name = "nfs_cluster"
+    maps = ()
+
+    def rows(self, view: ClusterView) -> Sequence[NfsClusterRow]:
+        return cluster_rows(view, inventory.recent(view).value)
+
+    def fetch(self, view: ClusterView, query: Query) -> Fetched:
+        cached = inventory.recent(view)
+        return Fetched(cluster_rows(view, cached.value), cached.age)
+
+    def fetch_one(self, view: ClusterView, identifier: str) -> Fetched:
+        fetched = self.fetch(view, {})
+        for row in fetched.value:
+            if row.id == identifier:
+                return Fetched(row, fetched.age)
+        raise NotFound.of(self.name, identifier)
+
+    def parse_id(self, text: str) -> str:
+        return text
+
+
+RESOURCE = NfsClusterResource()

@@ -1,0 +1,36 @@
+"""NFS exports of directories and buckets. No row has a secret."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from cthulhu.cluster.view import ClusterView
+from cthulhu.nfs import changes, inventory
+from cthulhu.nfs.rows import SQUASH as SQUASH
+from cthulhu.nfs.rows import NfsExportRow as NfsExportRow
+from cthulhu.nfs.rows import export_rows
+from cthulhu.resource import Fetched, FetchedResource, Query
+
+
+class NfsExportResource(FetchedResource):
+    name = "nfs_export"
+    maps = ()
+    factory = changes.NfsExportRequestFactory
+
+    def rows(self, view: ClusterView) -> Sequence[NfsExportRow]:
+        return export_rows(view, inventory.recent(view).value)
+
+    def fetch(self, view: ClusterView, query: Query) -> Fetched:
+        cached = inventory.recent(view)
+        return Fetched(export_rows(view, cached.value), cached.age)
+
+    def fetch_one(self, view: ClusterView, identifier: str) -> Fetched:
+        cached = inventory.recent(view)
+        one = inventory.Inventory(exports=[cached.value.get(identifier)])
+        return Fetched(export_rows(view, one)[0], cached.age)
+
+    def parse_id(self, text: str) -> str:
+        return text
+
+
+RESOURCE = NfsExportResource()

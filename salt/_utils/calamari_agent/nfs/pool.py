@@ -1,0 +1,62 @@
+"""The pool `.nfs`, for what the mgr module `nfs` cannot do without an orchestrator."""
+
+from __future__ import annotations
+
+import errno
+import json
+import shlex
+from typing import Any
+
+from .. import programs
+from ..managing.types.nfs import POOL
+from ..mon_client import MonClient
+from ..problems import CAPS, CommandError, problem
+from ..rbd import caps
+
+CAP = f"allow r pool={POOL}"
+SECONDS = 12
+
+
+def exists(client: MonClient) -> bool:
+    return any(pool["poolname"] == POOL for pool in client.json("osd lspools"))
+
+
+def clusters(client: MonClient) -> dict[str, bool]:
+    """The name of each NFS cluster, and whether it has exports. No object is read."""
+    found: dict[str, bool] = {}
+    for each in json.loads(_rados(client, "--all", "ls", "--format", "json")):
+        if each["name"].startswith(("conf-nfs.", "export-")):
+            name = each["namespace"]
+            found[name] = found.get(name, False) or each["name"].startswith("export-")
+    return found
+
+
+def reload_gateways(client: MonClient, cluster: str) -> None:
+    """They watch this object, and read all exports again."""
+    _rados(client, f"--namespace={cluster}", "notify", f"conf-nfs.{cluster}", "reload")
+
+
+def _rados(client: MonClient, *words: str) -> str:
+    def run() -> dict[str, Any]:
+        argv = ["rados", *client.credentials.args(client.conf), "--pool", POOL, *words]
+        return programs.run(client.tools.command(argv), limit=SECONDS, dies_with_us=True)
+
+    done = run()
+    if _is_denied(done) and caps.obtain(client, CAP):
+        done = run()
+    if _is_denied(done):
+        who = client.credentials.client
+        lacking = problem(
+            "no_nfs_caps",
+            f"The key of {who} lacks the OSD cap to read the pool {POOL}. `ceph auth caps` "
+            "replaces all caps: add any others that you gave it",
+            f"ceph auth caps {shlex.quote(who)} {CAPS} osd '{CAP}'",
+        )
+        raise CommandError.from_problem(errno.EPERM, lacking)
+    if done["status"]:
+        raise CommandError(errno.EIO, f"The pool {POOL} does not answer: {done['err'][-300:]}")
+    return str(done["out"])
+
+
+def _is_denied(done: dict[str, Any]) -> bool:
+    return bool(done["status"]) and "Operation not permitted" in done["err"]
