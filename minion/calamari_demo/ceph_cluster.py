@@ -226,6 +226,7 @@ class CephCluster:
         # Ceph reports NODE_NAME as the daemon's hostname, but only when it believes that it is in a
         # container.
         identity_env = {"NODE_NAME": host.name, "CONTAINER_NAME": daemon}
+        identity_env["CEPH_CONF"] = str(self.conf)  # for the programs that mgr modules run
         self._children.append(
             processes.spawn(self.directory, daemon, argv, log=log, environment=identity_env)
         )
