@@ -1,0 +1,13 @@
+import { definePage } from "@/app/page";
+
+export const page = definePage({
+  name: "buckets",
+  group: "storage",
+  position: 50,
+  icon: "buckets",
+  scope: "cluster",
+  goKey: "j",
+  load: () => import("./BucketsPage"),
+  below: { "$id/$": () => import("./BucketPage") },
+  search: () => import("./search"),
+});

@@ -1,0 +1,147 @@
+import { Button, Text } from "@mantine/core";
+import { useQuery } from "@tanstack/react-query";
+import { useMemo, useState } from "react";
+import { useTranslation } from "react-i18next";
+import { PageLink, useFsid } from "@/app/links";
+import { Card } from "@/components/Card";
+import { type Column, DataTable } from "@/components/DataTable";
+import { Dialog } from "@/components/Dialog";
+import { CodeBlock } from "@/components/Equivalent";
+import { Facts } from "@/components/Facts";
+import { Page } from "@/components/Page";
+import type { RowAction } from "@/components/RowMenu";
+import { StateMark } from "@/components/StateMark";
+import { useCan } from "@/components/useCan";
+import { Icon } from "@/icons";
+import { Cut } from "@/pages/images/cells";
+import { type ClusterRow, type ExportRow, nfsQueries } from "./data";
+import { useNfsSheets } from "./sheets";
+
+export default function NfsPage() {
+  const { t } = useTranslation("nfs");
+  const fsid = useFsid();
+  const can = useCan();
+  const sheets = useNfsSheets(fsid);
+  const exports = useQuery(nfsQueries.exports(fsid));
+  const clusters = useQuery(nfsQueries.clusters(fsid));
+  const known = clusters.data?.data;
+  return (
+    <Page
+      page="nfs"
+      lead={t("lead")}
+      actions={
+        can("nfs", "create") &&
+        !!known?.length && (
+          <Button size="xs" leftSection={<Icon name="plus" size={14} />} onClick={(event) => void sheets.create(known, event.currentTarget)}>
+            {t("create.title")}
+          </Button>
+        )
+      }
+    >
+      {known?.length === 0 && !exports.data?.data.length ? (
+        <Card title={t("none.title")}>
+          <Text size="sm" mb="xs">
+            {t("none.text")}
+          </Text>
+          <PageLink page="hosts" search={{ tab: "services" }}>
+            {t("none.link")}
+          </PageLink>
+        </Card>
+      ) : (
+        <div className="calamari-stack">
+          <Card title={t("caption")} titleHidden query={exports} lines={6}>
+            {(rows) => <Exports fsid={fsid} rows={rows} clusters={known ?? []} />}
+          </Card>
+          <Card title={t("gateways.title")} query={clusters} lines={1}>
+            {(rows) => <Facts facts={rows.map((row) => ({ label: row.id, value: <Gateways cluster={row} /> }))} />}
+          </Card>
+        </div>
+      )}
+    </Page>
+  );
+}
+
+function Gateways({ cluster: { gateways } }: { cluster: ClusterRow }) {
+  const { t } = useTranslation("nfs");
+  if (gateways.length === 0) return <span className="calamari-quiet">{t("gateways.unknown")}</span>;
+  return gateways.map(({ host, address, port, state }) => (
+    <div key={`${host}:${port}`}>
+      <StateMark tone={state === "running" ? "ok" : "warn"} icon={state === "running" ? "ok" : "warning"}>
+        {t(state === "running" ? "gateways.running" : "gateways.notRunning", { host, address, port })}
+      </StateMark>
+    </div>
+  ));
+}
+
+function Exports({ fsid, rows, clusters }: { fsid: string; rows: ExportRow[]; clusters: ClusterRow[] }) {
+  const { t } = useTranslation("nfs");
+  const can = useCan();
+  const sheets = useNfsSheets(fsid);
+  const columns = useColumns();
+  const [opened, setOpened] = useState<{ row: ExportRow; returnTo: HTMLElement | null } | null>(null);
+
+  function actions(row: ExportRow): RowAction[] {
+    const offered: [boolean, RowAction][] = [
+      [true, { key: "mount", label: t("mount.menu"), icon: "copy", run: (returnTo) => setOpened({ row, returnTo }) }],
+      [can("nfs", "update"), { key: "edit", label: t("edit.menu"), icon: "edit", run: (from) => sheets.edit(row, from) }],
+      [can("nfs", "delete"), { key: "remove", label: t("remove.button"), icon: "trash", danger: true, run: (from) => sheets.remove(row, from) }],
+    ];
+    return offered.filter(([allowed]) => allowed).map(([, action]) => action);
+  }
+
+  const hasAddress = clusters.some(({ id, gateways }) => id === opened?.row.nfs_cluster && gateways.length > 0);
+  return (
+    <>
+      <DataTable
+        main="nfs"
+        caption={t("caption")}
+        columns={columns}
+        rows={rows}
+        rowKey={({ id }) => id}
+        rowName={(row) => row.pseudo_path}
+        onOpen={(row) => setOpened({ row, returnTo: null })}
+        actions={actions}
+        empty={t("empty")}
+      />
+      {opened && (
+        <Dialog opened onClose={() => setOpened(null)} title={t("mount.title", { name: opened.row.pseudo_path })} returnTo={opened.returnTo}>
+          <div className="calamari-stack">
+            <Text>{t(hasAddress ? "mount.text" : "mount.noAddress")}</Text>
+            <CodeBlock text={opened.row.mount} label={t("mount.menu")} />
+          </div>
+        </Dialog>
+      )}
+    </>
+  );
+}
+
+function useColumns(): Column<ExportRow>[] {
+  const { t } = useTranslation("nfs");
+  return useMemo(() => {
+    const source = ({ subvolume, filesystem, path, bucket, s3_user: user }: ExportRow) => {
+      if (filesystem) return subvolume ? t("of.subvolume", { name: subvolume }) : `${filesystem}:${path}`;
+      return bucket ? t("of.bucket", { name: bucket }) : t("of.user", { name: user });
+    };
+    const plain = (key: string, title: string, text: (row: ExportRow) => string, more?: Partial<Column<ExportRow>>) => ({
+      key,
+      title,
+      cell: (row: ExportRow) => <Cut title={text(row)} />,
+      sort: text,
+      optional: true,
+      ...more,
+    });
+    const clients = (row: ExportRow) => (row.custom_rules ? t("clients.custom") : row.clients.join(", ") || t("clients.everybody"));
+    return [
+      plain("pseudo_path", t("column.pseudoPath"), (row) => row.pseudo_path, { optional: false }),
+      plain("source", t("column.source"), source),
+      plain("clients", t("column.clients"), clients, {
+        optional: false,
+        cell: (row) => (row.clients.length > 0 ? <Cut title={clients(row)} /> : <StateMark tone="warn" icon="warning">{clients(row)}</StateMark>),
+      }),
+      plain("access", t("column.access"), (row) => t(row.read_only ? "access.readOnly" : "access.readWrite")),
+      plain("squash", t("column.squash"), (row) => t(`squash.${row.squash}`)),
+      plain("cluster", t("column.cluster"), (row) => row.nfs_cluster),
+      plain("id", t("column.id"), (row) => row.id, { extra: true }),
+    ];
+  }, [t]);
+}

@@ -1,0 +1,11 @@
+import { definePage } from "@/app/page";
+
+export const page = definePage({
+  name: "nfs",
+  group: "storage",
+  position: 40,
+  icon: "nfs",
+  scope: "cluster",
+  goKey: "n",
+  load: () => import("./NfsPage"),
+});

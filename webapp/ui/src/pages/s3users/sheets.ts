@@ -1,0 +1,177 @@
+import { action, type Outcome } from "@/api/action";
+import type { RowAction } from "@/components/RowMenu";
+import { type FormField, openForm, openSheet } from "@/components/sheets";
+import { writeBytes } from "@/format/bytes";
+import { type Focus, offered, quotaFields, quotaValues } from "@/pages/buckets/context";
+import type { UserRow } from "@/pages/buckets/data";
+import type { UserContext } from "./context";
+
+export const RATES = ["read_ops", "write_ops", "read_bytes", "write_bytes"] as const;
+const ACCESS = ["read", "write", "readwrite", "full"] as const;
+
+function change({ fsid }: UserContext, id: string, body: object) {
+  return action("patch", "/api/v2/cluster/{fsid}/s3_user/{id}", { params: { fsid, id }, body });
+}
+
+function command({ fsid }: UserContext, id: string, name: string, body: object) {
+  return action("post", "/api/v2/cluster/{fsid}/s3_user/{id}/command/{command}", { params: { fsid, id, command: name }, body: body as never });
+}
+
+function offerNewKey({ can, setOffer }: UserContext, user: Pick<UserRow, "id" | "keys">, [sent]: Outcome[], returnTo: Focus): void {
+  const known = (user.keys ?? []).map((key) => key.access_key);
+  if (sent?.requestId && can("s3_key", "update")) setOffer({ user: user.id, key: { requestId: sent.requestId, known }, returnTo });
+}
+
+function settings({ t, s3 }: UserContext): FormField[] {
+  return [
+    { name: "display_name", label: t("column.displayName") },
+    { name: "email", label: t("column.email"), whenEmpty: "" },
+    ...quotaFields(s3),
+    ...quotaFields(s3, "bucket_", { advanced: true }),
+    { name: "max_buckets", label: t("column.maxBuckets"), help: t("field.maxBucketsHelp"), kind: "number", advanced: true },
+  ];
+}
+
+export function createUser(context: UserContext, returnTo: Focus): void {
+  const { t, fsid } = context;
+  let id = "";
+  openForm({
+    title: t("create.title"),
+    text: t("create.text"),
+    button: t("create.button"),
+    fields: [{ name: "name", label: t("column.name"), help: t("field.nameHelp"), required: true }, ...settings(context)],
+    initial: {},
+    changesOnly: true,
+    action: (body) => action("post", "/api/v2/cluster/{fsid}/s3_user", { params: { fsid }, body: body as never }),
+    // Called when the form is sent, so that later typing does not count.
+    headline: ({ name }) => t("create.headline", { name: (id = String(name)) }),
+    onSent: (sent) => offerNewKey(context, { id, keys: [] }, sent, returnTo),
+    returnTo,
+  });
+}
+
+function edit(context: UserContext, user: UserRow, returnTo: Focus): void {
+  const { t } = context;
+  const name = user.id;
+  openForm({
+    title: t("edit.title", { name }),
+    button: t("edit.button"),
+    fields: settings(context),
+    initial: {
+      display_name: user.display_name ?? "",
+      email: user.email ?? "",
+      max_buckets: String(user.max_buckets ?? ""),
+      ...quotaValues(user.quota_bytes, user.quota_objects),
+      ...quotaValues(user.bucket_quota_bytes, user.bucket_quota_objects, "bucket_"),
+    },
+    changesOnly: true,
+    action: (body) => change(context, name, body),
+    headline: () => t("edit.headline", { name }),
+    returnTo,
+  });
+}
+
+export function editRates(context: UserContext, { id: name, rate_limit: limits }: UserRow, returnTo: Focus): void {
+  const { t } = context;
+  const written = (rate: (typeof RATES)[number], value = limits?.[rate] ?? 0) => (rate.endsWith("bytes") ? writeBytes(value) : String(value || ""));
+  openForm({
+    title: t("rate.editTitle", { name }),
+    text: t("rate.text"),
+    button: t("edit.button"),
+    fields: RATES.map((rate) => ({ name: rate, label: t(`rate.${rate}`), kind: rate.endsWith("bytes") ? "bytes" : "integer", min: 0, whenEmpty: 0, placeholder: t("noLimit") })),
+    initial: Object.fromEntries(RATES.map((rate) => [rate, written(rate)])),
+    changesOnly: true,
+    action: (changed) => change(context, name, { rate_limit: changed }),
+    headline: () => t("edit.headline", { name }),
+    returnTo,
+  });
+}
+
+function suspend(context: UserContext, { id: name, suspended }: UserRow, returnTo: Focus): void {
+  const { t } = context;
+  const [verb, back] = suspended ? (["resume", "suspend"] as const) : (["suspend", "resume"] as const);
+  openSheet({
+    title: t(`${verb}.title`, { name }),
+    text: t(`${verb}.text`),
+    button: t(`${verb}.button`),
+    danger: !suspended,
+    actions: [change(context, name, { suspended: !suspended })],
+    undo: { headline: t(`${back}.headline`, { name }), action: change(context, name, { suspended }) },
+    returnTo,
+  });
+}
+
+function remove({ t, fsid }: UserContext, { id }: UserRow, returnTo: Focus, onSent?: () => void): void {
+  openSheet({
+    title: t("remove.title", { name: id }),
+    text: t("remove.text"),
+    button: t("remove.button"),
+    danger: true,
+    typed: id,
+    always: true,
+    actions: [action("delete", "/api/v2/cluster/{fsid}/s3_user/{id}", { params: { fsid, id } })],
+    returnTo,
+    onSent,
+  });
+}
+
+export function addKey(context: UserContext, user: UserRow, returnTo: Focus, subuser?: string): void {
+  const { t } = context;
+  openSheet({
+    title: t("addKey.title", { name: subuser ? `${user.id}:${subuser}` : user.id }),
+    text: t("addKey.text"),
+    button: t("addKey.button"),
+    actions: [command(context, user.id, "add_key", { subuser })],
+    onSent: (sent) => offerNewKey(context, user, sent, returnTo),
+    returnTo,
+  });
+}
+
+export function addSubuser(context: UserContext, user: UserRow, returnTo: Focus): void {
+  const { t } = context;
+  openForm({
+    title: t("addSubuser.title"),
+    text: t("addSubuser.text"),
+    button: t("create.button"),
+    fields: [
+      { name: "subuser", label: t("column.name"), required: true },
+      { name: "access", label: t("column.access"), kind: "select", options: ACCESS.map((value) => ({ value, label: t(`access.${value}`) })) },
+    ],
+    initial: { access: "read" },
+    action: (body) => command(context, user.id, "add_subuser", body),
+    headline: ({ subuser }) => t("addSubuser.headline", { name: `${user.id}:${String(subuser)}` }),
+    onSent: (sent) => offerNewKey(context, user, sent, returnTo),
+    returnTo,
+  });
+}
+
+/** A secret cannot be brought back, so the name is typed. */
+export function removePart(context: UserContext, user: UserRow, part: "key" | "subuser", name: string, returnTo: Focus): void {
+  const { t } = context;
+  openSheet({
+    title: t(`remove.${part}Title`, { name }),
+    text: t(`remove.${part}Text`),
+    button: t("remove.button"),
+    danger: true,
+    typed: name,
+    always: true,
+    actions: [command(context, user.id, `remove_${part}`, part === "key" ? { access_key: name } : { subuser: name })],
+    returnTo,
+  });
+}
+
+export function isChangeable(user: UserRow): boolean {
+  return !!user.measured_at && !user.protected;
+}
+
+export function userActions(context: UserContext, user: UserRow, leave?: () => void): RowAction[] {
+  const { t, can, setOffer } = context;
+  if (!isChangeable(user)) return [];
+  const accessKey = user.keys?.find(({ subuser }) => !subuser)?.access_key ?? "";
+  return offered([
+    [can("s3_key", "update") && accessKey !== "", { key: "key", label: t("key.menu"), icon: "lock", run: (returnTo) => setOffer({ user: user.id, key: { accessKey }, returnTo }) }],
+    [can("s3", "update"), { key: "edit", label: t("edit.menu"), icon: "edit", run: (from) => edit(context, user, from) }],
+    [can("s3", "update"), { key: "suspend", label: t(user.suspended ? "resume.button" : "suspend.button"), run: (from) => suspend(context, user, from) }],
+    [can("s3", "delete"), { key: "remove", label: t("remove.button"), icon: "trash", danger: true, run: (from) => remove(context, user, from, leave) }],
+  ]);
+}
