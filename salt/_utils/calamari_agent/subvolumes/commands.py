@@ -1,7 +1,77 @@
-"""CephFS subvolumes: the agent's commands."""
+"""CephFS subvolumes: the agent's commands. Most name a subvolume or group by `id`."""
 
 from __future__ import annotations
 
-from ..own_commands import Commands
+import errno
+import fcntl
+import time
+from collections.abc import Callable
+from typing import Any
 
-COMMANDS: Commands = {}
+from ..mon_client import MonClient
+from ..own_commands import Arguments, Commands, commands_of
+from ..problems import CommandError
+from . import access, changing, reading
+from .place import Place, require_serving
+
+PREFIX = "calamari subvolume"
+LOCK_TIMEOUT = 5.0
+OnPlace = Callable[[MonClient, Place, Arguments], Any]
+Function = Callable[[MonClient, Arguments], Any]
+
+
+def _on_place(run: OnPlace) -> Function:
+    def command(client: MonClient, arguments: Arguments) -> Any:
+        place = Place.of(arguments["id"])
+        require_serving(client, place.filesystem)
+        return run(client, place, arguments)
+
+    return command
+
+
+def _alone(run: OnPlace) -> Function:
+    """No other request may come between a change and the look that precedes it."""
+
+    def command(client: MonClient, arguments: Arguments) -> Any:
+        deadline = time.monotonic() + LOCK_TIMEOUT
+        with (client.settings.make_state_dir() / "subvolumes.lock").open("w") as lock:
+            while time.monotonic() < deadline:
+                try:
+                    fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+                except BlockingIOError:
+                    time.sleep(0.02)
+                else:
+                    return _on_place(run)(client, arguments)
+        # The server sends it again
+        raise CommandError(errno.ECANCELED, "Another change of a subvolume is running")
+
+    return command
+
+
+def _contents(client: MonClient, place: Place, arguments: Arguments) -> Any:
+    found = reading.details_of(client, place)
+    return found and {**found, "snapshots": reading.snapshot_names(client, place, found)}
+
+
+COMMANDS: Commands = commands_of(
+    PREFIX,
+    {
+        "ls": reading.names,
+        "details": reading.details,
+        "contents": _on_place(_contents),
+        "snapshots": _on_place(reading.snapshots),
+        "authorized": _on_place(access.authorized),
+        "objection": _on_place(access.objection),
+        "create_group": _alone(changing.create_group),
+        "remove_group": _alone(changing.remove_group),
+        "create": _alone(changing.create),
+        "clone": _alone(changing.clone),
+        "cancel_clone": _alone(changing.cancel_clone),
+        "resize": _alone(changing.resize),
+        "authorize": _alone(changing.authorize),
+        "deauthorize": _alone(changing.deauthorize),
+        "remove": _alone(changing.remove),
+        "create_snapshot": _alone(changing.create_snapshot),
+        "remove_snapshot": _alone(changing.remove_snapshot),
+    },
+)

@@ -1,0 +1,91 @@
+"""CephFS subvolumes of all file systems and groups."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+from typing import Any
+
+from cthulhu.cluster.view import ClusterView
+from cthulhu.confirmation import Deletion as Deletion
+from cthulhu.errors import Invalid
+from cthulhu.listing.parameters import parse
+from cthulhu.listing.rows import RowList, query_rows
+from cthulhu.resource import Fetched, FetchedResource, Query
+from cthulhu.subvolumes import access, changes, deletion, inventory
+from cthulhu.subvolumes.access import SubvolumeMount as SubvolumeMount
+from cthulhu.subvolumes.access import SubvolumeUser as SubvolumeUser
+from cthulhu.subvolumes.names import place_of
+from cthulhu.subvolumes.rows import SubvolumeRow as SubvolumeRow
+from cthulhu.yielding import yielding
+
+MAX_MEASURED = 200
+_DETAILS: dict[str, Callable[[ClusterView, str], Any]] = {
+    "deletion": lambda view, identifier: deletion.deletion(view, place_of(identifier)),
+    "access": lambda view, identifier: [
+        SubvolumeUser(*each) for each in sorted(access.authorized(view, identifier).items())
+    ],
+    "mount": access.mounts,
+}
+
+
+class SubvolumeResource(FetchedResource):
+    name = "subvolume"
+    maps = ()  # the inventory announces its own changes
+    factory = changes.SubvolumeRequestFactory
+    commands = changes.COMMANDS
+
+    def rows(self, view: ClusterView) -> Sequence[SubvolumeRow]:
+        return inventory.listed(view).rows
+
+    def parse_id(self, text: str) -> str:
+        return str(place_of(text))
+
+    def fetch(self, view: ClusterView, query: Query) -> Fetched:
+        found = inventory.listed(view)
+        rows = _searched(found.rows, query)
+        page = self._page(rows, query)
+        if query.get("measure", [""])[-1] == "True":
+            if len(page) > MAX_MEASURED:
+                raise Invalid(f"Needs a page of at most {MAX_MEASURED} rows", field="measure")
+            inventory.measured(view, [row.id for row in page])
+            found = inventory.listed(view)
+            rows = _searched(found.rows, query)
+        inventory.show(view, page)
+        return Fetched(rows, found.age, SubvolumeRow)
+
+    def _page(self, rows: RowList, query: Query) -> Sequence[SubvolumeRow]:
+        """The rows that the caller will get. `rows` keeps the sort order for that."""
+        listing = parse(query)
+        if listing is None:
+            return rows
+        whole = replace(listing, fields=())
+        page = query_rows(whole, rows.rows, self.id_of, SubvolumeRow, rows.orders)
+        return page["results"] if isinstance(page, dict) else page  # type: ignore[no-any-return]
+
+    def fetch_one(self, view: ClusterView, identifier: str) -> Fetched:
+        cache = view.cache("subvolume rows")
+        cached = cache.get(identifier, lambda: inventory.one(view, identifier), max_age=1)
+        return Fetched(cached.value, cached.age)
+
+    def check(self, view: ClusterView, identifier: str) -> None:
+        """The factory looks at the cluster itself."""
+
+    def detail(self, view: ClusterView, identifier: str, name: str, query: Query) -> Any:
+        if name not in _DETAILS:
+            return super().detail(view, identifier, name, query)
+        return _DETAILS[name](view, identifier)
+
+
+def _searched(rows: RowList, query: Query) -> RowList:
+    words = query.get("search", [""])[-1].casefold().split()
+    return RowList(row for row in yielding(rows) if _matches(row, words)) if words else rows
+
+
+def _matches(row: SubvolumeRow, words: list[str]) -> bool:
+    owner = f"{row.owner.namespace or ''}/{row.owner.name}" if row.owner else ""
+    text = f"{row.id} {owner}".casefold()
+    return all(word in text for word in words)
+
+
+RESOURCE = SubvolumeResource()

@@ -1,0 +1,42 @@
+"""Groups of CephFS subvolumes."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from cthulhu.cluster.view import ClusterView
+from cthulhu.errors import NotFound
+from cthulhu.resource import Fetched, FetchedResource, Query
+from cthulhu.subvolumes import groups, inventory
+from cthulhu.subvolumes.groups import SubvolumeGroupRow as SubvolumeGroupRow
+
+
+class SubvolumeGroupResource(FetchedResource):
+    name = "subvolume_group"
+    maps = ()  # the inventory announces its own changes
+    factory = groups.SubvolumeGroupRequestFactory
+
+    def rows(self, view: ClusterView) -> Sequence[SubvolumeGroupRow]:
+        return groups.rows_of(inventory.listed(view))
+
+    def parse_id(self, text: str) -> str:
+        return text
+
+    def fetch(self, view: ClusterView, query: Query) -> Fetched:
+        found = inventory.listed(view)
+        return Fetched(groups.rows_of(found), found.age)
+
+    def fetch_one(self, view: ClusterView, identifier: str) -> Fetched:
+        found = inventory.listed(view, inventory.CURRENT_AGE)
+        for row in groups.rows_of(found):
+            if row.id == identifier:
+                return Fetched(row, found.age)
+        if found.problem:
+            raise inventory.Unreadable(found.problem)
+        raise NotFound.of(self.name, identifier)
+
+    def check(self, view: ClusterView, identifier: str) -> None:
+        """The factory looks at the cluster itself."""
+
+
+RESOURCE = SubvolumeGroupResource()

@@ -1,0 +1,131 @@
+"""Who may mount a subvolume, and with which commands."""
+
+from __future__ import annotations
+
+import re
+import shlex
+from collections.abc import Mapping
+from typing import Any
+
+import msgspec
+
+from ..cephx.protection import require_unprotected
+from ..cluster.command_output import typed
+from ..cluster.view import ClusterView
+from ..errors import Conflict, Invalid
+from ..requests.plan import Plan
+from . import inventory
+from .kinds import answers, line, plan
+from .names import Place, place_of
+from .rows import SubvolumeRow
+
+_USER = re.compile(r"client\.[A-Za-z0-9_][A-Za-z0-9_.@+-]{0,127}")
+
+
+class ForeignUser(Conflict):
+    code, title = "foreign_user", "The cephx user is not this subvolume's"
+
+
+class SubvolumeUser(msgspec.Struct):
+    """A cephx user that was authorized for a subvolume."""
+
+    user: str
+    """Such as client.web"""
+    access: str
+    """`rw` or `r`"""
+
+
+class SubvolumeMount(msgspec.Struct):
+    """Shell commands that mount a subvolume. They hold no secret: they need the ceph.conf and the
+    keyring from `cephx_key` in /etc/ceph."""
+
+    user: str
+    """The cephx user that they are for"""
+    access: str
+    """`rw` or `r`"""
+    mount_point: str
+    """A directory that must exist"""
+    fuse: str
+    """With ceph-fuse"""
+    kernel: str
+    """With the kernel's client and mount.ceph"""
+
+
+def authorized(view: ClusterView, identifier: str) -> dict[str, str]:
+    """`rw` or `r` by user, read now. Raises NotFound."""
+    return _authorized(view, inventory.one(view, identifier))
+
+
+def _authorized(view: ClusterView, row: SubvolumeRow) -> dict[str, str]:
+    if row.path is None:
+        return {}
+    return typed(inventory.ask(view, "authorized", id=row.id), dict[str, str])
+
+
+def mounts(view: ClusterView, identifier: str) -> list[SubvolumeMount]:
+    row = inventory.one(view, identifier)
+    return [_mount(row, *each) for each in sorted(_authorized(view, row).items())]
+
+
+def _mount(row: SubvolumeRow, user: str, access: str) -> SubvolumeMount:
+    name, point, path = user.removeprefix("client."), f"/mnt/{row.name}", row.path or ""
+    fuse = ["ceph-fuse", f"--name={user}", f"--client_fs={row.filesystem}", "-r", path]
+    # Every kernel knows this form; mount.ceph takes the monitors from ceph.conf
+    options = f"name={name},mds_namespace={row.filesystem}"
+    if access == "r":
+        fuse, options = [*fuse, "-o", "ro"], f"{options},ro"
+    kernel = ["mount", "-t", "ceph", f":{path}", point, "-o", options]
+    return SubvolumeMount(user, access, point, shlex.join([*fuse, point]), shlex.join(kernel))
+
+
+def plan_authorize(
+    view: ClusterView, row: SubvolumeRow, arguments: Mapping[str, Any]
+) -> Plan | None:
+    place, user, access = place_of(row.id), _user(arguments), arguments.get("access", "rw")
+    if access not in ("rw", "r"):
+        raise Invalid("Must be rw or r", field="access")
+    if _authorized(view, row).get(user) == access:
+        return None
+    _require_ours(view, place, user)
+    options = {"access_level": access, "tenant_id": f"calamari:{place}"}
+    return plan(
+        f"Letting {user} {'read' if access == 'r' else 'read and write'} the subvolume {place}",
+        "authorize",
+        place,
+        {"path": row.path, "user": user, "access": access},
+        line("subvolume authorize", place, user.removeprefix("client."), **options),
+        [answers("authorized", place, {user: access})],
+    )
+
+
+def plan_deauthorize(
+    view: ClusterView, row: SubvolumeRow, arguments: Mapping[str, Any]
+) -> Plan | None:
+    place, user = place_of(row.id), _user(arguments)
+    if user not in _authorized(view, row):
+        return None
+    _require_ours(view, place, user)
+    return plan(
+        f"Revoking the access of {user} to the subvolume {place}",
+        "deauthorize",
+        place,
+        {"path": row.path, "user": user},
+        line("subvolume deauthorize", place, user.removeprefix("client.")),
+        [answers("authorized", place, {user: access}, False) for access in ("rw", "r")],
+    )
+
+
+def _user(arguments: Mapping[str, Any]) -> str:
+    user = arguments.get("user")
+    if not isinstance(user, str) or not _USER.fullmatch(user):
+        raise Invalid(
+            "Must be client. and up to 128 letters, digits or _ . @ + -, such as client.web",
+            field="user",
+        )
+    require_unprotected(user, field="user")
+    return user
+
+
+def _require_ours(view: ClusterView, place: Place, user: str) -> None:
+    if objection := inventory.ask(view, "objection", id=str(place), user=user):
+        raise ForeignUser(str(objection), field="user")

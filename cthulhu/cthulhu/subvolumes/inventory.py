@@ -1,0 +1,286 @@
+"""The subvolumes of a cluster: all names at once, and the details little by little.
+
+Ceph gives details for one subvolume at a time, and each command costs the manager, the MDS and the
+monitors some milliseconds. So while somebody reads the list, the rows that were shown are kept
+fresh, and what is left of `RATE` goes to the others, oldest first.
+"""
+
+from __future__ import annotations
+
+import heapq
+import logging
+import time
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+from weakref import WeakKeyDictionary
+
+import gevent
+import msgspec
+from gevent.event import Event
+
+from calamari_agent.subvolumes.changing import CLONING
+from calamari_agent.subvolumes.commands import PREFIX
+from calamari_agent.subvolumes.place import not_serving
+
+from ..clock import from_epoch, iso
+from ..cluster.command_output import typed
+from ..cluster.query_cache import IN_USE, Cached
+from ..cluster.sync_objects import SyncType
+from ..cluster.view import ClusterView
+from ..errors import CalamariError, NotFound
+from ..listing.rows import RowList
+from ..yielding import yielding
+from .names import place_of
+from .rows import Details, detailed, named
+from .rows import SubvolumeRow as SubvolumeRow
+
+log = logging.getLogger(__name__)
+
+RESOURCES = ("subvolume", "subvolume_group", "subvolume_snapshot")
+RATE = 1.2
+"""Commands a second, on average. `bench/subvolumes.py` measures what that costs."""
+NAMES_PER_COMMAND = 250
+"""Listing so many names costs as much as one command."""
+JOB = 2
+"""And the agent's connection as much as so many."""
+BATCH = 30
+PAGE = 50
+"""Of the rows that were shown last, so many are kept fresh."""
+MAX_PAUSE = 300.0
+NAMES_AGE = 60.0
+CURRENT_AGE = 5.0
+DETAILS_AGE = 60.0
+CLONE_AGE = 3.0
+
+Names = dict[str, dict[str, list[str]] | None]
+"""By file system and group; None: the file system does not serve."""
+
+
+class Unreadable(CalamariError):
+    status, code, title = 503, "subvolumes_unreadable", "Subvolumes cannot be read"
+
+
+class _Answer(msgspec.Struct):
+    found: dict[str, Details | None]
+    down: str | None
+
+
+@dataclass(frozen=True)
+class Listed:
+    rows: RowList
+    groups: Mapping[str, int]
+    """The number of subvolumes by `<file system>/<group>`, also for `_nogroup`."""
+    when: float
+    """Epoch seconds at which the oldest names were read."""
+    problem: str | None
+    """Why they are stale or incomplete."""
+
+    def age(self) -> tuple[float, bool]:
+        """For `Fetched`."""
+        return self.when, self.problem is not None
+
+
+class _Inventory:
+    def __init__(self) -> None:
+        self.rows: dict[str, SubvolumeRow] = {}
+        """In the order of their ids."""
+        self.groups: dict[str, int] = {}
+        self.listed_at: dict[str, float] = {}
+        """By file system."""
+        self.down: list[str] = []
+        self.asked_at: dict[str, float] = {}
+        """When the details of a row were last asked for, in monotonic seconds."""
+        self.shown: dict[str, None] = {}
+        self.touched: set[str] = set()
+        self.sorted: RowList | None = None
+        self.read_at = self.free_at = 0.0
+        self.refreshing = False
+        self.wake = Event()
+
+    def spend(self, commands: float) -> None:
+        now = time.monotonic()
+        self.free_at = min(max(self.free_at, now) + (JOB + commands) / RATE, now + MAX_PAUSE)
+
+    def set_names(self, names: Names, when: float) -> None:
+        self.down = sorted(name for name, groups in names.items() if groups is None)
+        ids = [row.id for row in self.rows.values() if row.filesystem in self.down]
+        groups = {it: n for it, n in self.groups.items() if it.partition("/")[0] in self.down}
+        for filesystem, found in names.items():
+            for group, members in (found or {}).items():
+                groups[f"{filesystem}/{group}"] = len(members)
+                ids += [f"{filesystem}/{group}/{name}" for name in members]
+        self.groups = groups
+        self.listed_at = {
+            name: self.listed_at[name] if found is None else when
+            for name, found in names.items()
+            if found is not None or name in self.listed_at
+        }
+        if set(ids) != self.rows.keys():
+            self.rows = {each: self.rows.get(each) or named(each) for each in sorted(ids)}
+            self.asked_at = {it: at for it, at in self.asked_at.items() if it in self.rows}
+            self.sorted = None
+
+    def due(self, ids: Iterable[str]) -> list[str]:
+        now = time.monotonic()
+        return [
+            row.id
+            for each in yielding(list(ids))
+            if (row := self.rows.get(each)) and row.filesystem not in self.down
+            if each not in self.asked_at
+            or now - self.asked_at[each] >= (CLONE_AGE if row.state in CLONING else DETAILS_AGE)
+        ]
+
+
+_inventories = WeakKeyDictionary[ClusterView, _Inventory]()
+
+
+def _of(view: ClusterView) -> _Inventory:
+    if view not in _inventories:
+        _inventories[view] = _Inventory()
+    return _inventories[view]
+
+
+def ask(view: ClusterView, verb: str, **arguments: Any) -> Any:
+    """One of the agent's reading commands."""
+    return view.ask([(f"{PREFIX} {verb}", arguments)])[0]
+
+
+def listed(view: ClusterView, max_age: float = NAMES_AGE) -> Listed:
+    """For showing: it may be stale. Raises a CalamariError if nothing is known."""
+    held = _of(view)
+    if not _filesystems(view):
+        held.set_names({}, time.time())
+        return Listed(RowList(), {}, time.time(), None)
+    held.read_at = time.monotonic()
+    stale = _names(view, held, max_age).stale
+    if not held.refreshing:
+        held.refreshing = True
+        gevent.spawn(_refresh, view, held)
+    problem = not_serving(held.down[0]) if held.down else None
+    if problem and not held.listed_at:
+        raise Unreadable(problem)
+    if held.sorted is None:
+        held.sorted = RowList(held.rows.values())
+    problem = f"The subvolumes of {view.name} cannot be listed now" if stale else problem
+    return Listed(
+        held.sorted, held.groups, min(held.listed_at.values(), default=time.time()), problem
+    )
+
+
+def complete(view: ClusterView) -> Listed:
+    """Raises a CalamariError in place of a stale or incomplete list."""
+    found = listed(view, CURRENT_AGE)
+    if found.problem:
+        raise Unreadable(found.problem)
+    return found
+
+
+def current(view: ClusterView) -> Sequence[SubvolumeRow]:
+    """All, with the details that are known. A call at least every `IN_USE` seconds keeps the
+    background refresh going."""
+    return complete(view).rows
+
+
+def measured(view: ClusterView, ids: Iterable[str]) -> list[SubvolumeRow]:
+    """Those that exist, with details read now. Raises a CalamariError if one cannot be read."""
+    wanted = [str(place_of(each)) for each in ids]
+    return list(_measure(view, _of(view), wanted, insist=True).values())
+
+
+def one(view: ClusterView, identifier: str) -> SubvolumeRow:
+    """Read now. Raises NotFound."""
+    for row in measured(view, [identifier]) if _filesystems(view) else ():
+        return row
+    raise NotFound.of("subvolume", identifier)
+
+
+def show(view: ClusterView, rows: Sequence[SubvolumeRow]) -> None:
+    """Somebody looks at these: their details are read first."""
+    held, ids = _of(view), [row.id for row in rows[:PAGE]]
+    held.shown = dict.fromkeys([*dict.fromkeys([*ids, *held.shown])][:PAGE])
+    if held.due(ids):
+        held.wake.set()
+
+
+def touch(view: ClusterView, identifier: str) -> None:
+    """A request has changed it: the next list has its new details."""
+    _of(view).touched.add(identifier)
+
+
+def _filesystems(view: ClusterView) -> list[str]:
+    return [each.mdsmap.fs_name for each in view.object(SyncType.MDS_MAP).data.filesystems]
+
+
+def _names(view: ClusterView, held: _Inventory, max_age: float) -> Cached[None]:
+    def fetch() -> None:
+        began, before = time.time(), (held.rows.keys(), held.groups, held.down)
+        held.set_names(typed(ask(view, "ls"), Names), began)
+        held.spend(len(held.listed_at) + len(held.groups) + len(held.rows) / NAMES_PER_COMMAND)
+        touched, held.touched = held.touched, set()
+        try:
+            _measure(view, held, sorted(touched & held.rows.keys()))
+        except CalamariError:
+            held.touched |= touched
+            raise
+        if before[1] and before != (held.rows.keys(), held.groups, held.down):
+            view.announce(RESOURCES)
+
+    cache = view.cache("subvolumes", lambda: view.version(SyncType.MDS_MAP))
+    return cache.get(None, fetch, max_age)
+
+
+def _measure(
+    view: ClusterView, held: _Inventory, ids: Sequence[str], insist: bool = False
+) -> dict[str, SubvolumeRow]:
+    """Without `insist`, file systems that do not serve are left out."""
+    rows: dict[str, SubvolumeRow] = {}
+    rest = list(ids)
+    while rest:
+        some, began, when = rest[:200], time.monotonic(), iso(from_epoch(time.time()))
+        last = {each: held.rows.get(each) or named(each) for each in some}
+        known = {row.id: row.path for row in last.values() if _owner_is_final(row)}
+        answer = typed(ask(view, "details", ids=some, known=known), _Answer)
+        held.spend(sum(1 + bool(it and it.csi is not None) for it in answer.found.values()))
+        if answer.down and insist:
+            raise Unreadable(answer.down)
+        for identifier, details in answer.found.items():
+            row = detailed(last[identifier], details, when) if details else named(identifier)
+            if details:
+                rows[identifier] = row
+            # An answer to a later question may have arrived first
+            if identifier in held.rows and held.asked_at.get(identifier, began) <= began:
+                held.rows[identifier], held.asked_at[identifier], held.sorted = row, began, None
+        rest = [each for each in rest if each not in answer.found] if answer.found else []
+    return rows
+
+
+def _owner_is_final(row: SubvolumeRow) -> bool:
+    """CSI names the PVC a moment after it has created the subvolume, if at all."""
+    return not (row.owner and row.owner.kind == "kubernetes" and row.owner.namespace is None)
+
+
+def _refresh(view: ClusterView, held: _Inventory) -> None:
+    try:
+        while time.monotonic() - held.read_at < IN_USE:
+            held.wake.clear()
+            try:
+                _refresh_once(view, held)
+            except CalamariError as error:
+                log.info("Refreshing the subvolumes of %s: %s", view.name, error)
+                gevent.sleep(NAMES_AGE / 6)
+            held.wake.wait(CLONE_AGE)
+    finally:
+        held.refreshing, held.shown = False, {}
+
+
+def _refresh_once(view: ClusterView, held: _Inventory) -> None:
+    ids = held.due(held.shown)
+    if not ids and _filesystems(view):
+        _names(view, held, NAMES_AGE * 0.8)  # so that no reader waits for them
+        if time.monotonic() >= held.free_at:
+            ids = heapq.nsmallest(
+                BATCH, held.due(held.rows), key=lambda each: held.asked_at.get(each, -1.0)
+            )
+    if _measure(view, held, ids):
+        view.announce(["subvolume"])

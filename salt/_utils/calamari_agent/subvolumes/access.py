@@ -1,0 +1,95 @@
+"""cephx users that may mount one subvolume.
+
+Each is created with the subvolume's id as its tenant. Ceph refuses to change a user for another
+tenant, so a key opens one subvolume, and a user that somebody else has made is never changed.
+That also avoids a bug of Ceph 16: revoking one of a user's subvolumes breaks the others.
+"""
+
+from __future__ import annotations
+
+import errno
+import json
+import re
+from typing import Any
+
+from .. import cephx
+from ..cephx_hiding import hidden
+from ..cephx_protection import protection_of
+from ..mon_client import MonClient
+from ..own_commands import Arguments
+from ..problems import CommandError
+from .place import Place
+
+_PLAIN = re.compile(r"[A-Za-z0-9_./-]*")
+
+
+class NotOursError(CommandError):
+    def __init__(self, user: str, why: str) -> None:
+        super().__init__(errno.EPERM, f"{user} {why}, so Calamari does not change it here")
+
+
+def authorized(client: MonClient, place: Place, arguments: Arguments) -> dict[str, str]:
+    listed = place.run(client, "subvolume authorized_list")
+    return {f"client.{name}": level for each in listed for name, level in each.items()}
+
+
+def objection(client: MonClient, place: Place, arguments: Arguments) -> str | None:
+    """Why `user` is not to be changed, as far as that is known without trying."""
+    try:
+        _require_ours(client, place, arguments["user"])
+    except NotOursError as error:
+        return error.message
+    return None
+
+
+def _require_ours(client: MonClient, place: Place, user: str) -> None:
+    """Ceph's record of a user outlives the user, and does not notice changes of its caps."""
+    if protection_of(user, [client.settings.client_name, client.credentials.client]):
+        raise NotOursError(user, "is protected")
+    code, out, message = cephx.COMMANDS["calamari cephx ls"](client, {"entity": user})
+    if code == -errno.EPERM:  # the agent may not read caps
+        return
+    if code:
+        raise CommandError.from_reply(code, message)
+    ours = {
+        "mon": "allow r",
+        "mgr": "",
+        "osd": r"allow rw? pool=[^\s,;]+( namespace=[^\s,;]+)?",
+        "mds": rf"allow rw? path={re.escape(place.directory)}(/[0-9a-f-]{{36}})?",
+    }
+    for found in json.loads(out)["users"]:
+        if not all(re.fullmatch(ours.get(kind, ""), cap) for kind, cap in found["caps"].items()):
+            raise NotOursError(user, f"exists with other caps than those for {place}")
+
+
+def authorize(client: MonClient, place: Place, found: dict[str, Any], arguments: Arguments) -> None:
+    for text in (found["path"], found["data_pool"], found["pool_namespace"]):
+        if not _PLAIN.fullmatch(text):
+            message = f"Ceph would write {text!r} into a cap without quotes, changing its meaning"
+            raise CommandError(errno.EINVAL, message)
+    _grant(client, place, arguments["user"], arguments["access"])
+
+
+def _grant(client: MonClient, place: Place, user: str, level: str) -> None:
+    """The reply has the key, and is dropped."""
+    _require_ours(client, place, user)
+    try:
+        place.run(
+            client,
+            "subvolume authorize",
+            auth_id=user.removeprefix("client."),
+            access_level=level,
+            tenant_id=f"calamari:{place}",
+        )
+    except CommandError as error:
+        if error.code == errno.EPERM:
+            raise NotOursError(user, f"was not created by Calamari for {place}") from None
+        raise CommandError(error.code, hidden(error.message)) from None
+
+
+def revoke(client: MonClient, place: Place, user: str) -> None:
+    """Deletes the user. Raises NotOursError."""
+    level = authorized(client, place, {}).get(user)
+    if level is not None:
+        _grant(client, place, user, level)  # changes nothing; only this command checks the tenant
+        place.run(client, "subvolume deauthorize", auth_id=user.removeprefix("client."))

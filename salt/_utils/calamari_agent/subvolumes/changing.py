@@ -1,0 +1,149 @@
+"""Changes of subvolumes, groups and snapshots. Each looks first, so it can be repeated."""
+
+from __future__ import annotations
+
+import contextlib
+import errno
+
+from ..mon_client import MonClient
+from ..own_commands import Arguments
+from ..problems import CommandError
+from . import access
+from .place import NO_GROUP, Place, unless_missing
+from .reading import Details, details_of, snapshot_names, snapshot_of
+
+CLONING = ("init", "pending", "in-progress")
+
+
+def create_group(client: MonClient, place: Place, arguments: Arguments) -> None:
+    """Ceph would reset the mode, owner and pool of an existing one."""
+    if unless_missing(place, client, "subvolumegroup getpath") is None:
+        place.run(client, "subvolumegroup create")
+
+
+def remove_group(client: MonClient, place: Place, arguments: Arguments) -> None:
+    """Ceph refuses unless it is empty."""
+    unless_missing(place, client, "subvolumegroup rm")
+
+
+def create(client: MonClient, place: Place, arguments: Arguments) -> None:
+    """Ceph would give an existing one these settings, so the command is never sent for one."""
+    wanted, isolated = arguments["settings"], arguments["namespace_isolated"]
+    found = details_of(client, place)
+    if found is None:
+        place.run(
+            client,
+            "subvolume create",
+            size=wanted["quota_bytes"],
+            pool_layout=wanted.get("data_pool"),
+            uid=wanted.get("uid"),
+            gid=wanted.get("gid"),
+            mode=wanted["mode"],
+            namespace_isolated=isolated or None,
+        )
+    elif any(found.get(key) != wanted[key] for key in wanted) or (
+        isolated and not found["pool_namespace"]
+    ):
+        raise _taken(place)
+
+
+def clone(client: MonClient, place: Place, arguments: Arguments) -> None:
+    found = details_of(client, place)
+    if found is not None:
+        if found["clone_of"] != arguments["clone_of"]:
+            # Before Ceph 20, a complete clone does not tell its source
+            raise _taken(place, ". If this request was interrupted, that may be its clone")
+        return
+    source, _, snapshot = arguments["clone_of"].rpartition("/")
+    Place.of(source).run(
+        client,
+        "subvolume snapshot clone",
+        snap_name=snapshot,
+        target_sub_name=place.name,
+        target_group_name=None if place.group == NO_GROUP else place.group,
+    )
+
+
+def cancel_clone(client: MonClient, place: Place, arguments: Arguments) -> None:
+    found = details_of(client, place)
+    if found is None or found["clone_of"] != arguments["clone_of"] or found["path"]:
+        raise CommandError(errno.EBUSY, f"{place} is no longer being cloned")
+    if found["state"] in CLONING:
+        place.run(client, "clone cancel")
+
+
+def resize(client: MonClient, place: Place, arguments: Arguments) -> None:
+    found, quota = _planned(client, place, arguments), arguments["quota_bytes"]
+    if found["quota_bytes"] == quota:
+        return
+    if found["quota_bytes"] != arguments["before"]:
+        raise _changed(f"The quota of {place} changed")
+    no_shrink = None if arguments["allow_below_used"] else True
+    place.run(client, "subvolume resize", new_size=str(quota or "inf"), no_shrink=no_shrink)
+
+
+def authorize(client: MonClient, place: Place, arguments: Arguments) -> None:
+    access.authorize(client, place, _planned(client, place, arguments), arguments)
+
+
+def deauthorize(client: MonClient, place: Place, arguments: Arguments) -> None:
+    _planned(client, place, arguments)
+    access.revoke(client, place, arguments["user"])
+
+
+def remove(client: MonClient, place: Place, arguments: Arguments) -> None:
+    """With the `snapshots` that were confirmed, and the users that Calamari created for it."""
+    if details_of(client, place) is None:
+        return
+    found = _planned(client, place, arguments)
+    snapshots = snapshot_names(client, place, found)
+    if found["state"] != arguments["state"] or set(snapshots) - set(arguments["snapshots"]):
+        raise _changed(f"The state or the snapshots of {place} changed")
+    if arguments["only_if_empty"] and not found.get("never_written"):
+        raise _changed(f"{place} was written to")
+    for name in snapshots:
+        _require_no_clones(place, snapshot_of(client, place, name))
+    for name in snapshots:
+        unless_missing(place, client, "subvolume snapshot rm", snap_name=name)
+    for user in access.authorized(client, place, {}) if found["path"] else ():
+        with contextlib.suppress(access.NotOursError):
+            access.revoke(client, place, user)
+    if found["state"] != "snapshot-retained":  # which has gone with its last snapshot
+        place.run(client, "subvolume rm", force=None if found["path"] else True)
+
+
+def create_snapshot(client: MonClient, place: Place, arguments: Arguments) -> None:
+    if arguments["name"] not in snapshot_names(client, place, _planned(client, place, arguments)):
+        place.run(client, "subvolume snapshot create", snap_name=arguments["name"])
+
+
+def remove_snapshot(client: MonClient, place: Place, arguments: Arguments) -> None:
+    found = snapshot_of(client, place, arguments["name"])
+    if found is None:
+        return
+    if found["created"] != arguments["created"]:
+        raise _changed(f"The snapshot {place}/{found['name']} was replaced")
+    _require_no_clones(place, found)
+    place.run(client, "subvolume snapshot rm", snap_name=arguments["name"])
+
+
+def _require_no_clones(place: Place, snapshot: Details | None) -> None:
+    if snapshot and snapshot["has_pending_clones"]:
+        message = f"{place}/{snapshot['name']} is being cloned: wait for the clones, or cancel them"
+        raise CommandError(errno.EBUSY, message)
+
+
+def _planned(client: MonClient, place: Place, arguments: Arguments) -> Details:
+    """The subvolume that the request was made for, not a later one of its name."""
+    found = details_of(client, place)
+    if found is None or found["path"] != arguments["path"]:
+        raise _changed(f"{place} was deleted or replaced")
+    return found
+
+
+def _changed(what: str) -> CommandError:
+    return CommandError(errno.EBUSY, f"{what} after this request was made")
+
+
+def _taken(place: Place, more: str = "") -> CommandError:
+    return CommandError(errno.EEXIST, f"{place} exists already, and is left as it is{more}")
