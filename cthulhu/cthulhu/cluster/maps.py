@@ -61,6 +61,9 @@ class MdsInfo(msgspec.Struct):
     name: str = ""
     state: str = ""
     laggy_since: str = ""
+    rank: int = -1
+    join_fscid: int = -1
+    """The file system that a standby prefers; -1: none."""
 
 
 class RankMap(msgspec.Struct):
@@ -70,6 +73,15 @@ class RankMap(msgspec.Struct):
     in_: list[int] = msgspec.field(name="in", default_factory=list)
     """The ranks that have not stopped, with or without a daemon."""
     info: dict[str, MdsInfo] = {}
+    stopped: list[int] = []
+    damaged: list[int] = []
+    metadata_pool: int = -1
+    data_pools: list[int] = []
+    standby_count_wanted: int = 0
+
+    @property
+    def joinable(self) -> bool:
+        return not self.flags & 1
 
     @property
     def allow_standby_replay(self) -> bool:
@@ -97,6 +109,7 @@ class MdsMap(msgspec.Struct):
     info: dict[str, MdsInfo] = {}
     """Only in `mds dump`, which has a single file system."""
     mds_metadata: list[MdsMetadata] = []
+    feature_flags: dict[str, bool] = {}
 
     @property
     def daemons(self) -> dict[str, MdsInfo]:

@@ -2,6 +2,43 @@
 
 from __future__ import annotations
 
-from ..own_commands import Commands
+from typing import Any
 
-COMMANDS: Commands = {}
+from ..mon_client import MonClient
+from ..own_commands import Arguments, commands_of
+from . import mount, removal, schedules, sessions
+
+MAX_SUBDIRECTORIES = 1000
+BROWSING_TIME = 5.0
+
+
+def _browse(client: MonClient, arguments: Arguments) -> Any:
+    where = arguments["filesystem"], arguments["path"]
+    return mount.run(client, "browse", *where, most=MAX_SUBDIRECTORIES, seconds=BROWSING_TIME)
+
+
+def _content(client: MonClient, arguments: Arguments) -> Any:
+    return mount.run(client, "content", arguments["filesystem"], "/")
+
+
+def _set_quotas(client: MonClient, arguments: Arguments) -> None:
+    where = arguments["filesystem"], arguments["path"]
+    mount.run(client, "set_quotas", *where, quotas=arguments["quotas"])
+
+
+COMMANDS = commands_of(
+    "calamari cephfs",
+    {
+        "sessions": sessions.listed,
+        "browse": _browse,
+        "content": _content,
+        "quota": _set_quotas,
+        "fail": removal.fail,
+        "rm": removal.remove,
+        "rm pool": removal.remove_pool,
+        "schedule ls": schedules.listed,
+        "schedule target": schedules.target,
+        "schedule set": schedules.apply,
+        "schedule rm": schedules.remove,
+    },
+)

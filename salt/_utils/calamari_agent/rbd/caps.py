@@ -29,7 +29,7 @@ def lacking(client: MonClient, cap: str) -> Problem:
     )
 
 
-def obtain(client: MonClient, cap: str) -> bool:
+def obtain(client: MonClient, cap: str, service: str = "osd") -> bool:
     """On a managed host, add the cap to the agent's key. Whether it was added."""
     who = client.credentials.client
     if not client.settings.manage or not client.conf.fsid:
@@ -37,8 +37,9 @@ def obtain(client: MonClient, cap: str) -> bool:
     host = Host.of(client.settings)
     with contextlib.suppress(AgentError, CommandError), host.connect(client.conf.fsid) as deployer:
         caps = deployer.json("auth get", entity=who)[0]["caps"]
-        if cap not in caps.get("osd", "") and caps.get("osd") not in ("allow rwx", "allow *"):
-            caps["osd"] = ", ".join(filter(None, (caps.get("osd"), cap)))
+        held = caps.get(service, "")
+        if cap not in held and held not in ("allow rwx", "allow *"):
+            caps[service] = ", ".join(filter(None, (held, cap)))
             deployer.bytes(
                 "auth caps", entity=who, caps=[it for pair in caps.items() for it in pair]
             )

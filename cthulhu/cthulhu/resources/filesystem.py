@@ -1,0 +1,69 @@
+"""CephFS file systems: the MDS map, with usage and clients as far as they are known."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Sequence
+
+import gevent
+
+from cthulhu.cephfs import clients, filesystems, pools, ranks, removal
+from cthulhu.cephfs.filesystems import FilesystemRow as FilesystemRow
+from cthulhu.cephfs.removal import FilesystemDeletion as FilesystemDeletion
+from cthulhu.cluster.sync_objects import SyncType
+from cthulhu.cluster.view import ClusterView
+from cthulhu.errors import CalamariError, NotFound
+from cthulhu.resource import Fetched, FetchedResource, Query
+
+
+class FilesystemResource(FetchedResource):
+    name = "filesystem"
+    maps = (SyncType.MDS_MAP, SyncType.OSD_MAP)
+    factory = filesystems.FilesystemRequestFactory
+    commands = filesystems.COMMANDS
+
+    def rows(self, view: ClusterView) -> Sequence[FilesystemRow]:
+        rows: list[FilesystemRow] = self.fetch(view, {}).value
+        return rows
+
+    def fetch(self, view: ClusterView, query: Query) -> Fetched:
+        rows, systems = filesystems.current(view), ranks.by_name(ranks.mirrored(view))
+        if not rows:
+            return Fetched(rows, lambda: (time.time(), False))
+        asking = gevent.spawn(clients.listed, view)
+        try:
+            cached = view.cache("cephfs space").get(
+                None, lambda: pools.space(view, clients.TIMEOUT), clients.MAX_AGE
+            )
+            space, age = cached.value, cached.age()
+        except CalamariError:
+            space, age = None, (view.object(SyncType.MDS_MAP).when, True)
+        mounts = asking.get()
+        for row in rows:
+            known, system = mounts.of(row.id), systems[row.id]
+            row.clients = None if known is None else len(known)
+            if space and (default := space.get(system.mdsmap.data_pools[0])):
+                row.used_bytes, row.available_bytes = pools.stored(system, space), default.max_avail
+        return Fetched(rows, lambda: age)
+
+    def fetch_one(self, view: ClusterView, identifier: str) -> Fetched:
+        fetched = self.fetch(view, {})
+        for row in fetched.value:
+            if row.id == identifier:
+                return Fetched(row, fetched.age)
+        raise NotFound.of(self.name, identifier)
+
+    def check(self, view: ClusterView, identifier: str) -> None:
+        ranks.named(ranks.mirrored(view), identifier)
+
+    def parse_id(self, text: str) -> str:
+        return text
+
+    def detail(
+        self, view: ClusterView, identifier: str, name: str, query: Query
+    ) -> FilesystemDeletion:
+        self.check(view, identifier)
+        return removal.examine(view, identifier).deletion
+
+
+RESOURCE = FilesystemResource()

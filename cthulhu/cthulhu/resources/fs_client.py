@@ -1,0 +1,41 @@
+"""The clients of CephFS file systems. A list that lacks those of an MDS is marked as stale."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from cthulhu.cephfs import clients, eviction
+from cthulhu.cephfs.clients import FsClientRow as FsClientRow
+from cthulhu.cluster.sync_objects import SyncType
+from cthulhu.cluster.view import ClusterView
+from cthulhu.resource import Fetched, FetchedResource, Query
+
+
+class FsClientResource(FetchedResource):
+    name = "fs_client"
+    maps = (SyncType.MDS_MAP,)
+    factory = eviction.FsClientRequestFactory
+    commands = eviction.COMMANDS
+
+    def rows(self, view: ClusterView) -> Sequence[FsClientRow]:
+        return clients.listed(view).rows
+
+    def fetch(self, view: ClusterView, query: Query) -> Fetched:
+        found = clients.listed(view)
+        lacking = found.silent.intersection(query.get("filesystem", found.silent))
+        return Fetched(found.rows, lambda: (found.when, bool(lacking)))
+
+    def fetch_one(self, view: ClusterView, identifier: str) -> Fetched:
+        found = clients.listed(view)
+        row = eviction.find(found, identifier)
+        return Fetched(row, lambda: (found.when, row.filesystem in found.silent))
+
+    def check(self, view: ClusterView, identifier: str) -> None:
+        if all(row.id != identifier for row in clients.listed(view).rows):
+            eviction.find(clients.fetch(view), identifier)
+
+    def parse_id(self, text: str) -> str:
+        return text
+
+
+RESOURCE = FsClientResource()

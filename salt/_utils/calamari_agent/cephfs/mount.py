@@ -1,0 +1,80 @@
+"""Running `mount_program.py`, and the MDS caps that it needs."""
+
+from __future__ import annotations
+
+import errno
+import json
+import shlex
+import signal
+import sys
+from pathlib import Path
+from typing import Any
+
+from .. import programs
+from ..mon_client import MonClient, connection_options
+from ..problems import CommandError
+from ..rbd import caps
+
+MARK = "calamari_agent"
+"""In the metadata of our sessions, which are not counted as clients."""
+TO_READ = "allow r"
+TO_SET_QUOTAS = "allow rwp"
+LIMIT = 12
+_DENIED = (errno.EPERM, errno.EACCES, errno.EROFS)
+
+
+def run(client: MonClient, verb: str, filesystem: str, path: str, **more: Any) -> Any:
+    """Raises CommandError."""
+    cap = TO_SET_QUOTAS if verb == "set_quotas" else TO_READ
+    task = {"verb": verb, "filesystem": filesystem, "path": path, **more}
+    answer = _run(client, task)
+    if answer.get("errno") in _DENIED and caps.obtain(client, cap, "mds"):
+        answer = _run(client, task)
+    code = answer.get("errno")
+    if code is None:
+        return answer["result"]
+    if code in _DENIED:
+        raise _lacking(client, cap)
+    if code == errno.ELIBACC:
+        raise CommandError(code, f"Install libcephfs2 on this host: {answer['message']}")
+    if not answer["mounted"]:
+        raise CommandError(errno.EIO, f"Cannot mount {filesystem}: {answer['message']}")
+    if code in (errno.ENOENT, errno.ENOTDIR, errno.ENAMETOOLONG, errno.ELOOP):
+        raise CommandError(errno.ENOENT, f"There is no directory {path} in {filesystem}")
+    raise CommandError(code, f"{path} in {filesystem}: {answer['message']}")
+
+
+def _run(client: MonClient, task: dict[str, Any]) -> dict[str, Any]:
+    options = {
+        **connection_options(client),
+        "client_metadata": f"{MARK}=1",
+        "client_permissions": "false",  # the caps decide, whichever user the minion runs as
+    }
+    user = client.credentials.client.removeprefix("client.")
+    given = json.dumps({**task, "user": user, "options": options, "limit": LIMIT}).encode()
+    program = Path(__file__).with_name("mount_program.py")
+    python = "python3" if client.tools.pid else sys.executable
+    argv = client.tools.command(
+        [python, "-I", program, client.conf.path, client.credentials.keyring]
+    )
+    done = programs.run(argv, given, LIMIT + 2, dies_with_us=True)
+    if done["out"].endswith("}\n"):
+        answer: dict[str, Any] = json.loads(done["out"].splitlines()[-1])
+        return answer
+    if done["status"] in (errno.ETIMEDOUT, -signal.SIGALRM, 128 + signal.SIGALRM):
+        # Not ETIMEDOUT, after which a request is repeated until it is cancelled
+        raise CommandError(errno.EIO, f"No MDS of {task['filesystem']} answered within {LIMIT} s")
+    raise CommandError(errno.EIO, f"libcephfs ended with {done['status']}: {done['err'][-300:]}")
+
+
+def _lacking(client: MonClient, cap: str) -> CommandError:
+    who = client.credentials.client
+    what = "read directories" if cap == TO_READ else "set quotas"
+    fix = (
+        f"ceph auth get {shlex.quote(who)} | sed -e '/caps mds/d' "
+        f"-e '/caps mon/a caps mds = \"{cap}\"' | ceph auth import -i -"
+    )
+    # Not EACCES, for which the caller adds the caps for RADOS objects as the fix
+    return CommandError(
+        errno.EPERM, f"The key of {who} lacks the MDS cap '{cap}' to {what} (fix: {fix})"
+    )

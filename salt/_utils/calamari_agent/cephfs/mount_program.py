@@ -1,0 +1,154 @@
+"""Reads one directory, or sets its quotas, through libcephfs. It never opens a file.
+
+A process of its own, because libcephfs waits for ever for an MDS that is down:
+`mount_program.py CONF KEYRING` takes its task as JSON and prints JSON. It calls the C interface, so
+it needs no bindings. Containers bring Python 3.6 or later.
+"""
+
+# ruff: noqa: UP006, UP035, UP045
+
+import ctypes
+import errno
+import json
+import os
+import signal
+import sys
+import time
+from ctypes import byref, c_size_t, c_void_p
+from typing import Any, Dict, Iterator, Optional, Tuple
+
+_IS_DIRECTORY = 4
+_NUMBERS = {
+    "used_bytes": "ceph.dir.rbytes",
+    "files": "ceph.dir.rfiles",
+    "subdirectories": "ceph.dir.subdirs",
+    "quota_bytes": "ceph.quota.max_bytes",
+    "quota_files": "ceph.quota.max_files",
+}
+
+
+class _Entry(ctypes.Structure):
+    _fields_ = (
+        ("inode", ctypes.c_uint64),
+        ("offset", ctypes.c_int64),
+        ("length", ctypes.c_ushort),
+        ("type", ctypes.c_ubyte),
+        ("name", ctypes.c_char * 256),
+    )
+
+
+def _checked(result: int) -> int:
+    if result < 0:
+        raise OSError(-result, os.strerror(-result))
+    return result
+
+
+class Mount:
+    """Its methods raise OSError."""
+
+    def __init__(self, conf: str, user: str, options: Dict[str, str], filesystem: str) -> None:
+        try:
+            self._lib = lib = ctypes.CDLL("libcephfs.so.2")
+        except OSError as error:
+            raise OSError(errno.ELIBACC, str(error)) from error
+        self._handle = handle = c_void_p()
+        _checked(lib.ceph_create(byref(handle), user.encode()))
+        _checked(lib.ceph_conf_read_file(handle, conf.encode()))
+        for name, value in options.items():
+            _checked(lib.ceph_conf_set(handle, name.encode(), value.encode()))
+        _checked(lib.ceph_init(handle))
+        _checked(lib.ceph_select_filesystem(handle, filesystem.encode()))
+        _checked(lib.ceph_mount(handle, b"/"))
+
+    def close(self) -> None:
+        self._lib.ceph_unmount(self._handle)
+
+    def entries(self, path: bytes) -> Iterator[Tuple[bytes, bool]]:
+        """Names, and whether each is a directory."""
+        directory, entry = c_void_p(), _Entry()
+        _checked(self._lib.ceph_opendir(self._handle, path, byref(directory)))
+        try:
+            while _checked(self._lib.ceph_readdir_r(self._handle, directory, byref(entry))):
+                if entry.name not in (b".", b".."):
+                    yield entry.name, entry.type == _IS_DIRECTORY
+        finally:
+            self._lib.ceph_closedir(self._handle, directory)
+
+    def attribute(self, path: bytes, name: str) -> Optional[str]:
+        value = ctypes.create_string_buffer(64)
+        size = self._lib.ceph_getxattr(self._handle, path, name.encode(), value, c_size_t(64))
+        return None if size == -errno.ENODATA else value.raw[: _checked(size)].decode()
+
+    def set_attribute(self, path: bytes, name: str, value: bytes) -> None:
+        size = c_size_t(len(value))
+        _checked(self._lib.ceph_setxattr(self._handle, path, name.encode(), value, size, 0))
+
+    def snapshots(self, path: bytes) -> Iterator[str]:
+        name = ctypes.create_string_buffer(256)
+        _checked(self._lib.ceph_conf_get(self._handle, b"client_snapdir", name, c_size_t(256)))
+        for found, _ in self.entries(path + b"/" + name.value):
+            yield found.decode(errors="replace")
+
+    def facts(self, path: bytes) -> Dict[str, Any]:
+        changed = self.attribute(path, "ceph.dir.rctime")
+        if changed is None:
+            raise OSError(errno.ENOTDIR, os.strerror(errno.ENOTDIR))
+        facts = {key: int(self.attribute(path, name) or 0) for key, name in _NUMBERS.items()}
+        return dict(facts, path=path.decode(errors="replace"), changed=int(float(changed)))
+
+
+def browse(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
+    """At most `most` subdirectories, and those that are found within `seconds`."""
+    own, children, end = mount.facts(path), [], time.monotonic() + task["seconds"]
+    wanted = min(own["subdirectories"], task["most"])
+    for name, is_directory in mount.entries(path) if wanted else ():
+        try:
+            if is_directory:
+                children.append(mount.facts(path.rstrip(b"/") + b"/" + name))
+        except (FileNotFoundError, NotADirectoryError):
+            continue  # removed meanwhile
+        if len(children) >= wanted or time.monotonic() > end:
+            break
+    return {"directory": own, "children": children}
+
+
+def content(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
+    """The recursive numbers are some seconds late, so only reading it shows that it is empty."""
+    facts, snapshots = mount.facts(path), len(list(mount.snapshots(path)))
+    if not any(mount.entries(path)):
+        return {"used_bytes": 0, "entries": snapshots}
+    below = int(mount.attribute(path, "ceph.dir.rentries") or 0) - 1
+    return {"used_bytes": facts["used_bytes"], "entries": max(below, 1) + snapshots}
+
+
+def snapshots(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
+    mount.facts(path)
+    return list(mount.snapshots(path))
+
+
+def set_quotas(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
+    mount.facts(path)
+    for key, value in task["quotas"].items():
+        mount.set_attribute(path, _NUMBERS[key], str(value).encode())
+
+
+_VERBS = {verb.__name__: verb for verb in (browse, content, snapshots, set_quotas)}
+
+
+def main(conf: str, keyring: str) -> None:
+    task, mount = json.load(sys.stdin), None
+    signal.alarm(task["limit"])  # in a container, killing its parent may not reach it
+    try:
+        options = dict(task["options"], keyring=keyring)
+        mount = Mount(conf, task["user"], options, task["filesystem"])
+        answer = {"result": _VERBS[task["verb"]](mount, task["path"].encode(), task)}
+    except OSError as error:
+        answer = {"errno": error.errno, "message": error.strerror, "mounted": bool(mount)}
+    print(json.dumps(answer), flush=True)
+    if mount:
+        mount.close()
+    os._exit(0)
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])

@@ -1,0 +1,68 @@
+"""The steps of deleting a file system. Each does nothing to a successor of the same name."""
+
+from __future__ import annotations
+
+import errno
+from collections.abc import Iterable
+from typing import Any
+
+from ..mon_client import MonClient
+from ..own_commands import Arguments
+from ..problems import CommandError
+from . import mount, schedules
+
+NOT_JOINABLE = 1
+
+
+def is_only_for(filesystem: str, pool: str, applications: Iterable[str]) -> bool:
+    """Whether a pool is deleted with the file system. Ceph cannot tell what else is in a pool that
+    somebody brought along, so only those with the names that we and `fs volume create` give."""
+    named = pool in (f"cephfs.{filesystem}.meta", f"cephfs.{filesystem}.data")
+    return named and set(applications) <= {"cephfs"}
+
+
+def fail(client: MonClient, arguments: Arguments) -> None:
+    ranks = _ranks(client, arguments)
+    if ranks is None:
+        return
+    name = ranks["fs_name"]
+    if arguments["if_empty"] and not _is_empty(client, ranks):
+        raise CommandError(errno.ENOTEMPTY, f"The file system {name} is no longer empty")
+    client.bytes("fs fail", fs_name=name, yes_i_really_mean_it=True)
+
+
+def remove(client: MonClient, arguments: Arguments) -> None:
+    if ranks := _ranks(client, arguments):
+        schedules.forget(client, ranks["fs_name"])
+        client.bytes("fs rm", fs_name=ranks["fs_name"], yes_i_really_mean_it=True)
+
+
+def remove_pool(client: MonClient, arguments: Arguments) -> None:
+    """Ceph itself refuses a pool that a file system uses."""
+    for pool in client.json("osd pool ls", detail="detail"):
+        if pool.get("pool_id", pool.get("pool")) != arguments["pool_id"]:
+            continue
+        name = pool["pool_name"]
+        if not is_only_for(arguments["filesystem"], name, pool["application_metadata"]):
+            raise CommandError(errno.EBUSY, f"Pool {name} is kept: it has got another use")
+        client.bytes("osd pool delete", pool=name, pool2=name, yes_i_really_really_mean_it=True)
+
+
+def _ranks(client: MonClient, arguments: Arguments) -> dict[str, Any] | None:
+    for system in client.json("fs dump")["filesystems"]:
+        if system["id"] == arguments["fscid"]:
+            ranks: dict[str, Any] = system["mdsmap"]
+            if ranks["fs_name"] != arguments["filesystem"]:
+                raise CommandError(errno.EBUSY, f"It has been renamed to {ranks['fs_name']}")
+            return ranks
+    return None
+
+
+def _is_empty(client: MonClient, ranks: dict[str, Any]) -> bool:
+    """One that never ran, or that an earlier attempt has stopped, has no MDS to ask."""
+    pools = [pool for pool in client.json("df")["pools"] if pool["id"] in ranks["data_pools"]]
+    if any(pool["stats"]["stored"] for pool in pools):
+        return False
+    if ranks["flags"] & NOT_JOINABLE or not (ranks["in"] or ranks["stopped"]):
+        return True
+    return not mount.run(client, "content", ranks["fs_name"], "/")["entries"]

@@ -1,0 +1,183 @@
+"""Snapshot schedules, which the mgr module snap_schedule keeps and runs.
+
+Its commands go through the monitors: librados 16 can crash after a `mgr_command` has timed out.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import errno
+import time
+from collections import defaultdict
+from collections.abc import Mapping
+from typing import Any
+
+from ..mon_client import MonClient
+from ..own_commands import Arguments
+from ..problems import CommandError
+from . import mount
+from .paths import normalized
+
+MODULE = "snap_schedule"
+PREFIX = "scheduled-"
+"""The module deletes only snapshots whose names begin with it."""
+DETAILS_TIME = 5.0
+"""Seconds for the commands of one list that tell the state of one path each."""
+START_TIME = 120.0
+
+
+def listed(client: MonClient, arguments: Arguments) -> dict[str, Any]:
+    """Of one `filesystem`, or of its one `path`. Units are Ceph's letters."""
+    manager = client.json("mgr dump")
+    known = {each["name"]: each for each in manager["available_modules"]}.get(MODULE, {})
+    running = (
+        client.json("mgr metadata", who=manager["active_name"]) if manager["available"] else {}
+    )
+    answer = {
+        "enabled": MODULE in manager["modules"],
+        "can_run": bool(known.get("can_run")),
+        "version": running.get("ceph_version_short", ""),
+        "schedules": [],
+    }
+    if not answer["enabled"]:
+        return answer
+    if not running:
+        raise CommandError(errno.EAGAIN, "No manager is available to list snapshot schedules")
+    name, end = arguments["filesystem"], time.monotonic() + DETAILS_TIME
+    try:
+        for path, spellings in sorted(_paths(client, name).items()):
+            if arguments.get("path", path) != path:
+                continue
+            for spelling, briefly in spellings.items():
+                in_time = "path" in arguments or time.monotonic() < end
+                for each in _status(client, name, spelling) if in_time else briefly:
+                    answer["schedules"].append({**each, "path": path})
+    except CommandError as error:
+        raise CommandError(errno.EIO, f"The module {MODULE} does not answer: {error}") from error
+    return answer
+
+
+def target(client: MonClient, arguments: Arguments) -> dict[str, Any]:
+    """The directory for a new schedule, and how many snapshots earlier schedules left there."""
+    name = arguments["filesystem"]
+    if "subvolume" in arguments:
+        which = {"vol_name": name, "sub_name": arguments["subvolume"]}
+        if arguments["group"] != "_nogroup":
+            which["group_name"] = arguments["group"]
+        info = client.json("fs subvolume info", **which)
+        if "path" not in info:
+            raise CommandError(errno.ENOENT, "Only snapshots are left of this subvolume")
+        # Version 2 has its snapshots above the directory that clients mount.
+        above = "/.." if "snapshot-retention" in info["features"] else ""
+        path = normalized(info["path"] + above)
+        names = [each["name"] for each in client.json("fs subvolume snapshot ls", **which)]
+    else:
+        path = arguments["path"]
+        names = mount.run(client, "snapshots", name, path)
+    return {"path": path, "snapshots": sum(each.startswith(PREFIX) for each in names)}
+
+
+def apply(client: MonClient, arguments: Arguments) -> None:
+    """Gives `path` the `intervals` (null: as they are), `retention` and `active`, from any state
+    that an interrupted attempt has left. `before` is the retention that the plan saw."""
+    name, path, wanted = arguments["filesystem"], arguments["path"], arguments["retention"]
+    spellings = list(_paths_once_loaded(client, name).get(path, ()))
+    _require_same(client, arguments)
+    if not spellings and arguments["intervals"] is None:
+        raise CommandError(errno.ENOENT, f"The schedule of {path} was deleted meanwhile")
+    if len(spellings) > 1:
+        raise CommandError(errno.EBUSY, f"{' and '.join(spellings)} are one directory: delete it")
+    path = spellings[0] if spellings else path
+
+    def command(verb: str, **more: Any) -> None:
+        client.bytes(f"fs snap-schedule {verb}", path=path, **more, fs=name)
+
+    held = _status(client, name, path)
+    if held:
+        _require_expected(held[0]["retention"], arguments)
+    have = {(each["schedule"], each["start"]) for each in held}
+    want = have if arguments["intervals"] is None else set(map(tuple, arguments["intervals"]))
+    for interval, start in sorted(want - have):
+        command("add", snap_schedule=interval, start=start)
+    # Only now: Ceph remembers the retention of a path whose intervals were removed one by one.
+    retention = _status(client, name, path)[0]["retention"]
+    if retention != wanted:
+        command("deactivate")  # a run between the next two would delete too much
+        if retention:
+            command("retention remove", retention_spec_or_period=spec_of(retention))
+        if wanted:
+            command("retention add", retention_spec_or_period=spec_of(wanted))
+    for interval, start in sorted(have - want):
+        command("remove", repeat=interval, start=start)
+    command("activate" if arguments["active"] else "deactivate")
+
+
+def remove(client: MonClient, arguments: Arguments) -> None:
+    name = arguments["filesystem"]
+    _require_same(client, arguments)
+    for spelling in _paths(client, name).get(arguments["path"], ()):
+        client.bytes("fs snap-schedule remove", path=spelling, fs=name)
+
+
+def forget(client: MonClient, filesystem: str) -> None:
+    """Before a file system is deleted: the module would apply its schedules to a successor."""
+    with contextlib.suppress(CommandError):
+        manager = client.json("mgr dump")
+        if MODULE in manager["modules"] and manager["available"]:
+            for spellings in _paths(client, filesystem).values():
+                for spelling in spellings:
+                    client.bytes("fs snap-schedule remove", path=spelling, fs=filesystem)
+
+
+def spec_of(retention: Mapping[str, int]) -> str:
+    return "".join(f"{count}{letter}" for letter, count in retention.items())
+
+
+def _require_same(client: MonClient, arguments: Arguments) -> None:
+    name = arguments["filesystem"]
+    if client.json("fs get", fs_name=name)["id"] != arguments["fscid"]:
+        raise CommandError(errno.ENOENT, f"The file system {name} was deleted meanwhile")
+
+
+def _require_expected(retention: Mapping[str, int], arguments: Arguments) -> None:
+    if retention not in ({}, arguments["before"], arguments["retention"]):
+        raise CommandError(
+            errno.EBUSY, f"Its retention has been set to {spec_of(retention)} meanwhile"
+        )
+
+
+def _status(client: MonClient, filesystem: str, path: str) -> list[dict[str, Any]]:
+    found: list[dict[str, Any]] = client.json("fs snap-schedule status", path=path, fs=filesystem)
+    return found
+
+
+def _paths(client: MonClient, filesystem: str) -> dict[str, dict[str, list[dict[str, Any]]]]:
+    """By directory, and by the text under which Ceph has it, such as `/a/` or `/a/b/..`.
+
+    Only the plain list has the paths. The module matches them with SQL's LIKE.
+    """
+    request = {"path": "%", "recursive": True, "fs": filesystem, "format": "plain"}
+    code, out, message = client.raw({"prefix": "fs snap-schedule list", **request})
+    if code and not (code == -errno.ENOENT and "SnapSchedule for" in message):
+        raise CommandError.from_reply(code, message)
+    found: dict[str, Any] = defaultdict(lambda: defaultdict(list))
+    for line in out.decode(errors="replace").split("\n"):
+        if line.count(" ") >= 2:
+            path, interval, retention = line.rsplit(" ", 2)
+            found[normalized(path)][path].append({"schedule": interval, "spec": retention})
+    return found
+
+
+def _paths_once_loaded(client: MonClient, filesystem: str) -> dict[str, Any]:
+    """Enabling the module restarts the manager, which refuses commands until it is back."""
+    end = time.monotonic() + START_TIME
+    while True:
+        try:
+            if client.json("mgr stat")["available"]:
+                return _paths(client, filesystem)
+            why = "no manager is available"
+        except CommandError as error:
+            why = error.message
+        if time.monotonic() > end:
+            raise CommandError(errno.EIO, f"The module {MODULE} does not answer: {why}")
+        time.sleep(1)
