@@ -66,15 +66,12 @@ def _deletion(view: ClusterView, place: Place, found: Details) -> Deletion:
 def _clients(view: ClusterView, place: Place) -> list[str] | None:
     """A client that has mounted a directory above it may use it, too."""
     try:
-        found = clients.fetch(view)
+        mounts = clients.fetch(view).of(place.filesystem)
         others = [
             name for find in OTHER_CLIENTS for name in find(view, place.filesystem, place.directory)
         ]
     except CalamariError:
         return None
-    mounts = [
-        f"{row.user} on {row.hostname or row.address}"
-        for row in found.rows
-        if row.filesystem == place.filesystem and overlap(row.root or "/", place.directory)
-    ]
-    return [*mounts, *others] if found.complete else None
+    if mounts is None:
+        return None
+    return [row.label for row in mounts if overlap(row.root or "/", place.directory)] + others

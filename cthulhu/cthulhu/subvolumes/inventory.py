@@ -142,8 +142,8 @@ def _of(view: ClusterView) -> _Inventory:
 
 
 def ask(view: ClusterView, verb: str, **arguments: Any) -> Any:
-    """One of the agent's reading commands."""
-    return view.ask([(f"{PREFIX} {verb}", arguments)])[0]
+    """One of the agent's reading commands. A late answer to an earlier call is not good enough."""
+    return view.asker.ask([(f"{PREFIX} {verb}", arguments)], resume=False)[0]
 
 
 def listed(view: ClusterView, max_age: float = NAMES_AGE) -> Listed:

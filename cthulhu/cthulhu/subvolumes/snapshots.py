@@ -39,9 +39,10 @@ class SubvolumeSnapshotRow(msgspec.Struct):
 def of(view: ClusterView, subvolumes: Sequence[str], **only: str) -> list[SubvolumeSnapshotRow]:
     """Read now. A subvolume that does not exist has none."""
     asked = [(f"{PREFIX} snapshots", {"id": str(place_of(each)), **only}) for each in subvolumes]
+    replies = view.asker.ask(asked, resume=False) if asked else []
     rows = [
         {**each, "id": f"{subvolume}/{each['name']}", "subvolume": subvolume}
-        for subvolume, found in zip(subvolumes, view.ask(asked) if asked else (), strict=True)
+        for subvolume, found in zip(subvolumes, replies, strict=True)
         for each in found or ()
     ]
     return sorted(typed(rows, list[SubvolumeSnapshotRow]), key=lambda row: row.id)
