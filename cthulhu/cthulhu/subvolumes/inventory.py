@@ -1,17 +1,17 @@
 """The subvolumes of a cluster: all names at once, and the details little by little.
 
 Ceph gives details for one subvolume at a time, and each command costs the manager, the MDS and the
-monitors some milliseconds. So while somebody reads the list, the rows that were shown are kept
-fresh, and what is left of `RATE` goes to the others, oldest first.
+monitors some milliseconds. So a row that is shown for the first time is read at once, and all
+else only as fast as `RATE` allows, and only while somebody reads the list.
 """
 
 from __future__ import annotations
 
-import heapq
 import logging
 import time
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from math import inf
 from typing import Any
 from weakref import WeakKeyDictionary
 
@@ -30,7 +30,6 @@ from ..cluster.sync_objects import SyncType
 from ..cluster.view import ClusterView
 from ..errors import CalamariError, NotFound
 from ..listing.rows import RowList
-from ..yielding import yielding
 from .names import place_of
 from .rows import Details, detailed, named
 from .rows import SubvolumeRow as SubvolumeRow
@@ -44,10 +43,14 @@ NAMES_PER_COMMAND = 250
 """Listing so many names costs as much as one command."""
 JOB = 2
 """And the agent's connection as much as so many."""
-BATCH = 30
-PAGE = 50
-"""Of the rows that were shown last, so many are kept fresh."""
-MAX_PAUSE = 300.0
+BATCH = 45
+SHOWN_IN_BATCH = 30
+"""The rest of a batch is for the oldest rows."""
+PAGE = 200
+"""Of a longer list, so many rows count as shown."""
+MAX_SHOWN = 1000
+MAX_SAVED, MAX_DEBT = 30.0, 300.0
+"""Seconds of `RATE`."""
 NAMES_AGE = 60.0
 CURRENT_AGE = 5.0
 DETAILS_AGE = 60.0
@@ -99,8 +102,8 @@ class _Inventory:
         self.wake = Event()
 
     def spend(self, commands: float) -> None:
-        now = time.monotonic()
-        self.free_at = min(max(self.free_at, now) + (JOB + commands) / RATE, now + MAX_PAUSE)
+        now, seconds = time.monotonic(), (JOB + commands) / RATE
+        self.free_at = min(max(self.free_at, now - MAX_SAVED) + seconds, now + MAX_DEBT)
 
     def set_names(self, names: Names, when: float) -> None:
         self.down = sorted(name for name, groups in names.items() if groups is None)
@@ -122,14 +125,21 @@ class _Inventory:
             self.sorted = None
 
     def due(self, ids: Iterable[str]) -> list[str]:
+        """Those whose details are missing or old, oldest first."""
         now = time.monotonic()
-        return [
-            row.id
-            for each in yielding(list(ids))
+        found = [
+            each
+            for each in ids
             if (row := self.rows.get(each)) and row.filesystem not in self.down
-            if each not in self.asked_at
-            or now - self.asked_at[each] >= (CLONE_AGE if row.state in CLONING else DETAILS_AGE)
+            if now - self.asked_at.get(each, -inf)
+            >= (CLONE_AGE if row.state in CLONING else DETAILS_AGE)
         ]
+        return sorted(found, key=lambda each: self.asked_at.get(each, -inf))
+
+    def urgent(self, ids: Iterable[str]) -> list[str]:
+        return self.due(
+            each for each in ids if each not in self.asked_at or self.rows[each].state in CLONING
+        )
 
 
 _inventories = WeakKeyDictionary[ClusterView, _Inventory]()
@@ -198,8 +208,8 @@ def one(view: ClusterView, identifier: str) -> SubvolumeRow:
 def show(view: ClusterView, rows: Sequence[SubvolumeRow]) -> None:
     """Somebody looks at these: their details are read first."""
     held, ids = _of(view), [row.id for row in rows[:PAGE]]
-    held.shown = dict.fromkeys([*dict.fromkeys([*ids, *held.shown])][:PAGE])
-    if held.due(ids):
+    held.shown = dict.fromkeys([*dict.fromkeys([*ids, *held.shown])][:MAX_SHOWN])
+    if held.urgent(ids):
         held.wake.set()
 
 
@@ -275,12 +285,12 @@ def _refresh(view: ClusterView, held: _Inventory) -> None:
 
 
 def _refresh_once(view: ClusterView, held: _Inventory) -> None:
-    ids = held.due(held.shown)
-    if not ids and _filesystems(view):
+    ids = held.urgent(held.shown)
+    if _filesystems(view):
         _names(view, held, NAMES_AGE * 0.8)  # so that no reader waits for them
-        if time.monotonic() >= held.free_at:
-            ids = heapq.nsmallest(
-                BATCH, held.due(held.rows), key=lambda each: held.asked_at.get(each, -1.0)
-            )
-    if _measure(view, held, ids):
+    if not ids and time.monotonic() >= held.free_at:
+        ids = [*dict.fromkeys(held.due(held.shown)[:SHOWN_IN_BATCH] + held.due(held.rows))]
+    if _measure(view, held, ids[:BATCH]):
         view.announce(["subvolume"])
+        if any(each in held.rows and each not in held.asked_at for each in held.shown):
+            held.wake.set()
