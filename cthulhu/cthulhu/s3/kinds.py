@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from ..requests.collection import RequestCollection
 from ..requests.kind import Kind
 from ..requests.separate_runner import SeparateRunner
+from ..requests.user_request import TRANSITIONS, State
+from .inventory import touch
 
 RESOURCES = ("s3_user", "bucket")
 
@@ -17,6 +21,12 @@ class S3Change(Kind):
 
 class S3Runner(SeparateRunner):
     resources = RESOURCES
+
+    def _move(self, state: State, **changes: Any) -> None:
+        if not TRANSITIONS[state]:
+            for resource in RESOURCES:
+                touch(self._cluster.view, resource, self.request.plan.note.get(resource, []))
+        super()._move(state, **changes)
 
 
 def register(requests: RequestCollection) -> None:

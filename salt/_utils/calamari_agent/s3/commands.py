@@ -1,7 +1,80 @@
-"""S3 users and buckets: the agent's commands."""
+"""S3 users and buckets: the agent's commands `calamari s3 …` (docs/object-storage.md)."""
 
 from __future__ import annotations
 
-from ..own_commands import Commands
+import hashlib
+import time
+from collections.abc import Callable
+from functools import partial
+from typing import Any
 
-COMMANDS: Commands = {}
+from ..mon_client import MonClient
+from ..own_commands import Arguments, commands_of
+from . import bucket_removal, buckets, own_user, users
+from .admin import Admin
+from .endpoints import endpoints
+from .packing import packed
+from .signed import Refused
+
+READ_FOR = 5.0
+"""Seconds after which `read` returns the rows that it has."""
+
+
+def _list(section: str, admin: Admin, arguments: Arguments) -> dict[str, Any]:
+    """The names travel only if they differ from those with the caller's digest."""
+    names = packed(admin.names(section))
+    digest = hashlib.sha256(names.encode()).hexdigest()
+    return {"digest": digest, "names": None if digest == arguments.get("digest") else names}
+
+
+def _read(read: Callable[[Admin, str, bool], Any], admin: Admin, arguments: Arguments) -> str:
+    """None for one that does not exist. One that cannot be read is one bad row."""
+    found, began = {}, time.monotonic()
+    for each in arguments["ids"]:
+        try:
+            found[each] = read(admin, each, arguments["exact"])
+        except Refused as error:
+            found[each] = {"error": error.message}
+        if time.monotonic() - began > READ_FOR:
+            break
+    return packed(found)
+
+
+def _in_use(client: MonClient, arguments: Arguments) -> bool:
+    return own_user.exists(client, endpoints(client)[0])
+
+
+def _with_admin(run: Callable[[Admin, Arguments], Any]) -> Callable[[MonClient, Arguments], Any]:
+    return lambda client, arguments: run(Admin(client), arguments)
+
+
+_ON_GATEWAY: dict[str, Callable[[Admin, Arguments], Any]] = {
+    "user ls": partial(_list, "user"),
+    "user read": partial(_read, users.read),
+    "user create": users.create,
+    "user modify": users.modify,
+    "user quota": users.set_quota,
+    "user ratelimit": users.set_rate_limit,
+    "user rm": users.remove,
+    "key create": users.add_key,
+    "key rm": users.remove_key,
+    "key export": users.export_key,
+    "subuser create": users.add_subuser,
+    "subuser rm": users.remove_subuser,
+    "bucket ls": partial(_list, "bucket"),
+    "bucket read": partial(_read, buckets.read),
+    "bucket create": buckets.create,
+    "bucket policy": buckets.set_policy,
+    "bucket lifecycle": buckets.set_lifecycle,
+    "bucket versioning": buckets.set_versioning,
+    "bucket lock": buckets.set_lock,
+    "bucket quota": buckets.set_quota,
+    "bucket chown": buckets.change_owner,
+    "bucket contents": bucket_removal.contents,
+    "bucket rm": bucket_removal.remove,
+}
+
+COMMANDS = commands_of(
+    "calamari s3",
+    {"in-use": _in_use, **{words: _with_admin(run) for words, run in _ON_GATEWAY.items()}},
+)

@@ -1,0 +1,42 @@
+"""Buckets of the S3 gateway."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from cthulhu.cluster.view import ClusterView
+from cthulhu.confirmation import Deletion as Deletion
+from cthulhu.resource import Fetched, FetchedResource, Query
+from cthulhu.s3 import bucket_changes, buckets
+from cthulhu.s3.buckets import BucketRow as BucketRow
+
+
+class BucketResource(FetchedResource):
+    name = "bucket"
+    maps = ()  # the inventory announces its own changes
+    factory = bucket_changes.BucketRequestFactory
+    commands = bucket_changes.COMMANDS
+
+    def rows(self, view: ClusterView) -> Sequence[BucketRow]:
+        return buckets.current(view)
+
+    def parse_id(self, text: str) -> str:
+        return text
+
+    def fetch(self, view: ClusterView, query: Query) -> Fetched:
+        return Fetched(*buckets.inventory(view).listed(query))
+
+    def fetch_one(self, view: ClusterView, identifier: str) -> Fetched:
+        return Fetched(*buckets.inventory(view).one(identifier))
+
+    def check(self, view: ClusterView, identifier: str) -> None:
+        """The factory looks at the cluster itself."""
+
+    def detail(self, view: ClusterView, identifier: str, name: str, query: Query) -> Any:
+        if name != "deletion":
+            return super().detail(view, identifier, name, query)
+        return bucket_changes.deletion(view, identifier)
+
+
+RESOURCE = BucketResource()

@@ -1,0 +1,47 @@
+"""The secret of an S3 key, sealed for the process that asks: cthulhu cannot read it."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import msgspec
+
+from cthulhu.cluster.command_output import typed
+from cthulhu.errors import Invalid, NotFound
+from cthulhu.manager import Manager
+from cthulhu.resource import Caller, Result
+from cthulhu.resource_bases import PostOnlyResource
+from cthulhu.rpc.s3_keys import S3Key as S3Key
+from cthulhu.rpc.s3_keys import SealedS3Key
+from cthulhu.s3 import gateways, users
+from cthulhu.s3.user_changes import unprotected
+
+
+class _Asked(msgspec.Struct):
+    user: str
+    public_key: str
+    access_key: str | None = None
+
+
+class S3KeyResource(PostOnlyResource):
+    name = "s3_key"
+
+    def create(
+        self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
+    ) -> Result:
+        view = manager.cluster(fsid or "").view
+        try:
+            asked = msgspec.convert(attributes, _Asked)
+        except msgspec.ValidationError as error:
+            raise Invalid(str(error)) from error
+        user = unprotected(users.inventory(view).get(asked.user), "user")
+        key = asked.access_key or next((it.access_key for it in user.keys if not it.subuser), None)
+        if not any(each.access_key == key for each in user.keys):
+            raise NotFound(f"{user.id} has no key {key or 'of its own'}", field="access_key")
+        reply = gateways.ask(
+            view, "key export", uid=user.id, access_key=key, public_key=asked.public_key
+        )
+        return Result(200, typed(reply, SealedS3Key))
+
+
+RESOURCE = S3KeyResource()

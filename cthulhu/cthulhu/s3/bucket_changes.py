@@ -1,0 +1,208 @@
+"""Plans for creating, changing and deleting buckets."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any
+
+import msgspec
+
+from ..cluster.command_output import typed
+from ..cluster.view import ClusterView
+from ..confirmation import Deletion, deletion_of, require_confirmed
+from ..errors import CalamariError, Conflict, InUse, Invalid, NotFound, listed
+from ..nfs.exports import exports_of_bucket
+from ..requests.factory import RequestFactory
+from ..requests.plan import Command, Plan
+from . import buckets, documents, users
+from .buckets import BucketRow
+from .gateways import ask, has_gateway, require_gateway
+from .plans import command, plan, quota_changes, quota_words
+from .user_changes import unprotected
+
+COMMANDS = ("remove",)
+_NAME = re.compile(r"(?!.*(\.\.|\.-|-\.))(?![0-9.]+$)[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]")
+_GATEWAYS_OWN = ("admin", "auth", "swift")
+"""Paths of its other APIs."""
+
+
+class ObjectLocked(Conflict):
+    code, title = "object_lock", "The bucket has object lock"
+
+
+class _Contents(msgspec.Struct):
+    instance: str
+    owner: str
+    object_lock: bool
+    used_bytes: int | None
+    entries: int | None
+
+
+class BucketRequestFactory(RequestFactory):
+    def create(self, attributes: dict[str, Any]) -> Plan:
+        owner, lock = attributes.get("owner"), bool(attributes.get("object_lock"))
+        if not isinstance(owner, str):
+            raise Invalid("A bucket needs an owner", field="owner")
+        identifier = id_of_new(attributes.get("name"), owner)
+        tenant, name = buckets.names_of(identifier)
+        new = BucketRow(identifier, name, tenant, owner, versioning=lock, object_lock=lock)
+        settings = list(_settings(new, attributes))
+        require_gateway(self.view)
+        user = self._owner(owner)
+        if buckets.inventory(self.view).find(identifier):
+            raise Conflict(f"The bucket {identifier} exists already", field="name")
+        if user.max_buckets and (user.buckets or 0) >= user.max_buckets:
+            most = max(user.max_buckets, 0)
+            raise Conflict(f"{owner} may have {most} buckets: raise its max_buckets", field="owner")
+        line = _aws("create-bucket", new, *["--object-lock-enabled-for-bucket"] * lock)
+        creation = command("bucket create", line, bucket=identifier, owner=owner, object_lock=lock)
+        return _plan(f"Creating the bucket {identifier}", identifier, [creation, *settings], owner)
+
+    def update(self, identifier: str, attributes: dict[str, Any]) -> Plan | None:
+        row = buckets.inventory(self.view).get(identifier)
+        if attributes.get("object_lock", row.object_lock) != row.object_lock:
+            raise Conflict("Object lock is chosen when a bucket is created", field="object_lock")
+        commands, owner = list(_settings(row, attributes)), attributes.get("owner", row.owner)
+        if owner != row.owner:
+            commands.append(self._change_owner(row, owner))
+        if not commands:
+            return None
+        return _plan(f"Changing the bucket {identifier}", identifier, commands, row.owner, owner)
+
+    def delete(self, identifier: str) -> Plan:
+        return self.apply(identifier, "remove", {})
+
+    def apply(self, identifier: str, verb: str, arguments: dict[str, Any]) -> Plan:
+        found = _contents(self.view, identifier)
+        purge = found.entries != 0
+        if purge and found.object_lock:
+            raise ObjectLocked(
+                f"{identifier} has object lock and is not empty. Calamari never purges such a "
+                "bucket: delete its versions with an S3 client once their locks have ended"
+            )
+        require_confirmed(_deletion(self.view, identifier, found), arguments.get("confirm"))
+        line = ["radosgw-admin", "bucket", "rm", f"--bucket={identifier}"]
+        line += ["--purge-objects"] * purge
+        removal = command(
+            "bucket rm", line, bucket=identifier, instance=found.instance, purge=purge
+        )
+        return _plan(f"Deleting the bucket {identifier}", identifier, [removal], found.owner)
+
+    def valid_commands(self, identifiers: Iterable[str]) -> dict[str, list[str]]:
+        return {identifier: list(COMMANDS) for identifier in identifiers}
+
+    def _owner(self, uid: str) -> users.S3UserRow:
+        try:
+            user = unprotected(users.inventory(self.view).get(uid), "owner")
+        except NotFound:
+            raise Invalid(f"There is no S3 user {uid}", field="owner") from None
+        if user.suspended:
+            raise Conflict(f"{uid} is suspended, and so can get no bucket", field="owner")
+        return user
+
+    def _change_owner(self, row: BucketRow, owner: str) -> Command:
+        if self._owner(owner).tenant != row.tenant:
+            raise Invalid("The new owner must be in the bucket's tenant", field="owner")
+        if exports := exports_of_bucket(self.view, row.id, row.owner):
+            raise InUse(
+                f"{listed(exports, 3)} would lose access: it uses a key of {row.owner}",
+                field="owner",
+            )
+        line = ["radosgw-admin", "bucket", "chown", f"--bucket={row.id}", f"--uid={owner}"]
+        return command("bucket chown", line, bucket=row.id, instance=row.instance, owner=owner)
+
+
+def id_of_new(name: object, owner: str) -> str:
+    """A bucket is in its owner's tenant, which `name` may repeat."""
+    tenant = users.names_of(owner)[0]
+    given, name = buckets.names_of(name) if isinstance(name, str) else ("", "")
+    if not _NAME.fullmatch(name):
+        raise Invalid(
+            "Must be 3 to 63 lower-case letters, digits, dots and dashes, with a letter or digit "
+            "at both ends and beside each dot, and not like an IP address",
+            field="name",
+        )
+    if name in _GATEWAYS_OWN:
+        raise Invalid(f"The name {name} is reserved for Ceph", field="name")
+    if given not in ("", tenant):
+        raise Invalid(f"{owner} is not in the tenant {given}", field="name")
+    return f"{tenant}/{name}" if tenant else name
+
+
+def deletion(view: ClusterView, identifier: str) -> Deletion:
+    return _deletion(view, identifier, _contents(view, identifier))
+
+
+def _deletion(view: ClusterView, identifier: str, found: _Contents) -> Deletion:
+    try:
+        clients = exports_of_bucket(view, identifier, found.owner)
+    except CalamariError:
+        clients = None
+    return deletion_of(identifier, found.used_bytes, found.entries, clients)
+
+
+def _contents(view: ClusterView, identifier: str) -> _Contents:
+    found = ask(view, "bucket contents", bucket=identifier) if has_gateway(view) else None
+    if found is None:
+        raise NotFound.of("bucket", identifier)
+    return typed(found, _Contents)
+
+
+def _settings(row: BucketRow, attributes: Mapping[str, Any]) -> Iterator[Command]:
+    """Those that differ. First come the ones that only the gateway can check."""
+
+    def setting(name: str, value: object, line: list[str]) -> Command:
+        # A new bucket has no instance yet
+        target = {"bucket": row.id, "instance": row.instance, "owner": row.owner}
+        return command(f"bucket {name}", line, **target, value=value)
+
+    if "policy" in attributes:
+        policy = documents.policy_of(attributes["policy"])
+        if not documents.same_policy(policy, row.policy):
+            words = (
+                ("put-bucket-policy", "--policy", policy) if policy else ("delete-bucket-policy",)
+            )
+            yield setting("policy", policy, _aws(words[0], row, *words[1:]))
+    if "lifecycle" in attributes:
+        rules = documents.lifecycle_of(attributes["lifecycle"])
+        if not documents.same_lifecycle(rules, row.lifecycle):
+            option = "--lifecycle-configuration", json.dumps(rules)
+            put = _aws("put-bucket-lifecycle-configuration", row, *option)
+            yield setting(
+                "lifecycle", rules, put if rules else _aws("delete-bucket-lifecycle", row)
+            )
+    if (versioning := attributes.get("versioning")) not in (None, row.versioning):
+        if row.object_lock and not versioning:
+            raise Conflict("Object lock needs versioning", field="versioning")
+        status = "Enabled" if versioning else "Suspended"
+        line = _aws("put-bucket-versioning", row, "--versioning-configuration", f"Status={status}")
+        yield setting("versioning", status, line)
+    retention = attributes.get("retention")
+    if "retention" in attributes and retention != msgspec.to_builtins(row.retention):
+        if not row.object_lock:
+            raise Conflict("Only a bucket with object lock has a retention", field="retention")
+        lock = _lock_configuration(retention)
+        option = "--object-lock-configuration", json.dumps(lock)
+        yield setting("lock", lock, _aws("put-object-lock-configuration", row, *option))
+    if limits := quota_changes(row if row.instance else None, attributes):
+        yield setting("quota", limits, quota_words("bucket", f"--bucket={row.id}", limits))
+
+
+def _lock_configuration(retention: Mapping[str, Any] | None) -> dict[str, Any]:
+    lock: dict[str, Any] = {"ObjectLockEnabled": "Enabled"}
+    if retention is not None:
+        if not {"mode", "days"} <= retention.keys():
+            raise Invalid("A retention needs mode and days", field="retention")
+        default = {"Mode": retention["mode"].upper(), "Days": retention["days"]}
+        lock["Rule"] = {"DefaultRetention": default}
+    return lock
+
+
+def _aws(verb: str, row: BucketRow, *options: str) -> list[str]:
+    return ["aws", "s3api", verb, "--bucket", row.name, *options]
+
+
+def _plan(headline: str, identifier: str, commands: list[Command], *owners: str | None) -> Plan:
+    return plan(headline, commands, ["bucket", identifier], [each for each in owners if each])

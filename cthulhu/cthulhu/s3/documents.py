@@ -1,0 +1,151 @@
+"""Checks a bucket's policy and lifecycle, which are JSON as `aws s3api` takes it."""
+
+from __future__ import annotations
+
+import json
+from typing import Annotated, Any
+
+import msgspec
+
+from ..errors import Invalid
+
+MAX_TEXT = 20 * 1024
+"""Characters: the limit of S3 for a policy."""
+Days = Annotated[int, msgspec.Meta(ge=1, le=36500)]
+DaysOrNow = Annotated[int, msgspec.Meta(ge=0, le=36500)]
+Text = Annotated[str, msgspec.Meta(max_length=1024, pattern=r"\A[^\x00-\x1f]*\Z")]
+
+
+class _Part(msgspec.Struct, rename="pascal", omit_defaults=True, forbid_unknown_fields=True):
+    """The gateway ignores what it does not know: a misspelt filter, or one of a later release,
+    would expire every object."""
+
+
+class _Tag(_Part):
+    key: Text
+    value: Text
+
+
+class _And(_Part):
+    prefix: Text = ""
+    tags: list[_Tag] = []
+
+
+class _Filter(_Part):
+    prefix: Text = ""
+    tag: _Tag | None = None
+    both: _And | None = msgspec.field(default=None, name="And")
+
+
+class _Expiration(_Part):
+    days: Days | None = None
+    date: Text | None = None
+    expired_object_delete_marker: bool = False
+
+
+class _Transition(_Part):
+    storage_class: Text
+    days: DaysOrNow | None = None
+    date: Text | None = None
+
+
+class _NoncurrentExpiration(_Part):
+    noncurrent_days: Days
+
+
+class _NoncurrentTransition(_Part):
+    storage_class: Text
+    noncurrent_days: DaysOrNow
+
+
+class _Abort(_Part):
+    days_after_initiation: Days
+
+
+class _Rule(_Part):
+    status: Annotated[str, msgspec.Meta(pattern=r"\A(Enabled|Disabled)\Z")]
+    id: Text = msgspec.field(default="", name="ID")
+    prefix: Text = ""
+    filter: _Filter | None = None
+    expiration: _Expiration | None = None
+    transitions: list[_Transition] = []
+    noncurrent_version_expiration: _NoncurrentExpiration | None = None
+    noncurrent_version_transitions: list[_NoncurrentTransition] = []
+    abort_incomplete_multipart_upload: _Abort | None = None
+
+
+class _Lifecycle(_Part):
+    rules: Annotated[list[_Rule], msgspec.Meta(max_length=1000)]
+
+
+def policy_of(given: object) -> str | None:
+    """As text; None: no policy. The gateway checks its statements."""
+    document = _document(given, "policy")
+    if document is None:
+        return None
+    if not document.get("Statement"):
+        raise Invalid("A policy needs a Statement", field="policy")
+    text = given if isinstance(given, str) else json.dumps(document, ensure_ascii=False)
+    if len(text) > MAX_TEXT:
+        raise Invalid(f"A policy has at most {MAX_TEXT} characters", field="policy")
+    return text
+
+
+def lifecycle_of(given: object) -> dict[str, Any] | None:
+    """In one form for all that mean the same; None: no rules."""
+    document = _document(given, "lifecycle")
+    try:
+        rules = msgspec.convert(document, _Lifecycle).rules if document else []
+    except msgspec.ValidationError as error:
+        raise Invalid(str(error), field="lifecycle") from None
+    for number, rule in enumerate(rules, 1):
+        rule.id = rule.id or f"rule-{number}"
+        _normalize(rule)
+    if len({rule.id for rule in rules}) < len(rules):
+        raise Invalid("Two rules have the same ID", field="lifecycle")
+    rules.sort(key=lambda rule: rule.id)
+    return {"Rules": msgspec.to_builtins(rules)} if rules else None
+
+
+def same_policy(wanted: str | None, present: str | None) -> bool:
+    try:
+        return _document(wanted, "policy") == _document(present, "policy")
+    except Invalid:  # the gateway accepts comments
+        return False
+
+
+def same_lifecycle(wanted: dict[str, Any] | None, present: dict[str, Any] | None) -> bool:
+    try:
+        return wanted == lifecycle_of(present)
+    except Invalid:  # an S3 client has set more than Calamari can
+        return False
+
+
+def _normalize(rule: _Rule) -> None:
+    given = rule.filter or _Filter()
+    if sum(map(bool, (rule.prefix, given.prefix, given.tag, given.both))) > 1:
+        raise Invalid(f"{rule.id}: put several conditions into Filter.And", field="lifecycle")
+    both = given.both or _And(rule.prefix or given.prefix, [given.tag] if given.tag else [])
+    both.tags.sort(key=lambda tag: (tag.key, tag.value))
+    if len(both.tags) + bool(both.prefix) > 1:
+        rule.filter = _Filter(both=both)
+    else:
+        rule.filter = _Filter(both.prefix, next(iter(both.tags), None))
+    rule.prefix = ""
+    rule.transitions.sort(key=lambda each: each.storage_class)
+    rule.noncurrent_version_transitions.sort(key=lambda each: each.storage_class)
+    if msgspec.to_builtins(rule).keys() <= {"ID", "Status", "Filter"}:
+        raise Invalid(f"{rule.id} has no action, such as Expiration", field="lifecycle")
+
+
+def _document(given: object, field: str) -> dict[str, Any] | None:
+    if isinstance(given, str) and given.strip():
+        try:
+            given = json.loads(given)
+        except (ValueError, RecursionError) as error:
+            raise Invalid(f"The {field} is not JSON: {error}", field=field) from None
+    elif given is None or isinstance(given, str):
+        return None
+    if not isinstance(given, dict):
+        raise Invalid(f"The {field} must be a JSON object", field=field)
+    return given or None

@@ -1,0 +1,187 @@
+"""Plans for changes of S3 users, their keys and subusers."""
+
+from __future__ import annotations
+
+import re
+import secrets
+import string
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any
+
+import msgspec
+
+from calamari_agent.s3.protection import AGENT, refusal_of
+
+from ..errors import CalamariError, Conflict, InUse, Invalid, NotFound
+from ..requests.factory import RequestFactory
+from ..requests.plan import Command, Plan
+from . import users
+from .gateways import require_gateway
+from .plans import command, plan, quota_changes, quota_words
+from .users import S3UserRow
+
+COMMANDS = ("add_key", "remove_key", "add_subuser", "remove_subuser")
+ACCESS = ("read", "write", "readwrite", "full")
+_SETTINGS = ("display_name", "email", "max_buckets", "suspended")
+_UID = re.compile(r"([A-Za-z0-9_]{1,64}\$)?[^$:/\s]([^$:/]{0,126}[^$:/\s])?")
+_SUBUSER = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.@-]{0,63}")
+
+
+class Protected(CalamariError):
+    status, code, title = 403, "protected", "Protected S3 user"
+
+
+class NotSupported(Conflict):
+    code, title = "not_supported", "Not in this release of Ceph"
+
+
+class S3UserRequestFactory(RequestFactory):
+    def create(self, attributes: dict[str, Any]) -> Plan:
+        uid = checked_uid(attributes.get("name"))
+        settings = {"display_name": users.names_of(uid)[1]} | _settings_of(attributes)
+        require_gateway(self.view)
+        if users.inventory(self.view).find(uid):
+            raise Conflict(f"The S3 user {uid} exists already", field="name")
+        key = _new_access_key()
+        line = _line("user create", uid, {**settings, "access_key": key, "suspended": None})
+        commands = [command("user create", line, uid=uid, access_key=key, settings=settings)]
+        commands += self._limits(uid, None, attributes)
+        return _plan(f"Creating the S3 user {uid}", uid, *commands)
+
+    def update(self, uid: str, attributes: dict[str, Any]) -> Plan | None:
+        user, commands = self._changeable(uid), []
+        changes = {
+            name: value
+            for name, value in _settings_of(attributes).items()
+            if value != getattr(user, name)
+        }
+        if "suspended" in changes:
+            state = {"suspended": changes.pop("suspended")}
+            line = _line("user suspend" if state["suspended"] else "user enable", uid)
+            commands.append(command("user modify", line, uid=uid, settings=state))
+        if changes:
+            line = _line("user modify", uid, changes)
+            commands.insert(0, command("user modify", line, uid=uid, settings=changes))
+        commands += self._limits(uid, user, attributes)
+        return _plan(f"Changing the S3 user {uid}", uid, *commands) if commands else None
+
+    def delete(self, uid: str) -> Plan:
+        user = self._changeable(uid)
+        if user.buckets != 0:
+            raise InUse(
+                f"{uid} owns {user.buckets} bucket{'' if user.buckets == 1 else 's'}: delete them, "
+                "or give them to another user"
+            )
+        keys = [key.access_key for key in user.keys]
+        removal = command("user rm", _line("user rm", uid), uid=uid, access_keys=keys)
+        return _plan(f"Deleting the S3 user {uid}", uid, removal)
+
+    def apply(self, uid: str, verb: str, arguments: dict[str, Any]) -> Plan | None:
+        user, name = self._changeable(uid), arguments.get("subuser")
+        if verb == "remove_key":
+            return _remove_key(user, arguments.get("access_key"))
+        exists = any(each.name == name for each in user.subusers)
+        if verb == "add_subuser":
+            if exists:
+                raise Conflict(f"{uid} has the subuser {name} already", field="subuser")
+            return _add_subuser(uid, name, arguments.get("access", "read"))
+        if not exists and (name is not None or verb == "remove_subuser"):
+            raise NotFound(f"{uid} has no subuser {name}", field="subuser")
+        if verb == "remove_subuser":
+            line = [*_line("subuser rm", uid, {"subuser": name}), "--purge-keys"]
+            removal = command("subuser rm", line, uid=uid, subuser=name)
+            return _plan(f"Deleting the subuser {uid}:{name}", uid, removal)
+        key = {"subuser": name, "access_key": _new_access_key()}
+        line = [*_line("key create", uid, key), "--key-type=s3", "--gen-secret"]
+        addition = command("key create", line, uid=uid, **key)
+        return _plan(f"Adding the key {key['access_key']} to the S3 user {uid}", uid, addition)
+
+    def valid_commands(self, uids: Iterable[str]) -> dict[str, list[str]]:
+        """All: one that does not apply says why, which a 403 would not."""
+        return {uid: list(COMMANDS) for uid in uids}
+
+    def _changeable(self, uid: str) -> S3UserRow:
+        return unprotected(users.inventory(self.view).get(uid))
+
+    def _limits(
+        self, uid: str, user: S3UserRow | None, attributes: Mapping[str, Any]
+    ) -> Iterator[Command]:
+        for scope, prefix in (("user", ""), ("bucket", "bucket_")):
+            if limits := quota_changes(user, attributes, prefix):
+                line = quota_words(scope, f"--uid={uid}", limits)
+                yield command("user quota", line, uid=uid, scope=scope, limits=limits)
+        wanted = {name: value or 0 for name, value in (attributes.get("rate_limit") or {}).items()}
+        had = msgspec.structs.asdict((user and user.rate_limit) or users.S3RateLimit())
+        for name in sorted(wanted.keys() - had.keys()):
+            raise Invalid(f"There is no rate limit {name}", field="rate_limit")
+        if limits := {name: value for name, value in wanted.items() if value != had[name]}:
+            if (user or users.inventory(self.view).get(AGENT)).rate_limit is None:
+                raise NotSupported(
+                    "This gateway has no rate limits: they came with Ceph 17", field="rate_limit"
+                )
+            options = {f"max_{name}": value for name, value in limits.items()}
+            line = _line("ratelimit set", uid, {"ratelimit_scope": "user", **options})
+            yield command("user ratelimit", line, uid=uid, limits=limits)
+
+
+def unprotected(user: S3UserRow, field: str | None = None) -> S3UserRow:
+    if user.protected:
+        raise Protected(refusal_of(user.id, user.protected), field=field)
+    return user
+
+
+def checked_uid(uid: object) -> str:
+    if not isinstance(uid, str) or not _UID.fullmatch(uid) or not uid.isprintable():
+        raise Invalid(
+            "Must be up to 128 characters without : / or $, and without a space at either end. "
+            "tenant$ may come first, of letters, digits and _",
+            field="name",
+        )
+    # The gateway keeps the list of a user's buckets under the name <uid>.buckets
+    if uid in (AGENT, "anonymous") or uid.endswith(".buckets"):
+        raise Invalid(f"The name {uid} is reserved for Ceph or Calamari", field="name")
+    return uid
+
+
+def _settings_of(attributes: Mapping[str, Any]) -> dict[str, Any]:
+    found = {name: attributes[name] for name in _SETTINGS if attributes.get(name) is not None}
+    for name in ("display_name", "email"):
+        if not str(found.get(name, "")).isprintable():
+            raise Invalid("Must not have control characters", field=name)
+    if "email" in found:
+        found["email"] = found["email"].lower()  # as the gateway stores it
+    return found
+
+
+def _remove_key(user: S3UserRow, key: object) -> Plan:
+    if not any(each.access_key == key for each in user.keys):
+        raise NotFound(f"{user.id} has no key {key}", field="access_key")
+    line = _line("key rm", user.id, {"key_type": "s3", "access_key": key})
+    removal = command("key rm", line, uid=user.id, access_key=key)
+    return _plan(f"Deleting the key {key} of the S3 user {user.id}", user.id, removal)
+
+
+def _add_subuser(uid: str, name: object, access: object) -> Plan:
+    if not isinstance(name, str) or not _SUBUSER.fullmatch(name):
+        raise Invalid("Must be up to 64 letters, digits or _ . @ -", field="subuser")
+    if access not in ACCESS:
+        raise Invalid(f"Must be one of {', '.join(ACCESS)}", field="access")
+    given = {"subuser": name, "access": access, "access_key": _new_access_key()}
+    line = [*_line("subuser create", uid, given), "--key-type=s3", "--gen-secret"]
+    addition = command("subuser create", line, uid=uid, **given)
+    return _plan(f"Creating the subuser {uid}:{name}", uid, addition)
+
+
+def _new_access_key() -> str:
+    """Chosen here, so that the agent can tell whether it has created it already."""
+    return "".join(secrets.choice(string.ascii_uppercase + string.digits) for _ in range(20))
+
+
+def _line(verb: str, uid: str, options: Mapping[str, Any] | None = None) -> list[str]:
+    given = [(name, value) for name, value in (options or {}).items() if value is not None]
+    words = [f"--{name.replace('_', '-')}={value}" for name, value in given]
+    return ["radosgw-admin", *verb.split(), f"--uid={uid}", *words]
+
+
+def _plan(headline: str, uid: str, *commands: Command) -> Plan:
+    return plan(headline, commands, ["s3_user", uid])

@@ -1,0 +1,154 @@
+"""Reading, creating and changing buckets. A change names the instance that it was planned for."""
+
+from __future__ import annotations
+
+import errno
+from collections.abc import Mapping
+from typing import Any
+
+from ..own_commands import Arguments
+from ..problems import CommandError
+from . import own_user, quotas
+from .admin import Admin
+from .s3_xml import from_xml, to_xml
+from .signed import Refused
+
+VERSIONED, VERSIONS_SUSPENDED, OBJECT_LOCK = 0x2, 0x4, 0x20
+CHOWN_LIMIT = 6 * 3600.0
+
+
+class Bucket:
+    """What the admin API tells."""
+
+    def __init__(self, name: str, stats: Mapping[str, Any], metadata: Mapping[str, Any]) -> None:
+        self.name, self.stats, self.info = name, stats, metadata["bucket_info"]
+        self.attributes = {each["key"] for each in metadata["attrs"] if each["val"]}
+        self.instance: str = stats["id"]
+        self.owner: str = stats["owner"]
+        self.object_lock = bool(self.info["flags"] & OBJECT_LOCK)
+
+    def usage(self, member: str) -> int | None:
+        """As quotas count it. `rgw.none` has only entries of the index."""
+        if self.stats.get("index_type") == "Indexless":
+            return None
+        parts = self.stats.get("usage", {}).items()
+        return sum(part.get(member, 0) for category, part in parts if category != "rgw.none")
+
+
+def find(admin: Admin, name: str) -> Bucket | None:
+    try:
+        stats = admin.find("bucket", {"bucket": name, "stats": True}) if name else None
+    except Refused as error:
+        if error.code != errno.EINVAL:  # no bucket can have such a name
+            raise
+        return None
+    # The gateway also finds the bucket under other forms of its name
+    if not stats or name != "/".join(filter(None, (stats.get("tenant"), stats["bucket"]))):
+        return None
+    metadata = admin.find("metadata/bucket.instance", {"key": f"{name}:{stats['id']}"})
+    return metadata and Bucket(name, stats, metadata["data"])  # type: ignore[no-any-return]
+
+
+def read(admin: Admin, name: str, exact: bool) -> dict[str, Any] | None:
+    bucket = find(admin, name)
+    if bucket is None:
+        return None
+    stats, objects = bucket.stats, bucket.usage("num_objects")
+    shards = max(stats.get("num_shards") or 0, 1)
+    row = {
+        "owner": bucket.owner,
+        "instance": bucket.instance,
+        "created_at": stats["creation_time"].replace("Z", "+00:00"),
+        "placement": stats["placement_rule"],
+        "used_bytes": bucket.usage("size"),
+        "objects": objects,
+        "shards": shards,
+        "objects_per_shard": objects and -(-objects // shards),
+        **quotas.limits_of(stats["bucket_quota"]),
+        "versioning": bucket.info["flags"] & (VERSIONED | VERSIONS_SUSPENDED) == VERSIONED,
+        "object_lock": bucket.object_lock,
+    }
+    if bucket.object_lock:
+        row["retention"] = _retention(from_xml(admin.s3("GET", name, {"object-lock": ""})))
+    if "user.rgw.iam-policy" in bucket.attributes:
+        row["policy"] = admin.s3("GET", name, {"policy": ""}).decode(errors="replace")
+    if "user.rgw.lc" in bucket.attributes:
+        row["lifecycle"] = from_xml(admin.s3("GET", name, {"lifecycle": ""})) or None
+    return row
+
+
+def create(admin: Admin, arguments: Arguments) -> None:
+    """The name was free when this was planned. A bucket cannot be marked at its creation, so one
+    that is as planned and still empty counts as this request's."""
+    name, owner, lock = arguments["bucket"], arguments["owner"], arguments["object_lock"]
+    if find(admin, name) is None:
+        headers = {"x-amz-bucket-object-lock-enabled": "true"} if lock else {}
+        admin.s3("PUT", name, {"rgwx-uid": owner}, headers=headers)
+    bucket = find(admin, name)
+    if bucket is None:
+        raise CommandError(errno.EIO, f"The gateway has not created the bucket {name}")
+    if (bucket.owner, bucket.object_lock) != (owner, lock) or bucket.usage("num_objects"):
+        raise CommandError(errno.EEXIST, f"The bucket {name} exists, and is in use or not as asked")
+
+
+def set_policy(admin: Admin, arguments: Arguments) -> None:
+    name, text = planned(admin, arguments).name, arguments["value"]
+    admin.s3("PUT" if text else "DELETE", name, {"policy": ""}, (text or "").encode())
+
+
+def set_lifecycle(admin: Admin, arguments: Arguments) -> None:
+    name, rules = planned(admin, arguments).name, arguments["value"]
+    body = to_xml("LifecycleConfiguration", rules) if rules else b""
+    admin.s3("PUT" if rules else "DELETE", name, {"lifecycle": ""}, body)
+
+
+def set_versioning(admin: Admin, arguments: Arguments) -> None:
+    body = to_xml("VersioningConfiguration", {"Status": arguments["value"]})
+    admin.s3("PUT", planned(admin, arguments).name, {"versioning": ""}, body)
+
+
+def set_lock(admin: Admin, arguments: Arguments) -> None:
+    body = to_xml("ObjectLockConfiguration", arguments["value"])
+    admin.s3("PUT", planned(admin, arguments).name, {"object-lock": ""}, body)
+
+
+def set_quota(admin: Admin, arguments: Arguments) -> None:
+    bucket = planned(admin, arguments)
+    quota = quotas.changed(bucket.stats["bucket_quota"], arguments["value"])
+    target = {"uid": bucket.owner, "bucket": bucket.stats["bucket"]}
+    admin.call("PUT", "bucket", {"quota": "", **target}, quota)
+
+
+def change_owner(admin: Admin, arguments: Arguments) -> None:
+    """The admin API leaves the objects to the old owner, and the new one could not read them."""
+    bucket, owner = planned(admin, arguments), arguments["owner"]
+    if bucket.owner != owner:
+        link = {"bucket": bucket.name, "bucket-id": bucket.instance, "uid": owner}
+        admin.call("PUT", "bucket", link)
+    if bucket.usage("num_objects"):
+        words = "bucket", "chown", f"--bucket={bucket.name}", f"--uid={owner}"
+        own_user.run(admin.client, admin.endpoint, *words, limit=CHOWN_LIMIT)
+
+
+def planned(admin: Admin, arguments: Arguments) -> Bucket:
+    """By its instance; one that this request has created, by its owner."""
+    name, bucket = arguments["bucket"], find(admin, arguments["bucket"])
+    if bucket is None:
+        raise CommandError(errno.ENOENT, f"There is no bucket {name}")
+    require_same(bucket, arguments)
+    return bucket
+
+
+def require_same(bucket: Bucket, arguments: Arguments) -> None:
+    fact = "instance" if arguments["instance"] else "owner"
+    if getattr(bucket, fact) != arguments[fact]:
+        message = f"{bucket.name} was created again or resharded after this request was made"
+        raise CommandError(errno.EBUSY, message)
+
+
+def _retention(lock: Mapping[str, Any]) -> dict[str, Any] | None:
+    default = (lock.get("Rule") or {}).get("DefaultRetention")
+    if not default:
+        return None
+    days = default.get("Days") or 365 * default.get("Years", 0)
+    return {"mode": default["Mode"].lower(), "days": days}

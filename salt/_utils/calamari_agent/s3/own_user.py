@@ -1,0 +1,104 @@
+"""The agent's RGW user, and `radosgw-admin`, which creates it. Its secret stays on this host."""
+
+from __future__ import annotations
+
+import errno
+import json
+import shlex
+from pathlib import Path
+from typing import Any
+
+from .. import programs
+from ..mon_client import MonClient
+from ..problems import CAPS, CommandError
+from ..rbd import caps
+from .endpoints import Endpoint
+from .protection import AGENT
+from .signed import Key
+
+CAP = "allow rwx tag rgw *=*"
+LIMIT = 15.0
+
+
+class MissingCap(CommandError):
+    def __init__(self, who: str) -> None:
+        super().__init__(
+            errno.EPERM,
+            f"The key of {who} lacks the OSD caps for radosgw-admin. `ceph auth caps` replaces all "
+            f"caps: add any others that you gave it (fix: ceph auth caps {shlex.quote(who)} {CAPS} "
+            f"osd '{CAP}')",
+        )
+
+
+def remembered(client: MonClient) -> tuple[Key | None, str | None]:
+    """The key, and the URL of the gateway that answered last."""
+    try:
+        saved = json.loads(_path(client).read_text())
+        return Key(*saved["key"]), saved["url"]
+    except (OSError, ValueError, KeyError, TypeError):
+        return None, None
+
+
+def remember(client: MonClient, key: Key, url: str) -> None:
+    programs.replace(_path(client), json.dumps({"key": key, "url": url}))
+
+
+def exists(client: MonClient, endpoint: Endpoint) -> bool:
+    """Changes nothing, not even the agent's caps."""
+    try:
+        return remembered(client)[0] is not None or _info(client, endpoint) is not None
+    except MissingCap:
+        return False
+
+
+def obtain(client: MonClient, endpoint: Endpoint) -> Key:
+    """Only while a gateway runs: else `radosgw-admin` would create a zone and its pools."""
+    try:
+        user = _info(client, endpoint)
+    except MissingCap:
+        if not caps.obtain(client, CAP):
+            raise
+        user = _info(client, endpoint)
+    if user is None:
+        # Only a system user can act on the buckets of others, whatever their keys and policies
+        options = f"--uid={AGENT}", "--display-name=Calamari's agent", "--system"
+        try:
+            user = json.loads(run(client, endpoint, "user", "create", *options))
+        except CommandError:
+            user = _info(client, endpoint)  # another host was faster
+            if user is None:
+                raise
+    if user.get("system") not in (True, "true") or user["suspended"] or not user["keys"]:
+        raise CommandError(
+            errno.EIO,
+            f"The S3 user {AGENT} is suspended, has no key or is no system user (fix: "
+            f"radosgw-admin user rm --uid={AGENT}; the agent creates it again)",
+        )
+    return Key(user["keys"][0]["access_key"], user["keys"][0]["secret_key"])
+
+
+def run(client: MonClient, endpoint: Endpoint, *words: str, limit: float = LIMIT) -> str:
+    """The output, which may have secrets. Raises CommandError."""
+    options = "--log-file=", "--admin-socket=", *endpoint.zone_args
+    line = ["radosgw-admin", *client.credentials.args(client.conf), *options, *words]
+    done = programs.run(client.tools.command(line), limit=limit, dies_with_us=True)
+    if not done["status"]:
+        return str(done["out"])
+    # With too few caps it crashes
+    if "Operation not permitted" in done["err"] or "Segmentation fault" in done["err"]:
+        raise MissingCap(client.credentials.client)
+    told = "; ".join(done["err"].strip().splitlines()[-2:])
+    raise CommandError(errno.EIO, f"radosgw-admin {' '.join(words[:2])} failed: {told}")
+
+
+def _info(client: MonClient, endpoint: Endpoint) -> dict[str, Any] | None:
+    try:
+        return dict(json.loads(run(client, endpoint, "user", "info", f"--uid={AGENT}")))
+    except CommandError as error:
+        if "no user info saved" in error.message:
+            return None
+        raise
+
+
+def _path(client: MonClient) -> Path:
+    return client.settings.make_state_dir() / f"s3-{client.conf.fsid}.json"

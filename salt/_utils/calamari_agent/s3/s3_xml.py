@@ -1,0 +1,61 @@
+"""S3's XML, to and from the JSON that `aws s3api` has for it."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+from xml.etree import ElementTree
+from xml.sax.saxutils import escape
+
+_LISTS = {
+    "Rules": "Rule",
+    "Transitions": "Transition",
+    "NoncurrentVersionTransitions": "NoncurrentVersionTransition",
+    "Tags": "Tag",
+}
+_LIST_OF = {
+    ("LifecycleConfiguration", "Rule"): "Rules",
+    ("Rule", "Transition"): "Transitions",
+    ("Rule", "NoncurrentVersionTransition"): "NoncurrentVersionTransitions",
+    ("And", "Tag"): "Tags",
+}
+_NUMBERS = ("Days", "Years", "NoncurrentDays", "DaysAfterInitiation", "NewerNoncurrentVersions")
+
+
+def to_xml(root: str, document: Mapping[str, Any]) -> bytes:
+    namespace = "http://s3.amazonaws.com/doc/2006-03-01/"
+    return f'<{root} xmlns="{namespace}">{_text(document)}</{root}>'.encode()
+
+
+def from_xml(data: bytes) -> dict[str, Any]:
+    return dict(_value(ElementTree.fromstring(data)) or {})
+
+
+def _text(value: Any) -> str:
+    if not isinstance(value, Mapping):
+        return str(value).lower() if isinstance(value, bool) else escape(str(value))
+    members = [
+        (_LISTS.get(name, name), each)
+        for name, inner in value.items()
+        for each in (inner if isinstance(inner, list) else [inner])
+    ]
+    return "".join(f"<{name}>{_text(each)}</{name}>" for name, each in members)
+
+
+def _value(element: ElementTree.Element) -> Any:
+    name, text = _name(element), element.text or ""
+    if not len(element) and name != "Filter":
+        if name == "ExpiredObjectDeleteMarker":
+            return text == "true"
+        return int(text) if name in _NUMBERS and text.isdigit() else text
+    found: dict[str, Any] = {}
+    for child in element:
+        if plural := _LIST_OF.get((name, _name(child))):
+            found.setdefault(plural, []).append(_value(child))
+        else:
+            found[_name(child)] = _value(child)
+    return found
+
+
+def _name(element: ElementTree.Element) -> str:
+    return element.tag.rpartition("}")[2]
