@@ -91,7 +91,7 @@ class Admin:
         while True:
             page = self.call("GET", f"metadata/{section}", {"max-entries": PAGE, "marker": marker})
             found += page["keys"]
-            if not page["truncated"]:
+            if page["truncated"] in (False, "false"):
                 return sorted(set(found))
             marker = page["marker"]
 
