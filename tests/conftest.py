@@ -30,6 +30,7 @@ pytest_plugins = [
     "tests.fixtures.images",
     "tests.fixtures.cephx",
     "tests.fixtures.storage",
+    "tests.fixtures.declared",
     "tests.fixtures.secret_search",
 ]
 

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.fixtures.grown import SERVICES
-from tests.fixtures.grown import Grown
+from tests.fixtures.grown import SERVICES, Grown
 
 pytestmark = pytest.mark.slow
 

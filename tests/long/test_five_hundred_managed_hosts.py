@@ -12,10 +12,10 @@ import psutil
 import pytest
 
 from calamari_demo import ports
-from tests.fixtures.grown import SERVICES
 from calamari_sim.control import Shape
 from calamari_sim.stack import SimulatedStack
 from tests.fixtures.ceph import NewPath
+from tests.fixtures.grown import SERVICES
 from tests.fixtures.house import BAND
 from tests.fixtures.stack import Stack
 

@@ -4,15 +4,12 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterator
-from contextlib import contextmanager
 from functools import partial
 from ipaddress import ip_network
 from typing import Annotated, Any, Literal
 
 import msgspec
 
-from ..errors import Invalid
 from ..orchestrator.actions.services import check_types, checked, refuse_previews
 from ..orchestrator.daemon_types import TYPES
 from ..orchestrator.specs import HostSpec, PlacementSpec, ServiceSpec
@@ -248,5 +245,3 @@ def _check_network(network: str) -> None:
         ip_network(network)
     except ValueError as error:
         raise SpecInvalid(str(error), "Write it like 10.0.0.0/24") from None
-
-

@@ -241,7 +241,9 @@ class Registry:
         }
         return options.check(self.engine, target, document.services, config)
 
-    def declare(self, draft: Draft, plan_id: str | None = None, rights: Rights = ALL_RIGHTS) -> bool:
+    def declare(
+        self, draft: Draft, plan_id: str | None = None, rights: Rights = ALL_RIGHTS
+    ) -> bool:
         """Whether anything changed. An identical spec only repairs drift. Raises Conflict, and as
         `SpecPlan.check`."""
         controller, store = draft.controller, self._store

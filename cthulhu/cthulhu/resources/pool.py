@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Annotated, Any
+from typing import Annotated
 
 import msgspec
 
@@ -14,16 +14,8 @@ from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotReady
 from cthulhu.formats import one_of
 from cthulhu.pools.changes import PoolRequestFactory
-from cthulhu.pools.commands import changes_for_new, changes_of, commands_for
-from cthulhu.pools.deletion import check_deletion, deletion_of
 from cthulhu.pools.settings import number
 from cthulhu.pools.sizes import default_rule, min_size
-from cthulhu.pools.validation import check_change, check_new
-from cthulhu.pools.warnings import pool_warnings
-from cthulhu.requests.expectations import Expectation
-from cthulhu.requests.factory import RequestFactory
-from cthulhu.requests.plan import Command, Plan
-from cthulhu.requests.pool_expectations import PoolExists, PoolGone, PoolIs
 from cthulhu.resource import ClusterResource
 
 

@@ -38,7 +38,8 @@ def test_a_spec_without_storage_has_none():
 
 
 @pytest.mark.parametrize(
-    ("quota", "size"), [("10G", 10 << 30), ("1.5 TiB", 3 << 39), (0, 0), ("none", 0), (1 << 30,) * 2]
+    ("quota", "size"),
+    [("10G", 10 << 30), ("1.5 TiB", 3 << 39), (0, 0), ("none", 0), (1 << 30,) * 2],
 )
 def test_a_quota_is_read_as_people_write_it(quota, size):
     (entry,) = storage(subvolumes=[SUBVOLUME | {"quota": quota}]).values()

@@ -47,7 +47,9 @@ def storage_of(view: ClusterView) -> tuple[dict[str, list[Any]], list[str]]:
             storage[name] = found
     authorized = {user for each in storage.get("subvolumes", ()) for user in each.get("access", ())}
     if authorized and "cephx_users" in storage:
-        storage["cephx_users"] = [it for it in storage["cephx_users"] if it["name"] not in authorized]
+        storage["cephx_users"] = [
+            it for it in storage["cephx_users"] if it["name"] not in authorized
+        ]
     return storage, notes
 
 

@@ -8,10 +8,10 @@ from typing import Any, ClassVar
 
 import msgspec
 
+from ...cephfs import filesystems
 from ...cephx import caps
 from ...cephx import users as cephx_users
 from ...cephx.changes import CephxUserRequestFactory
-from ...cephfs import filesystems
 from ...cluster import pool_attributes
 from ...cluster.view import ClusterView
 from ...errors import NotFound
@@ -181,7 +181,9 @@ class Access(InFilesystem):
             except NotFound:
                 continue
             for user, level in authorized.items():
-                found[names.access_id(user, subvolume)] = Found((user, subvolume), {"access": level})
+                found[names.access_id(user, subvolume)] = Found(
+                    (user, subvolume), {"access": level}
+                )
         return found
 
     def create(self, view: ClusterView, entry: Entry) -> Plan | None:
