@@ -16,10 +16,12 @@ from ..formats import one_of
 from ..requests.factory import RequestFactory
 from ..requests.plan import Command, Plan, Warned
 from . import pools, ranks, removal
+from .inputs import whole
 from .kinds import NO_MDS, Creating, MapChange
 from .ranks import FsRank
 
 COMMANDS = ("remove",)
+MAX_RANKS = 256
 _NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_.-]{0,99}")
 _SETTINGS = {
     "max_mds": "max_mds",
@@ -101,14 +103,13 @@ class FilesystemRequestFactory(RequestFactory):
                 "`ceph fs flag set enable_multiple true`"
             )
         (metadata, data), creations = pools.for_new(self.view, mds_map, name, attributes)
-        settings = {key: attributes[key] for key in _SETTINGS if attributes.get(key) is not None}
         return Plan(
             kind=Creating.name,
             headline=f"Creating the file system {name}",
             commands=[
                 *creations,
                 ("fs new", {"fs_name": name, "metadata": metadata, "data": data}),
-                *_setting(name, settings),
+                *_setting(name, _settings_in(attributes)),
             ],
             about=["filesystem", name],
             note={"filesystem": name},
@@ -118,11 +119,8 @@ class FilesystemRequestFactory(RequestFactory):
     def update(self, name: str, attributes: dict[str, Any]) -> Plan | None:
         mds_map = ranks.live(self.view)
         row = _row(self.view, mds_map, ranks.named(mds_map, name))
-        changes = {
-            key: attributes[key]
-            for key in _SETTINGS
-            if attributes.get(key) not in (None, getattr(row, key))
-        }
+        wanted = _settings_in(attributes)
+        changes = {key: value for key, value in wanted.items() if value != getattr(row, key)}
         if not changes:
             return None
         told = ", ".join(f"{key}={str(value).lower()}" for key, value in changes.items())
@@ -144,6 +142,12 @@ class FilesystemRequestFactory(RequestFactory):
 
     def valid_commands(self, names: Iterable[str]) -> dict[str, list[str]]:
         return {name: list(COMMANDS) for name in names}
+
+
+def _settings_in(attributes: dict[str, Any]) -> dict[str, Any]:
+    whole(attributes, "max_mds", 1, MAX_RANKS)
+    whole(attributes, "standby_count_wanted", 0, MAX_RANKS)
+    return {key: attributes[key] for key in _SETTINGS if attributes.get(key) is not None}
 
 
 def _setting(name: str, values: dict[str, Any]) -> list[Command]:

@@ -6,7 +6,7 @@ import re
 
 from calamari_agent.cephfs.paths import normalized
 
-from ..errors import Invalid
+from ..errors import Invalid, NotFound
 
 _SUBVOLUME = re.compile(
     r"/volumes/(?!_(?:deleting|index|legacy)/)([^/]+/[^/]+)(/[0-9a-f-]{36}(?:/.*)?)?", re.DOTALL
@@ -28,8 +28,10 @@ def id_of(filesystem: str, path: str) -> str:
 
 
 def split(identifier: str) -> tuple[str, str]:
-    """File system and path."""
+    """File system and path. Raises NotFound."""
     filesystem, _, path = identifier.partition("/")
+    if ".." in path.split("/"):
+        raise NotFound(f"{identifier} is no id: it has ..")
     return filesystem, normalized(path)
 
 

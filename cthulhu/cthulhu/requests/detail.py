@@ -66,14 +66,16 @@ def _program(tool: str, options: dict[str, Any]) -> str:
 
 
 def _command_line(command: Command) -> str:
-    """The agent's own commands are shown as their `__words__`, if they have any."""
+    """The agent's own commands are shown as their `__words__`, or several as `__lines__`."""
     prefix, arguments = command
     if "." in prefix:  # a function of the agent
         return shlex.join(["salt-call", prefix, msgspec.json.encode(redacted(arguments)).decode()])
     if prefix == "calamari cache flush":
         return shlex.join(["rados", "-p", arguments["pool"], "cache-flush-evict-all"])
     if prefix.startswith("calamari "):
-        return shlex.join(arguments.get("__words__", ()))
+        return " && ".join(
+            map(shlex.join, arguments.get("__lines__", [arguments.get("__words__", ())]))
+        )
     secret = names_a_secret(str(arguments.get("name", "")))
     words = ["ceph", *prefix.split()]
     for name, value in arguments.items():

@@ -14,7 +14,8 @@ BROWSING_TIME = 5.0
 
 def _browse(client: MonClient, arguments: Arguments) -> Any:
     where = arguments["filesystem"], arguments["path"]
-    return mount.run(client, "browse", *where, most=MAX_SUBDIRECTORIES, seconds=BROWSING_TIME)
+    most = 0 if arguments.get("alone") else MAX_SUBDIRECTORIES
+    return mount.run(client, "browse", *where, most=most, seconds=BROWSING_TIME)
 
 
 def _content(client: MonClient, arguments: Arguments) -> Any:

@@ -1,0 +1,43 @@
+"""Directories of CephFS file systems: the roots, or the subdirectories of one `parent`."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Sequence
+
+from cthulhu.cephfs import directories, ranks
+from cthulhu.cephfs.directories import FsDirectoryRow as FsDirectoryRow
+from cthulhu.cluster.view import ClusterView
+from cthulhu.resource import Fetched, FetchedResource, Query
+
+
+class FsDirectoryResource(FetchedResource):
+    name = "fs_directory"
+    maps = ()
+    factory = directories.FsDirectoryRequestFactory
+
+    def rows(self, view: ClusterView) -> Sequence[FsDirectoryRow]:
+        rows: list[FsDirectoryRow] = self.fetch(view, {}).value
+        return rows
+
+    def fetch(self, view: ClusterView, query: Query) -> Fetched:
+        if "parent" in query:
+            cached = directories.recent(view, query["parent"][-1])
+            return Fetched(cached.value.children, cached.age)
+        roots = [directories.recent(view, name) for name in ranks.by_name(ranks.mirrored(view))]
+        when = min((root.when for root in roots), default=time.time())
+        stale = any(root.stale for root in roots)
+        return Fetched([root.value.directory for root in roots], lambda: (when, stale))
+
+    def fetch_one(self, view: ClusterView, identifier: str) -> Fetched:
+        cached = directories.recent(view, identifier)
+        return Fetched(cached.value.directory, cached.age)
+
+    def check(self, view: ClusterView, identifier: str) -> None:
+        """The factory looks at the cluster itself."""
+
+    def parse_id(self, text: str) -> str:
+        return text
+
+
+RESOURCE = FsDirectoryResource()
