@@ -6,6 +6,7 @@ import logging
 import time
 from collections import defaultdict
 from dataclasses import dataclass
+from typing import Any
 
 import gevent
 import msgspec
@@ -26,12 +27,12 @@ GUARD_TIMEOUT = 15.0
 """A guard waits longer, because "not known" refuses the change."""
 
 
-class FsClientRow(msgspec.Struct, kw_only=True):
+class FsClientRow(msgspec.Struct):
     """A client that has a file system mounted."""
 
-    id: str = ""
+    id: str
     """`<file system>/<client id>`"""
-    filesystem: str = ""
+    filesystem: str
     client_id: int
     """Ceph's number of this instance; a new mount gets a new one"""
     user: str | None
@@ -42,7 +43,7 @@ class FsClientRow(msgspec.Struct, kw_only=True):
     """With its nonce, such as 10.0.0.5:0/3141592653"""
     root: str | None
     """The directory that it has mounted"""
-    subvolume: str | None = None
+    subvolume: str | None
     """Id of the subvolume that `root` is in"""
     mount_point: str | None
     """Only ceph-fuse reports it"""
@@ -116,10 +117,8 @@ def of_map(view: ClusterView, mds_map: MdsMap, timeout: float = GUARD_TIMEOUT) -
     gevent.joinall(calls, timeout)
     answered = {mds: found for call in calls for mds, found in (call.value or {}).items()}
     rows: dict[str, FsClientRow] = {}
-    for name, rank in held:
+    for _, rank in held:
         for row in answered.get(rank.daemon, ()):
-            row.id, row.filesystem = f"{name}/{row.client_id}", name
-            row.subvolume = paths.subvolume_at(name, row.root or "")
             if (first := rows.setdefault(row.id, row)) is not row:
                 first.caps += row.caps
                 first.request_load += row.request_load
@@ -136,8 +135,18 @@ def _of_host(
         # Without `resume`: a guard must not get the answer to an earlier question.
         reply = view.call(*call, minion_id=minion_id, timeout=timeout, resume=timeout <= TIMEOUT)
         if isinstance(reply, dict) and reply.get("results"):
-            return typed(reply["results"][0], dict[str, list[FsClientRow]])
+            answers = typed(reply["results"][0], dict[str, list[dict[str, Any]]])
+            return {mds: [_row(daemons[mds], it) for it in answers[mds]] for mds in answers}
         log.info("CephFS clients on %s: %.300r", minion_id, reply)
     except CalamariError as error:
         log.info("CephFS clients on %s: %s", minion_id, error)
     return {}
+
+
+def _row(filesystem: str, session: dict[str, Any]) -> FsClientRow:
+    more = {
+        "id": f"{filesystem}/{session['client_id']}",
+        "filesystem": filesystem,
+        "subvolume": paths.subvolume_at(filesystem, session["root"] or ""),
+    }
+    return typed(session | more, FsClientRow)

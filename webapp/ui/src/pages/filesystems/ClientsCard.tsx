@@ -1,0 +1,61 @@
+import { Alert } from "@mantine/core";
+import { useQuery } from "@tanstack/react-query";
+import { useMemo } from "react";
+import { Card } from "@/components/Card";
+import { type Column, DataTable } from "@/components/DataTable";
+import { StateMark } from "@/components/StateMark";
+import { Icon } from "@/icons";
+import { SubvolumeLink } from "./cells";
+import { useFsContext } from "./context";
+import { type ClientRow, fsQueries } from "./data";
+import { clientActions } from "./sheets";
+
+const nameOf = (row: ClientRow) => `client.${row.client_id}`;
+
+/** The clients of all file systems, or of one. */
+export function ClientsCard({ filesystem }: { filesystem?: string }) {
+  const context = useFsContext();
+  const { t, fsid, format } = context;
+  const query = useQuery(fsQueries.clients(fsid, filesystem));
+  const columns = useMemo<Column<ClientRow>[]>(() => {
+    const words = (key: string, title: string, of: (row: ClientRow) => string | null | undefined) => ({ key, title, cell: of, sort: (row: ClientRow) => of(row) ?? "" });
+    const root = (row: ClientRow) => `${row.filesystem}:${row.root ?? ""}`;
+    return [
+      {
+        ...words("client", t("column.client"), nameOf),
+        cell: (row) => (row.state === "open" ? nameOf(row) : <StateMark tone="warn" icon="warning">{`${nameOf(row)} (${row.state})`}</StateMark>),
+      },
+      words("host", t("column.host"), (row) => row.hostname ?? row.address),
+      { ...words("user", t("column.user"), (row) => row.user), optional: true },
+      { ...words("root", t("column.root"), (row) => row.subvolume ?? root(row)), cell: (row) => (row.subvolume ? <SubvolumeLink id={row.subvolume} /> : root(row)) },
+      { ...words("mount", t("column.mountPoint"), (row) => row.mount_point), optional: true },
+      { ...words("version", t("column.version"), (row) => `${row.type} ${row.version ?? ""}`), optional: true },
+      { ...words("address", t("column.address"), (row) => row.address), extra: true },
+      { key: "caps", title: t("column.caps"), end: true, optional: true, cell: (row) => format.number(row.caps), sort: (row) => row.caps },
+      { key: "load", title: t("column.load"), end: true, cell: (row) => format.number(row.request_load), sort: (row) => row.request_load },
+    ];
+  }, [t, format]);
+  return (
+    <Card title={t("tab.clients")} titleHidden query={query}>
+      {(rows, { stale }) => (
+        <div className="calamari-stack">
+          {stale && (
+            <Alert role="note" color="orange" variant="light" icon={<Icon name="warning" />}>
+              {t("incomplete")}
+            </Alert>
+          )}
+          <DataTable
+            main="filesystems-clients"
+            caption={t("tab.clients")}
+            columns={columns}
+            rows={rows}
+            rowKey={(row) => `${row.filesystem}/${row.client_id}`}
+            rowName={nameOf}
+            actions={(row) => clientActions(context, row)}
+            empty={t(stale ? "empty.knownClients" : "empty.clients")}
+          />
+        </div>
+      )}
+    </Card>
+  );
+}

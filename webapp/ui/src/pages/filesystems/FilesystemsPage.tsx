@@ -1,0 +1,91 @@
+import { Button } from "@mantine/core";
+import { useQuery } from "@tanstack/react-query";
+import { useNavigate } from "@tanstack/react-router";
+import { useMemo } from "react";
+import { type Command, useCommands } from "@/app/commands";
+import { PageLink } from "@/app/links";
+import { pageHref } from "@/app/pages";
+import { text, useUrlState } from "@/app/urlState";
+import { Card } from "@/components/Card";
+import { type Column, DataTable } from "@/components/DataTable";
+import { Page } from "@/components/Page";
+import { type Tab, TabbedView } from "@/components/TabbedView";
+import { Icon } from "@/icons";
+import { State, Unknown } from "./cells";
+import { ClientsCard } from "./ClientsCard";
+import { type Context, useFsContext } from "./context";
+import { type FilesystemRow, fsQueries } from "./data";
+import { page } from "./route";
+import { SchedulesCard } from "./SchedulesCard";
+import { createFilesystem, filesystemActions } from "./sheets";
+
+const SEARCH = { subvolume: text() };
+
+export default function FilesystemsPage() {
+  const context = useFsContext();
+  const { t, may } = context;
+  const [{ subvolume }] = useUrlState(SEARCH);
+  const mayCreate = may("create");
+  useCommands(
+    useMemo<Command[]>(
+      () => (mayCreate ? [{ id: "filesystem.create", label: t("create.title"), icon: "plus", run: () => createFilesystem(context) }] : []),
+      [mayCreate, context, t],
+    ),
+  );
+  const tabs: Tab[] = [
+    { key: "filesystems", label: t("tab.filesystems"), content: () => <Filesystems context={context} /> },
+    { key: "clients", label: t("tab.clients"), content: () => <ClientsCard /> },
+    { key: "schedules", label: t("tab.schedules"), content: () => <SchedulesCard subvolume={subvolume || undefined} /> },
+  ];
+  return (
+    <Page
+      page="filesystems"
+      lead={t("lead")}
+      actions={
+        mayCreate && (
+          <Button size="xs" leftSection={<Icon name="plus" size={14} />} onClick={(event) => createFilesystem(context, event.currentTarget)}>
+            {t("create.label")}
+          </Button>
+        )
+      }
+    >
+      <TabbedView label={t("tab.filesystems")} tabs={tabs} />
+    </Page>
+  );
+}
+
+function Filesystems({ context }: { context: Context }) {
+  const { t, fsid, format } = context;
+  const navigate = useNavigate();
+  const query = useQuery(fsQueries.filesystems(fsid));
+  const columns = useMemo<Column<FilesystemRow>[]>(() => {
+    const active = ({ ranks }: FilesystemRow) => ranks.filter(({ state }) => state === "active").length;
+    const bytes = (size: number | null | undefined) => (size == null ? <Unknown /> : format.bytes(size));
+    return [
+      { key: "name", title: t("column.name"), cell: ({ id }) => <PageLink page="filesystems" id={id}>{id}</PageLink>, sort: ({ id }) => id },
+      { key: "state", title: t("column.state"), cell: (row) => <State row={row} />, sort: ({ state }) => state },
+      { key: "ranks", title: t("column.ranks"), end: true, optional: true, cell: (row) => t("activeOf", { active: active(row), wanted: row.max_mds }), sort: active },
+      { key: "standbys", title: t("column.standbys"), end: true, optional: true, cell: ({ standbys }) => standbys.length, sort: ({ standbys }) => standbys.length },
+      { key: "clients", title: t("tab.clients"), end: true, cell: ({ clients }) => clients ?? <Unknown />, sort: ({ clients }) => clients ?? -1 },
+      { key: "used", title: t("column.used"), end: true, cell: (row) => bytes(row.used_bytes), sort: (row) => row.used_bytes ?? -1 },
+      { key: "available", title: t("column.available"), end: true, optional: true, cell: (row) => bytes(row.available_bytes), sort: (row) => row.available_bytes ?? -1 },
+    ];
+  }, [t, format]);
+  return (
+    <Card title={t("tab.filesystems")} titleHidden query={query}>
+      {(rows) => (
+        <DataTable
+          main="filesystems"
+          caption={t("tab.filesystems")}
+          columns={columns}
+          rows={rows}
+          rowKey={({ id }) => id}
+          rowName={({ id }) => id}
+          onOpen={({ id }) => void navigate({ to: pageHref(page, fsid, id) })}
+          actions={(row) => filesystemActions(context, row)}
+          empty={t("empty.filesystems")}
+        />
+      )}
+    </Card>
+  );
+}

@@ -1,0 +1,57 @@
+import { useQuery } from "@tanstack/react-query";
+import { useMemo } from "react";
+import { Card } from "@/components/Card";
+import { type Column, DataTable } from "@/components/DataTable";
+import { StateMark } from "@/components/StateMark";
+import { Ago } from "@/pages/pgs/Ago";
+import { SmallButton, SubvolumeLink, Unknown } from "./cells";
+import { useFsContext } from "./context";
+import { fsQueries, type ScheduleRow } from "./data";
+import { createSchedule, PERIODS, scheduleActions } from "./scheduleSheets";
+
+const targetOf = (row: ScheduleRow) => row.subvolume ?? `${row.filesystem}:${row.path}`;
+
+/** All snapshot schedules, or those of one file system or subvolume (its id). */
+export function SchedulesCard({ filesystem, subvolume }: { filesystem?: string; subvolume?: string }) {
+  const context = useFsContext();
+  const { t, fsid, may } = context;
+  const query = useQuery(fsQueries.schedules(fsid));
+  const names = useQuery(fsQueries.filesystems(fsid)).data?.data.map(({ id }) => id) ?? [];
+  const columns = useMemo<Column<ScheduleRow>[]>(() => {
+    const every = ({ intervals }: ScheduleRow) => intervals.map(({ every: count, unit }) => t(`schedule.every.${unit}`, { count })).join(", ");
+    const kept = (row: ScheduleRow) =>
+      (["minutely", ...PERIODS] as const)
+        .filter((period) => row[`keep_${period}`] > 0)
+        .map((period) => t(`schedule.kept.${period}`, { number: row[`keep_${period}`] }))
+        .join(", ") || t("schedule.kept.all");
+    const state = ({ active }: ScheduleRow) => {
+      if (active === null) return <Unknown />;
+      return active ? <StateMark tone="ok" icon="ok">{t("schedule.active")}</StateMark> : <StateMark tone="warn" icon="warning">{t("schedule.paused")}</StateMark>;
+    };
+    return [
+      { key: "target", title: t("schedule.target"), cell: (row) => (row.subvolume ? <SubvolumeLink id={row.subvolume} /> : targetOf(row)), sort: targetOf },
+      { key: "every", title: t("schedule.interval"), cell: every, sort: every },
+      { key: "kept", title: t("schedule.keeps"), optional: true, cell: kept, sort: kept },
+      { key: "last", title: t("schedule.last"), optional: true, cell: (row) => row.active !== null && <Ago time={row.last_run} never={t("schedule.never")} />, sort: (row) => row.last_run ?? "" },
+      { key: "state", title: t("column.state"), cell: state, sort: ({ active }) => String(active) },
+    ];
+  }, [t]);
+  const shown = (row: ScheduleRow) => (!filesystem || row.filesystem === filesystem) && (!subvolume || row.subvolume === subvolume);
+  const button = <SmallButton icon="plus" run={(from) => createSchedule(context, names, { filesystem, subvolume }, from)}>{t("schedule.create")}</SmallButton>;
+  return (
+    <Card title={t("schedule.title")} summary={<SubvolumeLink id={subvolume} />} query={query} actions={may("create") && names.length > 0 && button}>
+      {(rows) => (
+        <DataTable
+          main={subvolume ? undefined : "filesystems-schedules"}
+          caption={t("schedule.title")}
+          columns={columns}
+          rows={rows.filter(shown)}
+          rowKey={({ id }) => id}
+          rowName={targetOf}
+          actions={(row) => scheduleActions(context, row)}
+          empty={t("empty.schedules")}
+        />
+      )}
+    </Card>
+  );
+}

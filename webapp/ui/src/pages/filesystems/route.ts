@@ -1,0 +1,12 @@
+import { definePage } from "@/app/page";
+
+export const page = definePage({
+  name: "filesystems",
+  group: "storage",
+  position: 20,
+  icon: "filesystems",
+  scope: "cluster",
+  goKey: "f",
+  load: () => import("./FilesystemsPage"),
+  below: { $id: () => import("./FilesystemPage") },
+});

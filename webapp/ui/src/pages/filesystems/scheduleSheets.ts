@@ -1,0 +1,133 @@
+import type { RowAction } from "@/components/RowMenu";
+import { type FormField, openForm, openSheet, type Parsed } from "@/components/sheets";
+import { readStart, writeStart } from "@/pages/images/words";
+import { create, removeSchedule, update } from "./actions";
+import { type Context, type Focus, offered } from "./context";
+import type { ScheduleRow } from "./data";
+
+export const PERIODS = ["last", "hourly", "daily", "weekly", "monthly", "yearly"] as const;
+const UNITS = ["hours", "days", "weeks", "months", "years"] as const;
+
+/** What a new schedule begins with; the user can change it. */
+export interface Target {
+  filesystem?: string;
+  path?: string;
+  subvolume?: string;
+}
+
+function timingFields({ t }: Context): FormField[] {
+  return [
+    { name: "every", label: t("schedule.everyLabel"), kind: "integer", required: true },
+    { name: "unit", label: t("schedule.unitLabel"), kind: "select", options: UNITS.map((value) => ({ value, label: t(`schedule.unit.${value}`) })) },
+    ...PERIODS.map<FormField>((period) => ({
+      name: `keep_${period}`,
+      label: t(`schedule.keep.${period}`),
+      kind: "integer",
+      min: 0,
+      whenEmpty: 0,
+      advanced: period === "hourly" || period === "yearly",
+    })),
+    { name: "start", label: t("schedule.start"), help: t("schedule.startHelp"), advanced: true },
+  ];
+}
+
+function bodyOf({ start, of: _, ...parsed }: Parsed) {
+  return start === undefined ? parsed : { ...parsed, start: readStart(String(start)) };
+}
+
+export function createSchedule(context: Context, filesystems: string[], target: Target, returnTo: Focus): void {
+  const { t, fsid } = context;
+  const kinds = (["path", "subvolume"] as const).map((value) => ({ value, label: t(`schedule.of.${value}`) }));
+  openForm({
+    title: t("schedule.create"),
+    text: t("schedule.text"),
+    button: t("button.create"),
+    fields: [
+      { name: "of", label: t("schedule.target"), kind: "select", options: kinds },
+      { name: "filesystem", label: t("column.filesystem"), kind: "select", options: filesystems.map((value) => ({ value, label: value })), when: ({ of }) => of === "path" },
+      { name: "path", label: t("schedule.path"), required: true, when: ({ of }) => of === "path" },
+      { name: "subvolume", label: t("column.subvolume"), help: t("schedule.subvolumeHelp"), required: true, when: ({ of }) => of === "subvolume" },
+      ...timingFields(context),
+    ],
+    initial: {
+      of: target.subvolume ? "subvolume" : "path",
+      filesystem: target.filesystem ?? filesystems[0] ?? "",
+      path: target.path ?? "/",
+      subvolume: target.subvolume ?? "",
+      every: "1",
+      unit: "days",
+      keep_daily: "7",
+    },
+    action: (parsed) => create(fsid, "fs_schedule", bodyOf(parsed)),
+    headline: () => t("schedule.createHeadline"),
+    returnTo,
+  });
+}
+
+export function scheduleActions(context: Context, schedule: ScheduleRow): RowAction[] {
+  const { t, fsid } = context;
+  const verb = schedule.active === false ? "resume" : "pause";
+  const facts = [{ label: t("schedule.target"), value: schedule.id }];
+  const toggle = (returnTo: Focus) =>
+    openSheet({
+      title: t(`schedule.${verb}.title`),
+      text: t(`schedule.${verb}.text`),
+      facts,
+      button: t(`schedule.${verb}.label`),
+      actions: [update(fsid, "fs_schedule", schedule.id, { active: verb === "resume" })],
+      returnTo,
+    });
+  const remove = (returnTo: Focus) =>
+    openSheet({
+      title: t("schedule.removeTitle"),
+      text: t("schedule.removeText"),
+      facts,
+      button: t("button.delete"),
+      danger: true,
+      actions: [removeSchedule(fsid, schedule.id)],
+      returnTo,
+    });
+  return offered(context, [
+    { key: "edit", label: t("button.edit"), icon: "edit", needs: "update", run: (from) => edit(context, schedule, from) },
+    { key: verb, label: t(`schedule.${verb}.label`), needs: "update", run: toggle },
+    { key: "remove", label: t("button.delete"), icon: "trash", danger: true, needs: "delete", run: remove },
+  ]);
+}
+
+function edit(context: Context, schedule: ScheduleRow, returnTo: Focus): void {
+  const { t, fsid, may } = context;
+  const [first] = schedule.intervals;
+  const kept = PERIODS.map((period) => [`keep_${period}`, schedule[`keep_${period}`]] as const);
+  const change = (body: object) => update(fsid, "fs_schedule", schedule.id, body);
+  openForm({
+    title: t("schedule.editTitle"),
+    text: schedule.id,
+    button: t("button.save"),
+    fields: timingFields(context),
+    initial: {
+      every: String(first?.every ?? 1),
+      unit: first?.unit ?? "days",
+      start: first?.start ? writeStart(new Date(first.start)) : "",
+      ...Object.fromEntries(kept.map(([name, count]) => [name, String(count || "")])),
+    },
+    changesOnly: true,
+    action: (parsed) => change(bodyOf(parsed)),
+    confirm: (parsed) => {
+      const keptAll = kept.every(([, count]) => count === 0);
+      const fewer = kept.some(([name, count]) => name in parsed && (keptAll || Number(parsed[name]) < count));
+      const sooner = "unit" in parsed || Number(parsed["every"]) < (first?.every ?? 0);
+      if (!(fewer || sooner) || !may("delete")) return undefined;
+      return {
+        title: t("schedule.soonerTitle"),
+        text: t("schedule.soonerText"),
+        button: t("button.save"),
+        danger: true,
+        actions: [change({ ...bodyOf(parsed), allow_deletion: true })],
+        headline: t("schedule.editHeadline"),
+        returnTo,
+      };
+    },
+    headline: () => t("schedule.editHeadline"),
+    returnTo,
+  });
+}
