@@ -25,6 +25,7 @@ from . import (
     osd_change,
     pool_create,
     rbd_images,
+    subvolumes,
     ui_maps,
     ui_pages,
 )
@@ -48,6 +49,7 @@ BIG: dict[str, Callable[[Stack], Report]] = {
 }
 IMAGES: dict[str, Callable[[Stack], Report]] = {
     "rbd_images": lambda stack: rbd_images.run(stack, _dashboard(stack)),
+    "subvolumes": subvolumes.run,
 }
 STANDALONE: dict[str, Callable[[], Report]] = {
     "many_hosts": many_hosts.run,

@@ -60,6 +60,9 @@ def _settings(view: ClusterView, place: Place, attributes: Mapping[str, Any]) ->
     for name in ("uid", "gid", "data_pool"):
         if attributes.get(name) is not None:
             settings[name] = attributes[name]
+    if place.group == NO_GROUP and settings.keys() & {"uid", "gid"}:
+        # Ceph ignores one without the other for the first subvolume outside a group
+        settings = {"uid": 0, "gid": 0} | settings
     if "data_pool" in settings:
         pools = _data_pools(view, place.filesystem)
         if settings["data_pool"] not in pools:

@@ -51,6 +51,8 @@ PAGE = 200
 MAX_SHOWN = 1000
 MAX_SAVED, MAX_DEBT = 30.0, 300.0
 """Seconds of `RATE`."""
+MIN_PAUSE, MAX_PAUSE = 30.0, 120.0
+"""Seconds between two batches. The names of very many groups must not stop them altogether."""
 NAMES_AGE = 60.0
 CURRENT_AGE = 5.0
 DETAILS_AGE = 60.0
@@ -97,13 +99,17 @@ class _Inventory:
         self.shown: dict[str, None] = {}
         self.touched: set[str] = set()
         self.sorted: RowList | None = None
-        self.read_at = self.free_at = 0.0
+        self.read_at = self.free_at = self.batch_at = -inf
         self.refreshing = False
         self.wake = Event()
 
     def spend(self, commands: float) -> None:
         now, seconds = time.monotonic(), (JOB + commands) / RATE
         self.free_at = min(max(self.free_at, now - MAX_SAVED) + seconds, now + MAX_DEBT)
+
+    def may_read_batch(self) -> bool:
+        allowed = min(max(self.free_at, self.batch_at + MIN_PAUSE), self.batch_at + MAX_PAUSE)
+        return time.monotonic() >= allowed
 
     def set_names(self, names: Names, when: float) -> None:
         self.down = sorted(name for name, groups in names.items() if groups is None)
@@ -288,9 +294,17 @@ def _refresh_once(view: ClusterView, held: _Inventory) -> None:
     ids = held.urgent(held.shown)
     if _filesystems(view):
         _names(view, held, NAMES_AGE * 0.8)  # so that no reader waits for them
-    if not ids and time.monotonic() >= held.free_at:
+    if not ids and held.may_read_batch():
+        held.batch_at = time.monotonic()
         ids = [*dict.fromkeys(held.due(held.shown)[:SHOWN_IN_BATCH] + held.due(held.rows))]
-    if _measure(view, held, ids[:BATCH]):
+    before = {each: held.rows.get(each) for each in ids[:BATCH]}
+    rows = _measure(view, held, list(before))
+    if any(_differs(before[each], row) for each, row in rows.items()):
         view.announce(["subvolume"])
-        if any(each in held.rows and each not in held.asked_at for each in held.shown):
-            held.wake.set()
+    if rows and any(each in held.rows and each not in held.asked_at for each in held.shown):
+        held.wake.set()
+
+
+def _differs(old: SubvolumeRow | None, new: SubvolumeRow) -> bool:
+    """An open page reads again every minute, which is enough for a new age."""
+    return old is None or msgspec.structs.replace(old, measured_at=new.measured_at) != new

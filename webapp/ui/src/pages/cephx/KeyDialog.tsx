@@ -1,6 +1,6 @@
 import { Alert, Button, Group, Text } from "@mantine/core";
 import { useMutation } from "@tanstack/react-query";
-import { useState } from "react";
+import { type ReactNode, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { Dialog } from "@/components/Dialog";
 import { CodeBlock } from "@/components/Equivalent";
@@ -18,13 +18,15 @@ interface Key {
 
 interface Props {
   fsid: string;
-  user: UserRow;
+  user: Pick<UserRow, "id"> & Partial<UserRow>;
+  /** What to do with the key. */
+  children?: ReactNode;
   onClose: () => void;
   returnTo: HTMLElement | null;
 }
 
 /** The key is fetched only on request, and is in no query cache: it goes with the dialog. */
-export function KeyDialog({ fsid, user, onClose, returnTo }: Props) {
+export function KeyDialog({ fsid, user, onClose, returnTo, children }: Props) {
   const { t } = useTranslation("cephx");
   const { t: common } = useTranslation();
   const [shown, setShown] = useState<Key | null>(null);
@@ -48,6 +50,7 @@ export function KeyDialog({ fsid, user, onClose, returnTo }: Props) {
         )}
         {shown && <CodeBlock text={shown.keyring} label={t("key.keyring")} />}
         {shown && <CodeBlock text={shown.conf} label={t("key.conf")} />}
+        {children}
         <Group justify="flex-end">
           {!shown && (
             <Button variant="default" disabled={isPending} onClick={() => mutate(setShown)}>

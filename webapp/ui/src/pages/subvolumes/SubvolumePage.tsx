@@ -1,0 +1,106 @@
+import { Alert, Button, Group } from "@mantine/core";
+import { useQuery } from "@tanstack/react-query";
+import { ApiProblem } from "@/api/problem";
+import { PageLink, useObjectId } from "@/app/links";
+import { Card } from "@/components/Card";
+import { type Column, DataTable } from "@/components/DataTable";
+import { Facts } from "@/components/Facts";
+import { Missing } from "@/components/Missing";
+import { ObjectGate } from "@/components/ObjectGate";
+import { Page } from "@/components/Page";
+import { Icon } from "@/icons";
+import { subvolumeColumns } from "./cells";
+import { type Context, useSubvolumeContext } from "./context";
+import { isCloning, type SnapshotRow, subvolumeQueries, type SubvolumeRow } from "./data";
+import { snapshotActions, subvolumeActions } from "./sheets";
+import { UsersCard } from "./UsersCard";
+
+interface Props {
+  context: Context;
+  row: SubvolumeRow;
+}
+
+export default function SubvolumePage() {
+  const context = useSubvolumeContext();
+  const { t, fsid, go } = context;
+  const id = useObjectId();
+  const query = useQuery(subvolumeQueries.one(fsid, id));
+  const gone = query.error instanceof ApiProblem && query.error.status === 404;
+  const found = gone ? undefined : query.data?.data;
+  const buttons = found && (
+    <Group gap="xs">
+      {subvolumeActions(context, found, () => go()).map(({ key, label, icon, run }) => (
+        <Button key={key} size="xs" variant="default" leftSection={icon && <Icon name={icon} size={14} />} onClick={(event) => run(event.currentTarget)}>
+          {label}
+        </Button>
+      ))}
+    </Group>
+  );
+  return (
+    <Page page="subvolumes" object={id} actions={buttons}>
+      <ObjectGate page="subvolumes" name={id} query={gone ? { isPending: false, error: null } : query} found={found}>
+        {(row) => (
+          <div className="calamari-stack">
+            <Missing parts={[{ what: t("note.reload"), query }]} />
+            {row.error && (
+              <Alert role="note" color="red" variant="light" icon={<Icon name="error" />}>
+                {row.error}
+              </Alert>
+            )}
+            <Summary context={context} row={row} />
+            {row.path && <UsersCard context={context} row={row} />}
+            {(row.path || row.state === "snapshot-retained") && <Snapshots context={context} row={row} />}
+          </div>
+        )}
+      </ObjectGate>
+    </Page>
+  );
+}
+
+function Summary({ context, row }: Props) {
+  const { t } = context;
+  const facts = [
+    ...subvolumeColumns(context).slice(1).map(({ title, cell }) => ({ label: title, value: cell(row) })),
+    { label: t("column.path"), value: row.path && <span className="calamari-break">{row.path}</span> },
+    { label: t("column.permissions"), value: row.path && `${row.mode} ${row.uid}:${row.gid}` },
+    { label: t("field.isolated"), value: row.path && t(row.namespace_isolated ? "yes" : "no") },
+    { label: t("column.cloneOf"), value: row.clone_of },
+  ];
+  return (
+    <Card title={t("summary")}>
+      <Facts facts={facts} />
+      {isCloning(row) && typeof row.clone_percent !== "number" && <p className="calamari-quiet">{t("note.noProgress")}</p>}
+    </Card>
+  );
+}
+
+function Snapshots({ context, row }: Props) {
+  const { t, fsid } = context;
+  const query = useQuery(subvolumeQueries.snapshots(fsid, row.id));
+  const columns: Column<SnapshotRow>[] = [
+    { key: "name", title: t("field.name"), cell: ({ name }) => name, sort: ({ name }) => name },
+    { key: "created", title: t("column.created"), optional: true, cell: ({ created }) => created?.slice(0, 19), sort: ({ created }) => created ?? "" },
+    {
+      key: "pending",
+      title: t("column.pending"),
+      cell: ({ pending_clones: clones }) =>
+        clones?.map((id) => (
+          <div key={id}>
+            <PageLink page="subvolumes" id={id}>{id}</PageLink>
+          </div>
+        )),
+    },
+  ];
+  const schedules = (
+    <PageLink page="filesystems" id={row.filesystem} search={{ tab: "schedules" }}>
+      {t("snapshot.schedules")}
+    </PageLink>
+  );
+  return (
+    <Card title={t("snapshot.list")} query={query} actions={schedules}>
+      {(rows) => (
+        <DataTable caption={t("snapshot.list")} columns={columns} rows={rows} rowKey={({ name }) => name} actions={(snapshot) => snapshotActions(context, row, snapshot)} empty={t("empty.snapshots")} />
+      )}
+    </Card>
+  );
+}
