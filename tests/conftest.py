@@ -31,6 +31,7 @@ pytest_plugins = [
     "tests.fixtures.cephx",
     "tests.fixtures.storage",
     "tests.fixtures.secret_search",
+    "tests.fixtures.s3",
 ]
 
 

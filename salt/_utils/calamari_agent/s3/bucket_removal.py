@@ -58,9 +58,7 @@ def _entries(admin: Admin, bucket: Bucket) -> int | None:
         return counted
     versions = from_xml(admin.s3("GET", bucket.name, {"versions": "", "max-keys": 1}))
     uploads = from_xml(admin.s3("GET", bucket.name, {"uploads": "", "max-uploads": 1}))
-    # A system user gets <Entries> for versions
-    found = {*versions, *uploads} & {"Version", "DeleteMarker", "Upload"}
-    return int(bool(found or versions.get("Entries")))
+    return len({*versions, *uploads} & {"Version", "DeleteMarker", "Upload"})
 
 
 def _purge(admin: Admin, bucket: Bucket) -> None:

@@ -73,7 +73,7 @@ def read(admin: Admin, name: str, exact: bool) -> dict[str, Any] | None:
     if "user.rgw.iam-policy" in bucket.attributes:
         row["policy"] = admin.s3("GET", name, {"policy": ""}).decode(errors="replace")
     if "user.rgw.lc" in bucket.attributes:
-        row["lifecycle"] = from_xml(admin.s3("GET", name, {"lifecycle": ""})) or None
+        row["lifecycle"] = _lifecycle(from_xml(admin.s3("GET", name, {"lifecycle": ""})))
     return row
 
 
@@ -81,19 +81,27 @@ def create(admin: Admin, arguments: Arguments) -> None:
     """The name was free when this was planned. A bucket cannot be marked at its creation, so one
     that is as planned and still empty counts as this request's."""
     name, owner, lock = arguments["bucket"], arguments["owner"], arguments["object_lock"]
-    if find(admin, name) is None:
+    earlier = find(admin, name)
+    if earlier is None:
+        if admin.find("user", {"uid": owner}) is None:
+            raise CommandError(errno.ENOENT, f"There is no S3 user {owner}")
         headers = {"x-amz-bucket-object-lock-enabled": "true"} if lock else {}
         admin.s3("PUT", name, {"rgwx-uid": owner}, headers=headers)
-    bucket = find(admin, name)
-    if bucket is None:
-        raise CommandError(errno.EIO, f"The gateway has not created the bucket {name}")
-    if (bucket.owner, bucket.object_lock) != (owner, lock) or bucket.usage("num_objects"):
-        raise CommandError(errno.EEXIST, f"The bucket {name} exists, and is in use or not as asked")
+    elif earlier.usage("num_objects") != 0:
+        raise CommandError(errno.EEXIST, f"The bucket {name} exists, and has objects")
+    bucket = earlier or find(admin, name)
+    if bucket is None or (bucket.owner, bucket.object_lock) != (owner, lock):
+        raise CommandError(errno.EEXIST, f"Somebody else has created or deleted {name} meanwhile")
 
 
 def set_policy(admin: Admin, arguments: Arguments) -> None:
     name, text = planned(admin, arguments).name, arguments["value"]
-    admin.s3("PUT" if text else "DELETE", name, {"policy": ""}, (text or "").encode())
+    try:
+        admin.s3("PUT" if text else "DELETE", name, {"policy": ""}, (text or "").encode())
+    except Refused as error:
+        if error.code == errno.EINVAL:  # Ceph 16 gives no reason
+            error.message += ". Check the policy's elements, actions and principals"
+        raise
 
 
 def set_lifecycle(admin: Admin, arguments: Arguments) -> None:
@@ -144,6 +152,14 @@ def require_same(bucket: Bucket, arguments: Arguments) -> None:
     if getattr(bucket, fact) != arguments[fact]:
         message = f"{bucket.name} was created again or resharded after this request was made"
         raise CommandError(errno.EBUSY, message)
+
+
+def _lifecycle(document: dict[str, Any]) -> dict[str, Any] | None:
+    """Ceph 16 leaves out the `And` around a prefix and one tag."""
+    for rule in document.get("Rules", ()):
+        if (given := rule.get("Filter", {})).keys() == {"Prefix", "Tag"}:
+            rule["Filter"] = {"And": {"Prefix": given["Prefix"], "Tags": [given["Tag"]]}}
+    return document or None
 
 
 def _retention(lock: Mapping[str, Any]) -> dict[str, Any] | None:

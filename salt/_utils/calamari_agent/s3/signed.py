@@ -18,7 +18,7 @@ from urllib.parse import quote
 from ..problems import CommandError
 from .endpoints import Endpoint
 
-_ERRNO = {400: errno.EINVAL, 403: errno.EACCES, 404: errno.ENOENT, 409: errno.EEXIST}
+_ERRNO = {400: errno.EINVAL, 404: errno.ENOENT, 409: errno.EEXIST}
 _PAYLOAD = "UNSIGNED-PAYLOAD"
 """The admin API takes no signed one. Content-MD5 is signed instead."""
 
