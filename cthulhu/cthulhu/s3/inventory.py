@@ -73,7 +73,7 @@ class Inventory(Generic[R]):
         self._touched: set[str] = set()
         self._touches = 0
         self._shown: set[str] = set()
-        self._paid_until = 0.0
+        self._paid_until = time.time() - PAUSE
         """The budget is spent up to this time."""
         self._next_round = 0.0
         self._worker: gevent.Greenlet[..., None] | None = None

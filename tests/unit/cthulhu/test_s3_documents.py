@@ -1,0 +1,45 @@
+"""A lifecycle has one form, and nothing that the gateway would ignore."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from calamari_agent.s3.s3_xml import from_xml, to_xml
+from cthulhu.errors import Invalid
+from cthulhu.s3.documents import lifecycle_of, same_lifecycle
+
+RULE = {"Status": "Enabled", "Expiration": {"Days": 1}}
+
+
+@pytest.mark.parametrize(
+    "more",
+    [
+        {"Filter": {"prefix": "logs/"}},
+        {"Filter": {"ObjectSizeGreaterThan": 5}},
+        {"Filter": {"Prefix": "a"}, "Prefix": "b"},
+        {"Filter": {"Prefix": "a\r"}},
+        {"NoncurrentVersionExpiration": {"NoncurrentDays": 1, "NewerNoncurrentVersions": 3}},
+        {"Expiration": {"Days": 0}},
+        {"Expiration": None},
+        {"Status": "enabled"},
+    ],
+)
+def test_a_rule_that_would_not_mean_what_it_says_is_refused(more: dict[str, Any]) -> None:
+    with pytest.raises(Invalid) as raised:
+        lifecycle_of({"Rules": [RULE | more]})
+    assert raised.value.field == "lifecycle"
+
+
+def test_the_forms_of_a_prefix_are_the_same_also_after_xml() -> None:
+    wanted = lifecycle_of({"Rules": [RULE | {"Prefix": " <ü> "}]})
+    assert wanted
+    assert same_lifecycle(wanted, {"Rules": [RULE | {"Filter": {"And": {"Prefix": " <ü> "}}}]})
+    assert same_lifecycle(wanted, from_xml(to_xml("LifecycleConfiguration", wanted)))
+    assert not same_lifecycle(wanted, {"Rules": [RULE]})
+
+
+@pytest.mark.parametrize("nothing", [None, "", {}, {"Rules": []}])
+def test_no_rules_are_no_lifecycle(nothing: object) -> None:
+    assert lifecycle_of(nothing) is None
