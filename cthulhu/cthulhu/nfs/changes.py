@@ -9,13 +9,13 @@ import msgspec
 
 from calamari_agent.nfs.module import squash_word
 
-from ..cluster.maps import MdsMap
-from ..cluster.sync_objects import SyncType
-from ..errors import ClusterUnavailable, Conflict, Invalid, NotFound, listed
+from ..cephfs import ranks
+from ..errors import Conflict, Invalid, NotFound, listed
 from ..requests.factory import RequestFactory
 from ..requests.plan import Plan, Warned
 from ..requests.query_expectations import AnswerHas
 from ..subvolumes import inventory as subvolumes
+from ..subvolumes.deletion import overlap
 from . import inventory, values
 from .inventory import Access, Inventory
 from .kinds import ExportChange
@@ -115,13 +115,7 @@ class NfsExportRequestFactory(RequestFactory):
 
     def _active(self, name: str, field: str) -> str:
         """The manager looks the path up, and would block until an MDS answers."""
-        mds_map: MdsMap = self.view.object(SyncType.MDS_MAP).data
-        ranks = next((it.mdsmap for it in mds_map.filesystems if it.mdsmap.fs_name == name), None)
-        if ranks is None:
-            raise Invalid(f"There is no file system {name}", field=field)
-        serving = [it for it in ranks.info.values() if it.state in ("up:active", "up:stopping")]
-        if sum(not it.laggy_since for it in serving) < max(len(ranks.in_), 1):
-            raise ClusterUnavailable(f"The file system {name} is not active", field=field)
+        ranks.require_serving(ranks.named(ranks.live(self.view), name, field))
         return name
 
 
@@ -142,7 +136,7 @@ def _require_free(known: Inventory, cluster: str, wanted: str) -> None:
     for taken in (each.pseudo_path for each in known.exports if each.nfs_cluster == cluster):
         if taken == wanted:
             raise Conflict(f"{cluster} exports {wanted} already", field="pseudo_path")
-        if values.is_within(taken, wanted) or values.is_within(wanted, taken):
+        if overlap(taken, wanted):
             raise Conflict(f"It would be above or below the export {taken}", field="pseudo_path")
 
 

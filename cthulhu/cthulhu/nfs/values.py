@@ -45,10 +45,6 @@ def path(given: Any, field: str) -> str:
     return "/" + "/".join(parts)
 
 
-def is_within(inner: str, outer: str) -> bool:
-    return f"{inner}/".startswith(f"{outer.rstrip('/')}/")
-
-
 def access(before: Access, attributes: Mapping[str, Any]) -> Access:
     """`before` with the fields that `attributes` has."""
     given = {name: attributes[name] for name in ACCESS_FIELDS if name in attributes}

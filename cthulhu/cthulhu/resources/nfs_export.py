@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from cthulhu.cluster.view import ClusterView
-from cthulhu.nfs import changes, inventory
+from cthulhu.nfs import exports, inventory
 from cthulhu.nfs.rows import SQUASH as SQUASH
 from cthulhu.nfs.rows import NfsExportRow as NfsExportRow
 from cthulhu.nfs.rows import export_rows
@@ -15,7 +15,7 @@ from cthulhu.resource import Fetched, FetchedResource, Query
 class NfsExportResource(FetchedResource):
     name = "nfs_export"
     maps = ()
-    factory = changes.NfsExportRequestFactory
+    factory = exports.NfsExportRequestFactory
 
     def rows(self, view: ClusterView) -> Sequence[NfsExportRow]:
         return export_rows(view, inventory.recent(view).value)

@@ -102,7 +102,7 @@ export function S3List<T extends Measured>({ context, resource, caption, columns
   const [{ find, sort }] = useUrlState(useMemo(() => ({ find: text(), sort: order(columns.flatMap(({ field }) => field ?? [])) }), [columns]));
   const [search] = useDebouncedValue(find, TYPING);
   const key = [...keys.resource(fsid, resource), "list"];
-  const { rows, remote, query } = useServerList<T>(key, `/api/v2/cluster/${fsid}/${resource}`, { search, sort, ...only }, { every: KEEP_WATCHED });
+  const { rows, remote, query } = useServerList<T>(key, `/api/v2/cluster/${fsid}/${resource}`, { id__contains: search, sort, ...only }, { every: KEEP_WATCHED });
   const isEmpty = remote.total === 0 && !search && !only;
   const users = useQuery({ ...s3Queries.users(fsid), enabled: isEmpty });
   if (isEmpty && users.data?.data.length === 0) return <NoGateway context={context} />;
