@@ -32,6 +32,7 @@ pytest_plugins = [
     "tests.fixtures.storage",
     "tests.fixtures.declared",
     "tests.fixtures.secret_search",
+    "tests.fixtures.s3",
 ]
 
 
