@@ -16,6 +16,8 @@ from tests.fixtures.rack import own_rack
 
 pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(900)]
 
+ENTERS = re.compile("calamari_demo|mktemp")
+"""The lines that the test stands for."""
 UPLOAD = """
 import boto3
 s3 = boto3.client("s3")
@@ -44,19 +46,21 @@ def test_clients_use_block_file_and_object_storage_with_what_calamari_hands_out(
                 "CALAMARI_CONFIG": str(managed.config),
                 "PATH": f"{sys.prefix}/bin:/usr/bin:/usr/sbin",
                 "HOME": str(tmp_path),
+                "NO_PROXY": "*",
+                "no_proxy": "*",
                 **processes.marks(rack.directory, "client"),
             }
             return processes.run(
                 [*words, script], check=False, timeout=240, environment=environment
             )
 
-        script = commands_of("5. Use the storage").replace("rack client", "")
-        script = "\n".join(line for line in script.splitlines() if "calamari_demo" not in line)
+        script = commands_of("5. Use the storage")
+        script = "\n".join(line for line in script.splitlines() if not ENTERS.search(line))
         done = client(script)
         told = done.stdout + done.stderr
         assert "Disk quota exceeded" in done.stderr, told
         assert "Hello from CephFS" in done.stdout, told
-        assert "s3://photos/hello.txt" in done.stdout.splitlines()[-2], told
+        assert re.search(r"18 +s3://photos/hello.txt", done.stdout), told
         assert "Images are identical" in done.stdout, told
         shown = lab.admin.post(lab.path("s3_key"), {"user": "backup"}).json()
         (tmp_path / "aws").write_text(shown["aws"])
