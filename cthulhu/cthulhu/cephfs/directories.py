@@ -60,7 +60,7 @@ class Listing(msgspec.Struct):
 def ask(view: ClusterView, verb: str, **arguments: Any) -> Any:
     """A command of the agent that may mount the file system. Raises MissingCap and NotFound."""
     try:
-        return view.ask([(f"calamari cephfs {verb}", arguments)], TIMEOUT)[0]
+        return view.asker.ask([(f"calamari cephfs {verb}", arguments)], TIMEOUT, resume=False)[0]
     except CommandRefused as error:
         if error.errno == errno.EPERM:
             raise MissingCap(error.detail) from error

@@ -28,7 +28,8 @@ def fail(client: MonClient, arguments: Arguments) -> None:
     name = ranks["fs_name"]
     if arguments["if_empty"] and not _is_empty(client, ranks):
         raise CommandError(errno.ENOTEMPTY, f"The file system {name} is no longer empty")
-    client.bytes("fs fail", fs_name=name, yes_i_really_mean_it=True)
+    command = {"prefix": "fs fail", "fs_name": name}
+    client.first_known({**command, "yes_i_really_mean_it": True}, command)
 
 
 def remove(client: MonClient, arguments: Arguments) -> None:

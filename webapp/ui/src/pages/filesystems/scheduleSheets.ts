@@ -31,8 +31,9 @@ function timingFields({ t }: Context): FormField[] {
   ];
 }
 
-function bodyOf({ start, of: _, ...parsed }: Parsed) {
-  return start === undefined ? parsed : { ...parsed, start: readStart(String(start)) };
+function bodyOf({ start, ...parsed }: Parsed) {
+  const body = Object.fromEntries(Object.entries(parsed).filter(([name]) => name !== "of"));
+  return start === undefined ? body : { ...body, start: readStart(String(start)) };
 }
 
 export function createSchedule(context: Context, filesystems: string[], target: Target, returnTo: Focus): void {
