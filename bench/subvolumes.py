@@ -21,7 +21,7 @@ FILESYSTEM = "bench"
 COUNT = int(os.environ.get("BENCH_SUBVOLUMES", "2000"))
 WINDOW = float(os.environ.get("BENCH_WINDOW", "120"))
 """Seconds with refreshing, and as many without."""
-SETTLING = WINDOW / 4
+SETTLING = 15.0
 COLD_CALLS, WARM_CALLS = 3, 40
 PAGES = ("sort=name", "sort=-used_bytes,name", "sort=quota_bytes&search=1")
 MIN_RATIO, MAX_PAGE_MS, MAX_PERCENT = 50, 20, 2.0

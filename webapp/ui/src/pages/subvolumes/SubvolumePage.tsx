@@ -92,7 +92,7 @@ function Snapshots({ context, row }: Props) {
     },
   ];
   const schedules = (
-    <PageLink page="filesystems" id={row.filesystem} search={{ tab: "schedules" }}>
+    <PageLink page="filesystems" search={{ tab: "schedules", subvolume: row.id }}>
       {t("snapshot.schedules")}
     </PageLink>
   );
