@@ -37,10 +37,11 @@ def grown(new_path: NewPath) -> Iterator[Grown]:
             services=[{**each, "placement": {"count": 1}} for each in SERVICES],
             config={"global": {"osd_pool_default_size": 1, "osd_pool_default_pg_num": 4}},
         )
+        made.until(lambda: made.admin.get(made.path("daemon")).status_code == 200)
         made.until(lambda: made.daemons("nfs") and made.daemons("rgw"))
         for line in FILESYSTEM:
             made.says(line)
-        made.until(lambda: "up:active" in made.admin.get(made.path("sync_object/mds_map")).text)
+        made.until(lambda: "up:active" in made.says("fs get home"))
         yield made
 
 
