@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from dataclasses import replace
 from typing import Annotated, Any, ClassVar, Literal
 
@@ -277,26 +277,28 @@ def entries_of(data: Any) -> dict[str, Entry]:
     if sum(len(getattr(storage, each.LIST)) for each in DECLARED) > MAX_ENTRIES:
         raise SpecInvalid(f"It has more than {MAX_ENTRIES} entries", "Create others by the API")
     found: dict[str, Entry] = {}
+    cephx_users: dict[str, str] = {}
     for declared in DECLARED:
         for at, given in enumerate(getattr(storage, declared.LIST)):
             with inside(field := f"{declared.LIST}[{at}]"):
                 _refuse_secrets(given)
                 for entry in declared.from_json(given).entries():
-                    _check_unique(entry, found)
+                    _check_unique(entry, found, cephx_users)
                     found.setdefault(entry.key, replace(entry, field=f"storage.{field}"))
     return found
 
 
-def _check_unique(entry: Entry, before: dict[str, Entry]) -> None:
+def _check_unique(entry: Entry, before: Container[str], cephx_users: dict[str, str]) -> None:
+    """`cephx_users` collects, for each, the entry that sets its caps."""
     if entry.key in before and entry.kind != GROUP:
         raise SpecInvalid(f"The {entry.key} is listed twice", "Keep one")
-    if entry.kind == CEPHX_USER:
-        require(
-            all(it.creation["user"] != entry.id for it in before.values() if it.kind == ACCESS),
-            "name",
-            f"The `access` of a subvolume sets the caps of {entry.id}",
-            "Leave it out here",
-        )
+    if entry.kind in (ACCESS, CEPHX_USER):
+        user = entry.creation.get("user", entry.id)
+        if (first := cephx_users.setdefault(user, entry.key)) != entry.key:
+            raise SpecInvalid(
+                f"The {first} sets the caps of {user}",
+                "A user with `access` has only that subvolume: choose another name",
+            )
 
 
 def _refuse_secrets(given: Any) -> None:
