@@ -3,7 +3,6 @@ and a repetition harms nothing that is newer than its plan."""
 
 from __future__ import annotations
 
-import json
 import random
 import time
 from pathlib import Path
@@ -11,6 +10,7 @@ from typing import Any
 
 import pytest
 
+from tests.fixtures.agent import LoadAgent
 from tests.fixtures.cephfs import (
     agent_with_mds_cap,
     filesystems_in_ceph,
@@ -70,7 +70,7 @@ def test_creation_a_schedule_and_deletion_finish(
 
 
 def test_a_late_deletion_spares_new_data_and_a_successor(
-    calamari: Calamari, cephfs: str, tmp_path: Path
+    calamari: Calamari, cephfs: str, load_agent: LoadAgent, tmp_path: Path
 ) -> None:
     admin, ceph, systems = calamari.admin, calamari.cluster, calamari.cluster_path("filesystem")
 
@@ -88,9 +88,7 @@ def test_a_late_deletion_spares_new_data_and_a_successor(
         return execute(commands)
 
     def execute(commands: Any) -> Any:
-        host = ceph.hosts[0].fqdn
-        words = "ceph.rados_commands", calamari.fsid, "ceph", json.dumps(commands)
-        return calamari.salt.salt(host, *words)[host]
+        return load_agent().rados_commands(ceph.fsid, "ceph", commands)
 
     first = create()
     again = {"fs_name": "brief", "metadata": "cephfs.brief.meta", "data": "cephfs.brief.data"}

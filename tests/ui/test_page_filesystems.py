@@ -17,6 +17,7 @@ from tests.fixtures.cephfs import (
     wait_until_served,
 )
 from tests.fixtures.stack import Calamari
+from tests.integration.changes import carried_out
 
 from .browser import PATIENCE
 from .kit import States, Ui
@@ -59,7 +60,7 @@ def test_a_file_system_is_created_and_deleted_only_with_the_sentence(
 
 
 def test_a_directory_gets_a_quota_and_a_schedule_and_its_client_is_evicted(
-    ui: Ui, calamari: Calamari, states: States, tmp_path: Path
+    ui: Ui, calamari: Calamari, tmp_path: Path
 ) -> None:
     with mounted(calamari.cluster, "shared", tmp_path / "mnt") as mount:
         (mount / "home" / "ann & bob").mkdir(parents=True)
@@ -84,10 +85,6 @@ def test_a_directory_gets_a_quota_and_a_schedule_and_its_client_is_evicted(
         ui.confirm("Save")
         expect(ui.row(target)).to_contain_text("3 daily", timeout=PATIENCE)
 
-        states.check("filesystems?tab=schedules", resource="fs_schedule", loaded="3 daily")
-        states.check("filesystems?tab=clients", resource="fs_client", loaded="client.admin")
-        states.check("filesystems/shared?tab=directories", resource="fs_directory", loaded="home")
-
         (client,) = calamari.admin.get(calamari.cluster_path("fs_client")).json()
         name = f"client.{client['client_id']}"
         ui.open("filesystems?tab=clients")
@@ -99,7 +96,9 @@ def test_a_directory_gets_a_quota_and_a_schedule_and_its_client_is_evicted(
     calamari.cluster.command("osd blocklist", blocklistop="rm", addr=client["address"])
 
 
-def test_the_pages_are_accessible_in_every_state(states: States) -> None:
+def test_the_pages_are_accessible_in_every_state(
+    states: States, calamari: Calamari, tmp_path: Path
+) -> None:
     states.check(
         "filesystems",
         resource="filesystem",
@@ -107,3 +106,15 @@ def test_the_pages_are_accessible_in_every_state(states: States) -> None:
         dialog=lambda ui: ui.button("Create file system").click(),
     )
     states.check("filesystems/shared", resource="filesystem", loaded="cephfs.shared.meta")
+    schedules = calamari.cluster_path("fs_schedule")
+    body = {"filesystem": "shared", "path": "/", "every": 6, "unit": "hours", "keep_weekly": 5}
+    carried_out(calamari, calamari.admin.post(schedules, body), 200)
+    states.check("filesystems?tab=schedules", resource="fs_schedule", loaded="5 weekly")
+    carried_out(calamari, calamari.admin.delete(f"{schedules}/shared"))
+    with mounted(calamari.cluster, "shared", tmp_path / "mnt") as mount:
+        (mount / "projects").mkdir(exist_ok=True)
+        calamari.wait_for(lambda: calamari.admin.get(calamari.cluster_path("fs_client")).json())
+        states.check("filesystems?tab=clients", resource="fs_client", loaded="client.admin")
+        states.check(
+            "filesystems/shared?tab=directories", resource="fs_directory", loaded="projects"
+        )
