@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import os
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
@@ -49,8 +48,7 @@ def url(calamari: Calamari, path: str, name: str = "shared") -> str:
 
 
 def in_ceph(calamari: Calamari, path: str) -> Any:
-    words = "fs", "snap-schedule", "status", path, "--fs=shared", "--format=json"
-    return json.loads(calamari.cluster.ceph(*words))
+    return calamari.cluster.command("fs snap-schedule status", path=path, fs="shared")
 
 
 def refusal(reply: Any) -> tuple[int, str | None]:
@@ -180,14 +178,15 @@ def test_bad_input_is_refused(calamari: Calamari, mount: Path, body: Any, field:
 
 def test_a_successor_of_a_file_system_inherits_no_schedule(calamari: Calamari, mount: Path) -> None:
     admin, systems = calamari.admin, calamari.cluster_path("filesystem")
-    for _ in range(2):
+    for with_schedule in (False, True, False):
         calamari.wait_for(lambda: calamari.cluster.command("fs dump")["standbys"], 60, 0.5)
         carried_out(
             calamari, admin.post(systems, {"name": "again", "standby_count_wanted": 0}), 150
         )
         assert admin.get(url(calamari, "", "again")).status_code == 404
-        calamari.cluster.ceph("fs", "subvolume", "create", "again", "one")
-        carried_out(calamari, create(calamari, filesystem="again", path="/", keep_last=2), 200)
+        if with_schedule:
+            calamari.cluster.ceph("fs", "subvolume", "create", "again", "one")
+            carried_out(calamari, create(calamari, filesystem="again", path="/", keep_last=2), 200)
         wait_until_served(calamari, "again")
 
         def removal() -> Any:

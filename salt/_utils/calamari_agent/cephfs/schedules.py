@@ -127,6 +127,8 @@ def forget(client: MonClient, filesystem: str) -> None:
             for spellings in _paths(client, filesystem).values():
                 for spelling in spellings:
                     client.bytes("fs snap-schedule remove", path=spelling, fs=filesystem)
+            # Newer releases close the database of a deleted file system only if it was changed.
+            client.bytes("fs snap-schedule deactivate", path="/", fs=filesystem)
 
 
 def spec_of(retention: Mapping[str, int]) -> str:
