@@ -53,7 +53,9 @@ def listed(client: MonClient, arguments: Arguments) -> dict[str, Any]:
                 for each in _status(client, name, spelling) if in_time else briefly:
                     answer["schedules"].append({**each, "path": path})
     except CommandError as error:
-        raise CommandError(errno.EIO, f"The module {MODULE} does not answer: {error}") from error
+        # Ceph 18 keeps the database of a deleted file system open for one of the same name.
+        fix = " (fix: restart the manager: ceph mgr fail)" if "disk I/O" in error.message else ""
+        raise CommandError(errno.EIO, f"{MODULE} fails for {name}: {error}{fix}") from error
     return answer
 
 
