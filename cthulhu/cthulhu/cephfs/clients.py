@@ -118,7 +118,7 @@ def of_map(view: ClusterView, mds_map: MdsMap, timeout: float = GUARD_TIMEOUT) -
     answered = {mds: found for call in calls for mds, found in (call.value or {}).items()}
     rows: dict[str, FsClientRow] = {}
     for _, rank in held:
-        for row in answered.get(rank.daemon, ()):
+        for row in answered.get(rank.daemon or "", ()):
             if (first := rows.setdefault(row.id, row)) is not row:
                 first.caps += row.caps
                 first.request_load += row.request_load

@@ -63,7 +63,7 @@ def ranks_of(ranks: RankMap) -> list[FsRank]:
             state = "laggy" if mds.laggy_since else mds.state.removeprefix("up:")
         else:
             state = "damaged" if rank in ranks.damaged else "failed"
-        found.append(FsRank(rank, state, mds and mds.name, followers.get(rank)))
+        found.append(FsRank(rank, state, mds.name if mds else None, followers.get(rank)))
     return found
 
 
