@@ -177,6 +177,8 @@ def test_bad_input_is_refused(calamari: Calamari, mount: Path, body: Any, field:
 
 
 def test_a_successor_of_a_file_system_inherits_no_schedule(calamari: Calamari, mount: Path) -> None:
+    if ceph_release() == 18:
+        pytest.skip("its manager keeps the database of a deleted file system open")
     admin, systems = calamari.admin, calamari.cluster_path("filesystem")
     for with_schedule in (False, True, False):
         calamari.wait_for(lambda: calamari.cluster.command("fs dump")["standbys"], 60, 0.5)
@@ -191,7 +193,9 @@ def test_a_successor_of_a_file_system_inherits_no_schedule(calamari: Calamari, m
 
         def removal() -> Any:
             confirm = admin.get(f"{systems}/again/deletion").json()["confirm"]
-            reply = admin.post(f"{systems}/again/command/remove", {"confirm": confirm})
+            reply = admin.post(
+                f"{systems}/again/command/remove", {"confirm": confirm} if confirm else {}
+            )
             return reply.status_code != 409 and [reply]  # its size may still be rising
 
         carried_out(calamari, calamari.wait_for(removal, 60)[0], 120)
