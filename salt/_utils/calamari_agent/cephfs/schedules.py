@@ -53,7 +53,9 @@ def listed(client: MonClient, arguments: Arguments) -> dict[str, Any]:
                 for each in _status(client, name, spelling) if in_time else briefly:
                     answer["schedules"].append({**each, "path": path})
     except CommandError as error:
-        raise CommandError(errno.EIO, f"The module {MODULE} does not answer: {error}") from error
+        # Ceph 18 keeps the database of a deleted file system open for one of the same name.
+        fix = " (fix: restart the manager: ceph mgr fail)" if "disk I/O" in error.message else ""
+        raise CommandError(errno.EIO, f"{MODULE} fails for {name}: {error}{fix}") from error
     return answer
 
 
@@ -127,6 +129,8 @@ def forget(client: MonClient, filesystem: str) -> None:
             for spellings in _paths(client, filesystem).values():
                 for spelling in spellings:
                     client.bytes("fs snap-schedule remove", path=spelling, fs=filesystem)
+            # Newer releases close the database of a deleted file system only if it was changed.
+            client.bytes("fs snap-schedule deactivate", path="/", fs=filesystem)
 
 
 def spec_of(retention: Mapping[str, int]) -> str:
