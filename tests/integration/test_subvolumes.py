@@ -46,9 +46,9 @@ def test_a_subvolume_is_created_resized_shared_and_deleted(it: Subvolumes) -> No
     assert refusal(it.create(quota_bytes=MIB)) == (409, "conflict", "name")
     info = it.ceph("info")
     assert (info["bytes_quota"], info["mode"] & 0o777, info["uid"]) == (8 * MIB, 0o750, 1000)
-    it.done(it.api.patch(it.url(it.id), {"quota_bytes": 16 * MIB}))
+    it.done(it.api.patch(it.url(it.id), {"quota_bytes": 10**7}))
     [row] = it.api.get(f"{it.url()}?search={it.name}").json()
-    assert (row["quota_bytes"], row["path"], row["used_bytes"]) == (16 * MIB, info["path"], 0)
+    assert (row["quota_bytes"], row["path"], row["used_bytes"]) == (10**7, info["path"], 0)
     it.done(it.command("authorize", user=it.user))
     caps = (user_in_ceph(it.calamari.cluster, it.user) or {})["caps"]
     assert caps["mds"] == f"allow rw path={info['path']}"
