@@ -62,7 +62,7 @@ def _settings(view: ClusterView, place: Place, attributes: Mapping[str, Any]) ->
             settings[name] = attributes[name]
     if place.group == NO_GROUP and settings.keys() & {"uid", "gid"}:
         # Ceph ignores one without the other for the first subvolume outside a group
-        settings = {"uid": 0, "gid": 0} | settings
+        settings = {"uid": 0, "gid": 0, **settings}
     if "data_pool" in settings:
         pools = _data_pools(view, place.filesystem)
         if settings["data_pool"] not in pools:
