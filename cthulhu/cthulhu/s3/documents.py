@@ -13,7 +13,7 @@ MAX_TEXT = 20 * 1024
 """Characters: the limit of S3 for a policy."""
 Days = Annotated[int, msgspec.Meta(ge=1, le=36500)]
 DaysOrNow = Annotated[int, msgspec.Meta(ge=0, le=36500)]
-Text = Annotated[str, msgspec.Meta(max_length=1024, pattern=r"\A[^\x00-\x1f]*\Z")]
+Text = Annotated[str, msgspec.Meta(max_length=1024, pattern=r"\A[^\x00-\x1f\ud800-\udfff]*\Z")]
 
 
 class _Part(msgspec.Struct, rename="pascal", omit_defaults=True, forbid_unknown_fields=True):

@@ -19,6 +19,12 @@ class S3Change(Kind):
     name = "s3"
 
 
+class LongS3Change(Kind):
+    """The same, for those that touch each object of a bucket."""
+
+    name = "s3_long"
+
+
 class S3Runner(SeparateRunner):
     resources = RESOURCES
 
@@ -31,3 +37,4 @@ class S3Runner(SeparateRunner):
 
 def register(requests: RequestCollection) -> None:
     requests.register(S3Change(), S3Runner)
+    requests.register(LongS3Change(), S3Runner)

@@ -19,8 +19,9 @@ def plan(
     headline: str, commands: Sequence[Command], about: Sequence[str], owners: Sequence[str] = ()
 ) -> Plan:
     """`owners`: users whose rows change with a bucket."""
+    is_long = any(given.get("purge") or words.endswith(" chown") for words, given in commands)
     return Plan(
-        kind="s3",
+        kind="s3_long" if is_long else "s3",
         headline=headline,
         commands=list(commands),
         about=list(about),

@@ -92,7 +92,11 @@ def names_of(uid: str) -> tuple[str, str]:
     return (tenant, name) if separator else ("", uid)
 
 
-SOURCE = Source("s3_user", "user", S3UserRow, names_of, cost=lambda _: 0.003, share=0.002)
+def _cost(row: S3UserRow) -> float:
+    return 0.003 + 0.00002 * (row.buckets or 0)
+
+
+SOURCE = Source("s3_user", "user", S3UserRow, names_of, _cost, share=0.002)
 
 
 def inventory(view: ClusterView) -> Inventory[S3UserRow]:

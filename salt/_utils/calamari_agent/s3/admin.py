@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import errno
 import json
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..mon_client import MonClient
@@ -18,6 +18,7 @@ PROBE_LIMIT = 4.0
 LIMIT = 10.0
 PAGE = 1000
 _KEY_IS_OLD = ("InvalidAccessKeyId", "SignatureDoesNotMatch", "AccessDenied", "UserSuspended")
+_NO_KEY = Key("calamari-probe", "none")
 
 
 class Admin:
@@ -25,38 +26,17 @@ class Admin:
 
     def __init__(self, client: MonClient) -> None:
         self.client = client
-        self.endpoints = endpoints(client)
         saved = key, last = own_user.remembered(client)
-        self.endpoints.sort(key=lambda each: (not each.tls, each.url != last))
-        silent = []
-        for self.endpoint in self.endpoints:
-            try:
-                self._log_in(key)
-            except NoAnswer as error:
-                silent.append(error.message)
-                continue
-            if (self._key, self.endpoint.url) != saved:
-                own_user.remember(client, self._key, self.endpoint.url)
-            return
-        raise CommandError(errno.EHOSTDOWN, f"No S3 gateway answers: {'; '.join(silent[:3])}")
-
-    def _log_in(self, key: Key | None) -> None:
-        if key is None or not self._accepts(self.endpoint, key):
-            key = own_user.obtain(self.client, self.endpoint)
-            if not self._accepts(self.endpoint, key):
-                raise CommandError(errno.EIO, f"{self.endpoint.url} refuses the key of {AGENT}")
+        self.endpoints = sorted(endpoints(client), key=lambda it: (not it.tls, it.url != last))
+        self.endpoint, accepted = _first_answering(self.endpoints, key or _NO_KEY)
+        if key is None or not accepted:
+            key = own_user.obtain(client, self.endpoint)
+            if not _first_answering([self.endpoint], key)[1]:
+                message = f"{self.endpoint.url} refuses the key of {AGENT}"
+                raise CommandError(errno.EIO, message)
         self._key = key
-
-    @staticmethod
-    def _accepts(endpoint: Endpoint, key: Key) -> bool:
-        try:
-            signed.call(endpoint, key, "GET", "/admin/user", {"uid": AGENT}, PROBE_LIMIT)
-        except Refused as error:
-            if error.name in _KEY_IS_OLD:
-                return False
-            # It may be starting or stopping, or not have `admin` in rgw_enable_apis
-            raise NoAnswer(endpoint, Exception(f"admin API: {error.name}")) from None
-        return True
+        if (key, self.endpoint.url) != saved:
+            own_user.remember(client, key, self.endpoint.url)
 
     def call(
         self,
@@ -106,3 +86,26 @@ class Admin:
         """`bucket` is a name, or tenant/name."""
         path = "/" + bucket.replace("/", ":")
         return signed.call(self.endpoint, self._key, method, path, query, LIMIT, body, headers)
+
+
+def is_in_use(client: MonClient) -> bool:
+    """Whether the agent's RGW user exists. Changes nothing."""
+    if own_user.remembered(client)[0] is not None:
+        return True
+    return own_user.exists(client, _first_answering(endpoints(client), _NO_KEY)[0])
+
+
+def _first_answering(candidates: Sequence[Endpoint], key: Key) -> tuple[Endpoint, bool]:
+    """And whether it accepts the key. The service map keeps a dead gateway for a minute."""
+    silent = []
+    for endpoint in candidates:
+        try:
+            signed.call(endpoint, key, "GET", "/admin/user", {"uid": AGENT}, PROBE_LIMIT)
+            return endpoint, True
+        except Refused as error:
+            if error.name in _KEY_IS_OLD:
+                return endpoint, False
+            silent.append(f"{endpoint.url}/admin gives {error.name}")
+        except NoAnswer as error:
+            silent.append(error.message)
+    raise CommandError(errno.EHOSTDOWN, f"No S3 gateway can be used: {'; '.join(silent[:3])}")

@@ -10,11 +10,11 @@ from typing import Any
 
 from ..mon_client import MonClient
 from ..own_commands import Arguments, commands_of
-from . import bucket_removal, buckets, own_user, users
-from .admin import Admin
-from .endpoints import endpoints
+from ..problems import CommandError
+from . import bucket_removal, buckets, users
+from .admin import Admin, is_in_use
 from .packing import packed
-from .signed import Refused
+from .signed import NoAnswer
 
 READ_FOR = 5.0
 """Seconds after which `read` returns the rows that it has."""
@@ -33,15 +33,13 @@ def _read(read: Callable[[Admin, str, bool], Any], admin: Admin, arguments: Argu
     for each in arguments["ids"]:
         try:
             found[each] = read(admin, each, arguments["exact"])
-        except Refused as error:
+        except CommandError as error:
             found[each] = {"error": error.message}
+            if isinstance(error, NoAnswer):  # the next call shows whether it was only this one
+                break
         if time.monotonic() - began > READ_FOR:
             break
     return packed(found)
-
-
-def _in_use(client: MonClient, arguments: Arguments) -> bool:
-    return own_user.exists(client, endpoints(client)[0])
 
 
 def _with_admin(run: Callable[[Admin, Arguments], Any]) -> Callable[[MonClient, Arguments], Any]:
@@ -76,5 +74,8 @@ _ON_GATEWAY: dict[str, Callable[[Admin, Arguments], Any]] = {
 
 COMMANDS = commands_of(
     "calamari s3",
-    {"in-use": _in_use, **{words: _with_admin(run) for words, run in _ON_GATEWAY.items()}},
+    {
+        "in-use": lambda client, _: is_in_use(client),
+        **{words: _with_admin(run) for words, run in _ON_GATEWAY.items()},
+    },
 )

@@ -46,7 +46,7 @@ def remember(client: MonClient, key: Key, url: str) -> None:
 def exists(client: MonClient, endpoint: Endpoint) -> bool:
     """Changes nothing, not even the agent's caps."""
     try:
-        return remembered(client)[0] is not None or _info(client, endpoint) is not None
+        return _info(client, endpoint) is not None
     except MissingCap:
         return False
 
@@ -56,8 +56,9 @@ def obtain(client: MonClient, endpoint: Endpoint) -> Key:
     try:
         user = _info(client, endpoint)
     except MissingCap:
-        if not caps.obtain(client, CAP):
+        if not client.settings.manage:
             raise
+        caps.obtain(client, CAP)  # or another job has just done that
         user = _info(client, endpoint)
     if user is None:
         # Only a system user can act on the buckets of others, whatever their keys and policies

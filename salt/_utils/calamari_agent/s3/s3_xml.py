@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import errno
 from collections.abc import Mapping
 from typing import Any
 from xml.etree import ElementTree
 from xml.sax.saxutils import escape
+
+from ..problems import CommandError
 
 _LISTS = {
     "Rules": "Rule",
@@ -28,7 +31,10 @@ def to_xml(root: str, document: Mapping[str, Any]) -> bytes:
 
 
 def from_xml(data: bytes) -> dict[str, Any]:
-    return dict(_value(ElementTree.fromstring(data)) or {})
+    try:
+        return dict(_value(ElementTree.fromstring(data)) or {})
+    except ElementTree.ParseError as error:
+        raise CommandError(errno.EIO, f"The gateway's reply is not valid XML: {error}") from None
 
 
 def _text(value: Any) -> str:

@@ -7,6 +7,7 @@ gateway again would replace its secret.
 from __future__ import annotations
 
 import errno
+import re
 from collections.abc import Mapping
 from typing import Any
 
@@ -151,11 +152,12 @@ def _find(admin: Admin, uid: str, **more: bool) -> dict[str, Any] | None:
         return None
     if user is None:
         return None
-    # The gateway also finds the user for `$uid` and `uid:subuser`
-    name, tenant = user["user_id"], user.get("tenant")
-    return (
-        user if uid in (f"{tenant}${name}" if tenant else name, user.get("full_user_id")) else None
-    )
+    # The gateway also finds it under other forms of its id, such as `$name`
+    tenant, name = (re.escape(user.get(it, "")) for it in ("tenant", "user_id"))
+    usual = rf"{tenant}\${name}" if tenant else name
+    with_namespace = rf"{tenant}\$[^$]+\${name}"
+    same = uid == user.get("full_user_id") or re.fullmatch(f"{usual}|{with_namespace}", uid)
+    return user if same else None
 
 
 def _changeable(admin: Admin, uid: str) -> dict[str, Any]:
