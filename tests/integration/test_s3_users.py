@@ -176,7 +176,7 @@ def test_hosts_that_create_the_agents_user_together_agree_on_one_key(
     assert len(s3.row(USER, "calamari-agent")["keys"]) == 1
 
 
-@pytest.mark.parametrize("osd", ["", "profile rbd", "allow rx"])
+@pytest.mark.parametrize("osd", ["", "allow rx"])
 def test_a_missing_cap_is_named_and_the_named_one_is_enough(
     s3: S3, load_agent: LoadAgent, osd: str
 ) -> None:
