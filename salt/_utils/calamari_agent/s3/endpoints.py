@@ -34,7 +34,7 @@ class Endpoint:
     @property
     def zone_args(self) -> list[str]:
         """For `radosgw-admin`."""
-        return [f"--rgw-{place}={name}" for place, name in zip(_PLACES, self.zone) if name]
+        return [f"--rgw-{_PLACES[at]}={name}" for at, name in enumerate(self.zone) if name]
 
 
 def endpoints(client: MonClient) -> list[Endpoint]:
