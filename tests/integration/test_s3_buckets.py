@@ -54,11 +54,10 @@ def test_a_bucket_is_created_changed_given_away_and_purged(s3: S3, tenant: str, 
     owner, name = (f"{tenant}${uid}", f"{tenant}/b.1") if tenant else (uid, "b.1")
     for each in (owner, f"{owner}2"):
         s3.create("s3_user", each)
-    s3.create(BUCKET, "b.1", owner=owner, versioning=True, quota_objects=2)
+    s3.create(BUCKET, "b.1", owner=owner, quota_objects=2)
     again = s3.api.post(s3.path(BUCKET), {"name": name, "owner": f"{owner}2"})
     assert refusal(again) == (409, "conflict", "name")
     client, heir = s3.client(owner), s3.client(f"{owner}2")
-    assert client.get_bucket_versioning(Bucket="b.1")["Status"] == "Enabled"
     for key in ("a", "ü $'\""):
         client.put_object(Bucket="b.1", Key=key, Body=b"abc")
     assert error_of(client.put_object, Bucket="b.1", Key="c", Body=b"x") == "QuotaExceeded"
@@ -66,7 +65,11 @@ def test_a_bucket_is_created_changed_given_away_and_purged(s3: S3, tenant: str, 
     s3.change(BUCKET, name, quota_objects=0, quota_bytes=10**6 + 1, lifecycle={"Rules": RULES})
     assert len(client.get_bucket_lifecycle_configuration(Bucket="b.1")["Rules"]) == len(RULES)
     assert s3.patch(BUCKET, name, lifecycle=s3.row(BUCKET, name)["lifecycle"]).status_code == 304
-    s3.change(BUCKET, name, owner=f"{owner}2", versioning=False)
+    s3.change(BUCKET, name, owner=f"{owner}2", versioning=True)
+    assert heir.get_bucket_versioning(Bucket="b.1")["Status"] == "Enabled"
+    s3.change(BUCKET, name, versioning=False)
+    back = s3.calamari.wait_for_request(accepted(s3.patch(BUCKET, name, owner=owner)))
+    assert "has versions" in back["error_message"]
     assert heir.get_object(Bucket="b.1", Key="a")["Body"].read() == b"abc"
     assert error_of(client.get_object, Bucket="b.1", Key="a") == "AccessDenied"
     (row,) = (each for each in s3.row(BUCKET) if each["id"] == name)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import errno
 import json
 from collections.abc import Mapping, Sequence
+from functools import cached_property
 from typing import Any
 
 from ..mon_client import MonClient
@@ -49,11 +50,30 @@ class Admin:
         """`path` is below /admin/. Members of `query` that are None are left out."""
         given = b"" if body is None else json.dumps(body).encode()
         query = {"format": "json", **query}
+        if not path.startswith("metadata/"):
+            query = {name: self._escaped(value) for name, value in query.items()}
         data = signed.call(self.endpoint, self._key, method, f"/admin/{path}", query, limit, given)
         try:
             return json.loads(data.decode(errors="replace"), strict=False) if data else None
         except ValueError:
             raise CommandError(errno.EIO, f"The gateway's reply for {path} is not JSON") from None
+
+    def _escaped(self, value: object) -> object:
+        if isinstance(value, str) and {"%", "+"} & set(value) and self._decodes_twice:
+            return value.replace("%", "%25").replace("+", "%2B")
+        return value
+
+    @cached_property
+    def _decodes_twice(self) -> bool:
+        """Newer releases do, in the admin API: `a+b` would name the user `a b`."""
+        query = {"uid": AGENT.replace("-", "%2D"), "format": "json"}
+        try:
+            found = signed.call(self.endpoint, self._key, "GET", "/admin/user", query, LIMIT)
+        except Refused as error:
+            if error.code != errno.ENOENT:
+                raise
+            return False
+        return bool(json.loads(found)["user_id"] == AGENT)
 
     def find(self, path: str, query: Mapping[str, object]) -> Any:
         """None if there is no such user, bucket or entry."""

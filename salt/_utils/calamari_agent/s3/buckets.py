@@ -32,7 +32,7 @@ class Bucket:
         if self.stats.get("index_type") == "Indexless":
             return None
         parts = self.stats.get("usage", {}).items()
-        return sum(part.get(member, 0) for category, part in parts if category != "rgw.none")
+        return sum(int(part.get(member, 0)) for category, part in parts if category != "rgw.none")
 
 
 def find(admin: Admin, name: str) -> Bucket | None:
@@ -46,7 +46,7 @@ def find(admin: Admin, name: str) -> Bucket | None:
     if not stats or name != "/".join(filter(None, (stats.get("tenant"), stats["bucket"]))):
         return None
     metadata = admin.find("metadata/bucket.instance", {"key": f"{name}:{stats['id']}"})
-    return metadata and Bucket(name, stats, metadata["data"])  # type: ignore[no-any-return]
+    return Bucket(name, stats, metadata["data"]) if metadata else None
 
 
 def read(admin: Admin, name: str, exact: bool) -> dict[str, Any] | None:
@@ -100,7 +100,7 @@ def set_policy(admin: Admin, arguments: Arguments) -> None:
         admin.s3("PUT" if text else "DELETE", name, {"policy": ""}, (text or "").encode())
     except Refused as error:
         if error.code == errno.EINVAL:  # Ceph 16 gives no reason
-            error.message += ". Check the policy's elements, actions and principals"
+            error.message = f"Check the policy's statements. {error.message}"
         raise
 
 
@@ -130,6 +130,10 @@ def set_quota(admin: Admin, arguments: Arguments) -> None:
 def change_owner(admin: Admin, arguments: Arguments) -> None:
     """The admin API leaves the objects to the old owner, and the new one could not read them."""
     bucket, owner = planned(admin, arguments), arguments["owner"]
+    if bucket.info["flags"] & VERSIONED and bucket.usage("num_objects"):
+        # On Ceph 18 `bucket chown` stops half-way, at the first delete marker
+        message = f"{bucket.name} has versions of objects, which Ceph cannot give to another owner"
+        raise CommandError(errno.ENOTEMPTY, f"{message} reliably")
     if bucket.owner != owner:
         link = {"bucket": bucket.name, "bucket-id": bucket.instance, "uid": owner}
         admin.call("PUT", "bucket", link)
