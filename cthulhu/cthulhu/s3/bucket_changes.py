@@ -66,7 +66,7 @@ class BucketRequestFactory(RequestFactory):
             raise Conflict("Object lock is chosen when a bucket is created", field="object_lock")
         commands, owner = list(_settings(row, attributes)), attributes.get("owner", row.owner)
         if owner != row.owner:
-            commands.insert(0, self._change_owner(row, owner))
+            commands.insert(0, self._change_owner(row, str(owner)))
         if not commands:
             return None
         return _plan(f"Changing the bucket {identifier}", identifier, commands, row.owner, owner)
