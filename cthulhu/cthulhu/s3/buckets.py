@@ -73,7 +73,7 @@ def names_of(identifier: str) -> tuple[str, str]:
 
 def _cost(row: BucketRow) -> float:
     settings = (row.object_lock, row.policy, row.lifecycle)
-    return 0.002 + 0.0002 * (row.shards or 1) + 0.001 * sum(map(bool, settings))
+    return 0.003 + 0.00025 * (row.shards or 1) + 0.001 * sum(map(bool, settings))
 
 
 SOURCE = Source("bucket", "bucket", BucketRow, names_of, _cost, share=0.009)

@@ -93,7 +93,7 @@ def names_of(uid: str) -> tuple[str, str]:
 
 
 def _cost(row: S3UserRow) -> float:
-    return 0.003 + 0.00002 * (row.buckets or 0)
+    return 0.0045 + 0.00002 * (row.buckets or 0)
 
 
 SOURCE = Source("s3_user", "user", S3UserRow, names_of, _cost, share=0.002)
