@@ -35,7 +35,7 @@ def _retention(text: str) -> dict[str, Any]:
 
 
 def _document(path: str) -> str:
-    """An empty file is more likely a mistake than a wish to remove the document."""
+    """An empty file is more likely a mistake than meant to remove the document."""
     try:
         return "" if path == "none" else given.text(Path(path).read_text().strip())
     except (OSError, UnicodeDecodeError) as error:

@@ -169,6 +169,7 @@ SPECTACULAR_SETTINGS = {
         "SeverityEnum": ["CRITICAL", "ERROR", "WARNING", "RECOVERY", "INFO"],
         "LeastSeverityEnum": ["CRITICAL", "ERROR", "WARNING", "INFO"],
         "TypeEnum": ["replicated", "erasure"],
+        "ModeEnum": ["writeback", "readproxy", "proxy", "readonly", "none"],
         "RetentionModeEnum": ["governance", "compliance"],
         "DiskTypeEnum": ["hdd", "ssd", "unknown"],
         "PhaseEnum": [
