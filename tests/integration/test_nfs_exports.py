@@ -154,7 +154,9 @@ def test_bad_input_is_refused_with_its_field(calamari: Calamari) -> None:
         "nfs_cluster": ["none"],
         "bucket": ["photos"],
         "squash": ["some"],
-        "clients": [[it] for it in ("*", "a;b", "10.0.0.5/24", "0.0.0.0/0", "fe80::1%a", "::2/127")],
+        "clients": [
+            [it] for it in ("*", "a;b", "10.0.0.5/24", "0.0.0.0/0", "fe80::1%a", "::2/127")
+        ],
     }
     for field, values in bad.items():
         for value in values:

@@ -25,7 +25,8 @@ BUCKET = "radosgw-admin user create --uid anna --display-name Anna --access-key 
 
 
 @pytest.fixture(scope="module")
-def grown(new_path: NewPath) -> Iterator[Grown]:
+def lab(new_path: NewPath) -> Iterator[Grown]:
+    """Not `grown`, which tests wait for until it is healthy: one OSD never is."""
     with own_rack(new_path("nfs"), hosts=1) as managed:
         made = declare(
             managed,
@@ -35,7 +36,7 @@ def grown(new_path: NewPath) -> Iterator[Grown]:
             mgr={"count": 1},
             osds=[{"data_devices": {"all": True}}],
             services=[{**each, "placement": {"count": 1}} for each in SERVICES],
-            config={"global": {"osd_pool_default_size": 1, "osd_pool_default_pg_num": 4}},
+            config={"global": {"osd_pool_default_size": 1, "mon_max_pg_per_osd": 1000}},
         )
         made.until(lambda: made.admin.get(made.path("daemon")).status_code == 200)
         made.until(lambda: made.daemons("nfs") and made.daemons("rgw"))
@@ -45,41 +46,41 @@ def grown(new_path: NewPath) -> Iterator[Grown]:
         yield made
 
 
-def export(grown: Grown, pseudo_path: str, **body: Any) -> tuple[str, str]:
+def export(lab: Grown, pseudo_path: str, **body: Any) -> tuple[str, str]:
     """The export's path in the API, and libnfs' URL of the file `a` by its mount command."""
     body["pseudo_path"] = pseudo_path
-    grown.wait_for_request(grown.admin.post(grown.path("nfs_export"), body))
-    (row,) = grown.get(f"nfs_export?pseudo_path={pseudo_path}")
+    lab.wait_for_request(lab.admin.post(lab.path("nfs_export"), body))
+    (row,) = lab.get(f"nfs_export?pseudo_path={pseudo_path}")
     *_, options, source, _ = shlex.split(row["mount"])
     assert options == f"nfsvers=4.1,port={PORT}"
     url = f"nfs://{source.replace(':', '')}/a?version=4&nfsport={PORT}"
-    return grown.path(f"nfs_export/{row['id']}"), url
+    return lab.path(f"nfs_export/{row['id']}"), url
 
 
-def succeeds(grown: Grown, *words: str) -> bool:
-    return not grown.hosts["n1"].run(*words, check=False).returncode
+def succeeds(lab: Grown, *words: str) -> bool:
+    return not lab.hosts["n1"].run(*words, check=False).returncode
 
 
-def test_a_directory_is_served_without_an_orchestrator(grown: Grown) -> None:
-    assert grown.get("nfs_export") == []
-    (cluster,) = grown.get("nfs_cluster")
+def test_a_directory_is_served_without_an_orchestrator(lab: Grown) -> None:
+    assert lab.get("nfs_export") == []
+    (cluster,) = lab.get("nfs_cluster")
     assert [(it["host"], it["port"]) for it in cluster["gateways"]] == [("n1", PORT)]
-    path, url = export(grown, "/files", filesystem="home")
-    grown.until(lambda: succeeds(grown, "nfs-cp", "/etc/hostname", url))
-    assert succeeds(grown, "nfs-cat", url)
-    grown.wait_for_request(grown.admin.patch(path, {"clients": ["192.0.2.1"]}))
-    grown.until(lambda: not succeeds(grown, "nfs-cat", url))
+    path, url = export(lab, "/files", filesystem="home")
+    lab.until(lambda: succeeds(lab, "nfs-cp", "/etc/hostname", url))
+    assert succeeds(lab, "nfs-cat", url)
+    lab.wait_for_request(lab.admin.patch(path, {"clients": ["192.0.2.1"]}))
+    lab.until(lambda: not succeeds(lab, "nfs-cat", url))
 
 
-def test_a_bucket_is_served_with_calamari_as_the_orchestrator(grown: Grown) -> None:
-    grown.change(mgr={"count": 1, "module": True})
-    grown.until(lambda: succeeds(grown, "ceph", "nfs", "cluster", "ls"))
+def test_a_bucket_is_served_with_calamari_as_the_orchestrator(lab: Grown) -> None:
+    lab.change(mgr={"count": 1, "module": True})
+    lab.until(lambda: succeeds(lab, "ceph", "nfs", "cluster", "ls"))
     bucket = {"name": "photos", "owner": "anna"}
-    grown.hosts["n1"].run(*BUCKET.split())
-    grown.wait_for_request(grown.admin.post(grown.path("bucket"), bucket))
-    path, url = export(grown, "/photos", bucket="photos")
-    grown.until(lambda: succeeds(grown, "nfs-cp", "/etc/hostname", url))
-    assert succeeds(grown, "nfs-cat", url)
-    grown.wait_for_request(grown.admin.patch(path, {"clients": ["192.0.2.1"]}))
-    grown.until(lambda: not succeeds(grown, "nfs-cat", url))
-    grown.until(lambda: succeeds(grown, "nfs-ls", url.replace("/photos/a", "/")))
+    lab.hosts["n1"].run(*BUCKET.split())
+    lab.wait_for_request(lab.admin.post(lab.path("bucket"), bucket))
+    path, url = export(lab, "/photos", bucket="photos")
+    lab.until(lambda: succeeds(lab, "nfs-cp", "/etc/hostname", url))
+    assert succeeds(lab, "nfs-cat", url)
+    lab.wait_for_request(lab.admin.patch(path, {"clients": ["192.0.2.1"]}))
+    lab.until(lambda: not succeeds(lab, "nfs-cat", url))
+    lab.until(lambda: succeeds(lab, "nfs-ls", url.replace("/photos/a", "/")))
