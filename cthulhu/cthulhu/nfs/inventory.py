@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
+import errno
 from typing import Any
 
 import msgspec
 
+from ..cephx.users import MissingCap
 from ..cluster.command_output import typed
 from ..cluster.query_cache import Cached
 from ..cluster.view import ClusterView
-from ..errors import ClusterUnavailable, NotFound
+from ..errors import ClusterUnavailable, CommandRefused, NotFound
 
 LIST = ("calamari nfs ls", dict[str, Any]())
 POOL = ".nfs"
@@ -54,12 +56,22 @@ class Inventory(msgspec.Struct):
         raise NotFound.of("nfs_export", identifier)
 
 
+def _read(view: ClusterView) -> Inventory:
+    try:
+        # Without `resume`: a guard must not get the answer to an earlier question.
+        return typed(view.asker.ask([LIST], resume=False)[0], Inventory)
+    except CommandRefused as error:
+        if error.errno == errno.EPERM:
+            raise MissingCap(error.detail) from error
+        raise ClusterUnavailable(f"The NFS exports cannot be read: {error.detail}") from error
+
+
 def recent(view: ClusterView, max_age: float = MAX_AGE) -> Cached[Inventory]:
     def has_pool() -> bool:
         return any(pool.name == POOL for pool in view.osd_map.pools)
 
     def fetch() -> Inventory:
-        return typed(view.ask([LIST])[0], Inventory) if has_pool() else Inventory()
+        return _read(view) if has_pool() else Inventory()
 
     return view.cache(LIST[0], has_pool).get(None, fetch, max_age)
 
