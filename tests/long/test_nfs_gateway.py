@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import shlex
+import sys
 from collections.abc import Iterator
 from typing import Any
 
 import pytest
 
+from calamari_demo.salt_conf import REPOSITORY
 from tests.fixtures.ceph import NewPath
 from tests.fixtures.grown import Grown, declare
 from tests.fixtures.rack import own_rack
@@ -22,6 +24,11 @@ SERVICES = [
 ]
 FILESYSTEM = "osd pool create meta", "osd pool create data", "fs new home meta data"
 BUCKET = "radosgw-admin user create --uid anna --display-name Anna --access-key a --secret b"
+UPLOAD = """
+from tests.fixtures.storage import s3_client
+s3_client("http://10.88.0.1:80", "a", "b").put_object(Bucket="photos", Key="z", Body=b"x")
+"""
+"""The first object creates the data pool, which an NFS gateway may not do."""
 
 
 @pytest.fixture(scope="module")
@@ -78,6 +85,7 @@ def test_a_bucket_is_served_with_calamari_as_the_orchestrator(lab: Grown) -> Non
     bucket = {"name": "photos", "owner": "anna"}
     lab.hosts["n1"].run(*BUCKET.split())
     lab.wait_for_request(lab.admin.post(lab.path("bucket"), bucket))
+    lab.hosts["n1"].run("env", "-C", str(REPOSITORY), sys.executable, "-c", UPLOAD)
     path, url = export(lab, "/photos", bucket="photos")
     lab.until(lambda: succeeds(lab, "nfs-cp", "/etc/hostname", url))
     assert succeeds(lab, "nfs-cat", url)
