@@ -93,7 +93,7 @@ def test_a_new_user_uploads_to_a_new_bucket_and_both_are_deleted(ui: Ui) -> None
     ui.confirm("Save")
     expect(ui.card("Lifecycle")).to_contain_text("old-logs", timeout=PATIENCE)
     ui.button("Edit").click()
-    ui.dialog.get_by_text("Versioning", exact=True).click()
+    ui.dialog.get_by_role("switch", name="Versioning").check()
     ui.confirm("Save")
     expect(ui.card("Summary")).to_contain_text("VersioningOn", timeout=PATIENCE)
 
