@@ -28,6 +28,8 @@ from .rbd import kinds as rbd_kinds
 from .rbd.schedules import Schedules
 from .s3 import kinds as s3_kinds
 from .subvolumes import kinds as subvolume_kinds
+from .usage.load.watch import LoadWatch
+from .usage.quotas import Quotas
 
 
 class Manager(Core):
@@ -40,7 +42,9 @@ class Manager(Core):
         store, eventer, servers, requests = self.store, self.eventer, self.servers, self.requests
         self.resources = resources
         self.notifier = Notifier(store)
-        self.alerts = AlertWatch(config, store, eventer, servers, self.clusters)
+        self.load = LoadWatch()
+        self.quotas = Quotas(store, self.clusters)
+        self.alerts = AlertWatch(config, store, eventer, servers, self.clusters, self.quotas.values)
         self.housekeeper = Housekeeper(config, eventer, servers, self.clusters)
         self.agents = AgentKeeper(self.jobs, eventer)
         self.plugins = PluginMonitor(config.plugin_path, self.jobs, servers.agents_in_contact)
@@ -62,6 +66,6 @@ class Manager(Core):
         for feature in (
             *(self.notifier, self.alerts, self.housekeeper, self.agents, self.plugins, self.flags),
             *(self.orchestrator, self.stops, self.modules, self.declared, self.diamond),
-            self.rbd_schedules,
+            *(self.rbd_schedules, self.load, self.quotas),
         ):
             feature.register(self.hooks)

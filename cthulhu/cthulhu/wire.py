@@ -19,6 +19,8 @@ STALE = "X-Calamari-Stale"
 
 FRESHNESS_HEADERS = (ETAG, VERSION, AGE, STALE)
 
+HIDDEN_SCOPES = "hidden_scope"
+"""A query parameter, once for each scope whose data the caller may not read."""
 LIST_WORDS = ("sort", "fields", "limit", "cursor", "page", "page_size")
 MAX_PAGE_SIZE = 10_000
 """The original had no limit. More is rejected, since a truncated page would look complete."""

@@ -57,6 +57,9 @@ class ResourceFace:
     """One sentence for the API's documentation."""
     scope: Scope | None = None
     """The scope that a custom role needs a grant for; None: built-in roles only."""
+    combines: tuple[Scope, ...] = ()
+    """Further scopes whose data it has. The backend is told which of them the caller may not read
+    (`wire.HIDDEN_SCOPES`), and leaves those out."""
     row: Any
     """The type of an object: the backend's row (see `calamari_rest.rows`)."""
     listed: Any = None

@@ -24,7 +24,8 @@ from .openapi import EndpointSchema
 from .permissions import permits
 from .problems import ProblemError
 from .remote import caller_of, rpc
-from .roles import role_of_request
+from .roles import GrantedRole, role_of_request
+from .scopes import Permission
 from .slashes import with_slashes
 
 DEFAULT_PAGE_SIZE = "10"
@@ -215,8 +216,17 @@ class ResourceViewSet(CalamariView, ViewSet):
         """RPC options; `query` is for reads."""
         options = Options(fsid=fsid, caller=caller_of(request), timeout=self.endpoint.timeout)
         if query is not None:
+            query = query + self._hidden_scopes(request)
             options |= {"query": query, "if_none_match": _if_none_match(request)}
         return options
+
+    def _hidden_scopes(self, request: Request) -> Pairs:
+        role = role_of_request(request)
+        return [
+            (wire.HIDDEN_SCOPES, scope.value)
+            for scope in self.endpoint.combines
+            if isinstance(role, GrantedRole) and Permission.READ not in role.grants.get(scope, ())
+        ]
 
     def _page(
         self, request: Request, fsid: str | None, query: Pairs, options: Pairs

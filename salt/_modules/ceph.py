@@ -110,12 +110,13 @@ def pg_query(fsid: str, pgid: str, osd_id: int) -> dict[str, Any]:
     return _salt_call(_agent.pg_query, fsid, pgid, osd_id)
 
 
-def perf_counters(fsid: str, daemon: str) -> dict[str, Any]:
+def perf_counters(fsid: str, daemon: str, of_users: bool = False) -> dict[str, Any]:
     """Performance counters of a daemon on this host, such as `osd.3`: `{"at", "data"}`.
 
-    `data` is zlib-compressed JSON `{"schema", "dump"}`. Raises CommandExecutionError.
+    `data` is zlib-compressed JSON `{"schema", "dump"}`. With `of_users`, a gateway's counters of
+    S3 users take its place. Raises CommandExecutionError.
     """
-    return _salt_call(_agent.perf_counters, fsid, daemon)
+    return _salt_call(_agent.perf_counters, fsid, daemon, of_users)
 
 
 def rbd_images(

@@ -40,11 +40,13 @@ class Evaluator:
         objects: Sequence[str],
         values: Mapping[str, float],
         now: datetime,
+        times: Mapping[str, datetime] | None = None,
     ) -> Verdict:
-        """`values` lacks the objects whose value is unknown."""
+        """`values` lacks the objects whose value is unknown; `times` has those older than `now`."""
         verdict = Verdict()
         for name in objects:
-            self._evaluate_one((rule.id, fsid, name), rule, values.get(name), now, verdict)
+            seen = times.get(name, now) if times else now
+            self._evaluate_one((rule.id, fsid, name), rule, values.get(name), now, seen, verdict)
         return verdict
 
     def prune(self, rule: Rule, fsid: str, objects: Sequence[str]) -> Verdict:
@@ -68,7 +70,7 @@ class Evaluator:
         return [self.firing.pop(key) for key in list(self.firing) if matches(key)]
 
     def _evaluate_one(
-        self, key: Key, rule: Rule, value: float | None, now: datetime, verdict: Verdict
+        self, key: Key, rule: Rule, value: float | None, now: datetime, seen: datetime, verdict: Verdict
     ) -> None:
         known = self.firing.get(key)
         if value is None:
@@ -77,15 +79,15 @@ class Evaluator:
             self._pending.pop(key, None)
             if known is not None:
                 del self.firing[key]
-                verdict.ended.append(replace(known, value=value, seen=now))
+                verdict.ended.append(replace(known, value=value, seen=seen))
         elif known is not None:
-            self.firing[key] = replace(known, value=value, seen=now)
+            self.firing[key] = replace(known, value=value, seen=seen)
         else:
             since = self._pending.setdefault(key, now)
             if (now - since).total_seconds() >= rule.lasting:
                 del self._pending[key]
                 alert = Alert(
-                    rule=rule.id, fsid=key[1], object=key[2], since=since, value=value, seen=now
+                    rule=rule.id, fsid=key[1], object=key[2], since=since, value=value, seen=seen
                 )
                 self.firing[key] = alert
                 verdict.began.append(alert)

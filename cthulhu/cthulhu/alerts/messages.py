@@ -4,23 +4,24 @@ from __future__ import annotations
 
 from ..cluster.sync_objects import SyncType
 from ..cluster.view import ClusterView
-from ..metrics.measures import MEASURE, Measure, Scope
+from ..metrics.measures import Measure, Scope
 from ..persistence.alerts import Alert, Rule
+from .measures import MEASURE, NEVER, QUOTA_NOUNS, QuotaMeasure
 
 
-def measure_of(rule: Rule) -> Measure:
-    return MEASURE[Scope(rule.scope), rule.measure]
+def measure_of(rule: Rule) -> Measure | QuotaMeasure:
+    return MEASURE[rule.scope, rule.measure]
 
 
 def name_of(scope: str, identifier: str, view: ClusterView) -> str:
-    """`osd.3`, the name of a pool or cluster, the FQDN of a host."""
+    """`osd.3`, the name of a pool or cluster, the FQDN of a host, else the id."""
     if scope == Scope.OSD:
         return f"osd.{identifier}"
     if scope == Scope.POOL:
         held = view.sync_objects.peek(SyncType.OSD_MAP)
         pool = held.data.pool_by_id.get(int(identifier)) if held else None
         return pool.name if pool else identifier
-    return identifier if scope == Scope.HOST else view.name
+    return view.name if scope == Scope.CLUSTER else identifier
 
 
 def phrase(scope: str, identifier: str, view: ClusterView) -> str:
@@ -28,7 +29,7 @@ def phrase(scope: str, identifier: str, view: ClusterView) -> str:
     if scope == Scope.OSD:
         return f"OSD {view.name}.{identifier}"
     name = name_of(scope, identifier, view)
-    return f"host {name}" if scope == Scope.HOST else f"{scope} '{name}'"
+    return f"host {name}" if scope == Scope.HOST else f"{QUOTA_NOUNS.get(scope, scope)} '{name}'"
 
 
 def began(rule: Rule, alert: Alert, name: str) -> str:
@@ -45,13 +46,16 @@ def ended(rule: Rule, alert: Alert, name: str) -> str:
 
 
 def gone(rule: Rule, alert: Alert, name: str) -> str:
-    return f"Resolved: {rule.name}: {name} no longer exists"
+    more = " or has no quota" if rule.measure in ("quota_fill", "days_until_full") else ""
+    return f"Resolved: {rule.name}: {name} no longer exists{more}"
 
 
 def quantity(value: float, unit: str) -> str:
     """`83 %`, `120 ms`, `1.5 GiB/s`, `42 ops/s`."""
     if unit == "ratio":
         return f"{value * 100:.3g} %"
+    if unit == "days" and value >= NEVER:
+        return "10 years or more"
     if unit == "percent":
         return f"{value:.3g} %"
     if unit == "seconds":

@@ -29,7 +29,7 @@ class AlertMuteRow(msgspec.Struct):
     fsid: str | None
     """null: all alerts of the rule"""
     object: str | None
-    """Id of the OSD or pool, FQDN of the host, fsid"""
+    """Id of the OSD, pool, subvolume, bucket or S3 user, FQDN of the host, fsid"""
     object_name: str | None
     """Display name of the object"""
     until: Time | None

@@ -20,7 +20,7 @@ from ..errors import Invalid, NotFound
 from ..events.event import Severity
 from ..events.eventer import Eventer
 from ..hooks import Hooks
-from ..metrics.measures import MEASURE, Measure, Scope
+from ..metrics.measures import Measure, Scope
 from ..metrics.readings import StoreUnavailable, read_measure
 from ..persistence import alerts as table
 from ..persistence.alerts import Alert, Mute, Rule
@@ -28,6 +28,7 @@ from ..persistence.store import Store
 from ..yielding import Yielder, yielding
 from . import messages
 from .evaluator import Evaluator, Verdict, is_beyond
+from .measures import MEASURE, QuotaMeasure, Sampled
 from .mutes import Mutes, key_of
 
 log = logging.getLogger(__name__)
@@ -39,6 +40,8 @@ BATCH = 50
 """Objects evaluated between two yields: a wrong threshold may fire for 10,000 OSDs at once."""
 NAME_IN_USE = "A rule with that name already exists"
 Values = dict[str, float]
+QuotaValues = Callable[[str, QuotaMeasure], Sampled | None]
+"""By fsid; None while it is not known which objects exist."""
 
 
 class AlertWatch:
@@ -51,12 +54,14 @@ class AlertWatch:
         eventer: Eventer,
         servers: ServerMonitor,
         clusters: Callable[[], list[ClusterMonitor]],
+        quota_values: QuotaValues,
     ) -> None:
         self._config = config
         self._store = store
         self._eventer = eventer
         self._servers = servers
         self._clusters = clusters
+        self._quota_values = quota_values
         self._rules: dict[int, Rule] = {}
         self._evaluator = Evaluator([])
         self.mutes = Mutes(store)
@@ -122,7 +127,7 @@ class AlertWatch:
             rule = self._rules[number]
             if fsid:
                 cluster = next(each for each in self._clusters() if each.fsid == fsid)
-                objects = self._objects(Scope(rule.scope), cluster)
+                objects = self._objects(messages.measure_of(rule), cluster)
                 if objects is not None and name not in objects:
                     raise KeyError(name)
         except (KeyError, ValueError, StopIteration):
@@ -137,28 +142,33 @@ class AlertWatch:
 
     def evaluate_all(self) -> None:
         for cluster in self._clusters():
-            known: dict[Measure, Values] = {}
+            known: dict[Measure | QuotaMeasure, Sampled | None] = {}
             for rule in self.rules():
-                measure = messages.measure_of(rule)
-                objects = self._objects(measure.scope, cluster)
-                if objects is None or not _applies_to(rule, cluster.fsid):
+                if not _applies_to(rule, cluster.fsid):
                     continue
+                measure = messages.measure_of(rule)
                 if measure not in known:
-                    known[measure] = self._pool.apply(self._read, (measure, cluster.fsid, objects))
-                self._evaluate(rule, cluster, objects, known[measure])
+                    known[measure] = self._sampled(measure, cluster)
+                if (sampled := known[measure]) is not None:
+                    self._evaluate(rule, cluster, sampled)
         self._report_unmuted()
 
-    def _evaluate(
-        self, rule: Rule, cluster: ClusterMonitor, objects: Sequence[str], values: Values
-    ) -> None:
+    def _sampled(self, measure: Measure | QuotaMeasure, cluster: ClusterMonitor) -> Sampled | None:
+        if isinstance(measure, QuotaMeasure):
+            return self._quota_values(cluster.fsid, measure)
+        if (objects := self._objects(measure, cluster)) is None:
+            return None
+        return Sampled(objects, self._pool.apply(self._read, (measure, cluster.fsid, objects)), {})
+
+    def _evaluate(self, rule: Rule, cluster: ClusterMonitor, sampled: Sampled) -> None:
+        objects, values, times = sampled
         moment, pause = now(), Yielder()
         for begin in range(0, len(objects), BATCH):
             if not self._still_exists(rule, cluster):
                 return
             part = objects[begin : begin + BATCH]
-            self._report(
-                rule, self._evaluator.evaluate(rule, cluster.fsid, part, values, moment), cluster
-            )
+            verdict = self._evaluator.evaluate(rule, cluster.fsid, part, values, moment, times)
+            self._report(rule, verdict, cluster)
             pause()
         if self._still_exists(rule, cluster):
             self._report(rule, self._evaluator.prune(rule, cluster.fsid, objects), cluster)
@@ -183,8 +193,12 @@ class AlertWatch:
         except StoreUnavailable:
             return {}
 
-    def _objects(self, scope: Scope, cluster: ClusterMonitor) -> Sequence[str] | None:
-        """None until the OSD map is known."""
+    def _objects(self, measure: Measure | QuotaMeasure, cluster: ClusterMonitor) -> Sequence[str] | None:
+        """None until they are known."""
+        if isinstance(measure, QuotaMeasure):
+            sampled = self._quota_values(cluster.fsid, measure)
+            return sampled.objects if sampled else None
+        scope = measure.scope
         if scope is Scope.HOST:
             return [server.fqdn for server in self._servers.servers(cluster.fsid)]
         if scope is Scope.CLUSTER:

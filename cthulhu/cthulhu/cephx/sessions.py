@@ -26,6 +26,8 @@ class Session(msgspec.Struct, frozen=True, order=True):
     entity: str
     address: str
     host: str = ""
+    name: str = ""
+    """What the OSDs call this client, such as `client.4127`."""
 
 
 @dataclass(frozen=True)

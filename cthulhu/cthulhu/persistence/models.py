@@ -207,7 +207,7 @@ class AlertRecord(models.Model):
 
     rule = models.BigIntegerField()
     fsid = models.CharField(max_length=36)
-    object = models.CharField(max_length=255)
+    object = models.TextField()
     since = models.DateTimeField()
     value = models.FloatField()
     seen = models.DateTimeField()
@@ -224,7 +224,7 @@ class AlertMuteRecord(models.Model):
 
     rule = models.BigIntegerField()
     fsid = models.CharField(max_length=36)
-    object = models.CharField(max_length=255)
+    object = models.TextField()
     """As in AlertRecord; both empty for all alerts of the rule."""
     until = models.DateTimeField(null=True)
     user = models.CharField(max_length=150)
@@ -374,3 +374,17 @@ class RbdScheduleRecord(models.Model):
 
     class Meta:
         db_table = "cthulhu_rbd_schedule"
+
+
+class QuotaSamplesRecord(models.Model):
+    """Usage and its history, as zlib-compressed JSON (`usage.samples`)."""
+
+    fsid = models.CharField(max_length=36)
+    kind = models.CharField(max_length=16)
+    data = models.BinaryField()
+
+    class Meta:
+        db_table = "cthulhu_quota_samples"
+        constraints = [
+            models.UniqueConstraint(fields=["fsid", "kind"], name="one_record_per_kind_of_quota")
+        ]

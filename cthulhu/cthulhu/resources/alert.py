@@ -6,6 +6,7 @@ from typing import Annotated
 
 import msgspec
 
+from cthulhu.alerts.measures import SCOPES
 from cthulhu.alerts.messages import measure_of, name_of
 from cthulhu.alerts.mutes import AlertMuteRow, id_of, row_of
 from cthulhu.clock import iso, now
@@ -29,9 +30,9 @@ class AlertRow(msgspec.Struct):
     """Name of the rule"""
     severity: Annotated[str, one_of("CRITICAL", "ERROR", "WARNING", "INFO")]
     fsid: str
-    scope: Annotated[str, one_of("cluster", "pool", "osd", "host")]
+    scope: Annotated[str, one_of(*SCOPES)]
     object: str
-    """Id of the OSD or pool, FQDN of the host, fsid"""
+    """Id of the OSD, pool, subvolume, bucket or S3 user, FQDN of the host, fsid"""
     object_name: str
     """Display name of the object"""
     unit: str

@@ -6,6 +6,7 @@ from typing import Annotated, Any
 
 import msgspec
 
+from cthulhu.alerts.measures import SCOPES
 from cthulhu.alerts.messages import measure_of
 from cthulhu.alerts.mutes import AlertMuteRow, row_of
 from cthulhu.events.event import Severity
@@ -21,9 +22,11 @@ class AlertRuleRow(msgspec.Struct):
     id: int
     name: str
     enabled: bool
-    scope: Annotated[str, one_of("cluster", "pool", "osd", "host")]
+    scope: Annotated[str, one_of(*SCOPES)]
     measure: str
-    """A measure of the scope as listed by `metrics`, such as `fill` or `latency` for `osd`"""
+    """A measure of the scope as listed by `metrics`, such as `fill` or `latency` for `osd`. For
+    `subvolume`, `bucket` and `s3_user`: `quota_fill` or `days_until_full`; for `bucket` also
+    `objects_per_shard`"""
     unit: str
     condition: Annotated[str, one_of("above", "below")]
     threshold: float

@@ -1,6 +1,7 @@
 from __future__ import annotations
 
 from calamari_rest.faces import ResourceFace, Scope
+from calamari_rest.slashes import PATH
 from cthulhu.resources.alert import AlertRow
 
 FACE = ResourceFace(
@@ -10,5 +11,5 @@ FACE = ResourceFace(
     row=AlertRow,
     is_global=True,
     in_cluster=True,
-    id_pattern=r"[0-9]{1,10}\.[a-zA-Z0-9-]{1,64}\.[a-zA-Z0-9_.-]{1,255}",
+    id_pattern=rf"[0-9]{{1,10}}\.[a-zA-Z0-9-]{{1,64}}\.{PATH}",
 )

@@ -4,15 +4,19 @@ from rest_framework import serializers
 
 from calamari_rest.faces import ResourceFace, Scope
 from calamari_rest.inputs import InputSerializer, WholeNumber
+from calamari_rest.slashes import PATH
 from cthulhu.resources.alert_mute import AlertMuteRow
 
-ID = r"[0-9]{1,10}(?:\.[a-zA-Z0-9-]{1,64}\.[a-zA-Z0-9_.-]{1,255})?"
+ID = rf"[0-9]{{1,10}}(?:\.[a-zA-Z0-9-]{{1,64}}\.{PATH})?"
 MAX_TTL = 10 * 365 * 86400
 
 
 class AlertMuteCreate(InputSerializer):
     id = serializers.RegexField(
-        rf"\A{ID}\Z", max_length=340, help_text="Id of the alert_rule, or of the alert"
+        rf"\A{ID}\Z",
+        max_length=1100,
+        trim_whitespace=False,
+        help_text="Id of the alert_rule, or of the alert",
     )
     ttl = WholeNumber(
         min_value=1,

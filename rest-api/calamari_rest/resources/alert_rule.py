@@ -5,7 +5,7 @@ from rest_framework import serializers
 from calamari_rest.faces import FSID, ResourceFace, Scope
 from calamari_rest.fields import ALERT_SEVERITIES
 from calamari_rest.inputs import FiniteNumber, InputSerializer, WholeNumber
-from cthulhu.metrics.measures import SCOPES
+from cthulhu.alerts.measures import SCOPES
 from cthulhu.resources.alert_rule import AlertRuleRow
 
 CONDITIONS = ("above", "below")
@@ -29,7 +29,7 @@ class AlertRuleUpdate(InputSerializer):
 
 class AlertRuleCreate(AlertRuleUpdate):
     name = serializers.CharField(max_length=100)
-    scope = serializers.ChoiceField([str(scope) for scope in SCOPES])
+    scope = serializers.ChoiceField(SCOPES)
     measure = serializers.CharField(max_length=32)
     threshold = FiniteNumber()
 
@@ -37,8 +37,9 @@ class AlertRuleCreate(AlertRuleUpdate):
 FACE = ResourceFace(
     name="alert_rule",
     scope=Scope.HEALTH,
-    help="Thresholds on metrics. An event is raised when an object stays beyond one for long "
-    "enough, and another when it recovers. Missing values neither raise nor clear an alert.",
+    help="Thresholds on metrics and quotas. An event is raised when an object stays beyond one "
+    "for long enough, and another when it recovers. "
+    "Missing values neither raise nor clear an alert.",
     row=AlertRuleRow,
     is_global=True,
     create=AlertRuleCreate,

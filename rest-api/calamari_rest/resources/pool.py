@@ -6,7 +6,7 @@ from rest_framework import serializers
 
 from calamari_rest.faces import ResourceFace, Scope
 from calamari_rest.inputs import FiniteNumber, InputSerializer, Parameter, WholeNumber
-from cthulhu.resources.pool import PoolRow
+from cthulhu.resources.pool import PoolContents, PoolRow
 
 MAX_PG_NUM = 2**31 - 1
 TYPES = ("replicated", "erasure")
@@ -104,6 +104,8 @@ FACE = ResourceFace(
     create=PoolCreate,
     update=PoolUpdate,
     delete=True,
+    details={"contents": PoolContents},
+    combines=(Scope.RBD, Scope.CEPHFS, Scope.NFS, Scope.S3),
     query=(
         Parameter(
             "defaults",

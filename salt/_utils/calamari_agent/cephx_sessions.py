@@ -21,11 +21,12 @@ def session_of(session: Mapping[str, Any]) -> dict[str, str]:
         "entity": session["entity_name"],
         "address": f"{address.get('addr', '')}/{address.get('nonce', 0)}",
         "host": session.get("remote_host") or "",
+        "name": session.get("name") or "",
     }
 
 
 def _command(client: MonClient, arguments: Mapping[str, Any]) -> Reply:
-    """`{monitor: [{"entity", "address", "host"}]}` for `monitors` of the cluster `fsid`."""
+    """`{monitor: [{"entity", "address", "host", "name"}]}` for `monitors` of the cluster `fsid`."""
     found = {}
     for name in arguments["monitors"]:
         try:

@@ -13,14 +13,20 @@ from . import admin_socket
 from .maps import compact
 from .problems import AgentError, problem
 from .settings import Settings
+from .usage import s3_counters
 
 
-def read(settings: Settings, fsid: str, daemon: str) -> dict[str, Any]:
+def read(settings: Settings, fsid: str, daemon: str, of_users: bool = False) -> dict[str, Any]:
     """`{"at": epoch seconds, "data": zlib-compressed JSON}`: `{"schema", "dump"}`, the replies of
-    `osd.3` to `perf schema` and `perf dump`. Raises AgentError when it does not respond."""
+    `osd.3` to `perf schema` and `perf dump`. Raises AgentError when it does not respond.
+
+    With `of_users`, `{"at"}` and what `s3_counters.read` returns for a gateway.
+    """
     kind, _, name = daemon.partition(".")
     try:
         path = admin_socket.of_daemon(settings.run_dir, fsid, kind, name)
+        if of_users:
+            return {**s3_counters.read(path), "at": time.time()}
         schema = admin_socket.ask(path, "perf schema")
         dump = admin_socket.ask(path, "perf dump")
     except admin_socket.AdminSocketError as error:

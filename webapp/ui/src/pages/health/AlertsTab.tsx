@@ -6,11 +6,12 @@ import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import { Missing } from "@/components/Missing";
 import { StateMark } from "@/components/StateMark";
+import { StorageLink } from "@/components/StorageLink";
 import { useCanWrite } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
 import { formatValue } from "@/graphs/units";
-import { type AlertRow, alertsQuery, mutesQuery } from "./alerts";
+import { type AlertRow, alertsQuery, mutesQuery, QUOTA_SCOPES } from "./alerts";
 import classes from "./Health.module.css";
 import { Muted } from "./MutedCard";
 import { muteAction, muted, unmute } from "./muteSheets";
@@ -56,9 +57,10 @@ function FiringCard() {
     {
       key: "value",
       title: t("alerts.value"),
-      cell: ({ value, unit, age }) => {
+      cell: ({ value, unit, age, scope }) => {
         const formatted = formatValue(value, unit, i18n.language);
-        return age < OLD ? formatted : t("alerts.old", { value: formatted, age: format.duration(age) });
+        if (age < OLD) return formatted;
+        return t(QUOTA_SCOPES.some((it) => it === scope) ? "alerts.sampled" : "alerts.old", { value: formatted, age: format.duration(age) });
       },
     },
     { key: "since", title: t("alerts.since"), cell: ({ since }) => t("alerts.for", { age: format.age(since, now) }), sort: (row) => row.since },
@@ -81,7 +83,7 @@ function FiringCard() {
 }
 
 function Thing({ row: { scope, object, object_name: name } }: { row: AlertRow }) {
-  if (!(scope in PAGE)) return name;
+  if (!(scope in PAGE)) return <StorageLink kind={scope} id={name} />;
   return (
     <PageLink page={PAGE[scope as keyof typeof PAGE]} id={object}>
       {name}

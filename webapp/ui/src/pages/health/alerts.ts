@@ -5,6 +5,9 @@ export type AlertRow = Row<"/api/v2/cluster/{fsid}/alert">;
 export type RuleRow = Row<"/api/v2/alert_rule">;
 export type MuteRow = Row<"/api/v2/alert_mute">;
 
+/** Their values are sampled, so the metrics' catalogue lacks their measures. */
+export const QUOTA_SCOPES = ["subvolume", "bucket", "s3_user"] as const;
+
 /** Rules are evaluated once a minute; ms. */
 const every = 60_000;
 const RULES = ["alert_rule"];

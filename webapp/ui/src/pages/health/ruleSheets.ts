@@ -6,19 +6,27 @@ import type { RowAction } from "@/components/RowMenu";
 import { type FormField, openForm, openSheet, type Parsed } from "@/components/sheets";
 import type { Catalogue } from "@/graphs/queries";
 import { readTyped, typedIn, writeTyped } from "@/graphs/units";
-import { measureName, refresh, type RuleRow } from "./alerts";
+import { measureName, QUOTA_SCOPES, refresh, type RuleRow } from "./alerts";
 import { muteAction } from "./muteSheets";
 
 type T = TFunction<"health">;
 type Focus = HTMLElement | null;
-type Measure = Catalogue["measures"][number];
+type Measure = { scope: string; name: string; unit: string; title?: string };
 
-const SCOPES = ["osd", "pool", "host", "cluster"] as const;
+const SCOPES = ["osd", "pool", "host", "cluster", ...QUOTA_SCOPES] as const;
+const OF_QUOTAS: Measure[] = [
+  ...QUOTA_SCOPES.flatMap((scope) => [
+    { scope, name: "quota_fill", unit: "ratio" },
+    { scope, name: "days_until_full", unit: "days" },
+  ]),
+  { scope: "bucket", name: "objects_per_shard", unit: "objects" },
+];
 const SEVERITIES = ["CRITICAL", "ERROR", "WARNING", "INFO"] as const;
 /** In the place of no cluster: a field has no null. */
 const ALL = "all";
 
-export function createRule(measures: Measure[], clusters: ClusterRow[], t: T, returnTo: Focus): void {
+export function createRule(ofMetrics: Catalogue["measures"], clusters: ClusterRow[], t: T, returnTo: Focus): void {
+  const measures: Measure[] = [...ofMetrics, ...OF_QUOTAS];
   const key = ({ scope, name }: Measure) => `${scope} ${name}`;
   const chosen = (value: unknown) => measures.find((measure) => key(measure) === value)!;
   const units = new Map(measures.map(({ unit }) => [typedIn(unit).name, unit]));

@@ -1,7 +1,7 @@
 import { Button } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
-import { useMemo } from "react";
+import { lazy, Suspense, useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { queries } from "@/api/queries";
 import type { PoolRow } from "@/api/types";
@@ -22,6 +22,8 @@ import { poolQueries, useCheckedPools } from "./data";
 import { usePoolSheets } from "./sheets";
 import { SnapshotsCard } from "./SnapshotsCard";
 import { TierCard } from "./TierCard";
+
+const ContentsCard = lazy(() => import("./ContentsCard"));
 
 export default function PoolPage() {
   const { t } = useTranslation("pools");
@@ -90,6 +92,7 @@ function Parts({ fsid, pool }: { fsid: string; pool: PoolRow }) {
   const { t } = useTranslation("pools");
   const tabs = [
     { key: "summary", label: t("tab.summary"), content: () => <Summary fsid={fsid} pool={pool} /> },
+    { key: "contents", label: t("tab.contents"), content: () => <Suspense><ContentsCard fsid={fsid} id={pool.id ?? 0} /></Suspense> },
     { key: "snapshots", label: t("tab.snapshots"), content: () => <SnapshotsCard fsid={fsid} pool={pool} /> },
     { key: "tier", label: t("tab.tier"), content: () => <TierCard fsid={fsid} pool={pool} /> },
     { key: "graphs", label: t("tab.graphs"), content: () => <ObjectGraphs fsid={fsid} scope="pool" object={String(pool.id)} title={t("tab.graphs")} /> },

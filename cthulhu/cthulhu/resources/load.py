@@ -1,0 +1,24 @@
+"""Who causes the load."""
+
+from __future__ import annotations
+
+from cthulhu.errors import NotFound
+from cthulhu.manager import Manager
+from cthulhu.resource import Query, ServiceResource
+from cthulhu.usage.load.rows import SOURCES
+from cthulhu.usage.load.rows import LoadRow as LoadRow
+from cthulhu.usage.scopes import visible
+
+
+class LoadResource(ServiceResource):
+    name = "load"
+
+    def list(self, manager: Manager, fsid: str | None, query: Query) -> LoadRow:
+        wanted = [name for name in SOURCES if name in query.get("source", SOURCES)]
+        return manager.load.read(manager.cluster(fsid or "").view, visible(wanted, query))
+
+    def get(self, manager: Manager, fsid: str | None, identifier: str) -> LoadRow:
+        raise NotFound.of(self.name, identifier)
+
+
+RESOURCE = LoadResource()

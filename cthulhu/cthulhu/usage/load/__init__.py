@@ -1,0 +1,1 @@
+"""Who causes the load: one module for each source."""

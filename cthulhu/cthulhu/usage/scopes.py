@@ -1,0 +1,23 @@
+"""Replies that combine several kinds of storage leave out those that a role may not read."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from ..wire import HIDDEN_SCOPES
+
+SCOPE_OF = {
+    "rbd_image": "rbd",
+    "filesystem": "cephfs",
+    "fs_client": "cephfs",
+    "subvolume": "cephfs",
+    "nfs_export": "nfs",
+    "rgw": "s3",
+    "bucket": "s3",
+    "s3_user": "s3",
+    "rados_client": "pool",
+}
+
+
+def visible(kinds: Sequence[str], query: Mapping[str, Sequence[str]]) -> tuple[str, ...]:
+    return tuple(kind for kind in kinds if SCOPE_OF[kind] not in query.get(HIDDEN_SCOPES, ()))
