@@ -25,7 +25,7 @@ class QuotaMeasure:
 
 
 class Sampled(NamedTuple):
-    """The values of a QuotaMeasure in one cluster."""
+    """The values of a measure in one cluster."""
 
     objects: Sequence[str]
     """All that have the measure, or may have it."""
@@ -33,6 +33,8 @@ class Sampled(NamedTuple):
     """Without those that are stale or unknown."""
     times: Mapping[str, datetime]
     """When each value was measured."""
+    is_complete: bool = True
+    """An object that is not among them is gone."""
 
 
 QUOTA_NOUNS: Final = {"subvolume": "subvolume", "bucket": "bucket", "s3_user": "S3 user"}

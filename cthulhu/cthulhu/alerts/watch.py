@@ -161,7 +161,7 @@ class AlertWatch:
         return Sampled(objects, self._pool.apply(self._read, (measure, cluster.fsid, objects)), {})
 
     def _evaluate(self, rule: Rule, cluster: ClusterMonitor, sampled: Sampled) -> None:
-        objects, values, times = sampled
+        objects, values, times, is_complete = sampled
         moment, pause = now(), Yielder()
         for begin in range(0, len(objects), BATCH):
             if not self._still_exists(rule, cluster):
@@ -170,7 +170,7 @@ class AlertWatch:
             verdict = self._evaluator.evaluate(rule, cluster.fsid, part, values, moment, times)
             self._report(rule, verdict, cluster)
             pause()
-        if self._still_exists(rule, cluster):
+        if is_complete and self._still_exists(rule, cluster):
             self._report(rule, self._evaluator.prune(rule, cluster.fsid, objects), cluster)
 
     def _still_exists(self, rule: Rule, cluster: ClusterMonitor) -> bool:
@@ -197,7 +197,7 @@ class AlertWatch:
         """None until they are known."""
         if isinstance(measure, QuotaMeasure):
             sampled = self._quota_values(cluster.fsid, measure)
-            return sampled.objects if sampled else None
+            return sampled.objects if sampled and sampled.is_complete else None
         scope = measure.scope
         if scope is Scope.HOST:
             return [server.fqdn for server in self._servers.servers(cluster.fsid)]

@@ -13,7 +13,7 @@ from ...cephfs import clients
 from ...cluster.command_output import typed
 from ...cluster.view import ClusterView
 from ...errors import CalamariError, CommandRefused
-from ..presence import has_filesystem
+from ..presence import NO_FILESYSTEM, has_filesystem
 from .rows import MEASURING, LoadFix, Reading, consumer
 from .source import Counters, Source
 
@@ -40,7 +40,7 @@ class FsClients(Source):
 
     def measure(self) -> Reading:
         if not has_filesystem(self.view):
-            return Reading("not_used", "The cluster has no file system")
+            return Reading("not_used", NO_FILESYSTEM)
         sessions = clients.listed(self.view)
         reading, rates = self._data()
         if not sessions.complete:
@@ -50,7 +50,7 @@ class FsClients(Source):
                 "fs_client",
                 row.id,
                 rates.get(f"client.{row.client_id}"),
-                round((row.request_load or 0) * PER_SECOND, 2),
+                round(row.request_load * PER_SECOND, 2),
                 user=row.user,
                 host=row.hostname or row.address,
                 path=row.root,

@@ -1,11 +1,16 @@
-"""Load across the kinds of storage: the agent's commands."""
+"""Load across the kinds of storage: the agent's commands. All of them only read."""
 
 from __future__ import annotations
 
 from ..own_commands import commands_of
-from . import rados_clients
+from . import rados_clients, rgw
 
 COMMANDS = commands_of(
     "calamari usage",
-    {"rados_clients": rados_clients.measure, "rados_clean_up": rados_clients.clean_up},
+    {
+        "rados_clients": rados_clients.measure,
+        "rados_clean_up": rados_clients.clean_up,
+        "s3_log": rgw.usage_log,
+        "zone_pools": rgw.zone_pools,
+    },
 )

@@ -1,0 +1,20 @@
+"""How complete the list of quotas is."""
+
+from __future__ import annotations
+
+from cthulhu.manager import Manager
+from cthulhu.resource import Query
+from cthulhu.resource_bases import ListedResource
+from cthulhu.usage.rows import KINDS
+from cthulhu.usage.rows import QuotaSamplingRow as QuotaSamplingRow
+from cthulhu.usage.scopes import visible
+
+
+class QuotaSamplingResource(ListedResource):
+    name = "quota_sampling"
+
+    def list(self, manager: Manager, fsid: str | None, query: Query) -> list[QuotaSamplingRow]:
+        return manager.quotas.statuses(manager.cluster(fsid or "").view, visible(KINDS, query))
+
+
+RESOURCE = QuotaSamplingResource()
