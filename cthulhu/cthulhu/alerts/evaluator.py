@@ -70,7 +70,13 @@ class Evaluator:
         return [self.firing.pop(key) for key in list(self.firing) if matches(key)]
 
     def _evaluate_one(
-        self, key: Key, rule: Rule, value: float | None, now: datetime, seen: datetime, verdict: Verdict
+        self,
+        key: Key,
+        rule: Rule,
+        value: float | None,
+        now: datetime,
+        seen: datetime,
+        verdict: Verdict,
     ) -> None:
         known = self.firing.get(key)
         if value is None:

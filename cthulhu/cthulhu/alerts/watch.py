@@ -193,7 +193,9 @@ class AlertWatch:
         except StoreUnavailable:
             return {}
 
-    def _objects(self, measure: Measure | QuotaMeasure, cluster: ClusterMonitor) -> Sequence[str] | None:
+    def _objects(
+        self, measure: Measure | QuotaMeasure, cluster: ClusterMonitor
+    ) -> Sequence[str] | None:
         """None until they are known."""
         if isinstance(measure, QuotaMeasure):
             sampled = self._quota_values(cluster.fsid, measure)

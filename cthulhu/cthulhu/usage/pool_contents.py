@@ -116,7 +116,9 @@ def _images(view: ClusterView, pool: Pool) -> list[PoolPart]:
     for in_trash, rows in enumerate((inventory.image_rows, inventory.trash_rows)):
         for row in yielding(rows):
             if (row.data_pool or row.pool) == pool.name:
-                sizes[row.pool, row.namespace, "trash" if in_trash else "data"].append(row.used_bytes)
+                sizes[row.pool, row.namespace, "trash" if in_trash else "data"].append(
+                    row.used_bytes
+                )
             elif row.pool == pool.name:
                 sizes[row.pool, row.namespace, "metadata"].append(None)
     problem = "Not all images can be read now" if found.stale else None
@@ -137,7 +139,9 @@ def _stored(view: ClusterView, pool: Pool) -> int | None:
 
 def _filesystems(view: ClusterView, pool: Pool) -> list[PoolPart]:
     return [
-        PoolPart("filesystem", row.name, role, 1, _stored(view, pool), f"filesystem/{quote(row.id)}")
+        PoolPart(
+            "filesystem", row.name, role, 1, _stored(view, pool), f"filesystem/{quote(row.id)}"
+        )
         for row in filesystems.current(view)
         for role, pools in (("metadata", [row.metadata_pool]), ("data", row.data_pools))
         if pool.name in pools

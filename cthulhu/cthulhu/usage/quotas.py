@@ -124,7 +124,9 @@ class Quotas:
             tracker.fail("Internal error in cthulhu; see its log")
         if self._samplers.get((view.fsid, tracker.kind)) is not sampler:
             return
-        if tracker.rows is not rows or (tracker.status.objects and tracker.status.message != message):
+        if tracker.rows is not rows or (
+            tracker.status.objects and tracker.status.message != message
+        ):
             view.announce(RESOURCES)
         is_due = time.monotonic() - sampler.saved_at >= SAVE_EVERY
         if is_due and tracker.samples is not sampler.saved:

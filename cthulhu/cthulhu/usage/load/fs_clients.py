@@ -77,7 +77,9 @@ class FsClients(Source):
 
 def _totals(stats: _Stats) -> dict[str, list[float]]:
     """Early releases of Pacific do not group the clients by file system."""
-    groups = [it if isinstance(it, dict) else {name: it} for name, it in stats.global_metrics.items()]
+    groups = [
+        it if isinstance(it, dict) else {name: it} for name, it in stats.global_metrics.items()
+    ]
     found = {}
     for group in typed(groups, list[dict[str, list[tuple[float, float]]]]):
         for name, values in group.items():

@@ -66,7 +66,9 @@ class LoadWatch:
         consumers = [row for it in watched.values() for row in it.reading.consumers]
         return LoadRow(
             [
-                LoadSource(name, it.reading.state, it.reading.message, it.reading.fix, it.measured_at)
+                LoadSource(
+                    name, it.reading.state, it.reading.message, it.reading.fix, it.measured_at
+                )
                 for name, it in watched.items()
             ],
             sorted(consumers, key=lambda row: (-row.ops, row.id)),
@@ -103,5 +105,7 @@ def _measure(source: Source) -> Reading:
 
 def _top(consumers: Sequence[LoadConsumer]) -> list[LoadConsumer]:
     busy = [row for row in consumers if row.ops or row.bytes]
-    top = nlargest(MOST, busy, lambda row: row.ops) + nlargest(MOST, busy, lambda row: row.bytes or 0)
+    top = nlargest(MOST, busy, lambda row: row.ops) + nlargest(
+        MOST, busy, lambda row: row.bytes or 0
+    )
     return list({row.id: row for row in top}.values())
