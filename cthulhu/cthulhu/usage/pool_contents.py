@@ -69,7 +69,7 @@ def contents_of(view: ClusterView, pool: Pool, query: Mapping[str, Sequence[str]
     """A kind that is slow or fails is `unknown`, and holds up no other."""
     kinds = visible(KINDS, query)
     calls = {kind: gevent.spawn(_parts, kind, view, pool) for kind in kinds}
-    gevent.joinall(calls.values(), TIMEOUT)
+    gevent.joinall([*calls.values()], TIMEOUT)
     parts = [
         part
         for kind, call in calls.items()

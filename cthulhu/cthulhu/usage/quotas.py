@@ -20,7 +20,7 @@ from ..persistence import quotas as table
 from ..persistence.store import Store
 from .rows import KINDS, QuotaSamplingRow
 from .samples import Sample
-from .sampling import LISTING_OF
+from .sampling import LISTING_OF, is_absent
 from .tracker import Tracker
 
 log = logging.getLogger(__name__)
@@ -103,7 +103,8 @@ class Quotas:
             for kind in KINDS:
                 sampler = self._of(cluster.fsid, kind)
                 every = SOON if sampler.tracker.status.state == "measuring" else EVERY
-                self._start(cluster.view, sampler, every)
+                are_gone = sampler.tracker.samples and is_absent(kind, cluster.view)
+                self._start(cluster.view, sampler, 0 if are_gone else every)
 
     def _start(self, view: ClusterView, sampler: _Sampler, every: float) -> bool:
         if sampler.round or time.monotonic() - sampler.began < every:
@@ -129,6 +130,7 @@ class Quotas:
         ):
             view.announce(RESOURCES)
         is_due = time.monotonic() - sampler.saved_at >= SAVE_EVERY
+        is_due = is_due or tracker.rows.keys() != rows.keys()
         if is_due and tracker.samples is not sampler.saved:
             sampler.saved, sampler.saved_at = tracker.samples, time.monotonic()
             self._store.later(_save, view.fsid, tracker.kind, tracker.samples)

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from ..cluster.view import ClusterView
+from ..errors import NotReady
 from ..s3 import buckets, users
 from ..s3.buckets import BucketRow
 from ..s3.gateways import has_gateway, is_in_use
@@ -49,8 +50,8 @@ def _subvolume(row: SubvolumeRow) -> Sample | None:
 
 
 def _users(view: ClusterView) -> Listing:
-    if why := _without_s3(view):
-        return Listing({}, why)
+    if without := _without_s3(view):
+        return without
     rows = users.current(view)
     samples = {row.id: _user(row) for row in yielding(rows)}
     return Listing(samples, unreadable=sum(bool(row.error) for row in rows))
@@ -64,8 +65,8 @@ def _user(row: S3UserRow) -> Sample | None:
 
 
 def _buckets(view: ClusterView) -> Listing:
-    if why := _without_s3(view):
-        return Listing({}, why)
+    if without := _without_s3(view):
+        return without
     owners, rows = {row.id: row for row in users.current(view)}, buckets.current(view)
     samples = {row.id: _bucket(row, owners.get(row.owner or "")) for row in yielding(rows)}
     return Listing(samples, unreadable=sum(bool(row.error) for row in rows))
@@ -83,10 +84,19 @@ def _bucket(row: BucketRow, owner: S3UserRow | None) -> Sample | None:
     return Sample(at, row.instance, row.used_bytes, size, row.objects, count, row.objects_per_shard)
 
 
-def _without_s3(view: ClusterView) -> str | None:
+def _without_s3(view: ClusterView) -> Listing | None:
+    """An agent that has lost its caps also says "not in use", so that drops no sample."""
     if not has_gateway(view):
-        return NO_GATEWAY
-    return None if is_in_use(view) else S3_NOT_IN_USE
+        return Listing({}, NO_GATEWAY)
+    return None if is_in_use(view) else Listing({}, S3_NOT_IN_USE, problem=S3_NOT_IN_USE)
+
+
+def is_absent(kind: str, view: ClusterView) -> bool:
+    """By the maps alone."""
+    try:
+        return not (has_filesystem if kind == "subvolume" else has_gateway)(view)
+    except NotReady:
+        return False
 
 
 def _epoch(time: str) -> float:
