@@ -23,6 +23,7 @@ log = logging.getLogger(__name__)
 TIMEOUT = 60.0
 CLEAN_UP_EVERY = 60.0
 CLEAN_UP_TRIES = 24 * 60
+_PAUSES = {"missing": 60.0, "disabled": 15.0}
 _WITHOUT_FIGURES = {
     "missing": Reading(
         "not_available",
@@ -61,7 +62,7 @@ class RadosClients(Source):
             if error.errno == errno.EBUSY:  # one from before our restart
                 return MEASURING
             raise
-        self.pause = 60.0 if found.module == "missing" else Source.pause
+        self.pause = _PAUSES.get(found.module, Source.pause)
         if found.module in _WITHOUT_FIGURES:
             return _WITHOUT_FIGURES[found.module]
         known = {it.name: it for it in sessions.recent(self.view).known} if found.clients else {}
