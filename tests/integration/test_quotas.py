@@ -57,7 +57,7 @@ def alerts(calamari: Calamari) -> set[tuple[str, str]]:
 
 def add_history(calamari: Calamari) -> None:
     """While cthulhu is down: each was empty two days ago, and has grown steadily to 4 MiB."""
-    (database,) = calamari.server.directory.rglob("*.sqlite3")
+    (database,) = calamari.server.directory.rglob("calamari.db")
     with closing(sqlite3.connect(database)) as connection, connection:
         for key, data in connection.execute("SELECT id, data FROM cthulhu_quota_samples").fetchall():
             samples = json.loads(zlib.decompress(data))
@@ -68,7 +68,7 @@ def add_history(calamari: Calamari) -> None:
 
 
 def stored(calamari: Calamari) -> int:
-    (database,) = calamari.server.directory.rglob("*.sqlite3")
+    (database,) = calamari.server.directory.rglob("calamari.db")
     with closing(sqlite3.connect(database)) as connection:
         records = connection.execute("SELECT data FROM cthulhu_quota_samples").fetchall()
     return sum(len(json.loads(zlib.decompress(data))) for (data,) in records)
