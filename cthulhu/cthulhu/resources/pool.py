@@ -11,12 +11,14 @@ from cthulhu.cluster.osd_map import OsdMap, Pool
 from cthulhu.cluster.pool_attributes import OPTIONS, UNSET, current, type_of
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
-from cthulhu.errors import NotReady
+from cthulhu.errors import NotFound, NotReady
 from cthulhu.formats import one_of
 from cthulhu.pools.changes import PoolRequestFactory
 from cthulhu.pools.settings import number
 from cthulhu.pools.sizes import default_rule, min_size
-from cthulhu.resource import ClusterResource
+from cthulhu.resource import ClusterResource, Query
+from cthulhu.usage.pool_contents import PoolContents as PoolContents
+from cthulhu.usage.pool_contents import contents_of
 
 
 class PoolRow(msgspec.Struct):
@@ -89,6 +91,12 @@ class PoolResource(ClusterResource):
     def rows(self, view: ClusterView) -> Sequence[PoolRow]:
         osd_map = view.osd_map
         return [_row(pool, osd_map) for pool in sorted(osd_map.pools, key=lambda pool: pool.id)]
+
+    def detail(self, view: ClusterView, identifier: str, name: str, query: Query) -> PoolContents:
+        pool = view.osd_map.pool_by_id.get(self.parse_id(identifier))
+        if pool is None or name != "contents":
+            raise NotFound.of(self.name, identifier)
+        return contents_of(view, pool, query)
 
     def template(self, view: ClusterView) -> PoolRow:
         """What a new pool gets unless the caller says otherwise (`?defaults`)."""
