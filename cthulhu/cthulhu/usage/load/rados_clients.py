@@ -23,6 +23,8 @@ log = logging.getLogger(__name__)
 TIMEOUT = 60.0
 CLEAN_UP_EVERY = 60.0
 CLEAN_UP_TRIES = 24 * 60
+_FINAL = (errno.EACCES, errno.EPERM, errno.EINVAL)
+"""Too few caps, or an older agent: it has added no query, and would refuse to remove one."""
 _PAUSES = {"missing": 60.0, "disabled": 15.0}
 _WITHOUT_FIGURES = {
     "missing": Reading(
@@ -95,6 +97,8 @@ class RadosClients(Source):
         call = "ceph.rados_commands", view.fsid, view.conf_name, commands
         self._unfinished.add(minion)
         result = typed(view.call(*call, minion_id=minion, timeout=TIMEOUT, resume=False), _Result)
+        if result.error_code in _FINAL:
+            self._unfinished.discard(minion)
         if result.error:
             raise CommandRefused(result.error_code, result.error_status)
         if not result.results:

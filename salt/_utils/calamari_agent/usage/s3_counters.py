@@ -14,13 +14,11 @@ USAGE_LOG = "rgw_enable_usage_log"
 
 def read(path: Path) -> dict[str, Any]:
     """The two settings (null: not in this release) and `users`. Raises AdminSocketError."""
-    counters = _setting(path, COUNTERS)
+    config = admin_socket.ask(path, "config show")  # `config get` fails for an unknown option
+    counters, log = (config[it] == "true" if it in config else None for it in (COUNTERS, USAGE_LOG))
     dump = admin_socket.ask(path, "counter dump") if counters else {}
-    return {
-        "counters": counters,
-        "usage_log": _setting(path, USAGE_LOG),
-        "users": users_of(dump.get("rgw_op_per_user", [])),
-    }
+    users = users_of(dump.get("rgw_op_per_user", []))
+    return {"counters": counters, "usage_log": log, "users": users}
 
 
 def users_of(entries: Iterable[Mapping[str, Any]]) -> dict[str, list[int]]:
@@ -39,8 +37,3 @@ def users_of(entries: Iterable[Mapping[str, Any]]) -> dict[str, list[int]]:
             counters.get("put_obj_bytes", 0) + counters.get("copy_obj_bytes", 0),
         ]
     return found
-
-
-def _setting(path: Path, name: str) -> bool | None:
-    value = admin_socket.ask(path, "config get", var=name).get(name)
-    return None if value is None else value == "true"
