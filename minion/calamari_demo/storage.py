@@ -111,7 +111,7 @@ def gateway(ceph: CephCluster) -> Iterator[Gateway]:
         command("auth import", inbuf=entity.section().encode())
         # It would create them one after the other, and with more PGs
         for pool in (RGW_POOLS[0], *(RGW_POOLS[1] + part for part in parts)):
-            command("osd pool create", pool=pool, pg_num=PG_NUM)
+            command("osd pool create", pool=pool, pg_num=PG_NUM, yes_i_really_mean_it=True)
             command("osd pool application enable", pool=pool, app="rgw")
     made = Gateway(ceph)
     try:
