@@ -163,7 +163,9 @@ def test_rados_clients_are_listed_and_no_query_stays_in_the_manager(
         with load.running(calamari, "rados", *bench):
             row = busy(calamari, "rados_client", lambda it: it["user"] == "client.admin")
         assert row["write_bytes"] == pytest.approx(row["write_ops"] * 512, rel=0.2)
-        (query,) = calamari.wait_for(lambda: read(calamari, "rados_client") and queries(calamari), 60)
+        (query,) = calamari.wait_for(
+            lambda: read(calamari, "rados_client") and queries(calamari), 60
+        )
         calamari.restart("cthulhu", signal.SIGKILL)
         calamari.wait_for(lambda: not queries(calamari), 60, 1)
         assert not any(exists(calamari, each) for each in range(query + 2))

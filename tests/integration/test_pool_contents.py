@@ -37,7 +37,7 @@ def expect(calamari: Calamari, pool: str, *wanted: tuple[Any, ...]) -> list[Any]
     finally:
         print(parts)
     for part in parts:
-        if part["link"]:
+        if part["link"] and part["kind"] != "rgw":  # listing buckets would create the RGW user
             assert calamari.admin.get(calamari.cluster_path(part["link"])).status_code == 200
     return parts
 
@@ -75,7 +75,10 @@ def test_buckets_are_unknown_until_s3_is_used(calamari: Calamari, gateway: Gatew
     client.create_bucket(Bucket="photos")
     client.put_object(Bucket="photos", Key="a", Body=bytes(MIB))
     data, own = "default.rgw.buckets.data", ("rgw", target, "data", None, ANY, "known")
-    expect(calamari, data, own, ("bucket", None, None, None, None, "unknown"))
+    unknown = "bucket", None, None, None, None, "unknown"
+    calamari.wait_for(
+        lambda: "no RGW user" in expect(calamari, data, own, unknown)[1]["message"], 90
+    )
     expect(calamari, "default.rgw.meta", ("rgw", None, "metadata", None, ANY, "known"))
     assert "calamari" not in gateway.admin("user", "list")
     body = {"name": "bob"}

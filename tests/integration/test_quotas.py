@@ -59,12 +59,18 @@ def add_history(calamari: Calamari) -> None:
     """While cthulhu is down: each was empty two days ago, and has grown steadily to 4 MiB."""
     (database,) = calamari.server.directory.rglob("calamari.db")
     with closing(sqlite3.connect(database)) as connection, connection:
-        for key, data in connection.execute("SELECT id, data FROM cthulhu_quota_samples").fetchall():
+        for key, data in connection.execute(
+            "SELECT id, data FROM cthulhu_quota_samples"
+        ).fetchall():
             samples = json.loads(zlib.decompress(data))
             for sample in samples.values():
-                sample[-1] = [[int(sample[0]) - (2 - day) * DAY, day * 2 * MIB, day] for day in (0, 1)]
+                sample[-1] = [
+                    [int(sample[0]) - (2 - day) * DAY, day * 2 * MIB, day] for day in (0, 1)
+                ]
             data = zlib.compress(json.dumps(samples).encode())
-            connection.execute("UPDATE cthulhu_quota_samples SET data = ? WHERE id = ?", (data, key))
+            connection.execute(
+                "UPDATE cthulhu_quota_samples SET data = ? WHERE id = ?", (data, key)
+            )
 
 
 def stored(calamari: Calamari) -> int:
@@ -123,7 +129,10 @@ def test_quotas_are_listed_forecast_and_alerted_without_anybody_looking(
     for row in quotas_when(calamari, lambda row: row["forecast"] == "growing").values():
         assert row["days_until_full"] == pytest.approx(0.125, abs=0.02)
 
-    alert = get(calamari, "alert?scope=s3_user")[0]["id"], get(calamari, "alert?scope=bucket")[0]["id"]
+    alert = (
+        get(calamari, "alert?scope=s3_user")[0]["id"],
+        get(calamari, "alert?scope=bucket")[0]["id"],
+    )
     for each in alert:
         assert calamari.admin.post("alert_mute", {"id": each}).status_code == 201
         assert calamari.admin.get(f"alert/{quote(each, safe='')}").json()["muted"]
