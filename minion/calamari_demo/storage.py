@@ -81,7 +81,8 @@ class Gateway:
         }
         argv = ["env", "-C", "/", "radosgw", "-f", "-n", RGW, "-c", str(self.ceph.conf)]
         argv += [f"--{name}={value}" for name, value in options.items()]
-        identity = {"NODE_NAME": host.name, "CONTAINER_NAME": RGW}
+        # Ceph 20 aborts at its second start if the locale is not installed
+        identity = {"NODE_NAME": host.name, "CONTAINER_NAME": RGW, "LC_ALL": "C"}
         log = directory / "log" / f"{RGW}.out"
         if not self.pid:
             processes.spawn(directory, RGW, argv, log=log, environment=identity)
