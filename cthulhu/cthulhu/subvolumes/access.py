@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import re
 import shlex
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 import msgspec
+
+from calamari_agent.subvolumes.commands import PREFIX
 
 from ..cephx.protection import require_unprotected
 from ..cluster.command_output import typed
@@ -19,6 +21,7 @@ from .kinds import answers, line, plan
 from .names import Place, place_of
 from .rows import SubvolumeRow
 
+PER_JOB = 200
 _USER = re.compile(r"client\.[A-Za-z0-9_][A-Za-z0-9_.@+-]{0,127}")
 
 
@@ -54,6 +57,15 @@ class SubvolumeMount(msgspec.Struct):
 def authorized(view: ClusterView, identifier: str) -> dict[str, str]:
     """`rw` or `r` by user, read now. Raises NotFound."""
     return _authorized(view, inventory.one(view, identifier))
+
+
+def authorized_for(view: ClusterView, rows: Iterable[SubvolumeRow]) -> dict[str, dict[str, str]]:
+    """The same by subvolume, in few jobs."""
+    ids, found = [row.id for row in rows if row.path], list[Any]()
+    for start in range(0, len(ids), PER_JOB):
+        commands = [(f"{PREFIX} authorized", {"id": it}) for it in ids[start : start + PER_JOB]]
+        found += view.asker.ask(commands, resume=False)
+    return dict(zip(ids, typed(found, list[dict[str, str]]), strict=True))
 
 
 def _authorized(view: ClusterView, row: SubvolumeRow) -> dict[str, str]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
@@ -22,8 +23,6 @@ from .spec import MAX_ENTRIES, entries_of
 
 Entries = Iterator[dict[str, Any]]
 _SYSTEM_POOL = re.compile(r"\..*|device_health_metrics")
-MAX_WITH_ACCESS = 20
-"""Subvolumes: reading the users of each takes two jobs."""
 
 
 class TooMany(CalamariError):
@@ -103,11 +102,16 @@ def _filesystems(view: ClusterView) -> Entries:
 
 def _subvolumes(view: ClusterView) -> Entries:
     ids = _few([row.id for row in inventory.current(view) if not row.owner])
-    for row in (row for row in inventory.measured(view, ids) if row.path and not row.owner):
+    rows = [row for row in inventory.measured(view, ids) if row.path and not row.owner]
+    authorized = access.authorized_for(view, rows)
+    uses = Counter(user for levels in authorized.values() for user in levels)
+    for row in rows:
         yield {
             **_of(row, "filesystem", "name", "quota"),
             "group": row.group != NO_GROUP and row.group,
-            "access": len(ids) <= MAX_WITH_ACCESS and access.authorized(view, row.id),
+            "access": {
+                user: level for user, level in authorized[row.id].items() if uses[user] == 1
+            },
         }
 
 

@@ -132,7 +132,7 @@ class StorageController:
         self._woken.set()
 
     def on_end(self, request: UserRequest) -> None:
-        if (key := request.plan.note.get(NOTE)) in self._entries:
+        if (key := request.plan.note.get(NOTE, "")) in self._entries:
             if request.state is State.COMPLETE:
                 self._completed[key] += 1
             else:

@@ -14,7 +14,6 @@ from ...cephx import users as cephx_users
 from ...cephx.changes import CephxUserRequestFactory
 from ...cluster import pool_attributes
 from ...cluster.view import ClusterView
-from ...errors import NotFound
 from ...nfs import exports
 from ...nfs import inventory as nfs
 from ...nfs import values as nfs_values
@@ -174,17 +173,13 @@ class Access(InFilesystem):
     disruptive = ("access",)
 
     def read(self, view: ClusterView, ids: Collection[str]) -> Reading:
-        found = {}
-        for subvolume in _in_filesystems(view, {names.parse_access_id(it)[1] for it in ids}):
-            try:
-                authorized = access.authorized(view, subvolume)
-            except NotFound:
-                continue
-            for user, level in authorized.items():
-                found[names.access_id(user, subvolume)] = Found(
-                    (user, subvolume), {"access": level}
-                )
-        return found
+        subvolumes = _in_filesystems(view, {names.parse_access_id(it)[1] for it in ids})
+        authorized = access.authorized_for(view, inventory.measured(view, subvolumes))
+        return {
+            names.access_id(user, subvolume): Found((user, subvolume), {"access": level})
+            for subvolume, levels in authorized.items()
+            for user, level in levels.items()
+        }
 
     def create(self, view: ClusterView, entry: Entry) -> Plan | None:
         return self.update(view, Found(names.parse_access_id(entry.id), {}), entry.settings)
@@ -238,8 +233,11 @@ class Buckets(InGateway):
         return {row.id: row.error or _found(row) for row in buckets.measured(view, ids)}
 
     def matches(self, name: str, declared: Any, held: Any) -> bool:
-        same = {"policy": documents.same_policy, "lifecycle": documents.same_lifecycle}.get(name)
-        return same(declared, held) if same else super().matches(name, declared, held)
+        if name == "policy":
+            return documents.same_policy(declared, held)
+        if name == "lifecycle":
+            return documents.same_lifecycle(declared, held)
+        return super().matches(name, declared, held)
 
     def impact_of(self, changed: Mapping[str, Any], found: Found | None) -> tuple[str, list[str]]:
         impact, risks = super().impact_of(changed, found)

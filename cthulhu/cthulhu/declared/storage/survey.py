@@ -46,7 +46,7 @@ def survey(view: ClusterView, keys: Iterable[str], timeout: float) -> Survey:
     gevent.joinall(list(readers.values()), timeout)
     result = Survey()
     for name, reader in readers.items():
-        reply = reader.value if reader.successful() else f"No answer within {timeout:g} s"
+        reply = f"No answer within {timeout:g} s" if reader.value is None else reader.value
         for identifier, key in asked[name].items():
             found = reply if isinstance(reply, str) else reply.get(identifier)
             if isinstance(found, str):
