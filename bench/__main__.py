@@ -14,6 +14,7 @@ from calamari_demo.cluster_spec import ClusterSpec
 
 from . import (
     big_lists,
+    buckets,
     carbon_load,
     event_latency,
     graphite_render,
@@ -47,9 +48,10 @@ BIG: dict[str, Callable[[Stack], Report]] = {
     "big_lists": lambda stack: big_lists.run(stack, _dashboard(stack)),
     "metrics_api": metrics_api.run,
 }
-IMAGES: dict[str, Callable[[Stack], Report]] = {
+STORAGE: dict[str, Callable[[Stack], Report]] = {
     "rbd_images": lambda stack: rbd_images.run(stack, _dashboard(stack)),
     "subvolumes": subvolumes.run,
+    "buckets": lambda stack: buckets.run(stack, _dashboard(stack)),
 }
 STANDALONE: dict[str, Callable[[], Report]] = {
     "many_hosts": many_hosts.run,
@@ -83,7 +85,7 @@ def _run(benchmark: Callable[[], Report]) -> bool:
 
 
 def main() -> int:
-    known = {*SMALL, *UNTOUCHED, *BIG, *IMAGES, *STANDALONE}
+    known = {*SMALL, *UNTOUCHED, *BIG, *STORAGE, *STANDALONE}
     names = set(sys.argv[1:]) or known
     if names - known:
         print(f"Unknown: {', '.join(sorted(names - known))}. There are: {', '.join(sorted(known))}")
@@ -94,7 +96,7 @@ def main() -> int:
         (SMALL, _small_cluster),
         (UNTOUCHED, _small_cluster),
         (BIG, big),
-        (IMAGES, rbd_images.create_cluster),
+        (STORAGE, rbd_images.create_cluster),
     ):
         if selected := [run for name, run in group.items() if name in names]:
             with (
