@@ -40,7 +40,7 @@ STORAGE = {
 
 
 @pytest.fixture(scope="module", autouse=True)
-def _daemons(calamari, cephfs, gateway):
+def _daemons(calamari, cephfs, radosgw):
     with nfs.nfs_cluster(calamari), agent_managing_users(calamari.cluster):
         yield
     calamari.cluster.command("auth rm", entity=USER)
@@ -52,12 +52,12 @@ def get(calamari, path):
     return reply.json()
 
 
-def keys(calamari, gateway):
-    user = json.loads(gateway.admin("user", "info", "--uid=lab$anna"))
+def keys(calamari, radosgw):
+    user = json.loads(radosgw.admin("user", "info", "--uid=lab$anna"))
     return user["keys"], user_in_ceph(calamari.cluster, USER)["key"]
 
 
-def test_everything_is_created_once_although_cthulhu_is_killed(calamari, gateway, declared):
+def test_everything_is_created_once_although_cthulhu_is_killed(calamari, radosgw, declared):
     chance = random.Random(1)
     assert len(declared.plan(STORAGE)["plan"]) == 7
     assert declared.put(STORAGE).status_code == 201
@@ -71,14 +71,14 @@ def test_everything_is_created_once_although_cthulhu_is_killed(calamari, gateway
     assert (bucket["versioning"], json.loads(bucket["policy"])) == (True, POLICY)
     (export,) = get(calamari, "nfs_export")
     assert (export["subvolume"], export["clients"]) == ("shared/teams/design", ["10.0.0.1"])
-    assert len(keys(calamari, gateway)[0]) == 1
+    assert len(keys(calamari, radosgw)[0]) == 1
     assert declared.plan(STORAGE)["plan"] == []
     assert declared.put(STORAGE).status_code == 304
 
 
-def test_changes_keep_the_keys_and_leaving_out_deletes_nothing(calamari, gateway, declared):
+def test_changes_keep_the_keys_and_leaving_out_deletes_nothing(calamari, radosgw, declared):
     declared.apply(STORAGE)
-    before = keys(calamari, gateway)
+    before = keys(calamari, radosgw)
     sooner = {"Rules": [EXPIRY["Rules"][0] | {"Expiration": {"Days": 1}}]}
     changed = STORAGE | {
         "subvolumes": [SUBVOLUME | {"quota": "20M", "access": {USER: "r"}}],
@@ -98,7 +98,7 @@ def test_changes_keep_the_keys_and_leaving_out_deletes_nothing(calamari, gateway
     declared.apply({"filesystems": STORAGE["filesystems"]}, "repair")
     declared.wait_for_drift("The bucket lab/photos is no longer declared")
     assert len(declared.row()["drift"]) == 7
-    assert keys(calamari, gateway) == before
+    assert keys(calamari, radosgw) == before
     assert len(get(calamari, "subvolume")) == 2
     assert get(calamari, "nfs_export")
 
@@ -118,12 +118,12 @@ def test_adoption_declares_what_exists_and_changes_nothing(calamari, declared):
     assert get(calamari, "request")["count"] == requests
 
 
-def test_a_gateway_that_is_down_holds_up_only_its_own_objects(calamari, gateway, declared):
+def test_a_gateway_that_is_down_holds_up_only_its_own_objects(calamari, radosgw, declared):
     more = {
         "subvolumes": [{"filesystem": "shared", "name": "c"}],
         "s3_users": [{"name": "ben"}],
     }
-    gateway.kill()
+    radosgw.kill()
     try:
         plan = declared.plan(more)
         assert [step["headline"] for step in plan["plan"]] == [
@@ -138,6 +138,6 @@ def test_a_gateway_that_is_down_holds_up_only_its_own_objects(calamari, gateway,
         assert declared.condition("StorageReady")["holds"] is False
         assert declared.condition("Failure")["holds"] is False
     finally:
-        gateway.start()
+        radosgw.start()
     declared.wait_until_ready()
     assert get(calamari, "s3_user/ben")["keys"]

@@ -119,9 +119,9 @@ def test_a_cephfs_client_has_requests_and_with_the_module_also_bytes(
 
 
 def test_an_s3_user_is_listed_after_the_setting_and_a_frozen_gateway_holds_up_nothing(
-    calamari: Calamari, gateway: Gateway
+    calamari: Calamari, radosgw: Gateway
 ) -> None:
-    client = load.s3_user(gateway, "acme$ann")
+    client = load.s3_user(radosgw, "acme$ann")
     client.create_bucket(Bucket="photos")
     fix = in_state(calamari, "s3_user", "needs_setting")["fix"]
     has_counters = ceph_release() >= 19
@@ -129,16 +129,16 @@ def test_an_s3_user_is_listed_after_the_setting_and_a_frozen_gateway_holds_up_no
     try:
         apply(calamari, fix)
         if has_counters:
-            gateway.kill()
-            gateway.start()
+            radosgw.kill()
+            radosgw.start()
         with load.repeated(lambda: client.put_object(Bucket="photos", Key="a", Body=bytes(BLOCK))):
             row = busy(calamari, "s3_user", lambda it: it["write_ops"] > 0.5)
     finally:
         calamari.cluster.command("config rm", who=fix["who"], name=fix["name"])
     assert (row["object"], row["write_ops"] < 15) == ("acme$ann", True)
     assert row["write_bytes"] == pytest.approx(row["write_ops"] * BLOCK, rel=0.2)
-    assert "calamari" not in gateway.admin("user", "list")
-    pid = gateway.pid
+    assert "calamari" not in radosgw.admin("user", "list")
+    pid = radosgw.pid
     assert pid
     os.kill(pid, signal.SIGSTOP)
     try:

@@ -109,12 +109,12 @@ def test_only_the_named_clients_get_the_access_that_is_set(
 
 
 def test_a_bucket_is_served_and_the_secret_of_its_owner_is_stored_nowhere(
-    calamari: Calamari, server: nfs.Ganesha, gateway: Gateway, secret_search: SecretSearch
+    calamari: Calamari, server: nfs.Ganesha, radosgw: Gateway, secret_search: SecretSearch
 ) -> None:
-    user = json.loads(gateway.admin("user", "create", "--uid=anna", "--display-name=Anna"))
+    user = json.loads(radosgw.admin("user", "create", "--uid=anna", "--display-name=Anna"))
     key = user["keys"][0]
     secret_search.add(key["secret_key"], "anna")
-    client = s3_client(gateway.url, key["access_key"], key["secret_key"])
+    client = s3_client(radosgw.url, key["access_key"], key["secret_key"])
     client.create_bucket(Bucket="photos")
     client.put_object(Bucket="photos", Key="a", Body=b"picture")
     assert "There is no bucket none" in failure(calamari, post(calamari, "/no", bucket="none"))

@@ -70,8 +70,8 @@ def test_a_file_system_and_its_subvolumes(calamari: Calamari, cephfs: str) -> No
 
 
 @pytest.mark.long
-def test_buckets_are_unknown_until_s3_is_used(calamari: Calamari, gateway: Gateway) -> None:
-    client, target = load.s3_user(gateway, "ann"), "default-placement"
+def test_buckets_are_unknown_until_s3_is_used(calamari: Calamari, radosgw: Gateway) -> None:
+    client, target = load.s3_user(radosgw, "ann"), "default-placement"
     client.create_bucket(Bucket="photos")
     client.put_object(Bucket="photos", Key="a", Body=bytes(MIB))
     data, own = "default.rgw.buckets.data", ("rgw", target, "data", None, ANY, "known")
@@ -80,7 +80,7 @@ def test_buckets_are_unknown_until_s3_is_used(calamari: Calamari, gateway: Gatew
         lambda: "no RGW user" in expect(calamari, data, own, unknown)[1]["message"], 90
     )
     expect(calamari, "default.rgw.meta", ("rgw", None, "metadata", None, ANY, "known"))
-    assert "calamari" not in gateway.admin("user", "list")
+    assert "calamari" not in radosgw.admin("user", "list")
     body = {"name": "bob"}
     carried_out(calamari, calamari.admin.post(calamari.cluster_path("s3_user"), body))
     expect(calamari, data, own, ("bucket", target, "data", 1, MIB, "known"))

@@ -80,24 +80,24 @@ def stored(calamari: Calamari) -> int:
     return sum(len(json.loads(zlib.decompress(data))) for (data,) in records)
 
 
-def test_reading_quotas_creates_no_rgw_user(calamari: Calamari, gateway: Gateway) -> None:
+def test_reading_quotas_creates_no_rgw_user(calamari: Calamari, radosgw: Gateway) -> None:
     def is_said() -> bool:
         return "no RGW user" in get(calamari, "quota_sampling?id=bucket")[0]["message"]
 
     calamari.wait_for(is_said, WAIT, 1)
     assert get(calamari, "quota") == []
-    assert json.loads(gateway.admin("user", "list")) == []
+    assert json.loads(radosgw.admin("user", "list")) == []
 
 
 def test_quotas_are_listed_forecast_and_alerted_without_anybody_looking(
-    calamari: Calamari, cephfs: str, gateway: Gateway, new_path: NewPath
+    calamari: Calamari, cephfs: str, radosgw: Gateway, new_path: NewPath
 ) -> None:
-    client = load.s3_user(gateway, USER)
+    client = load.s3_user(radosgw, USER)
     client.create_bucket(Bucket="photos")
     client.create_bucket(Bucket="unlimited")
     for name in "ab":
         client.put_object(Bucket="photos", Key=name, Body=bytes(2 * MIB))
-    gateway.admin("user", "stats", f"--uid={USER}", "--sync-stats")
+    radosgw.admin("user", "stats", f"--uid={USER}", "--sync-stats")
     body = {"filesystem": cephfs, "name": "home"}
     carried_out(calamari, calamari.admin.post(calamari.cluster_path("subvolume"), body))
     options = ["-c", calamari.cluster.conf, "-r", get(calamari, f"subvolume/{SUBVOLUME}")["path"]]

@@ -53,7 +53,7 @@ def test_a_cluster_without_a_gateway_links_to_the_services(ui: Ui, page: str) ->
 
 
 @pytest.fixture(scope="module")
-def stored(calamari: Calamari, gateway: Gateway) -> None:
+def stored(calamari: Calamari, radosgw: Gateway) -> None:
     users = calamari.cluster_path("s3_user")
     calamari.wait_for(lambda: calamari.admin.get(users).json(), 60)
     carried_out(calamari, calamari.admin.post(users, {"name": ODD, "quota_bytes": 2**30}))
@@ -115,9 +115,9 @@ def test_a_new_user_uploads_to_a_new_bucket_and_both_are_deleted(ui: Ui) -> None
 
 
 @pytest.mark.usefixtures("stored")
-def test_keys_subusers_and_limits_of_a_tenant_s_user_are_changed(ui: Ui, gateway: Gateway) -> None:
+def test_keys_subusers_and_limits_of_a_tenant_s_user_are_changed(ui: Ui, radosgw: Gateway) -> None:
     def in_ceph() -> Any:
-        return json.loads(gateway.admin("user", "info", f"--uid={ODD}"))
+        return json.loads(radosgw.admin("user", "info", f"--uid={ODD}"))
 
     ui.open("s3users")
     ui.page.get_by_role("link", name=ODD).click(timeout=PATIENCE)

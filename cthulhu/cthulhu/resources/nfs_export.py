@@ -6,7 +6,6 @@ from collections.abc import Sequence
 
 from cthulhu.cluster.view import ClusterView
 from cthulhu.nfs import exports, inventory
-from cthulhu.nfs.rows import SQUASH as SQUASH
 from cthulhu.nfs.rows import NfsExportRow as NfsExportRow
 from cthulhu.nfs.rows import export_rows
 from cthulhu.resource import Fetched, FetchedResource, Query

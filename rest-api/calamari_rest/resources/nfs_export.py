@@ -5,7 +5,9 @@ from rest_framework import serializers
 from calamari_rest import slashes
 from calamari_rest.faces import ResourceFace, Scope
 from calamari_rest.inputs import InputSerializer
-from cthulhu.resources.nfs_export import SQUASH, NfsExportRow
+from cthulhu.resources.nfs_export import NfsExportRow
+
+SQUASH = ("none", "root", "root_id", "all")
 
 
 def _text(text: str) -> serializers.CharField:
