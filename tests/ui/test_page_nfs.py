@@ -25,7 +25,8 @@ def test_a_cluster_without_a_gateway_links_to_the_services(ui: Ui) -> None:
 
 class TestWithAnNfsCluster:
     @pytest.fixture(scope="class", autouse=True)
-    def _exported(self, calamari: Calamari, cephfs: str) -> Iterator[None]:
+    @classmethod
+    def _exported(cls, calamari: Calamari, cephfs: str) -> Iterator[None]:
         with nfs_cluster(calamari):
             body = {"pseudo_path": "/public", "filesystem": cephfs}
             carried_out(calamari, calamari.admin.post(calamari.cluster_path("nfs_export"), body))

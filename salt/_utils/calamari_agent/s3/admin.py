@@ -110,9 +110,9 @@ class Admin:
 
 def is_in_use(client: MonClient) -> bool:
     """Whether the agent's RGW user exists. Changes nothing."""
-    if own_user.remembered(client)[0] is not None:
-        return True
-    return own_user.exists(client, _first_answering(endpoints(client), _NO_KEY)[0])
+    key = own_user.remembered(client)[0] or _NO_KEY
+    endpoint, is_accepted = _first_answering(endpoints(client), key)
+    return is_accepted or own_user.exists(client, endpoint)
 
 
 def _first_answering(candidates: Sequence[Endpoint], key: Key) -> tuple[Endpoint, bool]:
