@@ -125,6 +125,7 @@ ALWAYS_NEW = frozenset(
         "info",
         f"{CLUSTER}/health_history",
         f"{CLUSTER}/health_history/{{id}}",
+        f"{CLUSTER}/load",
         f"{CLUSTER}/log",
         f"{CLUSTER}/log_entry",
         f"{CLUSTER}/log_entry/{{id}}",
@@ -150,6 +151,9 @@ ALWAYS_NEW = frozenset(
         "server/{id}/log",
         "server/{parent}/event",
         "server/{parent}/metrics/{id}",
+        f"{CLUSTER}/pool/{{id}}/contents",
+        f"{CLUSTER}/quota_sampling",
+        f"{CLUSTER}/quota_sampling/{{id}}",
     }
 )
 """Replies that vary too much between runs to be compared."""
