@@ -12,6 +12,7 @@ from .. import programs
 from ..mon_client import MonClient
 from ..problems import CAPS, CommandError
 from ..rbd import caps
+from ..rbd.program import query
 from .endpoints import Endpoint
 from .protection import AGENT
 from .signed import Key
@@ -93,12 +94,22 @@ def run(client: MonClient, endpoint: Endpoint, *words: str, limit: float = LIMIT
 
 
 def _info(client: MonClient, endpoint: Endpoint) -> dict[str, Any] | None:
+    _require_osd_caps(client)
     try:
         return dict(json.loads(run(client, endpoint, "user", "info", f"--uid={AGENT}")))
     except CommandError as error:
         if "no user info saved" in error.message:
             return None
         raise
+
+
+def _require_osd_caps(client: MonClient) -> None:
+    """Without any, radosgw-admin of Ceph 18 waits for ever."""
+    try:
+        query(client, "rados", ["--pool=.rgw.root", "stat", "default.realm"])
+    except CommandError as error:
+        if error.code == errno.EPERM:
+            raise MissingCap(client.credentials.client) from None
 
 
 def _path(client: MonClient) -> Path:
