@@ -71,6 +71,9 @@ def test_clients_use_block_file_and_object_storage_with_what_calamari_hands_out(
 
         assert "Nothing to do" in managed.server.ctl("apply", "-f", str(LAB), "--dry-run").stdout
         assert lab.declared()["drift"] == []
+        # The agent adds the MDS cap for this itself
+        assert [row["path"] for row in lab.get("fs_directory?parent=home")] == ["/volumes"]
+        assert lab.get("subvolume/home/_nogroup/projects/deletion")["clients"]
         failed = [row for row in lab.get("request?page_size=200")["results"] if row["error"]]
         print(f"Ready after {ready:.0f} s, used by all clients after {used:.0f} s")
         assert [row["error_message"] for row in failed] == []

@@ -27,9 +27,9 @@ def run(client: MonClient, verb: str, filesystem: str, path: str, **more: Any) -
     """Raises CommandError."""
     cap = TO_SET_QUOTAS if verb == "set_quotas" else TO_READ
     task = {"verb": verb, "filesystem": filesystem, "path": path, **more}
-    answer = _run(client, task)
-    if answer.get("errno") in _DENIED and caps.obtain(client, cap, "mds"):
-        answer = _run(client, task)
+    # First, because from Ceph 18 on an MDS does not refuse a key without caps: it ignores it
+    caps.obtain(client, cap, "mds")
+    answer = _run(client, task, cap)
     code = answer.get("errno")
     if code is None:
         return answer["result"]
@@ -44,7 +44,7 @@ def run(client: MonClient, verb: str, filesystem: str, path: str, **more: Any) -
     raise CommandError(code, f"{path} in {filesystem}: {answer['message']}")
 
 
-def _run(client: MonClient, task: dict[str, Any]) -> dict[str, Any]:
+def _run(client: MonClient, task: dict[str, Any], cap: str) -> dict[str, Any]:
     options = {
         **connection_options(client),
         "client_metadata": f"{MARK}=1",
@@ -63,17 +63,24 @@ def _run(client: MonClient, task: dict[str, Any]) -> dict[str, Any]:
         return answer
     if done["status"] in (errno.ETIMEDOUT, -signal.SIGALRM, 128 + signal.SIGALRM):
         # Not ETIMEDOUT, after which a request is repeated until it is cancelled
-        raise CommandError(errno.EIO, f"No MDS of {task['filesystem']} answered within {LIMIT} s")
+        raise CommandError(
+            errno.EIO,
+            f"No MDS of {task['filesystem']} answered within {LIMIT} s. From Ceph 18 on, that also "
+            f"happens if {client.credentials.client} has no MDS cap (fix: {_grant(client, cap)})",
+        )
     raise CommandError(errno.EIO, f"libcephfs ended with {done['status']}: {done['err'][-300:]}")
 
 
-def _lacking(client: MonClient, cap: str) -> CommandError:
-    who = client.credentials.client
-    what = "read directories" if cap == TO_READ else "set quotas"
-    fix = (
-        f"ceph auth get {shlex.quote(who)} | sed -e '/caps mds/d' "
+def _grant(client: MonClient, cap: str) -> str:
+    return (
+        f"ceph auth get {shlex.quote(client.credentials.client)} | sed -e '/caps mds/d' "
         f"-e '/caps mon/a caps mds = \"{cap}\"' | ceph auth import -i -"
     )
+
+
+def _lacking(client: MonClient, cap: str) -> CommandError:
+    who, fix = client.credentials.client, _grant(client, cap)
+    what = "read directories" if cap == TO_READ else "set quotas"
     # Not EACCES, for which the caller adds the caps for RADOS objects as the fix
     return CommandError(
         errno.EPERM, f"The key of {who} lacks the MDS cap '{cap}' to {what} (fix: {fix})"

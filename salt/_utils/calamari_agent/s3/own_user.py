@@ -81,6 +81,7 @@ def obtain(client: MonClient, endpoint: Endpoint) -> Key:
 
 def run(client: MonClient, endpoint: Endpoint, *words: str, limit: float = LIMIT) -> str:
     """The output, which may have secrets. Raises CommandError."""
+    _require_osd_caps(client)
     options = "--log-file=", "--admin-socket=", *endpoint.zone_args
     line = ["radosgw-admin", *client.credentials.args(client.conf), *options, *words]
     done = programs.run(client.tools.command(line), limit=limit, dies_with_us=True)
@@ -94,7 +95,6 @@ def run(client: MonClient, endpoint: Endpoint, *words: str, limit: float = LIMIT
 
 
 def _info(client: MonClient, endpoint: Endpoint) -> dict[str, Any] | None:
-    _require_osd_caps(client)
     try:
         return dict(json.loads(run(client, endpoint, "user", "info", f"--uid={AGENT}")))
     except CommandError as error:
