@@ -104,11 +104,12 @@ def _info(client: MonClient, endpoint: Endpoint) -> dict[str, Any] | None:
 
 
 def _require_osd_caps(client: MonClient) -> None:
-    """Without any, radosgw-admin of Ceph 18 waits for ever."""
+    """From Ceph 18 on, OSDs ignore a key without OSD caps, and radosgw-admin would wait for ever.
+    That they work is known: a gateway has just answered."""
     try:
         query(client, "rados", ["--pool=.rgw.root", "stat", "default.realm"])
     except CommandError as error:
-        if error.code == errno.EPERM:
+        if error.code in (errno.EPERM, errno.ETIMEDOUT):
             raise MissingCap(client.credentials.client) from None
 
 
