@@ -155,4 +155,5 @@ def test_ctrl_c_ends_what_it_does_in_the_background_too(tree: Path) -> None:
         assert "working\n" in script.stderr
         os.killpg(script.pid, signal.SIGINT)
         script.communicate(timeout=30)
-    assert script.returncode == -signal.SIGINT
+    # Bash dies of the signal, or exits with the status of the command that it has ended
+    assert script.returncode in (-signal.SIGINT, 128 + signal.SIGINT)
