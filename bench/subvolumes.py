@@ -7,6 +7,7 @@ call: `ls`, then one `info` for each subvolume. Its own web server is not counte
 from __future__ import annotations
 
 import os
+import signal
 import statistics
 import time
 from collections.abc import Callable
@@ -20,7 +21,7 @@ from .stack import Stack
 FILESYSTEM = "bench"
 COUNT = int(os.environ.get("BENCH_SUBVOLUMES", "2000"))
 WINDOW = float(os.environ.get("BENCH_WINDOW", "120"))
-"""Seconds with refreshing, and as many without."""
+"""Seconds of each of two windows with refreshing, and of one without."""
 SETTLING = 15.0
 COLD_CALLS, WARM_CALLS = 3, 40
 PAGES = ("sort=name", "sort=-used_bytes,name", "sort=quota_bytes&search=1")
@@ -83,16 +84,21 @@ def _refresh_cost(stack: Stack, report: Report) -> None:
     _forget(stack)
     stack.ceph("tell", f"mds.{FILESYSTEM}:0", "flush", "journal")
     time.sleep(SETTLING)
-    busy = _percents(stack, lambda: stack.api.time_of(f"{_list(stack)}?limit=50"))
-    report.rows[f"rows with details after {WINDOW:.0f} s"] = _measured(stack)
-    _forget(stack)
+    first, later = (
+        _percents(stack, lambda: stack.api.time_of(f"{_list(stack)}?limit=50")) for _ in range(2)
+    )
+    report.rows[f"rows with details after {2 * WINDOW:.0f} s"] = _measured(stack)
+    stack.server.kill("cthulhu", signal.SIGTERM)  # or its sampling of quotas would refresh them
     time.sleep(SETTLING)
     idle = _percents(stack, lambda: None)
-    for kind in busy:
-        report.rows[f"{kind}: % of a core, refreshing and idle"] = [
-            round(each[kind], 2) for each in (busy, idle)
+    _forget(stack)
+    for kind in idle:
+        report.rows[f"{kind}: % of a core, first and second window, idle"] = [
+            round(each[kind], 2) for each in (first, later, idle)
         ]
-    cost = sum(busy.values()) - sum(idle.values())
+    costs = [sum(each.values()) - sum(idle.values()) for each in (first, later)]
+    report.rows["refreshing, first and second window, % of a core"] = [round(it, 2) for it in costs]
+    cost = statistics.mean(costs)
     report.rows["refreshing, % of a core"] = round(cost, 2)
     report.aim(f"refreshing costs the cluster < {MAX_PERCENT:g} % of a core", cost < MAX_PERCENT)
 
@@ -129,7 +135,7 @@ def _measured(stack: Stack) -> int:
 
 
 def _forget(stack: Stack) -> None:
-    """Afterwards cthulhu knows no subvolume, and refreshes none until the list is read."""
+    """Afterwards cthulhu knows no subvolume."""
     stack.server.restart("cthulhu")
     stack.server.wait_for_cluster(stack.fsid)
     time.sleep(2)

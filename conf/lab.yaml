@@ -12,8 +12,9 @@ services:
   - {service_type: mds, service_id: home, placement: {count: 2}}
   - {service_type: rgw, service_id: web, placement: {hosts: [n3]}}
   - {service_type: nfs, service_id: share, placement: {hosts: [n4]}}
-config:
-  mon: {mon_data_avail_warn: 2}    # the demo's monitors share this machine's disk
+config:                   # only for the demo's hosts
+  global: {mon_max_pg_per_osd: 1000}    # a dozen pools share a few disks
+  mon: {mon_data_avail_warn: 2}         # the monitors share this machine's disk
 drift: report
 
 storage:

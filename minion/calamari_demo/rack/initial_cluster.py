@@ -41,7 +41,7 @@ def create_cluster(admin: ApiClient, rack: Rack, timeout: float = 120) -> str:
         if not set(service["placement"].get("hosts", ())) <= set(names):
             service["placement"] = {"hosts": names[-1:]}
     if len(names) == 2:  # three replicas on two hosts would never be clean
-        document["config"]["global"] = {"osd_pool_default_size": 2}
+        document["config"]["global"]["osd_pool_default_size"] = 2
     reply = admin.put("cluster_spec/lab", {"document": document})
     if reply.status_code != 201:
         raise DemoError(f"Calamari refused the cluster spec: {reply.text}")
