@@ -7,9 +7,11 @@ from datetime import datetime
 from typing import Any, Generic, TypeVar
 from weakref import WeakKeyDictionary
 
+import msgspec
+
 from .clock import iso
 from .cluster.monitor import ClusterMonitor
-from .errors import MethodNotAllowed, NotFound
+from .errors import Invalid, MethodNotAllowed, NotFound
 from .manager import Manager
 from .resource import ClusterResource, Query, ServiceResource
 
@@ -39,6 +41,14 @@ class PostOnlyResource(ServiceResource):
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> Any:
         return self.list(manager, fsid, {})
+
+
+def body_as(attributes: dict[str, Any], kind: type[T]) -> T:
+    """Raises Invalid."""
+    try:
+        return msgspec.convert(attributes, kind)
+    except msgspec.ValidationError as error:
+        raise Invalid(str(error)) from error
 
 
 def ceph_time(text: str) -> str | None:

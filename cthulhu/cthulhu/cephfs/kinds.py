@@ -13,7 +13,7 @@ from .eviction import Evicting
 
 RESOURCES = ("filesystem", "fs_client", "fs_directory", "fs_schedule")
 NO_MDS = "no MDS is there to serve it: it cannot be mounted until one is added"
-PATIENCE = 120.0
+ACTIVE_TIMEOUT = 120.0
 
 
 class FilesystemChange(Kind):
@@ -54,7 +54,7 @@ class Creating(MapChange):
             return super().in_map(request, view)
         if state == "no_mds" and not mds_map.standbys:
             return Done(NO_MDS)
-        if request.age < PATIENCE:
+        if request.age < ACTIVE_TIMEOUT:
             return Waiting("Waiting for an MDS to become active")
         return Done("no MDS is active yet: see the health of its pools and daemons")
 

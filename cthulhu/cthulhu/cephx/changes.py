@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
@@ -17,7 +16,6 @@ from .protection import protection_of, require_unprotected
 from .users import User
 
 COMMANDS = ("rotate", "commit_key", "discard_key", "remove")
-_NAME = re.compile(r"client\.[A-Za-z0-9_][A-Za-z0-9_.@+-]{0,127}")
 
 
 class CapsChanged(Conflict):
@@ -27,7 +25,7 @@ class CapsChanged(Conflict):
 class CephxUserRequestFactory(RequestFactory):
     def create(self, attributes: dict[str, Any]) -> Plan:
         name = attributes.get("name")
-        if not isinstance(name, str) or not _NAME.fullmatch(name):
+        if not isinstance(name, str) or not users.NEW_NAME.fullmatch(name):
             raise Invalid(
                 "Must be client. and up to 128 letters, digits or _ . @ + -, such as client.backup",
                 field="name",

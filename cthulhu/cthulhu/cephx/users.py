@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import errno
+import re
 from typing import Any
 
 import msgspec
@@ -14,6 +15,8 @@ from ..errors import AgentFailed, CalamariError, ClusterUnavailable, CommandRefu
 
 LIST = "calamari cephx ls"
 MAX_AGE = 5.0
+NEW_NAME = re.compile(r"client\.[A-Za-z0-9_][A-Za-z0-9_.@+-]{0,127}")
+"""Of the users that Calamari creates."""
 
 
 class MissingCap(CalamariError):

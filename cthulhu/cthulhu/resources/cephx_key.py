@@ -9,10 +9,9 @@ import msgspec
 from cthulhu.cephx import users
 from cthulhu.cephx.protection import require_unprotected
 from cthulhu.cluster.command_output import typed
-from cthulhu.errors import Invalid
 from cthulhu.manager import Manager
 from cthulhu.resource import Caller, Result
-from cthulhu.resource_bases import PostOnlyResource
+from cthulhu.resource_bases import PostOnlyResource, body_as
 from cthulhu.rpc.cephx_keys import CephxKey as CephxKey
 from cthulhu.rpc.cephx_keys import SealedKey
 
@@ -29,10 +28,7 @@ class CephxKeyResource(PostOnlyResource):
         self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
     ) -> Result:
         view = manager.cluster(fsid or "").view
-        try:
-            asked = msgspec.convert(attributes, _Asked)
-        except msgspec.ValidationError as error:
-            raise Invalid(str(error)) from error
+        asked = body_as(attributes, _Asked)
         known = users.current(view)
         known.get(asked.user)
         require_unprotected(asked.user, known.own, "user")

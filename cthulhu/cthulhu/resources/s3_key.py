@@ -7,10 +7,10 @@ from typing import Any
 import msgspec
 
 from cthulhu.cluster.command_output import typed
-from cthulhu.errors import Invalid, NotFound
+from cthulhu.errors import NotFound
 from cthulhu.manager import Manager
 from cthulhu.resource import Caller, Result
-from cthulhu.resource_bases import PostOnlyResource
+from cthulhu.resource_bases import PostOnlyResource, body_as
 from cthulhu.rpc.s3_keys import S3Key as S3Key
 from cthulhu.rpc.s3_keys import SealedS3Key
 from cthulhu.s3 import gateways, users
@@ -30,10 +30,7 @@ class S3KeyResource(PostOnlyResource):
         self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
     ) -> Result:
         view = manager.cluster(fsid or "").view
-        try:
-            asked = msgspec.convert(attributes, _Asked)
-        except msgspec.ValidationError as error:
-            raise Invalid(str(error)) from error
+        asked = body_as(attributes, _Asked)
         user = unprotected(users.inventory(view).get(asked.user), "user")
         key = asked.access_key or next((it.access_key for it in user.keys if not it.subuser), None)
         if not any(each.access_key == key for each in user.keys):

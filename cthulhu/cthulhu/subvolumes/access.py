@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 import shlex
 from collections.abc import Iterable, Mapping
 from typing import Any
@@ -12,6 +11,7 @@ import msgspec
 from calamari_agent.subvolumes.commands import PREFIX
 
 from ..cephx.protection import require_unprotected
+from ..cephx.users import NEW_NAME
 from ..cluster.command_output import typed
 from ..cluster.view import ClusterView
 from ..errors import Conflict, Invalid
@@ -22,7 +22,6 @@ from .names import Place, place_of
 from .rows import SubvolumeRow
 
 PER_JOB = 200
-_USER = re.compile(r"client\.[A-Za-z0-9_][A-Za-z0-9_.@+-]{0,127}")
 
 
 class ForeignUser(Conflict):
@@ -129,7 +128,7 @@ def plan_deauthorize(
 
 def _user(arguments: Mapping[str, Any]) -> str:
     user = arguments.get("user")
-    if not isinstance(user, str) or not _USER.fullmatch(user):
+    if not isinstance(user, str) or not NEW_NAME.fullmatch(user):
         raise Invalid(
             "Must be client. and up to 128 letters, digits or _ . @ + -, such as client.web",
             field="user",

@@ -9,6 +9,7 @@ from typing import Any
 
 import gevent
 
+from ...cephx import caps
 from ...cluster.view import ClusterView
 from ...errors import CalamariError
 from ...orchestrator.pending_changes import PlannedRow
@@ -128,6 +129,6 @@ def _shown(name: str, value: Any) -> str:
     if name.endswith("_bytes"):
         return readable(value) if value else "none"
     if name == "caps":
-        value = {service: cap for service, cap in value.items() if cap}
+        value = caps.present(value)
     text = json.dumps(value, ensure_ascii=False)
     return text if len(text) <= MAX_SHOWN else f"{text[:MAX_SHOWN]}…"
