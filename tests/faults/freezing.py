@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import random
 import re
 import signal
 import time
@@ -103,3 +104,21 @@ class Stopwatch:
     @property
     def left(self) -> float:
         return max(1.0, self._end - time.monotonic())
+
+
+def completes_despite_kill(
+    calamari: Calamari, request: str, victim: str, moments: random.Random
+) -> None:
+    """Kills `cthulhu` or the request's agent at a random moment, and starts it again."""
+    minion = calamari.wait_for(
+        lambda: calamari.admin.get(f"request/{request}").json()["server"], interval=0.01
+    )
+    time.sleep(moments.uniform(0, 0.4))
+    if victim == "cthulhu":
+        calamari.kill("cthulhu")
+        calamari.start("cthulhu")
+    else:
+        kill_minion(calamari, minion)
+        calamari.salt.start_minion(host_of(calamari, minion))
+    row = calamari.wait_for_request(request, SALT_IN_TIME)
+    assert (row["phase"], row["error"]) == ("complete", False), row

@@ -4,7 +4,6 @@ truthfully, and a key is replaced once."""
 from __future__ import annotations
 
 import random
-import time
 from typing import Any
 
 import pytest
@@ -15,7 +14,7 @@ from tests.fixtures.secret_search import SecretSearch
 from tests.fixtures.stack import Calamari
 from tests.integration.changes import accepted
 
-from .freezing import SALT_IN_TIME, audit_lines, host_of, kill_minion
+from .freezing import SALT_IN_TIME, audit_lines, completes_despite_kill
 
 pytestmark = [pytest.mark.long, pytest.mark.slow, pytest.mark.timeout(900)]
 
@@ -38,19 +37,7 @@ def test_each_change_is_made_once(
     path = f"{users}/{cephx_user}"
 
     def survives(reply: Any) -> Any:
-        request = accepted(reply)
-        minion = calamari.wait_for(
-            lambda: admin.get(f"request/{request}").json()["server"], interval=0.01
-        )
-        time.sleep(moments.uniform(0, 0.4))
-        if victim == "cthulhu":
-            calamari.kill("cthulhu")
-            calamari.start("cthulhu")
-        else:
-            kill_minion(calamari, minion)
-            calamari.salt.start_minion(host_of(calamari, minion))
-        row = calamari.wait_for_request(request, SALT_IN_TIME)
-        assert (row["phase"], row["error"]) == ("complete", False), row
+        completes_despite_kill(calamari, accepted(reply), victim, moments)
         calamari.wait_for(
             lambda: admin.get(users).headers.get("X-Calamari-Stale") == "false", SALT_IN_TIME, 1
         )

@@ -4,7 +4,6 @@ completes, with no second key and no changed secret."""
 from __future__ import annotations
 
 import random
-import time
 from typing import Any
 
 import pytest
@@ -12,7 +11,7 @@ import pytest
 from tests.fixtures.s3 import S3
 from tests.integration.changes import accepted
 
-from .freezing import SALT_IN_TIME, host_of, kill_minion
+from .freezing import SALT_IN_TIME, completes_despite_kill
 
 pytestmark = [pytest.mark.long, pytest.mark.slow, pytest.mark.timeout(900)]
 
@@ -22,19 +21,7 @@ def test_each_change_is_made_once(s3: S3, victim: str) -> None:
     moments, calamari, api, name = random.Random(victim), s3.calamari, s3.api, f"kill-{victim}"
 
     def survives(reply: Any) -> None:
-        request = accepted(reply)
-        minion = calamari.wait_for(
-            lambda: api.get(f"request/{request}").json()["server"], interval=0.01
-        )
-        time.sleep(moments.uniform(0, 0.4))
-        if victim == "cthulhu":
-            calamari.kill("cthulhu")
-            calamari.start("cthulhu")
-        else:
-            kill_minion(calamari, minion)
-            calamari.salt.start_minion(host_of(calamari, minion))
-        row = calamari.wait_for_request(request, SALT_IN_TIME)
-        assert (row["phase"], row["error"]) == ("complete", False), row
+        completes_despite_kill(calamari, accepted(reply), victim, moments)
         calamari.wait_for(
             lambda: api.get(s3.path("s3_user")).headers.get("X-Calamari-Stale") == "false",
             SALT_IN_TIME,
