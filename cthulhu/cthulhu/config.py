@@ -10,7 +10,7 @@ import logging
 import os
 import pwd
 import re
-from dataclasses import dataclass, replace
+from dataclasses import astuple, dataclass, fields, replace
 from pathlib import Path
 
 from .old_config import RENAMED, renamed_warning, warning_of
@@ -22,6 +22,17 @@ DEFAULT_PATH = "/etc/calamari/calamari.conf"
 
 class ConfigError(Exception):
     """The configuration file cannot be read or holds an invalid value."""
+
+
+@dataclass(frozen=True)
+class Standby:
+    """The section [standby]: this server is one of several on the same database."""
+
+    name: str
+    address: str
+    """This server's own address, at which the hosts reach its carbon."""
+    virtual_address: str
+    """The address that keepalived keeps on the active server."""
 
 
 @dataclass(frozen=True)
@@ -92,6 +103,7 @@ class Config:
     """Age at which archived series are deleted; 0: never."""
     warnings: tuple[str, ...]
     """One message for each obsolete, renamed or unknown key."""
+    standby: Standby | None = None
 
     @classmethod
     def load(cls, path: str | os.PathLike[str] | None = None) -> Config:
@@ -134,6 +146,7 @@ class Config:
 
         state_dir = Path(text("calamari", "state_dir", "/var/lib/calamari"))
         run_dir = Path(text("calamari", "run_dir", "/run/calamari"))
+        standby = Standby(*(text("standby", key.name, "") for key in fields(Standby)))
         config = cls(
             path=location,
             state_dir=state_dir,
@@ -193,6 +206,7 @@ class Config:
             archive_after_days=number("graphite", "archive_after_days", 7),
             delete_after_days=number("graphite", "delete_after_days", 90),
             warnings=(),
+            standby=standby if any(astuple(standby)) else None,
         )
         _check(config)
         unread = [
@@ -206,6 +220,10 @@ class Config:
     def log_warnings(self) -> None:
         for warning in self.warnings:
             log.warning("%s: %s", self.path, warning)
+
+    @property
+    def has_sqlite(self) -> bool:
+        return self.database_url.startswith("sqlite:")
 
     @property
     def whisper_path(self) -> Path:
@@ -271,6 +289,10 @@ def _check(config: Config) -> None:
             f"{config.path}: [cthulhu] event_tag_prefix = {config.event_tag_prefix!r} must look "
             "like calamari/ and must not be a prefix of Salt or of Calamari's agent"
         )
+    if config.standby and not all(astuple(config.standby)):
+        raise ConfigError(f"{config.path}: [standby] needs name, address and virtual_address")
+    if config.standby and config.has_sqlite:
+        raise ConfigError(f"{config.path}: [standby] needs PostgreSQL in [database] url")
     if config.web_workers < 1:
         raise ConfigError(f"{config.path}: [calamari_web] workers must be at least 1")
     interval = config.metrics_interval

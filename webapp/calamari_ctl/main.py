@@ -24,7 +24,22 @@ from cthulhu.config import Config, ConfigError
 from cthulhu.errors import CalamariError
 from cthulhu.rpc.client import LostRemote, RpcClient, RpcError, Sender
 
-from . import backup, cephx, declared, fs, mgr_module, nfs, orchestrator, rbd, s3, subvolume, usage
+from . import (
+    backup,
+    cephx,
+    database,
+    declared,
+    fs,
+    mgr_module,
+    nfs,
+    orchestrator,
+    rbd,
+    s3,
+    sso,
+    standby,
+    subvolume,
+    usage,
+)
 from .common import Run
 from .errors import CommandError
 from .failures import hidden, real_user, write_failure
@@ -193,7 +208,7 @@ def _parser() -> argparse.ArgumentParser:
         change.add_argument("minion", nargs="+")
         change.add_argument("--fingerprint", help="Refuse a key that has another fingerprint")
     storage = rbd, fs, subvolume, nfs, s3, usage, cephx
-    for module in (backup, orchestrator, declared, mgr_module, *storage):
+    for module in (backup, database, standby, sso, orchestrator, declared, mgr_module, *storage):
         module.add_commands(group, _command)
     _add_metrics(group)
     return parser

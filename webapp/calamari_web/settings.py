@@ -53,6 +53,7 @@ MIDDLEWARE = [
     "calamari_web.middleware.security_headers",
     "whitenoise.middleware.WhiteNoiseMiddleware",
     "calamari_web.middleware.compression",
+    "calamari_web.standby.only_when_active",
     "django.contrib.sessions.middleware.SessionMiddleware",
     "django.middleware.csrf.CsrfViewMiddleware",
     "django.contrib.auth.middleware.AuthenticationMiddleware",

@@ -1,0 +1,13 @@
+"""`calamari-ctl standby`: set up a standby server, and hand over to it."""
+
+from __future__ import annotations
+
+import argparse
+
+from .common import AddCommand
+
+
+def add_commands(
+    group: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand
+) -> None:
+    pass
