@@ -107,6 +107,9 @@ class DiamondKeeper:
         self._warned: set[str] = set()
         """The matters of the warnings that no recovery has followed."""
         self._slots = Semaphore(MAX_CONCURRENT)
+        self.servers: Callable[[], list[str]] = list
+        """The addresses of the active server and its standby."""
+        self._addresses: list[str] = []
 
     def register(self, hooks: Hooks) -> None:
         hooks.on_tick.append(self.tick)
@@ -128,6 +131,11 @@ class DiamondKeeper:
 
     def tick(self) -> None:
         wanted = self._wanted()
+        addresses = self.servers() if carbon_address(self._config) is None else []
+        if addresses != self._addresses:
+            self._addresses = addresses
+            for host in self._hosts.values():
+                host.due = 0.0
         for minion_id in self._hosts.keys() - wanted:
             self.on_start(minion_id)
             del self._hosts[minion_id]
@@ -163,6 +171,7 @@ class DiamondKeeper:
         }
 
     def _attempt(self, minion_id: str, host: _Host) -> None:
+        addresses = self._addresses
         try:
             with self._slots:
                 outcome = self._install(minion_id)
@@ -174,6 +183,8 @@ class DiamondKeeper:
         host.failures = host.failures + 1 if outcome.fix else 0
         pause = backoff(host.failures, FIRST_BACKOFF, MAX_BACKOFF) if outcome.fix else CHECK_EVERY
         host.due = self._monotonic() + (FIRST_BACKOFF if outcome.state == "unused" else pause)
+        if addresses != self._addresses:
+            host.due = 0.0
         self._report(minion_id, outcome, host.failures)
 
     def _install(self, minion_id: str) -> Outcome:
@@ -182,7 +193,8 @@ class DiamondKeeper:
             # Salt drops jobs while a minion connects: that must not hold a slot for TIMEOUT
             self._jobs.run(minion_id, "test.ping", [])
             function = "ceph_daemon.install_diamond"
-            answer = self._jobs.run(minion_id, function, [self._arguments], timeout=TIMEOUT)
+            arguments = self._arguments | ({"servers": self._addresses} if self._addresses else {})
+            answer = self._jobs.run(minion_id, function, [arguments], timeout=TIMEOUT)
         except JobFailed as error:
             return Outcome("agent_failed", str(error), "See the minion's log on the host")
         if answer["error"]:

@@ -15,13 +15,15 @@ from gevent import monkey
 from gevent.event import Event
 
 from .config import Config, ConfigError
+from .errors import CalamariError
 from .watchdog import Watchdog
 
 log = logging.getLogger(__name__)
 
 
 def main() -> int:
-    """Runs until SIGTERM or SIGINT. Returns the exit status: 2 if cthulhu cannot start."""
+    """Runs until SIGTERM, SIGINT or a switchover. Returns the exit status: 2 if cthulhu cannot
+    start. It exits with 3 when it loses the lease."""
     watchdog = Watchdog()
     watchdog.start(monkey.get_original)
     try:
@@ -46,12 +48,24 @@ def main() -> int:
     from .resource import discover
     from .rpc.discovery import DiscoveryError
     from .rpc_server.server import RpcServer
+    from .standby import process_lock
+    from .standby.lease import Lease
+    from .standby.waiting import wait_until_active
 
     stop = Event()
     for number in (signal.SIGTERM, signal.SIGINT):
         gevent.signal_handler(number, stop.set)
     try:
-        manager = Manager(config, discover(config.resource_path))
+        resources = discover(config.resource_path)
+        holder = process_lock.lock(config)
+        lease = None if config.has_sqlite else Lease(config, holder, stop.set)
+        if lease and config.standby is None:
+            lease.take_alone()
+        elif (
+            lease and config.standby and not wait_until_active(config, config.standby, lease, stop)
+        ):
+            return 0
+        manager = Manager(config, resources, lease)
         server = RpcServer(config, manager)
         manager.start()
         _freeze()
@@ -61,7 +75,7 @@ def main() -> int:
             sender = Sender(config.carbon_line)
             health = OwnMetrics(manager, server.times, server.hub_watch.status, sender)
             health.start()
-    except (DiscoveryError, OSError) as error:
+    except (DiscoveryError, OSError, CalamariError, process_lock.DatabaseInUse) as error:
         log.error("cthulhu cannot start: %s", error)
         return 2
     except DatabaseError as error:
@@ -78,6 +92,8 @@ def main() -> int:
         cluster.save()
     manager.eventer.flush(5)
     manager.store.close()
+    if lease:
+        lease.release()
     return 0
 
 

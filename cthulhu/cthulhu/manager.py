@@ -27,6 +27,8 @@ from .pools import kinds as pool_kinds
 from .rbd import kinds as rbd_kinds
 from .rbd.schedules import Schedules
 from .s3 import kinds as s3_kinds
+from .standby.lease import Lease
+from .standby.servers import ManagementServers
 from .subvolumes import kinds as subvolume_kinds
 from .usage.load.watch import LoadWatch
 from .usage.quotas import Quotas
@@ -35,12 +37,15 @@ from .usage.quotas import Quotas
 class Manager(Core):
     """One per process; ServiceResources work with its attributes. `resources` is by name."""
 
-    def __init__(self, config: Config, resources: Mapping[str, Any]) -> None:
+    def __init__(
+        self, config: Config, resources: Mapping[str, Any], lease: Lease | None = None
+    ) -> None:
         super().__init__(
             config, lambda kind: [it.name for it in resources.values() if kind in it.maps]
         )
         store, eventer, servers, requests = self.store, self.eventer, self.servers, self.requests
         self.resources = resources
+        self.management_servers = ManagementServers(config, store, eventer, self.gateway, lease)
         self.notifier = Notifier(store)
         self.load = LoadWatch()
         self.quotas = Quotas(store, self.clusters)
@@ -51,6 +56,7 @@ class Manager(Core):
         self.flags = FlagKeeper(store, eventer, requests, self.cluster)
         self.hosts = HostInventory(store, servers, self.jobs, self.gateway)
         self.diamond = DiamondKeeper(config, self.jobs, eventer, self.hosts, self.agents)
+        self.diamond.servers = lambda: self.management_servers.addresses
         self.sources = Sources(self.jobs)
         self.orchestrator = Engine(
             store, self.hosts, requests, self.cluster_table, self.stream, self.flags, self.sources
@@ -66,6 +72,6 @@ class Manager(Core):
         for feature in (
             *(self.notifier, self.alerts, self.housekeeper, self.agents, self.plugins, self.flags),
             *(self.orchestrator, self.stops, self.modules, self.declared, self.diamond),
-            *(self.rbd_schedules, self.load, self.quotas),
+            *(self.rbd_schedules, self.load, self.quotas, self.management_servers),
         ):
             feature.register(self.hooks)

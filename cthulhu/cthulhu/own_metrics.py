@@ -12,7 +12,9 @@ from pathlib import Path
 import gevent
 
 from .cluster.sync_objects import SyncType
+from .diamond import carbon_address
 from .manager import Manager
+from .metrics.carbon_files import line_port
 from .metrics.sender import Point, Sender
 from .rpc_server.call_times import CallTimes
 from .wire import HubStatus
@@ -34,6 +36,8 @@ class OwnMetrics:
         self._times = times
         self._hub = hub
         self._sender = sender
+        self._others: dict[str, Sender] = {}
+        """To the carbon of the standby, by its address."""
         self._interval = manager.config.metrics_interval
         self._greenlet: gevent.Greenlet[[], None] | None = None
 
@@ -44,16 +48,31 @@ class OwnMetrics:
     def stop(self) -> None:
         if self._greenlet is not None:
             self._greenlet.kill()
-        self._sender.stop()
+        for sender in (self._sender, *self._others.values()):
+            sender.stop()
 
     def _forever(self) -> None:
         while True:
             gevent.sleep(self._interval - time.time() % self._interval)
             stamp = int(time.time())
             try:
-                self._sender.send([(PREFIX + name, value) for name, value in self.points()], stamp)
+                points = [(PREFIX + name, value) for name, value in self.points()]
+                for sender in self._senders():
+                    sender.send(points, stamp)
             except Exception:  # one failure must not end the greenlet
                 log.exception("Sending cthulhu's own metrics failed")
+
+    def _senders(self) -> list[Sender]:
+        config = self._manager.config
+        wanted = set()
+        if config.standby and carbon_address(config) is None:
+            wanted = set(self._manager.management_servers.addresses) - {config.standby.address}
+        for address in self._others.keys() - wanted:
+            self._others.pop(address).stop()
+        for address in wanted - self._others.keys():
+            self._others[address] = Sender((address, line_port(config)))
+            self._others[address].start()
+        return [self._sender, *self._others.values()]
 
     def points(self) -> Iterator[Point]:
         """The current values. Counts are since the last call."""

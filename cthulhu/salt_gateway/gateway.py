@@ -16,7 +16,7 @@ from typing import Any
 
 from cthulhu.watchdog import Watchdog
 
-from . import allowed, frames
+from . import allowed, frames, key_copies
 from .errors import GatewayStartError, Refusal
 from .host_grains import HostGrains
 from .jobs import JobCache
@@ -45,6 +45,7 @@ class GatewayServer:
         functions: frozenset[str] = allowed.FUNCTIONS,
     ) -> None:
         self._path = socket_path
+        self._opts = opts
         self._watchdog = watchdog
         self._client_uid = client_uid
         self._sessions: set[Session] = set()
@@ -62,6 +63,8 @@ class GatewayServer:
             "keys": self._list_keys,
             "key_set": self._key_set,
             "key_delete": self._key_delete,
+            "key_export": self._key_export,
+            "key_import": self._key_import,
             "master": self._master_state,
             "grains": self._grains,
         }
@@ -169,6 +172,14 @@ class GatewayServer:
     async def _key_delete(self, given: dict[str, Any]) -> Any:
         minion = _argument(given, "id", str)
         return await self._key_thread.run(self._keys.delete, minion)
+
+    async def _key_export(self, given: dict[str, Any]) -> Any:
+        minion = None if given.get("id") is None else _argument(given, "id", str)
+        return await self._key_thread.run(key_copies.export_keys, self._opts, minion)
+
+    async def _key_import(self, given: dict[str, Any]) -> Any:
+        keys = _argument(given, "keys", dict)
+        return await self._key_thread.run(key_copies.import_keys, self._opts, keys)
 
     async def _master_state(self, _given: dict[str, Any]) -> dict[str, Any]:
         return self._master.state

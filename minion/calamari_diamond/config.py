@@ -50,6 +50,8 @@ class HostConfig:
     max_series: int = 20_000
     stock_collectors: Path = field(default_factory=lambda: stock_collectors())
     rbd_images: bool = True
+    second_carbon: tuple[str, int] | None = None
+    """That of the other server, where Calamari has a standby."""
 
 
 class NoDiamond(Exception):
@@ -72,9 +74,12 @@ def stock_collectors() -> Path:
 def files(host: HostConfig, directory: Path) -> dict[str, str]:
     """The text of each file by its name below `directory`."""
     name = names.host(host.fqdn)
+    handlers = {"CalamariHandler": (host.carbon_host, host.carbon_port, host.spool_dir)}
+    if host.second_carbon:
+        handlers["SecondHandler"] = (*host.second_carbon, host.spool_dir / "second")
     main = {
         "server": {
-            "handlers": "calamari_diamond.handler.CalamariHandler",
+            "handlers": ", ".join(f"calamari_diamond.handler.{each}" for each in handlers),
             "handlers_config_path": str(directory / "handlers"),
             "collectors_path": f"{PACKAGE / 'collectors'}, {host.stock_collectors}",
             "collectors_config_path": str(directory / "collectors"),
@@ -92,17 +97,19 @@ def files(host: HostConfig, directory: Path) -> dict[str, str]:
             }
         },
     }
-    handler = {
-        "host": host.carbon_host,
-        "port": str(host.carbon_port),
-        "spool_dir": str(host.spool_dir),
-        "spool_max_bytes": str(host.spool_max_bytes),
-        "max_series": str(host.max_series),
-        "longest_pause": str(min(30, host.interval)),
-        "own_prefix": f"servers.{name}.diamond",
-    }
     made = {"diamond.conf": HEAD + _render(main)}
-    made["handlers/CalamariHandler.conf"] = HEAD + _render(handler)
+    for handler, (address, port, spool) in handlers.items():
+        made[f"handlers/{handler}.conf"] = HEAD + _render(
+            {
+                "host": address,
+                "port": str(port),
+                "spool_dir": str(spool),
+                "spool_max_bytes": str(host.spool_max_bytes),
+                "max_series": str(host.max_series),
+                "longest_pause": str(min(30, host.interval)),
+                "own_prefix": f"servers.{name}.diamond",
+            }
+        )
     for collector, settings in _collectors(host).items():
         made[f"collectors/{collector}.conf"] = HEAD + _render({"enabled": "True", **settings})
     return made
@@ -171,6 +178,13 @@ def write(host: HostConfig, directory: Path) -> bool:
     return changed
 
 
+def _receivers(text: str) -> list[tuple[str, int]]:
+    parts = [each.strip().rpartition(":") for each in text.split(",")]
+    if len(parts) > 2 or not all(host and port.isdigit() for host, _, port in parts):
+        raise ValueError(f"--carbon {text!r} is not one or two host:port")
+    return [(host.strip("[]"), int(port)) for host, _, port in parts]
+
+
 def parser() -> argparse.ArgumentParser:
     top = argparse.ArgumentParser(
         prog="calamari_diamond.config", description="Write Diamond's configuration for this host"
@@ -178,7 +192,9 @@ def parser() -> argparse.ArgumentParser:
     top.add_argument("--dir", type=Path, default=Path("/etc/calamari-diamond"))
     top.add_argument("--fqdn", default=socket.getfqdn(), help="the minion's id")
     top.add_argument(
-        "--carbon", default="127.0.0.1:2003", help="host:port of carbon's line receiver"
+        "--carbon",
+        default="127.0.0.1:2003",
+        help="host:port of carbon's line receiver; with a standby two, with a comma between",
     )
     top.add_argument("--interval", type=int, default=60, help="seconds; whisper's first retention")
     top.add_argument("--spool-dir", type=Path, default=HostConfig.spool_dir)
@@ -197,13 +213,12 @@ def parser() -> argparse.ArgumentParser:
 def main() -> int:
     """Prints `changed` or `unchanged`."""
     given = parser().parse_args()
-    carbon_host, _, carbon_port = given.carbon.rpartition(":")
-    carbon_host = carbon_host.strip("[]")
     try:
+        (carbon_host, carbon_port), *second = _receivers(given.carbon)
         host = HostConfig(
             fqdn=given.fqdn,
             carbon_host=carbon_host,
-            carbon_port=int(carbon_port),
+            carbon_port=carbon_port,
             interval=given.interval,
             spool_dir=given.spool_dir,
             spool_max_bytes=given.spool_max_bytes,
@@ -214,6 +229,7 @@ def main() -> int:
             detail=given.detail,
             max_series=given.max_series,
             rbd_images=not given.no_rbd_images,
+            second_carbon=second[0] if second else None,
         )
         changed = write(host, given.dir.resolve())
     except (NoDiamond, OSError, ValueError) as error:

@@ -224,3 +224,7 @@ class CalamariHandler(Handler):
         if now - self._warned.get(kind, -WARN_EVERY) >= WARN_EVERY:
             self._warned[kind] = now
             log.warning("%s", text, exc_info=exc_info)
+
+
+class SecondHandler(CalamariHandler):
+    """For the carbon of a second server: Diamond finds a handler's settings by its class name."""

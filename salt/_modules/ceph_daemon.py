@@ -140,7 +140,8 @@ def install_diamond(
 ) -> dict[str, Any]:
     """Install or update Diamond: `{"state", "carbon"?}`.
 
-    `release` (a digest of the Salt state), `interval`, and carbon's `port` and `address`?.
+    `release` (a digest of the Salt state), `interval`, and carbon's `port`, `address`? and
+    `servers`?.
     """
     if isinstance(arguments, Mapping):
         opts, pillar = __opts__, __pillar__  # noqa: F821 (Salt provides them)

@@ -18,8 +18,9 @@ from cthulhu.config import Config
 from cthulhu.persistence.database import database_settings
 
 from .common import AddCommand
+from .database import use_database
 from .errors import CommandError
-from .server import cthulhu_runs, hand_over
+from .server import cthulhu_runs, hand_over, require_no_other_server
 
 MARK = b"Calamari backup 1"
 
@@ -29,21 +30,31 @@ def backup(options: argparse.Namespace, config: Config) -> None:
     target = Path(options.file)
     try:
         with tempfile.TemporaryDirectory(dir=target.parent) as scratch:
-            dump, made = Path(scratch, _database(config)), Path(scratch, "backup")
+            dump = Path(scratch, _database(config))
             _copy_database(config, dump, out=True)
-            with zipfile.ZipFile(
-                made, "w", zipfile.ZIP_DEFLATED, strict_timestamps=False
-            ) as archive:
-                archive.comment = MARK
-                for name, place in {dump.name: dump, **_settings(config), **_keys(config)}.items():
-                    for path in (place, *place.rglob("*")):
-                        if path.is_file():
-                            archive.write(path, name / path.relative_to(place))
-            made.chmod(0o600)
-            made.replace(target)
+            write_archive(target, MARK, {dump.name: dump, **_settings(config), **key_files(config)})
     except OSError as error:
         raise CommandError(f"No backup was written to {target}: {error}") from error
     print(f"Wrote {target}. It holds salt-master's private key: keep it secret")
+
+
+def write_archive(target: Path, mark: bytes, places: dict[str, Path]) -> None:
+    """Files and directories by name, in a private file. Raises CommandError."""
+    try:
+        with tempfile.TemporaryDirectory(dir=target.parent) as scratch:
+            made = Path(scratch, "archive")
+            with zipfile.ZipFile(
+                made, "w", zipfile.ZIP_DEFLATED, strict_timestamps=False
+            ) as zipped:
+                zipped.comment = mark
+                for name, place in places.items():
+                    for path in (place, *place.rglob("*")):
+                        if path.is_file():
+                            zipped.write(path, name / path.relative_to(place))
+            made.chmod(0o600)
+            made.replace(target)
+    except OSError as error:
+        raise CommandError(f"Nothing was written to {target}: {error}") from error
 
 
 def restore(options: argparse.Namespace, config: Config) -> None:
@@ -57,7 +68,7 @@ def restore(options: argparse.Namespace, config: Config) -> None:
         )
     with tempfile.TemporaryDirectory(dir=config.state_dir) as directory:
         scratch = Path(directory)
-        _unpack(options.file, scratch)
+        unpack(options.file, scratch, MARK, "backup")
         if not options.yes_i_am_sure:
             raise CommandError("This replaces the server's database and keys. Add --yes-i-am-sure")
         then = config if options.keep_settings else Config.load(scratch / "calamari.conf")
@@ -66,16 +77,17 @@ def restore(options: argparse.Namespace, config: Config) -> None:
             raise CommandError(
                 "The backup is of another kind of database than [database] url names"
             )
+        if not then.has_sqlite:
+            use_database(then.database_url)
+            require_no_other_server(then)
         connection.close()
         then.state_dir.mkdir(parents=True, exist_ok=True)
         _copy_database(then, dump, out=False)
         if not options.keep_settings:
             shutil.copyfile(scratch / "calamari.conf", config.path)
             then = Config.load(config.path)
-            _put_back(scratch, _settings(then))
-        keys = _keys(then)
-        shutil.rmtree(keys["salt-keys"], ignore_errors=True)  # no host is admitted that was not
-        _put_back(scratch, keys)
+            put_back(scratch, _settings(then))
+        put_back_keys(scratch, key_files(then))
     hand_over(then)
     print("Restored. Now run `calamari-ctl initialize` and `systemctl start calamari.target`")
 
@@ -89,7 +101,7 @@ def _settings(config: Config) -> dict[str, Path]:
     }
 
 
-def _keys(config: Config) -> dict[str, Path]:
+def key_files(config: Config) -> dict[str, Path]:
     pki = _run([sys.executable, "-m", "salt_gateway.pki_dir", str(config.salt_config)], {})
     return {
         "secret.key": config.secret_key_path,
@@ -98,18 +110,23 @@ def _keys(config: Config) -> dict[str, Path]:
     }
 
 
-def _unpack(file: str, scratch: Path) -> None:
+def unpack(file: str, scratch: Path, mark: bytes, command: str) -> None:
     try:
         with zipfile.ZipFile(file) as archive:
-            if archive.comment != MARK:
-                raise CommandError(f"{file} was not written by `calamari-ctl backup`")
+            if archive.comment != mark:
+                raise CommandError(f"{file} was not written by `calamari-ctl {command}`")
             for member in archive.infolist():
                 os.chmod(archive.extract(member, scratch), member.external_attr >> 16 & 0o777)
     except (OSError, zipfile.BadZipFile, zlib.error) as error:
         raise CommandError(f"{file} is not a complete backup: {error}") from error
 
 
-def _put_back(scratch: Path, places: dict[str, Path]) -> None:
+def put_back_keys(scratch: Path, keys: dict[str, Path]) -> None:
+    shutil.rmtree(keys["salt-keys"], ignore_errors=True)  # no host is admitted that was not
+    put_back(scratch, keys)
+
+
+def put_back(scratch: Path, places: dict[str, Path]) -> None:
     for name, place in places.items():
         for path in (scratch / name, *(scratch / name).rglob("*")):
             if path.is_file():
@@ -120,7 +137,7 @@ def _put_back(scratch: Path, places: dict[str, Path]) -> None:
 
 
 def _database(config: Config) -> str:
-    return "database.sqlite" if config.database_url.startswith("sqlite:") else "database.postgresql"
+    return "database.sqlite" if config.has_sqlite else "database.postgresql"
 
 
 def _copy_database(config: Config, dump: Path, out: bool) -> None:

@@ -30,7 +30,7 @@ def initialize(options: argparse.Namespace, config: Config) -> None:
     if make_secret_key(config.secret_key_path):
         print(f"Created the secret key {config.secret_key_path}")
     call_command("migrate", interactive=False, verbosity=0)
-    if config.database_url.startswith("sqlite:"):
+    if config.has_sqlite:
         Path(config.database_url.partition("///")[2]).chmod(0o640)
     print("The database is up to date")
     if write_missing_carbon_files(config):
@@ -51,6 +51,23 @@ def cthulhu_runs(config: Config) -> bool:
     except (RpcError, msgspec.DecodeError):
         return True
     return True
+
+
+def require_no_other_server(config: Config) -> None:
+    """Raises CommandError while a cthulhu anywhere uses the database, or waits for it."""
+    from django.db import connection
+
+    from cthulhu.persistence import lease, management_servers
+    from cthulhu.persistence.models import LeaseRecord
+
+    if (
+        config.has_sqlite
+        or LeaseRecord._meta.db_table not in connection.introspection.table_names()
+    ):
+        return
+    running = [row.id for row in management_servers.rows() if row.state != "no_contact"]
+    if name := lease.read().active or ", ".join(running):
+        raise CommandError(f"cthulhu is running on {name}: stop it, and wait ten seconds")
 
 
 def _add_roles_and_superuser(options: argparse.Namespace) -> None:
@@ -106,7 +123,12 @@ def clear(options: argparse.Namespace, config: Config) -> None:
     from django.apps import apps
     from django.db import transaction
 
-    from cthulhu.persistence.models import RbdScheduleRecord
+    from cthulhu.persistence.models import (
+        LeaseRecord,
+        ManagementServerRecord,
+        MinionKeyRecord,
+        RbdScheduleRecord,
+    )
 
     if not options.yes_i_am_sure:
         raise CommandError(
@@ -116,9 +138,12 @@ def clear(options: argparse.Namespace, config: Config) -> None:
         )
     if cthulhu_runs(config):
         raise CommandError("cthulhu is running and would write it all again: stop it first")
+    require_no_other_server(config)
+    # A cluster reappears, and must go on with its snapshots
+    kept = RbdScheduleRecord, LeaseRecord, ManagementServerRecord, MinionKeyRecord
     with transaction.atomic():
         for model in apps.get_app_config("cthulhu").get_models():
-            if model is RbdScheduleRecord:  # the cluster reappears, and must go on with snapshots
+            if model in kept:
                 continue
             count, _ = model._default_manager.all().delete()
             print(f"Dropped {count} rows of {model._meta.db_table}")
@@ -126,6 +151,8 @@ def clear(options: argparse.Namespace, config: Config) -> None:
 
 def status(options: argparse.Namespace, config: Config) -> None:
     """What runs. Raises LostRemote when cthulhu does not."""
+    if config.standby and not _print_servers(config.standby.name):
+        return
     client = RpcClient(config.rpc_socket, timeout=10)
     service = client.status()
     print(f"cthulhu {service.version}, running since {service.started}")
@@ -140,3 +167,20 @@ def status(options: argparse.Namespace, config: Config) -> None:
         )
     if not clusters:
         print("no cluster has reported in yet")
+
+
+def _print_servers(own: str) -> bool:
+    """False on a standby that is waiting: its cthulhu answers no calls."""
+    from cthulhu.persistence import management_servers
+
+    rows = management_servers.rows()
+    for row in rows:
+        state = {
+            "active": f"active since {row.active_since}",
+            "standby": "standby",
+            "no_contact": f"no contact since {row.last_contact}",
+        }[row.state]
+        here = " (this server)" if row.id == own else ""
+        problem = f"; {row.problem}" if row.problem else ""
+        print(f"server {row.id} {row.address}{here}: {state}{problem}")
+    return not any(row.id == own and row.state == "standby" for row in rows)

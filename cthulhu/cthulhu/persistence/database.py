@@ -10,6 +10,13 @@ from .yielding_sqlite import YieldingConnection
 
 # A request must be on disk before its 202 is sent: synchronous=FULL. WAL keeps readers unblocked.
 _SQLITE_INIT = "PRAGMA journal_mode=WAL; PRAGMA synchronous=FULL;"
+# Without them, a query to a server that has vanished waits for a quarter of an hour or more.
+_POSTGRESQL_TIMEOUTS = {
+    "connect_timeout": 5,
+    "keepalives_idle": 5,
+    "keepalives_interval": 2,
+    "tcp_user_timeout": 15_000,
+}
 
 
 def database_settings(url: str, *, keep_connection: bool = False) -> dict[str, Any]:
@@ -27,7 +34,7 @@ def database_settings(url: str, *, keep_connection: bool = False) -> dict[str, A
             "factory": YieldingConnection,
         }
     else:
-        settings["OPTIONS"] = {"connect_timeout": 5} | settings.get("OPTIONS", {})
+        settings["OPTIONS"] = _POSTGRESQL_TIMEOUTS | settings.get("OPTIONS", {})
     if keep_connection:
         settings["CONN_MAX_AGE"] = None
         settings["CONN_HEALTH_CHECKS"] = True

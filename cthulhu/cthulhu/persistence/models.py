@@ -388,3 +388,46 @@ class QuotaSamplesRecord(models.Model):
         constraints = [
             models.UniqueConstraint(fields=["fsid", "kind"], name="one_record_per_kind_of_quota")
         ]
+
+
+class LeaseRecord(models.Model):
+    """One row: which cthulhu may use a PostgreSQL database. Times are the database's."""
+
+    id = models.IntegerField(primary_key=True)
+    term = models.BigIntegerField(unique=True)
+    """Raised by each new holder. Unique, so that raising it waits for the old holder's writes."""
+    holder = models.TextField()
+    server = models.TextField()
+    taken_at = models.DateTimeField()
+    expires_at = models.DateTimeField()
+    successor = models.TextField()
+    """The server that a switchover has asked for; empty: none."""
+    keys_of = models.TextField()
+    """The server whose minion keys MinionKeyRecord copies; empty: that table is not valid."""
+
+    class Meta:
+        db_table = "cthulhu_lease"
+
+
+class ManagementServerRecord(models.Model):
+    """The active server or its standby."""
+
+    name = models.CharField(max_length=255, primary_key=True)
+    address = models.CharField(max_length=64)
+    version = models.CharField(max_length=64)
+    seen_at = models.DateTimeField(null=True)
+    problem = models.TextField(default="")
+
+    class Meta:
+        db_table = "cthulhu_management_server"
+
+
+class MinionKeyRecord(models.Model):
+    """An accepted or rejected minion key, for the standby's salt-master."""
+
+    id = models.CharField(max_length=255, primary_key=True)
+    status = models.CharField(max_length=16)
+    public_key = models.TextField()
+
+    class Meta:
+        db_table = "cthulhu_minion_key"

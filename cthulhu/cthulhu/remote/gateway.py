@@ -17,6 +17,7 @@ from gevent.event import AsyncResult, Event
 from gevent.lock import Semaphore
 
 from ..errors import GatewayError, GatewayUnavailable
+from ..hooks import Listeners
 from ..yielding import Yielder
 
 log = logging.getLogger(__name__)
@@ -46,6 +47,10 @@ class Gateway:
         self._reader: gevent.Greenlet[[], None] | None = None
         self._handling_since: float | None = None
         self.connected = Event()
+        self.may_act: Callable[[], bool] = lambda: True
+        """False once this server may have lost the lease."""
+        self.on_key_change = Listeners[[str]]()
+        """Gets the minion id before `key_set` or `key_delete` returns."""
 
     @property
     def error(self) -> str | None:
@@ -58,6 +63,11 @@ class Gateway:
 
     def start(self) -> None:
         self._reader = gevent.spawn(self._forever)
+
+    def stop(self) -> None:
+        if self._reader is not None:
+            self._reader.kill()
+        self._disconnected()
 
     def reads(self, within: float) -> bool:
         """False when the reader has died, or has been at one frame for over `within` seconds."""
@@ -95,9 +105,11 @@ class Gateway:
         if fingerprint is not None:
             arguments["fingerprint"] = fingerprint
         self.call("key_set", **arguments)
+        self.on_key_change(minion_id)
 
     def key_delete(self, minion_id: str) -> None:
         self.call("key_delete", id=minion_id)
+        self.on_key_change(minion_id)
 
     def grains(self) -> dict[str, Any]:
         """Salt's core grains of the server's own host."""
@@ -131,6 +143,8 @@ class Gateway:
         with self._send_lock:
             if self._socket is None:
                 raise OSError("not connected")
+            if not self.may_act():
+                raise GatewayUnavailable("This server is no longer the active one")
             self._socket.sendall(struct.pack(">I", len(payload)) + payload)
 
     def _forever(self) -> None:
@@ -146,13 +160,13 @@ class Gateway:
 
     def _serve(self) -> None:
         connection = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM)
+        stream = connection.makefile("rb")
         try:
             connection.connect(str(self._path))
             self._socket, self._error = connection, None
             self.connected.set()
             log.info("Connected to salt-gateway at %s", self._path)
             gevent.spawn(self._on_gap)
-            stream = connection.makefile("rb")
             pause = Yielder()
             while True:
                 header = stream.read(4)
@@ -168,6 +182,7 @@ class Gateway:
                 pause()  # reading yields only when no data is waiting
         finally:
             self._handling_since = None
+            stream.close()
             connection.close()
 
     def _disconnected(self) -> None:

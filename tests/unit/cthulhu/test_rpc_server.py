@@ -322,7 +322,7 @@ def test_a_restart_serves_the_last_maps_as_stale_with_their_age(database: Path) 
         wait_for(lambda: cthulhu.rpc.list("osd", fsid=FSID).headers["X-Calamari-Stale"] == "false")
         second = cthulhu.run()
         assert second.returncode == 2
-        assert "another cthulhu is listening" in second.stderr
+        assert "another cthulhu uses this database" in second.stderr
 
 
 def test_a_change_is_taken_as_soon_as_a_restarted_cthulhu_answers(database: Path) -> None:

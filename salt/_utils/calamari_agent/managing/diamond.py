@@ -20,7 +20,7 @@ from .. import programs
 from ..problems import AgentError
 from . import files, tools
 from .host import Host
-from .inputs import Address, Count, Ident, Object
+from .inputs import Address, Addresses, Count, Ident, Object
 from .refusals import refusal
 from .systemd_units import SystemdUnits, systemctl
 from .units import Unit
@@ -53,11 +53,13 @@ def install(
     minion: Object,
     pillar: Object,
     address: Address | None = None,
+    servers: Addresses | None = None,
 ) -> dict[str, Any]:
     """Install or update Diamond if anything has changed, and check that it runs and reaches carbon.
 
     `release` is a digest of the state's files, `address` is carbon's (None: the master's). `minion`
-    and `pillar` (`calamari:diamond`) come from the Salt module, not from its caller.
+    and `pillar` (`calamari:diamond`) come from the Salt module, not from its caller. With a standby,
+    `servers` has the addresses of both.
     """
     with host.lock("diamond"):
         if not host.confs():  # it has left while this call was on its way
@@ -65,7 +67,10 @@ def install(
         if _is_of_somebody_else(host):
             return {"state": "manual"}
         master = str(minion["master"])
-        carbon = str(pillar.get("carbon") or _carbon(address or master, port, master))
+        carbon = str(
+            pillar.get("carbon")
+            or ",".join(_carbon(each, port, master) for each in servers or [address or master])
+        )
         wanted = _settings(host, pillar, carbon, interval)
         digest = hashlib.sha256(json.dumps([release, wanted], sort_keys=True).encode()).hexdigest()
         mark = host.places.root / MARK
@@ -227,16 +232,18 @@ def _require_running(host: Host) -> None:
 
 
 def _require_reachable(carbon: str) -> None:
-    """Raises AgentError (`carbon_unreachable`)."""
-    address, _, port = carbon.rpartition(":")
-    try:
-        socket.create_connection((address.strip("[]"), int(port)), 5).close()
-    except OSError as error:
-        raise refusal(
-            "carbon_unreachable",
-            f"Diamond runs, but cannot reach carbon at {carbon} ({error.strerror or error}), "
-            "and spools its points",
-            "Check `systemctl status calamari-carbon`, [graphite] carbon_bind and the firewall on "
-            "the server",
-            errno.EHOSTUNREACH,
-        ) from error
+    """Raises AgentError (`carbon_unreachable`). Of two, one is enough: the server reports a
+    standby that is down."""
+    for each in carbon.split(","):
+        address, _, port = each.strip().rpartition(":")
+        try:
+            return socket.create_connection((address.strip("[]"), int(port)), 5).close()
+        except OSError as error:
+            why = error.strerror or error
+    raise refusal(
+        "carbon_unreachable",
+        f"Diamond runs, but cannot reach carbon at {carbon} ({why}), and spools its points",
+        "Check `systemctl status calamari-carbon`, [graphite] carbon_bind and the firewall on "
+        "the server",
+        errno.EHOSTUNREACH,
+    )

@@ -24,6 +24,7 @@ TypeName = str
 TypeNames = list[str]
 Monitors = str
 Address = str
+Addresses = list[str]
 Device = str
 Version = str
 Document = str
@@ -97,6 +98,11 @@ def _type_names(value: Any) -> str:
     return "" if right else f"must be a list of {', '.join(TYPES)}"
 
 
+def _addresses(value: Any) -> str:
+    right = isinstance(value, (list, tuple)) and not any(map(RULES["Address"], value))
+    return "" if right else "must be a list of host names or IP addresses"
+
+
 def _peers(value: Any) -> str:
     right = isinstance(value, (list, tuple)) and all(
         isinstance(peer, (list, tuple)) and [type(part) for part in peer] == [str, int]
@@ -117,6 +123,7 @@ RULES: Mapping[str, Callable[[Any], str]] = {
     "TypeNames": _type_names,
     "Monitors": _matches(r"[][0-9a-zA-Z:.,/ -]+", "must be as mon_host in ceph.conf"),
     "Address": _matches(r"[0-9A-Za-z:][0-9A-Za-z:._-]*", "must be a host name or an IP address"),
+    "Addresses": _addresses,
     "Device": _matches(r"/dev/[^\x00-\x20]+", "must be the path of a device"),
     "Light": lambda value: "" if value in ("ident", "fault") else "must be ident or fault",
     "Number": _is((int, float), "must be a number"),

@@ -1,0 +1,5 @@
+#!/bin/sh
+# For keepalived: succeeds while this server holds the lease. $1 is cthulhu's file `active-until`.
+read -r until 2>/dev/null <"$1" || exit 1
+read -r now _ </proc/uptime
+[ "${now%.*}" -lt "$until" ]

@@ -1,0 +1,33 @@
+"""The file that tells keepalived and the web process until when this server is the active one.
+
+It holds seconds since boot, as /proc/uptime does, so it expires by itself when cthulhu hangs.
+"""
+
+from __future__ import annotations
+
+import time
+from pathlib import Path
+
+
+def uptime() -> float:
+    """Unlike the monotonic clock, it goes on while the machine is suspended."""
+    return time.clock_gettime(time.CLOCK_BOOTTIME)
+
+
+class ActiveFile:
+    def __init__(self, run_dir: Path) -> None:
+        self.path = run_dir / "active-until"
+
+    def write(self, until: float) -> None:
+        new = self.path.with_suffix(".new")
+        new.write_text(f"{int(until)}\n")
+        new.replace(self.path)
+
+    def remove(self) -> None:
+        self.path.unlink(missing_ok=True)
+
+    def is_active(self) -> bool:
+        try:
+            return uptime() < int(self.path.read_text())
+        except (OSError, ValueError):
+            return False

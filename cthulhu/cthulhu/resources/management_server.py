@@ -1,0 +1,18 @@
+"""The servers that run Calamari: the active one and its standby."""
+
+from __future__ import annotations
+
+from cthulhu.manager import Manager
+from cthulhu.persistence.management_servers import ManagementServerRow
+from cthulhu.resource import Query
+from cthulhu.resource_bases import ListedResource
+
+
+class ManagementServerResource(ListedResource):
+    name = "management_server"
+
+    def list(self, manager: Manager, fsid: str | None, query: Query) -> list[ManagementServerRow]:
+        return manager.management_servers.rows()
+
+
+RESOURCE = ManagementServerResource()

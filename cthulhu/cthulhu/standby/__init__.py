@@ -1,0 +1,1 @@
+"""One active cthulhu for each database, and a standby server that takes over from it."""

@@ -1,0 +1,64 @@
+"""What cthulhu does on the standby server: it waits for the lease."""
+
+from __future__ import annotations
+
+import logging
+import time
+from typing import Final
+
+from django.db import Error as DatabaseError
+from gevent.event import Event
+
+from ..config import Config, Standby
+from ..errors import GatewayError, GatewayUnavailable
+from ..persistence import lease as lease_table
+from ..persistence import management_servers as table
+from ..remote.gateway import Gateway
+from .lease import POLL, Lease
+
+log = logging.getLogger(__name__)
+
+KEYS_EVERY: Final = 60.0
+"""Seconds between two copies of the minion keys, so that a takeover has few to write."""
+
+
+def wait_until_active(config: Config, own: Standby, lease: Lease, stop: Event) -> bool:
+    """False after `stop`. It returns with the lease, and with the minion keys that the database
+    has: a deleted host must not come back. Raises CalamariError or DatabaseError if writing them
+    fails after it took the lease."""
+    gateway = Gateway(config.gateway_socket, lambda *_: None, lambda: None)
+    gateway.start()
+    gateway.connected.wait(POLL)
+    store, logged, keys_due = lease.store, "", 0.0
+
+    def has_older_keys(seen: lease_table.LeaseState) -> bool:
+        return seen.record.keys_of not in ("", own.name)
+
+    def write_keys() -> None:
+        gateway.call("key_import", keys=store.run(table.load_keys))
+
+    try:
+        while not stop.is_set():
+            try:
+                store.run(table.announce, own.name, own.address, gateway.error or "")
+                seen = store.run(lease_table.read)
+                if (gateway.connected.is_set() or not has_older_keys(seen)) and lease.take(seen):
+                    break
+                if has_older_keys(seen) and time.monotonic() >= keys_due:
+                    write_keys()
+                    keys_due = time.monotonic() + KEYS_EVERY
+                state = f"the active server is {seen.active or 'not known'}"
+            except (DatabaseError, GatewayError, GatewayUnavailable) as error:
+                state = str(error)
+            if state != logged:
+                log.info("Waiting as the standby: %s", logged := state)
+            stop.wait(POLL)
+        else:
+            return False
+        if has_older_keys(store.run(lease_table.read)):
+            write_keys()
+            lease.change(keys_of=own.name)
+    finally:
+        gateway.stop()
+    lease.announce()
+    return True

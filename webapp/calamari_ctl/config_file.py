@@ -1,0 +1,69 @@
+"""Changes values in calamari.conf, and keeps the operator's comments and order."""
+
+from __future__ import annotations
+
+import os
+import pwd
+import re
+from collections.abc import Mapping
+from dataclasses import replace
+from pathlib import Path
+
+from cthulhu.config import Config
+
+Values = Mapping[str, Mapping[str, str]]
+"""Section to key to value."""
+
+_SECTION = re.compile(r"\s*\[(.+?)\]")
+_KEY = re.compile(r"\s*([\w.-]+)\s*[=:]")
+
+
+def with_values(text: str, values: Values) -> str:
+    lines = text.splitlines()
+    for section, wanted in values.items():
+        for key, value in wanted.items():
+            _set(lines, section, key, f"{key} = {value}")
+    return "\n".join(lines) + "\n"
+
+
+def _set(lines: list[str], section: str, key: str, new: str) -> None:
+    inside, header, found = False, None, False
+    for number, line in enumerate(lines):
+        if match := _SECTION.match(line):
+            inside = match[1] == section
+            header = number if inside else header
+        elif inside and (match := _KEY.match(line)) and match[1].lower() == key:
+            lines[number], found = new, True
+    if header is None:
+        lines += ["", f"[{section}]", new]
+    elif not found:
+        lines.insert(header + 1, new)
+
+
+def text_of(config: Config) -> str:
+    return config.path.read_text(encoding="utf-8-sig")
+
+
+def replace_file(config: Config, text: str) -> Config:
+    """Replace the file at once, and only with a valid one. It holds the database's password, so
+    only root and Calamari's user may read it. Raises ConfigError, OSError."""
+    path = config.path.resolve()
+    new = config.path.with_name(f"{path.name}.tmp")
+    try:
+        write_private(new, text.encode())
+        changed = Config.load(new)
+        if changed.user_id is not None and os.geteuid() == 0:
+            os.chown(new, -1, pwd.getpwuid(changed.user_id).pw_gid)
+            new.chmod(0o640)
+        new.replace(path)
+    finally:
+        new.unlink(missing_ok=True)
+    return replace(changed, path=config.path)
+
+
+def write_private(path: Path, data: bytes) -> None:
+    path.unlink(missing_ok=True)
+    with open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as file:
+        file.write(data)
+        file.flush()
+        os.fsync(file.fileno())
