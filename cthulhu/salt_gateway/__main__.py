@@ -44,6 +44,8 @@ def main() -> int:
         if not config.salt_config.is_file():
             raise GatewayStartError(f"There is no master configuration {config.salt_config}")
         opts: dict[str, Any] = salt.config.client_config(str(config.salt_config))
+        # A client's `interface` is loopback where the master's is 0.0.0.0 or ::
+        opts["listens_on"] = salt.config.master_config(str(config.salt_config))["interface"]
         functions = allowed.FUNCTIONS | {function_of(name) for name in find(config.plugin_path)}
         gateway = GatewayServer(config.gateway_socket, opts, watchdog, config.user_id, functions)
         asyncio.run(_serve(gateway))

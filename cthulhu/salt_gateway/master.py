@@ -76,7 +76,7 @@ class MasterLink:
             "version": str(salt.version.__version__),
             "error": self._error,
             "fingerprint": salt.utils.crypt.pem_finger(public_key, sum_type="sha256") or None,
-            "interface": self._opts["interface"],
+            "interface": self._opts.get("listens_on", self._opts["interface"]),
             "publish_port": self._opts["publish_port"],
             "ret_port": self._opts["ret_port"],
         }

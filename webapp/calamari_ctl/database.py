@@ -11,12 +11,12 @@ from urllib.parse import quote, urlsplit
 from cthulhu.config import Config
 from cthulhu.persistence.database import database_settings
 from cthulhu.persistence.storable import storable
-from cthulhu.standby import process_lock
 
 from . import config_file
 from .common import AddCommand
 from .errors import CommandError
 from .failures import real_user
+from .server import require_stopped
 from .users import ask_password
 
 if TYPE_CHECKING:
@@ -50,10 +50,7 @@ def move(options: argparse.Namespace, config: Config) -> None:
     if not config.has_sqlite:
         raise CommandError("This server uses PostgreSQL already")
     url = _with_password(options.url)
-    try:
-        process_lock.lock(config)
-    except process_lock.DatabaseInUse:
-        raise CommandError("Calamari runs: `systemctl stop calamari.target` comes first") from None
+    require_stopped(config)
     use_database(config.database_url, SOURCE)
     executor = MigrationExecutor(connections[SOURCE])
     if executor.migration_plan(executor.loader.graph.leaf_nodes()):

@@ -53,6 +53,18 @@ def cthulhu_runs(config: Config) -> bool:
     return True
 
 
+def require_stopped(config: Config) -> None:
+    """No cthulhu can start here until this process ends. Raises CommandError if one runs."""
+    from cthulhu.standby import process_lock
+
+    try:
+        process_lock.lock(config)
+    except process_lock.DatabaseInUse:
+        raise CommandError(
+            "Calamari runs here: `systemctl stop calamari.target` comes first"
+        ) from None
+
+
 def require_no_other_server(config: Config) -> None:
     """Raises CommandError while a cthulhu anywhere uses the database, or waits for it."""
     from django.db import connection

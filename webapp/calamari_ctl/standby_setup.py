@@ -23,7 +23,7 @@ from .database import use_database
 from .errors import CommandError
 from .failures import real_user
 from .metrics import write_carbon_files
-from .server import cthulhu_runs, hand_over
+from .server import hand_over, require_stopped
 
 MARK = b"Calamari standby 1"
 KEEPALIVED = Path(__file__).resolve().parents[2] / "conf" / "keepalived"
@@ -74,8 +74,7 @@ def join(options: argparse.Namespace, config: Config) -> None:
     from calamari_rest.audit import audited_command
     from cthulhu.persistence.models import ServerRecord
 
-    if cthulhu_runs(config) or ActiveFile(config.run_dir).is_active():
-        raise CommandError("Calamari runs here: `systemctl stop calamari.target` comes first")
+    require_stopped(config)
     if not options.yes_i_am_sure and _has_rows(ServerRecord._meta.db_table):
         raise CommandError(
             "This server has hosts of its own. Joining replaces its settings and keys: "

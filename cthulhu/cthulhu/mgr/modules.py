@@ -109,8 +109,11 @@ class Modules:
         """The module's connection settings. An empty `host` means the salt-master's address."""
         host, port = self._place
         nonce = cluster.mgr_module["nonce"] if cluster.mgr_module else ""
+        if host in EVERYWHERE:
+            standby = self._config.standby
+            host = self._config.master_address or (standby.virtual_address if standby else "")
         return {
-            "host": self._config.master_address if host in EVERYWHERE else host,
+            "host": host,
             "port": port,
             "fingerprint": self._identity.fingerprint,
             "token": self._identity.token(cluster.fsid, nonce),

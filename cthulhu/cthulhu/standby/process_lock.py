@@ -26,6 +26,8 @@ def lock(config: Config) -> str:
         path = Path(f"{Path(database_settings(config.database_url)['NAME']).resolve()}.lock")
     path.parent.mkdir(parents=True, exist_ok=True)
     descriptor = os.open(path, os.O_RDONLY | os.O_CREAT | os.O_NOFOLLOW, 0o640)
+    if os.geteuid() == 0 and config.user_id is not None:  # calamari-ctl has created it
+        os.fchown(descriptor, config.user_id, -1)
     try:
         fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except BlockingIOError:

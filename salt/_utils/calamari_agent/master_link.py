@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 POLL_INTERVAL = 5.0
-"""Seconds between two searches for the connection."""
+"""Seconds between two checks."""
 TABLES = (Path("/proc/net/tcp"), Path("/proc/net/tcp6"))
 
 
@@ -29,19 +29,14 @@ class MasterLink:
         self._held: dict[str, str] = {}
 
     def is_lost(self) -> bool:
-        """Whether the connection has ended, or a check is due and finds none. False if there never
-        was one: the master may publish on another port than the minion's configuration has."""
-        # The tables hold each connection of each OSD. The minion closes a socket that has ended.
-        if any(_target(path) == target for path, target in self._held.items()):
-            return False
-        if self._held:
-            # Even if ZeroMQ has reconnected: the minion would wait a minute for the reply to its
-            # last request, which the old master has taken with it.
-            self._held, self._next = {}, time.monotonic() + POLL_INTERVAL
-            return True
+        """Whether a check is due and finds the connection gone. False if there never was one: the
+        master may publish on another port than the minion's configuration has."""
         if time.monotonic() < self._next:
             return False
         self._next = time.monotonic() + POLL_INTERVAL
+        # The tables hold each connection of each OSD. The minion closes a socket that has ended.
+        if any(_target(path) == target for path, target in self._held.items()):
+            return False
         there = {
             f"socket:[{int(inode)}]"
             for table in self._tables

@@ -1,0 +1,190 @@
+"""Two servers as their operator uses them."""
+
+from __future__ import annotations
+
+import stat
+import time
+from pathlib import Path
+
+import pytest
+import whisper
+
+from calamari_demo.api_client import ApiClient
+from tests.fixtures.takeovers import cluster_with_standby, orch_works
+from tests.fixtures.two_servers import VIRTUAL
+
+pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(600)]
+
+
+@pytest.fixture(scope="module")
+def both(new_path):
+    with cluster_with_standby(new_path("standby")) as made:
+        yield made
+
+
+@pytest.fixture
+def servers(both):
+    return both[0]
+
+
+def messages(servers):
+    rows = servers.managed.admin.get("event?page_size=1000").json()["results"]
+    return [row["message"] for row in rows]
+
+
+def switch_over(servers):
+    """Returns the active server and the standby."""
+    old, new = servers.wait_until_both_are_ready()
+    assert old.ctl("standby", "switchover").stdout == f"{new.name} is active\n"
+    assert servers.wait_until_both_are_ready() == (new, old)
+    return new, old
+
+
+def test_status_shows_both_servers_on_each(servers):
+    active, standby = servers.wait_until_both_are_ready()
+    here, there = active.ctl("status").stdout, standby.ctl("status").stdout
+    assert f"server {active.name} {active.own_address} (this server): active since" in here
+    assert "salt gateway: connected" in here
+    assert f"server {standby.name} {standby.own_address} (this server): standby\n" in there
+
+
+def test_the_standby_answers_no_call_and_changes_nothing(servers):
+    _, standby = servers.wait_until_both_are_ready()
+    client = ApiClient(standby.server.url)
+    client.cookies = dict(servers.managed.admin.cookies)
+    reply = client.post("auth/token", {"name": "never"})
+    assert (reply.status_code, reply.json()["code"]) == (503, "standby")
+    assert client.get("info").status_code == 200
+    assert "is running on" in standby.ctl("clear", "--yes-i-am-sure", check=False).stderr
+
+
+def test_the_secrets_are_private(servers):
+    home = servers.second.server.directory
+    for path in (Path(servers.file), home / "calamari.conf", *home.glob("state/*.[kp]e[ym]")):
+        assert stat.S_IMODE(path.stat().st_mode) == 0o600, path
+    assert servers.postgres.password not in servers.managed.admin.get("audit").text
+
+
+def test_a_switchover_keeps_the_session_and_ceph_orch(both):
+    servers, lab = both
+    manager = lab.ceph("mgr", "dump")["active_gid"]
+    active, standby = switch_over(servers)
+    assert (active.has_virtual_address(), standby.has_virtual_address()) == (True, False)
+    lab.until(lambda: orch_works(lab))
+    lab.wait_for_request(lab.admin.patch(lab.path("osd/0"), {"reweight": 0.5}))
+    assert lab.ceph("mgr", "dump")["active_gid"] == manager, "the manager was not restarted"
+    assert (
+        f"Calamari server {active.name} has taken over from {standby.name} (switchover)"
+        in messages(servers)
+    )
+    assert "active already" in standby.ctl("standby", "switchover", "--to", active.name).stdout
+
+
+def test_an_accepted_key_moves_along_and_a_deleted_one_does_not_come_back(servers):
+    def keys(machine):
+        return machine.salt.master_dir / "pki"
+
+    def pretend_pending(machine, name):
+        text = (keys(machine) / "minions/n1.rack.demo").read_text()
+        (keys(machine) / "minions_pre" / name).write_text(text)
+
+    active, _ = servers.wait_until_both_are_ready()
+    admin = servers.managed.admin
+    pretend_pending(active, "by-api")
+    pretend_pending(active, "by-salt-key")
+    active.salt.salt_key("--yes", "--accept=by-salt-key")
+    assert admin.patch("key/by-api", {"status": "accepted"}).status_code == 204
+    assert "by-api" in servers.postgres.query("SELECT id FROM cthulhu_minion_key")
+    switch_over(servers)
+    accepted = {"by-api", "by-salt-key", "n1.rack.demo"}
+    assert {row["id"] for row in admin.get("key?status=accepted").json()} == accepted
+    for name in ("by-api", "by-salt-key"):
+        assert admin.delete(f"key/{name}").status_code == 204
+    switch_over(servers)
+    assert [path.name for path in keys(active).glob("minions/*")] == ["n1.rack.demo"]
+
+
+def test_metrics_reach_both_and_a_server_that_was_down_catches_up(servers):
+    def points(machine, name, since, until):
+        path = machine.server.directory / "state/graphite/whisper" / f"{name}.wsp"
+        found = whisper.fetch(str(path), since, until) if path.exists() else None
+        return [value for value in (found[1] if found else ()) if value is not None]
+
+    active, standby = servers.wait_until_both_are_ready()
+    host, own = "servers/n1_rack_demo/loadavg/01", "calamari/cthulhu/rss_bytes"
+    began = time.time()
+    for machine in (active, standby):
+        for name in (host, own):
+            servers.managed.wait_for(
+                lambda: points(machine, name, began, time.time()), 180, 2, name
+            )  # noqa: B023
+    standby.power_off()
+    began = time.time()
+    time.sleep(75)
+    until = time.time()
+    assert (
+        f"Standby server {standby.name} cannot take over: no contact"
+        in servers.managed.wait_for(
+            lambda: [each for each in messages(servers) if each.startswith("Standby")], 30, 1
+        )
+    )
+    refused = active.ctl("standby", "switchover", check=False)
+    assert "cannot take over: no contact" in refused.stderr
+    standby.power_on()
+    servers.managed.wait_for(lambda: len(points(standby, host, began, until)) >= 6, 180, 2)
+    assert f"Standby server {standby.name} can take over again" in messages(servers)
+
+
+def test_a_server_without_the_address_hands_over(servers):
+    old, new = servers.wait_until_both_are_ready()
+    with old.without("keepalived"):
+        servers.managed.wait_for(lambda: servers.states().get(new.name) == "active", 90, 0.5)
+    assert servers.wait_until_both_are_ready() == (new, old)
+    handed = f"Calamari server {old.name} hands over: keepalived has not brought up {VIRTUAL}"
+    assert handed in messages(servers)
+
+
+def test_while_the_database_is_down_neither_is_active(both):
+    servers, lab = both
+    servers.wait_until_both_are_ready()
+    servers.postgres.stop()
+    try:
+        servers.managed.wait_for(
+            lambda: not any(it.has_virtual_address() for it in servers.machines), 30
+        )
+    finally:
+        servers.postgres.start()
+    servers.wait_until_both_are_ready()
+    lab.until(lambda: orch_works(lab))
+
+
+def test_mistakes_in_setting_up_are_refused_with_their_cause(servers):
+    first, second = servers.first, servers.second
+    servers.wait_until_both_are_ready()
+    before = first.server.config.read_text()
+
+    def prepare(own, other):
+        addresses = "--address", own, "--standby-address", other, "--virtual-address", VIRTUAL
+        return first.ctl("standby", "prepare", f"{servers.file}2", *addresses, check=False).stderr
+
+    assert "is not an IP address" in prepare("10.88.0.251/24", second.own_address)
+    assert "must differ" in prepare(VIRTUAL, second.own_address)
+    assert "No interface of this server has" in prepare("10.88.0.9", second.own_address)
+    assert "standby remove two" in prepare(first.own_address, "10.88.0.9")
+    assert "is running" in first.ctl("standby", "remove", "two", check=False).stderr
+    assert "runs here" in second.ctl("standby", "join", servers.file, check=False).stderr
+    assert first.server.config.read_text() == before
+
+
+def test_a_standby_is_replaced(servers):
+    first, second = servers.first, servers.second
+    if servers.wait_until_both_are_ready()[0] is second:
+        switch_over(servers)
+    second.power_off()
+    servers.managed.wait_for(lambda: servers.states().get("two") == "no_contact", 30, 1)
+    first.ctl("standby", "remove", "two")
+    assert servers.states() == {"one": "active"}
+    second.mend()
+    second.ctl("standby", "join", servers.file, "--name", "two", "--yes-i-am-sure")
+    second.power_on()
+    switch_over(servers)
