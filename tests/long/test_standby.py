@@ -113,11 +113,8 @@ def test_metrics_reach_both_and_a_server_that_was_down_catches_up(servers):
     active, standby = servers.wait_until_both_are_ready()
     host, own = "servers/n1_rack_demo/loadavg/01", "calamari/cthulhu/rss_bytes"
     began = time.time()
-    for machine in (active, standby):
-        for name in (host, own):
-            servers.managed.wait_for(
-                lambda: points(machine, name, began, time.time()), 180, 2, name
-            )  # noqa: B023
+    wanted = [(machine, name) for machine in (active, standby) for name in (host, own)]
+    servers.managed.wait_for(lambda: all(points(*it, began, time.time()) for it in wanted), 180, 2)
     standby.power_off()
     began = time.time()
     time.sleep(75)
@@ -132,7 +129,8 @@ def test_metrics_reach_both_and_a_server_that_was_down_catches_up(servers):
     assert "cannot take over: no contact" in refused.stderr
     standby.power_on()
     servers.managed.wait_for(lambda: len(points(standby, host, began, until)) >= 6, 180, 2)
-    assert f"Standby server {standby.name} can take over again" in messages(servers)
+    recovered = f"Standby server {standby.name} can take over again"
+    servers.managed.wait_for(lambda: recovered in messages(servers), 120, 1)
 
 
 def test_a_server_without_the_address_hands_over(servers):

@@ -69,23 +69,30 @@ class TokenClient(ApiClient):
 
 def cases(part: str) -> Iterator[Any]:
     """`data/` or `managed/` of each release, in each database. `make test` takes the oldest release
-    that has it, since that passes all migrations."""
+    that has it, since that passes all migrations. `moved`: from SQLite to PostgreSQL."""
     for number, release in enumerate(releases_with(part)):
         marks = [pytest.mark.slow, *([pytest.mark.long] if number else [])]
         for database in ("sqlite", "postgresql"):
             name = f"{release.name}-{database}"
             yield pytest.param((release / part, database), id=name, marks=marks)
+        moving = [pytest.mark.slow, pytest.mark.long]
+        yield pytest.param((release / part, "moved"), id=f"{release.name}-moved", marks=moving)
 
 
 @contextmanager
 def running(data: Path, database: str, directory: Path, port_band: int) -> Iterator[Opened]:
-    postgres = PrivatePostgres(port_band + WEB_OFFSET + 40) if database == "postgresql" else None
+    postgres = PrivatePostgres(port_band + WEB_OFFSET + 40) if database != "sqlite" else None
     opened = Opened(data, directory, port_band + WEB_OFFSET + 41)
     try:
         if postgres is not None:
             postgres.start()
             postgres.create_database()
-        opened.unpack(postgres)
+        opened.unpack(postgres if database == "postgresql" else None)
+        if database == "moved":
+            opened.server.environment |= {"CALAMARI_PASSWORD": postgres.password}
+            opened.server.ctl("initialize")
+            opened.server.ctl("database", "move", postgres.url.replace(f":{postgres.password}", ""))
+            (directory / "state/calamari.db").unlink()
         with opened.server.running():
             yield opened
     finally:

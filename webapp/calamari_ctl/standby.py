@@ -39,24 +39,12 @@ def switchover(options: argparse.Namespace, config: Config) -> None:
         raise CommandError("The active server has just changed: nothing was done") from None
     deadline = time.monotonic() + SWITCHOVER_TIMEOUT
     while time.monotonic() < deadline:
-        if any(
-            (row.id, row.state, row.problem) == (standby.id, "active", None)
-            and _has_started(row.id)
-            for row in management_servers.rows()
-        ):
+        now = [(row.id, row.state, row.problem) for row in management_servers.rows()]
+        if (standby.id, "active", None) in now:
             print(f"{standby.id} is active")
             return
         time.sleep(0.5)
     raise CommandError(f"{standby.id} has not taken over yet: see `calamari-ctl status`")
-
-
-def _has_started(name: str) -> bool:
-    """Whether it has reported as the active server: until then its row is that of a standby."""
-    from cthulhu.persistence import lease
-    from cthulhu.persistence.models import ManagementServerRecord
-
-    since = lease.read().record.taken_at
-    return ManagementServerRecord.objects.filter(name=name, seen_at__gt=since).exists()
 
 
 def remove(options: argparse.Namespace, config: Config) -> None:

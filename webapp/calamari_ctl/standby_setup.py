@@ -94,9 +94,8 @@ def join(options: argparse.Namespace, config: Config) -> None:
 
         values = {**_own_paths(config, first), "standby": vars(own)}
         with audited_command(real_user(), "standby join", f"{own.name} {own.address}"):
-            keys = backup.key_files(config)
-            backup.put_back_keys(scratch, keys)
-            backup.put_back(scratch, {"master.d": _salt_settings(config)})
+            backup.put_back(scratch, {"master.d": _salt_settings(config)})  # it may set pki_dir
+            backup.put_back_keys(scratch, backup.key_files(config))
             text = config_file.with_values(config_file.text_of(first), values)
             config = config_file.replace_file(config, text)
             _install(config, (scratch / "standby.conf").read_text(), keepalived)

@@ -25,7 +25,8 @@ _CREATE: Final = f"""
 _END_OPEN_WRITES: Final = f"""
     SELECT pg_terminate_backend(pid) FROM pg_locks
     WHERE database = (SELECT oid FROM pg_database WHERE datname = current_database())
-    AND relation = '{_TABLE}'::regclass AND mode = 'RowShareLock' AND pid <> pg_backend_pid()"""
+    AND relation = '{_TABLE}'::regclass AND mode = 'RowShareLock' AND pid <> pg_backend_pid()
+    AND EXISTS (SELECT FROM {_TABLE} WHERE term = %s AND expires_at = %s)"""
 _TAKE: Final = f"""
     UPDATE {_TABLE} SET term = term + 1, holder = %s, server = %s, successor = '',
         taken_at = now(), expires_at = now() + %s
@@ -70,7 +71,7 @@ def take(seen: LeaseState, holder: str, server: str) -> bool:
     """Take it, unless it has been renewed or taken since it was `seen`."""
     record = seen.record
     # A holder that is frozen or cut off inside a transaction would block this for hours
-    _execute(_END_OPEN_WRITES)
+    _execute(_END_OPEN_WRITES, record.term, record.expires_at)
     return bool(_execute(_TAKE, holder, server, DURATION, record.term, record.expires_at))
 
 

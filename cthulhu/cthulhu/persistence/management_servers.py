@@ -62,6 +62,8 @@ def rows() -> list[ManagementServerRow]:
         elif _is_recent(record.seen_at, held.now):
             state = "standby"
         problem = record.problem or None
+        if since and record.seen_at and record.seen_at < since:
+            problem = "It is starting"
         if version not in (None, record.version):
             problem = f"It runs version {record.version}, and the active server {version}"
         return ManagementServerRow(
