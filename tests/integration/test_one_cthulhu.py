@@ -89,13 +89,18 @@ def first(new_server, postgres):
 def start(server):
     server.launch("cthulhu")
     server.wait_ready("cthulhu")
+    answers(server)  # it listens before it has loaded its state
+
+
+def answers(server):
+    return RpcClient(server.directory / "run/cthulhu.sock", timeout=120).status()
 
 
 def test_a_second_one_is_kept_out_of_postgresql(first, new_server, postgres):
     start(first)
     with pytest.raises(DemoError, match="another cthulhu uses this database, on "):
         start(new_server(postgres.url))
-    assert RpcClient(first.directory / "run/cthulhu.sock").status()
+    assert answers(first)
 
 
 def test_a_former_holder_cannot_write_and_its_open_transaction_is_ended(first, postgres):

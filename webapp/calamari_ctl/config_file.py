@@ -15,7 +15,7 @@ Values = Mapping[str, Mapping[str, str]]
 """Section to key to value."""
 
 _SECTION = re.compile(r"\s*\[(.+?)\]")
-_KEY = re.compile(r"\s*([\w.-]+)\s*[=:]")
+_KEY = re.compile(r"(\s*)([\w.-]+)\s*[=:]")
 
 
 def with_values(text: str, values: Values) -> str:
@@ -27,17 +27,20 @@ def with_values(text: str, values: Values) -> str:
 
 
 def _set(lines: list[str], section: str, key: str, new: str) -> None:
-    inside, header, found = False, None, False
+    """With the indentation of its neighbours: a deeper line would continue the value above it."""
+    inside, place, indent, found = False, None, "", False
     for number, line in enumerate(lines):
         if match := _SECTION.match(line):
-            inside = match[1] == section
-            header = number if inside else header
-        elif inside and (match := _KEY.match(line)) and match[1].lower() == key:
-            lines[number], found = new, True
-    if header is None:
+            if inside := match[1] == section:
+                place, indent = number + 1, ""
+        elif inside and (match := _KEY.match(line)):
+            indent = max(indent, match[1], key=len)
+            if match[2].lower() == key:
+                lines[number], found = match[1] + new, True
+    if place is None:
         lines += ["", f"[{section}]", new]
     elif not found:
-        lines.insert(header + 1, new)
+        lines.insert(place, indent + new)
 
 
 def text_of(config: Config) -> str:

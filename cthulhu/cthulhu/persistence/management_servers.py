@@ -96,5 +96,7 @@ def save_keys(keys: Keys, minion_id: str | None = None) -> None:
         with transaction.atomic():
             MinionKeyRecord.objects.filter(id__in=changed).delete()
             MinionKeyRecord.objects.bulk_create(
-                MinionKeyRecord(name, *keys[name]) for name in changed if name in keys
+                MinionKeyRecord(id=name, status=keys[name][0], public_key=keys[name][1])
+                for name in changed
+                if name in keys
             )

@@ -93,7 +93,7 @@ class Lease:
         gevent.killall(self._greenlets)
         self._until = 0.0
         self._file.remove()
-        with suppress(DatabaseError), gevent.Timeout(VALID, False):
+        with suppress(DatabaseError, gevent.Timeout), gevent.Timeout(VALID):
             self.store.run(table.release, self.term)
 
     def _renew_forever(self) -> None:

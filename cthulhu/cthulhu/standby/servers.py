@@ -26,8 +26,10 @@ from .minion_keys import KeyCopies
 log = logging.getLogger(__name__)
 
 CHECK_EVERY: Final = 2.0
-HAND_OVER_AFTER: Final = 10.0
-"""Seconds without the virtual address or without Salt."""
+WITHOUT_ADDRESS: Final = 10.0
+WITHOUT_SALT: Final = 180.0
+"""Seconds until it hands over. A salt-master answers nothing while a thousand hosts reconnect, and
+handing over would start that again."""
 WARN_AFTER: Final = 60.0
 """Seconds for which the standby cannot take over: longer than its restart."""
 
@@ -66,7 +68,7 @@ class ManagementServers:
         self.addresses: list[str] = []
         """Of all servers, this one included; empty without a standby."""
         self._had_address = False
-        self._was_well_at = self._had_standby_at = monotonic()
+        self._had_address_at = self._had_salt_at = self._had_standby_at = monotonic()
         self._has_warned = False
 
     def register(self, hooks: Hooks) -> None:
@@ -120,9 +122,13 @@ class ManagementServers:
 
         # Where keepalived runs on neither server, they must not hand over back and forth
         self._had_address |= is_here
-        if self._gateway.error is None and is_here == self._had_address:
-            self._was_well_at = at
-        elif ready and at - self._was_well_at > HAND_OVER_AFTER:
+        if is_here or not self._had_address:
+            self._had_address_at = at
+        if self._gateway.error is None:
+            self._had_salt_at = at
+        if ready and (
+            at - self._had_address_at > WITHOUT_ADDRESS or at - self._had_salt_at > WITHOUT_SALT
+        ):
             self._eventer.emit(
                 Severity.WARNING, f"Calamari server {own.name} hands over: {problem}"
             )
