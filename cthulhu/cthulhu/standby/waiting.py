@@ -19,7 +19,7 @@ from .lease import POLL, Lease
 log = logging.getLogger(__name__)
 
 KEYS_EVERY: Final = 60.0
-"""Seconds between two copies of the minion keys, so that a takeover has few to write."""
+"""Seconds between updates of the minion keys, so that a takeover has few to write."""
 
 
 def wait_until_active(config: Config, own: Standby, lease: Lease, stop: Event) -> bool:
