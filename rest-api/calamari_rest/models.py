@@ -33,6 +33,8 @@ class ApiToken(models.Model):
     read_only = models.BooleanField(default=False)
     last_used = models.DateTimeField(null=True)
     """Accurate to authentication.LAST_USED_RESOLUTION."""
+    clusters = models.JSONField(null=True)
+    """The fsids that it is limited to (limits.py); null: all that its user's role has."""
 
     class Meta:
         app_label = "calamari_rest"
@@ -40,7 +42,12 @@ class ApiToken(models.Model):
 
     @classmethod
     def issue(
-        cls, user: User, name: str = "", read_only: bool = False, lasting: timedelta | None = None
+        cls,
+        user: User,
+        name: str = "",
+        read_only: bool = False,
+        lasting: timedelta | None = None,
+        clusters: list[str] | None = None,
     ) -> tuple[ApiToken, str]:
         """A new record, and the token itself, which cannot be recovered later."""
         text = secrets.token_hex(TOKEN_BYTES)
@@ -51,6 +58,7 @@ class ApiToken(models.Model):
             expiry=None if lasting is None else timezone.now() + lasting,
             name=name,
             read_only=read_only,
+            clusters=clusters,
         )
         return made, text
 
@@ -63,6 +71,7 @@ class ApiToken(models.Model):
             "expiry": self.expiry,
             "last_used": self.last_used,
             "user": self.user.get_username(),
+            "clusters": self.clusters,
         }
 
 
@@ -81,6 +90,8 @@ class CustomRole(models.Model):
     description = models.CharField(max_length=500, blank=True, default="")
     grants = models.JSONField(default=dict)
     """Scope to a list of permissions (scopes.py)."""
+    clusters = models.JSONField(null=True)
+    """The fsids that it is limited to (limits.py); null: all clusters."""
 
     class Meta:
         app_label = "calamari_rest"

@@ -12,6 +12,7 @@ from django.contrib.auth.models import AbstractBaseUser, AnonymousUser, Group, U
 from rest_framework.request import Request
 
 from .grants import all_permissions, parse_grants
+from .limits import Clusters, common, credential_limit, parse_clusters
 from .models import ApiToken, CustomRole
 from .scopes import Grants, only_reading
 
@@ -39,6 +40,7 @@ class GrantedRole:
 
     name: str
     grants: Grants
+    clusters: Clusters = None
 
     def __str__(self) -> str:
         return self.name
@@ -78,7 +80,9 @@ def assigned_role(user: User) -> AnyRole:
 
 
 def granted_role(record: CustomRole) -> GrantedRole:
-    return GrantedRole(record.group.name, parse_grants(record.grants))
+    return GrantedRole(
+        record.group.name, parse_grants(record.grants), parse_clusters(record.clusters)
+    )
 
 
 def role_named(name: str) -> AnyRole | None:
@@ -90,14 +94,29 @@ def role_named(name: str) -> AnyRole | None:
 
 
 def role_of_request(request: Request) -> AnyRole:
-    """The caller's role; a read-only token limits it to reading."""
+    """The caller's role; a read-only token limits it to reading.
+
+    What only superusers may do concerns all clusters, so with a limited token or session they are
+    `read/write`.
+    """
     known: AnyRole | None = getattr(request, "_calamari_role", None)
     if known is None:
         known = role_of_user(request.user)
         if isinstance(request.auth, ApiToken) and request.auth.read_only:
             known = _only_reading(known)
+        if known is Role.SUPERUSER and credential_limit(request) is not None:
+            known = Role.READ_WRITE
         request._calamari_role = known  # type: ignore[attr-defined]
     return known
+
+
+def clusters_of_role(role: AnyRole) -> Clusters:
+    return role.clusters if isinstance(role, GrantedRole) else None
+
+
+def clusters_of_request(request: Request) -> Clusters:
+    """The clusters that both the caller's role and its token or session have."""
+    return common(clusters_of_role(role_of_request(request)), credential_limit(request))
 
 
 def _only_reading(role: AnyRole) -> AnyRole:

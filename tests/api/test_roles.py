@@ -33,6 +33,7 @@ def test_a_custom_role_is_listed_after_the_built_in_ones(admin: Client) -> None:
         "built_in": False,
         "grants": POOLS["grants"],
         "users": 0,
+        "clusters": None,
     }
     rows = admin.get(URL).json()
     assert [(row["name"], row["built_in"]) for row in rows] == [

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+from copy import copy
 from datetime import datetime, timedelta
 from typing import Any, cast
 
@@ -14,19 +16,37 @@ from django.views.decorators.debug import sensitive_variables
 from drf_spectacular.types import OpenApiTypes
 from drf_spectacular.utils import extend_schema
 from rest_framework import serializers
+from rest_framework.exceptions import APIException
 from rest_framework.permissions import AllowAny
 from rest_framework.request import Request
 from rest_framework.response import Response
 
+from calamari_rest.authentication import CalamariAuthentication
 from calamari_rest.base import CalamariView
 from calamari_rest.faces import NUMBER, ResourceFace
 from calamari_rest.inputs import InputSerializer, Parameter, WholeNumber, read_body, read_parameters
+from calamari_rest.limits import (
+    Clusters,
+    ClustersField,
+    common,
+    credential_limit,
+    dump_clusters,
+    parse_clusters,
+    shown,
+    within,
+)
 from calamari_rest.models import ApiToken
 from calamari_rest.openapi import EMPTY, tagged
 from calamari_rest.own_lists import OwnListSchema, listed
 from calamari_rest.permissions import HasRole
 from calamari_rest.problems import ProblemError
-from calamari_rest.roles import Role, role_of_request, role_of_user
+from calamari_rest.roles import (
+    Role,
+    clusters_of_request,
+    clusters_of_role,
+    role_of_request,
+    role_of_user,
+)
 from calamari_rest.rows import described
 from cthulhu.formats import Time
 
@@ -67,6 +87,10 @@ class TokenRequestSerializer(CredentialsSerializer):
     read_only = serializers.BooleanField(  # type: ignore[assignment]
         required=False, help_text="Allow only reads"
     )
+    clusters = ClustersField(
+        "fsids of the clusters that the token is limited to; null, the default: all that you have. "
+        "An empty list is no cluster"
+    )
 
 
 TOKEN_OWNER = Parameter(
@@ -89,10 +113,12 @@ class TokenRow(msgspec.Struct):
     """Accurate to a minute"""
     user: str
     """The token's owner"""
+    clusters: list[str] | None
+    """fsids of the clusters that it is limited to; null: all that its owner's role has"""
 
     @classmethod
-    def of(cls, token: ApiToken) -> TokenRow:
-        row = token.row()
+    def of(cls, token: ApiToken, callers: Clusters = None) -> TokenRow:
+        row = token.row() | {"clusters": shown(parse_clusters(token.clusters), callers)}
         times = {name: _written(row[name]) for name in ("created", "expiry", "last_used")}
         return cls(**{**row, **times})
 
@@ -138,6 +164,8 @@ class LoginView(OpenView):
     @extend_schema(request=LoginSerializer, responses={200: OpenApiTypes.OBJECT}, summary="Log in")
     def post(self, request: Request) -> Response:
         refuse_cross_site(request)
+        if "HTTP_AUTHORIZATION" in request.META and _presented_limit(request) is not None:
+            raise ProblemError(403, "cluster_limited", "A limited token cannot open a session")
         user = checked_user(request, LoginSerializer)[0]
         login(request._request, user, backend="calamari_rest.authentication.UserBackend")
         return Response({})
@@ -184,7 +212,8 @@ class TokensView(CalamariView):
             )
         elif owner != "all":
             tokens = tokens.filter(user=int(owner))
-        rows = [TokenRow.of(token) for token in tokens]
+        callers = clusters_of_request(request)
+        rows = [TokenRow.of(token, callers) for token in _no_wider(request, tokens)]
         found = listed(request, TOKEN_LIST, rows, TokenRow, lambda row: (row.created, row.id))
         return Response(found)
 
@@ -207,6 +236,7 @@ class TokensView(CalamariView):
             lasting=timedelta(hours=body.get("expiry_hours", DEFAULT_TOKEN_HOURS)),
             name=body.get("name", ""),
             read_only=body.get("read_only", False),
+            clusters=_clusters_of_new_token(request, user, body.get("clusters")),
         )
         return Response({**record.row(), "token": token}, status=201)
 
@@ -235,10 +265,39 @@ class TokenView(CalamariView):
         if isinstance(request.auth, ApiToken) and request.auth.read_only:
             # A read-only token may revoke only itself.
             tokens = tokens.filter(pk=request.auth.pk)
-        revoked, _ = tokens.delete()
+        revoked, _ = tokens.filter(pk__in=[each.pk for each in _no_wider(request, tokens)]).delete()
         if not revoked:
             raise ProblemError(404, "not_found", f"You have no token {id}")
         return HttpResponse(status=204)
+
+
+def _no_wider(request: Request, tokens: Iterable[ApiToken]) -> list[ApiToken]:
+    """A limited token or session neither sees nor revokes a token that has other clusters."""
+    limit = credential_limit(request)
+    return [token for token in tokens if within(parse_clusters(token.clusters), limit)]
+
+
+def _clusters_of_new_token(
+    request: Request, user: User, asked: list[str] | None
+) -> list[str] | None:
+    """It inherits the limit of the token or session that asks for it. Raises ValidationError."""
+    limit = _presented_limit(request)
+    if asked is None:
+        return dump_clusters(limit)
+    if not within(frozenset(asked), common(limit, clusters_of_role(role_of_user(user)))):
+        raise serializers.ValidationError({"clusters": ["Must be among your own clusters"]})
+    return asked
+
+
+def _presented_limit(request: Request) -> Clusters:
+    """For calls that a password authenticates: the limit of a token or session that came along."""
+    # As a GET: a session limits the call even if the CSRF token is missing.
+    plain = copy(request._request)
+    plain.method = "GET"
+    try:
+        return credential_limit(Request(plain, authenticators=[CalamariAuthentication()]))
+    except APIException:
+        return None
 
 
 def refuse_cross_site(request: Request) -> None:

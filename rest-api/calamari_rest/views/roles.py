@@ -19,11 +19,12 @@ from calamari_rest.base import CalamariView
 from calamari_rest.faces import ResourceFace
 from calamari_rest.grants import all_permissions, parse_grants
 from calamari_rest.inputs import InputSerializer, read_body
+from calamari_rest.limits import ClustersField, parse_clusters, shown
 from calamari_rest.models import CustomRole
 from calamari_rest.openapi import EMPTY
 from calamari_rest.own_lists import OwnListSchema, listed
 from calamari_rest.problems import ProblemError, conflict
-from calamari_rest.roles import ASSIGNABLE, Role, grants_of
+from calamari_rest.roles import ASSIGNABLE, Role, clusters_of_request, grants_of, role_of_request
 from calamari_rest.rows import described
 from calamari_rest.scopes import Permission, Scope, dump_grants
 from cthulhu.formats import one_of
@@ -77,6 +78,10 @@ class RoleUpdate(InputSerializer):
         max_length=MAX_DESCRIPTION, required=False, allow_blank=True
     )
     grants = GrantsField(required=False, help_text=GRANTS_HELP)
+    clusters = ClustersField(
+        "fsids of the clusters that the role is limited to; null, the default: all clusters. An "
+        "empty list is no cluster"
+    )
 
     def validate_name(self, value: str) -> str:
         if value.lower() in list(Role):
@@ -102,6 +107,8 @@ class RoleRow(msgspec.Struct):
     """Scope to a list of permissions. For a built-in role: the grants that a copy would get"""
     users: int
     """Number of users with this role"""
+    clusters: list[str] | None = None
+    """fsids of the clusters that it is limited to; null: all clusters"""
 
 
 ROLE_FIELDS = described(RoleRow)
@@ -121,7 +128,8 @@ class RoleSchema(OwnListSchema):
 )
 class RoleViewSet(CalamariView, ViewSet):
     """Built-in and custom roles, identified by name. Superusers manage custom roles; a change
-    applies from each user's next API call."""
+    applies from each user's next API call. A caller that is limited to some clusters sees no custom
+    role but its own."""
 
     resource = "role"
     superuser_methods = ("POST", "PATCH", "DELETE")
@@ -132,7 +140,8 @@ class RoleViewSet(CalamariView, ViewSet):
         return {"POST": RoleCreate, "PATCH": RoleUpdate}
 
     def list(self, request: Request) -> Response:
-        rows = [*_built_in_rows(), *(_row(record) for record in _records().order_by("group__name"))]
+        records = _records(request).order_by("group__name")
+        rows = [*_built_in_rows(), *(_row(request, record) for record in records)]
         found = listed(request, ROLE_LIST, rows, RoleRow, lambda row: (not row.built_in, row.name))
         return Response(found)
 
@@ -144,11 +153,12 @@ class RoleViewSet(CalamariView, ViewSet):
                 group=group,
                 description=values.get("description", ""),
                 grants=dump_grants(values["grants"]),
+                clusters=values.get("clusters"),
             )
-        return _response(values["name"], status=201)
+        return _response(request, values["name"], status=201)
 
     def retrieve(self, request: Request, id: str) -> Response:
-        return _response(id)
+        return _response(request, id)
 
     def partial_update(self, request: Request, id: str) -> Response:
         _refuse_built_in(id)
@@ -160,8 +170,9 @@ class RoleViewSet(CalamariView, ViewSet):
             record.description = values.get("description", record.description)
             if "grants" in values:
                 record.grants = dump_grants(values["grants"])
+            record.clusters = values.get("clusters", record.clusters)
             record.save()
-        return _response(record.group.name)
+        return _response(request, record.group.name)
 
     def destroy(self, request: Request, id: str) -> HttpResponse:
         _refuse_built_in(id)
@@ -175,13 +186,17 @@ class RoleViewSet(CalamariView, ViewSet):
         return HttpResponse(status=204)
 
 
-def _records() -> QuerySet[CustomRole]:
-    return CustomRole.objects.select_related("group").annotate(users=Count("group__user"))
+def _records(request: Request) -> QuerySet[CustomRole]:
+    records = CustomRole.objects.select_related("group").annotate(users=Count("group__user"))
+    if clusters_of_request(request) is None:
+        return records
+    return records.filter(group__name=str(role_of_request(request)))
 
 
-def _row(record: Any) -> RoleRow:
+def _row(request: Request, record: Any) -> RoleRow:
+    clusters = shown(parse_clusters(record.clusters), clusters_of_request(request))
     grants = dump_grants(parse_grants(record.grants))
-    return RoleRow(record.group.name, record.description, False, grants, record.users)
+    return RoleRow(record.group.name, record.description, False, grants, record.users, clusters)
 
 
 def _built_in_rows() -> Sequence[RoleRow]:
@@ -200,15 +215,15 @@ def _built_in_rows() -> Sequence[RoleRow]:
     ]
 
 
-def _response(name: str, status: int = 200) -> Response:
+def _response(request: Request, name: str, status: int = 200) -> Response:
     """Raises a 404 problem when there is no such role."""
     if name in ASSIGNABLE:
         row = next(row for row in _built_in_rows() if row.name == name)
     else:
-        record = _records().filter(group__name=name).first()
+        record = _records(request).filter(group__name=name).first()
         if record is None:
             raise _not_found(name)
-        row = _row(record)
+        row = _row(request, record)
     return Response(msgspec.to_builtins(row), status=status)
 
 

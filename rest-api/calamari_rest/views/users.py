@@ -19,6 +19,7 @@ from django.db import IntegrityError, transaction
 from django.http import HttpResponse
 from drf_spectacular.utils import extend_schema, extend_schema_view
 from rest_framework import serializers
+from rest_framework.permissions import SAFE_METHODS
 from rest_framework.request import Request
 from rest_framework.response import Response
 from rest_framework.viewsets import ViewSet
@@ -27,6 +28,7 @@ from calamari_rest import accounts
 from calamari_rest.base import CalamariView
 from calamari_rest.faces import ResourceFace
 from calamari_rest.inputs import InputSerializer, read_body
+from calamari_rest.limits import credential_limit, dump_clusters
 from calamari_rest.models import ApiToken
 from calamari_rest.openapi import EMPTY
 from calamari_rest.own_lists import OwnListSchema, listed
@@ -38,6 +40,8 @@ from calamari_rest.roles import (
     Role,
     assign_role,
     assigned_role,
+    clusters_of_request,
+    clusters_of_role,
     role_named,
     role_of_request,
     role_of_user,
@@ -112,9 +116,14 @@ class UserCreate(_UserInput):
 
 
 class ManagesUsers(HasRole):
-    """Every role may change its own password, but not with a read-only token."""
+    """Every role may change its own password, but not with a read-only token.
+
+    A limited token or session changes nothing: a new password would open all clusters.
+    """
 
     def has_permission(self, request: Request, view: Any) -> bool:
+        if request.method not in SAFE_METHODS and credential_limit(request) is not None:
+            return False
         if super().has_permission(request, view):
             return True
         user = request.user
@@ -137,6 +146,9 @@ class UserRow(msgspec.Struct):
     """readonly, read/write, superuser or the name of a custom role; none: no access"""
     active: bool
     """false: disabled, and cannot log in"""
+    clusters: list[str] | None
+    """fsids of the clusters that the role is limited to; null: all clusters. In your own row: those
+    that your token or session has too"""
 
 
 USER_FIELDS = described(UserRow)
@@ -156,7 +168,7 @@ class UserSchema(OwnListSchema):
     destroy=extend_schema(responses={204: EMPTY}, summary="Delete"),
 )
 class UserViewSet(CalamariView, ViewSet):
-    """Users and their roles."""
+    """Users and their roles. A caller that is limited to some clusters sees only itself."""
 
     resource = "user"
     superuser_methods = ("POST", "DELETE")
@@ -169,7 +181,9 @@ class UserViewSet(CalamariView, ViewSet):
 
     def list(self, request: Request, **kwargs: Any) -> Response:
         users = User.objects.order_by("id").prefetch_related("groups__custom_role")
-        rows = [UserRow(**row_of(user)) for user in users]
+        if clusters_of_request(request) is not None:
+            users = users.filter(username=request.user.get_username())
+        rows = [UserRow(**_row_for(request, user)) for user in users]
         return Response(listed(request, USER_LIST, rows, UserRow, lambda row: row.id))
 
     def create(self, request: Request, **kwargs: Any) -> Response:
@@ -184,7 +198,7 @@ class UserViewSet(CalamariView, ViewSet):
         return Response(row_of(user), status=201)
 
     def retrieve(self, request: Request, id: str, **kwargs: Any) -> Response:
-        return Response(row_of(self._user(request, id)))
+        return Response(_row_for(request, self._user(request, id)))
 
     def update(self, request: Request, id: str, **kwargs: Any) -> Response:
         return self.partial_update(request, id)
@@ -295,7 +309,13 @@ def row_of(user: User) -> dict[str, Any]:
         "email": user.email,
         "role": str(assigned_role(user)),
         "active": user.is_active,
+        "clusters": dump_clusters(clusters_of_role(assigned_role(user))),
     }
+
+
+def _row_for(request: Request, user: User) -> dict[str, Any]:
+    own = {"clusters": dump_clusters(clusters_of_request(request))} if user == request.user else {}
+    return row_of(user) | own
 
 
 USERS: dict[str, Any] = {"get": "list", "post": "create"}

@@ -10,6 +10,7 @@ import type { RowAction } from "@/components/RowMenu";
 import { type FormField, openForm, openSheet, type Parsed } from "@/components/sheets";
 import type { Permission, Scope } from "@/components/useCan";
 import { Icon } from "@/icons";
+import { type Chooser, limitValues, useClusterChooser, withClusters } from "./clusterChooser";
 import { adminKeys, adminQueries, isBuiltIn, type RoleRow } from "./data";
 
 type T = TFunction<"admin">;
@@ -23,6 +24,7 @@ const refresh = [[...adminKeys.roles], [...adminKeys.users], [...adminKeys.me]];
 export function RolesCard({ superuser }: { superuser: boolean }) {
   const { t } = useTranslation("admin");
   const query = useQuery(adminQueries.roles());
+  const chooser = useClusterChooser();
   const columns = useMemo<Column<RoleRow>[]>(
     () => [
       { key: "name", title: t("roles.name"), cell: (row) => roleName(row.name, t), sort: (row) => roleName(row.name, t) },
@@ -33,9 +35,10 @@ export function RolesCard({ superuser }: { superuser: boolean }) {
         sort: (row) => row.description,
       },
       { key: "kind", title: t("roles.kind"), cell: (row) => t(row.built_in ? "roles.builtIn" : "roles.made"), sort: (row) => Number(row.built_in) },
+      { key: "clusters", title: t("limit.clusters"), cell: (row) => chooser.label(row.clusters), sort: (row) => chooser.label(row.clusters) },
       { key: "users", title: t("roles.users"), cell: (row) => row.users, sort: (row) => row.users, end: true },
     ],
-    [t],
+    [t, chooser],
   );
   return (
     <Card
@@ -46,7 +49,7 @@ export function RolesCard({ superuser }: { superuser: boolean }) {
       actions={
         superuser &&
         query.data && (
-          <Button size="xs" leftSection={<Icon name="plus" size={14} />} onClick={(event) => create(query.data.data, {}, t, event.currentTarget)}>
+          <Button size="xs" leftSection={<Icon name="plus" size={14} />} onClick={(event) => create(query.data.data, { grants: {}, clusters: null }, chooser, t, event.currentTarget)}>
             {t("roles.create")}
           </Button>
         )
@@ -61,7 +64,7 @@ export function RolesCard({ superuser }: { superuser: boolean }) {
           rowKey={(row) => row.name}
           rowName={(row) => roleName(row.name, t)}
           empty={t("roles.empty")}
-          actions={superuser ? (row) => roleActions(row, rows, t) : undefined}
+          actions={superuser ? (row) => roleActions(row, rows, chooser, t) : undefined}
         />
       )}
     </Card>
@@ -73,12 +76,13 @@ export function roleName(name: string, t: T): string {
   return isBuiltIn(name) ? t(`role.${name}`) : name;
 }
 
-function fields(roles: RoleRow[], t: T): FormField[] {
+function fields(roles: RoleRow[], limit: FormField[], t: T): FormField[] {
   // A superuser has every permission: those are the cells of the matrix.
   const all = roles.find(({ name }) => name === "superuser")?.grants ?? {};
   return [
     { name: "name", label: t("roles.name"), required: true },
     { name: "description", label: t("roles.description"), whenEmpty: "" },
+    ...limit,
     {
       name: "grants",
       label: t("roles.grants"),
@@ -104,7 +108,8 @@ function written(grants: Grants): string {
 }
 
 /** The API expects permissions grouped by scope. */
-function body(parsed: Parsed): object {
+function body(form: Parsed): object {
+  const parsed = withClusters(form);
   if (!Array.isArray(parsed.grants)) return parsed;
   const grants: Record<string, string[]> = {};
   for (const one of parsed.grants) {
@@ -114,25 +119,25 @@ function body(parsed: Parsed): object {
   return { ...parsed, grants };
 }
 
-function create(roles: RoleRow[], grants: Grants, t: T, returnTo: Focus): void {
+function create(roles: RoleRow[], { grants, clusters }: Pick<RoleRow, "grants" | "clusters">, chooser: Chooser, t: T, returnTo: Focus): void {
   openForm({
     title: t("roles.createTitle"),
     button: t("roles.createButton"),
-    fields: fields(roles, t),
-    initial: { name: "", description: "", grants: written(grants) },
+    fields: fields(roles, chooser.fields(clusters), t),
+    initial: { name: "", description: "", grants: written(grants), ...limitValues(clusters) },
     action: (parsed) => action("post", "/api/v2/role", { body: body(parsed) as never, refresh }),
     headline: ({ name }) => t("roles.createHeadline", { name: String(name) }),
     returnTo,
   });
 }
 
-function roleActions(row: RoleRow, roles: RoleRow[], t: T): RowAction[] {
+function roleActions(row: RoleRow, roles: RoleRow[], chooser: Chooser, t: T): RowAction[] {
   const { name } = row;
   const copy: RowAction = {
     key: "copy",
     label: t("roles.copy"),
     icon: "plus",
-    run: (returnTo) => create(roles, row.grants, t, returnTo),
+    run: (returnTo) => create(roles, row, chooser, t, returnTo),
   };
   if (row.built_in) return [copy];
   return [
@@ -145,8 +150,8 @@ function roleActions(row: RoleRow, roles: RoleRow[], t: T): RowAction[] {
           title: t("roles.editTitle", { name }),
           text: row.users > 0 ? t("roles.editText", { count: row.users }) : undefined,
           button: t("roles.save"),
-          fields: fields(roles, t),
-          initial: { name, description: row.description, grants: written(row.grants) },
+          fields: fields(roles, chooser.fields(row.clusters), t),
+          initial: { name, description: row.description, grants: written(row.grants), ...limitValues(row.clusters) },
           changesOnly: true,
           action: (parsed) => action("patch", "/api/v2/role/{id}", { params: { id: name }, body: body(parsed) as never, refresh }),
           headline: () => t("roles.editHeadline", { name }),

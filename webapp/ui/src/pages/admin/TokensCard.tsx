@@ -11,6 +11,7 @@ import { CodeBlock } from "@/components/Equivalent";
 import { openForm, openSheet } from "@/components/sheets";
 import { useFormat } from "@/format/useFormat";
 import { Icon } from "@/icons";
+import { limitValues, useClusterChooser, withClusters } from "./clusterChooser";
 import { adminKeys, adminQueries, type TokenRow } from "./data";
 
 const refresh = [[...adminKeys.tokens]];
@@ -20,6 +21,7 @@ export function TokensCard({ superuser }: { superuser: boolean }) {
   const format = useFormat();
   const query = useQuery(adminQueries.tokens(superuser));
   const me = useQuery(queries.me()).data?.data;
+  const chooser = useClusterChooser();
   const [fresh, setFresh] = useState<string | null>(null);
   const columns = useMemo<Column<TokenRow>[]>(() => {
     const moment = (time: string | null | undefined) => (time ? format.full(time) : t("tokens.never"));
@@ -32,11 +34,17 @@ export function TokensCard({ superuser }: { superuser: boolean }) {
         cell: (row) => t(row.read_only ? "role.readonly" : "tokens.readWrite"),
         sort: (row) => Number(row.read_only),
       },
+      {
+        key: "clusters",
+        title: t("limit.clusters"),
+        cell: (row) => (row.clusters ? chooser.label(row.clusters) : t("tokens.readWrite")),
+        sort: (row) => chooser.label(row.clusters),
+      },
       { key: "used", title: t("tokens.used"), cell: (row) => moment(row.last_used), sort: (row) => row.last_used ?? "" },
       { key: "expiry", title: t("tokens.expiry"), cell: (row) => moment(row.expiry), sort: (row) => row.expiry ?? "~" },
       { key: "created", title: t("tokens.created"), cell: (row) => moment(row.created), sort: (row) => row.created, optional: true },
     ];
-  }, [t, format]);
+  }, [t, format, chooser]);
 
   function create(returnTo: HTMLElement) {
     openForm({
@@ -47,10 +55,11 @@ export function TokensCard({ superuser }: { superuser: boolean }) {
         { name: "expiry_hours", label: t("tokens.hours"), kind: "integer", required: true },
         { name: "password", label: t("tokens.password"), help: t("tokens.passwordHelp"), kind: "password", required: true },
         { name: "read_only", label: t("tokens.readOnly"), kind: "switch" },
+        ...chooser.fields(null),
       ],
-      initial: { name: "", expiry_hours: "720", password: "", read_only: true },
+      initial: { name: "", expiry_hours: "720", password: "", read_only: true, ...limitValues(null) },
       action: (parsed) =>
-        action("post", "/api/v2/auth/token", { body: { username: me?.username ?? "", ...parsed } as never, refresh }),
+        action("post", "/api/v2/auth/token", { body: { username: me?.username ?? "", ...withClusters(parsed) } as never, refresh }),
       headline: () => t("tokens.createHeadline"),
       onSent: ([outcome]) => setFresh((outcome?.data as { token?: string } | undefined)?.token ?? null),
       returnTo,
