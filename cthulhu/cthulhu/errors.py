@@ -81,6 +81,16 @@ class CommandNotValid(CalamariError):
     status, code, title = 403, "command_not_valid", "Command not valid"
 
 
+class ClusterLimited(CalamariError):
+    """The caller is limited to some clusters, and the call may concern others."""
+
+    status, code, title = 403, "cluster_limited", "Forbidden"
+
+    @classmethod
+    def of(cls, what: str) -> ClusterLimited:
+        return cls(f"{what} needs access to all clusters, and you are limited to some")
+
+
 class MethodNotAllowed(CalamariError):
     status, code, title = 405, "method_not_allowed", "Method not allowed"
 

@@ -26,6 +26,8 @@ from .rpc import discovery
 
 Query = dict[str, list[str]]
 """A query string: name to all its values."""
+ONLY_CLUSTERS, ONLY_HOSTS = "only_cluster", "only_host"
+"""In the query of a list that pages itself, for a limited caller (`rpc_server/limits`)."""
 
 
 def integer_of(name: str, text: str) -> int:

@@ -10,6 +10,7 @@ from rest_framework.permissions import SAFE_METHODS
 from rest_framework.request import Request
 from rest_framework.views import APIView
 
+from .cluster_gate import admit
 from .metadata import EndpointMetadata
 from .permissions import permits
 from .roles import GrantedRole, Role
@@ -26,6 +27,16 @@ class CalamariView(APIView):
     def resource(self) -> str:
         """The name in `grants.scopes`. Without one, only built-in roles have access."""
         return ""
+
+    @property
+    def serves_limited(self) -> bool:
+        """Outside `cluster/<fsid>`, it shows and changes nothing of the clusters that a limited
+        caller does not have (`roles.clusters_of_request`). Otherwise such a caller is refused."""
+        return False
+
+    def check_permissions(self, request: Request) -> None:
+        super().check_permissions(request)
+        admit(request, self)
 
     def finalize_response(self, request: Request, response: Any, *args: Any, **kwargs: Any) -> Any:
         # Unset if authentication failed.

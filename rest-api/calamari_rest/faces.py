@@ -66,6 +66,9 @@ class ResourceFace:
     """The type of an element of the list where that is not `row`."""
     is_global: bool = False
     in_cluster: bool = False
+    serves_limited: bool = False
+    """Callers that are limited to some clusters may use its routes outside `cluster/<fsid>`. It
+    needs an entry in `cthulhu.rpc_server.limits`."""
     id_pattern: str = NUMBER
     create: type[InputSerializer] | None = None
     update: type[InputSerializer] | None = None

@@ -17,6 +17,7 @@ from cthulhu import wire
 from cthulhu.rpc.client import Reply, RpcClient, Sender
 
 from .problems import ProblemError
+from .roles import clusters_of_request
 
 MAX_IDEMPOTENCY_KEY = 255
 
@@ -87,4 +88,5 @@ def caller_of(request: Request) -> Sender:
             f"Idempotency-Key must be 1 to {MAX_IDEMPOTENCY_KEY} printable ASCII characters",
         )
     dry_run = getattr(request, "dry_run", False)
-    return Sender(request.user.get_username(), remote_address(request._request), key, dry_run)
+    user, address = request.user.get_username(), remote_address(request._request)
+    return Sender(user, address, key, dry_run, clusters_of_request(request))

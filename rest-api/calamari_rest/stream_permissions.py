@@ -1,5 +1,5 @@
-"""Permissions on the stream: a custom role gets only messages about resources that it may read, and
-a client whose role changes has to reconnect."""
+"""Permissions on the stream: a custom role gets only messages about resources that it may read, a
+limited caller only those about its clusters, and a client whose role changes has to reconnect."""
 
 from __future__ import annotations
 
@@ -18,7 +18,8 @@ from cthulhu.wire import StreamMessage
 from .auth_cache import auth_stamp
 from .authentication import CalamariAuthentication
 from .grants import allows
-from .roles import AnyRole, GrantedRole, Role, role_of_request
+from .limits import Clusters
+from .roles import AnyRole, GrantedRole, Role, clusters_of_request, role_of_request
 from .scopes import Grants, Permission
 from .stream import MessageFilter, Permitted, frame
 
@@ -41,20 +42,37 @@ SUMMARY_OF: Final = {"osd_map": "osd", "health": "health", "pg_summary": "pg"}
 """The same for the summary in a message about a new map."""
 
 
-def filter_for(role: AnyRole) -> MessageFilter | None:
-    """The filter for this role; None if it sees everything."""
-    if not isinstance(role, GrantedRole):
+def filter_for(role: AnyRole, clusters: Clusters = None) -> MessageFilter | None:
+    """The filter for this role and these clusters; None if it sees everything."""
+    if not isinstance(role, GrantedRole) and clusters is None:
         return None
-    grants = role.grants
 
     def transform(encoded: bytes) -> bytes | None:
         message = msgspec.json.decode(encoded.partition(b"\ndata: ")[2], type=StreamMessage)
+        if message.type in CONTROL_MESSAGES:
+            return encoded
+        if clusters is not None and message.fsid not in clusters:
+            if message.type != "server" or not (own := _server(message, clusters)):
+                return None
+            encoded = own
+        if not isinstance(role, GrantedRole):
+            return encoded
         if message.type == "map":
-            return _map(message, grants)
-        known = message.type in CONTROL_MESSAGES or _reads(grants, RESOURCE_OF.get(message.type))
-        return encoded if known else None
+            return _map(message, role.grants)
+        return encoded if _reads(role.grants, RESOURCE_OF.get(message.type)) else None
 
     return transform
+
+
+def _server(message: StreamMessage, clusters: frozenset[str]) -> bytes | None:
+    """The row as `GET server` has it for these clusters; None if it has no daemon of them."""
+    row = message.data
+    services = [each for each in row.get("services", ()) if each["fsid"] in clusters]
+    if not services:
+        return None
+    if services != row["services"]:
+        row = {**row, "services": services, "agent": {**row["agent"], "problems": []}}
+    return frame(StreamMessage(message.id, message.type, message.fsid, row))
 
 
 def _map(message: StreamMessage, grants: Grants) -> bytes | None:
@@ -74,11 +92,11 @@ def _reads(grants: Grants, resource: str | None) -> bool:
 
 
 def same_role(request: Request) -> Permitted:
-    """A check that `request` still authenticates with the same role.
+    """A check that `request` still authenticates with the same role and clusters.
 
     It reads the database only after users have changed.
     """
-    role = role_of_request(request)
+    access = _access(request)
     seen: list[int | None] = []
 
     def same() -> bool:
@@ -87,7 +105,7 @@ def same_role(request: Request) -> Permitted:
             return True
         seen[:] = stamp
         try:
-            return _role_now(request) == role
+            return _access_now(request) == access
         except DatabaseError as error:
             logger.warning("Closing a stream because its user's role cannot be read: %s", error)
             return False
@@ -97,11 +115,15 @@ def same_role(request: Request) -> Permitted:
     return same
 
 
-def _role_now(request: Request) -> AnyRole:
+def _access(request: Request) -> tuple[AnyRole, Clusters]:
+    return role_of_request(request), clusters_of_request(request)
+
+
+def _access_now(request: Request) -> tuple[AnyRole, Clusters]:
     again = copy(request._request)
     again.session = type(again.session)(again.session.session_key)
     again.user = auth.get_user(again)
     try:
-        return role_of_request(Request(again, authenticators=[CalamariAuthentication()]))
+        return _access(Request(again, authenticators=[CalamariAuthentication()]))
     except AuthenticationFailed:
-        return Role.NONE
+        return Role.NONE, None

@@ -61,6 +61,10 @@ class ResourceViewSet(CalamariView, ViewSet):
     def resource(self) -> str:
         return self.endpoint.name
 
+    @property
+    def serves_limited(self) -> bool:
+        return self.endpoint.serves_limited
+
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
         return super().dispatch(request, *args, **with_slashes(kwargs))
 

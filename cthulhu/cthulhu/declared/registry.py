@@ -20,6 +20,7 @@ from ..mgr import installing
 from ..orchestrator.actions import clusters, hosts, options, upgrades
 from ..orchestrator.actions.services import with_secrets
 from ..orchestrator.engine import Engine
+from ..orchestrator.share import Share
 from ..orchestrator.snapshot import ClusterSnapshot
 from ..orchestrator.specs.files import read_document
 from ..orchestrator.specs.making import named
@@ -30,7 +31,7 @@ from ..persistence.orchestrator import Declaration, DesiredCluster, Policy
 from ..persistence.store import Store
 from ..requests.caller import Caller
 from ..requests.user_request import UserRequest
-from . import validation
+from . import limits, validation
 from .controller import SpecController
 from .desired_state import APPLIED
 from .document import Document
@@ -135,11 +136,14 @@ class Registry:
         former = next(reversed(self.versions(name)), None)
         asked = {"name": name, **named(read_document(given) if isinstance(given, str) else given)}
         data = with_secrets(asked, json.loads(former.document)) if former else asked
-        top = Document(data).cluster
+        document = Document(data)
+        top = document.cluster
         require(
             top.name == name, "name", f"This is the cluster spec of {top.name}", f"Call it {name}"
         )
         fsid = former.fsid if former else top.fsid or str(uuid4())
+        if caller.clusters is not None:
+            limits.check(Share(self.engine.hosts, caller.clusters), fsid, document, self.fsids())
         require(top.fsid in (None, fsid), "fsid", f"{name} is the cluster {fsid}", "Keep that")
         if (
             former

@@ -14,7 +14,7 @@ MAX_OPEN = 100
 
 class Tickets:
     def __init__(self) -> None:
-        self._open: dict[str, tuple[float, str]] = {}
+        self._open: dict[str, tuple[float, str, str]] = {}
 
     def issue(self, fsid: str, page: str) -> str:
         """Returns the path that a browser opens. Raises Invalid."""
@@ -25,15 +25,16 @@ class Tickets:
         ticket = secrets.token_urlsafe(32)
         self._open[ticket] = (
             time.monotonic() + LIFETIME,
+            fsid,
             f"/cluster/{fsid}/{page.strip('/')}".rstrip("/"),
         )
         return f"/enter?token={ticket}"
 
-    def redeem(self, ticket: str) -> str:
-        """Returns the page that it leads to. Raises NotFound."""
-        until, page = self._open.pop(ticket, (0.0, ""))
+    def redeem(self, ticket: str) -> tuple[str, str]:
+        """Returns its cluster and the page that it leads to. Raises NotFound."""
+        until, fsid, page = self._open.pop(ticket, (0.0, "", ""))
         if time.monotonic() > until:
             raise NotFound(
                 "This link was used or has expired: run `ceph calamari login` for a new one"
             )
-        return page
+        return fsid, page

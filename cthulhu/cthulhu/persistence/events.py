@@ -7,7 +7,7 @@ from dataclasses import asdict, dataclass
 from datetime import datetime, timedelta
 from typing import Any
 
-from django.db.models import Count, F, Func, IntegerField, QuerySet
+from django.db.models import Count, F, Func, IntegerField, Q, QuerySet
 
 from ..clock import now
 from ..listing.parameters import Listing
@@ -31,6 +31,33 @@ class NewEvent:
     """For a RECOVERY: the severity of the problem that it ends; None: WARNING."""
     matter: str | None = None
     """A subject shared by a problem and its recovery, such as `osd.3`."""
+
+
+ABOUT_TWO_HOSTS = ("Servers ", "Minions ")
+"""How the messages about a conflict of names begin; the second host may be anybody's."""
+
+
+@dataclass(frozen=True)
+class Only:
+    """The events of these clusters, and those of no cluster that are about one of these hosts."""
+
+    fsids: list[str]
+    fqdns: list[str]
+
+    @classmethod
+    def of(cls, fsids: list[str] | None, fqdns: list[str] | None) -> Only | None:
+        return None if fsids is None else cls(fsids, fqdns or [])
+
+    def has(self, fsid: str | None, fqdn: str | None, message: str) -> bool:
+        if fsid is not None:
+            return fsid in self.fsids
+        return fqdn in self.fqdns and not message.startswith(ABOUT_TWO_HOSTS)
+
+    def condition(self) -> Q:
+        of_hosts = Q(fsid=None, fqdn__in=self.fqdns)
+        for start in ABOUT_TWO_HOSTS:
+            of_hosts &= ~Q(message__startswith=start)
+        return Q(fsid__in=self.fsids) | of_hosts
 
 
 def insert(events: Sequence[NewEvent]) -> list[int]:
@@ -59,9 +86,15 @@ TABLE = Table(
 )
 
 
-def page(fsid: str | None, fqdn: str | None, severity: int, listing: Listing | None) -> Page:
+def page(
+    fsid: str | None,
+    fqdn: str | None,
+    severity: int,
+    listing: Listing | None,
+    only: Only | None = None,
+) -> Page:
     """Events at least as severe as `severity`, newest first by default."""
-    return query_table(listing, TABLE, _severe(fsid, fqdn, severity))
+    return query_table(listing, TABLE, _severe(fsid, fqdn, severity, only))
 
 
 def count(
@@ -71,18 +104,23 @@ def count(
     listing: Listing | None,
     between: tuple[datetime, datetime],
     width: int,
+    only: Only | None = None,
 ) -> list[tuple[int, int, int]]:
     """(slot, severity, count) for each non-empty slot, which starts at `slot * width` epoch
     seconds."""
-    found = matching(listing, TABLE, _severe(fsid, fqdn, severity))
+    found = matching(listing, TABLE, _severe(fsid, fqdn, severity, only))
     found = found.filter(when__gte=between[0], when__lt=between[1])
     slots = found.annotate(slot=_Slot(F("when"), width=width)).order_by()
     numbers = slots.values("slot", "severity").annotate(number=Count("id"))
     return sorted(numbers.values_list("slot", "severity", "number"))
 
 
-def _severe(fsid: str | None, fqdn: str | None, severity: int) -> QuerySet[EventRecord]:
+def _severe(
+    fsid: str | None, fqdn: str | None, severity: int, only: Only | None
+) -> QuerySet[EventRecord]:
     found = EventRecord.objects.filter(severity__lte=severity)
+    if only is not None:
+        found = found.filter(only.condition())
     if fsid is not None:
         found = found.filter(fsid=fsid)
     return found if fqdn is None else found.filter(fqdn=fqdn)

@@ -102,9 +102,13 @@ TABLE = Table(
 )
 
 
-def page(fsid: str | None, finished: bool | None, listing: Listing | None) -> Page:
-    """Newest first by default."""
+def page(
+    fsid: str | None, finished: bool | None, listing: Listing | None, among: list[str] | None = None
+) -> Page:
+    """Newest first by default. `among`: only requests of these clusters."""
     found = UserRequestRecord.objects.all()
+    if among is not None:
+        found = found.filter(fsid__in=among)
     if fsid is not None:
         found = found.filter(fsid=fsid)
     if finished is True:

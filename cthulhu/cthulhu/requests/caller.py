@@ -37,6 +37,11 @@ class Caller:
     call: RequestCall | None = None
     dry_run: bool = False
     """Change nothing, and return the commands that would run."""
+    clusters: frozenset[str] | None = None
+    """The fsids that it is limited to; None: all clusters."""
+
+    def has(self, fsid: str | None) -> bool:
+        return self.clusters is None or fsid in self.clusters
 
 
 def call_of(method: str, parts: list[str], attributes: dict[str, Any]) -> RequestCall:

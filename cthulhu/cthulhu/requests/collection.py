@@ -184,8 +184,14 @@ class RequestCollection:
             raise NotFound.of("request", identifier)
         return detail_of(record, row)
 
-    def page(self, fsid: str | None, finished: bool | None, listing: Listing | None) -> Page:
-        return self._store.run(journal.page, fsid, finished, listing)
+    def page(
+        self,
+        fsid: str | None,
+        finished: bool | None,
+        listing: Listing | None,
+        among: list[str] | None = None,
+    ) -> Page:
+        return self._store.run(journal.page, fsid, finished, listing, among)
 
     def cancel(self, identifier: str, fsid: str | None = None) -> RequestListedRow:
         """Cancel a request without rolling it back. A finished one is left as it is."""
@@ -346,9 +352,9 @@ class _Active(NamedTuple):
 
 def _same(record: UserRequestRecord, caller: Caller) -> str:
     if record.fingerprint != caller.fingerprint:
+        which = f": {record.headline}" if caller.has(record.fsid) else ""
         raise IdempotencyKeyReused(
-            f"Idempotency-Key was used for another request: {record.headline}",
-            field="Idempotency-Key",
+            f"Idempotency-Key was used for another request{which}", field="Idempotency-Key"
         )
     return record.id
 

@@ -9,7 +9,7 @@ from cthulhu.events.event import EventRow, row_of, severity_of
 from cthulhu.listing.parameters import between, parse
 from cthulhu.manager import Manager
 from cthulhu.persistence import events as table
-from cthulhu.resource import Query, ServiceResource
+from cthulhu.resource import ONLY_CLUSTERS, ONLY_HOSTS, Query, ServiceResource
 
 
 class EventResource(ServiceResource):
@@ -22,7 +22,8 @@ class EventResource(ServiceResource):
         severity = severity_of(query)
         fqdn = query.get("fqdn", [None])[-1]
         listing = parse(between(query, "when"))
-        page = manager.store.run(table.page, fsid, fqdn, severity, listing)
+        only = table.Only.of(query.get(ONLY_CLUSTERS), query.get(ONLY_HOSTS))
+        page = manager.store.run(table.page, fsid, fqdn, severity, listing, only)
         if fqdn is not None and not page.records and not page.count:
             manager.servers.get(fqdn)  # NotFound, unless there is such a server without events
         return page.reply(listing, lambda record: row_of(record.id, record))

@@ -15,7 +15,7 @@ from cthulhu.listing.parameters import parse
 from cthulhu.manager import Manager
 from cthulhu.persistence import events as table
 from cthulhu.persistence.listing import moment
-from cthulhu.resource import Query, ServiceResource, integer_of
+from cthulhu.resource import ONLY_CLUSTERS, ONLY_HOSTS, Query, ServiceResource, integer_of
 
 MAX_SLOTS = 1000
 SLOTS = 60
@@ -60,7 +60,10 @@ class EventCountResource(ServiceResource):
         fqdn = query.get("fqdn", [None])[-1]
         listing = parse({_filter(name): texts for name, texts in query.items()})
         severity = severity_of(query)
-        found = manager.store.run(table.count, fsid, fqdn, severity, listing, (since, until), width)
+        only = table.Only.of(query.get(ONLY_CLUSTERS), query.get(ONLY_HOSTS))
+        found = manager.store.run(
+            table.count, fsid, fqdn, severity, listing, (since, until), width, only
+        )
         slots: dict[int, dict[str, int]] = {}
         for slot, kind, number in found:
             slots.setdefault(slot, dict.fromkeys(_NAMES, 0))[Severity(kind).name] = number

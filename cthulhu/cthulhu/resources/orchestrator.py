@@ -97,7 +97,8 @@ class OrchestratorResource(TypedResource):
     ) -> Result:
         """`retry` ends all backoffs. `link` (calamari-ctl) and `redeem` (`/enter`) have no URL."""
         if command == "redeem":
-            return Result(200, {"page": manager.modules.tickets.redeem(arguments["token"])})
+            fsid, page = manager.modules.tickets.redeem(arguments["token"])
+            return Result(200, {"fsid": fsid, "page": page})
         fsid = _find(manager, identifier).fsid
         if command == "link":
             return Result(200, installing.link(manager.modules, fsid))

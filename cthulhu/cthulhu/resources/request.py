@@ -10,7 +10,7 @@ from cthulhu.manager import Manager
 from cthulhu.requests.detail import RequestRow
 from cthulhu.requests.output import OutputRow
 from cthulhu.requests.user_request import RequestListedRow, row_of
-from cthulhu.resource import Caller, Query, Result, ServiceResource
+from cthulhu.resource import ONLY_CLUSTERS, Caller, Query, Result, ServiceResource
 
 
 class RequestResource(ServiceResource):
@@ -26,7 +26,7 @@ class RequestResource(ServiceResource):
             raise Invalid("state must be complete or submitted", field="state")
         finished = None if state is None else state == "complete"
         listing = parse(between(query, "requested_at"))
-        page = manager.requests.page(fsid, finished, listing)
+        page = manager.requests.page(fsid, finished, listing, query.get(ONLY_CLUSTERS))
         reply: list[RequestListedRow] | dict[str, Any] = page.reply(listing, row_of)
         return reply
 

@@ -55,6 +55,8 @@ class Sender:
     idempotency_key: str | None = None
     dry_run: bool = False
     """Change nothing, and return a `wire.DryRun`."""
+    clusters: frozenset[str] | None = None
+    """The fsids that the user is limited to; None: all clusters."""
 
     def headers(self) -> dict[str, str]:
         # quote(): a user name may hold any Unicode character, a header may not.
@@ -63,6 +65,8 @@ class Sender:
             headers[wire.IDEMPOTENCY_KEY] = self.idempotency_key
         if self.dry_run:
             headers[wire.DRY_RUN] = "1"
+        if self.clusters is not None:
+            headers[wire.CLUSTERS] = msgspec.json.encode(sorted(self.clusters)).decode()
         return headers
 
 

@@ -26,6 +26,7 @@ from ..manager import Manager
 from ..remote.gateway import Gateway
 from ..resource import Caller, ClusterResource, Query, ServiceResource
 from ..wire import (
+    CLUSTERS,
     DRY_RUN,
     IDEMPOTENCY_KEY,
     REMOTE,
@@ -130,6 +131,8 @@ class RpcServer:
         resource = self._manager.resources.get(name)
         body = _body(environ, method, path)
         caller = _caller(environ, f"{method} {path}", body)
+        if fsid is not None and not caller.has(fsid):
+            raise NotFound.of("cluster", fsid)
         if method == "POST" and rest == ["bulk"]:
             return self._bulk(name, fsid, body, caller)
         if isinstance(resource, ClusterResource) and fsid is not None:
@@ -139,7 +142,7 @@ class RpcServer:
             return calls.write(resource, fsid, method, rest, _attributes(body), caller)
         if isinstance(resource, ServiceResource):
             if method == "GET":
-                return self._service_calls.read(resource, fsid, rest, query)
+                return self._service_calls.read(resource, fsid, rest, query, caller.clusters)
             attributes = _attributes(body)
             return self._service_calls.write(resource, fsid, method, rest, attributes, caller)
         raise NotFound(f"No resource {name} {'of a cluster' if fsid else ''}".strip())
@@ -161,7 +164,7 @@ class RpcServer:
             self._manager.cluster(fsid)
             return run_bulk(call, path, caller, write)
         if isinstance(resource, ServiceResource):
-            resource.before_bulk(self._manager, fsid, call.verb, call.objects)
+            self._service_calls.before_bulk(resource, fsid, call, caller)
             return run_bulk(call, path, caller, write)
         raise NotFound(f"No resource {name} {'of a cluster' if fsid else ''}".strip())
 
@@ -225,7 +228,13 @@ def _caller(environ: dict[str, Any], call: str, body: bytes) -> Caller:
     if key is not None and not 0 < len(key) <= 255:
         raise Invalid("Must have 1 to 255 characters", field=IDEMPOTENCY_KEY)
     dry_run = header(DRY_RUN) is not None
-    return Caller(user, (header(REMOTE) or "")[:64], key, digest, dry_run=dry_run)
+    limit = header(CLUSTERS)
+    try:
+        clusters = None if limit is None else msgspec.json.decode(limit, type=frozenset[str])
+    except msgspec.DecodeError:
+        raise Invalid("Must be a JSON list of fsids", field=CLUSTERS) from None
+    remote = (header(REMOTE) or "")[:64]
+    return Caller(user, remote, key, digest, dry_run=dry_run, clusters=clusters)
 
 
 def _allowed_uids(names: tuple[str, ...]) -> frozenset[int]:

@@ -11,8 +11,10 @@ from ..listing.rows import query_rows
 from ..manager import Manager
 from ..requests.caller import call_of
 from ..resource import Caller, LastKnown, Query, Result, ServiceResource
-from ..wire import STALE, DryRun
+from ..wire import STALE, BulkCall, DryRun
 from .cluster_calls import Answer, freshness
+from .limits import limit_of
+from .limits.base import Change
 
 
 class ServiceCalls:
@@ -22,19 +24,28 @@ class ServiceCalls:
         self._manager = manager
 
     def read(
-        self, resource: ServiceResource, fsid: str | None, rest: list[str], query: Query
+        self,
+        resource: ServiceResource,
+        fsid: str | None,
+        rest: list[str],
+        query: Query,
+        clusters: frozenset[str] | None = None,
     ) -> Answer:
         headers = self._freshness(fsid)
+        limit = limit_of(self._manager, resource, fsid, clusters)
         if not rest:
-            rows = resource.list(self._manager, fsid, query)
+            rows = limit.list(query) if limit else resource.list(self._manager, fsid, query)
             if isinstance(rows, LastKnown):
                 headers[STALE] = "true"
                 rows = rows.value
             reply = Answer.of(_listed(resource, rows, query))
         elif len(rest) == 1:
-            reply = Answer.of(resource.get(self._manager, fsid, rest[0]))
+            row = limit.get(rest[0]) if limit else resource.get(self._manager, fsid, rest[0])
+            reply = Answer.of(row)
         else:
             name = "/".join(rest[1:])
+            if limit:
+                limit.check_detail(rest[0], name)
             reply = Answer.of(resource.detail(self._manager, fsid, rest[0], name, query))
         reply.headers.update(headers)
         return reply
@@ -50,6 +61,9 @@ class ServiceCalls:
     ) -> Answer:
         self._freshness(fsid)
         manager = self._manager
+        if limit := limit_of(manager, resource, fsid, caller.clusters):
+            command = rest[2] if len(rest) == 3 else ""
+            limit.check_change(Change(method, rest[0] if rest else None, command, attributes))
         if caller.dry_run:
             commands = resource.commands_for(manager, fsid, method, rest, attributes)
             return Answer.of(DryRun(list(commands)))
@@ -68,6 +82,15 @@ class ServiceCalls:
         if method == "POST" and len(rest) == 3 and rest[1] == "command":
             return _reply(resource.apply(manager, fsid, rest[0], rest[2], attributes, caller))
         raise MethodNotAllowed(f"{method} is not possible on {'/'.join([resource.name, *rest])}")
+
+    def before_bulk(
+        self, resource: ServiceResource, fsid: str | None, call: BulkCall, caller: Caller
+    ) -> None:
+        """Raises to reject the whole call. The resource's own check sees no hidden object."""
+        if limit := limit_of(self._manager, resource, fsid, caller.clusters):
+            for each in call.objects:
+                limit.check_change(Change(call.verb, str(each["id"]), "", dict(each)))
+        resource.before_bulk(self._manager, fsid, call.verb, call.objects)
 
     def _freshness(self, fsid: str | None) -> dict[str, str]:
         """Raises NotFound for an unknown cluster."""

@@ -20,11 +20,12 @@ from rest_framework.viewsets import ViewSet
 from calamari_rest.base import CalamariView
 from calamari_rest.faces import ResourceFace
 from calamari_rest.inputs import InputSerializer, read_body
+from calamari_rest.limits import Clusters, dump_clusters, parse_clusters, within
 from calamari_rest.models import MetricsBoard
 from calamari_rest.openapi import EMPTY
 from calamari_rest.own_lists import OwnListSchema, listed
 from calamari_rest.problems import ProblemError, conflict
-from calamari_rest.roles import Role, role_of_request
+from calamari_rest.roles import Role, clusters_of_request, role_of_request
 
 from .catalogue import GRAPH
 from .times import read_range
@@ -33,6 +34,8 @@ MAX_BOARDS: Final = 100
 MAX_GRAPHS: Final = 48
 MAX_VARIABLES: Final = 20
 DEFAULTS: Final = {"from": "-24h", "until": "now", "compare": False, "variables": {}}
+SAVED_WITH: Final = "saved_with"
+"""In a board's content: the clusters that its author was limited to."""
 
 
 class BoardGraph(InputSerializer):
@@ -48,6 +51,11 @@ class BoardGraph(InputSerializer):
         allow_null=True,
         help_text="The graph's `object`; null: taken from the board's variables",
     )
+
+    def validate_fsid(self, value: str | None) -> str | None:
+        if value and not within(frozenset({value}), clusters_of_request(self.context["request"])):
+            raise serializers.ValidationError("Must be the fsid of one of your clusters")
+        return value
 
     def validate_graph(self, value: str) -> str:
         if value not in GRAPH:
@@ -164,6 +172,7 @@ class BoardViewSet(CalamariView, ViewSet):
     board."""
 
     resource = "metrics_board"
+    serves_limited = True
     schema = BoardSchema()
     own_list = BOARD_LIST
 
@@ -172,7 +181,9 @@ class BoardViewSet(CalamariView, ViewSet):
 
     def list(self, request: Request) -> Response:
         boards = _visible(request).select_related("owner").order_by("id")
-        rows = [msgspec.convert(_row(board, request), BoardRow) for board in boards]
+        clusters = clusters_of_request(request)
+        shown = (board for board in boards if within(_clusters_of(board), clusters))
+        rows = [msgspec.convert(_row(board, request), BoardRow) for board in shown]
         return Response(listed(request, BOARD_LIST, rows, BoardRow, lambda row: row.id))
 
     def create(self, request: Request) -> Response:
@@ -181,7 +192,7 @@ class BoardViewSet(CalamariView, ViewSet):
         if MetricsBoard.objects.filter(owner=owner).count() >= MAX_BOARDS:
             raise ProblemError(409, "too_many", f"A user may have {MAX_BOARDS} boards at most")
         board = MetricsBoard(owner=owner, content=dict(DEFAULTS))
-        _save(board, values)
+        _save(request, board, values)
         return Response(_row(board, request), status=201)
 
     def retrieve(self, request: Request, id: str) -> Response:
@@ -189,7 +200,7 @@ class BoardViewSet(CalamariView, ViewSet):
 
     def partial_update(self, request: Request, id: str) -> Response:
         board = _changeable(request, id)
-        _save(board, read_body(request, BoardUpdate, partial=True, known=board.content))
+        _save(request, board, read_body(request, BoardUpdate, partial=True, known=board.content))
         return Response(_row(board, request))
 
     def destroy(self, request: Request, id: str) -> HttpResponse:
@@ -209,9 +220,20 @@ def _visible(request: Request) -> QuerySet[MetricsBoard]:
     return MetricsBoard.objects.filter(Q(owner=_user(request)) | Q(shared=True))
 
 
+def _clusters_of(board: MetricsBoard) -> Clusters:
+    """Those that it may name. An object without an fsid may be of any that its author had."""
+    graphs = board.content["graphs"]
+    named = frozenset(graph["fsid"] for graph in graphs if graph["fsid"])
+    loose = [graph["object"] for graph in graphs if not graph["fsid"]]
+    if not any([*loose, *board.content["variables"].values()]):
+        return named
+    authors = parse_clusters(board.content.get(SAVED_WITH))
+    return None if authors is None else authors | named
+
+
 def _found(request: Request, identifier: str) -> MetricsBoard:
     board = _visible(request).select_related("owner").filter(pk=int(identifier)).first()
-    if board is None:
+    if board is None or not within(_clusters_of(board), clusters_of_request(request)):
         raise ProblemError(404, "not_found", f"There is no board {identifier}")
     return board
 
@@ -223,13 +245,17 @@ def _changeable(request: Request, identifier: str) -> MetricsBoard:
     return board
 
 
-def _save(board: MetricsBoard, values: dict[str, Any]) -> None:
+def _save(request: Request, board: MetricsBoard, values: dict[str, Any]) -> None:
     """Raises a 409 problem when the owner has another board of that name."""
     board.name = values.pop("name", board.name)
     board.shared = values.pop("shared", board.shared)
     if "graphs" in values:
         values["graphs"] = [{"fsid": None, "object": None, **each} for each in values["graphs"]]
-    board.content = {**board.content, **values}
+    board.content = {
+        **board.content,
+        **values,
+        SAVED_WITH: dump_clusters(clusters_of_request(request)),
+    }
     try:
         with transaction.atomic():
             board.save()
@@ -244,7 +270,7 @@ def _row(board: MetricsBoard, request: Request) -> dict[str, Any]:
         "owner": board.owner.get_username(),
         "mine": board.owner == request.user,
         "shared": board.shared,
-        **board.content,
+        **{name: value for name, value in board.content.items() if name != SAVED_WITH},
         "created": board.created,
         "changed": board.changed,
     }

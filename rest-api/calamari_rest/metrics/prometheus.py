@@ -22,6 +22,7 @@ from calamari_rest.authentication import CalamariAuthentication
 from calamari_rest.base import CalamariView
 from calamari_rest.negotiation import JsonForErrors
 from calamari_rest.remote import caller_of, rpc
+from calamari_rest.roles import clusters_of_request
 from cthulhu import __version__
 from cthulhu.metrics.names import component
 from cthulhu.metrics.readings import Point, StoreUnavailable, names_below, newest_points
@@ -107,6 +108,7 @@ class PrometheusView(CalamariView):
     """The Prometheus scrape target; see docs/metrics.md."""
 
     resource = "metrics"
+    serves_limited = True
     schema = None
     authentication_classes = (BearerAuthentication,)
     content_negotiation_class = JsonForErrors
@@ -114,9 +116,12 @@ class PrometheusView(CalamariView):
     def get(self, request: Request) -> HttpResponse:
         out = Exposition()
         out.gauge("calamari_info", "Version of Calamari", 1, {"version": __version__})
-        _web(out)
+        # The server's own figures count the calls, requests and events of all clusters.
+        of_server = clusters_of_request(request) is None
+        if of_server:
+            _web(out)
         clusters = _service(out, request)
-        _from_store(out, request, clusters)
+        _from_store(out, request, clusters, of_server)
         self.headers["Cache-Control"] = "no-store"
         return HttpResponse(out.text(), content_type=CONTENT_TYPE)
 
@@ -185,7 +190,9 @@ def _cluster(out: Exposition, request: Request, row: dict[str, Any]) -> None:
         out.gauge("ceph_pgs", "Placement groups by state", count, {**labels, "state": state})
 
 
-def _from_store(out: Exposition, request: Request, clusters: list[dict[str, Any]]) -> None:
+def _from_store(
+    out: Exposition, request: Request, clusters: list[dict[str, Any]], of_server: bool
+) -> None:
     """The newest points, read once an interval."""
     pools: dict[str, dict[str, str]] = {}
     for row in clusters:
@@ -205,8 +212,9 @@ def _from_store(out: Exposition, request: Request, clusters: list[dict[str, Any]
         out.gauge(up, "The metrics store can be read", 0)
         return
     out.gauge(up, "The metrics store can be read", 1)
-    _add_gauges(out, points, SERVICE, OF_SERVICE, {}, "calamari_")
-    for prefix in _resources(points):
+    if of_server:
+        _add_gauges(out, points, SERVICE, OF_SERVICE, {}, "calamari_")
+    for prefix in _resources(points) if of_server else ():
         labels: dict[str, object] = {"resource": prefix.rpartition(".")[2]}
         _add_gauges(out, points, prefix, OF_CALLS, labels, "calamari_")
     for fsid, names in pools.items():

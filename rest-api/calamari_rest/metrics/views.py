@@ -165,6 +165,8 @@ class GraphView(MetricsView):
 class HostCatalogueView(MetricsView):
     """All graphs of a host."""
 
+    serves_limited = True
+
     @extend_schema(
         operation_id="server_metrics",
         responses=schemas.HostCatalogueSerializer,
@@ -184,6 +186,8 @@ class HostCatalogueView(MetricsView):
 
 class HostGraphView(MetricsView):
     """The data of one graph of a host."""
+
+    serves_limited = True
 
     @extend_schema(
         operation_id="server_metrics_graph",

@@ -10,6 +10,7 @@ FACE = ResourceFace(
     help="Active alerts (objects beyond the threshold of an alert rule), newest first.",
     row=AlertRow,
     is_global=True,
+    serves_limited=True,
     in_cluster=True,
     id_pattern=rf"[0-9]{{1,10}}\.[a-zA-Z0-9-]{{1,64}}\.{PATH}",
 )

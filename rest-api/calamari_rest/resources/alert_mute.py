@@ -35,6 +35,7 @@ FACE = ResourceFace(
     "An alert that is still active when its mute ends is notified then.",
     row=AlertMuteRow,
     is_global=True,
+    serves_limited=True,
     id_pattern=ID,
     create=AlertMuteCreate,
     delete=True,

@@ -42,6 +42,7 @@ FACE = ResourceFace(
     "Missing values neither raise nor clear an alert.",
     row=AlertRuleRow,
     is_global=True,
+    serves_limited=True,
     create=AlertRuleCreate,
     update=AlertRuleUpdate,
     delete=True,

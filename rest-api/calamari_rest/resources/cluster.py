@@ -43,6 +43,7 @@ FACE = ResourceFace(
     "services.",
     row=ClusterRow,
     is_global=True,
+    serves_limited=True,
     id_pattern=FSID,
     create=ClusterCreate,
     delete=True,

@@ -85,6 +85,7 @@ FACE = ResourceFace(
     "`adopt` generates a spec for an existing cluster.",
     row=ClusterSpecRow,
     is_global=True,
+    serves_limited=True,
     id_pattern=r"[a-zA-Z0-9][a-zA-Z0-9_-]{0,63}",
     replace=ClusterDeclaration,
     delete=True,

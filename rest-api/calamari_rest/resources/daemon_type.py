@@ -9,5 +9,6 @@ FACE = ResourceFace(
     help="The daemon types that Calamari can deploy, and the service spec fields of each.",
     row=DaemonTypeRow,
     is_global=True,
+    serves_limited=True,
     id_pattern=r"[a-z-]{1,32}",
 )

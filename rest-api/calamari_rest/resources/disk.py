@@ -48,6 +48,7 @@ FACE = ResourceFace(
     row=DiskRow,
     in_cluster=True,
     listed_globally=True,
+    serves_limited=True,
     id_pattern=r"[a-zA-Z0-9_.-]{1,255}:[a-zA-Z0-9_.!-]{1,255}",
     update=DiskUpdate,
     posts=("make_osd", "zap", "light"),

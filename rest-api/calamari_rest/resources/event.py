@@ -13,6 +13,7 @@ FACE = ResourceFace(
     help="Events, newest first.",
     row=EventRow,
     is_global=True,
+    serves_limited=True,
     in_cluster=True,
     paginated=True,
     below={"server": "fqdn"},

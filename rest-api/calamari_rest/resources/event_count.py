@@ -13,6 +13,7 @@ FACE = ResourceFace(
     help="Event counts per time slot, for timelines.",
     row=EventCountRow,
     is_global=True,
+    serves_limited=True,
     in_cluster=True,
     singleton=True,
     query=(

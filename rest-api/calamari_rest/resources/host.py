@@ -38,6 +38,7 @@ FACE = ResourceFace(
     "deleted; `give_up` removes one that is lost for good, with its daemons.",
     row=HostRow,
     is_global=True,
+    serves_limited=True,
     in_cluster=True,
     read_only_in_cluster=True,
     id_pattern=HOST,

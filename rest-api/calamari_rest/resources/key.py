@@ -55,6 +55,7 @@ FACE = ResourceFace(
     help="Salt minion keys. A host can report once its minion key is accepted.",
     row=KeyRow,
     is_global=True,
+    serves_limited=True,
     id_pattern=HOST,
     details={"doctor": Doctor},
     update=KeyUpdate,

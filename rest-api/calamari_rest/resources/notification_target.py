@@ -102,6 +102,7 @@ FACE = ResourceFace(
     "notification and returns any error.",
     row=NotificationTargetRow,
     is_global=True,
+    serves_limited=True,
     create=NotificationTargetCreate,
     update=NotificationTargetUpdate,
     delete=True,

@@ -56,6 +56,7 @@ FACE = ResourceFace(
     "a cluster that is gone.",
     row=OrchestratorRow,
     is_global=True,
+    serves_limited=True,
     id_pattern=FSID,
     update=OrchestratorUpdate,
     details={"versions": CephVersionsRow},

@@ -16,6 +16,7 @@ FACE = ResourceFace(
     row=RequestRow,
     listed=RequestListedRow,
     is_global=True,
+    serves_limited=True,
     in_cluster=True,
     id_pattern=FSID,
     paginated=True,

@@ -46,6 +46,7 @@ FACE = ResourceFace(
     "records; it reappears when its agent reports again.",
     row=ServerRow,
     is_global=True,
+    serves_limited=True,
     in_cluster=True,
     id_pattern=HOST,
     details={

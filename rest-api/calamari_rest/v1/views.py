@@ -26,6 +26,7 @@ class V1View(CalamariView):
 
 class ClustersView(V1View):
     resource = "cluster"
+    serves_limited = True
 
     def get(self, request: Request) -> Response:
         rows = rpc().list("cluster", caller=caller_of(request)).decode()

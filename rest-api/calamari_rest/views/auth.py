@@ -188,6 +188,7 @@ class TokensView(CalamariView):
     """API tokens: `Authorization: Token <token>` instead of a session."""
 
     resource = "token"
+    serves_limited = True
     permission_classes = (HasRole,)
     schema = TokensSchema()
     own_list = TOKEN_LIST
@@ -254,6 +255,7 @@ class TokenView(CalamariView):
     """An API token. Users revoke their own; superusers revoke any."""
 
     resource = "token"
+    serves_limited = True
     permission_classes = (RevokesTokens,)
     schema = tagged("auth")
 

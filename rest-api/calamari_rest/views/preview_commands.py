@@ -15,6 +15,7 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 
 from calamari_rest.base import CalamariView
+from calamari_rest.cluster_gate import admit
 from calamari_rest.fields import Strings
 from calamari_rest.inputs import InputSerializer, read_body
 from calamari_rest.openapi import tagged
@@ -51,6 +52,7 @@ class PreviewCommandsView(CalamariView):
     """Dry run: each API call is validated and authorized as usual, but nothing is changed."""
 
     resource = "preview_commands"
+    serves_limited = True
     schema = tagged("preview")
 
     @extend_schema(
@@ -88,6 +90,7 @@ def _commands_of(request: Request, call: dict[str, Any]) -> list[str]:
     view.action, view.action_map = action, route.actions
     if not permits(role_of_request(request), view, call["method"]):
         raise PermissionDenied
+    admit(request, view)
     reply = getattr(view, action)(_DryRun(request, call), **view.kwargs)
     commands: list[str] = json.loads(reply.content)["commands"]
     return commands

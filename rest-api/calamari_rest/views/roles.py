@@ -132,6 +132,7 @@ class RoleViewSet(CalamariView, ViewSet):
     role but its own."""
 
     resource = "role"
+    serves_limited = True
     superuser_methods = ("POST", "PATCH", "DELETE")
     schema = RoleSchema()
     own_list = ROLE_LIST

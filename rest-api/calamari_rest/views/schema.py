@@ -39,6 +39,7 @@ class SchemaView(CalamariView):
     """OpenAPI 3 description of this API."""
 
     resource = "schema"
+    serves_limited = True
 
     @extend_schema(exclude=True)
     def get(self, request: Request) -> HttpResponseBase:
@@ -54,6 +55,7 @@ class DocsView(CalamariView):
     """The API documentation as one page without scripts."""
 
     resource = "schema"
+    serves_limited = True
 
     @extend_schema(exclude=True)
     def get(self, request: Request) -> HttpResponse:
@@ -66,6 +68,7 @@ class RootView(CalamariView):
     """Links to the top-level resources."""
 
     resource = "schema"
+    serves_limited = True
 
     @extend_schema(exclude=True)
     def get(self, request: Request) -> Response:

@@ -12,7 +12,7 @@ from calamari_rest.base import CalamariView
 from calamari_rest.negotiation import JsonForErrors
 from calamari_rest.openapi import tagged
 from calamari_rest.problems import ProblemError
-from calamari_rest.roles import role_of_request
+from calamari_rest.roles import clusters_of_request, role_of_request
 from calamari_rest.stream import TooManyStreams, hub
 from calamari_rest.stream_permissions import filter_for, same_role
 
@@ -21,9 +21,11 @@ EVENT_STREAM = "text/event-stream; charset=UTF-8"
 
 class StreamView(CalamariView):
     """Live changes as server-sent events; docs/wire.md describes the messages. A custom role gets
-    only those about resources that it may read."""
+    only those about resources that it may read, and a caller with some clusters only those about
+    them."""
 
     resource = "stream"
+    serves_limited = True
     content_negotiation_class = JsonForErrors
     schema = tagged("stream")
 
@@ -48,7 +50,7 @@ class StreamView(CalamariView):
     def get(self, request: Request) -> StreamingHttpResponse:
         after = request.headers.get("Last-Event-ID") or request.query_params.get("last_event_id")
         try:
-            transform = filter_for(role_of_request(request))
+            transform = filter_for(role_of_request(request), clusters_of_request(request))
             subscription = hub().subscribe(after, transform, same_role(request))
         except TooManyStreams as error:
             raise ProblemError(

@@ -171,6 +171,7 @@ class UserViewSet(CalamariView, ViewSet):
     """Users and their roles. A caller that is limited to some clusters sees only itself."""
 
     resource = "user"
+    serves_limited = True
     superuser_methods = ("POST", "DELETE")
     permission_classes = (ManagesUsers,)
     schema = UserSchema()

@@ -16,7 +16,7 @@ import sys
 from collections.abc import Callable
 from typing import Any
 
-from calamari_web.graphite import shims, wire
+from calamari_web.graphite import shims, visible, wire
 
 log = logging.getLogger(__name__)
 
@@ -64,6 +64,7 @@ def _start_django() -> None:
     from calamari_web.graphite import faster
 
     faster.install()
+    visible.install()
 
 
 def _dispatcher() -> Callable[[wire.Job], wire.Reply]:
@@ -82,6 +83,7 @@ def _dispatcher() -> Callable[[wire.Job], wire.Reply]:
     }
 
     def answer(job: wire.Job) -> wire.Reply:
+        visible.VISIBLE.limit(job.below)
         try:
             return by_type[type(job)](job)
         except Refused as refused:

@@ -26,6 +26,7 @@ from cthulhu.metrics.whisper_fetch import Fetched, try_fetch
 
 from .engine_settings import ENGINE
 from .problems import Refused, too_much
+from .visible import VISIBLE
 
 BUDGET = "calamari_budget"
 """Its key in graphite's request context."""
@@ -103,7 +104,9 @@ class CalamariFinder(StandardFinder):  # type: ignore[misc]
         budget: Budget = (requestContext or {})[BUDGET]
         at = int(time.time()) if now is None else now
         results: list[dict[str, Any]] = []
-        leaves = self._leaves(patterns, start_time, end_time)
+        # Hidden series must not use up the budget, which would also tell their number.
+        found = self._leaves(patterns, start_time, end_time)
+        leaves = (leaf for leaf in found if VISIBLE.series(leaf.name))
         while batch := list(islice(leaves, _BATCH)):
             # The cache first: points that it flushes meanwhile are then in the file.
             fresh = carbon_link().query(leaf.real_name for leaf in batch)

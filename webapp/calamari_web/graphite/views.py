@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from django.http import HttpResponse, QueryDict
+from msgspec.structs import replace
 from rest_framework.exceptions import NotFound
 from rest_framework.parsers import BaseParser, FormParser
 from rest_framework.permissions import BasePermission
@@ -15,8 +16,10 @@ from calamari_rest.base import CalamariView
 from calamari_rest.negotiation import JsonForErrors
 from calamari_rest.permissions import permits
 from calamari_rest.problems import ProblemError
-from calamari_rest.roles import role_of_request
+from calamari_rest.remote import caller_of, rpc
+from calamari_rest.roles import clusters_of_request, role_of_request
 from calamari_web.middleware import accepts_gzip
+from cthulhu.metrics.names import component
 
 from .evaluate import MetricsError, ask
 from .wire import Answer, Expand, Find, Functions, Index, Job, Render
@@ -48,6 +51,7 @@ class GraphiteView(CalamariView):
     """One graphite-web URL."""
 
     resource = "metrics"
+    serves_limited = True
     permission_classes = [MayRead]
     parser_classes = [FormParser]
     content_negotiation_class = _AlwaysJson
@@ -59,7 +63,7 @@ class GraphiteView(CalamariView):
 
     def get(self, request: Request, **names: str) -> HttpResponse:
         try:
-            answer = ask(self.job(request, **names))
+            answer = ask(replace(self.job(request, **names), below=_roots(request)))
         except MetricsError as error:
             raise _problem(error) from error
         assert isinstance(answer, Answer)
@@ -131,6 +135,22 @@ class VersionView(GraphiteView):
 
 class NotFoundView(FormView):
     """Every other graphite-web URL: 404 for authorized users."""
+
+
+def _roots(request: Request) -> list[str] | None:
+    """The names below which a limited caller's series are. Raises LostRemote, RpcError."""
+    clusters = clusters_of_request(request)
+    if clusters is None:
+        return None
+    servers = rpc().list("server", query=[("fields", "fqdn")], caller=caller_of(request)).decode()
+    return [
+        *(
+            f"{top}.cluster.{component(fsid)}"
+            for fsid in clusters
+            for top in ("ceph", "calamari.cthulhu")
+        ),
+        *(f"servers.{component(server['fqdn'])}" for server in servers),
+    ]
 
 
 def _pairs(request: Request) -> list[tuple[str, str]]:

@@ -41,7 +41,12 @@ class EngineSettings(msgspec.Struct, frozen=True, kw_only=True):
     """Engines of one web process."""
 
 
-class Pairs(msgspec.Struct, frozen=True):
+class Limited(msgspec.Struct, frozen=True, kw_only=True):
+    below: list[str] | None = None
+    """Only the series below these names exist for the job; None: all."""
+
+
+class Pairs(Limited, frozen=True):
     """Parameters as they were sent, in their order; the same name may occur again."""
 
     pairs: list[tuple[str, str]]
@@ -61,7 +66,7 @@ class Expand(Pairs, frozen=True, tag=True):
     """`/metrics/expand`."""
 
 
-class Index(msgspec.Struct, frozen=True, tag=True):
+class Index(Limited, frozen=True, tag=True):
     """`/metrics/index.json`."""
 
 
@@ -71,7 +76,7 @@ class Functions(Pairs, frozen=True, tag=True):
     name: str | None = None
 
 
-class SeriesOf(msgspec.Struct, frozen=True, tag=True):
+class SeriesOf(Limited, frozen=True, tag=True):
     """Values for the API: times in seconds since 1970."""
 
     targets: list[str]
@@ -80,7 +85,7 @@ class SeriesOf(msgspec.Struct, frozen=True, tag=True):
     max_points: int | None = None
 
 
-class NodesOf(msgspec.Struct, frozen=True, tag=True):
+class NodesOf(Limited, frozen=True, tag=True):
     """Names for the API."""
 
     pattern: str
