@@ -5,7 +5,7 @@ from __future__ import annotations
 from rest_framework.request import Request
 from rest_framework.views import APIView
 
-from cthulhu.errors import ClusterLimited, NotFound
+from cthulhu.errors import CalamariError, ClusterLimited, NotFound
 
 from .problems import ProblemError
 from .roles import clusters_of_request
@@ -19,6 +19,10 @@ def admit(request: Request, view: APIView) -> None:
         return
     fsid = view.kwargs.get("fsid")
     if fsid is not None and fsid not in clusters:
-        raise ProblemError(404, NotFound.code, NotFound.of("cluster", fsid).detail)
+        raise _as_cthulhu(NotFound.of("cluster", fsid))
     if fsid is None and not getattr(view, "serves_limited", False):
-        raise ProblemError(403, ClusterLimited.code, ClusterLimited.of("This call").detail)
+        raise _as_cthulhu(ClusterLimited.of("This call"))
+
+
+def _as_cthulhu(error: CalamariError) -> ProblemError:
+    return ProblemError(error.status, error.code, error.detail, title=error.title)

@@ -56,10 +56,12 @@ class ProblemError(exceptions.APIException):
         errors: Mapping[str, list[str]] | None = None,
         extra: Mapping[str, Any] | None = None,
         headers: Mapping[str, str] | None = None,
+        title: str | None = None,
     ) -> None:
         super().__init__(detail, code)
         self.status_code = status
         self.code = code
+        self.title = title
         self.errors = dict(errors) if errors else None
         self.extra = extra or {}
         self.headers = headers or {}
@@ -122,6 +124,7 @@ def _describe(error: Exception, context: dict[str, Any]) -> tuple[dict[str, Any]
                 error.status_code,
                 error.code,
                 str(error.detail),
+                title=error.title,
                 errors=error.errors,
                 legacy=error.extra,
             )

@@ -33,15 +33,29 @@ export type Can = (scope: Scope, ...permissions: Permission[]) => boolean;
 
 const BUILT_IN = ["none", "readonly", "read/write", "superuser"];
 
+/** Whether the signed-in user has only some clusters. */
+export function useIsLimited(): boolean {
+  return Boolean(useQuery(queries.me()).data?.data.clusters);
+}
+
+/** These changes concern all clusters. */
+function needsAllClusters(scope: Scope, right: Permission): boolean {
+  return (scope === "key" && right !== "read") || (scope === "cluster" && right === "create");
+}
+
 /** Whether the signed-in user has one of these write permissions; false until that is known. */
 export function useCan(): Can {
   const role = useQuery(queries.me()).data?.data.role ?? "none";
   const custom = useQuery({ ...read("/api/v2/role/{id}", { params: { id: role }, key: keys.role(role) }), enabled: !BUILT_IN.includes(role) });
   const grants = custom.data?.data.grants;
+  const limited = useIsLimited();
   return useCallback(
     (scope, ...permissions) =>
-      role === "read/write" || role === "superuser" || permissions.some((right) => grants?.[scope]?.includes(right)),
-    [role, grants],
+      permissions.some(
+        (right) =>
+          !(limited && needsAllClusters(scope, right)) && (role === "read/write" || role === "superuser" || grants?.[scope]?.includes(right)),
+      ),
+    [role, grants, limited],
   );
 }
 

@@ -18,7 +18,8 @@ const DOCS = "/api/v2/docs";
 
 export default function AdminPage() {
   const { t } = useTranslation("admin");
-  const superuser = useQuery(queries.me()).data?.data.role === "superuser";
+  const me = useQuery(queries.me()).data?.data;
+  const superuser = me?.role === "superuser" && !me.clusters;
   const tabs = useMemo<Tab[]>(
     () => [
       { key: "users", label: t("tab.users"), content: () => <UsersCard superuser={superuser} /> },

@@ -18,7 +18,7 @@ export function useClusterChooser(): Chooser {
   const { t } = useTranslation("admin");
   const rows = useQuery(queries.clusters()).data?.data;
   return useMemo(() => {
-    const known = (rows ?? []).map(({ id, display_name }) => ({ id, name: display_name }));
+    const known = rows ?? [];
     const names = new Map(known.map((one) => [one.id, clusterLabel(one, known)]));
     const name = (fsid: string) => names.get(fsid) ?? fsid;
     return {

@@ -9,7 +9,7 @@ import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import { Missing } from "@/components/Missing";
 import { StateMark } from "@/components/StateMark";
-import { useCanWrite } from "@/components/useCan";
+import { useCanWrite, useIsLimited } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
 import { graphQueries } from "@/graphs/queries";
 import { formatValue } from "@/graphs/units";
@@ -35,8 +35,9 @@ export function RulesCard() {
   const canWrite = useCanWrite("health");
   const canCreate = useCanWrite("health", "create");
   const query = useQuery(rulesQuery());
-  const clusters = useQuery(queries.clusters()).data?.data ?? NONE;
-  const catalogue = useQuery({ ...graphQueries.catalogue(useFsid()), enabled: canCreate });
+  const fsid = useFsid();
+  const clusters = { rows: useQuery(queries.clusters()).data?.data ?? NONE, only: useIsLimited() ? fsid : undefined };
+  const catalogue = useQuery({ ...graphQueries.catalogue(fsid), enabled: canCreate });
   const measures = catalogue.data?.data.measures;
   const columns = useMemo<Column<RuleRow>[]>(
     () => [

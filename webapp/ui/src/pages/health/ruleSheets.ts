@@ -25,7 +25,13 @@ const SEVERITIES = ["CRITICAL", "ERROR", "WARNING", "INFO"] as const;
 /** In the place of no cluster: a field has no null. */
 const ALL = "all";
 
-export function createRule(ofMetrics: Catalogue["measures"], clusters: ClusterRow[], t: T, returnTo: Focus): void {
+/** The clusters that a rule can be for. `only` is set for a user who is limited to some: the default. */
+export interface Choices {
+  rows: ClusterRow[];
+  only?: string;
+}
+
+export function createRule(ofMetrics: Catalogue["measures"], clusters: Choices, t: T, returnTo: Focus): void {
   const measures: Measure[] = [...ofMetrics, ...OF_QUOTAS];
   const key = ({ scope, name }: Measure) => `${scope} ${name}`;
   const chosen = (value: unknown) => measures.find((measure) => key(measure) === value)!;
@@ -57,7 +63,7 @@ export function createRule(ofMetrics: Catalogue["measures"], clusters: ClusterRo
         when: ({ measure }: Record<string, unknown>) => typedIn(chosen(measure).unit).name === name,
       })),
     ]),
-    initial: { name: "", measure: "osd fill", condition: "above", threshold: "", lasting: "5", severity: "WARNING", fsid: ALL },
+    initial: { name: "", measure: "osd fill", condition: "above", threshold: "", lasting: "5", severity: "WARNING", fsid: clusters.only ?? ALL },
     action: ({ measure, ...others }) => {
       const { scope, name, unit } = chosen(measure);
       const body = { ...bodyOf(others, unit), scope, measure: name };
@@ -68,7 +74,7 @@ export function createRule(ofMetrics: Catalogue["measures"], clusters: ClusterRo
   });
 }
 
-function fields(clusters: ClusterRow[], t: T, when: FormField[]): FormField[] {
+function fields({ rows, only }: Choices, t: T, when: FormField[]): FormField[] {
   return [
     { name: "name", label: t("alerts.name"), required: true },
     ...when,
@@ -83,7 +89,7 @@ function fields(clusters: ClusterRow[], t: T, when: FormField[]): FormField[] {
       name: "fsid",
       label: t("alerts.clusters"),
       kind: "select",
-      options: [{ value: ALL, label: t("alerts.allClusters") }, ...clusters.map((one) => ({ value: one.id, label: clusterLabel(one, clusters) }))],
+      options: [...(only ? [] : [{ value: ALL, label: t("alerts.allClusters") }]), ...rows.map((one) => ({ value: one.id, label: clusterLabel(one, rows) }))],
       advanced: true,
     },
   ];
@@ -119,7 +125,8 @@ function bodyOf({ threshold: limit, lasting, fsid, ...others }: Parsed, unit: st
   };
 }
 
-export function ruleActions(row: RuleRow, clusters: ClusterRow[], t: T): RowAction[] {
+export function ruleActions(row: RuleRow, clusters: Choices, t: T): RowAction[] {
+  if (clusters.only && row.fsid === null) return [];
   const { id, name, enabled, unit } = row;
   const change = (body: object) => action("patch", "/api/v2/alert_rule/{id}", { params: { id }, body: body as never, refresh });
   const verb = enabled ? "switchOff" : "switchOn";

@@ -7,6 +7,7 @@ import { queries } from "@/api/queries";
 import type { ClusterRow, KeyRow } from "@/api/types";
 import { Card } from "@/components/Card";
 import { StateMark } from "@/components/StateMark";
+import { useIsLimited } from "@/components/useCan";
 import { Doctor } from "@/doctor/Doctor";
 import { waitingDoctor } from "@/doctor/queries";
 import { KeysCard } from "./KeysCard";
@@ -22,6 +23,7 @@ const EXAMINED = 8;
 export function NoClusterPage({ clusters }: { clusters: UseQueryResult<Reply<ClusterRow[]>> }) {
   const { t } = useTranslation("overview");
   const agents = useQuery(queries.agents());
+  const limited = useIsLimited();
 
   useEffect(() => {
     document.title = t("noCluster.documentTitle");
@@ -40,15 +42,19 @@ export function NoClusterPage({ clusters }: { clusters: UseQueryResult<Reply<Clu
         <Title order={1} size="h3" mb="xs">
           {t("noCluster.title")}
         </Title>
-        <Text>{t("noCluster.lead")}</Text>
+        <Text>{t(limited ? "noCluster.limited" : "noCluster.lead")}</Text>
       </Paper>
-      <KeysCard />
-      <Suspense fallback={null}>
-        <NewCluster />
-      </Suspense>
-      <Card title={t("hosts.title")} query={agents}>
-        {(rows) => <Agents rows={rows} />}
-      </Card>
+      {!limited && (
+        <>
+          <KeysCard />
+          <Suspense fallback={null}>
+            <NewCluster />
+          </Suspense>
+          <Card title={t("hosts.title")} query={agents}>
+            {(rows) => <Agents rows={rows} />}
+          </Card>
+        </>
+      )}
     </Stack>
   );
 }
