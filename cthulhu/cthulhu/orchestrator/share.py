@@ -29,10 +29,12 @@ class Share:
         return bool(served) and served <= self.clusters
 
     def owns_name(self, name: str) -> bool:
-        """Every host that a host name, FQDN or minion id may mean, and there is one."""
+        """The host that was added under this name, else as `may_add`."""
         added = self._hosts.peek(name)
-        if added is not None:
-            return self.owns(added)
+        return self.may_add(name) if added is None else self.owns(added)
+
+    def may_add(self, name: str) -> bool:
+        """It owns every host that a host name, FQDN or minion id may mean, and there is one."""
         meant = [it for it in self.servers if name in (it.hostname, it.fqdn, it.minion_id)]
         # Adding a host takes over the desired state that is stored under its short name
         namesakes = filter(None, (self._hosts.peek(server.hostname) for server in meant))

@@ -164,7 +164,8 @@ class LoginView(OpenView):
     @extend_schema(request=LoginSerializer, responses={200: OpenApiTypes.OBJECT}, summary="Log in")
     def post(self, request: Request) -> Response:
         refuse_cross_site(request)
-        if "HTTP_AUTHORIZATION" in request.META and _presented_limit(request) is not None:
+        by_token = request.headers.get("Authorization", "").lower().startswith("token ")
+        if by_token and _presented_limit(request) is not None:
             raise ProblemError(403, "cluster_limited", "A limited token cannot open a session")
         user = checked_user(request, LoginSerializer)[0]
         login(request._request, user, backend="calamari_rest.authentication.UserBackend")

@@ -72,9 +72,9 @@ class Hosts(Limit):
             return
         self.choose_cluster(change.attributes, "cluster")
         name = str(change.attributes.get("name"))
-        if not self.share.owns_name(name):
+        if not self.share.may_add(name):
             raise Invalid(
-                f"{name} is not a host of your clusters alone: correct the name, or have somebody"
+                f"{name} is not a host of your clusters alone: give its FQDN, or have somebody"
                 " with all clusters add it",
                 field="name",
             )

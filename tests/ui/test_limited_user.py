@@ -1,0 +1,98 @@
+"""Roles and tokens get their clusters in the browser, and the pages work for who has only some."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+import pytest
+from playwright.sync_api import Browser, expect
+
+from tests.fixtures.stack import Calamari
+
+from .browser import PATIENCE, session_of
+from .kit import Ui
+
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("no_limited_user_left")]
+
+ROLE, NAME, PASSWORD = "ui limited", "ui-limited", "a-quiet-harbour-9"
+GONE = "00000000-0000-4000-8000-000000000000"
+PAGES = (
+    *("", "health", "health?tab=alerts", "graphs", "events", "hosts", "hosts?tab=keys"),
+    *("hosts/node1.calamari.demo", "osds", "osds/0", "crush", "pools", "pgs", "tasks", "images"),
+    *("filesystems", "cephx", "configuration", "/clusters", "/declared", "/explorer"),
+    *(f"/administration?tab={tab}" for tab in ("users", "roles", "tokens", "notifications")),
+)
+
+
+@pytest.fixture
+def no_limited_user_left(calamari: Calamari) -> Iterator[None]:
+    yield
+    calamari.remove("user", NAME, "username")
+    calamari.admin.delete(f"role/{ROLE}")
+
+
+def make_role(calamari: Calamari, *fsids: str) -> None:
+    grants = calamari.admin.get("role/superuser").json()["grants"]
+    made = calamari.admin.post("role", {"name": ROLE, "grants": grants, "clusters": fsids})
+    assert made.status_code == 201, made.text
+
+
+@contextmanager
+def limited_ui(browser: Browser, calamari: Calamari) -> Iterator[Ui]:
+    make_role(calamari, calamari.fsid)
+    calamari.admin.post("user", {"username": NAME, "password": PASSWORD, "role": ROLE})
+    state = session_of(browser, calamari.url, NAME, PASSWORD)
+    context = browser.new_context(
+        base_url=calamari.url, storage_state=state, reduced_motion="reduce"
+    )
+    try:
+        yield Ui(context.new_page(), calamari.fsid)
+    finally:
+        context.close()
+
+
+def test_the_clusters_of_a_role_are_chosen(ui: Ui, calamari: Calamari) -> None:
+    def saved() -> list[str] | None:
+        ui.confirm("Save")
+        return calamari.admin.get(f"role/{ROLE}").json()["clusters"]
+
+    make_role(calamari, GONE)
+    ui.open("/administration?tab=roles")
+    ui.menu(ROLE, "Edit")
+    ui.dialog.get_by_role("checkbox", name="ceph", exact=True).check()
+    assert saved() == sorted([GONE, calamari.fsid])
+    expect(ui.row(ROLE)).to_contain_text("ceph", timeout=PATIENCE)
+    ui.menu(ROLE, "Edit")
+    ui.dialog.get_by_text("Limit to some clusters").click()
+    assert saved() is None
+    expect(ui.row(ROLE).get_by_role("cell", name="all", exact=True)).to_be_visible(timeout=PATIENCE)
+    ui.menu(ROLE, "Edit")
+    ui.dialog.get_by_text("Limit to some clusters").click()
+    assert saved() == []
+
+
+@pytest.mark.long
+def test_no_page_is_refused_anything(browser: Browser, calamari: Calamari) -> None:
+    with limited_ui(browser, calamari) as ui:
+        wrong: list[str] = []
+        ui.page.on("pageerror", lambda error: wrong.append(str(error)))
+        ui.page.on("response", lambda it: it.status in (403, 404, 500) and wrong.append(it.url))
+        for where in PAGES:
+            ui.open(where)
+            expect(ui.page.locator("#content [aria-busy=true]")).to_have_count(0, timeout=PATIENCE)
+        assert wrong == []
+
+        ui.open("/administration?tab=tokens")
+        ui.button("Create token").click()
+        ui.field("Name").fill("one cluster")
+        ui.field("Your password").fill(PASSWORD)
+        ui.dialog.get_by_text("Limit to some clusters").click()
+        ui.dialog.get_by_role("checkbox", name="ceph", exact=True).check()
+        ui.confirm_into("Create", "Your new token")
+        (token,) = calamari.admin.get("auth/token?user=all&name=one+cluster").json()
+        assert token["clusters"] == [calamari.fsid]
+
+        calamari.admin.patch(f"role/{ROLE}", {"clusters": []})
+        ui.page.goto("/")
+        expect(ui.page.get_by_text("Your access is limited")).to_be_visible(timeout=PATIENCE)
