@@ -13,7 +13,7 @@ from tests.fixtures.stack import Calamari
 from .browser import PATIENCE, session_of
 from .kit import Ui
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("no_limited_user_left")]
+pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.usefixtures("no_limited_user_left")]
 
 ROLE, NAME, PASSWORD = "ui limited", "ui-limited", "a-quiet-harbour-9"
 GONE = "00000000-0000-4000-8000-000000000000"
@@ -64,15 +64,14 @@ def test_the_clusters_of_a_role_are_chosen(ui: Ui, calamari: Calamari) -> None:
     assert saved() == sorted([GONE, calamari.fsid])
     expect(ui.row(ROLE)).to_contain_text("ceph", timeout=PATIENCE)
     ui.menu(ROLE, "Edit")
-    ui.dialog.get_by_text("Limit to some clusters").click()
+    ui.dialog.get_by_role("switch", name="Limit to some clusters").click()
     assert saved() is None
     expect(ui.row(ROLE).get_by_role("cell", name="all", exact=True)).to_be_visible(timeout=PATIENCE)
     ui.menu(ROLE, "Edit")
-    ui.dialog.get_by_text("Limit to some clusters").click()
+    ui.dialog.get_by_role("switch", name="Limit to some clusters").click()
     assert saved() == []
 
 
-@pytest.mark.long
 def test_no_page_is_refused_anything(browser: Browser, calamari: Calamari) -> None:
     with limited_ui(browser, calamari) as ui:
         wrong: list[str] = []
@@ -87,7 +86,7 @@ def test_no_page_is_refused_anything(browser: Browser, calamari: Calamari) -> No
         ui.button("Create token").click()
         ui.field("Name").fill("one cluster")
         ui.field("Your password").fill(PASSWORD)
-        ui.dialog.get_by_text("Limit to some clusters").click()
+        ui.dialog.get_by_role("switch", name="Limit to some clusters").click()
         ui.dialog.get_by_role("checkbox", name="ceph", exact=True).check()
         ui.confirm_into("Create", "Your new token")
         (token,) = calamari.admin.get("auth/token?user=all&name=one+cluster").json()
