@@ -113,6 +113,15 @@ def test_the_server_says_what_it_is(ui: Ui, calamari: Calamari) -> None:
     expect(ui.card("About")).to_contain_text(info["version"], timeout=PATIENCE)
 
 
+@pytest.mark.long
+def test_a_single_server_is_shown_active_and_without_a_standby(ui: Ui) -> None:
+    ui.open("/administration?tab=servers")
+    expect(ui.page.get_by_role("row").filter(has_text="active").last).to_be_visible(
+        timeout=PATIENCE
+    )
+    expect(ui.page.get_by_text("There is no standby")).to_be_visible()
+
+
 def test_the_page_is_accessible(states: States) -> None:
     states.check(
         "/administration",

@@ -10,6 +10,7 @@ import { type Tab, TabbedView } from "@/components/TabbedView";
 import { AuditCard } from "./AuditCard";
 import { adminQueries } from "./data";
 import { RolesCard } from "./RolesCard";
+import { ServersCard } from "./ServersCard";
 import { TargetsCard } from "./TargetsCard";
 import { TokensCard } from "./TokensCard";
 import { UsersCard } from "./UsersCard";
@@ -19,7 +20,8 @@ const DOCS = "/api/v2/docs";
 export default function AdminPage() {
   const { t } = useTranslation("admin");
   const me = useQuery(queries.me()).data?.data;
-  const superuser = me?.role === "superuser" && !me.clusters;
+  const limited = Boolean(me?.clusters);
+  const superuser = me?.role === "superuser" && !limited;
   const tabs = useMemo<Tab[]>(
     () => [
       { key: "users", label: t("tab.users"), content: () => <UsersCard superuser={superuser} /> },
@@ -31,9 +33,10 @@ export default function AdminPage() {
         label: t("tab.audit"),
         content: () => (superuser ? <AuditCard /> : <Text>{t("audit.superusersOnly")}</Text>),
       },
+      ...(limited ? [] : [{ key: "servers", label: t("tab.servers"), content: () => <ServersCard /> }]),
       { key: "about", label: t("tab.about"), content: () => <AboutCard /> },
     ],
-    [t, superuser],
+    [t, superuser, limited],
   );
   return (
     <Page page="admin" lead={t("lead")}>
