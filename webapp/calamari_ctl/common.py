@@ -1,102 +1,78 @@
-"""What the commands share: calls to cthulhu, files, tables and sub-parsers."""
+"""What the server's own commands use, and the RPC as the transport of the shared ones."""
 
 from __future__ import annotations
 
 import argparse
-import sys
-import time
-from collections.abc import Callable, Iterable, Sequence
-from pathlib import Path
+from collections.abc import Callable
 
+import msgspec
+
+from calamari_client.commands import calls
+from calamari_client.commands.files import read_file as read_file
+from calamari_client.commands.output import table as table
+from calamari_client.commands.parsers import AddCommand as AddCommand
+from calamari_client.commands.parsers import command_adder as command_adder
+from calamari_client.commands.parsers import commands_below as commands_below
+from calamari_client.commands.transport import Call
+from calamari_client.connection import Reply
+from calamari_client.errors import OutcomeUnknown, Unreachable, error_of
+from calamari_client.repeating import only_reads
+from calamari_client.waiting import POLL_INTERVAL as POLL_INTERVAL
 from cthulhu.config import Config
-from cthulhu.rpc.client import RpcClient, Sender
+from cthulhu.rpc import cephx_keys, s3_keys
+from cthulhu.rpc import client as rpc
 
-from .errors import CommandError
 from .failures import real_user
 
+PROGRAM = "calamari-ctl"
 Run = Callable[[argparse.Namespace, Config], None]
-AddCommand = Callable[..., argparse.ArgumentParser]
-POLL_INTERVAL = 0.5
 
 
-class Calls:
+class Calls(calls.Calls):
     """Calls to cthulhu, as the calling user."""
 
     def __init__(self, options: argparse.Namespace, config: Config) -> None:
-        self.client = RpcClient(config.rpc_socket)
-        self.caller = Sender(user=real_user(), remote="calamari-ctl")
-        self._given: str | None = getattr(options, "cluster", None)
+        super().__init__(options, self._over_rpc, PROGRAM)
+        self.client = rpc.RpcClient(config.rpc_socket)
+        self.caller = rpc.Sender(user=real_user(), remote=PROGRAM)
 
-    def cluster(self) -> str:
-        """The fsid that was given, or that of the only cluster."""
-        known = self.client.list("cluster").decode()
-        declared = (
-            {row["id"]: row["fsid"] for row in self.client.list("cluster_spec").decode()}
-            if self._given
-            else {}
+    def _over_rpc(self, call: Call) -> Reply:
+        try:
+            reply = self._dispatch(call)
+        except rpc.RpcError as error:
+            raise error_of(error.problem.status, msgspec.structs.asdict(error.problem)) from error
+        except rpc.LostRemote as error:
+            # Of a refused connection, the cause of the cause is the socket's error
+            cause = error.__cause__ and error.__cause__.__cause__
+            unsent = isinstance(cause, FileNotFoundError | ConnectionRefusedError)
+            kind = Unreachable if unsent or only_reads(call.method, call.path) else OutcomeUnknown
+            raise kind(f"{error}. Is cthulhu running?") from error
+        return Reply(reply.status, reply.decode() if reply.body else None, reply.headers)
+
+    def _dispatch(self, call: Call) -> rpc.Reply:
+        client, resource, id, body = self.client, call.resource, call.id or "", call.body or {}
+        options = rpc.Options(
+            fsid=call.fsid, query=[*call.query.items()], caller=self.caller, timeout=call.timeout
         )
-        if self._given in declared:
-            return str(declared[self._given])
-        found = [each["id"] for each in known if self._given in (None, each["id"], each["name"])]
-        if len(found) == 1:
-            return str(found[0])
-        if self._given is None and found:
-            raise CommandError(f"Choose a cluster with --cluster: {', '.join(found)}")
-        raise CommandError("There is no cluster" + (f" {self._given}" if self._given else " yet"))
-
-    def follow(self, request: str, show: Callable[[str], None] = print) -> None:
-        """Print what becomes of a request, until it has ended. Raises CommandError when it fails."""
-        said = ""
-        while True:
-            row = self.client.get("request", request).decode()
-            if row["status"] != said:
-                said = row["status"]
-                show(f"{row['headline']}: {said}")
-            if row["state"] == "complete":
-                break
-            time.sleep(POLL_INTERVAL)
-        if row["error"]:
-            raise CommandError(row["error_message"])
-
-
-def read_file(name: str) -> bytes:
-    """Raises CommandError."""
-    try:
-        return sys.stdin.buffer.read() if name == "-" else Path(name).read_bytes()
-    except OSError as error:
-        raise CommandError(f"{name}: {error.strerror}") from error
-
-
-def table(rows: Iterable[Sequence[object]], head: Sequence[str]) -> None:
-    """Columns as wide as they need to be."""
-    lines = [
-        tuple(head),
-        *(tuple("" if cell is None else str(cell) for cell in row) for row in rows),
-    ]
-    widths = [max(len(line[column]) for line in lines) for column in range(len(head))]
-    for line in lines:
-        cells = (cell.ljust(width) for cell, width in zip(line, widths, strict=True))
-        print("  ".join(cells).rstrip())
-
-
-def commands_below(
-    group: argparse._SubParsersAction[argparse.ArgumentParser],
-    command: AddCommand,
-    name: str,
-    text: str,
-) -> AddCommand:
-    """What adds the commands that begin with this word."""
-    parser = group.add_parser(name, help=text, description=text)
-    return command_adder(parser.add_subparsers(required=True, metavar="command"), command, name)
-
-
-def command_adder(
-    inner: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand, name: str
-) -> AddCommand:
-    def add(verb: str, run: Run, text: str, audited: bool = True) -> argparse.ArgumentParser:
-        made = command(inner, verb, run, text, audited)
-        made.set_defaults(command=f"{name} {verb}")
-        made.add_argument("--cluster", help="fsid or name; not needed where there is only one")
-        return made
-
-    return add
+        match call.method:
+            case "GET" if id:
+                return client.get(resource, id, detail=call.name, **options)
+            case "GET":
+                return client.list(resource, **options)
+            case "PATCH":
+                return client.update(resource, id, body, **options)
+            case "PUT":
+                return client.replace(resource, id, body, **options)
+            case "DELETE":
+                return client.delete(resource, id, **options)
+        if call.name:
+            return client.apply(resource, id, call.name, call.body, **options)
+        # cthulhu gets these sealed; they are opened here, as the web process does
+        key: msgspec.Struct
+        if resource == "cephx_key":
+            key = cephx_keys.fetch_key(client, body["user"], **options)
+        elif resource == "s3_key":
+            key = s3_keys.fetch_key(client, body["user"], body.get("access_key"), **options)
+        else:
+            return client.create(resource, body, **options)
+        return rpc.Reply(200, msgspec.json.encode(key))

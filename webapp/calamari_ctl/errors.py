@@ -1,5 +1,3 @@
 """Why a command of calamari-ctl ends with 1."""
 
-
-class CommandError(Exception):
-    """The command cannot be carried out; the message says why."""
+from calamari_client.errors import CommandError as CommandError

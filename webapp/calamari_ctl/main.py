@@ -19,28 +19,15 @@ from contextlib import ExitStack
 
 import msgspec
 
+from calamari_client.commands import running
+from calamari_client.errors import ClientError
 from calamari_web.configuration import load_config
 from cthulhu.config import Config, ConfigError
 from cthulhu.errors import CalamariError
-from cthulhu.rpc.client import LostRemote, RpcClient, RpcError, Sender
+from cthulhu.rpc.client import LostRemote, RpcError
 
-from . import (
-    backup,
-    cephx,
-    database,
-    declared,
-    fs,
-    mgr_module,
-    nfs,
-    orchestrator,
-    rbd,
-    s3,
-    sso,
-    standby,
-    subvolume,
-    usage,
-)
-from .common import Run
+from . import backup, database, sso, standby
+from .common import PROGRAM, Calls, Run
 from .errors import CommandError
 from .failures import hidden, real_user, write_failure
 from .metrics import check, clean, configure, positive, resize, subtree, top, whole
@@ -60,46 +47,49 @@ def main(arguments: Sequence[str] | None = None) -> int:
             config.state_dir.mkdir(parents=True, exist_ok=True)  # SQLite would not make it
         _set_up_django()
         tell_warnings(config)
-        _run(options, config, given)
-    except (CommandError, ConfigError, CalamariError) as error:
-        print(f"calamari-ctl: {error}", file=sys.stderr)
-        return 1
+        return _run(options, config, given)
+    except ClientError as error:
+        failure = error
+    except (ConfigError, CalamariError) as error:
+        failure = CommandError(str(error))
     except RpcError as error:
-        print(f"calamari-ctl: {error.problem.detail}", file=sys.stderr)
-        return 1
+        failure = CommandError(error.problem.detail)
     except LostRemote as error:
-        print(f"calamari-ctl: {error}. Is cthulhu running?", file=sys.stderr)
-        return 1
+        failure = CommandError(f"{error}. Is cthulhu running?")
     except msgspec.DecodeError:
-        print("calamari-ctl: cthulhu runs another version: restart it", file=sys.stderr)
-        return 1
+        failure = CommandError("cthulhu runs another version: restart it")
+    except KeyboardInterrupt:
+        running.report(PROGRAM, options, CommandError("Interrupted", code="interrupted"))
+        return running.INTERRUPTED
     except Exception as error:  # the edge of the process: its caller gets a reason and a file
-        print(f"calamari-ctl: {type(error).__name__}: {error}", file=sys.stderr)
-        print(write_failure(config, given), file=sys.stderr)
-        return 1
-    return 0
+        detail = f"{type(error).__name__}: {error}\n{write_failure(config, given)}"
+        failure = CommandError(detail, code="internal")
+    return running.report(PROGRAM, options, failure)
 
 
-def _run(options: argparse.Namespace, config: Config, given: list[str]) -> None:
-    run: Run = options.run
-    if not options.audited:
+def _run(options: argparse.Namespace, config: Config, given: list[str]) -> int:
+    with ExitStack() as stack:
+        if options.audited:
+            _audit(stack, str(options.command), given)
+        if "shared" in options:
+            return running.run(options, Calls(options, config))
+        run: Run = options.run
         run(options, config)
-        return
+        return 0
+
+
+def _audit(stack: ExitStack, command: str, given: list[str]) -> None:
     from django.db import DatabaseError
 
     from calamari_rest.audit import audited_command
 
-    with ExitStack() as stack:
-        try:
-            stack.enter_context(
-                audited_command(real_user(), str(options.command), shlex.join(hidden(given)))
-            )
-        except DatabaseError as error:
-            raise CommandError(
-                f"The audit trail cannot be written, so nothing was changed: {error}. "
-                "Has `calamari-ctl initialize` been run?"
-            ) from error
-        run(options, config)
+    try:
+        stack.enter_context(audited_command(real_user(), command, shlex.join(hidden(given))))
+    except DatabaseError as error:
+        raise CommandError(
+            f"The audit trail cannot be written, so nothing was changed: {error}. "
+            "Has `calamari-ctl initialize` been run?"
+        ) from error
 
 
 def _set_up_django() -> None:
@@ -112,31 +102,6 @@ def _set_up_django() -> None:
         connection.ensure_connection()
     except DatabaseError as error:
         raise CommandError(f"The database cannot be opened: {error}") from error
-
-
-def key_list(options: argparse.Namespace, config: Config) -> None:
-    rows = RpcClient(config.rpc_socket).list("key").decode()
-    for row in sorted(rows, key=lambda row: (row["status"], row["id"])):
-        print(f"{row['status']:<9} {row['id']:<32} {row['fingerprint']}")
-
-
-def key_accept(options: argparse.Namespace, config: Config) -> None:
-    _set_key(options, config, "accepted")
-
-
-def key_reject(options: argparse.Namespace, config: Config) -> None:
-    _set_key(options, config, "rejected")
-
-
-def _set_key(options: argparse.Namespace, config: Config, state: str) -> None:
-    client = RpcClient(config.rpc_socket)
-    caller = Sender(user=real_user(), remote="calamari-ctl")
-    for minion in options.minion:
-        key = client.get("key", minion).decode()
-        # The fingerprint that was shown is the one that is acted on, even if the key changes now.
-        shown = options.fingerprint or key["fingerprint"]
-        client.update("key", minion, {"status": state, "fingerprint": shown}, caller=caller)
-        print(f"{state} {minion} {shown}")
 
 
 def _command(
@@ -195,21 +160,9 @@ def _parser() -> argparse.ArgumentParser:
 
     _command(group, "status", status, "Show the status of cthulhu and the clusters", audited=False)
 
-    text = "List, accept or reject minion keys"
-    keys = group.add_parser("key", help=text, description=text)
-    key_group = keys.add_subparsers(required=True, metavar="command")
-    _command(key_group, "list", key_list, "List minion keys and their fingerprints", audited=False)
-    for name, run, text in (
-        ("accept", key_accept, "Accept minion keys"),
-        ("reject", key_reject, "Reject minion keys"),
-    ):
-        change = _command(key_group, name, run, text)
-        change.set_defaults(command=f"key {name}")
-        change.add_argument("minion", nargs="+")
-        change.add_argument("--fingerprint", help="Refuse a key that has another fingerprint")
-    storage = rbd, fs, subvolume, nfs, s3, usage, cephx
-    for module in (backup, database, standby, sso, orchestrator, declared, mgr_module, *storage):
+    for module in (backup, database, standby, sso):
         module.add_commands(group, _command)
+    running.add_commands(group)
     _add_metrics(group)
     return parser
 

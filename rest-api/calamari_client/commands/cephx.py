@@ -1,4 +1,4 @@
-"""`calamari-ctl cephx`: cephx users and their keys (docs/cephx.md)."""
+"""`cephx`: cephx users and their keys (docs/cephx.md)."""
 
 from __future__ import annotations
 
@@ -9,21 +9,29 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from cthulhu.cephx.caps import SERVICES
-from cthulhu.cephx.templates import FIELDS, TEMPLATES
-from cthulhu.config import Config
-from cthulhu.rpc.cephx_keys import fetch_key
-from cthulhu.rpc.client import Options, Reply
-
-from .common import AddCommand, Calls, Run, commands_below, table
-from .errors import CommandError
+from ..connection import Reply
+from ..errors import CommandError
+from .calls import Calls, Options
+from .output import table
+from .parsers import AddCommand, Group, Run, commands_below
 
 USER = "cephx_user"
 TIMEOUT = 75.0
+SERVICES = ("mon", "mgr", "osd", "mds")
+TEMPLATES = (
+    *("rbd", "rbd_read_only", "cephfs", "cephfs_read_only", "read_only"),
+    *("kubernetes_rbd", "kubernetes_cephfs", "proxmox"),
+    *("openstack_glance", "openstack_cinder", "openstack_cinder_backup"),
+)
+FIELDS = (
+    *("pool", "namespace", "data_pool", "vms_pool", "images_pool"),
+    *("fs", "path", "subvolume_group"),
+)
 
 
-def list_users(options: argparse.Namespace, config: Config) -> None:
-    calls, where = _calls(options, config)
+def list_users(options: argparse.Namespace, calls: Calls) -> Any:
+    where = _where(calls)
+    users = calls.list(USER, **where).data
     rows = [
         (
             row["id"],
@@ -32,36 +40,42 @@ def list_users(options: argparse.Namespace, config: Config) -> None:
             (row["key_created"] or "")[:10] + (" (pending)" if row["pending_key_created"] else ""),
             " ".join(f"{service} {cap!r}" for service, cap in row["caps"].items()),
         )
-        for row in calls.client.list(USER, **where).decode()
+        for row in users
     ]
     table(rows, ("USER", "SESSIONS", "PROTECTED", "KEY CREATED", "CAPS"))
+    return users
 
 
-def sessions(options: argparse.Namespace, config: Config) -> None:
-    calls, where = _calls(options, config)
-    row = calls.client.get(USER, options.name, **where).decode()
+def sessions(options: argparse.Namespace, calls: Calls) -> Any:
+    where = _where(calls)
+    row = calls.get(USER, options.name, **where).data
     if row["in_use"] is None:
         raise CommandError("Not known: the host of a monitor did not answer")
     table([(each["address"], each["host"]) for each in row["sessions"]], ("ADDRESS", "HOST"))
+    return row["sessions"]
 
 
-def create(options: argparse.Namespace, config: Config) -> None:
-    calls, where = _calls(options, config)
+def create(options: argparse.Namespace, calls: Calls) -> Any:
+    where = _where(calls)
     body = _given(options, "name", "template", *FIELDS)
     if caps := _given(options, *SERVICES):
         body["caps"] = caps
-    _follow(calls, calls.client.create(USER, body, **where))
+    _follow(calls, calls.create(USER, body, **where))
 
 
-def change_caps(options: argparse.Namespace, config: Config) -> None:
-    calls, where = _calls(options, config)
-    before = calls.client.get(USER, options.name, **where).decode()["caps"]
+def change_caps(options: argparse.Namespace, calls: Calls) -> Any:
+    where = _where(calls)
+    before = calls.get(USER, options.name, **where).data["caps"]
     changes = _given(options, *SERVICES)
-    for line in _difference(before, {**before, **changes}):
-        print(line)
-    if not options.dry_run:
-        body = {"caps": changes, "previous_caps": before}
-        _follow(calls, calls.client.update(USER, options.name, body, **where))
+    after = {service: cap for service, cap in (before | changes).items() if cap}
+    for line in _difference(before, after):
+        calls.say(line)
+    if options.dry_run:
+        calls.changed = after != before
+        return {"changed": calls.changed, "before": before, "after": after}
+    body = {"caps": changes, "previous_caps": before}
+    _follow(calls, calls.update(USER, options.name, body, **where))
+    return None
 
 
 def _difference(before: Mapping[str, str], after: Mapping[str, str]) -> Iterator[str]:
@@ -73,37 +87,38 @@ def _difference(before: Mapping[str, str], after: Mapping[str, str]) -> Iterator
 
 
 def _applying(command: str) -> Run:
-    def run(options: argparse.Namespace, config: Config) -> None:
-        calls, where = _calls(options, config)
+    def run(options: argparse.Namespace, calls: Calls) -> Any:
+        where = _where(calls)
         body = _given(options, "force", "immediately")
-        _follow(calls, calls.client.apply(USER, options.name, command, body, **where))
+        _follow(calls, calls.apply(USER, options.name, command, body, **where))
 
     return run
 
 
-def show_key(options: argparse.Namespace, config: Config) -> None:
-    calls, where = _calls(options, config)
-    found = fetch_key(calls.client, options.name, **where)
-    if found.pending:
+def show_key(options: argparse.Namespace, calls: Calls) -> Any:
+    where = _where(calls)
+    found = calls.create("cephx_key", {"user": options.name}, **where).data
+    if found["pending"]:
         print("This is the pending key: its first use ends the old one", file=sys.stderr)
     if options.directory is None:
-        print(found.keyring, end="")
-        return
+        print(found["keyring"], end="")
+        return found
     keyring = f"ceph.{options.name.replace('/', '_')}.keyring"
+    files = ("ceph.conf", found["conf"], 0o644), (keyring, found["keyring"], 0o600)
     try:
         options.directory.mkdir(mode=0o700)
-        for name, text, mode in (("ceph.conf", found.conf, 0o644), (keyring, found.keyring, 0o600)):
+        for name, text, mode in files:
             path = options.directory / name
             with open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode), "w") as file:
                 file.write(text)
             print(path)
     except OSError as error:
         raise CommandError(f"{error.filename}: {error.strerror}") from error
+    return [str(options.directory / name) for name, _, _ in files]
 
 
-def _calls(options: argparse.Namespace, config: Config) -> tuple[Calls, Options]:
-    calls = Calls(options, config)
-    return calls, Options(fsid=calls.cluster(), caller=calls.caller, timeout=TIMEOUT)
+def _where(calls: Calls) -> Options:
+    return Options(fsid=calls.cluster(), timeout=TIMEOUT)
 
 
 def _given(options: argparse.Namespace, *names: str) -> dict[str, Any]:
@@ -114,12 +129,10 @@ def _follow(calls: Calls, reply: Reply) -> None:
     if reply.status == 304:
         print("Nothing to change")
     else:
-        calls.follow(reply.decode()["request_id"])
+        calls.follow(reply.data["request_id"])
 
 
-def add_commands(
-    group: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand
-) -> None:
+def add_commands(group: Group, command: AddCommand) -> None:
     add = commands_below(group, command, "cephx", "cephx users, their caps and keys")
 
     def on_user(verb: str, run: Run, text: str, audited: bool = True) -> argparse.ArgumentParser:

@@ -1,4 +1,4 @@
-"""The commands of calamari-ctl for hosts, services, daemons, disks and OSDs (docs/orchestrator.md)."""
+"""The commands for hosts, services, daemons, disks and OSDs (docs/orchestrator.md)."""
 
 from __future__ import annotations
 
@@ -6,33 +6,34 @@ import argparse
 from functools import partial
 from typing import Any
 
-from cthulhu.config import Config
-
-from .common import AddCommand, Calls, Run, commands_below, read_file, table
+from ..errors import NotFound
+from .calls import Calls
+from .files import read_text
+from .output import table
+from .overview import add_cluster_commands
+from .parsers import AddCommand, Group, Run, commands_below
 
 # Clusters and hosts
 
 
-def cluster_create(options: argparse.Namespace, config: Config) -> None:
-    calls = Calls(options, config)
+def cluster_create(options: argparse.Namespace, calls: Calls) -> Any:
     body: dict[str, Any] = {"host": options.host, "join": options.join}
     if options.address:
         body["address"] = options.address
-    reply = calls.client.create("cluster", body, caller=calls.caller).decode()
-    calls.follow(reply["request_id"])
-    print(f"fsid {calls.client.get('request', reply['request_id']).decode()['fsid']}")
+    reply = calls.create("cluster", body).data
+    print(f"fsid {calls.follow(reply['request_id'])['fsid']}")
 
 
-def cluster_give_up(options: argparse.Namespace, config: Config) -> None:
-    calls, body = Calls(options, config), {"force": options.force}
-    declared = {row["id"]: row["fsid"] for row in calls.client.list("cluster_spec").decode()}
+def cluster_give_up(options: argparse.Namespace, calls: Calls) -> Any:
+    body = {"force": options.force}
+    declared = {row["id"]: row["fsid"] for row in calls.list("cluster_spec").data}
     fsid = declared.get(options.which, options.which)
-    calls.client.apply("orchestrator", fsid, "give_up", body, caller=calls.caller)
+    calls.apply("orchestrator", fsid, "give_up", body)
     print(f"The desired state of {options.which} is dropped; nothing was changed on its hosts")
 
 
-def host_list(options: argparse.Namespace, config: Config) -> None:
-    rows = Calls(options, config).client.list("host").decode()
+def host_list(options: argparse.Namespace, calls: Calls) -> Any:
+    rows = calls.list("host").data
     table(
         (
             (r["name"], r["addr"], r["status"], ",".join(r["labels"]), len(r["daemons"]), r["why"])
@@ -40,58 +41,55 @@ def host_list(options: argparse.Namespace, config: Config) -> None:
         ),
         ("HOST", "ADDRESS", "STATUS", "LABELS", "DAEMONS", "WHY"),
     )
+    return rows
 
 
-def host_add(options: argparse.Namespace, config: Config) -> None:
-    calls = Calls(options, config)
+def host_add(options: argparse.Namespace, calls: Calls) -> Any:
     for name in options.host:
         body: dict[str, Any] = {"name": name}
         if options.label:
             body["labels"] = options.label
         if options.cluster:
             body["cluster"] = calls.cluster()
-        row = calls.client.create("host", body, caller=calls.caller).decode()
+        row = calls.create("host", body).data
         print(f"added {row['name']} ({row['addr']})")
 
 
-def host_label(options: argparse.Namespace, config: Config) -> None:
-    calls = Calls(options, config)
-    labels = set(calls.client.get("host", options.host).decode()["labels"])
-    labels = labels - set(options.label) if options.remove else labels | set(options.label)
+def host_label(options: argparse.Namespace, calls: Calls) -> Any:
+    before = set(calls.get("host", options.host).data["labels"])
+    labels = before - set(options.label) if options.remove else before | set(options.label)
     body = {"labels": sorted(labels)}
-    row = calls.client.update("host", options.host, body, caller=calls.caller).decode()
+    row = calls.update("host", options.host, body).data
+    calls.changed = labels != before
     print(f"{row['name']}: {', '.join(row['labels']) or 'no labels'}")
 
 
 def host_command(command: str) -> Run:
     """`drain` and such, applied to each host that is named."""
 
-    def run(options: argparse.Namespace, config: Config) -> None:
-        calls = Calls(options, config)
+    def run(options: argparse.Namespace, calls: Calls) -> Any:
         body = {"force": True} if getattr(options, "force", False) else None
         for name in options.host:
-            row = calls.client.apply("host", name, command, body, caller=calls.caller).decode()
+            row = calls.apply("host", name, command, body).data
             print(f"{row['name']}: {row['status']}")
 
     return run
 
 
-def host_remove(options: argparse.Namespace, config: Config) -> None:
-    calls = Calls(options, config)
+def host_remove(options: argparse.Namespace, calls: Calls) -> Any:
     for name in options.host:
         if options.dead:
-            calls.client.apply("host", name, "give_up", caller=calls.caller)
+            calls.apply("host", name, "give_up")
         else:
-            calls.client.delete("host", name, caller=calls.caller)
+            calls.delete("host", name)
         print(f"removing {name}")
 
 
 # Services
 
 
-def service_list(options: argparse.Namespace, config: Config) -> None:
-    calls = Calls(options, config)
-    rows = calls.client.list("service", fsid=calls.cluster()).decode()
+def service_list(options: argparse.Namespace, calls: Calls) -> Any:
+    rows = calls.list("service", fsid=calls.cluster()).data
     table(
         (
             (
@@ -105,21 +103,22 @@ def service_list(options: argparse.Namespace, config: Config) -> None:
         ),
         ("SERVICE", "RUNNING", "PLACEMENT", "STATUS", "WHY"),
     )
+    return rows
 
 
-def service_apply(options: argparse.Namespace, config: Config) -> None:
-    from cthulhu.orchestrator.specs.files import text_of
-
-    body = {"text": text_of(read_file(options.file))}
-    calls, command = Calls(options, config), "plan" if options.dry_run else "apply"
-    reply = calls.client.apply(
-        "service", "-", command, body, fsid=calls.cluster(), caller=calls.caller
-    )
-    for row in reply.decode():
-        if options.dry_run:
-            _tell_plan(row)
-        else:
-            print("{} {}: {}".format(*row))
+def service_apply(options: argparse.Namespace, calls: Calls) -> Any:
+    body = {"text": read_text(options.file)}
+    if options.dry_run:
+        plans = calls.create("service_plan", body, fsid=calls.cluster()).data
+        for plan in plans:
+            _tell_plan(plan)
+        calls.changed = any(plan["adds"] or plan["removes"] or plan["osds"] for plan in plans)
+        return {"changed": calls.changed, "plan": plans}
+    rows = calls.results = calls.create("service_file", body, fsid=calls.cluster()).data
+    for row in rows:
+        print(f"{row['kind']} {row['name']}: {row['outcome']}")
+    calls.changed = any(row["outcome"] in ("added", "updated") for row in rows)
+    return None
 
 
 def _tell_plan(plan: dict[str, Any]) -> None:
@@ -131,48 +130,40 @@ def _tell_plan(plan: dict[str, Any]) -> None:
         print(f"  {line}")
 
 
-def service_restart(options: argparse.Namespace, config: Config) -> None:
-    calls = Calls(options, config)
-    reply = calls.client.apply(
-        "service", options.service, "restart", fsid=calls.cluster(), caller=calls.caller
-    )
-    print(f"restarting {len(reply.decode()['daemons'])} daemons of {options.service}")
+def service_restart(options: argparse.Namespace, calls: Calls) -> Any:
+    reply = calls.apply("service", options.service, "restart", fsid=calls.cluster())
+    print(f"restarting {len(reply.data['daemons'])} daemons of {options.service}")
 
 
-def service_remove(options: argparse.Namespace, config: Config) -> None:
-    calls = Calls(options, config)
-    calls.client.delete("service", options.service, fsid=calls.cluster(), caller=calls.caller)
+def service_remove(options: argparse.Namespace, calls: Calls) -> Any:
+    calls.delete("service", options.service, fsid=calls.cluster())
     print(f"removing {options.service}")
 
 
 # Daemons, disks, OSDs
 
 
-def daemon_list(options: argparse.Namespace, config: Config) -> None:
-    calls = Calls(options, config)
-    rows = calls.client.list("daemon", fsid=calls.cluster()).decode()
+def daemon_list(options: argparse.Namespace, calls: Calls) -> Any:
+    rows = calls.list("daemon", fsid=calls.cluster()).data
     table(
         ((r["id"], r["host"], r["state"], r["version"], r["since"], r["why"]) for r in rows),
         ("DAEMON", "HOST", "STATE", "VERSION", "SINCE", "WHY"),
     )
+    return rows
 
 
 def daemon_command(command: str) -> Run:
-    def run(options: argparse.Namespace, config: Config) -> None:
-        calls = Calls(options, config)
+    def run(options: argparse.Namespace, calls: Calls) -> Any:
         body = {"force": True} if options.force else None
         for name in options.daemon:
-            reply = calls.client.apply(
-                "daemon", name, command, body, fsid=calls.cluster(), caller=calls.caller
-            )
-            calls.follow(reply.decode()["request_id"])
+            reply = calls.apply("daemon", name, command, body, fsid=calls.cluster())
+            calls.follow(reply.data["request_id"])
 
     return run
 
 
-def disk_list(options: argparse.Namespace, config: Config) -> None:
-    calls = Calls(options, config)
-    rows = calls.client.list("disk", fsid=calls.cluster() if options.cluster else None).decode()
+def disk_list(options: argparse.Namespace, calls: Calls) -> Any:
+    rows = calls.list("disk", fsid=calls.cluster() if options.cluster else None).data
     wide = ("VENDOR", "MODEL", "STABLE PATH") if options.wide else ()
     table(
         (
@@ -190,6 +181,7 @@ def disk_list(options: argparse.Namespace, config: Config) -> None:
         ),
         ("HOST", "DISK", "TYPE", "SIZE", *wide, "OSD", "FREE", "WHY NOT"),
     )
+    return rows
 
 
 def _stable_path(row: dict[str, Any]) -> str:
@@ -200,74 +192,71 @@ def _stable_path(row: dict[str, Any]) -> str:
     return str(max(links, key=lambda name: (name.startswith(unique), len(name)), default=""))
 
 
-def disk_zap(options: argparse.Namespace, config: Config) -> None:
-    calls = Calls(options, config)
+def disk_zap(options: argparse.Namespace, calls: Calls) -> Any:
     fsid = calls.cluster()
     name = options.path.removeprefix("/dev/").replace("/", "!")
-    row = calls.client.get("disk", f"{options.host}:{name}", fsid=fsid).decode()
+    try:
+        row = calls.get("disk", f"{options.host}:{name}", fsid=fsid).data
+    except NotFound:  # an id in a URL has no colons, but a name below by-path has
+        query = {"host__eq": options.host, "names__eq": options.path}
+        if not (rows := calls.list("disk", fsid=fsid, query=query).data):
+            raise
+        row = rows[0]
     body = {"identity": row["identity"], "uuid": options.uuid}
-    reply = calls.client.apply("disk", row["id"], "zap", body, fsid=fsid, caller=calls.caller)
-    calls.follow(reply.decode()["request_id"])
+    reply = calls.apply("disk", row["id"], "zap", body, fsid=fsid)
+    calls.follow(reply.data["request_id"])
 
 
 def osd_remove(replace: bool) -> Run:
-    def run(options: argparse.Namespace, config: Config) -> None:
-        calls = Calls(options, config)
+    def run(options: argparse.Namespace, calls: Calls) -> Any:
         fsid = calls.cluster()
         body = {"osds": options.osd, "replace": replace, "zap": options.zap, "force": options.force}
-        for row in calls.client.create(
-            "osd_removal", body, fsid=fsid, caller=calls.caller
-        ).decode():
+        for row in calls.create("osd_removal", body, fsid=fsid).data:
             print(f"osd.{row['osd']} on {row['host']}: {row['phase']}")
 
     return run
 
 
-def osd_new_disk(options: argparse.Namespace, config: Config) -> None:
-    calls = Calls(options, config)
+def osd_new_disk(options: argparse.Namespace, calls: Calls) -> Any:
     body = {"new_disk": options.path}
-    row = calls.client.update(
-        "osd_removal", str(options.osd), body, fsid=calls.cluster(), caller=calls.caller
-    ).decode()
+    row = calls.update("osd_removal", str(options.osd), body, fsid=calls.cluster()).data
     print(f"osd.{row['osd']} is recreated on {row['new_disk']} of {row['host']}")
 
 
-def osd_keep(options: argparse.Namespace, config: Config) -> None:
-    calls = Calls(options, config)
+def osd_keep(options: argparse.Namespace, calls: Calls) -> Any:
     for number in options.osd:
-        calls.client.delete("osd_removal", str(number), fsid=calls.cluster(), caller=calls.caller)
+        calls.delete("osd_removal", str(number), fsid=calls.cluster())
         print(f"osd.{number} stays")
 
 
-def osd_max_parallel(options: argparse.Namespace, config: Config) -> None:
-    calls = Calls(options, config)
-    if options.limit is None:
-        reply = calls.client.get("orchestrator", calls.cluster())
-    else:
+def osd_max_parallel(options: argparse.Namespace, calls: Calls) -> Any:
+    limit = before = calls.get("orchestrator", calls.cluster()).data["max_parallel_osds"]
+    if options.limit is not None:
         body = {"max_parallel_osds": options.limit}
-        reply = calls.client.update("orchestrator", calls.cluster(), body, caller=calls.caller)
-    print(reply.decode()["max_parallel_osds"])
+        limit = calls.update("orchestrator", calls.cluster(), body).data["max_parallel_osds"]
+    print(limit)
+    calls.changed = limit != before
+    return {"changed": calls.changed, "max_parallel_osds": limit}
 
 
-def osd_removals(options: argparse.Namespace, config: Config) -> None:
-    calls = Calls(options, config)
-    rows = calls.client.list("osd_removal", fsid=calls.cluster()).decode()
+def osd_removals(options: argparse.Namespace, calls: Calls) -> Any:
+    rows = calls.list("osd_removal", fsid=calls.cluster()).data
     table(
         ((f"osd.{r['osd']}", r["host"], r["disk"], r["phase"], r["status"]) for r in rows),
         ("OSD", "HOST", "DISK", "PHASE", "STATUS"),
     )
+    return rows
 
 
 # What is typed
 
 
-def add_commands(
-    group: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand
-) -> None:
+def add_commands(group: Group, command: AddCommand) -> None:
     """All of the above, below `cluster`, `host`, `service`, `daemon`, `disk` and `osd`."""
 
     below = partial(commands_below, group, command)
-    add = below("cluster", "Create or give up a cluster")
+    add = below("cluster", "List, create or give up clusters")
+    add_cluster_commands(add)
     made = add("create", cluster_create, "Bootstrap a cluster: its first monitor and manager")
     made.add_argument("host")
     made.add_argument("--join", nargs="+", default=[], help="other hosts that the cluster may use")

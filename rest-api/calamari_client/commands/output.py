@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from .arguments import SECONDS, SIZE_UNITS
-from .common import table
 
 Row = Mapping[str, Any]
 Columns = Mapping[str, str | Callable[[Row], object]]
@@ -17,6 +16,18 @@ Columns = Mapping[str, str | Callable[[Row], object]]
 def printable(text: str) -> str:
     """With escapes in place of what a terminal would act on."""
     return "".join(each if each.isprintable() else ascii(each)[1:-1] for each in text)
+
+
+def table(rows: Iterable[Sequence[object]], head: Sequence[str]) -> None:
+    """Columns as wide as they need to be."""
+    lines = [
+        tuple(head),
+        *(tuple("" if cell is None else str(cell) for cell in row) for row in rows),
+    ]
+    widths = [max(len(line[column]) for line in lines) for column in range(len(head))]
+    for line in lines:
+        cells = (cell.ljust(width) for cell, width in zip(line, widths, strict=True))
+        print("  ".join(cells).rstrip())
 
 
 def print_rows(rows: Sequence[Row], columns: Columns) -> None:

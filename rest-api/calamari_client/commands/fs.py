@@ -1,4 +1,4 @@
-"""The commands of `calamari-ctl fs` (docs/file-storage.md)."""
+"""The commands of `fs` (docs/file-storage.md)."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ from typing import Any
 
 from . import arguments as given
 from .arguments import CONFIRM, SORT, argument, flag
-from .common import AddCommand
 from .output import Row, fields
+from .parsers import AddCommand, Group
 from .resource_command import add_subject, on
 
 PERIODS = ("last", "hourly", "daily", "weekly", "monthly", "yearly")
@@ -108,7 +108,5 @@ COMMANDS = (
 # fmt: on
 
 
-def add_commands(
-    group: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand
-) -> None:
+def add_commands(group: Group, command: AddCommand) -> None:
     add_subject(group, command, "fs", "CephFS file systems", COMMANDS, GROUPS)

@@ -1,13 +1,11 @@
-"""The commands of `calamari-ctl nfs` (docs/nfs.md)."""
+"""The commands of `nfs` (docs/nfs.md)."""
 
 from __future__ import annotations
 
-import argparse
-
 from . import arguments as given
 from .arguments import argument, flag
-from .common import AddCommand
 from .output import Row, fields
+from .parsers import AddCommand, Group
 from .resource_command import add_subject, on
 
 
@@ -57,7 +55,5 @@ COMMANDS = (
 # fmt: on
 
 
-def add_commands(
-    group: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand
-) -> None:
+def add_commands(group: Group, command: AddCommand) -> None:
     add_subject(group, command, "nfs", "NFS exports", COMMANDS, {})

@@ -1,4 +1,4 @@
-"""The commands of `calamari-ctl subvolume` (docs/subvolumes.md)."""
+"""The commands of `subvolume` (docs/subvolumes.md)."""
 
 from __future__ import annotations
 
@@ -7,8 +7,8 @@ from collections.abc import Callable
 
 from . import arguments as given
 from .arguments import CONFIRM, SORT, argument, flag
-from .common import AddCommand
 from .output import Row, fields
+from .parsers import AddCommand, Group
 from .resource_command import add_subject, on
 
 
@@ -91,8 +91,6 @@ COMMANDS = (
 # fmt: on
 
 
-def add_commands(
-    group: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand
-) -> None:
+def add_commands(group: Group, command: AddCommand) -> None:
     text = "CephFS subvolumes, their groups, snapshots and users"
     add_subject(group, command, "subvolume", text, COMMANDS, GROUPS)

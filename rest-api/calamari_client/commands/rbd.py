@@ -1,8 +1,7 @@
-"""The commands of `calamari-ctl rbd` (docs/calamari-ctl.md)."""
+"""The commands of `rbd` (docs/calamari-ctl.md)."""
 
 from __future__ import annotations
 
-import argparse
 from functools import partial
 
 from . import arguments as given
@@ -10,7 +9,7 @@ from . import rbd_arguments as parse
 from . import rbd_load
 from . import rbd_output as columns
 from .arguments import argument, flag
-from .common import AddCommand
+from .parsers import AddCommand, Group
 from .resource_command import add_subject, on
 
 IMAGE = argument("IMAGE", "pool/image or pool/namespace/image", parse.image, "id")
@@ -140,9 +139,7 @@ COMMANDS = (
 # fmt: on
 
 
-def add_commands(
-    group: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand
-) -> None:
+def add_commands(group: Group, command: AddCommand) -> None:
     text = "Block storage: RBD images and their snapshots"
     adders = add_subject(group, command, "rbd", text, COMMANDS, GROUPS)
     adders[""]("top", rbd_load.top, "Show the busiest images", False)

@@ -3,19 +3,16 @@
 from __future__ import annotations
 
 import argparse
-import sys
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from cthulhu.config import Config
-from cthulhu.rpc.client import Options, Reply, RpcError
-from cthulhu.wire import AGE, STALE, Problem
-
+from ..connection import Reply
+from ..errors import ClientError
 from .arguments import Argument
-from .common import AddCommand, Calls, command_adder, commands_below
-from .errors import CommandError
-from .output import Columns, print_json, print_object, print_rows, printable
+from .calls import Calls, Options
+from .output import Columns, print_object, print_rows, printable
+from .parsers import AddCommand, Group, command_adder, commands_below
 
 TIMEOUT = 140.0
 """Seconds: `du` may read all of an image."""
@@ -52,20 +49,22 @@ class Command:
         if self.reads:
             parser.add_argument("--json", action="store_true", help="print the API's reply")
 
-    def run(self, options: argparse.Namespace, config: Config) -> None:
-        calls, fields = Calls(options, config), self._fields(options)
+    def run(self, options: argparse.Namespace, calls: Calls) -> Any:
+        fields = self._fields(options)
         try:
             reply = self._send(calls, fields.pop("id", ""), fields)
-        except RpcError as error:
-            raise CommandError(printable(self._refusal(error.problem))) from None
+            if reply.status == 202:
+                calls.follow(reply.data["request_id"], lambda line: calls.say(printable(line)))
+        except ClientError as error:
+            error.detail = printable(self._refusal(error))
+            raise
         if self.reads:
-            self._print(reply, options.json)
-        elif reply.status == 202:
-            _follow(calls, reply.decode()["request_id"])
-        elif reply.body:
-            print_object(reply.decode())
-        else:
+            return self._print(calls, reply)
+        if reply.data is None:
             print("Nothing to change" if reply.status == 304 else "Removed")
+        elif reply.status != 202:
+            print_object(reply.data)
+        return None
 
     def _fields(self, options: argparse.Namespace) -> dict[str, Any]:
         fields = dict(self.fixed or {})
@@ -80,46 +79,41 @@ class Command:
         return fields
 
     def _send(self, calls: Calls, identifier: str, fields: dict[str, Any]) -> Reply:
-        client, resource = calls.client, self.resource
-        options = Options(fsid=calls.cluster(), caller=calls.caller, timeout=TIMEOUT)
+        resource = self.resource
+        options = Options(fsid=calls.cluster(), timeout=TIMEOUT)
         match self.call.split():
             case ["list"]:
                 if fields.pop("reverse", False):
                     fields["sort"] = ",".join(f"-{it}" for it in fields["sort"].split(","))
-                options["query"] = [(name, str(value)) for name, value in fields.items()]
-                return client.list(resource, **options)
+                options["query"] = {name: str(value) for name, value in fields.items()}
+                return calls.list(resource, **options)
             case ["get", *detail]:
-                return client.get(resource, identifier, detail="".join(detail) or None, **options)
+                return calls.get(resource, identifier, detail="".join(detail) or None, **options)
             case ["create"]:
-                return client.create(resource, fields, **options)
+                return calls.create(resource, fields, **options)
             case ["update"]:
-                return client.update(resource, identifier, fields, **options)
+                return calls.update(resource, identifier, fields, **options)
             case ["delete"]:
-                return client.delete(resource, identifier, **options)
-        return client.apply(resource, identifier, self.call, fields, **options)
+                return calls.delete(resource, identifier, **options)
+        return calls.apply(resource, identifier, self.call, fields, **options)
 
-    def _refusal(self, problem: Problem) -> str:
+    def _refusal(self, problem: ClientError) -> str:
         """With the argument that the API's field stands for."""
         about = next((each for each in self.arguments if each.field == problem.field), None)
         if about is None:
             return problem.detail
         if about.parse is None:
             return f"{problem.detail}. To do it anyway, add {about.word}"
-        return f"{about.word}: {problem.detail}"
+        return f"{about.word}: {problem.detail.removeprefix(f'{about.field}: ')}"
 
-    def _print(self, reply: Reply, as_json: bool) -> None:
-        if reply.headers.get(STALE) == "true":
-            age = float(reply.headers.get(AGE, -1))
-            since = f"; it may be {age:.0f} s old" if age >= 0 else ""
-            why = "the cluster, or a part of it, does not answer"
-            print(f"calamari-ctl: warning: this is stale, because {why}{since}", file=sys.stderr)
-        value = reply.decode()
-        if as_json:
-            print_json(value)
-        elif self.columns is None:
+    def _print(self, calls: Calls, reply: Reply) -> Any:
+        calls.warn_if_stale(reply)
+        value = reply.data
+        if self.columns is None:
             print_object(value)
         else:  # a tree is printed as its nodes
             print_rows([node for row in value for node in row.get("nodes", [row])], self.columns)
+        return value
 
 
 def on(resource: str, group: str = "") -> Callable[..., Command]:
@@ -132,14 +126,14 @@ def on(resource: str, group: str = "") -> Callable[..., Command]:
 
 
 def add_subject(
-    group: argparse._SubParsersAction[argparse.ArgumentParser],
+    group: Group,
     command: AddCommand,
     subject: str,
     text: str,
     commands: Iterable[Command],
     groups: Mapping[str, str],
 ) -> dict[str, AddCommand]:
-    """Add `calamari-ctl <subject> …`. Returns what adds more, by the word of its group."""
+    """Add `<subject> …`. Returns what adds more, by the word of its group."""
     parser = group.add_parser(subject, help=text, description=text)
     inner = parser.add_subparsers(required=True, metavar="command")
     adders = {"": command_adder(inner, command, subject)}
@@ -149,12 +143,3 @@ def add_subject(
             adders[name] = commands_below(inner, command, name, groups[name])
         each.add_to(adders[name], subject)
     return adders
-
-
-def _follow(calls: Calls, request: str) -> None:
-    try:
-        calls.follow(request, lambda line: print(printable(line), flush=True))
-    except CommandError as error:
-        raise CommandError(printable(str(error))) from None
-    except KeyboardInterrupt:
-        raise CommandError(f"Request {request} goes on in the background") from None

@@ -1,18 +1,16 @@
-"""`calamari-ctl usage`: load, quotas and the contents of pools (docs/load-and-quotas.md)."""
+"""`usage`: load, quotas and the contents of pools (docs/load-and-quotas.md)."""
 
 from __future__ import annotations
 
 import argparse
-import sys
 import time
 from collections.abc import Callable
 from typing import Any
 
-from cthulhu.config import Config
-
-from .common import AddCommand, Calls, commands_below
-from .errors import CommandError
-from .output import Row, cell, fields, print_json, print_rows, printable
+from .calls import Calls
+from .output import Row, cell, fields, print_rows, printable
+from .overview import pool_named
+from .parsers import AddCommand, Group, commands_below
 
 PAUSE = 2.0
 PATIENCE = 70.0
@@ -50,9 +48,7 @@ QUOTAS = fields(
 PARTS = fields("kind", "name", "role", "count", used="used_bytes", state="state", why="message")
 
 
-def add_commands(
-    group: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand
-) -> None:
+def add_commands(group: Group, command: AddCommand) -> None:
     add = commands_below(group, command, "usage", "Load, quotas and what lives in a pool")
     load = add("load", _load, "Who causes the load; measures for up to a minute", False)
     load.add_argument("--source", choices=SOURCES, help="only this one")
@@ -63,42 +59,40 @@ def add_commands(
         parser.add_argument("--json", action="store_true", help="print the API's reply")
 
 
-def _load(options: argparse.Namespace, config: Config) -> None:
-    calls, deadline = Calls(options, config), time.monotonic() + PATIENCE
-    fsid, query = calls.cluster(), [("source", options.source)] if options.source else []
+def _load(options: argparse.Namespace, calls: Calls) -> Any:
+    deadline = time.monotonic() + PATIENCE
+    fsid, query = calls.cluster(), {"source": options.source} if options.source else {}
     while True:
-        load = _list(calls, fsid, "load", query)
+        load = _list(calls, fsid, "load", **query)
         if time.monotonic() > deadline or all(it["state"] != "measuring" for it in load["sources"]):
             break
         time.sleep(PAUSE)
-    _warn(load["sources"])
-    print_json(load) if options.json else print_rows(load["consumers"], LOAD)
+    _warn(calls, load["sources"])
+    print_rows(load["consumers"], LOAD)
+    return load
 
 
-def _quotas(options: argparse.Namespace, config: Config) -> None:
-    calls = Calls(options, config)
+def _quotas(options: argparse.Namespace, calls: Calls) -> Any:
     fsid = calls.cluster()
-    _warn(_list(calls, fsid, "quota_sampling", []))
-    rows = _list(calls, fsid, "quota", [("sort", "days_until_full,-fill")])
-    print_json(rows) if options.json else print_rows(rows, QUOTAS)
+    _warn(calls, _list(calls, fsid, "quota_sampling"))
+    rows = _list(calls, fsid, "quota", sort="days_until_full,-fill")
+    print_rows(rows, QUOTAS)
+    return rows
 
 
-def _pool(options: argparse.Namespace, config: Config) -> None:
-    calls = Calls(options, config)
-    fsid = calls.cluster()
-    ids = [row["id"] for row in _list(calls, fsid, "pool", []) if row["name"] == options.pool]
-    if not ids:
-        raise CommandError(printable(f"There is no pool {options.pool}"))
-    reply = calls.client.get("pool", str(ids[0]), detail="contents", fsid=fsid, caller=calls.caller)
-    print_json(reply.decode()) if options.json else print_rows(reply.decode()["parts"], PARTS)
+def _pool(options: argparse.Namespace, calls: Calls) -> Any:
+    pool = pool_named(calls, options.pool)
+    reply = calls.get("pool", str(pool["id"]), detail="contents", fsid=calls.cluster())
+    print_rows(reply.data["parts"], PARTS)
+    return reply.data
 
 
-def _list(calls: Calls, fsid: str, resource: str, query: list[tuple[str, str]]) -> Any:
-    return calls.client.list(resource, fsid=fsid, caller=calls.caller, query=query).decode()
+def _list(calls: Calls, fsid: str, resource: str, **query: str) -> Any:
+    return calls.list(resource, fsid=fsid, query=query).data
 
 
-def _warn(sources: list[Row]) -> None:
+def _warn(calls: Calls, sources: list[Row]) -> None:
     """A short list must not pass for a complete one."""
     for each in sources:
         if each["state"] != "measured":
-            print(printable(f"calamari-ctl: {each['id']}: {each['message']}"), file=sys.stderr)
+            calls.warn(printable(f"{each['id']}: {each['message']}"))

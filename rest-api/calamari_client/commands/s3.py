@@ -1,4 +1,4 @@
-"""`calamari-ctl s3`: S3 users, their keys, and buckets (docs/object-storage.md)."""
+"""`s3`: S3 users, their keys, and buckets (docs/object-storage.md)."""
 
 from __future__ import annotations
 
@@ -7,13 +7,11 @@ import re
 from pathlib import Path
 from typing import Any
 
-from cthulhu.config import Config
-from cthulhu.rpc.s3_keys import fetch_key
-
 from . import arguments as given
 from .arguments import CONFIRM, SORT, argument, flag
-from .common import AddCommand, Calls
+from .calls import Calls
 from .output import fields, print_object
+from .parsers import AddCommand, Group, add_format
 from .resource_command import TIMEOUT, add_subject, on
 
 
@@ -42,6 +40,7 @@ def _document(path: str) -> str:
         raise argparse.ArgumentTypeError(str(error)) from None
 
 
+CLIENTS = ("aws", "s3cmd")
 USER = argument("USER", "a name, or tenant$name", field="id")
 BUCKET = argument("BUCKET", "a name, or tenant/name", field="id")
 SUBUSER = argument("SUBUSER", "its name, without the user")
@@ -129,29 +128,21 @@ COMMANDS = (
 # fmt: on
 
 
-def show_key(options: argparse.Namespace, config: Config) -> None:
-    calls = Calls(options, config)
-    found = fetch_key(
-        calls.client,
-        options.user,
-        options.access_key,
-        fsid=calls.cluster(),
-        caller=calls.caller,
-        timeout=TIMEOUT,
-    )
-    if options.format:
-        print(getattr(found, options.format), end="")
+def show_key(options: argparse.Namespace, calls: Calls) -> Any:
+    body = {"user": options.user, "access_key": options.access_key}
+    found = calls.create("s3_key", body, fsid=calls.cluster(), timeout=TIMEOUT).data
+    if getattr(options, "format", "") in CLIENTS:
+        print(found[options.format], end="")
     else:
         names = "access_key", "secret_key", "endpoints", "region"
-        print_object({name: getattr(found, name) for name in names})
+        print_object({name: found[name] for name in names})
+    return found
 
 
-def add_commands(
-    group: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand
-) -> None:
+def add_commands(group: Group, command: AddCommand) -> None:
     adders = add_subject(group, command, "s3", "S3 users and buckets", COMMANDS, GROUPS)
     show = adders["key"]("show", show_key, "Show a key's secret, or settings for a client", True)
     show.set_defaults(command="s3 key show")
     show.add_argument("user", metavar="USER", type=given.text, help=USER.help)
     show.add_argument("--access-key", type=given.text, help="by default its first own key")
-    show.add_argument("--format", choices=("aws", "s3cmd"), help="print ~/.aws/config or ~/.s3cfg")
+    add_format(show, *CLIENTS, help="aws and s3cmd print ~/.aws/config and ~/.s3cfg")

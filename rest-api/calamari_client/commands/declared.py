@@ -1,4 +1,4 @@
-"""The commands of calamari-ctl for declared clusters and upgrades (docs/declared-clusters.md)."""
+"""The commands for declared clusters and upgrades (docs/declared-clusters.md)."""
 
 from __future__ import annotations
 
@@ -6,18 +6,19 @@ import argparse
 import os
 import re
 import sys
-import termios
 import time
 from collections import Counter
 from collections.abc import Callable
-from contextlib import nullcontext
+from contextlib import nullcontext, redirect_stdout, suppress
 from typing import Any
 
-from cthulhu.config import Config
-from cthulhu.rpc.client import Reply, RpcError
-
-from .common import POLL_INTERVAL, AddCommand, Calls, Run, commands_below, read_file, table
-from .errors import CommandError
+from ..connection import Reply
+from ..errors import ApiError, CommandError, OutcomeUnknown
+from ..waiting import POLL_INTERVAL
+from .calls import Calls
+from .files import name_in, read_text
+from .output import table
+from .parsers import AddCommand, Group, Run, commands_below
 
 SPEC = "cluster_spec"
 RISKS = {
@@ -29,49 +30,54 @@ RISKS = {
 }
 
 
-def apply(options: argparse.Namespace, config: Config) -> None:
-    from cthulhu.orchestrator.specs.files import read_document, text_of
-    from cthulhu.orchestrator.specs.making import named
+def apply(options: argparse.Namespace, calls: Calls) -> Any:
+    text = read_text(options.file)
+    name = options.name or name_in(text)
+    if name is None:  # cthulhu says what is wrong with it, and in which line
+        calls.apply(SPEC, "unnamed", "plan", {"document": text})
+    name = _name(name or "")
 
-    text, calls = text_of(read_file(options.file)), Calls(options, config)
-    name = _name(options.name or str(named(read_document(text)).get("name", "")))
-    reply = _review(
-        options,
-        lambda: calls.client.apply(SPEC, name, "plan", {"document": text}, caller=calls.caller),
-        lambda draft, more: calls.client.replace(
-            SPEC,
-            name,
-            {"document": text, "version": draft["version"] - 1, **more},
-            caller=calls.caller,
-        ),
-    )
-    if reply is None:
-        return
+    def plan() -> Reply:
+        return calls.apply(SPEC, name, "plan", {"document": text})
+
+    def store(draft: dict[str, Any], more: dict[str, str]) -> Reply:
+        body = {"document": text, "version": draft["version"] - 1, **more}
+        return calls.replace(SPEC, name, body)
+
+    if options.dry_run:
+        return _plan(calls, plan().data)
+    with redirect_stdout(calls.progress):
+        reply = _review(options, plan, store)
     _tell_version(name, reply)
     if options.wait:
         _wait(calls, name, time.monotonic() + options.wait)
+    return None
+
+
+def _plan(calls: Calls, draft: dict[str, Any]) -> dict[str, Any]:
+    _show(draft)
+    print(f"Plan id: {draft['plan_id']}")
+    calls.changed = bool(draft["difference"]) or not all(step["done"] for step in draft["plan"])
+    return {"changed": calls.changed, **draft}
 
 
 def _review(
     options: argparse.Namespace,
     plan: Callable[[], Reply],
     store: Callable[[dict[str, Any], dict[str, str]], Reply],
-) -> Reply | None:
-    """Show the plan and apply it; None for a dry run. Raises CommandError if it is declined."""
+) -> Reply:
+    """Show the plan and apply it. Raises CommandError if it is declined."""
     asks = _is_interactive(options) and not options.yes and options.plan_id is None
     while True:
-        draft = plan().decode()
+        draft = plan().data
         _show(draft)
-        if options.dry_run:
-            print(f"Plan id: {draft['plan_id']}")
-            return None
         if asks:
             _confirm(draft)
         plan_id = draft["plan_id"] if asks else options.plan_id
         try:
             return store(draft, {} if plan_id is None else {"plan_id": plan_id})
-        except RpcError as error:
-            if not asks or error.problem.code != "plan_changed":
+        except ApiError as error:
+            if not asks or error.code != "plan_changed":
                 raise
             print("\nThe plan has changed meanwhile, and nothing was applied. It is now:")
 
@@ -110,7 +116,10 @@ def _confirm(draft: dict[str, Any]) -> None:
     )
     try:
         with nullcontext(sys.stdin) if sys.stdin.isatty() else open("/dev/tty") as terminal:
-            termios.tcflush(terminal, termios.TCIFLUSH)  # what was typed or pasted ahead
+            with suppress(ImportError):  # Windows
+                import termios
+
+                termios.tcflush(terminal, termios.TCIFLUSH)  # what was typed or pasted ahead
             print(f"\nThis plan {risks}.\nApply it? [y/N] ", end="", flush=True)
             answer = terminal.readline()
     except KeyboardInterrupt:
@@ -118,7 +127,7 @@ def _confirm(draft: dict[str, Any]) -> None:
     if not answer:
         print()
     if answer.strip().lower() not in ("y", "yes"):
-        raise CommandError("Nothing was applied")
+        raise CommandError("Nothing was applied", code="declined")
 
 
 def _name(name: str) -> str:
@@ -131,7 +140,7 @@ def _tell_version(name: str, reply: Reply) -> None:
     if reply.status == 304:
         print(f"{name} is unchanged")
     else:
-        print(f"{name} is at version {reply.decode()['version']}")
+        print(f"{name} is at version {reply.data['version']}")
 
 
 def _tell(plan: list[dict[str, Any]]) -> None:
@@ -147,31 +156,37 @@ def _wait(calls: Calls, name: str, deadline: float) -> None:
     """Raises CommandError."""
     said: list[dict[str, Any]] = []
     while True:
-        row = calls.client.get(SPEC, name).decode()
+        row = calls.get(SPEC, name).data
         if done := [step for step in row["plan"] if step["done"] and step not in said]:
             said += done
-            _tell(done)
+            with redirect_stdout(calls.progress):
+                _tell(done)
         if row["state"] in ("Ready", "Connected"):
             print(f"{name} is {row['state'].lower()}, with the fsid {row['fsid']}")
+            calls.results = [row]
             return
         if row["state"] == "Failure" or time.monotonic() > deadline:
             why = next(
                 it["reason"] for it in row["conditions"] if row["state"].endswith(it["type"])
             )
-            raise CommandError(f"{row['state']}: {why}. Calamari keeps trying")
+            detail = f"{row['state']}: {why}. Calamari keeps trying"
+            if row["state"] == "Failure":
+                raise CommandError(detail)
+            raise OutcomeUnknown(detail, code="still_running")
         time.sleep(POLL_INTERVAL)
 
 
-def listed(options: argparse.Namespace, config: Config) -> None:
-    rows = Calls(options, config).client.list(SPEC).decode()
+def listed(options: argparse.Namespace, calls: Calls) -> Any:
+    rows = calls.list(SPEC).data
     table(
         ((r["id"], r["state"], r["version"], r["fsid"]) for r in rows),
         ("NAME", "STATE", "VERSION", "FSID"),
     )
+    return rows
 
 
-def status(options: argparse.Namespace, config: Config) -> None:
-    row = Calls(options, config).client.get(SPEC, options.name).decode()
+def status(options: argparse.Namespace, calls: Calls) -> Any:
+    row = calls.get(SPEC, options.name).data
     words = {True: "yes", False: "no", None: "not known"}
     table(
         ((c["type"], words[c["holds"]], c["since"], c["reason"]) for c in row["conditions"]),
@@ -180,67 +195,69 @@ def status(options: argparse.Namespace, config: Config) -> None:
     _tell(row["plan"])
     for line in row["drift"]:
         print(f"Drift: {line}")
+    return row
 
 
-def export(options: argparse.Namespace, config: Config) -> None:
-    print(Calls(options, config).client.get(SPEC, options.name).decode()["text"], end="")
+def export(options: argparse.Namespace, calls: Calls) -> Any:
+    row = calls.get(SPEC, options.name).data
+    print(row["text"], end="")
+    return row["document"]
 
 
-def history(options: argparse.Namespace, config: Config) -> None:
-    for row in Calls(options, config).client.get(SPEC, options.name, detail="history").decode():
+def history(options: argparse.Namespace, calls: Calls) -> Any:
+    rows = calls.get(SPEC, options.name, detail="history").data
+    for row in rows:
         print(
             f"Version {row['version']}, by {row['changed_by']} at {row['changed_at']}\n{row['difference']}"
         )
+    return rows
 
 
-def revert(options: argparse.Namespace, config: Config) -> None:
-    calls, name = Calls(options, config), options.name
+def revert(options: argparse.Namespace, calls: Calls) -> Any:
+    name = options.name
 
     def post(command: str, more: dict[str, str]) -> Reply:
         body = {"version": options.version, **more}
-        return calls.client.apply(SPEC, name, command, body, caller=calls.caller)
+        return calls.apply(SPEC, name, command, body)
 
-    reply = _review(options, lambda: post("plan_revert", {}), lambda _, more: post("revert", more))
-    if reply is not None:
-        _tell_version(name, reply)
+    if options.dry_run:
+        return _plan(calls, post("plan_revert", {}).data)
+    with redirect_stdout(calls.progress):
+        reply = _review(
+            options, lambda: post("plan_revert", {}), lambda _, more: post("revert", more)
+        )
+    _tell_version(name, reply)
+    return None
 
 
-def adopt(options: argparse.Namespace, config: Config) -> None:
-    calls = Calls(options, config)
+def adopt(options: argparse.Namespace, calls: Calls) -> Any:
     body = {"fsid": calls.cluster(), "storage": options.storage}
-    row = calls.client.apply(SPEC, _name(options.name), "adopt", body, caller=calls.caller).decode()
+    row = calls.apply(SPEC, _name(options.name), "adopt", body).data
     print("".join(f"# {note}\n" for note in row["notes"]) + row["text"], end="")
 
 
-def delete(options: argparse.Namespace, config: Config) -> None:
-    calls = Calls(options, config)
+def delete(options: argparse.Namespace, calls: Calls) -> Any:
     if options.confirm is None:
-        calls.client.delete(SPEC, options.name, caller=calls.caller)
+        calls.delete(SPEC, options.name)
     else:
-        calls.client.apply(
-            SPEC, options.name, "purge", {"confirm": options.confirm}, caller=calls.caller
-        )
+        calls.apply(SPEC, options.name, "purge", {"confirm": options.confirm})
     print(f"deleting {options.name}")
 
 
-def release(options: argparse.Namespace, config: Config) -> None:
-    calls = Calls(options, config)
-    calls.client.apply(SPEC, options.name, "release", caller=calls.caller)
+def release(options: argparse.Namespace, calls: Calls) -> Any:
+    calls.apply(SPEC, options.name, "release")
     print(f"{options.name} keeps running, without a cluster spec")
 
 
 def upgrade(verb: str) -> Run:
-    def run(options: argparse.Namespace, config: Config) -> None:
-        calls = Calls(options, config)
+    def run(options: argparse.Namespace, calls: Calls) -> Any:
         if verb != "status":
             body = {
                 key: getattr(options, key, None)
                 for key in ("version", "types", "hosts", "services", "limit")
             }
-            calls.client.apply(
-                "orchestrator", calls.cluster(), f"{verb}_upgrade", body, caller=calls.caller
-            )
-        row = calls.client.get("orchestrator", calls.cluster()).decode()["upgrade"]
+            calls.apply("orchestrator", calls.cluster(), f"{verb}_upgrade", body)
+        row = calls.get("orchestrator", calls.cluster()).data["upgrade"]
         if row is None:
             print("No upgrade is in progress")
         else:
@@ -248,13 +265,13 @@ def upgrade(verb: str) -> Run:
             print(
                 f"To Ceph {row['version']}: {row['done']} done, {len(row['left'])} left.{paused} {row['why']}"
             )
+        return {"upgrade": row} if verb == "status" else None
 
     return run
 
 
-def versions(options: argparse.Namespace, config: Config) -> None:
-    calls = Calls(options, config)
-    told = calls.client.get("orchestrator", calls.cluster(), detail="versions").decode()
+def versions(options: argparse.Namespace, calls: Calls) -> Any:
+    told = calls.get("orchestrator", calls.cluster(), detail="versions").data
     rows = []
     for row in told["versions"]:
         offered = {True: "all hosts", None: "unknown"}.get(row["offered"])
@@ -274,6 +291,7 @@ def versions(options: argparse.Namespace, config: Config) -> None:
         ),
         ("HOST", "CHECKED", "VERSIONS"),
     )
+    return told
 
 
 def _add_plan_options(parser: argparse.ArgumentParser) -> None:
@@ -282,12 +300,13 @@ def _add_plan_options(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("-y", "--yes", action="store_true", help="do not ask on a terminal")
 
 
-def add_commands(
-    group: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand
-) -> None:
+def add_commands(group: Group, command: AddCommand) -> None:
+    planning = command(group, "plan", apply, "Show what applying a cluster spec would do", False)
+    planning.set_defaults(dry_run=True)
     made = command(group, "apply", apply, "Apply a cluster spec as the desired state")
-    made.add_argument("-f", "--file", required=True, help="YAML or JSON; - for standard input")
-    made.add_argument("--name", help="if the cluster spec has none")
+    for each in (planning, made):
+        each.add_argument("-f", "--file", required=True, help="YAML or JSON; - for standard input")
+        each.add_argument("--name", help="if the cluster spec has none")
     _add_plan_options(made)
     made.add_argument(
         "--wait", type=int, nargs="?", const=3600, metavar="SECONDS", help="until it is ready"

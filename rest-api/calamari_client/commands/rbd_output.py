@@ -1,4 +1,4 @@
-"""The columns of `calamari-ctl rbd`."""
+"""The columns of `rbd`."""
 
 from __future__ import annotations
 

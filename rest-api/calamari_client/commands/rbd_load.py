@@ -1,4 +1,4 @@
-"""`calamari-ctl rbd top`: the busiest images."""
+"""`rbd top`: the busiest images."""
 
 from __future__ import annotations
 
@@ -7,12 +7,10 @@ import sys
 import time
 from typing import Any
 
-from cthulhu.config import Config
-from cthulhu.wire import AGE, STALE
-
-from .common import Calls, table
-from .errors import CommandError
-from .output import printable
+from ..connection import AGE
+from ..errors import CommandError
+from .calls import Calls
+from .output import printable, table
 
 PAUSE = 2.0
 TRIES = 20
@@ -23,8 +21,7 @@ UNKNOWN = {
 }
 
 
-def top(options: argparse.Namespace, config: Config) -> None:
-    calls = Calls(options, config)
+def top(options: argparse.Namespace, calls: Calls) -> Any:
     fsid = calls.cluster()
     load = _load(calls, fsid)
     if load["state"] == "measuring":
@@ -38,17 +35,18 @@ def top(options: argparse.Namespace, config: Config) -> None:
         raise CommandError(UNKNOWN[load["state"]])
     if load["state"] in NOTHING:
         print(NOTHING[load["state"]])
-        return
+        return load
     head = ("IMAGE", "READS/S", "WRITES/S", "READ MIB/S", "WRITE MIB/S", "READ MS", "WRITE MS")
     table(map(_cells, load["images"]), head)
+    return load
 
 
 def _load(calls: Calls, fsid: str) -> Any:
     """Raises CommandError: old figures must not pass for the present load."""
-    reply = calls.client.list("rbd_load", fsid=fsid, caller=calls.caller)
-    if reply.headers.get(STALE) == "true":
+    reply = calls.list("rbd_load", fsid=fsid)
+    if reply.stale:
         raise CommandError(f"The cluster has not answered for {reply.headers[AGE]} s")
-    return reply.decode()
+    return reply.data
 
 
 def _cells(row: dict[str, Any]) -> list[str]:

@@ -1,0 +1,1 @@
+"""The commands on clusters and storage, which `calamari` and `calamari-ctl` share."""

@@ -1,0 +1,45 @@
+"""Reads specs. cthulhu parses and checks them."""
+
+from __future__ import annotations
+
+import json
+import sys
+from pathlib import Path
+
+from ..errors import CommandError
+
+
+def read_file(name: str) -> bytes:
+    """Raises CommandError."""
+    try:
+        return sys.stdin.buffer.read() if name == "-" else Path(name).read_bytes()
+    except OSError as error:
+        raise CommandError(f"{name}: {error.strerror}") from error
+
+
+def read_text(name: str) -> str:
+    """However it was saved. Raises CommandError."""
+    data = read_file(name)
+    encoding = json.detect_encoding(data)
+    try:
+        return data.decode(encoding)
+    except UnicodeDecodeError as error:
+        line = data.count(b"\n", 0, error.start) + 1
+        detail = f"Line {line} is not {encoding}. Save the file as UTF-8"
+        raise CommandError(detail, code="spec_unreadable") from None
+
+
+def name_in(text: str) -> str | None:
+    """The `name` of a cluster spec; None if the text is not one mapping."""
+    import yaml
+
+    try:
+        # Unlike libyaml, this parser cannot overflow the stack, but it takes no tabs
+        found = list(yaml.load_all(text.replace("\t", " "), yaml.BaseLoader))
+    except (yaml.YAMLError, RecursionError):
+        return None
+    match [each for each in found if each]:
+        case [dict(document)]:
+            name = {key.lower(): value for key, value in document.items()}.get("name", "")
+            return name if isinstance(name, str) else ""
+    return None

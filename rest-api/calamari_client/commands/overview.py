@@ -1,0 +1,90 @@
+"""The commands that show clusters, pools and requests."""
+
+from __future__ import annotations
+
+import argparse
+from typing import Any
+
+from ..errors import CommandError
+from .arguments import SORT, number
+from .calls import Calls
+from .output import fields, print_object, print_rows, printable
+from .parsers import AddCommand, Group, add_timeout, commands_below
+from .resource_command import add_subject, on
+
+CLUSTERS = fields(name="display_name", fsid="id", health="health", stale="stale", error="error")
+POOLS = fields("id", "name", "type", "pg_num", "applications", size=lambda row: row["size"])
+REQUESTS = fields("id", "requested_at", "user", "phase", "headline", error="error_message")
+
+
+def cluster_list(options: argparse.Namespace, calls: Calls) -> Any:
+    rows = calls.list("cluster").data
+    print_rows(rows, CLUSTERS)
+    return rows
+
+
+def cluster_show(options: argparse.Namespace, calls: Calls) -> Any:
+    row = calls.get("cluster", calls.cluster()).data
+    print_object(row)
+    return row
+
+
+def pool_named(calls: Calls, name: str) -> Any:
+    reply = calls.list("pool", fsid=calls.cluster())
+    calls.warn_if_stale(reply)
+    for row in reply.data:
+        if row["name"] == name:
+            return row
+    raise CommandError(printable(f"There is no pool {name}"), code="not_found")
+
+
+def pool_show(options: argparse.Namespace, calls: Calls) -> Any:
+    row = pool_named(calls, options.pool)
+    # They are counts, which would be printed as bytes
+    print_object(row | {name: str(row[name]) for name in ("size", "min_size")})
+    return row
+
+
+def request_list(options: argparse.Namespace, calls: Calls) -> Any:
+    query = {"limit": str(options.limit)} | ({"state": "submitted"} if options.running else {})
+    fsid = calls.cluster() if options.cluster else None
+    rows = calls.list("request", fsid=fsid, query=query).data["results"]
+    print_rows(rows, REQUESTS)
+    return rows
+
+
+def request_show(options: argparse.Namespace, calls: Calls) -> Any:
+    row = calls.get("request", options.id).data
+    print_object(row)
+    return row
+
+
+def request_wait(options: argparse.Namespace, calls: Calls) -> Any:
+    calls.get("request", options.id)  # a wrong id is an error, not an unknown outcome
+    return calls.follow(options.id, lambda line: calls.say(printable(line)))
+
+
+def request_cancel(options: argparse.Namespace, calls: Calls) -> None:
+    row = calls.apply("request", options.id, "cancel").data
+    print(printable(f"{row['headline']}: {row['status']}"))
+
+
+def add_cluster_commands(add: AddCommand) -> None:
+    add("list", cluster_list, "List clusters with their health", False)
+    add("show", cluster_show, "Show a cluster's health, and how current its data is", False)
+
+
+def add_commands(group: Group, command: AddCommand) -> None:
+    pools = on("pool")("list", "List pools", "list", *SORT, columns=POOLS)
+    add = add_subject(group, command, "pool", "List and show pools", [pools], {})[""]
+    add("show", pool_show, "Show all about a pool", False).add_argument("pool", help="its name")
+
+    add = commands_below(group, command, "request", "Requests: changes and their progress")
+    made = add("list", request_list, "List requests, the newest first", False)
+    made.add_argument("--limit", type=number, default=20, help="20 by default, up to 1000")
+    made.add_argument("--running", action="store_true", help="only those that have not ended")
+    add("show", request_show, "Show all about a request", False).add_argument("id")
+    add("cancel", request_cancel, "Cancel a request").add_argument("id")
+    made = add("wait", request_wait, "Wait until a request has ended", False)
+    made.add_argument("id")
+    add_timeout(made)

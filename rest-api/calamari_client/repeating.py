@@ -1,0 +1,42 @@
+"""Which calls may be sent again. Paths are below /api/v2/, and have no query."""
+
+from __future__ import annotations
+
+import re
+
+DEDUPLICATED = frozenset(
+    """
+    async_command bucket cache_tier cephx_user config_option crash crush_node crush_rule
+    crush_tunables daemon device_class erasure_profile filesystem flag fs_client fs_directory
+    fs_schedule health_check mgr_module nfs_export osd osd_config pg pool rbd_image rbd_namespace
+    rbd_snapshot rbd_trash s3_user snapshot subvolume subvolume_group subvolume_snapshot
+    """.split()  # noqa: SIM905
+)
+"""Resources of a cluster whose writes look the Idempotency-Key up before they do anything else."""
+
+_READING_POSTS = re.compile(
+    r"preview/commands|cluster_spec/[^/]+/plan(_revert)?"
+    r"|cluster/[^/]+/(preview|service_plan|cephx_key|s3_key)"
+)
+
+NOT_EXECUTED = frozenset({"standby", "audit_unavailable"})
+"""Codes of errors that are raised before a call is looked at."""
+PERHAPS_EXECUTED = frozenset({"service_unavailable", "database_unavailable", "gateway_unavailable"})
+STARTING = frozenset({"not_ready", "cluster_unavailable", "no_reply"})
+"""Refusals of a server that has just taken over, until the hosts have reconnected."""
+
+
+def only_reads(method: str, path: str) -> bool:
+    if method == "POST":
+        return bool(_READING_POSTS.fullmatch(path))
+    return method in ("GET", "HEAD", "OPTIONS")
+
+
+def is_deduplicated(method: str, path: str) -> bool:
+    """Whether the write, repeated with its Idempotency-Key, returns the first request."""
+    match path.split("/"):
+        case ["cluster"] | ["cluster", _, "disk", *_]:
+            return method == "POST"
+        case ["cluster", _, resource, *_]:
+            return resource in DEDUPLICATED
+    return False
