@@ -59,7 +59,8 @@ def lines_for(
         case ("osd_removal", "POST"):
             verb = "replace" if given.get("replace") else "remove"
             wipe = ["--zap"] if given.get("zap") else []
-            yield ["osd", verb, *wipe, *force, str(given["osd"])], ""
+            osds = given["osd"], *given.get("others", ())
+            yield ["osd", verb, *wipe, *force, *map(str, osds)], ""
         case ("osd_removal", "PATCH", osd) if given.keys() == {"new_disk"}:
             yield ["osd", "new-disk", osd, str(given["new_disk"])], ""
         case ("disk", "POST", disk, _, "zap"):

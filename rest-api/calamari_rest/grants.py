@@ -78,7 +78,7 @@ def required_permissions(
         return (Permission.READ,)
     if method == "DELETE" or command in DESTRUCTIVE:
         return (Permission.DELETE,)
-    if action == "replace":
+    if action == "replace" or resource == "service_file":
         return (Permission.CREATE, Permission.UPDATE)
     # A POST to a resource without a list creates nothing: it acts like a command.
     if method == "POST" and action != "apply" and resource not in _without_list():

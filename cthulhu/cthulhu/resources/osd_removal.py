@@ -69,14 +69,12 @@ class OsdRemovalResource(TypedResource):
     def create(
         self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
     ) -> Result:
-        """calamari-ctl sends several, as `osds`."""
         if fsid is None:
             raise MethodNotAllowed("OSDs belong to a cluster")
-        ids = attributes.get("osds") or [attributes["osd"]]
+        ids = [attributes["osd"], *attributes.get("others", ())]
         removals = osds.remove(manager.orchestrator, fsid, ids, attributes, caller)
         snapshot = manager.orchestrator.snapshot(fsid)
-        rows = [_row(manager, snapshot, removal) for removal in removals]
-        return Result(201, rows if "osds" in attributes else rows[0])
+        return Result(201, _row(manager, snapshot, removals[0]))
 
     def update(
         self,

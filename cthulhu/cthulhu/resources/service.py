@@ -14,8 +14,7 @@ from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import daemons, services, specs
 from cthulhu.orchestrator.snapshot import ClusterSnapshot
-from cthulhu.orchestrator.specs import DriveGroupSpec, HostSpec
-from cthulhu.orchestrator.specs.files import read_with_fields
+from cthulhu.orchestrator.specs import DriveGroupSpec
 from cthulhu.redaction import redacted
 from cthulhu.resource import Caller, Query, Result
 from cthulhu.resource_bases import ListedResource, UnmanagedRows
@@ -68,16 +67,11 @@ class ServiceSpecResource(ListedResource, TypedResource):
         arguments: dict[str, Any],
         caller: Caller,
     ) -> Result:
-        """`apply` and `plan` take the `text` of a whole file, for calamari-ctl, and have no URL."""
-        if command == "restart":
-            row = self.get(manager, fsid, identifier)
-            daemons.roll(manager.orchestrator, fsid or "", identifier, command)
-            return Result(200, row)
-        read = read_with_fields(arguments["text"], services.check_types)
-        given = manager.orchestrator, fsid or "", [spec for spec, _ in read], caller
-        explicit = {spec.hostname: fields for spec, fields in read if isinstance(spec, HostSpec)}
-        run = specs.apply if command == "apply" else specs.plan
-        return Result(200, run(*given, explicit=explicit))
+        if command != "restart":
+            return super().apply(manager, fsid, identifier, command, arguments, caller)
+        row = self.get(manager, fsid, identifier)
+        daemons.roll(manager.orchestrator, fsid or "", identifier, command)
+        return Result(200, row)
 
     def create(
         self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller

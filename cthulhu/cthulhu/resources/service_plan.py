@@ -22,6 +22,9 @@ class ServicePlanResource(PostOnlyResource):
     ) -> Result:
         """200: nothing is changed. Without `specs` it is about all services that there are."""
         engine, without = manager.orchestrator, attributes.get("without") or ()
+        if "text" in attributes:
+            read, explicit = specs.read_file(engine, attributes["text"], caller)
+            return Result(200, specs.plan(engine, fsid or "", read, caller, without, explicit))
         check_types(attributes.get("specs") or ())
         if given := [checked(spec) for spec in attributes.get("specs") or ()]:
             return Result(200, specs.plan(engine, fsid or "", given, caller, without))

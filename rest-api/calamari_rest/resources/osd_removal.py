@@ -9,6 +9,12 @@ from cthulhu.resources.osd_removal import OsdRemovalRow
 
 class OsdRemovalCreate(InputSerializer):
     osd = WholeNumber(max_value=2**31 - 1)
+    others = serializers.ListField(
+        child=WholeNumber(max_value=2**31 - 1),
+        required=False,
+        max_length=10_000,
+        help_text="More OSDs to remove in the same way: all of them, or none",
+    )
     replace = serializers.BooleanField(required=False)
     zap = serializers.BooleanField(required=False)
     force = serializers.BooleanField(required=False)

@@ -18,6 +18,12 @@ class PlanInput(InputSerializer):
         help_text="Specifications as `service` takes them; without any it is about the services that "
         "there are",
     )
+    text = serializers.CharField(
+        required=False,
+        trim_whitespace=False,
+        allow_blank=True,
+        help_text="In place of `specs`: a file as `service_file` takes it",
+    )
     without = serializers.ListField(
         child=serializers.RegexField(rf"^{HOST}\Z"),
         required=False,

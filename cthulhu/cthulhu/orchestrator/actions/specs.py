@@ -8,13 +8,15 @@ from copy import deepcopy
 from dataclasses import dataclass, replace
 from typing import Any, Literal
 
-from ...errors import Conflict
+from ...errors import Conflict, Invalid
 from ...persistence.orchestrator import DesiredHost
 from ...requests.caller import Caller
 from ..engine import Engine
 from ..preview import ServicePlanRow, drained, preview
+from ..share import Share
 from ..snapshot import ClusterSnapshot
 from ..specs import AnySpec, HostSpec, ServiceSpec
+from ..specs.files import read_with_fields
 from . import hosts, options, services
 
 Outcome = Literal["added", "updated", "unchanged", "skipped"]
@@ -37,6 +39,16 @@ class _Member:
         _join(host, fsid)
         host.maintenance |= self.maintenance
         return host
+
+
+def read_file(engine: Engine, text: str, caller: Caller) -> tuple[list[AnySpec], Explicit]:
+    """Raises Invalid, also for a host that is not a limited caller's own."""
+    read = read_with_fields(text, services.check_types)
+    explicit = {spec.hostname: fields for spec, fields in read if isinstance(spec, HostSpec)}
+    for name in explicit:
+        if caller.clusters is not None and not Share(engine.hosts, caller.clusters).owns_name(name):
+            raise Invalid(f"{name} is not a host of your clusters alone", field="text")
+    return [spec for spec, _ in read], explicit
 
 
 def _validated(

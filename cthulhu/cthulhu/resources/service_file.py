@@ -1,0 +1,36 @@
+"""A file of host and service specs, applied as a whole."""
+
+from __future__ import annotations
+
+from typing import Annotated, Any
+
+import msgspec
+
+from cthulhu.formats import one_of
+from cthulhu.manager import Manager
+from cthulhu.orchestrator.actions import specs
+from cthulhu.resource import Caller, Result
+from cthulhu.resource_bases import PostOnlyResource
+
+
+class AppliedSpecRow(msgspec.Struct):
+    """What has become of one spec."""
+
+    kind: Annotated[str, one_of("host", "service")]
+    name: str
+    outcome: Annotated[str, one_of("added", "updated", "unchanged", "skipped")]
+
+
+class ServiceFileResource(PostOnlyResource):
+    name = "service_file"
+
+    def create(
+        self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
+    ) -> Result:
+        engine = manager.orchestrator
+        given, explicit = specs.read_file(engine, attributes["text"], caller)
+        done = specs.apply(engine, fsid or "", given, caller, explicit=explicit)
+        return Result(200, [AppliedSpecRow(*each) for each in done])
+
+
+RESOURCE = ServiceFileResource()
