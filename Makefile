@@ -30,7 +30,7 @@ help:
 	@echo "make release-set NAME=2.1.0  record a release's interfaces and data for the compatibility tests"
 	@echo "make test-newer-ceph  the tests on real daemons against Ceph 18 and 20"
 	@echo "make test-guests  the packages on Debian 12 and 13, in guests with LVM and encryption (DEBIANS=trixie: one)"
-	@echo "make wheel      build/calamari-*.whl, including the web UI and Graphite"
+	@echo "make wheel      build/*.whl: the server with the web UI and Graphite, and the client alone"
 	@echo "make packages   build/*.deb: server and agent for Debian 12 and 13"
 	@echo "make bench      run the benchmarks, write bench/results/"
 	@echo "make docs       generate docs/reference from the schema and a live run"
@@ -104,7 +104,7 @@ test-guests: install-test
 
 .PHONY: wheel
 wheel: install
-	@$(PYTHON) -m pip wheel --disable-pip-version-check --no-deps --wheel-dir build .
+	@$(PYTHON) -m pip wheel --disable-pip-version-check --no-deps --wheel-dir build . ./rest-api
 
 # Starts the tests' stack, and rewrites the pages that differ from the API
 .PHONY: docs

@@ -5,7 +5,7 @@ Run with the virtual environment's own python. Three things end up in it:
   on PyPI, and putting all of Debian's dist-packages on the path would shadow our locked versions.
   With the argument `server` or `package` there are none: a server needs no librados.
 - `calamari.pth` in site-packages, naming that directory and the roots of our packages.
-- `bin/calamari-ctl`.
+- `bin/calamari-ctl` and `bin/calamari`.
 
 It also packs the environment's Diamond for the hosts (pack_diamond.py).
 """
@@ -26,7 +26,7 @@ LAUNCHER = """\
 #!{python}
 import sys
 
-from calamari_ctl.main import main
+from {package}.main import main
 
 sys.exit(main())
 """
@@ -65,8 +65,9 @@ def main(kind: str) -> None:
     roots = [bindings, *(REPOSITORY / root for root in PACKAGE_ROOTS)]
     pth = Path(sysconfig.get_path("purelib")) / "calamari.pth"
     write(pth, "".join(f"{root}\n" for root in roots), 0o644)
-    launcher = Path(sys.prefix) / "bin" / "calamari-ctl"
-    write(launcher, LAUNCHER.format(python=sys.executable), 0o755)
+    for program, package in (("calamari-ctl", "calamari_ctl"), ("calamari", "calamari_client")):
+        launcher = LAUNCHER.format(python=sys.executable, package=package)
+        write(Path(sys.prefix) / "bin" / program, launcher, 0o755)
     pack_diamond.pack(pack_diamond.ARCHIVE, [Path(sys.prefix)])
 
 

@@ -27,7 +27,7 @@ for unit in conf/systemd/*.service conf/systemd/*.target; do
   install -m 644 "$unit" /etc/systemd/system/
 done
 [ ! -d /run/systemd/system ] || systemctl daemon-reload
-for program in calamari-ctl salt salt-key; do
+for program in calamari calamari-ctl salt salt-key; do
   [ -e /usr/bin/$program ] || ln -sfn "$venv/bin/$program" /usr/local/bin/$program
 done
 setpriv --reuid calamari --regid calamari --clear-groups "$venv/bin/python" -c 'import cthulhu' ||

@@ -210,8 +210,12 @@ def disk_zap(options: argparse.Namespace, calls: Calls) -> Any:
 def osd_remove(replace: bool) -> Run:
     def run(options: argparse.Namespace, calls: Calls) -> Any:
         fsid = calls.cluster()
-        body = {"osds": options.osd, "replace": replace, "zap": options.zap, "force": options.force}
-        for row in calls.create("osd_removal", body, fsid=fsid).data:
+        first, *others = options.osd
+        body = {"osd": first, "replace": replace, "zap": options.zap, "force": options.force}
+        calls.create("osd_removal", body | {"others": others or None}, fsid=fsid)
+        rows = {row["osd"]: row for row in calls.list("osd_removal", fsid=fsid).data}
+        calls.results = [rows[osd] for osd in dict.fromkeys(options.osd) if osd in rows]
+        for row in calls.results:
             print(f"osd.{row['osd']} on {row['host']}: {row['phase']}")
 
     return run

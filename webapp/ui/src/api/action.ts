@@ -88,17 +88,14 @@ export function asCurl(one: Typed, origin: string): string {
   return parts.join(" \\\n  ");
 }
 
-/** The same in Python, with the requests package. */
+/** The same in Python, with calamari-client, which waits for each request and has a token of its own. */
 export function asPython(calls: readonly Typed[], origin: string): string {
-  const lines = [
-    "import os, requests",
-    "",
-    "api = requests.Session()",
-    'api.headers["Authorization"] = f"Token {os.environ[\'TOKEN\']}"',
-  ];
+  const lines = ["from calamari_client import Client", "", `api = Client(${JSON.stringify(origin)})`];
   for (const { method, path, body } of calls) {
-    const json = body === undefined ? "" : `,\n    json=${pythonLiteral(body)}`;
-    lines.push(`reply = api.${method.toLowerCase()}(\n    ${JSON.stringify(origin + path)}${json},\n)`, "reply.raise_for_status()");
+    const where = JSON.stringify(path.replace(/^\/api\/v2\//, ""));
+    const given = body === undefined ? where : `\n    ${where},\n    ${pythonLiteral(body)},\n`;
+    const call = `api.${method.toLowerCase()}(${given})`;
+    lines.push(method === "GET" ? `print(${call})` : call);
   }
   return lines.join("\n");
 }
