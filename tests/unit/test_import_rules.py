@@ -17,6 +17,7 @@ PRODUCT = (
     "cthulhu",
     "salt_gateway",
     *(f"calamari_{name}" for name in ("rest", "web", "ctl", "agent", "diamond", "demo", "sim")),
+    "calamari_client",
 )
 HTTP_PARTS = ("django.http", "django.urls", "django.views", "django.shortcuts", "django.template")
 FACES = sorted(Path(resources.__file__).parent.glob("[a-z]*.py"))

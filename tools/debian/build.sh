@@ -43,7 +43,7 @@ find "$stage/etc" -type f -printf '/etc/%P\n' >"$stage/DEBIAN/conffiles"
 install -m 644 conf/systemd/*.{service,target} "$stage/usr/lib/systemd/system/"
 install -D -m 644 conf/systemd/calamari.sysusers "$stage/usr/lib/sysusers.d/calamari.conf"
 install -D -m 644 conf/systemd/calamari.tmpfiles "$stage/usr/lib/tmpfiles.d/calamari.conf"
-ln -s /opt/calamari/.venv/bin/{calamari-ctl,salt,salt-key} "$stage/usr/bin/"
+ln -s /opt/calamari/.venv/bin/{calamari,calamari-ctl,salt,salt-key} "$stage/usr/bin/"
 rm -r tools Makefile
 cd /
 pack /opt/calamari
