@@ -7,6 +7,7 @@ from collections.abc import Sequence
 
 from .commands.calls import Calls
 from .commands.parsers import Group, add_command
+from .lazy_parser import LazyParser
 
 COMPLETE = "__complete"
 SCRIPTS = {
@@ -34,14 +35,14 @@ complete -c calamari -f -a '(__calamari_complete)'
 }
 
 
-def candidates(parser: argparse.ArgumentParser, words: Sequence[str]) -> list[str]:
+def candidates(parser: LazyParser, words: Sequence[str]) -> list[str]:
     """What the last word may become. With none, the shell offers files."""
     *before, last = words or [""]
     for word in before:
         for action in parser._actions:
             if isinstance(action, argparse._SubParsersAction) and word in action.choices:
                 parser = action.choices[word]
-    options = parser._option_string_actions
+    options = parser.filled()._option_string_actions
     if before and before[-1] in options and options[before[-1]].nargs != 0:
         found = list(options[before[-1]].choices or ())
     elif last.startswith("-"):

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import argparse
 import os
 import sys
 from collections.abc import Sequence
@@ -13,8 +12,9 @@ from . import account, api_command, completion
 from .commands import running
 from .commands.calls import Calls
 from .commands.output import printable
-from .commands.parsers import add_format
+from .commands.parsers import Group, add_format
 from .errors import ClientError, CommandError, NotAuthenticated
+from .lazy_parser import LazyParser
 from .rest_transport import PROGRAM, RestTransport
 from .version import __version__
 
@@ -56,15 +56,15 @@ def main(arguments: Sequence[str] | None = None) -> int:
     return status
 
 
-def make_parser() -> argparse.ArgumentParser:
-    parser = argparse.ArgumentParser(
+def make_parser() -> LazyParser:
+    parser = LazyParser(
         prog=PROGRAM,
         description="Manage Ceph clusters through a Calamari server.",
         epilog="Begin with `calamari login URL`, or set CALAMARI_URL and CALAMARI_TOKEN.",
     )
     parser.add_argument("--version", action="version", version=f"{PROGRAM} {__version__}")
     add_format(parser)
-    group = parser.add_subparsers(required=True, metavar="command")
+    group: Group = parser.add_subparsers(required=True, metavar="command")  # type: ignore[assignment]
     account.add_commands(group)
     running.add_commands(group)
     api_command.add_commands(group)

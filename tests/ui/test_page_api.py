@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import subprocess
+import sys
+
 import pytest
 from playwright.sync_api import expect
 
@@ -13,6 +16,7 @@ from .kit import DONE, States, Ui
 pytestmark = pytest.mark.slow
 
 SCHEMA = "/api/v2/schema"
+DISABLE = "osd", "pool", "application", "disable", "rbd", "demo", "--yes-i-really-mean-it"
 
 
 def test_a_call_is_found_tried_and_shown_as_one_would_type_it(ui: Ui, calamari: Calamari) -> None:
@@ -26,7 +30,21 @@ def test_a_call_is_found_tried_and_shown_as_one_would_type_it(ui: Ui, calamari: 
     expect(call).to_contain_text('"in_quorum": true')
 
 
+def run_with_a_token(calamari: Calamari, program: str) -> None:
+    body = {"username": "admin", "password": calamari.server.password()}
+    token = calamari.admin.post("auth/token", body).json()
+    try:
+        given = {"CALAMARI_TOKEN": token["token"]}
+        subprocess.run([sys.executable, "-c", program], env=given, check=True, timeout=120)
+    finally:
+        calamari.admin.delete(f"auth/token/{token['id']}")
+
+
 def test_what_is_done_on_the_pages_is_recorded_as_a_script(ui: Ui, calamari: Calamari) -> None:
+    def applications() -> list[str]:
+        (pool,) = calamari.admin.get(calamari.cluster_path("pool?name=rbd")).json()
+        return list(pool["applications"])
+
     ui.open("/explorer?tab=recorder")
     ui.button("Record").click()
     ui.page.get_by_role("link", name="Pools").click()
@@ -42,10 +60,13 @@ def test_what_is_done_on_the_pages_is_recorded_as_a_script(ui: Ui, calamari: Cal
         expect(script).to_contain_text('"applications":["rbd","demo"]')
         ui.page.get_by_text("Python", exact=True).click()
         expect(script).to_contain_text("api.patch(")
+
+        calamari.ceph(*DISABLE)
+        calamari.wait_for(lambda: applications() == ["rbd"])
+        run_with_a_token(calamari, script.inner_text())
+        assert sorted(applications()) == ["demo", "rbd"]
     finally:
-        calamari.ceph(
-            "osd", "pool", "application", "disable", "rbd", "demo", "--yes-i-really-mean-it"
-        )
+        calamari.ceph(*DISABLE)
 
 
 def test_the_page_is_accessible(states: States) -> None:

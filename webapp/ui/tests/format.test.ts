@@ -44,7 +44,7 @@ describe("the equivalents of an action", () => {
     const action = osdAction("f", { id: 3 }, "out");
     expect(asCurl(action, "http://h")).toContain(`-d '{"in":false}'`);
     expect(osdAction("f", { id: 3 }, "down").body).toEqual({ up: false });
-    expect(asPython([action], "http://h")).toContain('json={"in": False}');
+    expect(asPython([action], "http://h")).toContain('api.patch(\n    "cluster/f/osd/3",\n    {"in": False},\n)');
   });
 
   it("cannot be broken by a name", () => {

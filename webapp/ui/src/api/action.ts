@@ -88,7 +88,7 @@ export function asCurl(one: Typed, origin: string): string {
   return parts.join(" \\\n  ");
 }
 
-/** The same in Python, with calamari-client, which waits for each request and has a token of its own. */
+/** The same in Python, with calamari-client. Its token comes from `calamari login` or CALAMARI_TOKEN. */
 export function asPython(calls: readonly Typed[], origin: string): string {
   const lines = ["from calamari_client import Client", "", `api = Client(${JSON.stringify(origin)})`];
   for (const { method, path, body } of calls) {

@@ -1,0 +1,244 @@
+"""Each shared command sends cthulhu the same over REST as over the RPC, and prints the same.
+
+A new command needs a line in LINES, unless it is a `resource_command.Command`.
+"""
+
+from __future__ import annotations
+
+import argparse
+import shlex
+
+import pytest
+
+from calamari_agent.managing.sealing import seal
+from calamari_client.commands import running
+from calamari_client.commands.resource_command import Command
+from tests.api.fake_cthulhu import FSID, REQUEST_ID, Scripted
+
+pytestmark = pytest.mark.thorough
+
+LINES = """\
+key list
+key accept n1 n2
+key reject n1 --fingerprint aa
+cluster list
+cluster show
+cluster create n1 --join n2 --address 192.0.2.1
+cluster give-up lab --force
+host list
+host add n1 --label a --cluster ceph
+host label n1 b
+host drain n1
+host stop-draining n1
+host enter-maintenance n1 --force
+host exit-maintenance n1
+host remove n1
+host remove n1 --dead
+service list
+service apply -f -
+service apply -f - --dry-run
+service restart mds.a
+service remove mds.a
+daemon list
+daemon start osd.1
+daemon stop osd.1 --force
+daemon restart osd.1 osd.2
+daemon reconfigure osd.1 --force
+daemon redeploy osd.1
+daemon remove osd.1 --force
+disk list --wide
+disk list --cluster lab
+disk zap n1 /dev/mapper/a --uuid 34b86742-0000-4000-8000-000000000000
+osd removals
+osd remove 1 2 --zap --force
+osd replace 1
+osd new-disk 1 /dev/sdb
+osd max-parallel 3
+osd keep 1
+plan -f -
+apply -f - --plan-id 1a --wait
+declared list
+declared status lab
+declared export lab
+declared history lab
+declared revert lab 1 --plan-id 1a
+declared adopt lab --storage
+declared delete lab
+declared delete lab --confirm lab
+declared release lab
+upgrade ls
+upgrade start 18.2.7
+upgrade start 18.2.7 --types mon --hosts n1 --services mon --limit 1
+upgrade pause
+upgrade resume
+upgrade stop
+upgrade status
+mgr-module install --replace-backend
+mgr-module remove
+mgr-module status
+pool show a
+request list --running --limit 5
+request show 1a
+request wait 1a
+request cancel 1a
+rbd top
+s3 key show 'acme$a' --access-key K
+s3 key show a
+usage load --source s3_user
+usage quotas
+usage pool a
+cephx list
+cephx sessions client.a
+cephx create client.a --template rbd --pool p --namespace n --data-pool d --vms-pool v --images-pool i --fs f --path / --subvolume-group g
+cephx create client.a --mon r --mgr r --osd r --mds r
+cephx caps client.a/b --mon '' --osd r
+cephx rotate client.a --immediately --force
+cephx commit-key client.a --force
+cephx discard-key client.a
+cephx remove client.a --force
+cephx key client.a
+""".splitlines()
+
+EXAMPLES = (
+    *("p/a@s", "f/g/a", "p/a", "5", "1G", "1h", "day", "on", "governance:1d", "iops_limit=5", "none"),
+)  # fmt: skip
+"""An argument gets the first that it takes, unless VALUES has its field."""
+VALUES = {
+    "sort": "id",
+    "start": "2030-01-31T02:00:00+00:00",
+    "email": "a@example.com",
+    "rate_limit": "read_ops=5",
+    "features": "layering",
+    "squash": "root",
+    "clients": "192.0.2.0/24",
+    "mirroring": "image",
+    "object_size": "4M",
+    "rbd mirror enable mode": "journal",
+    "mode": "775",
+    "s3 subuser add access": "full",
+    "access": "r",
+    "address": "192.0.2.1:0/1",
+    "pseudo_path": "/a",
+    "path": "/a",
+}
+ROW = {
+    **dict.fromkeys(("why", "error_message", "difference", "text", "vendor", "model"), ""),
+    **dict.fromkeys(("name", "display_name", "service", "path", "addr", "kind", "type"), "a"),
+    **dict.fromkeys(("status", "phase", "outcome", "placement", "headline", "host"), "a"),
+    **dict.fromkeys(("version", "size", "min_size", "osd", "running", "max_parallel_osds"), 1),
+    **dict.fromkeys(("labels", "daemons", "plan", "removes", "notes", "adds", "osds"), ()),
+    **dict.fromkeys(("conditions", "drift", "versions", "hosts", "working", "sessions"), ()),
+    **dict.fromkeys(("parts", "sources", "consumers", "results"), ()),
+    **dict.fromkeys(("error", "upgrade", "health", "stale", "in_use"), False),
+    **dict.fromkeys(("id", "fingerprint", "identity", "plan_id", "new_disk", "disk"), "1"),
+    **{"fsid": FSID, "caps": {"mon": "r"}, "document": {}, "state": "Ready", "count": 0},
+    "request_id": REQUEST_ID,
+}
+LISTS = {
+    "cluster": [ROW | {"id": FSID, "name": "ceph"}],
+    "cluster_spec": [ROW | {"id": "lab"}],
+    "pool": [ROW | {"pg_num": 8, "applications": []}],
+    **{name: [ROW] for name in ("key", "host", "osd_removal", "service_plan", "service_file")},
+    **{"load": ROW, "request": ROW, "rbd_load": {"state": "idle"}},
+}
+LISTED_DETAILS = ("history", "clients", "usage", "mirror_status", "access", "mount")
+
+
+def reply_to(call, calls):
+    """One row has the fields that any command reads."""
+    parts = call.path.removeprefix("/v1/").removeprefix(f"cluster/{FSID}/").split("/")
+    if parts[0].endswith("_key"):
+        sealed = seal({"key": "secret", "secret_key": "secret"}, call.body["public_key"])
+        more = {"conf": "", "pending": False, "access_key": "K", "endpoints": ["http://a"]}
+        return {"sealed": sealed, **more}
+    if len(parts) == 1 and (call.method == "GET" or parts[0].startswith("service_")):
+        return LISTS.get(parts[0], [])
+    if parts[0] == "request":
+        return ROW | {"state": "complete"}
+    if parts[0] == "disk":
+        return ROW | {"id": "n1:dm-1"}
+    removed = any(each.path.endswith("remove_module") for each in calls)
+    module = {"state": "absent" if removed else "connected", "mgr": "", "stale": False, "why": ""}
+    return [] if parts[-1] in LISTED_DETAILS else ROW | {"mgr_module": module, "upgrade": None}
+
+
+def leaves(parser, words=()):
+    for action in parser._actions:
+        if isinstance(action, argparse._SubParsersAction):
+            for name, inner in action.choices.items():
+                yield from leaves(inner, (*words, name))
+            return
+    yield " ".join(words), parser
+
+
+def shared_commands():
+    parser = argparse.ArgumentParser()
+    running.add_commands(parser.add_subparsers())
+    return {
+        words: getattr(each.get_default("shared"), "__self__", None)
+        for words, each in leaves(parser)
+        if not each.get_default("only_on_the_server")
+    }
+
+
+def value_of(words, argument):
+    chosen = VALUES.get(f"{words} {argument.field}") or VALUES.get(argument.field)
+    if chosen and argument.word != "--directory":
+        return chosen
+    if argument.parse.__name__ in ("text", "name"):
+        return "1" if argument.word == "ID" or argument.field != "id" else "a"
+    for example in EXAMPLES:
+        try:
+            argument.parse(example)
+        except argparse.ArgumentTypeError:
+            continue
+        return example
+    raise AssertionError(f"No example fits {argument.word} of {words}")
+
+
+def with_every_argument(words, command: Command):
+    typed = []
+    for each in command.arguments:
+        typed += [each.word] if each.word.startswith("--") else []
+        typed += [value_of(words, each)] if each.parse else []
+    return f"{words} {shlex.join(typed)}"
+
+
+def test_every_command_has_a_line():
+    for words, command in shared_commands().items():
+        assert command or any(f"{line} ".startswith(f"{words} ") for line in LINES), words
+
+
+def normal(call):
+    """The API adds `__eq` to a filter, and each secret is sealed for another key."""
+    body = {name: it for name, it in (call.body or {}).items() if name != "public_key"}
+    query = sorted((name.removesuffix("__eq"), value) for name, value in call.query)
+    return call.method, call.path, query, body
+
+
+def test_both_programs_send_and_print_the_same(
+    scripted_cthulhu, act_as, typed, monkeypatch, tmp_path
+):
+    cthulhu, config = scripted_cthulhu, tmp_path / "calamari.conf"
+    config.write_text(
+        f"[calamari]\nstate_dir = {tmp_path}\n[cthulhu]\nrpc_socket = {cthulhu.socket_path}\n"
+    )
+    monkeypatch.setenv("CALAMARI_CONFIG", str(config))
+    monkeypatch.setattr(cthulhu, "_default", lambda it: Scripted(200, reply_to(it, cthulhu.calls)))
+    monkeypatch.setattr("calamari_client.client.Client._wait_for_the_server", lambda _: None)
+    act_as()
+    generated = [with_every_argument(*each) for each in shared_commands().items() if each[1]]
+    differences = []
+    for line in LINES + generated:
+        seen = []
+        for program in ("calamari-ctl", "calamari"):
+            cthulhu.reset()
+            ran = typed(f"{program} {line} --format json", stdin="name: lab\n")
+            if ran.status != 0:
+                differences.append(f"{program} {line}: {ran.err}")
+                break
+            assert "secret" not in ran.err
+            seen.append(([normal(call) for call in cthulhu.calls], ran.json))
+        if len(seen) == 2 and seen[0] != seen[1]:
+            differences.append(f"{line}: {seen[0][0]} != {seen[1][0]}")
+    assert not differences, "\n".join(differences)
