@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import pytest
+from calamari_ctl.rbd import COMMANDS
 
 from calamari_ctl import main as ctl
-from calamari_ctl.rbd import COMMANDS
 from calamari_rest.faces import all_endpoints
 from calamari_rest.models import AuditRecord
 

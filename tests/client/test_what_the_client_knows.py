@@ -14,6 +14,7 @@ from calamari_agent.rbd.formats import SECRET
 from calamari_client import account, connection, repeating
 from calamari_client.commands import cephx, rbd_arguments
 from calamari_client.commands.files import name_in
+from calamari_rest.faces import all_endpoints
 from calamari_rest.models import KEY_LENGTH
 from cthulhu import wire
 from cthulhu.cephx import caps, templates
