@@ -24,8 +24,8 @@ TOKEN_ID = 15
 
 
 def login(options: argparse.Namespace, calls: Calls) -> Any:
-    ca_file = options.ca_file and os.path.abspath(os.path.expanduser(options.ca_file))
-    saved, new = SavedLogins(), find_login(options.url, "", ca_file, options.allow_http or None)
+    saved = SavedLogins()
+    new = find_login(options.url, "", options.ca_file, options.allow_http or None)
     new = replace(new, ca_file=new.ca_file and os.path.abspath(os.path.expanduser(new.ca_file)))
     anonymous = _client(new)
     anonymous.get("auth/login")  # a wrong URL shows before a password is typed
@@ -83,7 +83,9 @@ def whoami(options: argparse.Namespace, calls: Calls) -> Any:
 def _whoami(client: Client) -> dict[str, Any]:
     user, url = client.get("user/me"), client.login.url
     ours = client.login.token[:TOKEN_ID]
-    token = next((row for row in client.rows("auth/token") if row["id"] == ours), {})
+    token: dict[str, Any] = next(
+        (row for row in client.rows("auth/token") if row["id"] == ours), {}
+    )
     limits = [
         f"role {user['role']}",
         token.get("read_only") and "read-only token",

@@ -205,15 +205,16 @@ class Client:
                 if error.status in (400, 409):
                     raise  # about the call itself, so its key is unknown: no attempt was accepted
                 failure = error
-                in_doubt |= error.code in repeating.PERHAPS_EXECUTED and not reads
+                in_doubt |= not reads and repeating.leaves_doubt(error, key is not None)
                 again = error.code in repeating.NOT_EXECUTED or (
-                    repeatable and error.code in repeating.PERHAPS_EXECUTED | repeating.STARTING
+                    repeatable and error.code in repeating.PART_IS_DOWN | repeating.STARTING
                 )
             except ClientError as error:
                 failure, again = error, False
             else:
                 self._answered = time.monotonic()
                 return reply
+            self._answered = -math.inf
             if again and deadline is None and self.retry_for:
                 deadline = time.monotonic() + self.retry_for
                 self.progress(f"{failure}. Retrying for {self.retry_for:g} s")

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import re
 
+from .errors import ApiError
+
 DEDUPLICATED = frozenset(
     """
     async_command bucket cache_tier cephx_user config_option crash crush_node crush_rule
@@ -21,7 +23,7 @@ _READING_POSTS = re.compile(
 
 NOT_EXECUTED = frozenset({"standby", "audit_unavailable"})
 """Codes of errors that are raised before a call is looked at."""
-PERHAPS_EXECUTED = frozenset({"service_unavailable", "database_unavailable", "gateway_unavailable"})
+PART_IS_DOWN = frozenset({"service_unavailable", "database_unavailable", "gateway_unavailable"})
 STARTING = frozenset({"not_ready", "cluster_unavailable", "no_reply"})
 """Refusals of a server that has just taken over, until the hosts have reconnected."""
 
@@ -30,6 +32,14 @@ def only_reads(method: str, path: str) -> bool:
     if method == "POST":
         return bool(_READING_POSTS.fullmatch(path))
     return method in ("GET", "HEAD", "OPTIONS")
+
+
+def leaves_doubt(error: ApiError, deduplicated: bool) -> bool:
+    """Whether a write may have been executed in spite of this error. One that becomes a request
+    only reads from hosts before that."""
+    if error.code == "no_reply":
+        return not deduplicated
+    return error.code in PART_IS_DOWN or error.status == 500
 
 
 def is_deduplicated(method: str, path: str) -> bool:

@@ -27,7 +27,7 @@ def test_a_write_and_its_request_outlast_a_takeover_each(scripted):
     )
 
 
-@pytest.mark.parametrize("reply", IN_DOUBT, ids=str)
+@pytest.mark.parametrize("reply", [*IN_DOUBT, problem(500, "internal")], ids=str)
 def test_a_write_without_deduplication_is_sent_once(scripted, reply):
     scripted.listen(UP, reply)
     with pytest.raises(OutcomeUnknown) as raised:
@@ -63,6 +63,15 @@ def test_what_never_arrived_has_failed_and_what_may_have_is_not_known(scripted):
     with pytest.raises(OutcomeUnknown) as raised:
         Client().post("cluster/f/pool", {})
     assert raised.value.request_id == "r1"
+
+
+@pytest.mark.parametrize(("text", "status"), [("ours", 3), ("another's", 4)])
+def test_apply_finds_out_whether_its_lost_call_was_stored(scripted, typed, text, status):
+    draft = {"version": 2, "text": "ours", "difference": "", "plan": [], "removes": [], "notes": []}
+    stored = 200, {"version": 2, "text": text}
+    scripted.listen((200, draft), RESET, RESET, UP, problem(409, "conflict"), stored)
+    assert typed("calamari apply -f - --detailed-exitcode", "name: lab").status == status
+    assert len({call.body for call in scripted.sent("PUT")}) == 1
 
 
 def test_a_refusal_is_not_repeated_and_names_its_field(scripted):

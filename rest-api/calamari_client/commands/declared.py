@@ -13,7 +13,7 @@ from contextlib import nullcontext, redirect_stdout, suppress
 from typing import Any
 
 from ..connection import Reply
-from ..errors import ApiError, CommandError, OutcomeUnknown
+from ..errors import ApiError, ClientError, CommandError, Conflict, OutcomeUnknown
 from ..waiting import POLL_INTERVAL
 from .calls import Calls
 from .files import name_in, read_text
@@ -42,7 +42,13 @@ def apply(options: argparse.Namespace, calls: Calls) -> Any:
 
     def store(draft: dict[str, Any], more: dict[str, str]) -> Reply:
         body = {"document": text, "version": draft["version"] - 1, **more}
-        return calls.replace(SPEC, name, body)
+        try:
+            return calls.replace(SPEC, name, body)
+        except OutcomeUnknown as unknown:
+            if unknown.code != "interrupted":
+                with suppress(ClientError):
+                    return _store_again(calls, name, body, draft)
+            raise
 
     if options.dry_run:
         return _plan(calls, plan().data)
@@ -52,6 +58,18 @@ def apply(options: argparse.Namespace, calls: Calls) -> Any:
     if options.wait:
         _wait(calls, name, time.monotonic() + options.wait)
     return None
+
+
+def _store_again(calls: Calls, name: str, body: dict[str, Any], draft: dict[str, Any]) -> Reply:
+    """After a lost reply. The body names the former version, so it cannot be stored twice."""
+    try:
+        reply = calls.replace(SPEC, name, body)
+    except Conflict:
+        reply = calls.get(SPEC, name)
+        if (reply.data["version"], reply.data["text"]) != (draft["version"], draft["text"]):
+            raise
+        calls.changed, calls.results = True, [reply.data]
+    return reply
 
 
 def _plan(calls: Calls, draft: dict[str, Any]) -> dict[str, Any]:
