@@ -61,6 +61,8 @@ def test_what_is_done_on_the_pages_is_recorded_as_a_script(ui: Ui, calamari: Cal
         ui.page.get_by_text("Python", exact=True).click()
         expect(script).to_contain_text("api.patch(")
 
+        calamari.wait_for(lambda: "demo" in applications())
+        calamari.wait_for_request(calamari.admin.get("request").json()["results"][0]["id"])
         calamari.ceph(*DISABLE)
         calamari.wait_for(lambda: applications() == ["rbd"])
         run_with_a_token(calamari, script.inner_text())
