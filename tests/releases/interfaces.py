@@ -52,6 +52,7 @@ class _Caught(Exception):
 
 def _lines(parser: argparse.ArgumentParser, words: str) -> Iterator[str]:
     whole, shortest, other_spellings = words, words, []
+    getattr(parser, "filled", lambda: None)()  # a LazyParser; earlier releases have none
     for action in parser._actions:
         if isinstance(action, argparse._HelpAction):
             continue

@@ -21,6 +21,7 @@ import msgspec
 
 from calamari_client.commands import running
 from calamari_client.errors import ClientError
+from calamari_client.lazy_parser import LazyParser
 from calamari_web.configuration import load_config
 from cthulhu.config import Config, ConfigError
 from cthulhu.errors import CalamariError
@@ -117,7 +118,7 @@ def _command(
 
 
 def _parser() -> argparse.ArgumentParser:
-    parser = argparse.ArgumentParser(prog="calamari-ctl", description="Administer Calamari.")
+    parser: argparse.ArgumentParser = LazyParser(prog=PROGRAM, description="Administer Calamari.")
     parser.add_argument(
         "--devmode", action="store_true", help="run as a user other than root (for developers)"
     )
