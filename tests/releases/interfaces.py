@@ -61,6 +61,7 @@ def _lines(parser: argparse.ArgumentParser, words: str) -> Iterator[str]:
                 yield from _lines(command, f"{whole} {name}")
             return
         value = "" if action.nargs == 0 else "7" if action.type else str(action.dest).upper()
+        value = str(next(iter(action.choices))) if action.choices else value
         said = " ".join(part for part in (*action.option_strings[:1], value) if part)
         whole += f" {said}"
         if action.required:
