@@ -25,7 +25,7 @@ trap wait EXIT
 die() { printf 'install: %s\n' "$*" >&2; exit 1; }
 
 # -- Debian packages ------------------------------------------------------------------------------
-for_python=(python3-venv python3-dev gcc libc6-dev)
+for_python=(python3-venv python3-dev gcc libc6-dev libldap-dev libsasl2-dev)
 packages=(libcairo2 fonts-dejavu-core)
 [[ $kind = server || $kind = package ]] || packages+=(ceph-mon ceph-mgr ceph-osd ceph-common ceph-mgr-modules-core
   python3-rados python3-ceph-argparse)
@@ -117,7 +117,7 @@ install_locked() {
 }
 
 fill_venv() {
-  local locks=(-r requirements/run.txt) stamp=$venv/.stamp-$kind want
+  local locks=(-r requirements/run.txt -r requirements/ldap.txt) stamp=$venv/.stamp-$kind want
   case $kind in test | bench) locks+=(-r requirements/test.txt) ;; esac
   want=$(stamp_of requirements/*.txt)
   [ "$(cat "$stamp" 2>/dev/null)" != "$want" ] || return 0
@@ -170,9 +170,9 @@ build_ui() {
   printf '%s' "$want" >$stamp
 }
 
-install_lighthouse() {
+install_node_tool() {
   (
-    cd bench/lighthouse
+    cd "$1"
     install_node_modules
   )
 }
@@ -201,5 +201,6 @@ if [ "$kind" = test ]; then
 fi
 wait $environment
 "$venv/bin/python" tools/link_packages.py "$kind"
-[ "$kind" != bench ] || install_lighthouse
+[ "$kind" != bench ] || install_node_tool bench/lighthouse
+[ "$kind" != test ] || install_node_tool tests/sso/provider
 [ "$kind" != server ] || tools/place-server.sh

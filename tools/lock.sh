@@ -13,8 +13,9 @@ lock build "$@"
 lock node "$@"
 PYTHONPATH=$PWD/../tools/old_setups lock as-is --no-deps --no-build-isolation "$@"
 lock run -c build.txt "$@"
-# test.txt is installed together with run.txt, and does not repeat it
+# These are installed together with run.txt, and do not repeat it
 mapfile -t known < <(sed -n 's/^\([a-z0-9-]*\)==.*/--no-emit-package=\1/p' run.txt)
+lock ldap -c run.txt "${known[@]}" "$@"
 lock test -c run.txt "${known[@]}" "$@"
 # --strict: an index without advisories must not look like a clean result
-pip-audit --strict --disable-pip --progress-spinner off -r run.txt -r as-is.txt
+pip-audit --strict --disable-pip --progress-spinner off -r run.txt -r ldap.txt -r as-is.txt

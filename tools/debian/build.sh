@@ -9,6 +9,8 @@ say() { .venv/bin/python -c "$1"; }
 . /etc/os-release
 version=$(say 'import cthulhu; print(cthulhu.__version__.replace(".dev", "~dev"))')-$1+deb$VERSION_ID
 minor=$(say 'import sys; print(sys.version_info.minor)')
+# Its name differs between Debian's releases
+libldap=$(dpkg-query -W -f '${Depends}' libldap-dev | grep -o '^libldap[^ ]*')
 
 begin() {
   stage=/stage/$1
@@ -20,7 +22,7 @@ begin() {
 pack() {
   mv "$1" "$stage/opt/"
   sed -i -e "s/@VERSION@/$version/" -e "s/@ARCHITECTURE@/$(dpkg --print-architecture)/" \
-    -e "s/@SIZE@/$(du -sk "$stage" | cut -f1)/" \
+    -e "s/@SIZE@/$(du -sk "$stage" | cut -f1)/" -e "s/@LIBLDAP@/$libldap/" \
     -e "s/@PYTHON@/python3 (>= 3.$minor), python3 (<< 3.$((minor + 1)))/" "$stage/DEBIAN/control"
   dpkg-deb --root-owner-group -Zzstd --build "$stage" /out
 }
