@@ -1,4 +1,4 @@
-"""The REST API's own tables: tokens, custom roles, boards and the audit trail."""
+"""The REST API's own tables: tokens, external accounts, custom roles, boards and the audit trail."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from django.utils import timezone
 
 from cthulhu.persistence.audit import AuditRecord
 
-__all__ = ["ApiToken", "AuditRecord", "CustomRole", "MetricsBoard"]
+__all__ = ["ApiToken", "AuditRecord", "CustomRole", "ExternalAccount", "MetricsBoard"]
 
 TOKEN_BYTES: Final = 32
 KEY_LENGTH: Final = 15
@@ -78,6 +78,37 @@ class ApiToken(models.Model):
 def digest_of(token: str) -> str:
     """Tokens are long and random, so a fast digest is safe."""
     return hashlib.sha512(token.encode()).hexdigest()
+
+
+class ExternalAccount(models.Model):
+    """Makes a user one of single sign-on (sso/)."""
+
+    user = models.OneToOneField(
+        User, on_delete=models.CASCADE, primary_key=True, related_name="external"
+    )
+    source = models.CharField(max_length=16)
+    issuer = models.TextField()
+    """Empty for LDAP."""
+    subject = models.TextField()
+    """OpenID Connect's `sub`, or the entry's UUID."""
+    groups = models.JSONField(default=list)
+    answered = models.DateTimeField()
+    """When the provider last said anything about it."""
+    trusted_until = models.DateTimeField()
+    """Sessions and tokens are refused afterwards."""
+    next_check = models.DateTimeField(null=True)
+    """Null: only a login can confirm it."""
+    credential = models.TextField(default="")
+    """The refresh token, encrypted."""
+    refresh_unanswered = models.BooleanField(default=False)
+    """The refresh token has been sent, and no successor has been stored."""
+
+    class Meta:
+        app_label = "calamari_rest"
+        db_table = "calamari_external_account"
+        constraints = [
+            models.UniqueConstraint(fields=["source", "issuer", "subject"], name="external_person"),
+        ]
 
 
 class CustomRole(models.Model):

@@ -8,7 +8,7 @@ from datetime import datetime, timedelta
 from typing import Any, cast
 
 import msgspec
-from django.contrib.auth import authenticate, login, logout
+from django.contrib.auth import login, logout
 from django.contrib.auth.models import AbstractBaseUser, User
 from django.http import HttpResponse
 from django.middleware.csrf import get_token
@@ -48,6 +48,8 @@ from calamari_rest.roles import (
     role_of_user,
 )
 from calamari_rest.rows import described
+from calamari_rest.sso.options import login_choices
+from calamari_rest.sso.passwords import user_with_password
 from cthulhu.formats import Time
 
 DEFAULT_TOKEN_HOURS = 24 * 30
@@ -159,7 +161,7 @@ class LoginView(OpenView):
     @extend_schema(responses=OpenApiTypes.OBJECT, summary="Get the CSRF cookie")
     def get(self, request: Request) -> Response:
         get_token(request._request)
-        return Response({})
+        return Response(login_choices())
 
     @extend_schema(request=LoginSerializer, responses={200: OpenApiTypes.OBJECT}, summary="Log in")
     def post(self, request: Request) -> Response:
@@ -333,7 +335,7 @@ def is_password_of(request: Request, user: User, password: str) -> bool:
 
 @sensitive_variables()
 def _authenticated(request: Request, username: str, password: str) -> AbstractBaseUser | None:
-    user = authenticate(request._request, username=username, password=password)
+    user = user_with_password(request._request, username, password)
     if getattr(request._request, "axes_locked_out", False):
         raise ProblemError(
             429,
