@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 from calamari_rest.metrics.web_counters import counters
 from calamari_web.configuration import load_config
+from cthulhu.active_file import ActiveFile
 
 if TYPE_CHECKING:
     from gunicorn.arbiter import Arbiter
@@ -45,16 +46,18 @@ def post_fork(server: Arbiter, worker: Worker) -> None:
 
 def post_worker_init(worker: Worker) -> None:
     """Subscribe to cthulhu's stream, and close the browsers' streams when the worker stops. Rotate
-    the audit trail hourly; several workers may do so safely."""
+    the audit trail hourly; several workers may do so safely. Check the accounts of single sign-on."""
     import gevent
     from django.db import DatabaseError, connections
 
     from calamari_rest.audit import rotate
+    from calamari_rest.sso import recheck
     from calamari_rest.stream import hub
     from calamari_web.graphite.pool import pool
 
     hub().start()
     gevent.spawn(pool().warm)
+    recheck.start(lambda: _config.standby is None or ActiveFile(_config.run_dir).is_active())
 
     def end_streams() -> None:
         while worker.alive:
