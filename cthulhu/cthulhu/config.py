@@ -10,7 +10,8 @@ import logging
 import os
 import pwd
 import re
-from dataclasses import astuple, dataclass, fields, replace
+from collections.abc import Mapping
+from dataclasses import astuple, dataclass, field, fields, replace
 from pathlib import Path
 
 from .old_config import RENAMED, renamed_warning, warning_of
@@ -18,6 +19,7 @@ from .old_config import RENAMED, renamed_warning, warning_of
 log = logging.getLogger(__name__)
 
 DEFAULT_PATH = "/etc/calamari/calamari.conf"
+SIGN_ON_SECTIONS = ("ldap", "oidc")
 
 
 class ConfigError(Exception):
@@ -104,6 +106,8 @@ class Config:
     warnings: tuple[str, ...]
     """One message for each obsolete, renamed or unknown key."""
     standby: Standby | None = None
+    sign_on: Mapping[str, Mapping[str, str]] = field(default_factory=dict, repr=False, hash=False)
+    """[ldap] and [oidc] as written, for calamari_rest.sso.options."""
 
     @classmethod
     def load(cls, path: str | os.PathLike[str] | None = None) -> Config:
@@ -113,11 +117,16 @@ class Config:
         parser = configparser.ConfigParser(
             interpolation=None, strict=False, inline_comment_prefixes=("#", ";")
         )
+        # Names of groups and passwords may hold ` #` and ` ;`.
+        verbatim = configparser.ConfigParser(interpolation=None, strict=False, default_section="")
         try:
-            with location.open(encoding="utf-8-sig") as source:
-                parser.read_file(source)
+            content = location.read_text(encoding="utf-8-sig")
+            parser.read_string(content, str(location))
+            if any(name in parser for name in SIGN_ON_SECTIONS):
+                verbatim.read_string(content, str(location))
         except (OSError, UnicodeDecodeError, configparser.Error) as error:
             raise ConfigError(f"Cannot read the configuration {location}: {error}") from error
+        sign_on = {name: dict(verbatim[name]) for name in SIGN_ON_SECTIONS if name in verbatim}
         warnings = _rename_old_keys(parser)
         read: set[tuple[str, str]] = set()
 
@@ -207,13 +216,14 @@ class Config:
             delete_after_days=number("graphite", "delete_after_days", 90),
             warnings=(),
             standby=standby if any(astuple(standby)) else None,
+            sign_on=sign_on,
         )
         _check(config)
         unread = [
             (section, key)
             for section in parser.sections()
             for key in parser.options(section)
-            if (section, key) not in read
+            if (section, key) not in read and section not in sign_on
         ]
         return replace(config, warnings=(*warnings, *(warning_of(key) for key in unread)))
 

@@ -6,20 +6,44 @@ from django.contrib.auth import SESSION_KEY
 from django.contrib.auth.models import User
 from django.contrib.sessions.models import Session
 from django.db import transaction
+from django.db.models import QuerySet
 from django.utils import timezone
 
-from .models import ApiToken
+from .models import ApiToken, ExternalAccount
 from .roles import AnyRole, Role, assign_role
+
+LOCAL = "local"
 
 
 class LastSuperuser(Exception):
-    """No other active superuser would remain."""
+    """No other active local superuser would remain."""
+
+
+class ManagedByProvider(Exception):
+    """Name, email, password and role of this user come from single sign-on."""
+
+
+def local_users() -> QuerySet[User]:
+    # No join: PostgreSQL cannot lock its nullable side.
+    return User.objects.exclude(pk__in=ExternalAccount.objects.values("user"))
+
+
+def source_of(user: User) -> str:
+    """local, ldap or oidc."""
+    return user.external.source if hasattr(user, "external") else LOCAL
+
+
+def require_local(user: User) -> None:
+    if (source := source_of(user)) != LOCAL:
+        raise ManagedByProvider(
+            f"{user.username} comes from [{source}], which decides on name, email, password and role"
+        )
 
 
 def require_another_superuser(user: User) -> None:
-    """Raises LastSuperuser when `user` is the only active one. Call it in a transaction: two
-    superusers who remove each other at the same time must not both succeed."""
-    superusers = User.objects.select_for_update().filter(is_superuser=True, is_active=True)
+    """Raises LastSuperuser when `user` is the only one who can log in without a provider. Call it
+    in a transaction: two superusers who remove each other at once must not both succeed."""
+    superusers = local_users().select_for_update().filter(is_superuser=True, is_active=True)
     remaining = {superuser.pk for superuser in superusers}
     if remaining == {user.pk}:
         raise LastSuperuser(user.get_username())

@@ -26,6 +26,10 @@ from .models import KEY_LENGTH, ApiToken, digest_of
 logger = logging.getLogger(__name__)
 
 LAST_USED_RESOLUTION = timedelta(minutes=1)
+UNCONFIRMED = (
+    "The identity provider has not confirmed this token's user lately. "
+    "The token works again when it does, or after the user's next login."
+)
 
 
 class CalamariAuthentication(SessionAuthentication):
@@ -46,13 +50,15 @@ def find_token(text: str) -> ApiToken:
         found: ApiToken | None = auth_cache.get("token", digest, lambda: _read_token(text, digest))
         alive = found is not None and (found.expiry is None or found.expiry > timezone.now())
         if found is not None and alive and found.user.is_active:
+            if not is_trusted(found.user):
+                raise AuthenticationFailed(UNCONFIRMED)
             return found
     raise AuthenticationFailed("Invalid token.")
 
 
 def _read_token(text: str, digest: str) -> ApiToken | None:
     key = text[:KEY_LENGTH]
-    candidates = ApiToken.objects.filter(token_key=key).select_related("user")
+    candidates = ApiToken.objects.filter(token_key=key).select_related("user__external")
     for candidate in candidates.prefetch_related("user__groups__custom_role"):
         if compare_digest(digest, candidate.digest):
             _record_use(candidate)
@@ -77,11 +83,17 @@ class UserBackend(ModelBackend):
 
     def get_user(self, user_id: int) -> User | None:
         found: User | None = auth_cache.get("user", user_id, lambda: _read_user(user_id))
-        if found is None or not self.user_can_authenticate(found):
+        if found is None or not self.user_can_authenticate(found) or not is_trusted(found):
             return None
         # A copy: the request may change its user and fail to save it.
         return copy(found)
 
 
 def _read_user(user_id: int) -> User | None:
-    return User.objects.prefetch_related("groups__custom_role").filter(pk=user_id).first()
+    users = User.objects.select_related("external").prefetch_related("groups__custom_role")
+    return users.filter(pk=user_id).first()
+
+
+def is_trusted(user: User) -> bool:
+    """A user of single sign-on counts only while the provider's last answer does."""
+    return not hasattr(user, "external") or user.external.trusted_until > timezone.now()

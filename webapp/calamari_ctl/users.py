@@ -43,14 +43,14 @@ def assign_role(options: argparse.Namespace, config: Config) -> None:
         made = CustomRole.objects.order_by("group__name").values_list("group__name", flat=True)
         raise CommandError(f"There is no role {options.role}: {', '.join([*ASSIGNABLE, *made])}")
     with _keeping_a_superuser():
-        change_role(_user(options.username), role)
+        change_role(_local_user(options.username), role)
     print(f"{options.username} has the role {options.role}")
 
 
 def change_password(options: argparse.Namespace, config: Config) -> None:
     from calamari_rest.accounts import set_password
 
-    user = _user(options.username)
+    user = _local_user(options.username)
     set_password(user, options.password or ask_password(f"New password for {user.username}: "))
     print(f"Changed the password of {user.username}; their sessions and tokens have ended")
 
@@ -71,7 +71,7 @@ def enable_user(options: argparse.Namespace, config: Config) -> None:
 
 
 def rename_user(options: argparse.Namespace, config: Config) -> None:
-    user = _user(options.username)
+    user = _local_user(options.username)
     _require_free_name(options.new_username)
     user.username = options.new_username
     user.save()
@@ -107,6 +107,17 @@ def _user(username: str) -> User:
     if found is None:
         raise CommandError(f"There is no user {username}")
     return found
+
+
+def _local_user(username: str) -> User:
+    from calamari_rest.accounts import ManagedByProvider, require_local
+
+    user = _user(username)
+    try:
+        require_local(user)
+    except ManagedByProvider as error:
+        raise CommandError(str(error)) from error
+    return user
 
 
 def ask_name() -> str:

@@ -23,6 +23,7 @@ CALAMARI_UI = Path(
     os.environ.get("CALAMARI_UI") or Path(__file__).resolve().parents[1] / "ui" / "dist"
 )
 CALAMARI_AUTH_STAMP = CONFIG.state_dir / "auth-changed"
+CALAMARI_SIGN_ON = CONFIG.sign_on
 CALAMARI_MAX_BODY = 1024 * 1024
 CALAMARI_WHISPER_PATH = CONFIG.whisper_path
 CALAMARI_METRICS_INTERVAL = CONFIG.metrics_interval
@@ -92,6 +93,7 @@ SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https")
 AUTHENTICATION_BACKENDS = [
     "axes.backends.AxesStandaloneBackend",
     "calamari_rest.authentication.UserBackend",
+    "calamari_rest.sso.passwords.DirectoryBackend",
 ]
 PASSWORD_HASHERS = [
     "django.contrib.auth.hashers.Argon2PasswordHasher",
@@ -211,5 +213,7 @@ LOGGING = {
         "django.request": {"level": "ERROR", "filters": ["should_log"]},
         "django.db.backends": {"level": "INFO"},
         "axes": {"level": "WARNING"},
+        # At DEBUG it logs the secrets of a login.
+        "authlib": {"level": "WARNING"},
     },
 }

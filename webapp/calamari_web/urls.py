@@ -8,6 +8,7 @@ from django.views.decorators.http import require_safe
 
 from calamari_rest import problems
 from calamari_rest.metrics.prometheus import PrometheusView
+from calamari_rest.sso import views as sso
 
 from .bootstrap import BootstrapView
 from .enter import enter
@@ -19,6 +20,8 @@ urlpatterns = [
     re_path(r"^metrics/prometheus\Z", PrometheusView.as_view()),
     re_path("", include("calamari_web.graphite.urls")),
     re_path(r"^enter\Z", csrf_exempt(enter)),
+    re_path(r"^sso/login\Z", csrf_exempt(sso.begin)),
+    re_path(r"^sso/callback\Z", csrf_exempt(sso.callback)),
     re_path(r"^bootstrap\Z", csrf_exempt(BootstrapView.as_view())),
     re_path(r"^(?:login|manage|dashboard|admin)/\Z", csrf_exempt(require_safe(old_page))),
     # Both are read-only: a stray POST gets their 404 or 405, not a CSRF error.

@@ -4,16 +4,22 @@ import { useTranslation } from "react-i18next";
 import { chooseLanguage, type Language, LANGUAGES } from "@/i18n";
 import logo from "@/icon.svg";
 import classes from "./LoginPage.module.css";
-import { type LoginResult, nextPage, signIn } from "./session";
+import { type LoginResult, nextPage, provider, refusal, signIn } from "./session";
 
 export function LoginPage() {
   const { t, i18n } = useTranslation("login");
   const [busy, setBusy] = useState(false);
   const [missing, setMissing] = useState<ReadonlySet<string>>(new Set());
-  const [result, setResult] = useState<LoginResult | null>(null);
+  const { search, origin } = window.location;
+  const [result, setResult] = useState(() => refusal(new URLSearchParams(search).get("refused")));
+  const [oidc, setOidc] = useState<{ label: string }>();
   const password = useRef<HTMLInputElement>(null);
   const username = useRef<HTMLInputElement>(null);
-  const expired = new URLSearchParams(window.location.search).has("expired");
+  const expired = new URLSearchParams(search).has("expired");
+
+  useEffect(() => {
+    void provider().then(setOidc);
+  }, []);
 
   useEffect(() => {
     document.title = t("title");
@@ -35,7 +41,7 @@ export function LoginPage() {
     setBusy(true);
     const outcome = await signIn(name, secret);
     if (outcome === "ok") {
-      window.location.replace(nextPage(window.location.search, window.location.origin));
+      window.location.replace(nextPage(search, origin));
       return;
     }
     setBusy(false);
@@ -54,7 +60,7 @@ export function LoginPage() {
       case "unreachable":
         return t("unreachable");
       default:
-        return t("failed", { detail: outcome.detail });
+        return "refused" in outcome ? t(`refused.${outcome.refused}`) : t("failed", { detail: outcome.detail });
     }
   }
 
@@ -100,6 +106,12 @@ export function LoginPage() {
             <Button type="submit" loading={busy} fullWidth>
               {t("submit")}
             </Button>
+            {/* A link: the Content-Security-Policy lets no form lead to another site. */}
+            {oidc && (
+              <Button component="a" href={`/sso/login?${new URLSearchParams({ next: nextPage(search, origin) })}`} variant="default" fullWidth>
+                {oidc.label ? t("withProvider", { name: oidc.label }) : t("withSso")}
+              </Button>
+            )}
           </Stack>
         </Paper>
         <select

@@ -2,7 +2,26 @@ import { XSRF_HEADER, xsrfToken } from "@/api/cookies";
 
 const URL = "/api/v2/auth/login";
 
-export type LoginResult = "ok" | "wrong" | "locked" | "unreachable" | { detail: string };
+export type LoginResult = "ok" | "wrong" | "locked" | "unreachable" | { refused: Refusal } | { detail: string };
+
+const REFUSALS = ["no_role", "disabled", "denied", "invalid_state", "invalid_token", "provider_unavailable"] as const;
+type Refusal = (typeof REFUSALS)[number];
+
+/** Why single sign-on has failed. Only known codes: the URL must not put a text on this page. */
+export function refusal(code: string | null | undefined): LoginResult | null {
+  const refused = REFUSALS.find((known) => known === code);
+  return refused ? { refused } : null;
+}
+
+/** The OpenID Connect provider, if the server has one. */
+export async function provider(): Promise<{ label: string } | undefined> {
+  try {
+    const response = await fetch(URL, { credentials: "same-origin" });
+    return ((await response.json()) as { oidc?: { label: string } }).oidc;
+  } catch {
+    return undefined;
+  }
+}
 
 /** Sign in with a session. The GET gives the CSRF cookie which the POST must show. */
 export async function signIn(username: string, password: string): Promise<LoginResult> {
@@ -17,8 +36,8 @@ export async function signIn(username: string, password: string): Promise<LoginR
     if (response.ok) return "ok";
     if (response.status === 401) return "wrong";
     if (response.status === 429) return "locked";
-    const body = (await response.json().catch(() => ({}))) as { detail?: string };
-    return { detail: body.detail ?? `HTTP ${response.status}` };
+    const body = (await response.json().catch(() => ({}))) as { code?: string; detail?: string };
+    return refusal(body.code) ?? { detail: body.detail ?? `HTTP ${response.status}` };
   } catch {
     return "unreachable";
   }
