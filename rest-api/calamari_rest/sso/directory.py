@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
@@ -189,19 +190,33 @@ class Directory:
             link.set_option(ldap.OPT_TIMEOUT, options.timeout)
             is_ldaps = self._url.lower().startswith("ldaps:")
             if is_ldaps or options.ca_file or not is_loopback(self._url):
-                link.set_option(ldap.OPT_X_TLS_REQUIRE_CERT, ldap.OPT_X_TLS_DEMAND)
-                if options.authorities:
-                    link.set_option(ldap.OPT_X_TLS_CACERTFILE, options.authorities)
-                try:
-                    link.set_option(ldap.OPT_X_TLS_NEWCTX, 0)
-                except ValueError as error:
-                    raise Unavailable(
-                        f"[ldap] ca_file: cannot use {options.authorities}"
-                    ) from error
-                if not is_ldaps:
-                    with self._step("StartTLS"):
-                        link.start_tls_s()
+                self._use_tls(is_ldaps)
         self._bind()
+
+    def _use_tls(self, is_ldaps: bool) -> None:
+        link, authorities = self._link, self._options.authorities
+        link.set_option(ldap.OPT_X_TLS_REQUIRE_CERT, ldap.OPT_X_TLS_DEMAND)
+        if authorities:
+            link.set_option(ldap.OPT_X_TLS_CACERTFILE, authorities)
+        try:
+            link.set_option(ldap.OPT_X_TLS_NEWCTX, 0)
+        except ValueError as error:
+            raise Unavailable(f"[ldap] ca_file: cannot use {authorities}") from error
+        # Only in asynchronous mode does libldap time out a handshake; else it spins for ever.
+        if is_ldaps:
+            link.set_option(ldap.OPT_CONNECT_ASYNC, ldap.OPT_ON)
+            return
+        # In that mode StartTLS would not wait for the connection, so another request opens it.
+        try:
+            link.search_s("", ldap.SCOPE_BASE, attrlist=["1.1"])
+        except (ldap.SERVER_DOWN, ldap.TIMEOUT):
+            raise
+        except ldap.LDAPError:
+            pass
+        os.set_blocking(link.fileno(), False)
+        link.set_option(ldap.OPT_CONNECT_ASYNC, ldap.OPT_ON)
+        with self._step("StartTLS"):
+            link.start_tls_s()
 
     def _bind(self) -> None:
         with self._step("binding as bind_dn" if self._options.bind_dn else "binding anonymously"):

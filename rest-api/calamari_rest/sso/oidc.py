@@ -6,6 +6,7 @@ import json
 from base64 import urlsafe_b64encode
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
+from functools import partial
 from typing import Any, Final
 
 import requests
@@ -20,6 +21,7 @@ from authlib.integrations.base_client.errors import InvalidIDTokenError, Invalid
 from authlib.integrations.requests_client import OAuth2Session
 from cryptography.fernet import Fernet, InvalidToken
 from django.utils.crypto import salted_hmac
+from requests.adapters import HTTPAdapter
 
 from .identity import Identity, Refused, Unavailable, waiting_for
 from .options import OIDC, OidcOptions, is_protected
@@ -52,6 +54,15 @@ def _cipher(purpose: str) -> Fernet:
 
 
 class _Session(OAuth2Session):
+    """Authlib makes one for each call. They share a connection: loading the CAs is slow."""
+
+    def __init__(self, adapter: HTTPAdapter, **kwargs: Any) -> None:
+        super().__init__(**kwargs)
+        self.mount("https://", adapter)
+
+    def close(self) -> None:
+        pass
+
     def request(self, method: str, url: str, *args: Any, **kwargs: Any) -> requests.Response:  # type: ignore[override]
         if not is_protected(url):
             raise Unavailable(f"The provider names {url}, which is not https")
@@ -64,7 +75,7 @@ class _Session(OAuth2Session):
 
 
 class _App(OAuth2Mixin[requests.Response], OpenIDMixin, BaseApp[requests.Response]):
-    client_cls = _Session
+    """Authlib's client, without a web framework."""
 
 
 class Provider:
@@ -83,6 +94,7 @@ class Provider:
                 "verify": options.authorities or True,
             },
         )
+        self._app.client_cls = partial(_Session, HTTPAdapter())
         with self._asking("its metadata"):
             self._metadata = metadata = self._app.load_server_metadata()
             if metadata.get("issuer") != options.issuer:

@@ -1,0 +1,36 @@
+"""By default libldap would wait for a TLS handshake for ever, at full speed."""
+
+from __future__ import annotations
+
+import socket
+import threading
+
+import pytest
+
+from calamari_rest.sso.directory import Directory
+from calamari_rest.sso.options import LdapOptions
+
+from .daemon import make_certificate
+from .site import Site
+
+pytestmark = pytest.mark.thorough
+SEARCH_DONE, EXTENDED_RESPONSE = 0x65, 0x78
+
+
+@pytest.mark.parametrize(
+    ("scheme", "replies"), [("ldaps", ()), ("ldap", (SEARCH_DONE, EXTENDED_RESPONSE))]
+)
+def test_the_thread_comes_back(site: Site, scheme: str, replies: tuple[int, ...]) -> None:
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        url = f"{scheme}://127.0.0.1:{server.getsockname()[1]}"
+        ca_file = str(make_certificate(site.path.parent)[0])
+        section = {"user_base": "dc=a", "roles": "readonly = cn=b", "timeout_seconds": "1"}
+        site.configure(ldap={"url": url, "ca_file": ca_file} | section)
+        asking = threading.Thread(target=Directory(LdapOptions(), url).answer, args=(repr,))
+        asking.start()
+        with server.accept()[0] as peer:
+            for number, kind in enumerate(replies, 1):
+                if peer.recv(1024):
+                    peer.send(bytes([0x30, 12, 2, 1, number, kind, 7, 10, 1, 0, 4, 0, 4, 0]))
+            asking.join(60)
+            assert not asking.is_alive()
