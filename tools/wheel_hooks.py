@@ -35,10 +35,13 @@ MADE = shutil.ignore_patterns("__pycache__", "node_modules", "dist")
 
 class Dependencies(MetadataHookInterface):
     def update(self, metadata: dict[str, Any]) -> None:
-        lines = (ROOT / "requirements/run.in").read_text().splitlines()
-        metadata["dependencies"] = [
-            name for line in lines if (name := line.partition("#")[0].strip())
-        ]
+        metadata["dependencies"] = _required("run.in")
+        metadata["optional-dependencies"] = {"ldap": _required("ldap.in")}
+
+
+def _required(file: str) -> list[str]:
+    lines = (ROOT / "requirements" / file).read_text().splitlines()
+    return [name for line in lines if (name := line.partition("#")[0].strip())]
 
 
 class Contents(BuildHookInterface):
