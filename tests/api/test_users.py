@@ -25,6 +25,7 @@ def test_a_superuser_creates_a_user_whose_password_is_never_shown(admin: Client)
         "role": "none",
         "active": True,
         "clusters": None,
+        "source": "local",
     }
     assert user.check_password(PASSWORD)
 
@@ -232,7 +233,7 @@ def test_users_look_as_in_the_original_with_the_role_and_state_beside(admin: Cli
         row = admin.get(url).json()
         assert (row["id"], row["username"]) == (user.pk, "user-superuser")
         assert row["email"] == "user-superuser@example.com"
-        assert set(row) == {"id", "username", "email", "role", "active", "clusters"}
+        assert set(row) == {"id", "username", "email", "role", "active", "clusters", "source"}
     assert admin.get(f"{URL}.json").json() == admin.get(URL).json()
 
 

@@ -72,7 +72,8 @@ class Site:
         return reply.client
 
     def token_of(self, session: Client) -> Client:
-        reply = session.post("/api/v2/auth/token", {"name": "mine"}, JSON)
+        name = session.get(ME).json()["username"]
+        reply = session.post("/api/v2/auth/token", {"username": name}, JSON)
         assert reply.status_code == 201, reply.json()
         return self.client(Authorization=f"Token {reply.json()['token']}")
 

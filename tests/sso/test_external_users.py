@@ -70,8 +70,11 @@ def test_the_last_local_superuser_stays(eve: Client) -> None:
 def test_only_her_session_makes_a_token_without_a_password(site: Site, eve: Client) -> None:
     token = site.token_of(eve)
     assert role_of(token) == "superuser"
-    for other in (token, client_of(Role.SUPERUSER), site.client()):
+    root = client_of(Role.SUPERUSER)
+    for other in (token, root, site.client()):
         assert other.post(TOKENS, {"username": "eve"}, JSON).json()["field"] == "password"
+    assert root.post(TOKENS, {"username": "user-superuser"}, JSON).json()["field"] == "password"
+    assert eve.post(TOKENS, {"username": "user-superuser"}, JSON).json()["field"] == "password"
     forged = Client(enforce_csrf_checks=True)
     forged.cookies = eve.cookies
-    assert forged.post(TOKENS, {}, JSON).json()["code"] == "csrf_failed"
+    assert forged.post(TOKENS, {"username": "eve"}, JSON).json()["code"] == "csrf_failed"

@@ -62,7 +62,7 @@ def test_a_login_without_a_mapped_group_ends_the_earlier_ones(
 
 def test_no_name_or_address_leads_to_another_user(site: Site, real: RealProvider) -> None:
     make_user("alan", Role.SUPERUSER)
-    wanted = ("alan", "Alan", "alan", "ceph-mgr", "a b/\0")
+    wanted = ("alan", "Alan", "\uff41lan", "\uff43eph-mgr", "a b/\0")
     got = [site.by_provider(real, real.person("readers", name=it)).get(ME).json() for it in wanted]
     names = ["alan+oidc", "Alan+oidc2", "alan+oidc3", "ceph-mgr+oidc", "a_b__"]
     assert [(me["username"], me["role"]) for me in got] == [(it, "readonly") for it in names]

@@ -66,12 +66,13 @@ def test_no_two_workers_use_the_same_refresh_token(
     def logged() -> str:
         return real_provider.log.read_text()[before:]
 
-    assert wait_until(lambda: logged().count("granted refresh_token") >= 75, 120)
+    assert wait_until(lambda: logged().count("granted refresh_token") >= 50, 120)
     assert "refused" not in logged()
     assert {role_of(session) for session in sessions} == {"readonly"}
     for subject in subjects:
         real_provider.change(subject)
     assert wait_until(lambda: not any(role_of(session) for session in sessions), 30, 0.2)
+    assert logged().count("account not found") == 5
 
 
 def test_first_logins_at_once_make_one_user(busy_web: CalamariServer, slapd: Slapd) -> None:

@@ -58,7 +58,7 @@ def test_a_user_of_oidc_makes_a_token_and_loses_it_with_the_account(
     program = ApiClient(sso_web.url)
     assert program.get(ME, token).json()["username"] == subject
     real_provider.change(subject)
-    assert wait_until(lambda: program.get(ME, token).status_code == 403, 120, 0.2)
+    assert wait_until(lambda: program.get(ME, token).status_code == 403, 60, 0.2)
     assert visitor.request.get(ME).status == 403
 
 
@@ -90,7 +90,7 @@ def test_providers_that_hang_hold_up_nobody_else(
     admin, body = sso_web.admin(), {"username": name, "password": PASSWORD}
 
     def begun() -> int:
-        return len(admin.get(f"audit?user={name}&method=POST").json()["results"])
+        return admin.get(f"audit?user={name}&method=POST").json()["count"]
 
     with ThreadPoolExecutor(24) as pool:
         with slapd.frozen(), real_provider.frozen():

@@ -58,7 +58,7 @@ def _known_or_new(identity: Identity, options: Options) -> User | None:
 
 def _free_name(identity: Identity) -> str:
     """It never changes afterwards: the audit trail knows users by name."""
-    name = re.sub(r"[^\w.@+-]", "_", identity.name)[:MAX_NAME]
+    name = re.sub(r"[^\w.@+-]", "_", User.normalize_username(identity.name))[:MAX_NAME]
     marked = f"{name}+{identity.source}"
     names = chain((name, marked), (f"{marked}{number}" for number in count(2)))
     # That user is created only by the first `ceph calamari login`.

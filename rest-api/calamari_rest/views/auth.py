@@ -8,7 +8,7 @@ from datetime import datetime, timedelta
 from typing import Any, cast
 
 import msgspec
-from django.contrib.auth import login, logout
+from django.contrib.auth import get_user, login, logout
 from django.contrib.auth.models import AbstractBaseUser, User
 from django.http import HttpResponse
 from django.middleware.csrf import get_token
@@ -16,11 +16,13 @@ from django.views.decorators.debug import sensitive_variables
 from drf_spectacular.types import OpenApiTypes
 from drf_spectacular.utils import extend_schema
 from rest_framework import serializers
+from rest_framework.authentication import SessionAuthentication
 from rest_framework.exceptions import APIException
 from rest_framework.permissions import AllowAny
 from rest_framework.request import Request
 from rest_framework.response import Response
 
+from calamari_rest.accounts import LOCAL, source_of
 from calamari_rest.authentication import CalamariAuthentication
 from calamari_rest.base import CalamariView
 from calamari_rest.faces import NUMBER, ResourceFace
@@ -79,6 +81,12 @@ class LoginSerializer(CredentialsSerializer):
 
 
 class TokenRequestSerializer(CredentialsSerializer):
+    password = serializers.CharField(
+        max_length=1024,
+        trim_whitespace=False,
+        required=False,
+        help_text="Required, except in the session of this user if it comes from single sign-on",
+    )
     name = serializers.CharField(max_length=100, required=False, help_text="Purpose of the token")
     expiry_hours = WholeNumber(
         min_value=1,
@@ -93,6 +101,11 @@ class TokenRequestSerializer(CredentialsSerializer):
         "fsids of the clusters that the token is limited to; null, the default: all that you have. "
         "An empty list is no cluster"
     )
+
+    def to_internal_value(self, data: Any) -> Any:
+        name = data.get("username") if isinstance(data, dict) else None
+        self.fields["password"].required = _external_user(self.context["request"], name) is None
+        return super().to_internal_value(data)
 
 
 TOKEN_OWNER = Parameter(
@@ -156,7 +169,7 @@ class OpenView(CalamariView):
 
 
 class LoginView(OpenView):
-    """Get the CSRF cookie; log in."""
+    """Get the CSRF cookie, and `oidc` if that login is offered; log in as a local or LDAP user."""
 
     @extend_schema(responses=OpenApiTypes.OBJECT, summary="Get the CSRF cookie")
     def get(self, request: Request) -> Response:
@@ -317,7 +330,11 @@ def checked_user(
 ) -> tuple[User, dict[str, Any]]:
     """The user whose credentials are in the body, and the body. Raises a 401 or 429 problem."""
     body = read_body(request, serializer_class)
-    user = _authenticated(request, body["username"], body["password"])
+    if "password" in body:
+        user = _authenticated(request, body["username"], body["password"])
+    else:
+        user = _external_user(request, body["username"])
+        SessionAuthentication().enforce_csrf(request)
     if not isinstance(user, User):
         raise ProblemError(
             401,
@@ -326,6 +343,13 @@ def checked_user(
             extra={"message": "User authentication failed"},
         )
     return user, body
+
+
+def _external_user(request: Request, name: object) -> User | None:
+    """The session's user, if it has this name and comes from single sign-on."""
+    user = get_user(request._request)
+    is_external = isinstance(user, User) and source_of(user) != LOCAL and user.username == name
+    return cast("User", user) if is_external else None
 
 
 @sensitive_variables()

@@ -149,6 +149,8 @@ class UserRow(msgspec.Struct):
     clusters: list[str] | None
     """fsids of the clusters that the role is limited to; null: all clusters. In your own row: those
     that your token or session has too"""
+    source: str
+    """local, ldap or oidc. Of the last two, only `active` can be changed"""
 
 
 USER_FIELDS = described(UserRow)
@@ -181,7 +183,7 @@ class UserViewSet(CalamariView, ViewSet):
         return {"POST": UserCreate, "PUT": UserUpdate, "PATCH": UserUpdate}
 
     def list(self, request: Request, **kwargs: Any) -> Response:
-        users = User.objects.order_by("id").prefetch_related("groups__custom_role")
+        users = User.objects.order_by("id").prefetch_related("groups__custom_role", "external")
         if clusters_of_request(request) is not None:
             users = users.filter(username=request.user.get_username())
         rows = [UserRow(**_row_for(request, user)) for user in users]
@@ -210,6 +212,7 @@ class UserViewSet(CalamariView, ViewSet):
         held = row_of(user)
         # Unchanged values need no permission: clients send back what they received.
         values = {n: v for n, v in given.items() if n not in held or str(v) != str(held[n])}
+        _check_local(user, values)
         self._check_permissions(request, user, values)
         self._check_current_password(request, user, values)
         role, active, password = (values.pop(name, None) for name in ("role", "active", "password"))
@@ -286,6 +289,15 @@ class UserViewSet(CalamariView, ViewSet):
         raise serializers.ValidationError({"current_password": [message]})
 
 
+def _check_local(user: User, values: dict[str, Any]) -> None:
+    if fields := [name for name in values if name != "active"]:
+        try:
+            accounts.require_local(user)
+        except accounts.ManagedByProvider as error:
+            errors = {name: [str(error)] for name in fields}
+            raise ProblemError(409, "managed_by_provider", str(error), errors=errors) from error
+
+
 def _may_edit_self(role: AnyRole) -> bool:
     """Whether the role may change more of its own user than the password."""
     return not isinstance(role, GrantedRole) and role.may_write
@@ -310,6 +322,7 @@ def row_of(user: User) -> dict[str, Any]:
         "email": user.email,
         "role": str(assigned_role(user)),
         "active": user.is_active,
+        "source": accounts.source_of(user),
         "clusters": dump_clusters(clusters_of_role(assigned_role(user))),
     }
 

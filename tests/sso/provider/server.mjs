@@ -23,7 +23,7 @@ const provider = new Provider(issuer, {
   renderError: (context, problem) => void (context.body = problem),
   findAccount(_, sub) {
     const claims = JSON.parse(readFileSync("accounts.json"))[sub];
-    return claims && { accountId: sub, claims: () => ({ sub, ...claims }) };
+    return claims ? { accountId: sub, claims: () => ({ sub, ...claims }) } : undefined;
   },
 });
 provider.on("grant.success", (context) => console.log("granted", context.oidc.params.grant_type));

@@ -21,6 +21,8 @@ export function TokensCard({ superuser }: { superuser: boolean }) {
   const format = useFormat();
   const query = useQuery(adminQueries.tokens(superuser));
   const me = useQuery(queries.me()).data?.data;
+  // A user of single sign-on has no password here: the session is enough.
+  const local = me?.source === "local";
   const chooser = useClusterChooser();
   const [fresh, setFresh] = useState<string | null>(null);
   const columns = useMemo<Column<TokenRow>[]>(() => {
@@ -53,7 +55,7 @@ export function TokensCard({ superuser }: { superuser: boolean }) {
       fields: [
         { name: "name", label: t("tokens.name"), help: t("tokens.nameHelp"), required: true },
         { name: "expiry_hours", label: t("tokens.hours"), kind: "integer", required: true },
-        { name: "password", label: t("tokens.password"), help: t("tokens.passwordHelp"), kind: "password", required: true },
+        { name: "password", label: t("tokens.password"), help: t("tokens.passwordHelp"), kind: "password", required: true, when: () => local },
         { name: "read_only", label: t("tokens.readOnly"), kind: "switch" },
         ...chooser.fields(null),
       ],
@@ -73,7 +75,7 @@ export function TokensCard({ superuser }: { superuser: boolean }) {
       summary={<Text size="sm">{t("tokens.lead")}</Text>}
       titleHidden
       actions={
-        <Button size="xs" leftSection={<Icon name="plus" size={14} />} onClick={(event) => create(event.currentTarget)}>
+        <Button size="xs" disabled={!me} leftSection={<Icon name="plus" size={14} />} onClick={(event) => create(event.currentTarget)}>
           {t("tokens.create")}
         </Button>
       }

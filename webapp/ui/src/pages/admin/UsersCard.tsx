@@ -28,6 +28,7 @@ export function UsersCard({ superuser }: { superuser: boolean }) {
     () => [
       { key: "name", title: t("users.name"), cell: (row) => row.username, sort: (row) => row.username },
       { key: "role", title: t("users.role"), cell: (row) => roleName(row.role, t), sort: (row) => row.role },
+      { key: "source", title: t("users.source"), cell: (row) => sourceName(row, t), sort: (row) => sourceName(row, t) },
       {
         key: "state",
         title: t("users.state"),
@@ -49,7 +50,7 @@ export function UsersCard({ superuser }: { superuser: boolean }) {
       titleHidden
       actions={
         <>
-          {me && (
+          {me?.source === "local" && (
             <Button size="xs" variant="default" onClick={(event) => ownPassword(t, event.currentTarget)}>
               {t("users.own")}
             </Button>
@@ -76,6 +77,10 @@ export function UsersCard({ superuser }: { superuser: boolean }) {
       )}
     </Card>
   );
+}
+
+function sourceName({ source }: UserRow, t: T): string {
+  return source === "local" || source === "ldap" || source === "oidc" ? t(`users.from.${source}`) : source;
 }
 
 function choices(roles: RoleRow[], t: T) {
@@ -141,11 +146,13 @@ function userActions(row: UserRow, roles: RoleRow[], t: T, own: boolean): RowAct
         returnTo,
       }),
   };
+  // The identity provider decides on all that the form has.
+  const edits = row.source === "local" ? [edit] : [];
   // Users cannot lock themselves out.
-  if (own) return [edit];
+  if (own) return edits;
   const verb = row.active ? "disable" : "enable";
   return [
-    edit,
+    ...edits,
     {
       key: verb,
       label: t(`users.${verb}`),
@@ -169,7 +176,7 @@ function userActions(row: UserRow, roles: RoleRow[], t: T, own: boolean): RowAct
         openSheet({
           actions: [action("delete", "/api/v2/user/{id}", { params: { id: row.id }, refresh })],
           title: t("users.removeTitle", { name }),
-          text: t("users.removeText"),
+          text: t(row.source === "local" ? "users.removeText" : "users.removeExternalText"),
           button: t("users.removeButton"),
           danger: true,
           returnTo,
