@@ -23,7 +23,7 @@ from .database import use_database
 from .errors import CommandError
 from .failures import real_user
 from .metrics import write_carbon_files
-from .server import cthulhu_runs, hand_over
+from .server import hand_over, require_stopped
 
 MARK = b"Calamari standby 1"
 KEEPALIVED = Path(__file__).resolve().parents[2] / "conf" / "keepalived"
@@ -74,8 +74,7 @@ def join(options: argparse.Namespace, config: Config) -> None:
     from calamari_rest.audit import audited_command
     from cthulhu.persistence.models import ServerRecord
 
-    if cthulhu_runs(config) or ActiveFile(config.run_dir).is_active():
-        raise CommandError("Calamari runs here: `systemctl stop calamari.target` comes first")
+    require_stopped(config)
     if not options.yes_i_am_sure and _has_rows(ServerRecord._meta.db_table):
         raise CommandError(
             "This server has hosts of its own. Joining replaces its settings and keys: "
@@ -95,9 +94,8 @@ def join(options: argparse.Namespace, config: Config) -> None:
 
         values = {**_own_paths(config, first), "standby": vars(own)}
         with audited_command(real_user(), "standby join", f"{own.name} {own.address}"):
-            keys = backup.key_files(config)
-            backup.put_back_keys(scratch, keys)
-            backup.put_back(scratch, {"master.d": _salt_settings(config)})
+            backup.put_back(scratch, {"master.d": _salt_settings(config)})  # it may set pki_dir
+            backup.put_back_keys(scratch, backup.key_files(config))
             text = config_file.with_values(config_file.text_of(first), values)
             config = config_file.replace_file(config, text)
             _install(config, (scratch / "standby.conf").read_text(), keepalived)

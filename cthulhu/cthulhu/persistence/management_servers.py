@@ -62,6 +62,8 @@ def rows() -> list[ManagementServerRow]:
         elif _is_recent(record.seen_at, held.now):
             state = "standby"
         problem = record.problem or None
+        if since and record.seen_at and record.seen_at < since:
+            problem = "It is starting"
         if version not in (None, record.version):
             problem = f"It runs version {record.version}, and the active server {version}"
         return ManagementServerRow(
@@ -94,5 +96,7 @@ def save_keys(keys: Keys, minion_id: str | None = None) -> None:
         with transaction.atomic():
             MinionKeyRecord.objects.filter(id__in=changed).delete()
             MinionKeyRecord.objects.bulk_create(
-                MinionKeyRecord(name, *keys[name]) for name in changed if name in keys
+                MinionKeyRecord(id=name, status=keys[name][0], public_key=keys[name][1])
+                for name in changed
+                if name in keys
             )
