@@ -124,7 +124,8 @@ class Provider:
             tokens = self._app.fetch_access_token(
                 redirect_uri, code=reply["code"], code_verifier=begun["code_verifier"]
             )
-            claims = self._app.parse_id_token(tokens, begun["nonce"], leeway=CLOCK_SKEW) or {}
+            signed = self._app.parse_id_token(tokens, begun["nonce"], leeway=CLOCK_SKEW)
+            claims: Claims = signed or {}
             subject = claims.get("sub")
             if not (isinstance(subject, str) and subject.isprintable()) or not (
                 0 < len(subject) <= MAX_SUBJECT
