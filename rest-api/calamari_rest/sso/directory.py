@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import os
 import time
 from collections.abc import Callable, Iterator
@@ -41,6 +42,9 @@ WRONG_PASSWORD: Final = (
     ldap.UNWILLING_TO_PERFORM,
     ldap.CONSTRAINT_VIOLATION,
 )
+_VERSION: Final = ldap.get_option(ldap.OPT_API_INFO)["vendor_version"]
+HANDSHAKE_NEEDS_ASYNC: Final = _VERSION < 20519 or 20600 <= _VERSION < 20609
+"""Older libldap times out a TLS handshake only in asynchronous mode, newer only without it."""
 
 _last_failure: dict[str, float] = {}
 """By URL: a server that hangs is not the first to be asked again."""
@@ -202,21 +206,21 @@ class Directory:
             link.set_option(ldap.OPT_X_TLS_NEWCTX, 0)
         except ValueError as error:
             raise Unavailable(f"[ldap] ca_file: cannot use {authorities}") from error
-        # Only in asynchronous mode does libldap time out a handshake; else it spins for ever.
-        if is_ldaps:
+        if not is_ldaps:
+            # In asynchronous mode StartTLS would not wait for the connection, so this opens it.
+            try:
+                link.search_s("", ldap.SCOPE_BASE, attrlist=["1.1"])
+            except (ldap.SERVER_DOWN, ldap.TIMEOUT):
+                raise
+            except ldap.LDAPError:
+                pass
+        if HANDSHAKE_NEEDS_ASYNC:
             link.set_option(ldap.OPT_CONNECT_ASYNC, ldap.OPT_ON)
-            return
-        # In that mode StartTLS would not wait for the connection, so another request opens it.
-        try:
-            link.search_s("", ldap.SCOPE_BASE, attrlist=["1.1"])
-        except (ldap.SERVER_DOWN, ldap.TIMEOUT):
-            raise
-        except ldap.LDAPError:
-            pass
-        os.set_blocking(link.fileno(), False)
-        link.set_option(ldap.OPT_CONNECT_ASYNC, ldap.OPT_ON)
-        with self._step("StartTLS"):
-            link.start_tls_s()
+            if not is_ldaps:
+                os.set_blocking(link.fileno(), False)
+        if not is_ldaps:
+            with self._step("StartTLS"):
+                link.start_tls_s()
 
     def _bind(self) -> None:
         with self._step("binding as bind_dn" if self._options.bind_dn else "binding anonymously"):
@@ -305,11 +309,11 @@ class Directory:
     def _step(self, what: str) -> Iterator[None]:
         try:
             yield
-        except ldap.TIMEOUT as error:
-            seconds = self._options.timeout
-            raise Unavailable(f"{self._url} did not answer within {seconds:g} s") from error
         except ldap.LDAPError as error:
             said = error.args[0] if error.args and isinstance(error.args[0], dict) else {}
+            if isinstance(error, ldap.TIMEOUT) or said.get("errno") == errno.ETIMEDOUT:
+                seconds = self._options.timeout
+                raise Unavailable(f"{self._url} did not answer within {seconds:g} s") from error
             reason = ", ".join(str(said[key]).strip() for key in ("desc", "info") if said.get(key))
             # libldap with GnuTLS has no words for a certificate that it refuses
             reason = reason.replace(
