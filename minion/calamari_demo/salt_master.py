@@ -174,9 +174,12 @@ class SaltMaster(ABC):
 
 
 PROGRAMS = {"salt-minion": REPOSITORY / "minion/lean_salt_minion.py"}
+MODULES = {"salt-master": "salt_gateway.lean_master"}
 
 
 def program_argv(program: str, config_dir: Path) -> list[str]:
     """The command line of a Salt program in this virtual environment."""
+    if program in MODULES:
+        return [sys.executable, "-m", MODULES[program], "-c", str(config_dir)]
     path = PROGRAMS.get(program, Path(sys.prefix) / "bin" / program)
     return [sys.executable, str(path), "-c", str(config_dir)]

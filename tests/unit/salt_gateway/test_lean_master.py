@@ -1,0 +1,70 @@
+"""What the lean salt-master replaces decides as Salt does, and only in a version that was read."""
+
+from __future__ import annotations
+
+import re
+import sys
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+import pytest
+import salt.exceptions
+import salt.master
+import salt.utils.verify
+
+from salt_gateway import lean_master
+from tests.fixtures.agent import REPOSITORY
+
+IDS = ["n1", "n1.example.com", "out", "in", "..", ".", "", "../x", "/etc", "a\\b", "n1\n", "ö", 7]
+
+
+def outcome(check: Callable[..., Any], *given: Any) -> Any:
+    try:
+        return check(*given)
+    except (salt.exceptions.SaltValidationError, TypeError) as error:
+        return type(error)
+
+
+def test_the_locked_version_of_salt_is_one_that_was_read() -> None:
+    locked = re.findall(r"^salt==(\S+)", (REPOSITORY / "requirements/run.txt").read_text(), re.M)
+    assert locked[0] in lean_master.VERSIONS
+
+
+def test_another_version_of_salt_runs_unchanged(monkeypatch: pytest.MonkeyPatch) -> None:
+    def parts() -> list[Any]:
+        return [salt.utils.verify.valid_id, salt.master.AESFuncs.__init__]
+
+    before, started = parts(), []
+    monkeypatch.setattr(sys, "argv", ["lean_master.py"])
+    monkeypatch.setattr("salt.version.__version__", "3009.0")
+    monkeypatch.setattr("salt.scripts.salt_master", lambda: started.append(parts()))
+    lean_master.main()
+    assert started == [before]
+
+
+def test_minion_ids_are_checked_as_salt_checks_them(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    pki, verify = tmp_path / "pki", salt.utils.verify
+    (pki / "minions").mkdir(parents=True)
+    (tmp_path / "linked").symlink_to(pki)
+    for directory in (pki, pki / "minions"):
+        (directory / "out").symlink_to(tmp_path / "elsewhere")
+        (directory / "in").symlink_to("n1")
+
+    def outcomes() -> list[Any]:
+        return [
+            (
+                outcome(verify.valid_id, {"pki_dir": root}, name),
+                outcome(verify.clean_join, root, "minions", name),
+            )
+            for root in (str(pki), f"{pki}/", str(tmp_path / "linked"), f"{pki}/minions/..")
+            for name in IDS
+        ]
+
+    stock = outcomes()
+    for name in ("valid_id", "clean_join"):
+        monkeypatch.setattr(verify, name, getattr(verify, name))  # restored after the test
+    lean_master.check_plain_names_quickly()
+    assert outcomes() == stock
