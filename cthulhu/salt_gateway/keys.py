@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import contextlib
+import functools
+import os
 from typing import Any
 
 import salt.exceptions
@@ -18,6 +21,9 @@ _STATES = {
     "minions_denied": "denied",
 }
 _STATUS = {"accepted": "accepted", "pending": "pre", "rejected": "rejected"}
+_DIRECTORIES = {"minions": "accepted", "minions_pre": "pending", "minions_rejected": "rejected"}
+"""Of a key that is in several, the last one counts, as in Salt."""
+LARGEST_KEY = 65536
 
 Rows = list[dict[str, Any]]
 
@@ -33,8 +39,10 @@ class KeyStore:
         of the other keys.
         """
         with salt.key.get_key(self._opts) as store:
-            # In bulk: Salt's path checks cost 0.3 ms for each single lookup
-            known = store.cache.list_all("keys", include_data=True)
+            if self._opts["keys.cache_driver"] == "localfs_key":
+                known = _read_files(store.pki_dir)
+            else:
+                known = store.cache.list_all("keys", include_data=True)
             denied = store.cache.list("denied_keys")
             rows = [_row(store, minion, found, minion in denied) for minion, found in known.items()]
             rows += [_row(store, minion, None, True) for minion in denied if minion not in known]
@@ -97,6 +105,30 @@ class KeyStore:
         raise Refusal("not_found", f"No key of {minion!r} is known")
 
 
+def _read_files(pki_dir: str) -> dict[str, dict[str, str]]:
+    """What Salt's `list_all` returns, without resolving each path twice. The files are read at
+    each call: salt-key, salt-master and a restore change them without telling us."""
+    known = {}
+    for name, state in _DIRECTORIES.items():
+        with contextlib.suppress(FileNotFoundError), os.scandir(f"{pki_dir}/{name}") as entries:
+            for entry in entries:
+                is_id = not entry.name.startswith(".") and "\\" not in entry.name
+                if is_id and entry.is_file(follow_symlinks=False):
+                    try:
+                        known[entry.name] = {"state": state, "pub": _text_of(entry.path)}
+                    except FileNotFoundError:
+                        continue  # it has just been moved or deleted
+    return known
+
+
+def _text_of(path: str) -> str:
+    descriptor = os.open(path, os.O_RDONLY)  # `open` takes three times as long
+    try:
+        return os.read(descriptor, LARGEST_KEY).decode(errors="replace")
+    finally:
+        os.close(descriptor)
+
+
 def _states(store: Any, minion: str) -> dict[str, list[str]]:
     """Where this minion's keys are, by salt's name of the state."""
     try:
@@ -127,6 +159,7 @@ def _row(store: Any, minion: str, found: Any, denied: bool) -> dict[str, Any] | 
     }
 
 
+@functools.lru_cache(maxsize=16384)
 def _fingerprint(public: str) -> str:
     """What `salt-call --local key.finger` shows on the minion: SHA-256 of the PEM's body.
 
