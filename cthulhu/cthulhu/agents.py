@@ -14,6 +14,7 @@ import gevent
 from gevent.lock import Semaphore
 
 from .backoff import backoff
+from .cluster.server_state import ServerState
 from .errors import GatewayError, GatewayUnavailable
 from .events.eventer import Eventer, Severity
 from .hooks import Hooks
@@ -33,6 +34,9 @@ REFRESH, REFRESHES = 3.0, 4
 """A minion loads newly synced modules only some seconds later."""
 RESTART_GRACE = 90.0
 """Seconds for which a restarting minion may still report the old agent version."""
+REPORT_WAIT = 25.0
+"""Seconds in which a minion that had the current agent before its start may show that it still
+has: two heartbeats."""
 
 
 def shipped_version(source: Path = SOURCE) -> str:
@@ -57,6 +61,9 @@ class _Sync:
     work: gevent.Greenlet[..., None] | None = None
     reported: str | None = None
     """The agent version that it has reported since it started."""
+    deferred: bool = False
+    """It waits for a report that would make it needless."""
+    begun: bool = False
     failures: int = 0
     silent: bool = False
     """It did not respond: retry as soon as it reports."""
@@ -66,6 +73,8 @@ class _Sync:
 
 class AgentKeeper:
     """Syncs a minion when it starts, and when it reports another agent version than the server's.
+    A report of the server's version cancels a sync that has not begun: all minions announce a start
+    when salt-master is restarted, and each job is sent to every one of them.
     The watch engine loads new code only at start, so an updated agent restarts its minion.
 
     Failures are retried with backoff and emit one event; an unresponsive minion emits none.
@@ -77,8 +86,10 @@ class AgentKeeper:
         eventer: Eventer,
         shipped: Callable[[], str] = shipped_version,
         monotonic: Callable[[], float] = time.monotonic,
+        server_of: Callable[[str], ServerState | None] = lambda _: None,
     ) -> None:
         self.version = shipped()
+        self._server_of = server_of
         self._shipped = shipped
         self._jobs = jobs
         self._eventer = eventer
@@ -103,7 +114,9 @@ class AgentKeeper:
         """The minion has started or reconnected."""
         sync = self._syncs.setdefault(minion_id, _Sync())
         sync.reported = None
-        self._start_sync(minion_id, sync)
+        server = self._server_of(minion_id)
+        was_current = server is not None and server.agent_version == self.version
+        self._start_sync(minion_id, sync, REPORT_WAIT if was_current else 0.0)
 
     def on_accepted(self, minion_ids: Iterable[str]) -> None:
         """Minions that have never reported: their start may have been missed."""
@@ -121,13 +134,14 @@ class AgentKeeper:
             return
         sync = sync or self._syncs.setdefault(minion_id, _Sync())
         sync.reported = version or "unknown"
-        if sync.silent or (sync.work is None and self._monotonic() >= sync.quiet_until):
+        is_due = sync.work is None and self._monotonic() >= sync.quiet_until
+        if sync.silent or sync.deferred or is_due:
             self._start_sync(minion_id, sync)
 
     def _on_current(self, minion_id: str, sync: _Sync) -> None:
         sync.reported = self.version
-        if sync.work is not None and sync.error is None:
-            return  # the sync after its start is still pending
+        if sync.work is not None and sync.begun and sync.error is None:
+            return  # the sync after its start is still running
         if sync.work is not None:
             sync.work.kill(block=False)
         if sync.error is not None:
@@ -138,15 +152,17 @@ class AgentKeeper:
             )
         del self._syncs[minion_id]
 
-    def _start_sync(self, minion_id: str, sync: _Sync) -> None:
+    def _start_sync(self, minion_id: str, sync: _Sync, after: float = 0.0) -> None:
         if sync.work is not None:
             sync.work.kill(block=False)
-        sync.silent = False
-        sync.work = gevent.spawn(self._attempt, minion_id, sync)
+        sync.silent, sync.deferred, sync.begun = False, after > 0, False
+        sync.work = gevent.spawn_later(after, self._attempt, minion_id, sync)
 
     def _attempt(self, minion_id: str, sync: _Sync) -> None:
+        sync.deferred = False
         try:
             with self._slots:
+                sync.begun = True
                 self._sync_once(minion_id, sync)
         except NoAnswer as error:
             log.info("Minion %s was not synced: %s", minion_id, error)

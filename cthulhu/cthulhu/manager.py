@@ -46,7 +46,7 @@ class Manager(Core):
         self.quotas = Quotas(store, self.clusters)
         self.alerts = AlertWatch(config, store, eventer, servers, self.clusters, self.quotas.values)
         self.housekeeper = Housekeeper(config, eventer, servers, self.clusters)
-        self.agents = AgentKeeper(self.jobs, eventer)
+        self.agents = AgentKeeper(self.jobs, eventer, server_of=servers.of_minion)
         self.plugins = PluginMonitor(config.plugin_path, self.jobs, servers.agents_in_contact)
         self.flags = FlagKeeper(store, eventer, requests, self.cluster)
         self.hosts = HostInventory(store, servers, self.jobs, self.gateway)

@@ -83,6 +83,44 @@ def test_a_host_is_synced_when_it_starts_and_again_after_its_restart(
     assert keeper.sync_error(MINION) is None
 
 
+@pytest.fixture
+def acquainted(world: World, minion: Minion) -> AgentKeeper:
+    """It knows that the minion had the current agent."""
+    world.heartbeat(MINION, agent_version=OURS)
+    jobs = cast(Jobs, minion)
+    return AgentKeeper(jobs, world.eventer, lambda: OURS, server_of=world.servers.of_minion)
+
+
+def test_a_host_that_reconnects_with_the_current_agent_gets_no_job(
+    acquainted: AgentKeeper, minion: Minion, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(agents, "REPORT_WAIT", 0.01)
+    acquainted.on_start(MINION)
+    acquainted.on_report(MINION, OURS)
+    gevent.sleep(0.05)
+    assert minion.called == []
+
+
+def test_a_host_that_has_lost_its_agent_gets_it_again(
+    acquainted: AgentKeeper, minion: Minion, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(agents, "REPORT_WAIT", 0.01)
+    acquainted.on_start(MINION)
+    settle(lambda: "renew_minion" in minion.called)
+
+
+def test_a_host_that_starts_with_another_agent_does_not_wait(
+    acquainted: AgentKeeper, minion: Minion, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(agents, "REPORT_WAIT", 3600.0)
+    minion.renewals = 1
+    acquainted.on_start(MINION)
+    gevent.sleep(0.01)
+    assert minion.called == []
+    acquainted.on_report(MINION, OLD)
+    settle(lambda: "renew_minion" in minion.called)
+
+
 def test_an_older_agent_is_replaced_once_however_often_it_reports(
     keeper: AgentKeeper, minion: Minion
 ) -> None:
