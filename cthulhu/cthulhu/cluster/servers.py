@@ -29,6 +29,9 @@ from .server_state import HostRow, ServerState, Service
 log = logging.getLogger(__name__)
 
 START_GRACE = 30.0
+RETURNING, LONGEST_RETURN = 15.0, 120.0
+"""After a takeover, many hosts need longer than START_GRACE to log in again. While one has come
+back every RETURNING seconds, the others are not late, for up to LONGEST_RETURN after our start."""
 REBOOT = 10.0
 """Seconds of jitter in the boot time, which a host computes from its uptime."""
 REORDERED = 60.0
@@ -72,7 +75,7 @@ class ServerMonitor:
         self._store = store
         self._stream = stream
         self._monotonic = monotonic
-        self._started = self._contact_saved = monotonic()
+        self._started = self._contact_saved = self._returned = monotonic()
         self._inventory = Inventory()
         self._in_maintenance: dict[str, frozenset[str]] = {}
         """By cluster: the CRUSH names of the hosts in maintenance."""
@@ -239,8 +242,13 @@ class ServerMonitor:
         """Every ten seconds: detect late servers, and store the times of last contact."""
         time_now = self._monotonic()
         if time_now - self._started > START_GRACE:
+            are_returning = (
+                time_now - self._returned < RETURNING and time_now - self._started < LONGEST_RETURN
+            )
             with self._changes() as inventory:
                 for server in self.servers():
+                    if server.restored and are_returning:
+                        continue
                     timeout = server.period * self._config.server_timeout_factor
                     if server.managed and not server.late and time_now - server.seen_at > timeout:
                         server.late = True
@@ -273,6 +281,9 @@ class ServerMonitor:
         """The server of this minion, created if necessary."""
         inventory = self._inventory
         fqdn = self._fqdn_for(minion_id, heartbeat.fqdn)
+        server = inventory.servers.get(fqdn)
+        if server is not None and server.minion_id == minion_id and not server.restored:
+            return server
         for former in [s.fqdn for s in inventory.servers.values() if s.minion_id == minion_id]:
             if former != fqdn:
                 log.info("Minion %s now reports the FQDN %s instead of %s", minion_id, fqdn, former)
@@ -313,7 +324,8 @@ class ServerMonitor:
         server.minion_id = minion_id
         server.hostname = heartbeat.hostname
         server.managed = True
-        server.restored = False
+        if server.restored:
+            server.restored, self._returned = False, server.seen_at
         self._inventory.touched.add(server.fqdn)
         if server.late:
             server.late = False

@@ -137,6 +137,28 @@ def test_after_a_restart_silence_counts_from_the_start(world: World) -> None:
     assert _late(again) == ["node1"]
 
 
+def _late_after_a_restart(world: World, hosts: int, every: int) -> int:
+    """One host is dead; another comes back `every` so many seconds. When is the first one late?"""
+    for number in range(hosts):
+        world.heartbeat(f"node{number}")
+    again = world.again()
+    for second in range(1, 200):
+        again.clock.advance(1)
+        for number in range(1, min(hosts, second // every + 1)):
+            again.heartbeat(f"node{number}")
+        again.servers.tick()
+        if _late(again):
+            return second
+    return 0
+
+
+@pytest.mark.parametrize(("hosts", "every", "late"), [(11, 1, 31), (7, 10, 75), (20, 10, 120)])
+def test_after_a_restart_nobody_is_late_while_hosts_keep_coming_back(
+    world: World, hosts: int, every: int, late: int
+) -> None:
+    assert _late_after_a_restart(world, hosts, every) == late
+
+
 def test_lateness_survives_a_restart_so_that_recovery_is_an_event(world: World) -> None:
     world.heartbeat("node1")
     world.clock.advance(31)
