@@ -27,6 +27,7 @@ from . import (
     pool_create,
     rbd_images,
     subvolumes,
+    thousand_hosts,
     ui_maps,
     ui_pages,
 )
@@ -55,6 +56,7 @@ STORAGE: dict[str, Callable[[Stack], Report]] = {
 }
 STANDALONE: dict[str, Callable[[], Report]] = {
     "many_hosts": many_hosts.run,
+    "thousand_hosts": thousand_hosts.run,
     "ui_maps": ui_maps.run,
     "carbon_load": carbon_load.run,
     "host_cost": host_cost.run,

@@ -61,7 +61,7 @@ class SimulatedHost:
             fqdn=self.fqdn, hostname=name, state_dir=directory / "journals" / name
         )
         self._functions: dict[str, Callable[..., Any]] = {
-            "ceph.get_heartbeats": self._heartbeats,
+            "ceph.get_heartbeats": self.heartbeats,
             "ceph.get_cluster_object": self._cluster_object,
             "ceph.get_cluster_objects": self._cluster_objects,
             "ceph.rados_commands": self._rados_commands,
@@ -196,7 +196,7 @@ class SimulatedHost:
             self._returns.popitem(last=False)
         return Return.of(value)
 
-    def _heartbeats(self) -> tuple[Payload, dict[str, Payload]]:
+    def heartbeats(self) -> tuple[Payload, dict[str, Payload]]:
         if not self.watches:
             return self.server(), {}
         event = heartbeat.event(

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import logging
+import time
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
@@ -24,6 +26,8 @@ SEND_TIMEOUT = 60
 LOGINS_PER_SECOND = 20
 """Authentication attempts per second, of all hosts together."""
 MAX_EVENT_SIZE = 67108864  # as in conf/salt/minion.d/calamari.conf
+REAL_LOGIN = {"auth_timeout": 5, "auth_safemode": False, "acceptance_wait_time": 2}
+"""A real minion's settings, which apply when a host logs in again."""
 
 
 class CannotConnect(Exception):
@@ -95,6 +99,10 @@ class Minion:
     def __init__(self, options: Mapping[str, Any], minion_id: str, handler: Handler) -> None:
         self.id = minion_id
         self.connected = False
+        self.cut_off = False
+        """Its messages are lost on their way."""
+        self.logins = 0
+        self.jobs = 0
         self.sent = 0
         self.lost = 0
         """Events that the master did not accept in time."""
@@ -103,6 +111,8 @@ class Minion:
         self._jobs: set[asyncio.Task[None]] = set()
         self._publications: Any = None
         self._requests: Any = None
+        self._auth: Any = None
+        self._sending: set[asyncio.Task[Any]] = set()
 
     async def connect(self) -> None:
         """Authenticate (until the key is accepted) and listen for jobs. Raises CannotConnect."""
@@ -120,22 +130,49 @@ class Minion:
             raise CannotConnect(str(error)) from error
         self._publications.on_recv(self._on_job)
         self.connected = True
-        await self.fire(f"salt/minion/{self.id}/start", {"id": self.id, "cmd": "_minion_event"})
+        self.logins += 1
+        started = f"Minion {self.id} started at {time.asctime()}"
+        await self.fire("minion_start", started)
+        await self.fire(f"salt/minion/{self.id}/start", started)
+        await self._send({"cmd": "_register_resources", "resources": {}, "resource_grains": {}})
 
-    async def fire(self, tag: str, data: Mapping[str, Any]) -> bool:
+    async def disconnect(self) -> None:
+        """What a salt-minion does when its watch engine finds the master gone."""
+        self.connected = False
+        self._options.update(REAL_LOGIN)
+        self._auth = self._publications.auth  # Salt reuses it, and the key that it has loaded
+        self._auth.opts.update(REAL_LOGIN)
+        # A refused event has begun a login, whose future would be cancelled with the event
+        while not self._auth.authenticated:
+            with contextlib.suppress(salt.exceptions.SaltException):
+                await self._auth.authenticate()
+        self._auth.invalidate()
+        self.close()
+
+    async def fire(self, tag: str, data: Mapping[str, Any] | str) -> bool:
         """Send an event to the master's bus; False when the master did not accept it."""
         return await self._send({"cmd": "_minion_event", "pretag": None, "data": data, "tag": tag})
 
     def close(self) -> None:
-        for task in self._jobs:
+        for task in (*self._jobs, *self._sending):
             task.cancel()
         for channel in (self._publications, self._requests):
             if channel is not None:
                 channel.close()
 
     async def _send(self, load: dict[str, Any]) -> bool:
+        if self.cut_off or not self.connected:  # a salt-minion drops it too
+            return False
+        sending = asyncio.create_task(
+            self._requests.send({**load, "id": self.id}, timeout=SEND_TIMEOUT, tries=1)
+        )
+        self._sending.add(sending)
+        sending.add_done_callback(self._sending.discard)
+        await asyncio.wait([sending])
+        if sending.cancelled():
+            return False
         try:
-            await self._requests.send({**load, "id": self.id}, timeout=SEND_TIMEOUT, tries=1)
+            sending.result()
         except (salt.exceptions.SaltException, OSError) as error:
             self.lost += 1
             log.warning("%s: the master did not accept %s: %s", self.id, load["cmd"], error)
@@ -149,6 +186,7 @@ class Minion:
         target = job.get("tgt")
         wanted = self.id in target if isinstance(target, list) else target in ("*", self.id)
         if wanted:
+            self.jobs += 1
             # The channel reads the next one only when this returns
             task = asyncio.create_task(self._execute(job))
             self._jobs.add(task)

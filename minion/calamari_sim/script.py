@@ -17,12 +17,16 @@ ARGUMENTS: Mapping[str, tuple[str, ...]] = {
     "mon_leaves": ("host",),
     "mon_returns": ("host",),
     "host_reboots": ("host", "seconds"),
+    "master_falls_silent": (),
+    "master_is_replaced": (),
 }
 """The arguments of each kind (`seconds` is optional).
 
 `osd_fails`: the daemon dies and is marked down. `mon_leaves`: the host's monitor dies.
 `host_falls_silent`: the agent is cut off from the master, the daemons keep running. `host_reboots`:
-all daemons stop; after `seconds` they and the agent are back.
+all daemons stop; after `seconds` they and the agent are back. `master_falls_silent`: all that
+hosts send is lost, until `master_is_replaced`: each host finds its connection gone within five
+seconds, and logs in again.
 """
 REBOOT_SECONDS = 8.0
 

@@ -11,6 +11,7 @@ from collections.abc import Coroutine, Mapping
 from pathlib import Path
 from typing import Any
 
+from calamari_agent import master_link
 from calamari_agent import settings as agent_settings
 from calamari_sim.cluster import NoSuch, SimulatedCluster
 from calamari_sim.control import CONTROL, Shape
@@ -91,6 +92,8 @@ class Simulation:
         return {
             "hosts": len(minions),
             "connected": sum(minion.connected for minion in minions),
+            "logins": sum(minion.logins for minion in minions),
+            "jobs": sum(minion.jobs for minion in minions),
             "sent": sum(minion.sent for minion in minions),
             "not_taken": sum(minion.lost for minion in minions),
             "most_jobs_at_once": max(s.host.most_at_once for s in self.nodes.values()),
@@ -113,17 +116,33 @@ class Simulation:
     async def _run_host(self, node: Node, number: int) -> None:
         """`number` staggers the hosts' logins and heartbeats."""
         await asyncio.sleep(number / LOGINS_PER_SECOND)
+        await self._connect(node)
+        async with asyncio.TaskGroup() as group:
+            group.create_task(self._report_server(node, number / len(self.nodes)))
+            group.create_task(self._scheduled_heartbeat(node))
+            if node.host.name in node.host.cluster.mons:
+                group.create_task(self._watch(node))
+
+    async def _connect(self, node: Node) -> None:
         while True:
             try:
                 await node.minion.connect()
-                break
+                return
             except CannotConnect as error:
                 log.warning("%s cannot connect: %s", node.minion.id, error)
                 await asyncio.sleep(RECONNECT)
-        async with asyncio.TaskGroup() as group:
-            group.create_task(self._report_server(node, number / len(self.nodes)))
-            if node.host.name in node.host.cluster.mons:
-                group.create_task(self._watch(node))
+
+    async def _scheduled_heartbeat(self, node: Node) -> None:
+        """Salt's scheduler calls `ceph.heartbeat` beside the watch engine."""
+        settings = agent_settings.Settings()
+        while True:
+            await asyncio.sleep(settings.fallback_period)
+            if not node.host.silent:
+                server, clusters = node.host.heartbeats()
+                await node.minion.fire("ceph/server", server)
+                for fsid, payload in clusters.items():
+                    watched = payload | {"period": settings.pulse_period}
+                    await node.minion.fire(f"ceph/cluster/{fsid}", watched)
 
     async def _report_server(self, node: Node, phase: float) -> None:
         """`phase`, from 0 to 1: where in the period it reports."""
@@ -247,6 +266,21 @@ class Simulation:
         node.host.silent = False
         self._set_daemons(node.host, running=True)
         node.changed.set()
+
+    def _master_falls_silent(self, _happening: Happening) -> None:
+        for node in self.nodes.values():
+            node.minion.cut_off = True
+
+    def _master_is_replaced(self, _happening: Happening) -> None:
+        for number, node in enumerate(self.nodes.values()):
+            node.minion.cut_off = False
+            self._spawn(self._reconnect(node, master_link.POLL_INTERVAL * number / len(self.nodes)))
+
+    async def _reconnect(self, node: Node, after: float) -> None:
+        await asyncio.sleep(after)
+        if node.minion.connected:
+            await node.minion.disconnect()
+            await self._connect(node)
 
     def _set_daemons(self, host: SimulatedHost, running: bool) -> None:
         numbers = [osd.id for osd in host.cluster.osds_by_host[host.name]]

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import argparse
 import asyncio
+import shutil
 import signal
 import sys
 import tempfile
@@ -46,14 +47,20 @@ class SimulatedStack:
         self.simulated = self.directory / "sim"
         self._say = say
 
-    def start(self, timeout: float = 300) -> None:
-        """Start everything, accept the minion keys, wait until all hosts are listed. DemoError."""
+    def start(self, timeout: float = 300, copy_keys: bool = False) -> None:
+        """Start everything, accept the minion keys, wait until all hosts are listed. DemoError.
+
+        `copy_keys` puts the keys into the master's directory, which saves a login of each host.
+        """
         self.salt.start()
         self.server.configure()
         self.server.initialize()
         self.server.start()
         self.start_hosts()
-        self.accept_keys(timeout)
+        if copy_keys:
+            self._copy_keys()
+        else:
+            self.accept_keys(timeout)
         self.wait_for_clusters(timeout)
 
     def start_hosts(self) -> None:
@@ -77,6 +84,29 @@ class SimulatedStack:
         processes.end(self.directory, [SIMULATOR], number=signal.SIGKILL)
         self.server.stop()
         self.salt.stop()
+
+    def take_over(self) -> None:
+        """What hosts see of a takeover: their connections die, and a salt-master answers that has
+        the same keys and nothing else. Returns as cthulhu starts from the database.
+
+        A standby's salt-master already runs, so the hosts find this one only once it has started.
+        """
+        self.tell("master_falls_silent")
+        self.server.kill("cthulhu")
+        self.server.kill("salt-gateway")
+        self.salt.stop_master(signal.SIGKILL)
+        shutil.rmtree(self.salt.master_dir / "cache")
+        self.salt.start_master()
+        self.server.restart("salt-gateway")
+        if not processes.wait_until(self._master_answers, 120, 0.5):
+            raise DemoError(f"salt-master did not start: see {self.salt.master_dir}")
+        self.server.launch("cthulhu")
+        self.tell("master_is_replaced")
+
+    def _master_answers(self) -> bool:
+        """By salt-gateway's log: cthulhu, which would tell, does not run."""
+        log = (self.server.log_dir / "salt-gateway.log").read_text()
+        return "Connected to salt-master" in log.rpartition("Serving ")[2]
 
     def pids(self) -> dict[str, int | None]:
         """Of the server's processes and the simulator."""
@@ -103,6 +133,14 @@ class SimulatedStack:
 
         if not processes.wait_until(all_accepted, timeout, 0.5):
             raise DemoError(f"Not every host has connected: {self.tell('status')}")
+
+    def _copy_keys(self) -> None:
+        accepted = self.salt.master_dir / "pki/minions"
+        if not processes.wait_until(accepted.exists, 60):
+            raise DemoError(f"salt-master did not start: see {self.salt.master_dir}")
+        for name, cluster in self.tell("status")["clusters"].items():
+            for host in cluster["hosts"]:
+                shutil.copy(self.simulated / "pki/minion.pub", accepted / f"{host}.{name}.sim")
 
     def _accept(self, client: ApiClient, key: Mapping[str, Any]) -> None:
         body = {"status": "accepted", "fingerprint": key["fingerprint"]}
