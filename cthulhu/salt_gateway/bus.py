@@ -3,17 +3,20 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import logging
 from collections.abc import Callable
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
-import salt.transport
+import msgpack
 import salt.transport.frame
 import salt.utils.event
 
 log = logging.getLogger(__name__)
+
+CHUNK = 65536
 
 
 class EventBus:
@@ -23,8 +26,6 @@ class EventBus:
         """`receive` gets each event, still encoded."""
         self._opts = opts
         self._receive = receive
-        loop = asyncio.get_running_loop()
-        self._subscriber = salt.transport.ipc_publish_client("master", opts, io_loop=loop)
         self._listener = asyncio.create_task(self._listen())
         self._writer: asyncio.StreamWriter | None = None
         self._firing = asyncio.Lock()
@@ -49,22 +50,30 @@ class EventBus:
 
     def close(self) -> None:
         self._listener.cancel()
-        self._subscriber.close()
         if self._writer is not None:
             self._writer.transport.abort()
 
     async def _listen(self) -> None:
-        """Ends when the subscriber is closed, even if the cancellation is lost.
+        """Ends with the connection: MasterLink subscribes again, and tells of the gap.
 
-        Python 3.11's `wait_for` drops a cancellation that arrives just as Salt's attempt to
-        reconnect fails. A closed subscriber then returns None without ever waiting, and the loop
-        behind Salt's `set_event_handler` would call it again for good, blocking the event loop.
+        Not Salt's subscriber, which starts a task for each 4 KiB.
         """
         try:
-            while (raw := await self._subscriber.recv()) is not None:
-                try:
-                    self._receive(raw)
-                except Exception:  # one bad event must not end the subscription
-                    log.exception("An event on Salt's bus could not be forwarded")
-        except Exception:  # MasterLink subscribes again
+            path = Path(self._opts["sock_dir"]) / "master_event_pub.ipc"
+            reader, writer = await asyncio.open_unix_connection(str(path))
+            with contextlib.closing(writer):
+                frames = msgpack.Unpacker(raw=True)
+                while chunk := await reader.read(CHUNK):
+                    frames.feed(chunk)
+                    for frame in frames:
+                        self._forward(frame[b"body"])
+        except OSError as error:
+            log.info("Salt's event bus has ended: %s", error)
+        except Exception:
             log.exception("Reading Salt's event bus failed")
+
+    def _forward(self, raw: bytes) -> None:
+        try:
+            self._receive(raw)
+        except Exception:  # one bad event must not end the subscription
+            log.exception("An event on Salt's bus could not be forwarded")

@@ -122,6 +122,22 @@ def _stays_inside(directory: Any, name: Any) -> bool:
     )
 
 
+def look_up_session_keys_quickly() -> None:
+    """Salt's own conditions for a key that it holds, without building two Paths for a request."""
+    channel = salt.channel.server.ReqServerChannel
+    session_key = channel.session_key
+
+    def held_key(worker: Any, minion: str) -> Any:
+        written, key = worker.sessions.get(minion, (None, None))
+        if written is not None and time.time() - written < worker.opts["publish_session"]:
+            with contextlib.suppress(OSError):
+                if os.stat(f"{worker.opts['cachedir']}/sessions/{minion}").st_mtime <= written:
+                    return key
+        return session_key(worker, minion)
+
+    channel.session_key = held_key
+
+
 def monitor_events_only_in_a_cluster() -> None:
     """This process decodes each event, and acts only on those of a cluster of masters."""
     run = salt.master.EventMonitor.run
@@ -237,15 +253,15 @@ def route_only_between_pools() -> None:
 
 async def serve_requests(worker: Any) -> None:
     """A worker's loop. With pyzmq's futures and Salt's timer, it takes a third of the worker."""
-    requests = zmq.Socket.shadow(worker._socket.underlying)
+    requests, plain = worker._socket, zmq.Socket
     arrived = asyncio.Event()
 
     def look() -> None:
         # ZeroMQ's descriptor signals only changes; reading EVENTS resets it
-        if cast(int, requests.get(zmq.EVENTS)) & int(zmq.POLLIN):
+        if not requests.closed and cast(int, plain.get(requests, zmq.EVENTS)) & int(zmq.POLLIN):
             arrived.set()
 
-    loop, descriptor = asyncio.get_running_loop(), requests.fileno()
+    loop, descriptor = asyncio.get_running_loop(), cast(int, plain.get(requests, zmq.FD))
     loop.add_reader(descriptor, look)
     try:
         while True:
@@ -253,7 +269,7 @@ async def serve_requests(worker: Any) -> None:
             look()
             await arrived.wait()
             try:
-                request = requests.recv(zmq.NOBLOCK)
+                request = plain.recv(requests, zmq.NOBLOCK)
             except zmq.Again:
                 continue
             try:
@@ -261,7 +277,7 @@ async def serve_requests(worker: Any) -> None:
             except Exception:  # without a reply, the socket would never receive again
                 log.exception("A request could not be handled")
                 reply = worker.encode_payload("bad load")
-            requests.send(reply)
+            plain.send(requests, reply)
     finally:
         loop.remove_reader(descriptor)
 
@@ -272,6 +288,7 @@ def main() -> None:
         salt.transport.zeromq.RequestServer.request_handler = serve_requests
         push_without_threads()
         check_plain_names_quickly()
+        look_up_session_keys_quickly()
         monitor_events_only_in_a_cluster()
         run_batches_without_our_events()
         publish_without_tasks()
