@@ -128,6 +128,9 @@ class Minion:
         except salt.exceptions.SaltException as error:
             self.close()
             raise CannotConnect(str(error)) from error
+        # Salt wakes each subscriber three times a second, which takes half a core for a thousand
+        receive = self._publications.transport.recv
+        self._publications.transport.recv = lambda timeout=None: receive()
         self._publications.on_recv(self._on_job)
         self.connected = True
         self.logins += 1
@@ -147,6 +150,7 @@ class Minion:
             with contextlib.suppress(salt.exceptions.SaltException):
                 await self._auth.authenticate()
         self._auth.invalidate()
+        self._publications.on_recv(None)
         self.close()
 
     async def fire(self, tag: str, data: Mapping[str, Any] | str) -> bool:

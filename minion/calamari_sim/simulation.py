@@ -119,8 +119,8 @@ class Simulation:
         await self._connect(node)
         async with asyncio.TaskGroup() as group:
             group.create_task(self._report_server(node, number / len(self.nodes)))
-            group.create_task(self._scheduled_heartbeat(node))
             if node.host.name in node.host.cluster.mons:
+                group.create_task(self._scheduled_heartbeat(node))
                 group.create_task(self._watch(node))
 
     async def _connect(self, node: Node) -> None:
@@ -133,13 +133,13 @@ class Simulation:
                 await asyncio.sleep(RECONNECT)
 
     async def _scheduled_heartbeat(self, node: Node) -> None:
-        """Salt's scheduler calls `ceph.heartbeat` beside the watch engine."""
+        """Salt's scheduler calls `ceph.heartbeat` beside the watch engine, to which it leaves
+        `ceph/server`."""
         settings = agent_settings.Settings()
         while True:
             await asyncio.sleep(settings.fallback_period)
             if not node.host.silent:
-                server, clusters = node.host.heartbeats()
-                await node.minion.fire("ceph/server", server)
+                _, clusters = node.host.heartbeats()
                 for fsid, payload in clusters.items():
                     watched = payload | {"period": settings.pulse_period}
                     await node.minion.fire(f"ceph/cluster/{fsid}", watched)

@@ -53,14 +53,16 @@ def _settings() -> Any:
     return _agent.Settings.from_salt(__opts__, __grains__)  # noqa: F821 (Salt provides them)
 
 
-def heartbeat() -> bool:
+def heartbeat(**job: Any) -> bool:
     """Fire `ceph/server`, and `ceph/cluster/<fsid>` for each cluster with a monitor in quorum here.
 
     Scheduled. A cluster that the watch engine covers is sent only once a minute. Never raises:
-    errors are reported in `problems`. Returns whether the master accepted the events.
+    errors are reported in `problems`. Returns whether the master accepted the events. `job` is what
+    Salt tells about the call.
     """
     send = __salt__["event.send"]  # noqa: F821
-    return bool(_agent.heartbeat(_settings(), lambda tag, data: bool(send(tag, data))))
+    scheduled = "__pub_schedule" in job
+    return bool(_agent.heartbeat(_settings(), lambda tag, data: bool(send(tag, data)), scheduled))
 
 
 def get_heartbeats() -> tuple[dict[str, Any], dict[str, dict[str, Any]]]:

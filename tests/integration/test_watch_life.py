@@ -138,3 +138,6 @@ def test_a_heartbeat_leaves_out_what_is_watched(ceph: CephCluster, load_agent: L
         again = load_agent()
         again.heartbeat()
         assert [tag for tag, _data in again.sent] == ["ceph/server"]
+        scheduled = load_agent()
+        assert scheduled.heartbeat(**{"__pub_schedule": "ceph.heartbeat"}) is True
+        assert scheduled.sent == []

@@ -83,8 +83,11 @@ def is_current(place: Path) -> bool:
         return False
 
 
-def heartbeat(settings: Settings, send: Callable[[str, Payload], bool]) -> bool:
-    """Send the due events. `ceph/server` is always sent, and includes any failure."""
+def heartbeat(
+    settings: Settings, send: Callable[[str, Payload], bool], scheduled: bool = False
+) -> bool:
+    """Send the due events. `ceph/server` includes any failure; a `scheduled` call leaves it to a
+    running watch engine while there is none."""
     try:
         server, clusters = beats.gather(settings, skip=beats.not_due(settings))
         watch = beats.read_watch_state(settings)
@@ -97,10 +100,11 @@ def heartbeat(settings: Settings, send: Callable[[str, Payload], bool]) -> bool:
             found for found in watch.problems
             if found["code"] not in {known["code"] for known in server["problems"]}
         ]  # fmt: skip
+        is_repeated = scheduled and watch.fresh and not server["problems"]
     except Exception as error:  # never fall silent: report the error instead
         log.exception("The heartbeat could not be gathered")
-        server, clusters = _broken(settings, error), {}
-    taken = send("ceph/server", server)
+        server, clusters, is_repeated = _broken(settings, error), {}, False
+    taken = is_repeated or send("ceph/server", server)
     for fsid, payload in clusters.items():
         taken = send(f"ceph/cluster/{fsid}", payload) and taken
     if clusters:
