@@ -12,7 +12,7 @@ import sys
 from pathlib import Path
 
 from calamari_sim.control import Shape, tell
-from calamari_sim.minion import Master
+from calamari_sim.minion import Master, load_key_once
 from calamari_sim.script import BadHappening, Happening, read_script
 from calamari_sim.simulation import Simulation
 
@@ -61,6 +61,7 @@ def main(argv: list[str] | None = None) -> int:
         script = read_script(given.script) if given.script else []
     except BadHappening as error:
         parser.error(str(error))
+    load_key_once()
     asyncio.run(_run(shape, Master(address, int(port)), directory, script))
     return 0
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import functools
 import logging
 import time
 from collections.abc import Mapping
@@ -91,6 +92,11 @@ def create_key(options: Mapping[str, Any]) -> str:
         (pki / "minion.pem").write_text(private)
         (pki / "minion.pub").write_text(public)
     return str(salt.utils.crypt.pem_finger(str(pki / "minion.pub"), sum_type="sha256"))
+
+
+def load_key_once() -> None:
+    """For this process: Salt would check the shared private key for each host, 0.1 s each time."""
+    salt.crypt.PrivateKey.from_str = functools.cache(salt.crypt.PrivateKey.from_str)
 
 
 class Minion:
