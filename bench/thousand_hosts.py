@@ -105,7 +105,10 @@ def _takeover(stage: SimulatedStack, api: Api, report: Report) -> None:
     stage.take_over()
     since, began = datetime.now(UTC), time.monotonic()
     stage.server.wait_ready("cthulhu")
-    _wait(lambda: stage.tell("status")["logins"] >= before["logins"] + HOSTS)
+    logins = before["logins"] + HOSTS
+    if not processes.wait_until(lambda: stage.tell("status")["logins"] >= logins, 180, 1.0):
+        report.aim("all log in again within 180 s of a takeover", False)
+        return
     logged_in = time.monotonic()
     report.rows["takeover: all have logged in again after, s"] = round(logged_in - began)
 

@@ -27,7 +27,7 @@ SEND_TIMEOUT = 60
 LOGINS_PER_SECOND = 20
 """Authentication attempts per second, of all hosts together."""
 MAX_EVENT_SIZE = 67108864  # as in conf/salt/minion.d/calamari.conf
-REAL_LOGIN = {"auth_timeout": 5, "auth_safemode": False, "acceptance_wait_time": 2}
+REAL_LOGIN = {"auth_timeout": 30, "auth_safemode": False, "acceptance_wait_time": 2}
 """A real minion's settings, which apply when a host logs in again."""
 
 
