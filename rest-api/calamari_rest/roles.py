@@ -94,7 +94,8 @@ def role_named(name: str) -> AnyRole | None:
 
 
 def role_of_request(request: Request) -> AnyRole:
-    """The caller's role; a read-only token limits it to reading.
+    """The caller's role; a read-only token limits it to reading, unless the view has marked the
+    call as `only_plans`.
 
     What only superusers may do concerns all clusters, so with a limited token or session they are
     `read/write`.
@@ -102,7 +103,8 @@ def role_of_request(request: Request) -> AnyRole:
     known: AnyRole | None = getattr(request, "_calamari_role", None)
     if known is None:
         known = role_of_user(request.user)
-        if isinstance(request.auth, ApiToken) and request.auth.read_only:
+        read_only = isinstance(request.auth, ApiToken) and request.auth.read_only
+        if read_only and not getattr(request, "only_plans", False):
             known = _only_reading(known)
         if known is Role.SUPERUSER and credential_limit(request) is not None:
             known = Role.READ_WRITE

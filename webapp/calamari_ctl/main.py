@@ -44,7 +44,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
         config = load_config()
         if not options.devmode and os.geteuid() != 0 and not os.access(config.state_dir, os.W_OK):
             raise CommandError(f"Run calamari-ctl as root: it needs {config.state_dir}")
-        if options.command in ("initialize", "restore"):
+        if options.command in ("initialize", "restore", "standby join"):
             config.state_dir.mkdir(parents=True, exist_ok=True)  # SQLite would not make it
         _set_up_django()
         tell_warnings(config)

@@ -60,6 +60,11 @@ class ClusterDestruction(InputSerializer):
 
 
 class ClusterSpecViewSet(ResourceViewSet):
+    def initial(self, request: Request, *args: Any, **kwargs: Any) -> None:
+        """A job that plans on pull requests must not need a token that can change the cluster."""
+        request.only_plans = kwargs.get("command") == "plan"  # type: ignore[attr-defined]
+        super().initial(request, *args, **kwargs)
+
     def validated(
         self, request: Request, serializer_class: type[InputSerializer] | None
     ) -> dict[str, Any]:
