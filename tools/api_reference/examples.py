@@ -123,6 +123,8 @@ ALWAYS_NEW = frozenset(
     {
         "audit",
         "info",
+        "management_server",
+        "management_server/{id}",
         f"{CLUSTER}/health_history",
         f"{CLUSTER}/health_history/{{id}}",
         f"{CLUSTER}/load",

@@ -55,9 +55,12 @@ def post_worker_init(worker: Worker) -> None:
     from calamari_rest.stream import hub
     from calamari_web.graphite.pool import pool
 
+    def is_active() -> bool:
+        return _config.standby is None or ActiveFile(_config.run_dir).is_active()
+
     hub().start()
     gevent.spawn(pool().warm)
-    recheck.start(lambda: _config.standby is None or ActiveFile(_config.run_dir).is_active())
+    recheck.start(is_active)
 
     def end_streams() -> None:
         while worker.alive:
@@ -67,7 +70,8 @@ def post_worker_init(worker: Worker) -> None:
     def rotate_audit_trail() -> None:
         while worker.alive:
             try:
-                rotate(_config.audit_retention_days, _config.audit_max_rows)
+                if is_active():
+                    rotate(_config.audit_retention_days, _config.audit_max_rows)
             except DatabaseError as error:
                 worker.log.warning("The audit trail was not rotated: %s", error)
             connections.close_all()
