@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import time
-from collections import Counter
 from collections.abc import Callable
 from datetime import UTC, datetime
 from typing import Any
@@ -41,8 +40,8 @@ def run() -> Report:
             api = Api(stage.server.url, ADMIN, stage.server.password())
             _wait_for_rest(stage)
             _at_rest(stage, api, report)
-            _answers(stage, api, report)
             _takeover(stage, api, report)
+            _answers(stage, api, report)
         finally:
             stage.stop()
     return report
@@ -124,9 +123,9 @@ def _takeover(stage: SimulatedStack, api: Api, report: Report) -> None:
     # Until cthulhu would have called a host late, or sent it the agent
     until = max(began + LATE_WITHIN, logged_in + REPORT_WAIT) + 5
     time.sleep(max(0.0, until - time.monotonic()))
-    alarms = Counter(row["severity"] for row in _events(api, since) if row["severity"] != "INFO")
+    alarms = [row["message"] for row in _events(api, since) if row["severity"] != "INFO"]
     jobs = stage.tell("status")["jobs"] - before["jobs"]
-    report.rows["takeover: events other than INFO"] = dict(alarms)
+    report.rows["takeover: events other than INFO"] = alarms[:10]
     report.rows["takeover: jobs sent to hosts"] = jobs
     report.aim("a takeover causes no warning", not alarms)
     report.aim("a takeover causes at most 10 jobs for each cluster", jobs <= 10 * SHAPE.clusters)

@@ -51,6 +51,8 @@ class Hooks:
             return
         arguments = (str(data.get("id", "")), data["data"]) if parts[0] == "ceph" else (data,)
         for pattern, listener in self._subscribers:
-            pairs = list(zip(pattern, parts, strict=False))
-            if len(pattern) == len(parts) and all(want in ("*", part) for want, part in pairs):
+            if len(pattern) != len(parts):
+                continue
+            pairs = list(zip(pattern, parts, strict=True))
+            if all(want in ("*", part) for want, part in pairs):
                 listener(*(part for want, part in pairs if want == "*"), *arguments)

@@ -105,7 +105,7 @@ class MasterStatus(msgspec.Struct):
 
 
 class HubStatus(msgspec.Struct):
-    """Stalls of cthulhu's event loop, in seconds; an idle cthulhu shows 0.01.
+    """Stalls of cthulhu's event loop, in seconds.
 
     `longest` is the maximum since the start, `recent` that of the last minute. `longest_cpu` and
     `recent_cpu` count only cthulhu's own CPU time; if `recent` is much larger, other processes had

@@ -36,13 +36,15 @@ BIG = 1000
 class Yielder:
     """Call it regularly in a long loop: it yields once BUDGET is used up."""
 
-    def __init__(self) -> None:
-        self._since = time.perf_counter()
+    def __init__(self, clock: Callable[[], float] = time.perf_counter) -> None:
+        """A loop that mostly waits counts `time.thread_time`."""
+        self._clock = clock
+        self._since = clock()
 
     def __call__(self) -> None:
-        if time.perf_counter() - self._since > BUDGET:
+        if self._clock() - self._since > BUDGET:
             yield_now()
-            self._since = time.perf_counter()
+            self._since = self._clock()
 
 
 def yielding(rows: Iterable[T], pause: Pause | None = None) -> Iterator[T]:

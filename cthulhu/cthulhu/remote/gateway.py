@@ -167,7 +167,7 @@ class Gateway:
             self.connected.set()
             log.info("Connected to salt-gateway at %s", self._path)
             gevent.spawn(self._on_gap)
-            pause = Yielder()
+            pause = Yielder(time.thread_time)
             while True:
                 header = stream.read(4)
                 if len(header) < 4:

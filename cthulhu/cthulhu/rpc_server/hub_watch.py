@@ -7,6 +7,7 @@ import sys
 import time
 from collections import deque
 from types import FrameType
+from typing import Any
 
 import gevent
 from gevent import monkey
@@ -16,13 +17,11 @@ from ..wire import HubStatus
 
 log = logging.getLogger(__name__)
 
-PERIOD = 0.01
-"""Seconds between two wake-ups of the watcher, and so the smallest gap."""
 SLICE = 10.0
 SLICES = 6
 TOO_LONG = 0.05
 """CPU seconds without yielding that are logged, at most once per SLICE."""
-SAMPLE_INTERVAL = 0.02
+SAMPLE_INTERVAL = 0.025
 DEPTH = 4
 
 _start_thread = monkey.get_original("_thread", "start_new_thread")
@@ -31,8 +30,8 @@ _sleep = monkey.get_original("time", "sleep")
 
 
 class HubWatch:
-    """A greenlet that measures the delay of its own wake-ups, and a native thread that samples the
-    stack during a stall."""
+    """Times each round of the event loop, from one poll to the next, so an idle loop is never woken.
+    A native thread samples the stack during a stall."""
 
     def __init__(self) -> None:
         self._longest = 0.0
@@ -43,7 +42,8 @@ class HubWatch:
         self._busy: deque[float] = deque([0.0], maxlen=SLICES)
         self._logged = False
         """A stall has been logged in this slice."""
-        self._greenlet: gevent.Greenlet[..., None] | None = None
+        self._watchers: list[Any] = []
+        self._woke_at = self._slice_ends = time.perf_counter()
         self._cpu_at_wakeup = 0.0
         """CPU time of the watched thread at the last wake-up; waiting does not count as a stall."""
         self._seen = ""
@@ -51,13 +51,20 @@ class HubWatch:
 
     def start(self) -> None:
         self._cpu_at_wakeup = time.thread_time()
-        self._greenlet = gevent.spawn(self._watch)
+        self._woke_at = time.perf_counter()
+        loop: Any = gevent.get_hub().loop
+        # The first after each poll, and the last before the next
+        self._watchers = [
+            loop.check(ref=False, priority=loop.MAXPRI),
+            loop.prepare(ref=False, priority=loop.MINPRI),
+        ]
+        for watcher, callback in zip(self._watchers, (self._begin, self._end), strict=True):
+            watcher.start(callback)
         _start_thread(self._sample, (_get_ident(), time.pthread_getcpuclockid(_get_ident())))
 
     def stop(self) -> None:
-        if self._greenlet is not None:
-            self._greenlet.kill()
-            self._greenlet = None
+        while self._watchers:
+            self._watchers.pop().close()
 
     def status(self) -> HubStatus:
         return HubStatus(
@@ -69,37 +76,35 @@ class HubWatch:
             where=self._where,
         )
 
-    def _watch(self) -> None:
-        before, worked_before = time.perf_counter(), time.thread_time()
-        slice_ends = before + SLICE
-        while True:
-            gevent.sleep(PERIOD)
-            now, worked = time.perf_counter(), time.thread_time()
-            gap, before = now - before, now
-            busy, worked_before = worked - worked_before, worked
-            self._cpu_at_wakeup = worked
-            where, self._seen = self._seen, ""
-            if now >= slice_ends:
-                self._slices.append(0.0)
-                self._busy.append(0.0)
-                self._logged = False
-                slice_ends = now + SLICE
-            self._slices[-1] = max(self._slices[-1], gap)
-            self._busy[-1] = max(self._busy[-1], busy)
-            if gap > self._longest:
-                self._longest, self._longest_at = gap, time.time()
-            if busy > self._longest_cpu:
-                self._longest_cpu, self._where = busy, where
-            if busy > TOO_LONG and not self._logged:
-                self._logged = True
-                log.warning(
-                    "Event loop blocked for %.0f ms of CPU time, in %s", busy * 1000, where or "?"
-                )
+    def _begin(self) -> None:
+        self._woke_at = time.perf_counter()
+
+    def _end(self) -> None:
+        now, worked = time.perf_counter(), time.thread_time()
+        gap, busy = now - self._woke_at, worked - self._cpu_at_wakeup
+        self._cpu_at_wakeup = worked
+        where, self._seen = self._seen, ""
+        if now >= self._slice_ends:
+            self._slices.append(0.0)
+            self._busy.append(0.0)
+            self._logged = False
+            self._slice_ends = now + SLICE
+        self._slices[-1] = max(self._slices[-1], gap)
+        self._busy[-1] = max(self._busy[-1], busy)
+        if gap > self._longest:
+            self._longest, self._longest_at = gap, time.time()
+        if busy > self._longest_cpu:
+            self._longest_cpu, self._where = busy, where
+        if busy > TOO_LONG and not self._logged:
+            self._logged = True
+            log.warning(
+                "Event loop blocked for %.0f ms of CPU time, in %s", busy * 1000, where or "?"
+            )
 
     def _sample(self, watched: int, clock: int) -> None:
         """Runs in its own thread until `stop`. A long C call that holds the GIL is seen when it
         returns, still in its caller."""
-        while self._greenlet is not None:
+        while self._watchers:
             _sleep(SAMPLE_INTERVAL)
             if time.clock_gettime(clock) - self._cpu_at_wakeup > TOO_LONG / 2 and not self._seen:
                 self._seen = _where(sys._current_frames().get(watched))
