@@ -83,6 +83,7 @@ def _at_rest(stage: SimulatedStack, api: Api, report: Report) -> None:
     in_time = len(late) == 1 and SILENT in late[0]["message"] and delays[0] <= LATE_WITHIN
     report.aim(f"only the silent host is late, within {LATE_WITHIN} s", in_time)
     stage.tell("host_speaks_again", host=SILENT)
+    _wait(lambda: any("regained contact" in row["message"] for row in _events(api, since)))
 
 
 def _answers(stage: SimulatedStack, api: Api, report: Report) -> None:

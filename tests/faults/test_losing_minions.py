@@ -31,7 +31,18 @@ __all__ = ["cache_name"]
 
 pytestmark = [pytest.mark.long, pytest.mark.slow, pytest.mark.timeout(420)]
 
-ELSEWHERE = {"pool_create", "async_command", "mds_map", "salt", "host"}
+STORAGE = {
+    "cephfs",
+    "cephfs_map",
+    "cephfs_create",
+    "nfs",
+    "rbd",
+    "rbd_long",
+    "s3",
+    "s3_long",
+    "subvolumes",
+}
+ELSEWHERE = {"pool_create", "async_command", "mds_map", "salt", "host", *STORAGE}
 MUTED = "OSDMAP_FLAGS"
 
 
