@@ -258,7 +258,7 @@ def test_a_database_that_fails_is_a_503_problem(
         raise OperationalError("database is locked")
 
     body = {"username": "ada", "password": PASSWORD}
-    for place in ("calamari_rest.views.auth.authenticate", "calamari_web.ui.UiView.get"):
+    for place in ("calamari_rest.sso.passwords.authenticate", "calamari_web.ui.UiView.get"):
         monkeypatch.setattr(place, locked)
     login = anonymous.post("/api/v2/auth/login", body, content_type="application/json")
     for reply in (login, anonymous.get("/")):

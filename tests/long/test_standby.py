@@ -9,8 +9,10 @@ from pathlib import Path
 import pytest
 import whisper
 
+from calamari_client import Client
 from calamari_demo.api_client import ApiClient
-from tests.fixtures.takeovers import cluster_with_standby, orch_works
+from calamari_demo.server import ADMIN
+from tests.fixtures.takeovers import cluster_with_standby, executed_weights, orch_works
 from tests.fixtures.two_servers import VIRTUAL
 
 pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(600)]
@@ -78,6 +80,21 @@ def test_a_switchover_keeps_the_session_and_ceph_orch(both):
         in messages(servers)
     )
     assert "active already" in standby.ctl("standby", "switchover", "--to", active.name).stdout
+
+
+def test_the_client_makes_a_change_while_the_active_server_is_lost(both):
+    servers, lab = both
+    old, new = servers.wait_until_both_are_ready()
+    login = {"username": ADMIN, "password": servers.first.server.password()}
+    token = lab.admin.post("auth/token", login).json()["token"]
+    client = Client(lab.admin.url, token, allow_http=True)
+    old.power_off()
+    try:
+        assert client.patch(lab.path("osd/0"), {"reweight": 0.25}, wait_timeout=120).changed
+    finally:
+        old.power_on()
+    assert executed_weights(lab)[0.25] == 1
+    assert servers.wait_until_both_are_ready() == (new, old)
 
 
 def test_an_accepted_key_moves_along_and_a_deleted_one_does_not_come_back(servers):

@@ -221,7 +221,9 @@ def test_other_greenlets_run_between_frames_that_are_already_waiting(
     def slow_handler(*_: object) -> None:
         order.append("event")
         gevent.spawn(order.append, "other")
-        time.sleep(BUDGET * 1.5)
+        until = time.thread_time() + BUDGET * 1.5
+        while time.thread_time() < until:
+            pass
 
     running = gevent.spawn(Gateway(tmp_path / "gateway.sock", slow_handler, bool)._forever)
     peer.accept()

@@ -105,7 +105,7 @@ class Cluster:
 
     def _pulse(self, name: str) -> None:
         while True:
-            _, clusters = self.busy.hosts[name]._heartbeats()
+            _, clusters = self.busy.hosts[name].heartbeats()
             self.monitor.on_heartbeat(name, clusters[self.busy.cluster.fsid])
             gevent.sleep(5 * SECOND)
 

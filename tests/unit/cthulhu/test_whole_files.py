@@ -7,13 +7,14 @@ from copy import deepcopy
 import pytest
 import yaml
 from django.db import DatabaseError
+from msgspec.structs import astuple
 
 from cthulhu.errors import CalamariError
 from cthulhu.mgr.calls import Calls
 from cthulhu.orchestrator.interface import OrchestratorError
 from cthulhu.persistence import orchestrator as table
 from cthulhu.resource import Caller
-from cthulhu.resources.service import RESOURCE
+from cthulhu.resources import service_file, service_plan
 from tests.unit.orchestrator.model import FSID, ModelHost
 
 pytestmark = pytest.mark.thorough
@@ -56,7 +57,9 @@ def without_steps(there):
 
 def ctl(there, specs, command="apply"):
     text = specs if isinstance(specs, str) else yaml.safe_dump_all(specs)
-    return RESOURCE.apply(there.manager, FSID, "-", command, {"text": text}, Caller("me")).body
+    resource = (service_file if command == "apply" else service_plan).RESOURCE
+    rows = resource.create(there.manager, FSID, {"text": text}, Caller("me")).body
+    return [astuple(row) for row in rows] if command == "apply" else rows
 
 
 def ceph_orch(there, specs, command="apply"):
