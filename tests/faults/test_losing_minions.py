@@ -33,11 +33,13 @@ pytestmark = [pytest.mark.long, pytest.mark.slow, pytest.mark.timeout(420)]
 
 STORAGE = {
     "cephfs",
+    "cephfs_evict",
     "cephfs_map",
     "cephfs_create",
     "nfs",
     "rbd",
     "rbd_long",
+    "rbd_schedule",
     "s3",
     "s3_long",
     "subvolumes",

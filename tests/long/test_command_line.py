@@ -91,7 +91,7 @@ def test_a_cluster_is_made_and_a_file_gives_it_a_host_and_osds(ctl):
     )
     assert (
         ctl("service apply -f -", SERVICES)
-        == "host n2: updated\nhost n3: updated\nservice osd.all: unchanged\n"
+        == "host n2: unchanged\nhost n3: unchanged\nservice osd.all: unchanged\n"
     )
     for name in ("osd.0", "osd.1", "osd.2"):
         ctl.shows("daemon list", name, "running")
