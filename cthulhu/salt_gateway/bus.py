@@ -69,7 +69,7 @@ class EventBus:
                         self._forward(frame[b"body"])
         except OSError as error:
             log.info("Salt's event bus has ended: %s", error)
-        except Exception:
+        except Exception:  # MasterLink subscribes again
             log.exception("Reading Salt's event bus failed")
 
     def _forward(self, raw: bytes) -> None:

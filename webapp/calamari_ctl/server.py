@@ -15,6 +15,7 @@ from calamari_web.configuration import read_secret_key
 from cthulhu.config import Config
 from cthulhu.rpc.client import LostRemote, RpcClient, RpcError
 
+from .config_file import write_private
 from .errors import CommandError
 from .failures import hidden, real_user
 from .metrics import write_missing_carbon_files
@@ -118,10 +119,7 @@ def make_secret_key(path: Path) -> bool:
     if read_secret_key(path) is not None:
         return False
     path.parent.mkdir(parents=True, exist_ok=True)
-    path.unlink(missing_ok=True)
-    descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
-    with os.fdopen(descriptor, "w") as file:
-        file.write(secrets.token_urlsafe(50) + "\n")
+    write_private(path, f"{secrets.token_urlsafe(50)}\n".encode())
     return True
 
 
