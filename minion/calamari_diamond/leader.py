@@ -104,15 +104,18 @@ class LeaderWatch:
         return time.time() - newest < LONGEST_GAP * self._interval
 
     def _monitors(self) -> dict[str, Path]:
-        """The clusters with a monitor on this host, each with its admin socket's path."""
+        """The clusters with a monitor on this host, each with its admin socket's path: that of
+        the leader, if the host has several monitors."""
         found: dict[str, Path] = {}
         for socket in admin_socket.find(*self._access.run_dirs):
             if socket.type == "mon":
                 try:
-                    fsid = str(self._settled(socket.path)["monmap"]["fsid"])
+                    status = self._settled(socket.path)
+                    fsid = str(status["monmap"]["fsid"])
                 except (admin_socket.AdminSocketError, KeyError, TypeError):
                     continue  # CephDaemonCollector reports it
-                found[fsid] = socket.path
+                if fsid not in found or status.get("state") == "leader":
+                    found[fsid] = socket.path
         return found
 
     def _leads(self, path: Path) -> bool:

@@ -16,7 +16,9 @@ echo $$ >"$cgroup/cgroup.procs"
 [ ! -d /sys/fs/cgroup/unified ] || mount --bind /sys/fs/cgroup/unified /sys/fs/cgroup
 mount -t tmpfs -o mode=755 tmpfs /run
 ip netns add own
-ip link add "to-$name" master br0 up type veth peer name eth0 netns own
+# The same hardware address at every boot, or the others' ARP caches hide the machine for a minute
+mac=$(echo "$name" | md5sum | sed -E 's/(..)(..)(..).*/52:54:01:\1:\2:\3/')
+ip link add "to-$name" master br0 up type veth peer name eth0 address "$mac" netns own
 exec systemd-nspawn --boot --directory=root --machine="$name" --register=no --keep-unit --settings=no \
   --network-namespace-path=/run/netns/own --capability=CAP_NET_ADMIN \
   --resolv-conf=off --timezone=off --link-journal=no --console=read-only --drop-capability=CAP_MKNOD

@@ -23,6 +23,7 @@ from tests.fixtures.python39 import LIBRARIES, minion_python
 from tests.fixtures.stack import Calamari, make_server
 from tests.integration.changes import carried_out, wait_until_it_knows_enough
 from tests.integration.test_crush_map import post as post_crush_map
+from tests.integration.test_crush_map import replaced
 
 pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(600)]
 
@@ -124,8 +125,7 @@ def test_the_crush_map_is_replaced_by_its_edited_text(old: Calamari) -> None:
     text = old.admin.get(path).json()
     edited = text.replace("type 0 osd\n", "type 0 osd\ntype 39 shelf\n")
     for wanted in (edited, text):
-        reply = post_crush_map(old, wanted)
-        assert reply.status_code == 200, reply
+        replaced(old, post_crush_map(old, wanted))
         assert ("shelf" in str(old.cluster.command("osd crush dump"))) == (wanted is edited)
 
 
