@@ -23,7 +23,7 @@ def main() -> int:
         choices=sorted({name for job in jobs for name in (job.stage, job.name)}),
         help=f"these stages or jobs alone; {RECORD.name} then stays as it is",
     )
-    parser.add_argument("--at-once", type=int, default=3, choices=range(1, 17), metavar="N")
+    parser.add_argument("--at-once", type=int, default=4, choices=range(1, 17), metavar="N")
     options = parser.parse_args()
     if options.only:
         jobs = [job for job in jobs if {job.stage, job.name} & {*options.only}]

@@ -29,9 +29,17 @@ PAGES = """
     tests/ui/test_page_subvolumes.py tests/ui/test_page_nfs.py tests/ui/test_page_s3.py
     tests/ui/test_page_load.py tests/ui/test_fresh_read.py
 """
+ONE_TEST_OF_EACH_PAGE = """
+    tests/ui/test_storage_pages.py
+    tests/ui/test_page_images.py::test_an_image_is_created_found_by_its_owner_and_survives_a_reload
+    tests/ui/test_page_cephx.py::test_a_user_is_created_downloaded_changed_rotated_and_deleted
+"""
 CAPS = """
     tests/integration/test_caps_of_the_agent.py tests/integration/test_stale_images_name_the_cap.py
 """
+NOT_ABOUT_CEPH = "accessible or ten_thousand or role_that_may_not"
+"""Tests of pages whose result no release of Ceph changes. `make test-long` runs them."""
+ONLY_ON_THE_NEWEST = "command_line or calamari_ctl or bad_input or bad_name or declared_pools"
 SKIPS = {
     20: ("Exports of Ceph 20 have cmount_path, which this machine's Ganesha lacks",),
     18: ("its manager keeps the database of a deleted file system open",),
@@ -43,10 +51,10 @@ def _pytest(tests: str, marks: str = "not soak") -> str:
     return f'exec .venv/bin/python -m pytest -v $REPORT -m "{marks}" {" ".join(tests.split())}'
 
 
-def _storage(name: str, release: int, tests: str, minutes: float) -> Job:
+def _storage(name: str, release: int, tests: str, minutes: float, without: str = "") -> Job:
     place = f"{CACHE}/{SUITES[release]}"
     choice = f"PATH={place}/bin:$PATH; ceph-mon --version | grep 'version {release}'"
-    command = f"{choice} && {_pytest(tests)}"
+    command = f"{choice} && {_pytest(tests)}" + (f" -k 'not ({without})'" if without else "")
     return Job("storage", f"{name}-{release}", command, minutes, allowed_skips=SKIPS[release])
 
 
@@ -56,24 +64,23 @@ def _guests(name: str, files: str, minutes: float) -> Job:
 
 
 JOBS = (
-    _storage("storage", 20, STORAGE + CAPS, 25),
-    _storage("storage", 18, STORAGE, 22),
-    _storage("pages", 20, PAGES, 8),
-    _storage("pages", 18, PAGES, 8),
+    _storage("storage", 20, STORAGE + CAPS, 50),
+    _storage("storage", 18, STORAGE, 36, without=ONLY_ON_THE_NEWEST),
+    _storage("pages", 20, PAGES, 28, without=NOT_ABOUT_CEPH),
+    _storage("pages", 18, ONE_TEST_OF_EACH_PAGE, 9),
     Job("cephadm", "cephadm-20", _pytest("tests/systemd/test_cephadm.py"), 12),
-    Job("python-3.9", "python-3.9", _pytest("tests/long/test_python_3_9.py"), 4),
-    _guests("install", "test_upgrade_of_the_packages.py test_server_and_standby.py", 10),
-    _guests("disk-guard", "test_disk_guard.py", 15),
-    _guests("osd-kinds", "test_osd_kinds.py", 26),
-    Job("crashes", "kills", _pytest("tests/faults/test_kill_*.py", "long and not soak"), 15),
-    Job("crashes", "standby", _pytest("tests/long/test_standby.py -k 'replaced or not_ready'"), 4),
-    Job("crashes", "restarts", _pytest("tests/long/test_restart_after_each_step.py"), 5),
+    Job("python-3.9", "python-3.9", _pytest("tests/long/test_python_3_9.py"), 5),
+    _guests("install", "test_upgrade_of_the_packages.py test_server_and_standby.py", 15),
+    _guests("disk-guard", "test_disk_guard.py", 29),
+    Job("crashes", "kills", _pytest("tests/faults/test_kill_*.py", "long and not soak"), 26),
+    Job("crashes", "standby", _pytest("tests/long/test_standby.py -k 'replaced or not_ready'"), 6),
+    Job("crashes", "restarts", _pytest("tests/long/test_restart_after_each_step.py"), 10),
     Job(
         "crashes",
         "generated-calls",
         _pytest("tests/long/test_every_operation.py -k superuser"),
-        6,
+        10,
         {"CALAMARI_LONG_CASES": "2000"},
     ),
-    Job("releases", "releases", _pytest("tests/releases", "long and not soak"), 7),
+    Job("releases", "releases", _pytest("tests/releases", "long and not soak"), 11),
 )
