@@ -70,10 +70,17 @@ def marks(directory: Path, name: str) -> dict[str, str]:
     return {MARK_DIRECTORY: str(directory), MARK_NAME: name}
 
 
-def mark_of(pid: int) -> Process | None:
-    """None when the process is dead, unmarked, or unreadable."""
+def mark_of(pid: int, timeout: float = 0) -> Process | None:
+    """None when the process is dead, unmarked, or unreadable.
+
+    /proc shows no environment in the middle of an exec. `timeout` is how long to wait for its end.
+    """
+    file, deadline = Path(f"/proc/{pid}/environ"), time.monotonic() + timeout
     try:
-        environment = Path(f"/proc/{pid}/environ").read_bytes()
+        environment = file.read_bytes()
+        while not environment and time.monotonic() < deadline and is_alive(pid):
+            time.sleep(0.001)
+            environment = file.read_bytes()
     except OSError:
         return None
     values = dict(item.partition(b"=")[::2] for item in environment.split(b"\0"))
@@ -102,7 +109,7 @@ def pid_of(directory: Path, name: str) -> int | None:
         pid = int(pid_file(directory, name).read_text())
     except (OSError, ValueError):
         return None
-    process = mark_of(pid)
+    process = mark_of(pid, timeout=1)
     return pid if process and (process.directory, process.name) == (directory, name) else None
 
 

@@ -37,6 +37,12 @@ def test_a_started_process_is_found_by_its_name(directory: Path) -> None:
     assert [found.name for found in processes.find(directory.parent)] == ["sleeper"]
 
 
+def test_a_process_is_found_while_wrappers_start_its_program(directory: Path) -> None:
+    argv = [*["env"] * 300, "sleep", "600"]
+    process = processes.spawn(directory, "wrapped", argv, log=directory / "log")
+    assert {processes.pid_of(directory, "wrapped") for _ in range(2000)} == {process.pid}
+
+
 def test_a_zombie_counts_as_dead(directory: Path) -> None:
     process = sleeper(directory)
     os.kill(process.pid, signal.SIGKILL)
