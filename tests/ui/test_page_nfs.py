@@ -29,7 +29,10 @@ class TestWithAnNfsCluster:
     def _exported(cls, calamari: Calamari, cephfs: str) -> Iterator[None]:
         with nfs_cluster(calamari):
             body = {"pseudo_path": "/public", "filesystem": cephfs}
-            carried_out(calamari, calamari.admin.post(calamari.cluster_path("nfs_export"), body))
+            reply = calamari.admin.post(calamari.cluster_path("nfs_export"), body)
+            carried_out(
+                calamari, reply, 120
+            )  # the agent waits up to 90 s for the manager's restart
             yield
 
     def test_an_export_is_created_changed_and_deleted(self, ui: Ui, calamari: Calamari) -> None:
