@@ -20,6 +20,8 @@ STORAGE = """
     tests/integration/test_cephx_users.py tests/integration/test_filesystems.py
     tests/integration/test_fs_schedules.py tests/integration/test_subvolumes.py
     tests/integration/test_nfs_*.py tests/integration/test_s3*.py
+"""
+SEVERAL_KINDS_OF_STORAGE = """
     tests/integration/test_load.py tests/integration/test_quotas.py
     tests/integration/test_pool_contents.py tests/integration/test_declared_*.py
     tests/integration/test_fresh_read.py
@@ -64,24 +66,25 @@ def _guests(name: str, files: str, minutes: float) -> Job:
 
 
 JOBS = (
-    _storage("storage", 20, STORAGE + CAPS, 50),
-    _storage("storage", 18, STORAGE, 36, without=ONLY_ON_THE_NEWEST),
+    _storage("storage", 20, STORAGE, 48),
+    _storage("several-kinds", 20, SEVERAL_KINDS_OF_STORAGE + CAPS, 19),
+    _storage("storage", 18, STORAGE + SEVERAL_KINDS_OF_STORAGE, 46, without=ONLY_ON_THE_NEWEST),
     _storage("pages", 20, PAGES, 28, without=NOT_ABOUT_CEPH),
-    _storage("pages", 18, ONE_TEST_OF_EACH_PAGE, 9),
+    _storage("pages", 18, ONE_TEST_OF_EACH_PAGE, 6),
     Job("cephadm", "cephadm-20", _pytest("tests/systemd/test_cephadm.py"), 12),
     Job("python-3.9", "python-3.9", _pytest("tests/long/test_python_3_9.py"), 5),
     _guests("install", "test_upgrade_of_the_packages.py test_server_and_standby.py", 15),
-    _guests("disk-guard", "test_disk_guard.py", 26),
-    _guests("power-cuts", "test_power_cuts.py", 9),
+    _guests("disk-guard", "test_disk_guard.py", 22),
+    _guests("power-cuts", "test_power_cuts.py", 11),
     Job("crashes", "kills", _pytest("tests/faults/test_kill_*.py", "long and not soak"), 26),
-    Job("crashes", "standby", _pytest("tests/long/test_standby.py -k 'replaced or not_ready'"), 6),
-    Job("crashes", "restarts", _pytest("tests/long/test_restart_after_each_step.py"), 10),
+    Job("crashes", "standby", _pytest("tests/long/test_standby.py -k 'replaced or not_ready'"), 4),
+    Job("crashes", "restarts", _pytest("tests/long/test_restart_after_each_step.py"), 6),
     Job(
         "crashes",
         "generated-calls",
         _pytest("tests/long/test_every_operation.py -k superuser"),
-        10,
+        6,
         {"CALAMARI_LONG_CASES": "2000"},
     ),
-    Job("releases", "releases", _pytest("tests/releases", "long and not soak"), 11),
+    Job("releases", "releases", _pytest("tests/releases", "long and not soak"), 9),
 )
