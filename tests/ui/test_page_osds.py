@@ -51,6 +51,7 @@ def destroyed(calamari: Calamari) -> Iterator[int]:
     calamari.ceph("osd", "purge", str(number), "--force")
 
 
+@pytest.mark.long
 def test_the_keyboard_goes_over_the_map_and_selects_in_the_table(ui: Ui) -> None:
     ui.open("osds")
     osd_map = ui.page.get_by_role("application", name="Map of 3 OSDs")
@@ -68,6 +69,7 @@ def test_the_keyboard_goes_over_the_map_and_selects_in_the_table(ui: Ui) -> None
     expect(ui.page.get_by_role("heading", name="osd.2", level=1)).to_be_visible(timeout=PATIENCE)
 
 
+@pytest.mark.long
 def test_the_legend_filters_the_table(ui: Ui) -> None:
     ui.open("osds")
     expect(ui.row("osd.0")).to_be_visible(timeout=PATIENCE)
@@ -143,6 +145,7 @@ def test_a_number_that_is_not_needed_any_more_is_purged(
     assert f"Purging ceph-{name}" in {row["headline"] for row in asked}  # not "by force"
 
 
+@pytest.mark.long
 def test_the_states_of_placement_groups_filter_map_and_table(ui: Ui) -> None:
     ui.open("osds")
     clean = ui.page.get_by_role("button", name="clean 3", exact=True)
