@@ -8,7 +8,6 @@ import msgspec
 
 Time = Annotated[str, msgspec.Meta(extra_json_schema={"format": "date-time"})]
 """ISO 8601, in UTC."""
-Email = Annotated[str, msgspec.Meta(extra_json_schema={"format": "email"})]
 Uuid = Annotated[str, msgspec.Meta(extra_json_schema={"format": "uuid"})]
 SOMETIMES = msgspec.Meta(extra={"required": False})
 """`Annotated[int, SOMETIMES]`: the field is missing from some rows."""
