@@ -303,7 +303,7 @@ def test_a_quarter_of_an_hour_that_is_not_over_does_not_bend_the_line(
 
 def test_points_of_a_broken_file_are_none(tmp_path: Path) -> None:
     (tmp_path / "a.wsp").write_bytes(b"broken")
-    assert read_points(tmp_path, "a", 0, int(time.time())) == []
+    assert read_points(tmp_path, "a", 600, int(time.time())) == []
 
 
 def test_events_are_found_by_their_time(reader: Client, cthulhu: FakeCthulhu) -> None:

@@ -5,7 +5,6 @@ seen, so readings carry their age. Runs in a thread, without Django or the netwo
 from __future__ import annotations
 
 import os
-import time
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -65,7 +64,7 @@ def read_measure(
             name = template.format(fsid=cluster, object=component(identifier))
             means = []
             for each in _matching(root, name):
-                points = read_points(root, each, now - span, now)
+                points = read_points(root, each, span, now)
                 if points:
                     newest = max(newest, points[-1][0])
                     numbers = [value for _, value in points]
@@ -84,12 +83,15 @@ def _matching(root: Path, name: str) -> list[str]:
     return [each + below for each in names_below(root, above)] if star else [name]
 
 
-def read_points(root: Path, name: str, start: int, end: int) -> list[Point]:
-    """The points of a series in order; none if its file is missing or corrupt. Raises
-    StoreUnavailable if it cannot be read."""
+def read_points(root: Path, name: str, span: int, now: int) -> list[Point]:
+    """The points of the last `span` seconds in order; none if the file is missing or corrupt.
+
+    The archive is chosen by the caller's `now`: by a later clock, a span that is as long as an
+    archive would be read from the next coarser one. Raises StoreUnavailable.
+    """
     path = f"{root}/{name.replace('.', '/')}.wsp"
     try:
-        found = fetch(path, start, end, int(time.time()))
+        found = fetch(path, now - span, now, now)
     except (FileNotFoundError, Corrupt):
         return []
     except OSError as error:
@@ -106,7 +108,7 @@ def newest_points(root: Path, names: Iterable[str], span: int, now: int) -> dict
     check_store(root)
     found: dict[str, Point] = {}
     for name in names:
-        points = read_points(root, name, now - span, now)
+        points = read_points(root, name, span, now)
         if points:
             found[name] = points[-1]
     return found

@@ -131,12 +131,12 @@ def _history(root: Path, fsid: str) -> _History:
     now = int(time.time())
     best: list[Point] = []
     for span in SPANS:
-        points = read_points(root, f"{prefix}.total_used_raw_bytes", now - span, now)
+        points = read_points(root, f"{prefix}.total_used_raw_bytes", span, now)
         # Prefer the finest archive with a similar reach: the last point of a coarse one averages an
         # unfinished interval, which skews a short fit.
         if not best or (len(points) >= 3 and _reach(points) >= SAME_REACH * _reach(best)):
             best = points
-    totals = read_points(root, f"{prefix}.total_bytes", now - DAY, now)
+    totals = read_points(root, f"{prefix}.total_bytes", DAY, now)
     return _History(best, fitted(best), totals[-1][1] if totals else None)
 
 

@@ -58,7 +58,7 @@ def _recoveries(root: Path, fsid: str, interval: int) -> list[Recovery]:
     check_store(root)
     name = f"ceph.cluster.{component(fsid)}.recovery.bytes_sec"
     now = int(time.time())
-    found = (recovered(read_points(root, name, now - span, now), interval) for span in SPANS)
+    found = (recovered(read_points(root, name, span, now), interval) for span in SPANS)
     return [each for each in found if each is not None]
 
 

@@ -28,7 +28,7 @@ def stored_space(fsid: str) -> tuple[dict[str, int], float] | None:
     try:
         for span in SPANS:
             found = {
-                name: read_points(root, f"{prefix}.{series}", now - span, now)
+                name: read_points(root, f"{prefix}.{series}", span, now)
                 for name, series in SERIES.items()
             }
             if all(found.values()):

@@ -25,10 +25,19 @@ def test_recent_points_are_those_that_whisper_finds(tmp_path: Path, archives: in
             if chance.random() < 0.6:
                 stamp = now - STEP * (lap * SIZE + back)
                 whisper.update_many(path, [(stamp, chance.random())], now=stamp)
-    for since in range(0, STEP * SIZE, 37):
-        for length in (0, STEP, since // 2, since, since + STEP):
-            start = now - since
-            found = readings.read_points(tmp_path, "a", start, start + length)
-            (first, _, step), values = whisper.fetch(path, start, start + length)
-            known = [(first + at * step, value) for at, value in enumerate(values)]
-            assert found == [point for point in known if point[1] is not None]
+    for span in range(0, STEP * SIZE, 37):
+        found = readings.read_points(tmp_path, "a", span, now)
+        (first, _, step), values = whisper.fetch(path, now - span, now, now=now)
+        known = [(first + at * step, value) for at, value in enumerate(values)]
+        assert found == [point for point in known if point[1] is not None]
+
+
+def test_a_span_as_long_as_an_archive_is_read_from_it_after_the_clock_has_moved_on(
+    tmp_path: Path,
+) -> None:
+    path = str(tmp_path / "a.wsp")
+    whisper.create(path, [(STEP, SIZE), (STEP * 10, SIZE)])
+    asked_at = int(time.time()) - 1
+    stamp = asked_at // STEP * STEP
+    whisper.update(path, 7, stamp)
+    assert readings.read_points(tmp_path, "a", STEP * SIZE, asked_at) == [(stamp, 7)]
