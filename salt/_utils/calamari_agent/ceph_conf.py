@@ -276,7 +276,7 @@ def fallback_problem(settings: Settings, conf: ClusterConf, who: Credentials) ->
         "runs_as_admin",
         f"The agent runs as {who.client} ({who.keyring}), which no cap limits, because it has "
         f"found no key of {settings.client_name}",
-        cap_fixes.write_keyring(settings.client_name, conf),
+        cap_fixes.write_keyring(settings.client_name, conf, settings.keyring),
     )
 
 

@@ -143,6 +143,18 @@ def test_a_missing_keyring_comes_with_the_command_that_makes_it(
     assert ">/etc/ceph/ceph.client.calamari.keyring" in found["fix"]
 
 
+def test_the_fix_for_running_as_admin_writes_to_the_configured_keyring(
+    settings: Settings, tmp_path: Path
+) -> None:
+    write(settings, "ceph.conf", f"fsid = {FSID}\n")
+    (keyring := tmp_path / "chosen").write_text("[client.admin]\nkey = A==\n")
+    settings = dataclasses.replace(settings, keyring=keyring)
+    conf = ceph_conf.resolve(settings, "ceph")
+    found = ceph_conf.fallback_problem(settings, conf, ceph_conf.credentials(settings, conf))
+    assert found
+    assert f">>{keyring})" in found["fix"]
+
+
 def test_on_proxmox_the_keyring_beside_ceph_conf_is_found_and_the_admin_is_a_problem(
     settings: Settings, tmp_path: Path
 ) -> None:
