@@ -86,5 +86,5 @@ JOBS = (
         6,
         {"CALAMARI_LONG_CASES": "2000"},
     ),
-    Job("releases", "releases", _pytest("tests/releases", "long and not soak"), 9),
+    Job("releases", "releases", _pytest("tests/releases", "long and not soak"), 13),
 )
