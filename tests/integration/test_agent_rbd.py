@@ -64,6 +64,23 @@ def test_only_changed_rows_travel_and_a_lost_reply_costs_one_whole_list(images, 
     assert (reply["since"], len(reply["changed"])) == (None, 4)
 
 
+def test_a_snapshot_that_a_kill_left_without_its_object_map_is_finished(images, agent):
+    spec, data = images.create("half-snapshot"), b"a" * MIB
+    images.write("half-snapshot", data)
+    images.rbd("snap", "create", f"{spec}@s")
+    image = agent.reference("half-snapshot")
+    (snapshot,) = images.rbd("snap", "ls", spec, "--format=json")
+    with images.ioctx() as ioctx:
+        ioctx.remove_object(f"rbd_object_map.{image['id']}.{snapshot['id']:016x}")
+
+    args, effect = ["snap", "create", f"{spec}@s"], {"snapshots": [{"name": "s"}]}
+    agent.run(commands.CHANGE, args=args, image=image, effect=effect, present=True)
+
+    images.rbd("clone", f"{spec}@s", f"{spec}-clone", "--rbd-default-clone-format=2")
+    assert images.read("half-snapshot-clone", MIB) == data
+    assert images.rbd("info", f"{spec}@s", "--format=json")["flags"] == []
+
+
 def test_a_header_with_more_keys_than_one_reply_holds_is_read_whole(images, agent):
     images.create("wordy")
     header = f"rbd_header.{agent.reference('wordy')['id']}"

@@ -37,6 +37,7 @@ def create(target: Target, name: Any) -> Plan:
     headline = f"Creating snapshot {spec}"
     plan = target.plan(headline, [create_command(target, name)])
     plan.about = ["rbd_snapshot", str(spec)]
+    plan.asks = []  # a listed snapshot may be unfinished, so the agent looks again after a crash
     return plan
 
 

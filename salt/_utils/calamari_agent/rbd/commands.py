@@ -90,11 +90,25 @@ def change(client: MonClient, arguments: Arguments) -> None:
         # That an effect is absent from a missing or unreadable image proves only its removal
         is_evidence = effect == {} or (effect and row and not row["error"])
         if is_evidence and contains(row, effect) == arguments["present"]:
+            if row and arguments["args"][:2] == ["snap", "create"]:
+                _finish_snapshot(client, arguments, row)
             return
         _check(client, arguments, row)
     program.change(
         client, arguments["args"], arguments.get("tolerated", ()), arguments.get("limit")
     )
+
+
+def _finish_snapshot(client: MonClient, arguments: Arguments, row: Row) -> None:
+    """librbd adds a snapshot to the header, and then writes its object map. After a kill in
+    between, the snapshot is listed but cannot be cloned."""
+    name = arguments["effect"]["snapshots"][0]["name"]
+    snapshot_id = next(each["id"] for each in row["snapshots"] if each["name"] == name)
+    if "object-map" in row["features"] and not object_map.exists(client, row, snapshot_id):
+        _check(client, arguments, row)
+        place = program.place_args(arguments["image"]["pool"], row["namespace"])
+        rebuild = ["object-map", "rebuild", *place, f"--image={row['name']}", f"--snap={name}"]
+        program.change(client, rebuild, limit=arguments.get("limit"))
 
 
 def rename(client: MonClient, arguments: Arguments) -> None:

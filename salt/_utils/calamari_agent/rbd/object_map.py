@@ -17,6 +17,13 @@ from .images import MAX_OBJECT_MAP
 BATCH = 10_000
 
 
+def exists(client: MonClient, image: Row, snapshot_id: int) -> bool:
+    """Whether this snapshot has an object map. Raises CommandError if that is not known."""
+    name = f"rbd_object_map.{image['id']}.{snapshot_id:016x}"
+    with reader_of(client) as read:
+        return _all_exist(client, read([Read(image["pool"], image["namespace"], name, length=1)]))
+
+
 def is_consistent(client: MonClient, image: Row) -> bool:
     """Whether every object that it marks as existing does exist. Raises CommandError.
 
