@@ -72,7 +72,8 @@ class Scheduled:
 
     def add(self, name, namespace="", **more):
         row = {"pool": 1, "namespace": namespace, "id": f"id{next(self.ids):05}", "name": name}
-        self.images[row["id"]] = row = row | {"snapshots": [], "trash": None, "error": None} | more
+        row |= {"features": ["layering"], "snapshots": [], "trash": None, "error": None} | more
+        self.images[row["id"]] = row
         return row
 
     def snapshot(self, image, name):
