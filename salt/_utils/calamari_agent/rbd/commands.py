@@ -105,10 +105,7 @@ def _finish_snapshot(client: MonClient, arguments: Arguments, row: Row) -> None:
     name = arguments["effect"]["snapshots"][0]["name"]
     snapshot_id = next(each["id"] for each in row["snapshots"] if each["name"] == name)
     if "object-map" in row["features"] and not object_map.exists(client, row, snapshot_id):
-        _check(client, arguments, row)
-        place = program.place_args(arguments["image"]["pool"], row["namespace"])
-        rebuild = ["object-map", "rebuild", *place, f"--image={row['name']}", f"--snap={name}"]
-        program.change(client, rebuild, limit=arguments.get("limit"))
+        _change_checked(client, arguments, "object-map rebuild", f"--snap={name}")
 
 
 def rename(client: MonClient, arguments: Arguments) -> None:
@@ -180,7 +177,8 @@ def _change_checked(client: MonClient, arguments: Arguments, verb: str, *more: s
     """An earlier step may have taken hours, in which the name has passed to another image."""
     row = _readable(client, arguments)
     place = program.place_args(arguments["image"]["pool"], row["namespace"])
-    program.change(client, [*verb.split(), *place, f"--image={row['name']}", *more])
+    words = [*verb.split(), *place, f"--image={row['name']}", *more]
+    program.change(client, words, limit=arguments.get("limit"))
 
 
 def make(client: MonClient, arguments: Arguments) -> None:
