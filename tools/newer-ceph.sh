@@ -66,6 +66,15 @@ mend_mgr() {
     rm -rf "$python/bcrypt"
     touch "$python/bcrypt.py"
   fi
+  # Ceph 18 completes a module's mon command in the Python thread state of its sender. With Python 3.13
+  # the sender can free that state first, and the mgr crashes (docs/troubleshooting.md). So the
+  # commands are sent by a thread that never ends.
+  [ "$suite" != trixie ] || cat >>"$root/usr/share/ceph/mgr/mgr_module.py" <<'END'
+
+from concurrent.futures import ThreadPoolExecutor
+_sender, _send = ThreadPoolExecutor(1), MgrModule._ceph_send_command
+MgrModule._ceph_send_command = lambda *arguments: _sender.submit(_send, *arguments).result()
+END
   # what modules share, and a demo created for Ceph 16 does not link into its own directory
   for module in "$root"/usr/share/ceph/mgr/*.py; do
     case ${module##*/} in mgr_module.py | mgr_util.py) continue ;; esac
@@ -112,13 +121,14 @@ END
   chmod +x "$dir/bin/$1"
 }
 
-if [ "$(cat "$dir/suite" 2>/dev/null)" != "$suite ${packages[*]}" ]; then
+stamp="$suite ${packages[*]} $(declare -f mend_mgr | cksum)"
+if [ "$(cat "$dir/suite" 2>/dev/null)" != "$stamp" ]; then
   rm -f "$dir/suite"
   fetch
   unpack
   mend_mgr
   rm -r "$apt"
-  echo "$suite ${packages[*]}" >"$dir/suite"
+  echo "$stamp" >"$dir/suite"
 fi
 rm -rf "$dir/bin"
 mkdir "$dir/bin"
