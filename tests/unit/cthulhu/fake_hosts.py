@@ -45,6 +45,7 @@ class FakeHosts:
         self.offers = {name: ["16.2.15"] for name in self.model.hosts}
         """The versions in each host's package sources; one that is missing here cannot read them."""
         self.options = dict(OPTIONS)
+        self._silent: set[str] = set()
         gateway: Any = self.manager.gateway
         gateway._error = None
         gateway.publish = self._publish
@@ -61,6 +62,12 @@ class FakeHosts:
         minion_id, report = host.desired.minion_id, self.report_of(host)
         self.service.server_says(minion_id, manage=True, host_digest=report["digest"])
         self.manager.hooks.dispatch("ceph/host", {"id": minion_id, "data": report})
+
+    def lose_contact(self, name: str) -> None:
+        """Its report is no longer current, and it answers no job: cthulhu may ask for a new one."""
+        minion_id = self.model.hosts[name].desired.minion_id
+        self._silent.add(minion_id)
+        self.manager.hosts._current.remove(minion_id)
 
     def report_of(self, host: ModelHost) -> dict[str, Any]:
         report: dict[str, Any] = msgspec.to_builtins(host.report())
@@ -102,6 +109,8 @@ class FakeHosts:
         host = self.model.hosts[minion_id.partition(".")[0]]
         if not function.startswith("ceph"):
             return  # updates of the agent, which are none of ours
+        if minion_id in self._silent:
+            return
         if function == "ceph_daemon.report":
             value: Any = self.report_of(host)
         elif function.startswith("ceph_daemon."):

@@ -135,7 +135,7 @@ def entries(there, settings, monkeypatch, capsys, tmp_path):
 
 
 def lose_contact(there, name="n2"):
-    there.manager.hosts._current.remove(f"{name}.demo")
+    there.lose_contact(name)
 
 
 def stored(there):
