@@ -67,6 +67,7 @@ def _messages(calls: Service) -> list[str]:
 def test_every_daemon_is_found_on_its_host(
     ceph: CephCluster, calls: Service, report: Report
 ) -> None:
+    ceph.wait_for_health()
     fsid = report()
     rows = {row["fqdn"]: row for row in calls.get("server", fsid)}
     assert set(rows) == {host.fqdn for host in ceph.hosts}
