@@ -153,10 +153,11 @@ def test_a_range_that_makes_no_sense_is_400_and_names_the_parameter(
 
 
 @pytest.mark.parametrize(
-    "begin", ["-1h", "-3600s", "2026-11-21T10:00:00Z", "2026-11-21T10:00:00 02:00", "1800000000"]
+    "begin", ["-1h", "-3600s", "2026-11-21T10:00:00Z", "2026-11-21T10:00:00 02:00", "1790000000"]
 )
 def test_times_are_taken_in_every_form(reader: Client, store: Path, begin: str) -> None:
-    data = get(reader, f"{METRICS}/cluster_health?from={begin}&until=2027-03-01T00:00:00Z")
+    until = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 86400))
+    data = get(reader, f"{METRICS}/cluster_health?from={begin}&until={until}")
     assert data["from"] < data["until"]
 
 
