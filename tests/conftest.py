@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 import os
 import sys
 import tempfile
@@ -41,6 +42,16 @@ def short_path() -> Iterator[Path]:
     """A directory like `tmp_path`, for unix sockets: their addresses end after 107 bytes."""
     with tempfile.TemporaryDirectory(prefix="cal-", dir="/tmp") as directory:
         yield Path(directory)
+
+
+@pytest.fixture(autouse=True)
+def _no_log_handler_outlives_its_stream() -> Iterator[None]:
+    """calamari-ctl sets up logging again, with the stderr that `capsys` closes after the test. Each
+    later line of the log would print a stack, and push the cause of a failure out of the report."""
+    yield
+    for handler in logging.getLogger().handlers:
+        if handler.name == "stderr" and handler.stream.closed:
+            handler.stream = sys.stderr
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
