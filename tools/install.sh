@@ -76,9 +76,9 @@ Run this as root, or install them: apt-get install --no-install-recommends ${mis
 
 fetch_ceph_18() {
   local place=/var/cache/calamari/trixie
-  if [ ! -e $place/bin/ceph-mon ] && grep -qs '^12' /etc/debian_version && unshare --mount true 2>/dev/null; then
-    say "Unpacking Ceph 18 in $place"
-    tools/newer-ceph.sh trixie $place
+  if grep -qs '^12' /etc/debian_version && unshare --mount true 2>/dev/null; then
+    [ -d $place ] || say "Unpacking Ceph 18 in $place"
+    tools/newer-ceph.sh trixie $place >/dev/null
   fi
 }
 

@@ -109,7 +109,7 @@ case "$1 $(monmaptool --help 2>&1)" in
     set -- "$@" --auth-allowed-ciphers aes,aes256k --auth-service-cipher aes --auth-preferred-cipher aes ;;
 esac' ;;
   esac
-  cat >"$dir/bin/$1" <<END
+  cat >"$dir/bin/.$1.$$" <<END
 #!/bin/sh
 if [ "\$NEWER_CEPH" != '$root' ]; then
   NEWER_CEPH='$root' exec unshare --mount --propagation private -- /bin/sh "\$0" "\$@"
@@ -118,20 +118,20 @@ mount --bind '$root/usr' /usr || exit
 $first
 exec /usr/$2/$1 "\$@"
 END
-  chmod +x "$dir/bin/$1"
+  chmod +x "$dir/bin/.$1.$$"
+  mv "$dir/bin/.$1.$$" "$dir/bin/$1" # atomically, because other tests may be using it
 }
 
 stamp="$suite ${packages[*]} $(declare -f mend_mgr | cksum)"
 if [ "$(cat "$dir/suite" 2>/dev/null)" != "$stamp" ]; then
-  rm -f "$dir/suite"
+  rm -rf "$dir/suite" "$dir/bin"
   fetch
   unpack
   mend_mgr
   rm -r "$apt"
   echo "$stamp" >"$dir/suite"
 fi
-rm -rf "$dir/bin"
-mkdir "$dir/bin"
+mkdir -p "$dir/bin"
 for program in "${programs[@]}"; do
   for place in bin sbin; do
     [ ! -e "$root/usr/$place/$program" ] || write_program "$program" "$place"
