@@ -91,7 +91,8 @@ class Check:
             "REPORT": f"-p {__package__}.outcomes --outcomes={outcomes}",
             **job.environment,
         }
-        print(f"{job.name}: started, with its output in {log}", flush=True)
+        with self._lock:
+            print(f"{job.name}: started, with its output in {log}", flush=True)
         began = time.monotonic()
         with log.open("w") as output:
             process = subprocess.Popen(
