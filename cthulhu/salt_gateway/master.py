@@ -62,6 +62,7 @@ class MasterLink:
         self._bus: EventBus | None = None
         self._client: Any = None
         self._received = False
+        self._closed = False
         self._error: str | None = "not checked yet"
 
     @property
@@ -83,11 +84,16 @@ class MasterLink:
         }
 
     async def run(self) -> None:
-        """Monitor the master: connect to its bus when it starts, report when it stops."""
+        """Monitor the master: connect to its bus when it starts, report when it stops.
+
+        Ends after `close`. Cancelling it is not enough: Salt ignores that while it closes a channel.
+        """
         while True:
             # Whatever the master's state, each wait below ends within 10 s
             self._watchdog.progress(LINK)
             identity, error = await self._probe()
+            if self._closed:
+                return
             deaf = self._bus is not None and not self._bus.listening
             if error != self._error or identity != self._identity or deaf:
                 was_up = self._error is None and self._identity is not None
@@ -107,6 +113,7 @@ class MasterLink:
             await asyncio.sleep(CHECK_PERIOD)
 
     def close(self) -> None:
+        self._closed = True
         self._disconnect()
 
     async def publish(
