@@ -24,6 +24,7 @@ pytestmark = pytest.mark.slow
 def test_the_cluster_is_healthy_and_has_two_pools_with_applications(ceph: CephCluster) -> None:
     ceph.wait_for_health()  # Ceph clears an earlier test's warning some seconds after its cause
     with ceph.commands() as command:
+        assert command("health")["status"] == "HEALTH_OK"
         pools = {pool["pool_name"]: pool for pool in command("osd dump")["pools"]}
     assert {name: list(pools[name]["application_metadata"]) for name in ("rbd", "data")} == {
         "rbd": ["rbd"],
