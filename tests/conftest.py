@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import logging
 import os
 import sys
@@ -52,6 +53,16 @@ def _no_log_handler_outlives_its_stream() -> Iterator[None]:
     for handler in logging.getLogger().handlers:
         if handler.name == "stderr" and handler.stream.closed:
             handler.stream = sys.stderr
+
+
+def pytest_itemcollected(item: pytest.Item) -> None:
+    if item.get_closest_marker("extended"):
+        item.add_marker(pytest.mark.long)
+
+
+def pytest_collection_finish() -> None:
+    """Each full garbage collection would otherwise visit all modules and collected tests again."""
+    gc.freeze()
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:

@@ -54,9 +54,10 @@ def put_back(calamari: Calamari) -> Iterator[None]:
         yield
     finally:
         calamari.ceph("osd", "setcrushmap", "-i", str(before))
-        for osd in ceph_json(calamari, "osd", "ls"):
-            calamari.ceph("config", "rm", f"osd.{osd}", "crush_location")
+        with calamari.cluster.commands() as command:
+            for osd in command("osd ls"):
+                command("config rm", who=f"osd.{osd}", name="crush_location")
         calamari.cluster.wait_for_health(PATIENCE)
-        epoch = ceph_json(calamari, "osd", "dump")["epoch"]
+        epoch = calamari.cluster.command("osd dump")["epoch"]
         path = calamari.cluster_path("sync_object/osd_map")
         calamari.wait_for(lambda: calamari.admin.get(path).json()["epoch"] >= epoch, 60)

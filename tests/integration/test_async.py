@@ -180,6 +180,7 @@ def test_the_minion_is_killed_and_the_program_goes_on(calamari: Calamari, image:
     assert programs() == []
 
 
+@pytest.mark.extended
 def test_a_program_that_died_with_its_keeper_is_not_said_to_have_failed(
     calamari: Calamari, image: str
 ) -> None:

@@ -66,6 +66,7 @@ def test_a_bucket_lives_and_dies(calamari: Calamari) -> None:
     assert weights(calamari) == before
 
 
+@pytest.mark.extended
 def test_a_subtree_is_weighted_and_an_osd_alone(calamari: Calamari) -> None:
     reweight = node_path(calamari, "default", "/command/reweight")
     carried_out(calamari, calamari.admin.post(reweight, {"weight": 0.25}))

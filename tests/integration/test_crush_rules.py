@@ -119,6 +119,7 @@ def test_a_rule_lives_and_dies(calamari: Calamari) -> None:
     assert calamari.admin.get(f"{path}/9").status_code == 404
 
 
+@pytest.mark.extended
 def test_a_rule_may_be_named_by_what_it_is_for(calamari: Calamari) -> None:
     path = calamari.cluster_path("crush_rule")
     carried_out(

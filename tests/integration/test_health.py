@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterator
 from typing import Any
 
 import pytest
 
+from tests.fixtures.mutes import mutes
 from tests.fixtures.stack import Calamari
 
 from .changes import carried_out
@@ -43,12 +43,6 @@ def noout(calamari: Calamari, flag: str) -> Iterator[str]:
 def check(calamari: Calamari, code: str) -> Any:
     reply = calamari.admin.get(calamari.cluster_path(f"health_check/{code}"))
     return reply.json() if reply.status_code == 200 else None
-
-
-def mutes(calamari: Calamari) -> dict[str, Any]:
-    """As the `ceph` tool tells them."""
-    report = json.loads(calamari.ceph("health", "detail", "-f", "json"))
-    return {mute["code"]: mute for mute in report["mutes"]}
 
 
 def test_the_history_keeps_each_appearance_of_a_check(calamari: Calamari) -> None:

@@ -51,6 +51,7 @@ def agrees(calamari: Calamari, path: str, pool: int | None = None) -> None:
     calamari.wait_for(lambda: get(calamari, path) == ceph_rows(calamari, pool), 30, why=path)
 
 
+@pytest.mark.extended
 def test_the_lists_are_those_of_the_ceph_tool(calamari: Calamari, pool_name: str) -> None:
     pool = create_pool(calamari, pool_name, pg_num=20)["id"]
     agrees(calamari, "pg")

@@ -100,6 +100,7 @@ def test_objects_come_from_the_leader_s_host_only(
     assert all(item["leader"] for item in told if item["objects"])
 
 
+@pytest.mark.extended
 def test_a_quiet_cluster_is_confirmed_by_pulses_and_hardly_asked(
     ceph: CephCluster, watching: GatewayClient
 ) -> None:

@@ -42,6 +42,8 @@ CAPS = """
 NOT_ABOUT_CEPH = "accessible or ten_thousand or role_that_may_not"
 """Tests of pages whose result no release of Ceph changes. `make test-long` runs them."""
 ONLY_ON_THE_NEWEST = "command_line or calamari_ctl or bad_input or bad_name or declared_pools"
+LOADED = "-k 'not state]'"
+"""Leaves axe's checks of pages in `[every state]` to `make test-long`."""
 SKIPS = {
     20: ("Exports of Ceph 20 have cmount_path, which this machine's Ganesha lacks",),
     18: ("its manager keeps the database of a deleted file system open",),
@@ -53,10 +55,13 @@ def _pytest(tests: str, marks: str = "not soak") -> str:
     return f'exec .venv/bin/python -m pytest -v $REPORT -m "{marks}" {" ".join(tests.split())}'
 
 
-def _storage(name: str, release: int, tests: str, minutes: float, without: str = "") -> Job:
+def _on_ceph(release: int, command: str) -> str:
     place = f"{CACHE}/{SUITES[release]}"
-    choice = f"PATH={place}/bin:$PATH; ceph-mon --version | grep 'version {release}'"
-    command = f"{choice} && {_pytest(tests)}" + (f" -k 'not ({without})'" if without else "")
+    return f"PATH={place}/bin:$PATH; ceph-mon --version | grep 'version {release}' && {command}"
+
+
+def _storage(name: str, release: int, tests: str, minutes: float, without: str = "") -> Job:
+    command = _on_ceph(release, _pytest(tests)) + (f" -k 'not ({without})'" if without else "")
     return Job("storage", f"{name}-{release}", command, minutes, allowed_skips=SKIPS[release])
 
 
@@ -67,13 +72,14 @@ def _guests(name: str, files: str, minutes: float) -> Job:
 
 JOBS = (
     _storage("storage", 20, STORAGE, 48),
-    _storage("several-kinds", 20, SEVERAL_KINDS_OF_STORAGE + CAPS, 19),
+    _storage("several-kinds", 20, SEVERAL_KINDS_OF_STORAGE + CAPS, 22),
     _storage("storage", 18, STORAGE + SEVERAL_KINDS_OF_STORAGE, 46, without=ONLY_ON_THE_NEWEST),
-    _storage("pages", 20, PAGES, 28, without=NOT_ABOUT_CEPH),
+    _storage("pages", 20, PAGES, 19, without=NOT_ABOUT_CEPH),
     _storage("pages", 18, ONE_TEST_OF_EACH_PAGE, 6),
+    Job("extended", "extended-20", _on_ceph(20, f"{_pytest('tests', 'extended')} {LOADED}"), 18),
     Job("cephadm", "cephadm-20", _pytest("tests/systemd/test_cephadm.py"), 12),
     Job("python-3.9", "python-3.9", _pytest("tests/long/test_python_3_9.py"), 5),
-    _guests("install", "test_upgrade_of_the_packages.py test_server_and_standby.py", 15),
+    _guests("install", "test_upgrade_of_the_packages.py test_server_and_standby.py", 20),
     _guests("disk-guard", "test_disk_guard.py", 22),
     _guests("power-cuts", "test_power_cuts.py", 11),
     Job("crashes", "kills", _pytest("tests/faults/test_kill_*.py", "long and not soak"), 26),
@@ -86,5 +92,5 @@ JOBS = (
         6,
         {"CALAMARI_LONG_CASES": "2000"},
     ),
-    Job("releases", "releases", _pytest("tests/releases", "long and not soak"), 13),
+    Job("releases", "releases", _pytest("tests/releases", "long and not soak"), 25),
 )

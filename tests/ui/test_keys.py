@@ -48,6 +48,7 @@ def test_after_a_menu(moving: Ui) -> None:
     go_to_pools_at_once(moving)
 
 
+@pytest.mark.extended
 def test_a_filter_is_edited_in_its_middle_by_an_input_method_and_left(ui: Ui) -> None:
     keyboard = ui.page.keyboard
     ui.open("osds")

@@ -101,6 +101,7 @@ def test_the_page_says_that_the_service_is_gone_and_that_it_is_back(
     expect(osds_tile(overview)).to_contain_text(f"{count} in", timeout=PATIENCE)
 
 
+@pytest.mark.extended
 def test_a_page_opened_without_the_service_says_why_in_each_card_and_recovers(
     overview: Page, calamari: Calamari
 ) -> None:

@@ -12,6 +12,7 @@ import pytest
 from playwright.sync_api import Browser, Locator, Page, Route, expect
 
 from cthulhu.config import Config
+from tests.fixtures.mutes import mutes
 from tests.fixtures.stack import Calamari
 
 from .browser import PATIENCE, card, open_overview, osds_tile, session_of
@@ -123,7 +124,7 @@ def test_a_check_is_explained_muted_for_a_while_and_unmuted(
     ui.confirm("Mute")
     expect(check).to_contain_text("muted until", timeout=DONE)
     expect(ui.page.get_by_test_id("health")).to_contain_text("Healthy", timeout=PATIENCE)
-    (mute,) = calamari.cluster.command("health")["mutes"]
+    (mute,) = mutes(calamari).values()
     assert mute["code"] == "OSDMAP_FLAGS"
     assert mute["ttl"]
 
@@ -132,7 +133,7 @@ def test_a_check_is_explained_muted_for_a_while_and_unmuted(
     expect(check.get_by_role("button", name="Mute OSDMAP_FLAGS", exact=True)).to_be_visible(
         timeout=DONE
     )
-    assert calamari.cluster.command("health")["mutes"] == []
+    assert mutes(calamari) == {}
     check.get_by_role("link", name="OSDMAP_FLAGS").click()
     expect(ui.page.get_by_role("heading", name="OSDMAP_FLAGS", level=1)).to_be_visible(
         timeout=PATIENCE

@@ -122,6 +122,7 @@ def test_a_single_server_is_shown_active_and_without_a_standby(ui: Ui) -> None:
     expect(ui.page.get_by_text("There is no standby")).to_be_visible()
 
 
+@pytest.mark.extended
 def test_the_page_is_accessible(states: States) -> None:
     states.check(
         "/administration",

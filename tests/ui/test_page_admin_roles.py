@@ -105,6 +105,7 @@ def test_pages_tell_a_role_what_it_may_not_read_and_show_the_rest(
         context.close()
 
 
+@pytest.mark.extended
 def test_the_roles_are_accessible(states: States) -> None:
     states.check(
         "/administration?tab=roles",

@@ -65,6 +65,7 @@ def test_clusters_of_the_same_name_are_told_apart(ui: Ui, calamari: Calamari) ->
     expect(ui.page).to_have_title(f"Pools · ceph ({calamari.fsid[:8]}) · Calamari")
 
 
+@pytest.mark.extended
 def test_the_page_is_accessible(states: States, calamari: Calamari) -> None:
     name = calamari.admin.get("cluster").json()[0]["name"]
     states.check(

@@ -199,6 +199,7 @@ def test_a_module_is_enabled_and_its_options_are_found(
     expect(ui.page.get_by_role("button", name=name, exact=True)).to_be_visible(timeout=PATIENCE)
 
 
+@pytest.mark.extended
 def test_a_tab_has_its_own_order_and_filter(ui: Ui) -> None:
     page = ui.page
     ui.open("configuration?tab=flags")
@@ -215,6 +216,7 @@ def test_a_tab_has_its_own_order_and_filter(ui: Ui) -> None:
     expect(page.get_by_role("button", name=OPTION, exact=True)).to_be_visible(timeout=PATIENCE)
 
 
+@pytest.mark.extended
 def test_the_options_are_accessible(states: States) -> None:
     # The demonstration's database holds this one.
     name = "mgr/devicehealth/enable_monitoring"
@@ -227,6 +229,7 @@ def test_the_options_are_accessible(states: States) -> None:
     )
 
 
+@pytest.mark.extended
 def test_the_flags_are_accessible(states: States) -> None:
     states.check(
         "configuration?tab=flags",

@@ -168,6 +168,7 @@ def test_a_single_osd_is_moved(ui: Ui, calamari: Calamari, spare: int) -> None:
     assert len(nodes["default"]["children"]) == 4
 
 
+@pytest.mark.extended
 def test_the_page_is_accessible(states: States) -> None:
     states.check(
         "crush",

@@ -65,6 +65,7 @@ def test_existing_storage_is_declared_on_request(ui: Ui) -> None:
     expect(ui.card("Conditions")).to_contain_text("Storage ready", timeout=PATIENCE)
 
 
+@pytest.mark.extended
 def test_the_page_of_an_external_cluster_is_accessible(states: States, calamari: Calamari) -> None:
     document = {"external": True, "fsid": calamari.fsid}
     assert calamari.admin.put("cluster_spec/old", {"document": document}).status_code == 201

@@ -71,6 +71,7 @@ def test_an_event_appears_automatically_and_is_found_again(ui: Ui, calamari: Cal
     expect(page).to_have_url(re.compile(r"graphs\?from=\d+&until=\d+"))
 
 
+@pytest.mark.extended
 def test_a_stretch_of_the_timeline_is_marked_with_the_pointer(ui: Ui, calamari: Calamari) -> None:
     ui.open("events?from=-1h")
     timeline = ui.page.get_by_role("slider", name="Events over time")
@@ -147,6 +148,7 @@ def test_the_log_of_a_stretch_of_time_is_asked_for(ui: Ui, calamari: Calamari) -
     expect(log(ui).get_by_text(words)).to_be_visible(timeout=PATIENCE)
 
 
+@pytest.mark.extended
 def test_the_page_is_accessible(states: States, calamari: Calamari) -> None:
     calamari.ceph("osd", "out", "2")
     path = calamari.cluster_path("event?service_id=2&limit=1")
@@ -160,6 +162,7 @@ def test_the_page_is_accessible(states: States, calamari: Calamari) -> None:
     )
 
 
+@pytest.mark.extended
 def test_the_log_is_accessible(states: States, calamari: Calamari) -> None:
     words = f"for everybody {uuid.uuid4()}"
     calamari.ceph("log", words)

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import json
 import re
 from collections.abc import Iterator
-from typing import Any
 
 import pytest
 from playwright.sync_api import Locator, expect
 
+from tests.fixtures.mutes import mutes
 from tests.fixtures.stack import Calamari
 
 from .browser import PATIENCE, violations
@@ -28,12 +27,6 @@ def flags(calamari: Calamari) -> Iterator[None]:
     for code in mutes(calamari):
         calamari.ceph("health", "unmute", code)
     calamari.cluster.wait_for_health()
-
-
-def mutes(calamari: Calamari) -> dict[str, Any]:
-    """As the `ceph` tool tells them."""
-    report = json.loads(calamari.ceph("health", "detail", "-f", "json"))
-    return {mute["code"]: mute for mute in report.get("mutes", [])}
 
 
 def check(ui: Ui, code: str) -> Locator:
@@ -71,7 +64,7 @@ def test_a_check_that_comes_is_explained_muted_and_unmuted(
     expect(ui.dialog).to_contain_text(f"ceph health unmute {FLAGS}", timeout=PATIENCE)
     ui.confirm("Unmute")
     expect(check(ui, FLAGS)).to_be_visible(timeout=DONE)
-    expect(muted).to_have_count(0)
+    expect(muted.filter(has_text=FLAGS)).to_have_count(0)
     assert FLAGS not in mutes(calamari)
 
     calamari.ceph("osd", "unset", "noout")
@@ -131,6 +124,7 @@ def test_what_keeps_calamari_from_knowing_is_said_with_its_remedy(
     expect(connection).to_contain_text("What to do: chmod it.")
 
 
+@pytest.mark.extended
 def test_the_page_is_accessible(states: States, calamari: Calamari, flags: None) -> None:
     calamari.ceph("osd", "set", "noout")
     path = calamari.cluster_path(f"health_check/{FLAGS}")

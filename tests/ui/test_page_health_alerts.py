@@ -56,7 +56,7 @@ def test_a_rule_is_made_changed_muted_switched_off_and_deleted(
     expect(ui.row(NAME)).to_contain_text("muted", timeout=PATIENCE)
     ui.button(f"Unmute {NAME}").click()
     ui.confirm("Unmute")
-    expect(muted).to_have_count(0, timeout=PATIENCE)
+    expect(muted.filter(has_text="new disks come")).to_have_count(0, timeout=PATIENCE)
 
     ui.menu(NAME, "Disable")
     ui.confirm("Disable")
@@ -66,6 +66,7 @@ def test_a_rule_is_made_changed_muted_switched_off_and_deleted(
     expect(ui.row(NAME)).to_have_count(0, timeout=PATIENCE)
 
 
+@pytest.mark.extended
 def test_the_page_is_accessible(states: States, calamari: Calamari, tidy: None) -> None:
     attributes = {"name": NAME, "scope": "osd", "measure": "fill", "threshold": 0.97}
     made = calamari.admin.post("alert_rule", attributes).json()

@@ -201,6 +201,7 @@ def test_monitors_and_managers_are_shown_with_their_clocks_and_hosts(
     expect(ui.page.get_by_role("tab", name="Doctor")).to_be_visible(timeout=PATIENCE)
 
 
+@pytest.mark.extended
 def test_a_host_that_is_drained_says_so_and_is_taken_back(
     ui: Ui, calamari: Calamari, host: Host
 ) -> None:
@@ -223,6 +224,7 @@ def test_a_host_that_is_drained_says_so_and_is_taken_back(
         calamari.cluster.wait_for_health()
 
 
+@pytest.mark.extended
 def test_the_page_is_accessible(states: States, calamari: Calamari) -> None:
     fqdn = calamari.cluster.hosts[0].fqdn
     states.check(
@@ -233,6 +235,7 @@ def test_the_page_is_accessible(states: States, calamari: Calamari) -> None:
     )
 
 
+@pytest.mark.extended
 def test_the_page_of_a_host_is_accessible(states: States, calamari: Calamari) -> None:
     fqdn = calamari.cluster.hosts[0].fqdn
     states.check(

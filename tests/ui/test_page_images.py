@@ -88,6 +88,7 @@ def test_an_image_is_created_found_by_its_owner_and_survives_a_reload(
     expect(ui.page.locator("#content h1")).to_have_text(image)
 
 
+@pytest.mark.extended
 def test_the_list_is_accessible(states: States, images: Images) -> None:
     if f"{images.pool}/seen" not in images.rows():
         made(images, "seen")

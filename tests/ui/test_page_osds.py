@@ -109,6 +109,7 @@ def test_an_osd_is_marked_out_and_in_and_the_map_follows(ui: Ui, calamari: Calam
         calamari.ceph("osd", "in", "1")
 
 
+@pytest.mark.extended
 def test_when_one_of_several_is_refused_the_others_are_followed_and_not_asked_again(ui: Ui) -> None:
     asked: list[str] = []
     ui.page.on("request", lambda sent: asked.append(sent.url) if sent.method == "POST" else None)
@@ -202,6 +203,7 @@ def test_an_osd_shows_its_disk_or_why_there_is_none(ui: Ui) -> None:
     assert violations(ui.page) == []
 
 
+@pytest.mark.extended
 def test_the_page_is_accessible(states: States) -> None:
     states.check(
         "osds", resource="osd", loaded="osd.1", dialog=lambda ui: ui.menu("osd.1", "Mark out")

@@ -121,6 +121,7 @@ def test_a_group_that_is_not_there_is_said_to_be_missing(ui: Ui) -> None:
     expect(ui.page.get_by_text("9999.0 not found")).to_be_visible(timeout=DONE)
 
 
+@pytest.mark.extended
 def test_the_page_is_accessible(states: States, pool: int) -> None:
     empty: dict[str, object] = {"count": 0, "next": None, "previous": None, "results": []}
     states.check(

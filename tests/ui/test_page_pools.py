@@ -190,6 +190,7 @@ def test_what_is_wrong_is_said_at_the_field(ui: Ui) -> None:
     expect(ui.field("Name")).to_have_attribute("aria-invalid", "true")
 
 
+@pytest.mark.extended
 def test_the_page_can_be_used_by_the_keyboard_alone(ui: Ui) -> None:
     ui.open("")
     page = ui.page
@@ -216,6 +217,7 @@ def test_the_page_is_accessible(states: States) -> None:
     states.check("pools", resource="pool", loaded="rbd", dialog=lambda ui: ui.menu("rbd", "Delete"))
 
 
+@pytest.mark.extended
 def test_the_page_of_a_pool_is_accessible(states: States, calamari: Calamari) -> None:
     pools = calamari.cluster.command("osd pool ls", detail="detail")
     number = next(pool["pool_id"] for pool in pools if pool["pool_name"] == "rbd")
