@@ -12,7 +12,7 @@ import pytest
 from playwright.sync_api import Browser, Locator, Page, Route, expect
 
 from cthulhu.config import Config
-from tests.fixtures.mutes import mutes
+from tests.fixtures.mutes import has_permanent_mutes, mutes
 from tests.fixtures.stack import Calamari
 
 from .browser import PATIENCE, card, open_overview, osds_tile, session_of
@@ -46,7 +46,11 @@ def test_the_overview_answers_its_questions_with_the_real_cluster(
     expect(tile(overview, "Placement groups")).to_contain_text("100% clean", timeout=DONE)
     # After a restart of cthulhu a host is not known yet until it is heard: each 10 s.
     expect(overview.get_by_test_id("hosts")).to_have_text("3 of 3", timeout=DONE)
-    expect(card(overview, "Health checks")).to_contain_text("The cluster reports no problem.")
+    expect(card(overview, "Health checks")).to_contain_text(
+        "muted until unmuted"
+        if has_permanent_mutes(calamari)
+        else "The cluster reports no problem."
+    )
 
     overview.get_by_role("heading", name="Activity").scroll_into_view_if_needed()
     expect(card(overview, "Client operations")).to_be_visible(timeout=PATIENCE)
