@@ -12,7 +12,7 @@ import pytest
 from playwright.sync_api import Browser, Locator, Page, Route, expect
 
 from cthulhu.config import Config
-from tests.fixtures.mutes import has_permanent_mutes, mutes
+from tests.fixtures.mutes import mutes, permanent_mutes
 from tests.fixtures.stack import Calamari
 
 from .browser import PATIENCE, card, open_overview, osds_tile, session_of
@@ -48,7 +48,7 @@ def test_the_overview_answers_its_questions_with_the_real_cluster(
     expect(overview.get_by_test_id("hosts")).to_have_text("3 of 3", timeout=DONE)
     expect(card(overview, "Health checks")).to_contain_text(
         "muted until unmuted"
-        if has_permanent_mutes(calamari)
+        if any(permanent_mutes(calamari).values())
         else "The cluster reports no problem."
     )
 

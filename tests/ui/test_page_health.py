@@ -8,7 +8,7 @@ from collections.abc import Iterator
 import pytest
 from playwright.sync_api import Locator, expect
 
-from tests.fixtures.mutes import has_permanent_mutes, mutes
+from tests.fixtures.mutes import mutes, permanent_mutes
 from tests.fixtures.stack import Calamari
 
 from .browser import PATIENCE, violations
@@ -65,7 +65,7 @@ def test_a_check_that_comes_is_explained_muted_and_unmuted(
     ui.confirm("Unmute")
     expect(check(ui, FLAGS)).to_be_visible(timeout=DONE)
     expect(muted.filter(has_text=FLAGS)).to_have_count(0)
-    expect(muted).to_have_count(1 if has_permanent_mutes(calamari) else 0)
+    expect(muted).to_have_count(1 if permanent_mutes(calamari) else 0)
     assert FLAGS not in mutes(calamari)
 
     calamari.ceph("osd", "unset", "noout")

@@ -7,7 +7,6 @@ from collections.abc import Iterator
 import pytest
 from playwright.sync_api import expect
 
-from tests.fixtures.mutes import has_permanent_mutes
 from tests.fixtures.stack import Calamari
 
 from .browser import PATIENCE
@@ -57,8 +56,7 @@ def test_a_rule_is_made_changed_muted_switched_off_and_deleted(
     expect(ui.row(NAME)).to_contain_text("muted", timeout=PATIENCE)
     ui.button(f"Unmute {NAME}").click()
     ui.confirm("Unmute")
-    expect(muted.filter(has_text="new disks come")).to_have_count(0, timeout=PATIENCE)
-    expect(muted).to_have_count(1 if has_permanent_mutes(calamari) else 0)
+    expect(muted).to_have_count(0, timeout=PATIENCE)
 
     ui.menu(NAME, "Disable")
     ui.confirm("Disable")
