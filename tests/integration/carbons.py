@@ -16,6 +16,7 @@ import whisper
 from calamari_demo import ports, processes
 from cthulhu.config import Config
 from cthulhu.metrics.carbon_files import caches, files
+from tests.fixtures.whisper_files import is_created
 
 
 class Carbons:
@@ -134,7 +135,7 @@ class Carbons:
 
     def on_disk(self, series: str) -> list[float]:
         """The known values of the last hour."""
-        if not self.path(series).exists():
+        if not is_created(self.path(series)):
             return []
         values = whisper.fetch(str(self.path(series)), time.time() - 3600)[1]
         return [value for value in values if value is not None]

@@ -16,6 +16,7 @@ from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.diamond_hosts import DiamondHosts
 from cthulhu.config import Config
 from cthulhu.metrics.carbon_files import files
+from tests.fixtures.whisper_files import is_created
 
 CARBON = "carbon-cache"
 # Seconds for which carbon's files keep points of these short intervals, and a little less
@@ -95,7 +96,7 @@ class MetricsStore:
         """
         whole = name if name.startswith("servers.") else f"ceph.cluster.{self.cluster.fsid}.{name}"
         path = self.whisper / (whole.replace(".", "/") + ".wsp")
-        if not path.exists():
+        if not is_created(path):
             return {}
         # of an earlier start whisper takes points of another time round
         start = max(int(since) - self.interval, int(time.time()) - FINE)

@@ -17,6 +17,7 @@ from cthulhu.config import Config
 from cthulhu.rpc.client import LostRemote, RpcClient
 from tests.fixtures.ceph import WEB_OFFSET, NewPath
 from tests.fixtures.stack import Calamari
+from tests.fixtures.whisper_files import is_created
 from tests.integration.carbons import listening_ports
 
 pytestmark = pytest.mark.slow
@@ -35,7 +36,7 @@ def path_of(root: Path, series: str) -> Path:
 def points(calamari: Calamari, series: str, since: float) -> dict[int, float | None]:
     """Moment to value, None where there is none, from `since` to the newest point."""
     path = path_of(store(calamari), series)
-    if not path.exists():
+    if not is_created(path):
         return {}
     (start, _, step), values = whisper.fetch(str(path), since - METRICS_INTERVAL)
     found = {start + n * step: value for n, value in enumerate(values)}

@@ -15,6 +15,7 @@ from calamari_demo.api_client import ApiClient
 from calamari_demo.server import ADMIN
 from tests.fixtures.takeovers import cluster_with_standby, executed_weights, orch_works
 from tests.fixtures.two_servers import VIRTUAL
+from tests.fixtures.whisper_files import is_created
 
 pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(600)]
 
@@ -125,7 +126,7 @@ def test_an_accepted_key_moves_along_and_a_deleted_one_does_not_come_back(server
 def test_metrics_reach_both_and_a_server_that_was_down_catches_up(servers):
     def points(machine, name, since, until):
         path = machine.server.directory / "state/graphite/whisper" / f"{name}.wsp"
-        found = whisper.fetch(str(path), since, until) if path.exists() else None
+        found = whisper.fetch(str(path), since, until) if is_created(path) else None
         return [value for value in (found[1] if found else ()) if value is not None]
 
     active, standby = servers.wait_until_both_are_ready()
