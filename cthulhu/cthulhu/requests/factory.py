@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ..cluster.view import ClusterView
 from ..errors import MethodNotAllowed
-from .plan import Plan
+from .plan import Opening, Plan
 
 
 class RequestFactory:
@@ -19,6 +19,13 @@ class RequestFactory:
 
     def __init__(self, view: ClusterView) -> None:
         self.view = view
+
+    @staticmethod
+    def openings(held: Mapping[str, Any], given: Mapping[str, Any]) -> list[Opening]:
+        """`Plan.opens` for setting the fields `given` on an object that has the fields `held`,
+        which are empty if it is new or cannot be read. It must not query the cluster: a cluster
+        spec is planned before the objects that this one needs exist."""
+        return []
 
     def create(self, attributes: dict[str, Any]) -> Plan | None:
         raise MethodNotAllowed("This resource cannot be created")

@@ -18,6 +18,19 @@ class Warned(msgspec.Struct, frozen=True):
     message: str
 
 
+EVERYBODY = "everybody"
+
+
+class Opening(msgspec.Struct, frozen=True):
+    """Access that a change gives to somebody who does not have it now."""
+
+    field: str
+    to: str
+    """EVERYBODY, or a user or network."""
+    message: str
+    """A sentence that says who may then do what."""
+
+
 class Plan(msgspec.Struct, kw_only=True):
     """What to execute, and how to verify it.
 
@@ -29,6 +42,7 @@ class Plan(msgspec.Struct, kw_only=True):
     - `note`: extra data for the kind, such as a user's reason.
     - `about`: resource and id of the changed object; only the resource if it has no id yet.
     - `warnings`: shown in previews.
+    - `opens`: how it widens access to data; shown in previews. See `RequestFactory.openings`.
     """
 
     kind: str
@@ -40,3 +54,4 @@ class Plan(msgspec.Struct, kw_only=True):
     note: dict[str, Any] = {}
     about: list[str] = []
     warnings: list[Warned] = []
+    opens: list[Opening] = []

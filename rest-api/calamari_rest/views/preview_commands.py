@@ -41,10 +41,25 @@ class CallsInput(InputSerializer):
     )
 
 
+class CallWarningSerializer(serializers.Serializer[Any]):
+    field = serializers.CharField(help_text="The field of the call that causes it")
+    message = serializers.CharField(help_text="A sentence in English")
+
+
+class OpeningSerializer(CallWarningSerializer):
+    to = serializers.CharField(help_text="Who gains access: `everybody`, or a user or network")
+
+
 class CommandsToldSerializer(serializers.Serializer[Any]):
     commands = Strings(
         help_text="Shell commands for a cluster host, with secrets redacted. Empty if nothing "
         "would change"
+    )
+    warnings = CallWarningSerializer(
+        many=True, required=False, help_text="Risky values that Ceph accepts. Absent if none"
+    )
+    opens = OpeningSerializer(
+        many=True, required=False, help_text="How the calls widen access to data. Absent if none"
     )
 
 
@@ -61,16 +76,18 @@ class PreviewCommandsView(CalamariView):
         summary="Preview the commands of API calls",
     )
     def post(self, request: Request) -> Response:
-        commands: list[str] = []
+        told: dict[str, list[Any]] = {"commands": []}
         for number, call in enumerate(read_body(request, CallsInput)["changes"]):
             try:
-                commands += _commands_of(request, call)
+                one = _dry_run(request, call)
             except ValidationError as error:
                 raise ValidationError({"changes": {str(number): error.detail}}) from error
-        return Response({"commands": commands})
+            for name in filter(one.get, one):
+                told.setdefault(name, []).extend(one[name])
+        return Response(told)
 
 
-def _commands_of(request: Request, call: dict[str, Any]) -> list[str]:
+def _dry_run(request: Request, call: dict[str, Any]) -> dict[str, list[Any]]:
     """Raises ValidationError for an invalid call, PermissionDenied, or the call's own errors."""
     try:
         found = resolve(f"/api/v2/{decoded(call['path'])}")
@@ -92,8 +109,8 @@ def _commands_of(request: Request, call: dict[str, Any]) -> list[str]:
         raise PermissionDenied
     admit(request, view)
     reply = getattr(view, action)(_DryRun(request, call), **view.kwargs)
-    commands: list[str] = json.loads(reply.content)["commands"]
-    return commands
+    told: dict[str, list[Any]] = json.loads(reply.content)
+    return told
 
 
 class _DryRun(Request):

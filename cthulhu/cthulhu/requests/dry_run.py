@@ -1,0 +1,16 @@
+"""What a dry run tells of a Plan."""
+
+from __future__ import annotations
+
+from ..wire import DryRun
+from .detail import command_lines
+from .plan import Opening, Plan, Warned
+
+
+class PlanPreview(DryRun):
+    warnings: list[Warned]
+    opens: list[Opening]
+
+
+def dry_run_of(plan: Plan | None) -> DryRun:
+    return PlanPreview(command_lines(plan), plan.warnings, plan.opens) if plan else DryRun([])
