@@ -29,7 +29,7 @@ for_python=(python3-venv python3-dev gcc libc6-dev libldap-dev libsasl2-dev)
 packages=(libcairo2 fonts-dejavu-core)
 [[ $kind = server || $kind = package ]] || packages+=(ceph-mon ceph-mgr ceph-osd ceph-common ceph-mgr-modules-core
   python3-rados python3-ceph-argparse)
-case $kind in hosts | test) packages+=(udev iproute2 nfs-ganesha nfs-ganesha-ceph nfs-ganesha-rgw
+case $kind in hosts | test) packages+=(udev iproute2 rbd-mirror nfs-ganesha nfs-ganesha-ceph nfs-ganesha-rgw
   nfs-ganesha-rados-grace) ;; esac
 case $kind in hosts | test | bench) packages+=(ceph-mds radosgw) ;; esac
 # The clients of the tutorial
@@ -37,7 +37,7 @@ case $kind in hosts | test) packages+=(qemu-utils qemu-block-extra ceph-fuse fus
 # A package of its own from Debian 13 on
 case $kind in hosts | test) grep -qs '^12' /etc/debian_version || packages+=(ceph-volume) ;; esac
 [ "$kind" != test ] || packages+=(chromium-headless-shell postgresql carbon-c-relay systemd-container mmdebstrap
-  keepalived slapd curl jq)
+  keepalived slapd nginx curl jq)
 [ "$kind" != bench ] || packages+=(ceph-mgr-dashboard chromium)
 
 # The demo and the tests run their own services. The files that keep those of the packages from starting

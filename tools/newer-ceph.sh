@@ -24,10 +24,10 @@ packages+=("${@:3}")
 files='./usr/*'
 [ $# = 2 ] || files='./*'
 programs=(ceph ceph-mon ceph-mgr ceph-osd ceph-mds ceph-authtool ceph-conf monmaptool osdmaptool crushtool
-  rados rbd radosgw radosgw-admin ceph-volume ceph-bluestore-tool)
+  rados rbd rbd-mirror radosgw radosgw-admin ceph-volume ceph-bluestore-tool)
 
 # apt with lists and a status of its own: those of a machine on which nothing is installed
-fetch() {
+fetch_lists() {
   local mirror
   mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' | grep '/debian/*$' | sed -n 1p)
   mkdir -p "$apt"/{state/lists/partial,cache/archives/partial}
@@ -44,7 +44,28 @@ Acquire::Languages "none";
 APT::Sandbox::User "root";
 END
   APT_CONFIG=$apt/conf apt-get update -qq
-  APT_CONFIG=$apt/conf apt-get install -qq -y --download-only --no-install-recommends "${packages[@]}" >/dev/null
+}
+
+fetch() {
+  fetch_lists
+  APT_CONFIG=$apt/conf apt-get install -qq -y --download-only --no-install-recommends "${packages[@]}" \
+    rbd-mirror >/dev/null
+}
+
+# To a directory that was unpacked without it. Daemons may be running from there, so nothing is replaced.
+add_rbd_mirror() {
+  local version
+  version=$("$dir/bin/ceph-mon" --version | cut -d ' ' -f 3)
+  fetch_lists
+  (cd "$apt" && APT_CONFIG=$apt/conf apt-get download -qq rbd-mirror)
+  if [[ $(dpkg-deb --field "$apt"/rbd-mirror_*.deb Version) = "$version"[+-]* ]]; then
+    dpkg-deb --extract "$apt"/rbd-mirror_*.deb "$apt/files"
+    mv "$apt/files/usr/bin/rbd-mirror" "$root/usr/bin"
+    write_program rbd-mirror bin
+  else
+    echo "$suite has no rbd-mirror $version any more: remove $dir, and run this again" >&2
+  fi
+  rm -r "$apt"
 }
 
 unpack() {
@@ -119,7 +140,9 @@ $first
 exec /usr/$2/$1 "\$@"
 END
   chmod +x "$dir/bin/.$1.$$"
-  mv "$dir/bin/.$1.$$" "$dir/bin/$1" # atomically, because other tests may be using it
+  # atomically, because other tests may be using it
+  cmp -s "$dir/bin/.$1.$$" "$dir/bin/$1" || mv "$dir/bin/.$1.$$" "$dir/bin/$1"
+  rm -f "$dir/bin/.$1.$$"
 }
 
 stamp="$suite ${packages[*]} $(declare -f mend_mgr | cksum)"
@@ -137,4 +160,5 @@ for program in "${programs[@]}"; do
     [ ! -e "$root/usr/$place/$program" ] || write_program "$program" "$place"
   done
 done
+[ -e "$root/usr/bin/rbd-mirror" ] || add_rbd_mirror
 "$dir/bin/ceph-mon" --version
