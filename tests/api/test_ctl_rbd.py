@@ -38,7 +38,7 @@ def test_each_change_sends_only_fields_and_commands_of_the_api():
     ("words", "why"),
     [
         (["create", "p/a", "--size=10"], "needs one of the units"),
-        (["create", "p/a", "--size=10GB"], "needs one of the units"),
+        (["create", "p/a", "--size=1,000G"], "must have no comma"),
         (["qos", "p/a", "bps_limit=100"], "needs one of the units"),
         (["schedule", "update", "1", "--every=5"], "needs one of the units"),
         (["show", "a"], "write pool/image"),

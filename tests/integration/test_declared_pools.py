@@ -45,7 +45,7 @@ def test_they_are_created_once_changed_and_never_deleted(calamari, pool_name, ce
     plan = declared.plan(smaller)
     (step,) = plan["plan"]
     assert step["risks"] == ["reduces_redundancy"]
-    assert step["effect"] == "size from 3 to 2; quota_max_bytes from 1.00 GB to 2.00 GB"
+    assert step["effect"] == "size from 3 to 2; quota_max_bytes from 1 GiB to 2 GiB"
     assert plan["notes"] == [f"No longer declared, and not deleted: cephx user {cephx_user}"]
     declared.apply(smaller)
     declared.wait_for_drift(f"The cephx user {cephx_user} is no longer declared")

@@ -25,7 +25,7 @@ def ctl(calamari):
 def test_an_image_is_created_listed_and_not_shrunk_by_mistake(images, ctl):
     spec = f"{images.pool}/first"
     assert "Completed successfully" in ctl("create", spec, "--size=8M")
-    assert ctl("list", "--pool", images.pool).splitlines()[1].split()[:2] == [spec, "8M"]
+    assert ctl("list", "--pool", images.pool).splitlines()[1].split()[:2] == [spec, "8MiB"]
     assert "add --allow-shrink" in ctl("resize", spec, "--size=4M", status=1)
 
 

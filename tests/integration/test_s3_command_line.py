@@ -19,7 +19,7 @@ def test_a_user_and_its_bucket_are_created_changed_and_deleted(s3: S3, tmp_path:
 
     ctl("user", "create", "acme$ann", "--quota=1G")
     ctl("subuser", "add", "acme$ann", "app", "--access=full")
-    assert "acme$ann no - 0 0B 1G" in " ".join(ctl("user", "list").split())
+    assert "acme$ann no - 0 0B 1GiB" in " ".join(ctl("user", "list").split())
     assert ctl("key", "show", "acme$ann", "--format=aws") == s3.key("acme$ann")["aws"]
     ctl(
         "bucket",

@@ -257,7 +257,7 @@ def test_the_command_line_does_the_same(it: Subvolumes) -> None:
     ctl("create", it.id, "--quota=8M")
     ctl("resize", it.id, "--quota=1G")
     row = ctl("list", "--search", it.name, "--measure").splitlines()[1]
-    assert row.split()[:4] == [it.id, "complete", "0B", "1G"]
+    assert row.split()[:4] == [it.id, "complete", "0B", "1GiB"]
     ctl("authorize", it.id, it.user, "--access=r")
     assert f"ceph-fuse --name={it.user} " in ctl("mount", it.id)
     ctl("snap", "create", f"{it.id}/s")

@@ -7,10 +7,10 @@ from argparse import ArgumentTypeError
 from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
-from decimal import Decimal
 from typing import Any
 
-SIZE_UNITS = "BKMGTP"
+from .. import sizes
+
 SECONDS = {"w": 7 * 86400, "d": 86400, "h": 3600, "m": 60, "s": 1}
 
 
@@ -56,11 +56,11 @@ def number(given: str) -> int:
 
 
 def size(given: str) -> int:
-    """Bytes. A unit is required, because `rbd` takes a bare number as MiB."""
-    found = re.fullmatch(r"([0-9]{1,18}(?:\.[0-9]{1,9})?)(?:(B)|([KMGTP])(?:IB)?)", given.upper())
-    if not found:
-        raise ArgumentTypeError("needs one of the units B, K, M, G, T, P (powers of 1024): 10G")
-    return min(int(Decimal(found[1]) * 1024 ** SIZE_UNITS.index(found[2] or found[3])), 2**63 - 1)
+    """Bytes."""
+    try:
+        return min(sizes.parse(given), 2**63 - 1)
+    except sizes.NotASize as error:
+        raise ArgumentTypeError(str(error)) from None
 
 
 def duration(given: str) -> int:
@@ -85,7 +85,7 @@ def words(given: str) -> list[str]:
 
 def quota(given: str) -> int:
     """Bytes; 0 is no quota."""
-    return 0 if given in ("0", "none") else size(given)
+    return 0 if given == "none" else size(given)
 
 
 SORT = (

@@ -8,7 +8,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 from typing import Any, Union
 
-from .arguments import SECONDS, SIZE_UNITS
+from .. import sizes
+from .arguments import SECONDS
 
 Row = Mapping[str, Any]
 Columns = Mapping[str, Union[str, Callable[[Row], object]]]
@@ -72,8 +73,7 @@ def cell(field: str, value: Any) -> str:
     if isinstance(value, bool):
         return "yes" if value else "no"
     if field.endswith(("size", "_bytes")) and isinstance(value, int):
-        power = min(max(value.bit_length() - 1, 0) // 10, len(SIZE_UNITS) - 1)
-        return f"{round(value / 1024**power, 1):g}{SIZE_UNITS[power]}"
+        return sizes.rounded(value)
     if field == "interval" and isinstance(value, int):
         return next(f"{value // it}{unit}" for unit, it in SECONDS.items() if not value % it)
     if field.endswith(("_at", "_run", "_opened", "start")):

@@ -80,7 +80,7 @@ describe("a form", () => {
       name: "required",
       pg_num: "wholeNumber",
       size: "wholeNumber",
-      quota: "bytes",
+      quota: "size",
     });
   });
 

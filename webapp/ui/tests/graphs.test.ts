@@ -88,7 +88,7 @@ describe("a value", () => {
     [0.985, "ratio", "98.5"],
     [0.07, "ratio", "7"],
     [0.1, "seconds", "100"],
-    [1536 * 1024 ** 2, "bytes", "1536 MiB"],
+    [1536 * 1024 ** 2, "bytes", "1.5 GiB"],
     [0, "bytes/s", "0"],
     [1234.5, "ops/s", "1234.5"],
   ])("of %s %s is typed as %s, and read back", (value, unit, text) => {

@@ -1,6 +1,8 @@
 import { NativeSelect, Switch, Text, Textarea, TextInput } from "@mantine/core";
 import { type ComponentProps, type FormEvent, useId, useMemo, useState } from "react";
 import { useTranslation } from "react-i18next";
+import { parseBytes, writeBytes } from "@/format/bytes";
+import { formatNumber } from "@/format/numbers";
 import { ChecksField } from "./ChecksField";
 import { Equivalent } from "./Equivalent";
 import { changedOnly, type Fault, readForm } from "./forms";
@@ -76,7 +78,7 @@ export function FormBody({ form }: { form: Form }) {
             <div>{draw(advanced, false)}</div>
           </details>
         )}
-        <SheetEnd open={form} results={results} send={send} actions={actions} ready={changed} fields={new Set(fields.map(({ name }) => name))}>
+        <SheetEnd open={form} results={results} send={send} actions={actions} ready={changed || !valid} fields={new Set(fields.map(({ name }) => name))}>
           {actions.length > 0 && <Equivalent actions={actions} />}
         </SheetEnd>
       </div>
@@ -137,6 +139,8 @@ function Field({ field, value, error, autofocus, onChange }: FieldProps) {
       return <Textarea {...text} className={classes.wide} autosize minRows={3} maxRows={16} />;
     case "password":
       return <TextInput {...text} type="password" autoComplete="new-password" />;
+    case "bytes":
+      return <SizeInput {...text} />;
     case "integer":
       return <TextInput {...text} inputMode="numeric" />;
     case "number":
@@ -144,6 +148,23 @@ function Field({ field, value, error, autofocus, onChange }: FieldProps) {
     default:
       return <SuggestingInput {...text} suggestions={field.suggestions} />;
   }
+}
+
+/** Shows below the field how its text is understood. */
+function SizeInput(props: ComponentProps<typeof TextInput>) {
+  const { t, i18n } = useTranslation();
+  const size = parseBytes(String(props.value));
+  const understood = size ? t("field.understood", { size: writeBytes(size), bytes: formatNumber(size, i18n.language, 0) }) : t("field.units");
+  return (
+    <div>
+      <TextInput {...props} />
+      {!props.error && (
+        <Text size="xs" mt={4} className="calamari-quiet" aria-live="polite">
+          {understood}
+        </Text>
+      )}
+    </div>
+  );
 }
 
 function SuggestingInput({ suggestions, ...rest }: ComponentProps<typeof TextInput> & { suggestions?: readonly string[] }) {

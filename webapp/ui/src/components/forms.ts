@@ -1,8 +1,8 @@
-import { parseBytes } from "@/format/bytes";
+import { parseBytes, sizeFault } from "@/format/bytes";
 import type { Form, FormField, FormValues, Parsed } from "./sheets";
 
 /** Client-side validation errors; keys below `field` in the catalogue. */
-export type Fault = "required" | "wholeNumber" | "wholeOrZero" | "number" | "bytes";
+export type Fault = "required" | "wholeNumber" | "wholeOrZero" | "number" | ReturnType<typeof sizeFault>;
 
 /** The parsed values, or validation errors. Hidden and empty fields are omitted. */
 export function readForm(
@@ -46,7 +46,7 @@ function readField({ kind, min = 1 }: FormField, text: string): string | number 
       return Number.isFinite(value) ? value : { fault: "number" };
     }
     case "bytes":
-      return parseBytes(text) ?? { fault: "bytes" };
+      return parseBytes(text) ?? { fault: sizeFault(text) };
     default:
       return text;
   }

@@ -18,25 +18,34 @@ export function formatRate(bytesPerSecond: number, locale: string): string {
   return `${formatBytes(bytesPerSecond, locale)}/s`;
 }
 
-const FACTORS: Record<string, number> = { "": 1, k: 1, m: 2, g: 3, t: 4, p: 5, e: 6 };
+/** The syntax of calamari_client/sizes.py; tests/client/sizes.json tests both. */
+const SIZE = /^(\d{1,999})(?:\.(\d{1,999}))?\s*(?:([KMGTP])I?B?|(B))?$/;
+const LETTERS = "BKMGTP";
 
-/** `500 MiB`, `2T`, `1024`: bytes, or null. Units are binary, as Ceph reads them. */
+/** `500 MiB`, `2T`: bytes, rounded down, or null. Every unit is a power of 1024, and only 0 needs none. */
 export function parseBytes(text: string): number | null {
-  const match = /^(\d+(?:[.,]\d+)?)\s*([kmgtpe]?)(?:i?b)?$/i.exec(text.trim());
-  if (!match) return null;
-  const unit = match[2]!.toLowerCase();
-  const value = Number(match[1]!.replace(",", ".")) * (unit === "" ? 1 : 1024 ** FACTORS[unit]!);
-  return Number.isSafeInteger(Math.round(value)) ? Math.round(value) : null;
+  const [, whole, decimals = "", prefix, unit = prefix] = SIZE.exec(text.trim().toUpperCase()) ?? [];
+  if (whole === undefined) return null;
+  const digits = BigInt(whole + decimals);
+  if (digits === 0n) return 0;
+  if (!unit) return null;
+  const size = (digits << BigInt(10 * LETTERS.indexOf(unit))) / 10n ** BigInt(decimals.length);
+  // Less than a byte must not become 0, which removes a quota.
+  return size > 0n && BigInt(Number(size)) === size ? Number(size) : null;
 }
 
-/** For a field that is edited: exact, in the largest unit that divides it. */
+/** Why `parseBytes` refuses a text. */
+export function sizeFault(text: string): "comma" | "unit" | "size" {
+  if (text.includes(",")) return "comma";
+  return /^\d+(\.\d+)?$/.test(text.trim()) ? "unit" : "size";
+}
+
+/** For a field that is edited: in the largest unit in which two decimals parse to the same size. */
 export function writeBytes(bytes: number): string {
   if (!bytes) return "";
-  let value = bytes;
-  let unit = 0;
-  while (value % 1024 === 0 && unit < UNITS.length - 1) {
-    value /= 1024;
-    unit += 1;
+  for (let power = LETTERS.length - 1; power > 0; power -= 1) {
+    const text = `${Math.ceil((bytes / 1024 ** power) * 100) / 100} ${UNITS[power]}`;
+    if (bytes >= 1024 ** power && parseBytes(text) === bytes) return text;
   }
-  return unit === 0 ? String(bytes) : `${value} ${UNITS[unit]}`;
+  return `${bytes} B`;
 }
