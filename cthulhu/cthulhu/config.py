@@ -110,6 +110,8 @@ class Config:
     standby: Standby | None = None
     sign_on: Mapping[str, Mapping[str, str]] = field(default_factory=dict, repr=False, hash=False)
     """[ldap] and [oidc] as written, for calamari_rest.sso.options."""
+    public_url: str = ""
+    """The address that users open, without a final slash; empty: a call's headers tell it."""
 
     @classmethod
     def load(cls, path: str | os.PathLike[str] | None = None) -> Config:
@@ -220,6 +222,7 @@ class Config:
             warnings=(),
             standby=standby if any(astuple(standby)) else None,
             sign_on=sign_on,
+            public_url=_public_url(location, text("calamari_web", "public_url", "")),
         )
         _check(config)
         unread = [
@@ -283,6 +286,22 @@ def parse_address(
     if not host or not port.isdigit() or not 0 < int(port) < 65536:
         raise ConfigError(f"{location}: [{section}] {key} = {text!r} is not host:port")
     return host.strip("[]"), int(port)
+
+
+def _public_url(location: Path, text: str) -> str:
+    """Spelt as browsers spell an origin. The path needs no escapes, in a URL or in HTML."""
+    if not text:
+        return ""
+    form = r"(https?)://([a-z\d.-]+|\[[a-f\d:]+\])(?::([1-9]\d{0,4}))?((?:/[\w~-][\w.~-]*)*)/?"
+    found = re.fullmatch(form, text, re.ASCII | re.IGNORECASE)
+    if not found or int(found[3] or 0) > 65535:
+        raise ConfigError(
+            f"{location}: [calamari_web] public_url = {text!r} is not like "
+            "https://host[:port][/path]"
+        )
+    scheme, host, port, path = found[1].lower(), found[2].lower(), found[3], found[4]
+    is_usual = port in (None, "443" if scheme == "https" else "80")
+    return f"{scheme}://{host}{'' if is_usual else f':{port}'}{path}"
 
 
 def is_free_tag(tag: str) -> bool:

@@ -9,6 +9,7 @@ import sys
 from dataclasses import replace
 from getpass import getpass
 from typing import Any
+from urllib.parse import urlsplit
 
 from .client import Client
 from .commands.arguments import number
@@ -25,10 +26,9 @@ TOKEN_ID = 15
 
 def login(options: argparse.Namespace, calls: Calls) -> Any:
     saved = SavedLogins()
-    new = find_login(options.url, "", options.ca_file, options.allow_http or None)
+    new = _server_at(options.url, options)  # a wrong URL shows before a password is typed
     new = replace(new, ca_file=new.ca_file and os.path.abspath(os.path.expanduser(new.ca_file)))
     anonymous = _client(new)
-    anonymous.get("auth/login")  # a wrong URL shows before a password is typed
     if options.token:
         if options.username or options.read_only or options.expiry_hours:
             raise CommandError("--token takes an existing token as it is", code="invalid")
@@ -54,6 +54,18 @@ def login(options: argparse.Namespace, calls: Calls) -> Any:
     if os.environ.get("CALAMARI_TOKEN") or os.environ.get("CALAMARI_URL"):
         tell("warning: CALAMARI_URL and CALAMARI_TOKEN take precedence while they are set")
     return me
+
+
+def _server_at(url: str | None, options: argparse.Namespace) -> Login:
+    """If Calamari itself says that its API is not there, the path is longer than its prefix."""
+    found = find_login(url, "", options.ca_file, options.allow_http or None)
+    try:
+        _client(found).get("auth/login")
+    except ClientError as error:
+        if error.code != "not_found" or not urlsplit(found.url).path:
+            raise
+        return _server_at(found.url.rpartition("/")[0], options)
+    return found
 
 
 def logout(options: argparse.Namespace, calls: Calls) -> None:

@@ -65,6 +65,7 @@ class Connector:
         """Raises BadSettings."""
         self._login, parts = login, urlsplit(login.url)
         self._host, self._tls = parts.hostname or "", None
+        self._prefix = parts.path
         self._port = parts.port or (443 if parts.scheme == "https" else 80)
         if not (login.token.isascii() and login.token.isprintable()):
             raise BadSettings("The token has characters that no token has", field="token")
@@ -97,7 +98,7 @@ class Connector:
             self._connect(connection)
             try:
                 connection.sock.settimeout(timeout)
-                connection.request(method, target, body, sent)
+                connection.request(method, self._prefix + target, body, sent)
                 response = connection.getresponse()
                 if "event-stream" in response.getheader("Content-Type", ""):
                     raise BadSettings("The event stream never ends: read it with `curl -N`")

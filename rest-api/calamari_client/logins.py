@@ -9,9 +9,16 @@ import re
 import tempfile
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
-from urllib.parse import urlsplit
+from urllib.parse import quote, urlsplit
 
 from .errors import BadSettings
+
+OWN_PATH = re.compile(
+    r"/(api/v[12]|cluster|declared|graphite|sso)/.*"
+    r"|/(admin|administration|api|assets|bootstrap|clusters|dashboard|enter|explorer|index\.html"
+    r"|login|manage|metrics|metrics/prometheus|render|static)/$"
+)
+"""People paste the address of a page, or of the API."""
 
 
 @dataclass(frozen=True)
@@ -26,7 +33,7 @@ class Login:
 
 
 def origin_of(url: str) -> str:
-    """`scheme://host[:port]`; without a scheme, https. Raises BadSettings."""
+    """`scheme://host[:port][/prefix]`; without a scheme, https. Raises BadSettings."""
     url = url.strip()
     try:
         parts = urlsplit(url if "://" in url else f"https://{url}")
@@ -39,7 +46,12 @@ def origin_of(url: str) -> str:
         raise BadSettings("The URL must not contain a name or password", field="url")
     host = f"[{host}]" if ":" in host else host
     usual = port in (None, 443 if parts.scheme == "https" else 80)
-    return f"{parts.scheme}://{host}" + ("" if usual else f":{port}")
+    return f"{parts.scheme}://{host}" + ("" if usual else f":{port}") + prefix_of(parts.path)
+
+
+def prefix_of(path: str) -> str:
+    """The part of a URL's path below which a proxy serves Calamari."""
+    return quote(OWN_PATH.sub("", f"{path.rstrip('/')}/").rstrip("/"), safe="/%")
 
 
 def is_loopback(host: str) -> bool:

@@ -118,7 +118,7 @@ def _oidc_problems(options: OidcOptions, config: Config, user: str | None) -> It
     provider = Provider(options)
     named = (host for host in config.allowed_hosts if host[0] not in "*.")
     host = next((it for it in named if not is_loopback(f"//{it}")), "calamari.example.com")
-    redirect_uri = f"https://{host}{CALLBACK}"
+    redirect_uri = (config.public_url or f"https://{host}") + CALLBACK
     print(f"[oidc] scopes: {provider.scope}")
     print(f"[oidc] the provider must know the redirect URI, such as {redirect_uri}")
     yield from provider.problems(redirect_uri)

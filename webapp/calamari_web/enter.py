@@ -11,6 +11,7 @@ from django.views.decorators.http import require_GET
 
 from calamari_rest import remote
 from calamari_rest.limits import MGR_USER, is_mgr_login, limit_session
+from calamari_rest.links import public_path
 from calamari_rest.roles import Role, assign_role
 from cthulhu.rpc.client import LostRemote, RpcError
 
@@ -41,7 +42,7 @@ def enter(request: HttpRequest) -> HttpResponse:
             return _refusal(403, f"The user {USER} is disabled, or has a password: log in as usual")
         login(request, user, backend="calamari_rest.authentication.UserBackend")
         limit_session(request, ticket["fsid"])
-    return HttpResponseRedirect(ticket["page"])
+    return HttpResponseRedirect(public_path(ticket["page"]))
 
 
 def _refusal(status: int, words: str) -> HttpResponse:

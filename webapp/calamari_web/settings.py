@@ -7,6 +7,7 @@ import os
 import re
 import secrets
 from pathlib import Path
+from urllib.parse import urlsplit
 
 from cthulhu import __version__
 from cthulhu.persistence.database import database_settings
@@ -35,6 +36,11 @@ CALAMARI_GRAPHITE = engine_settings(CONFIG)
 SECRET_KEY = read_secret_key(CONFIG.secret_key_path) or secrets.token_urlsafe(50)
 DEBUG = False
 ALLOWED_HOSTS = list(CONFIG.allowed_hosts)
+_PUBLIC = urlsplit(CONFIG.public_url)
+if _PUBLIC.netloc:
+    ALLOWED_HOSTS.append(_PUBLIC.netloc.removesuffix(f":{_PUBLIC.port}"))
+# Also when it is empty: gunicorn would take a prefix from a header of any local caller.
+FORCE_SCRIPT_NAME = _PUBLIC.path
 
 INSTALLED_APPS = [
     "django.contrib.contenttypes",
@@ -52,6 +58,7 @@ INSTALLED_APPS = [
 MIDDLEWARE = [
     "calamari_web.middleware.count_requests",
     "calamari_web.middleware.security_headers",
+    "calamari_web.proxy.public_address",
     "whitenoise.middleware.WhiteNoiseMiddleware",
     "calamari_web.middleware.compression",
     "calamari_web.standby.only_when_active",
@@ -84,6 +91,7 @@ USE_I18N = False
 SESSION_ENGINE = "calamari_rest.sessions"
 SESSION_COOKIE_NAME = "calamari_sessionid"
 SESSION_COOKIE_AGE = 14 * 24 * 3600
+SESSION_COOKIE_PATH = CSRF_COOKIE_PATH = FORCE_SCRIPT_NAME or "/"
 CSRF_COOKIE_NAME = "XSRF-TOKEN"
 CSRF_HEADER_NAME = "HTTP_X_XSRF_TOKEN"
 CSRF_FAILURE_VIEW = "calamari_rest.problems.csrf_failure"
@@ -119,7 +127,7 @@ AXES_DISABLE_ACCESS_LOG = True
 # The login view handles lockouts itself, so axes' middleware is not needed.
 SILENCED_SYSTEM_CHECKS = ["axes.W002"]
 
-STATIC_URL = "/static/"
+STATIC_URL = f"{FORCE_SCRIPT_NAME}/static/"
 # Only a distributor collects static files; without that they are served from the packages.
 STATIC_ROOT = str(CONFIG.static_root) if CONFIG.static_root.is_dir() else None
 WHITENOISE_USE_FINDERS = True
@@ -152,6 +160,7 @@ SPECTACULAR_SETTINGS = {
     "TITLE": "Calamari",
     "DESCRIPTION": "Management and monitoring of Ceph clusters.",
     "VERSION": __version__,
+    "SERVERS": [{"url": FORCE_SCRIPT_NAME}] if FORCE_SCRIPT_NAME else [],
     "SCHEMA_PATH_PREFIX": r"/api/v2",
     "COMPONENT_SPLIT_REQUEST": True,
     "SERVE_INCLUDE_SCHEMA": False,

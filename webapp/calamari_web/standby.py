@@ -22,7 +22,7 @@ def only_when_active(get_response: GetResponse) -> GetResponse:
     file = ActiveFile(settings.CONFIG.run_dir)
 
     def handle(request: HttpRequest) -> HttpResponseBase:
-        if request.path == ALWAYS or file.is_active():
+        if request.path_info == ALWAYS or file.is_active():
             return get_response(request)
         detail = "This server is not the active one. Nothing was executed: use the virtual address"
         response = problem_response(503, "standby", detail)

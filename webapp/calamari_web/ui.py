@@ -10,6 +10,7 @@ from django.shortcuts import redirect, render
 from django.utils.html import escape
 from django.views import View
 
+from calamari_rest.links import public_path
 from calamari_rest.problems import problem_response
 from calamari_rest.stream import hub
 
@@ -22,26 +23,26 @@ class UiView(View):
     http_method_names = ["get", "head", "options"]
 
     def get(self, request: HttpRequest) -> HttpResponse:
-        if request.path == "/" and not request.accepts("text/html"):
+        if request.path_info == "/" and not request.accepts("text/html"):
             # The original's root redirected to the API; non-browser clients still are.
-            return redirect("/api/v2/")
+            return redirect(public_path("/api/v2/"))
         # A missing image or script must not be answered with a page. Below a cluster there are
         # none: there, names with dots are those of hosts and placement groups.
-        in_cluster = request.path.startswith("/cluster/")
-        is_file = "." in request.path.rpartition("/")[2] and not in_cluster
+        in_cluster = request.path_info.startswith("/cluster/")
+        is_file = "." in request.path_info.rpartition("/")[2] and not in_cluster
         if is_file or not request.accepts("text/html"):
             return problem_response(404, "not_found", "Not found")
-        login = request.path == LOGIN
+        login = request.path_info == LOGIN
         try:
             page = (settings.CALAMARI_UI / ("login.html" if login else "index.html")).read_bytes()
         except OSError:
             return render(request, "calamari_web/no_ui.html", status=503)
         if not login and settings.SESSION_COOKIE_NAME not in request.COOKIES:
             # No session cookie: skip the bundle, which could show nothing.
-            return redirect(f"{LOGIN}?{urlencode({'next': request.get_full_path()})}")
+            return redirect(f"{public_path(LOGIN)}?{urlencode({'next': request.get_full_path()})}")
         if not login:
             page = page.replace(b"</head>", _stream_position() + b"</head>", 1)
-        return HttpResponse(page, headers={"Cache-Control": "no-cache"})
+        return HttpResponse(_with_prefix(page), headers={"Cache-Control": "no-cache"})
 
     def http_method_not_allowed(
         self, request: HttpRequest, *args: object, **kwargs: object
@@ -49,6 +50,15 @@ class UiView(View):
         response = problem_response(405, "method_not_allowed", f"No {request.method} here")
         response.headers["Allow"] = "GET, HEAD, OPTIONS"
         return response
+
+
+def _with_prefix(page: bytes) -> bytes:
+    """The scripts read the prefix from the page (ui/src/base.ts)."""
+    prefix = public_path("").encode()
+    if not prefix:
+        return page
+    page = page.replace(b'="/assets/', b'="%s/assets/' % prefix)
+    return page.replace(b"</head>", b'<meta name="calamari-prefix" content="%s" /></head>' % prefix)
 
 
 def _stream_position() -> bytes:
@@ -59,5 +69,5 @@ def _stream_position() -> bytes:
 def old_page(request: HttpRequest) -> HttpResponse:
     """Bookmarks of the original's pages: its login, and its three applications."""
     query = request.META.get("QUERY_STRING", "")
-    target = LOGIN if request.path == "/login/" else "/"
+    target = public_path(LOGIN if request.path_info == "/login/" else "/")
     return redirect(f"{target}?{query}" if query else target)

@@ -11,12 +11,15 @@ from django.conf import settings
 from django.core.wsgi import get_wsgi_application
 from django.urls import get_resolver
 
+from calamari_client.logins import prefix_of
 from cthulhu.rpc.discovery import DiscoveryError, require_pairs
 
 from .configuration import read_secret_key
 
 if read_secret_key(settings.CONFIG.secret_key_path) is None:
     sys.exit(f"There is no {settings.CONFIG.secret_key_path}: run `calamari-ctl initialize` first")
+if own := settings.FORCE_SCRIPT_NAME.removeprefix(prefix_of(settings.FORCE_SCRIPT_NAME)):
+    sys.exit(f"[calamari_web] public_url must not end in {own}, which is a path of Calamari's own")
 try:
     require_pairs(settings.CALAMARI_RESOURCE_PATH)
     application = get_wsgi_application()

@@ -27,7 +27,8 @@ export default defineConfig(({ mode }) => {
   const login = mode === "login";
   return {
     plugins: [react(), loginPage, ...(login ? [] : [frameInOneFile("src/start.ts", "src/app/main.tsx")])],
-    base: process.env.CALAMARI_UI_BASE ?? "/",
+    // One build works below any path prefix: its files name each other relatively, and ui.py corrects the HTML.
+    experimental: { renderBuiltUrl: (_, { hostType }) => ({ relative: hostType !== "html" }) },
     resolve: { alias: { "@": fileURLToPath(new URL("./src", import.meta.url)) } },
     server: { host: "127.0.0.1", proxy: { "/api": { target: server, changeOrigin: false } } },
     build: {

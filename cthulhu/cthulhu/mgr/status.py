@@ -63,6 +63,8 @@ def status(engine: Engine, fsid: str, url: str, error: str) -> dict[str, Any]:
 
 def web_url(config: Config) -> str:
     """Assumes nginx if the server has a host name; the module's `web_url` overrides it."""
+    if config.public_url:
+        return config.public_url
     names = [name for name in config.allowed_hosts if name not in LOOPBACK and name[0] not in "*."]
     return f"https://{names[0]}" if names else f"http://{config.web_bind}"
 

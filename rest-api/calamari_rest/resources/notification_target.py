@@ -8,6 +8,7 @@ from rest_framework.request import Request
 from calamari_rest.faces import FSID, ResourceFace, Scope
 from calamari_rest.fields import ALERT_SEVERITIES
 from calamari_rest.inputs import InputSerializer, WholeNumber
+from calamari_rest.links import public_url
 from calamari_rest.viewsets import ResourceViewSet
 from cthulhu.resources.notification_target import NotificationTargetRow
 
@@ -90,7 +91,7 @@ class NotificationTargetViewSet(ResourceViewSet):
     ) -> dict[str, Any]:
         body = super().validated(request, serializer_class)
         if serializer_class is NotificationTargetCreate:
-            body.setdefault("calamari_url", request.build_absolute_uri("/"))
+            body.setdefault("calamari_url", public_url(request, "/"))
         return body
 
 

@@ -12,6 +12,7 @@ from django.utils.http import url_has_allowed_host_and_scheme
 from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_GET
 
+from calamari_rest.links import public_path, public_url
 from calamari_rest.remote import remote_address
 
 from .external_accounts import admit, record
@@ -36,7 +37,7 @@ def begin(request: HttpRequest) -> HttpResponse:
 
     page = _own_page(request.GET.get("next", ""))
     try:
-        begun = Provider(OidcOptions()).begin(request.build_absolute_uri(CALLBACK))
+        begun = Provider(OidcOptions()).begin(public_url(request, CALLBACK))
     except Unavailable as error:
         logger.error("No login by OpenID Connect: %s", error)
         return _login_page("provider_unavailable", page)
@@ -45,7 +46,7 @@ def begin(request: HttpRequest) -> HttpResponse:
         COOKIE + begun["state"],
         seal("login", {**begun, "next": page}),
         max_age=LOGIN_SECONDS,
-        path=CALLBACK,
+        path=public_path(CALLBACK),
         httponly=True,
         samesite="Lax",
     )
@@ -62,12 +63,12 @@ def callback(request: HttpRequest) -> HttpResponse:
     begun = unseal("login", request.COOKIES.get(COOKIE + state, ""), LOGIN_SECONDS)
     if begun is None or begun["state"] != state:
         _record(request, 401, "invalid_state", "This browser has not begun this login, or long ago")
-        return _login_page("invalid_state", "/")
+        return _login_page("invalid_state", public_path("/"))
     response: HttpResponse
     try:
         options = OidcOptions()
         reply = {name: request.GET.get(name, "") for name in request.GET}
-        identity = Provider(options).finish(request.build_absolute_uri(CALLBACK), begun, reply)
+        identity = Provider(options).finish(public_url(request, CALLBACK), begun, reply)
         user = admit(identity, options)
     except Refused as error:
         _record(request, 403 if error.name else 401, error.code, str(error), error.name)
@@ -81,7 +82,7 @@ def callback(request: HttpRequest) -> HttpResponse:
         _record(request, 200, "", f"Subject {identity.subject}", user.username)
         login(request, user, backend="calamari_rest.authentication.UserBackend")
         response = HttpResponseRedirect(begun["next"])
-    response.delete_cookie(COOKIE + state, path=CALLBACK)
+    response.delete_cookie(COOKIE + state, path=public_path(CALLBACK))
     return response
 
 
@@ -91,13 +92,14 @@ def _require_oidc() -> None:
 
 
 def _own_page(wanted: str) -> str:
-    is_ours = wanted.startswith("/") and url_has_allowed_host_and_scheme(wanted, None)
-    is_page = wanted.isprintable() and not wanted.startswith(("/login", "/sso/"))
-    return wanted if is_ours and is_page and len(ascii(wanted)) <= MAX_NEXT else "/"
+    home = public_path("/")
+    is_ours = wanted.startswith(home) and url_has_allowed_host_and_scheme(wanted, None)
+    is_page = wanted.isprintable() and not wanted.startswith((f"{home}login", f"{home}sso/"))
+    return wanted if is_ours and is_page and len(ascii(wanted)) <= MAX_NEXT else home
 
 
 def _login_page(code: str, page: str) -> HttpResponse:
-    return HttpResponseRedirect(f"/login?{urlencode({'refused': code, 'next': page})}")
+    return HttpResponseRedirect(public_path(f"/login?{urlencode({'refused': code, 'next': page})}"))
 
 
 def _record(request: HttpRequest, status: int, code: str, summary: str, user: str = "") -> None:

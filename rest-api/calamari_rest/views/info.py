@@ -9,6 +9,7 @@ from rest_framework import serializers
 from rest_framework.request import Request
 from rest_framework.response import Response
 
+from calamari_rest.links import public_url
 from calamari_rest.openapi import tagged
 from calamari_rest.views.auth import OpenView
 from cthulhu import __version__
@@ -46,7 +47,7 @@ class InfoView(OpenView):
     @extend_schema(responses=InfoSerializer, summary="About this server")
     def get(self, request: Request) -> Response:
         hostname, fqdn, address = _names()
-        url = request.build_absolute_uri("/bootstrap")
+        url = public_url(request, "/bootstrap")
         return Response(
             {
                 "version": __version__,

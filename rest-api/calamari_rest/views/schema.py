@@ -17,6 +17,7 @@ from rest_framework.response import Response
 
 from calamari_rest.base import CalamariView, json_response
 from calamari_rest.faces import all_endpoints
+from calamari_rest.links import public_url
 
 METHODS = ("get", "post", "put", "patch", "delete")
 
@@ -72,7 +73,7 @@ class RootView(CalamariView):
 
     @extend_schema(exclude=True)
     def get(self, request: Request) -> Response:
-        here = request.build_absolute_uri("/api/v2/")
+        here = public_url(request, "/api/v2/")
         names = [endpoint.name for endpoint in all_endpoints() if endpoint.is_global]
         others = ["user", "info", "auth/login", "auth/logout", "auth/token", "audit", "role"]
         return Response(

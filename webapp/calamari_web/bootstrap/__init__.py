@@ -12,6 +12,7 @@ from django.conf import settings
 from django.http import HttpRequest, HttpResponse
 from django.views import View
 
+from calamari_rest.links import public_url
 from calamari_rest.remote import rpc
 from cthulhu.rpc.client import LostRemote, RpcError
 from cthulhu.wire import MasterStatus
@@ -51,7 +52,7 @@ def script(request: HttpRequest, master: MasterStatus) -> str:
         "master_finger": master.fingerprint,
         "publish_port": str(master.publish_port),
         "ret_port": str(master.ret_port),
-        "url": request.build_absolute_uri("/bootstrap"),
+        "url": public_url(request, "/bootstrap"),
         "minion_conf": MINION_CONF.read_text(),
         "program": (TREE / "minion/lean_salt_minion.py").read_text(),
         "salt": version("salt"),

@@ -3,19 +3,21 @@
  * after the stream's greeting: it may miss earlier changes.
  */
 
+import { PREFIX } from "@/base";
+
 const asked = new Map<string, Promise<Response>>();
 const moments = new WeakMap<Response, number>();
 
 /** Prefetch an API path; it must match the later call exactly, including the query. */
 export function prefetch(path: string): void {
   const now = Date.now();
-  const reply = fetch(path, { credentials: "same-origin" }).then((response) => {
+  const reply = fetch(PREFIX + path, { credentials: "same-origin" }).then((response) => {
     moments.set(response, now);
     return response;
   });
   // The consumer handles failures.
   reply.catch(() => undefined);
-  asked.set(new URL(path, window.location.href).href, reply);
+  asked.set(new URL(PREFIX + path, window.location.href).href, reply);
 }
 
 export function takePrefetched(request: Request): Promise<Response> | undefined {

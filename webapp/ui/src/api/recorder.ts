@@ -1,3 +1,4 @@
+import { PREFIX } from "@/base";
 import { Store, useStore } from "@/store";
 
 export interface Call {
@@ -37,11 +38,12 @@ export const recorder = {
   note: async (request: Request): Promise<void> => {
     const { method } = request;
     const url = new URL(request.url);
-    if (isReadOnly(method, url.pathname) && !current.get().reads) return;
-    if (SILENT.some((path) => url.pathname.startsWith(path))) return;
+    const pathname = url.pathname.slice(PREFIX.length);
+    if (isReadOnly(method, pathname) && !current.get().reads) return;
+    if (SILENT.some((path) => pathname.startsWith(path))) return;
     const text = method === "GET" ? "" : await request.text();
     const body: unknown = text ? withoutSecrets(JSON.parse(text)) : undefined;
-    set({ calls: [...current.get().calls, { method, path: url.pathname + url.search, body }].slice(-KEEP) });
+    set({ calls: [...current.get().calls, { method, path: pathname + url.search, body }].slice(-KEEP) });
   },
 };
 

@@ -2,6 +2,7 @@ import { ActionIcon, Menu } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import { queries } from "@/api/queries";
+import { PREFIX } from "@/base";
 import { Icon } from "@/icons";
 import { signOut } from "./session";
 
@@ -21,7 +22,7 @@ export function UserMenu({ onKeys }: { onKeys: () => void }) {
           {name}
           {me && ` · ${t("user.role", { role: me.role })}`}
         </Menu.Item>
-        <Menu.Item component="a" href="/api/v2/docs">
+        <Menu.Item component="a" href={`${PREFIX}/api/v2/docs`}>
           {t("user.apiDocs")}
         </Menu.Item>
         <Menu.Item onClick={onKeys}>{t("user.keys")}</Menu.Item>

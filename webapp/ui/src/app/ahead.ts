@@ -4,12 +4,13 @@
  */
 
 import { prefetch } from "@/api/ahead";
+import { PREFIX } from "@/base";
 import { catalogue, preferredLanguage } from "@/i18n/catalogues";
 
 /** Cluster-relative paths, exactly as the overview's tiles fetch them. */
 const OVERVIEW = ["health_check", "osd", "mon", "server", "event?page_size=50", "status"];
 
-const fsid = /^\/cluster\/([\w-]+)\/?$/.exec(window.location.pathname)?.[1];
+const fsid = /^\/cluster\/([\w-]+)\/?$/.exec(window.location.pathname.slice(PREFIX.length))?.[1];
 
 // Translations first: nothing renders without them, and a browser has only six connections.
 for (const name of fsid ? ["common", "overview", "health"] : ["common"]) {

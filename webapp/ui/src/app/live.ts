@@ -1,5 +1,6 @@
 import type { QueryClient, QueryKey } from "@tanstack/react-query";
 import { api } from "@/api/client";
+import { PREFIX } from "@/base";
 import { toasts } from "@/components/toasts";
 import { StreamApplier } from "@/stream/apply";
 import { Coalescer } from "@/stream/coalesce";
@@ -23,7 +24,7 @@ export function startLive(client: QueryClient): void {
   });
   const position = positionOfPage();
   const applier = new StreamApplier(client, live, stale, toasts.follow, goToLogin, position !== "");
-  connectStream("/api/v2/stream", position, (signal) => {
+  connectStream(`${PREFIX}/api/v2/stream`, position, (signal) => {
     applier.signal(signal);
     if (signal.kind === "message" && signal.message.type === "resync") fetchOutcomes();
   });

@@ -7,6 +7,7 @@ import {
   lazyRouteComponent,
 } from "@tanstack/react-router";
 import { queries } from "@/api/queries";
+import { PREFIX } from "@/base";
 import { Crash } from "@/components/Card";
 import { loadCatalogues } from "@/i18n";
 import { loadInitialData } from "./first";
@@ -65,6 +66,7 @@ const routeTree = root.addChildren([home, ...PAGES.flatMap(routesOf)]);
 export function makeRouter(queryClient: QueryClient) {
   return createRouter({
     routeTree,
+    basepath: PREFIX || "/",
     context: { queryClient },
     scrollRestoration: true,
     defaultPreload: "intent",

@@ -1,6 +1,7 @@
 import { Button, Center, Paper, Stack, Text, TextInput, Title } from "@mantine/core";
 import { type FormEvent, useEffect, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
+import { PREFIX } from "@/base";
 import { chooseLanguage, type Language, LANGUAGES } from "@/i18n";
 import logo from "@/icon.svg";
 import classes from "./LoginPage.module.css";
@@ -108,7 +109,7 @@ export function LoginPage() {
             </Button>
             {/* A link: the Content-Security-Policy lets no form lead to another site. */}
             {oidc && (
-              <Button component="a" href={`/sso/login?${new URLSearchParams({ next: nextPage(search, origin) })}`} variant="default" fullWidth>
+              <Button component="a" href={`${PREFIX}/sso/login?${new URLSearchParams({ next: nextPage(search, origin) })}`} variant="default" fullWidth>
                 {oidc.label ? t("withProvider", { name: oidc.label }) : t("withSso")}
               </Button>
             )}

@@ -1,6 +1,7 @@
 import { XSRF_HEADER, xsrfToken } from "@/api/cookies";
+import { PREFIX } from "@/base";
 
-const URL = "/api/v2/auth/login";
+const URL = `${PREFIX}/api/v2/auth/login`;
 
 export type LoginResult = "ok" | "wrong" | "locked" | "unreachable" | { refused: Refusal } | { detail: string };
 
@@ -45,13 +46,14 @@ export async function signIn(username: string, password: string): Promise<LoginR
 
 /** Where to go after signing in: only to a page of ours, whatever the URL says. */
 export function nextPage(search: string, origin: string): string {
+  const home = `${PREFIX}/`;
   const next = new URLSearchParams(search).get("next");
-  if (!next) return "/";
+  if (!next) return home;
   try {
     const url = new globalThis.URL(next, origin);
-    const ours = url.origin === origin && !url.pathname.startsWith("/login");
-    return ours ? url.pathname + url.search + url.hash : "/";
+    const ours = url.origin === origin && url.pathname.startsWith(home) && !url.pathname.startsWith(`${home}login`);
+    return ours ? url.pathname + url.search + url.hash : home;
   } catch {
-    return "/";
+    return home;
   }
 }

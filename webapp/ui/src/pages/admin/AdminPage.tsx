@@ -3,6 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { queries } from "@/api/queries";
+import { PREFIX } from "@/base";
 import { Card } from "@/components/Card";
 import { Facts } from "@/components/Facts";
 import { Page } from "@/components/Page";
@@ -15,7 +16,7 @@ import { TargetsCard } from "./TargetsCard";
 import { TokensCard } from "./TokensCard";
 import { UsersCard } from "./UsersCard";
 
-const DOCS = "/api/v2/docs";
+const DOCS = `${PREFIX}/api/v2/docs`;
 
 export default function AdminPage() {
   const { t } = useTranslation("admin");

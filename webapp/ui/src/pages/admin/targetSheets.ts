@@ -2,6 +2,7 @@ import type { TFunction } from "i18next";
 import { action } from "@/api/action";
 import { clusterLabel } from "@/api/clusters";
 import type { ClusterRow } from "@/api/types";
+import { serverUrl } from "@/base";
 import type { RowAction } from "@/components/RowMenu";
 import { type FormField, type FormValues, openForm, openSheet, type Parsed } from "@/components/sheets";
 import { adminKeys, type TargetRow } from "./data";
@@ -117,7 +118,7 @@ function initial(kind: Kind, row?: TargetRow): FormValues {
     severity: row?.severity ?? "WARNING",
     lasting: row ? String(Math.round(row.lasting / 60)) : USUAL_LASTING,
     clusters: row?.clusters.join(" ") ?? "",
-    calamari_url: row ? (row.calamari_url ?? "") : window.location.origin,
+    calamari_url: row ? (row.calamari_url ?? "") : serverUrl(),
     ...own,
   };
 }

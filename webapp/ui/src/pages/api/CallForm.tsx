@@ -4,6 +4,7 @@ import { type FormEvent, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { asCurl, asPython } from "@/api/action";
 import { queries } from "@/api/queries";
+import { PREFIX, serverUrl } from "@/base";
 import { Card } from "@/components/Card";
 import { CodeBlock } from "@/components/Equivalent";
 import { useFormat } from "@/format/useFormat";
@@ -31,14 +32,14 @@ export function CallForm({ operation }: { operation: Operation }) {
   const value = (name: string) => given[name] ?? (name === "fsid" ? fsid : "");
   const path = fill(operation, value);
   const call = { method: operation.method, path, body: reads ? undefined : parse(body) };
-  const { origin } = window.location;
+  const server = serverUrl();
 
   async function send(event: FormEvent) {
     event.preventDefault();
     if (!reads) return;
     setBusy(true);
     try {
-      const response = await fetch(path, { credentials: "same-origin", headers: { Accept: "application/json" } });
+      const response = await fetch(PREFIX + path, { credentials: "same-origin", headers: { Accept: "application/json" } });
       const text = await response.text();
       setAnswer({ status: response.status, text: pretty(text), size: text.length });
     } catch (error) {
@@ -89,9 +90,9 @@ export function CallForm({ operation }: { operation: Operation }) {
           <Text size="sm" fw={600}>
             {t("explorer.typed")}
           </Text>
-          <CodeBlock text={asCurl(call, origin)} label={t("recorder.curl")} />
+          <CodeBlock text={asCurl(call, server)} label={t("recorder.curl")} />
         </div>
-        <CodeBlock text={asPython([call], origin)} label={t("recorder.python")} />
+        <CodeBlock text={asPython([call], server)} label={t("recorder.python")} />
         {reads ? (
           <Button type="submit" size="xs" loading={busy}>
             {t("explorer.send")}

@@ -3,6 +3,7 @@ import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { asCurl, asPython } from "@/api/action";
 import { recorder, useRecording } from "@/api/recorder";
+import { serverUrl } from "@/base";
 import { Card } from "@/components/Card";
 import { CodeBlock } from "@/components/Equivalent";
 import { StateMark } from "@/components/StateMark";
@@ -12,8 +13,8 @@ export function Recorder() {
   const { t } = useTranslation("api");
   const { on, reads, calls } = useRecording();
   const [way, setWay] = useState<"curl" | "python">("curl");
-  const { origin } = window.location;
-  const script = way === "curl" ? calls.map((one) => asCurl(one, origin)).join("\n\n") : asPython(calls, origin);
+  const server = serverUrl();
+  const script = way === "curl" ? calls.map((one) => asCurl(one, server)).join("\n\n") : asPython(calls, server);
   return (
     <Card
       title={t("tab.recorder")}

@@ -1,6 +1,7 @@
 import { keys } from "@/api/keys";
 import type { Reply } from "@/api/client";
 import { ApiProblem } from "@/api/problem";
+import { PREFIX } from "@/base";
 
 export interface Parameter {
   name: string;
@@ -50,7 +51,7 @@ export const schemaQuery = {
   queryKey: [...keys.me(), "schema"],
   queryFn: async ({ signal }: { signal: AbortSignal }): Promise<Reply<Operation[]>> => {
     const fetchedAt = Date.now();
-    const response = await fetch("/api/v2/schema", {
+    const response = await fetch(`${PREFIX}/api/v2/schema`, {
       headers: { Accept: "application/vnd.oai.openapi+json, application/json" },
       credentials: "same-origin",
       signal,
