@@ -3,18 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from datetime import timedelta
 from typing import Any
 
 from calamari_agent.rbd.commands import FLATTEN, RENAME
 from calamari_agent.rbd.program import place_args
 
-from ..clock import now
 from ..errors import Conflict, InUse, Invalid
 from ..requests.plan import Command, Plan
 from . import validation
 from .creation import require_free
+from .inventory import QOS
 from .kinds import ImageChange
+from .reports import DEFAULT_DEFERMENT, Image
 from .targets import FULL, Target
 
 MAX_DAYS = 3650
@@ -24,22 +24,27 @@ BLOCKLIST_SECONDS = 7 * 86400.0
 
 def update(target: Target, attributes: Mapping[str, Any]) -> Plan | None:
     """The name is changed last: the other commands find the image by it."""
+    attributes = _differences(target.image, attributes)
     image, commands = target.image, list(_metadata(target, attributes))
     is_long = shrinks = False
     if "features" in attributes:
         commands += (changed := list(_features(target, attributes["features"])))
         is_long = bool(changed)
-    if "size" in attributes and (size := validation.size(attributes["size"])) != image.size:
+    if "size" in attributes:
+        size = validation.size(attributes["size"])
         shrinks, force = size < (image.size or 0), bool(attributes.get("force"))
+        if shrinks:
+            target.require("shrink", "size")
         if shrinks and not (attributes.get("allow_shrink") or force):
             lost = f"{target.spec} has {image.size} bytes; the data beyond {size} would be lost"
             raise Conflict(f"{lost}. Set allow_shrink", field="allow_shrink")
         if shrinks and not force:
             target.require_unused()
         words = f"--size={size}B", *(["--allow-shrink"] if shrinks else [])
-        unused = shrinks and not force
-        commands.append(target.command("resize", *words, effect={"size": size}, unused=unused))
-    if "name" in attributes and (name := validation.name(attributes["name"])) != image.name:
+        checks: dict[str, Any] = {"unused": not force, "operation": "shrink"} if shrinks else {}
+        commands.append(target.command("resize", *words, effect={"size": size}, **checks))
+    if "name" in attributes:
+        name = validation.name(attributes["name"])
         require_free(target.view, target.spec._replace(name=name))
         place = place_args(target.pool.name, image.namespace, "dest-")
         _, arguments = target.command("rename", *place, f"--dest={name}", effect={"name": name})
@@ -49,6 +54,24 @@ def update(target: Target, attributes: Mapping[str, Any]) -> Plan | None:
     names = [name for name in ("name", "size", "features", "qos", "metadata") if name in attributes]
     headline = f"Changing {', '.join(names)} of image {target.spec}"
     return target.plan(headline, commands, is_long=is_long or shrinks)
+
+
+def _differences(image: Image, attributes: Mapping[str, Any]) -> dict[str, Any]:
+    """What the row shows is neither checked nor written: `rbd` allows more than Calamari, and a
+    row's metadata may be hidden or cut off."""
+    found = dict(attributes)
+    if isinstance(name := found.get("name"), str) and name != image.name:
+        found["name"] = name.strip()
+    for field in ("name", "size"):
+        if field in found and found[field] == getattr(image, field):
+            del found[field]
+    if "features" in found and set(found["features"]) == set(image.features):
+        del found["features"]
+    for field, prefix in (("metadata", ""), ("qos", QOS)):
+        for key, value in (found.pop(field, None) or {}).items():
+            if value is None or str(value) != image.metadata.get(prefix + key):
+                found.setdefault(field, {})[key] = value
+    return found
 
 
 def _metadata(target: Target, attributes: Mapping[str, Any]) -> Iterator[Command]:
@@ -87,11 +110,10 @@ def _features(target: Target, given: list[str]) -> Iterator[Command]:
 
 def remove(target: Target, arguments: Mapping[str, Any]) -> Plan:
     """To the trash."""
-    force, days = bool(arguments.get("force")), arguments.get("keep_days") or 0
-    if type(days) is not int or not 0 <= days <= MAX_DAYS:
+    force, days = bool(arguments.get("force")), arguments.get("keep_days")
+    if days is not None and (type(days) is not int or not 0 <= days <= MAX_DAYS):
         raise Invalid(f"Must be from 0 to {MAX_DAYS}", field="keep_days")
-    if target.image.migration:
-        raise Conflict(f"{target.spec} is being migrated: commit or abort that first")
+    target.require("remove")
     if target.pool.flags & FULL:
         raise Conflict(
             f"Pool {target.pool.name} is full, so Ceph moves nothing to its trash. Purge images that "
@@ -100,9 +122,14 @@ def remove(target: Target, arguments: Mapping[str, Any]) -> Plan:
         )
     if not force:
         target.require_unused()
-    expiry = [f"--expires-at={now() + timedelta(days):%Y-%m-%d %H:%M:%S}"] if days else []
-    command = target.command("trash move", *expiry, effect={"trash": {}}, unused=not force)
-    return target.plan(f"Moving image {target.spec} to the trash", [command], frees_space=True)
+    # `rbd` passes this to `date`. A span depends on neither the host's zone nor its clock
+    seconds = DEFAULT_DEFERMENT if days is None else days * 86400
+    expiry = [f"--expires-at={seconds} seconds"] if seconds else []
+    command = target.command(
+        "trash move", *expiry, effect={"trash": {}}, unused=not force, operation="remove"
+    )
+    headline = f"Moving image {target.spec} to the trash"
+    return target.plan(headline, [command], frees_space=True, operation="remove")
 
 
 def flatten(target: Target, _: Mapping[str, Any]) -> Plan | None:
@@ -110,9 +137,11 @@ def flatten(target: Target, _: Mapping[str, Any]) -> Plan | None:
     if parent is None or parent.only_snapshots:
         return None
     effect = {"parent": {"id": parent.id, "only_snapshots": False}}
-    arguments = target.command("flatten", effect=effect, present=False)[1]
+    arguments = target.command("flatten", effect=effect, present=False, operation="flatten")[1]
     command = FLATTEN, {**arguments, "object_map": "object-map" in target.image.features}
-    return target.plan(f"Flattening image {target.spec}", [command], is_long=True)
+    return target.plan(
+        f"Flattening image {target.spec}", [command], is_long=True, operation="flatten"
+    )
 
 
 def blocklist(target: Target, arguments: Mapping[str, Any]) -> Plan:

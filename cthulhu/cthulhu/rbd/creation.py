@@ -16,6 +16,7 @@ from ..requests.plan import Plan
 from ..requests.query_expectations import AnswerHas
 from . import cache, validation
 from .kinds import ImageChange, LongImageChange
+from .reports import Image
 from .specs import Spec, parse_image, parse_snapshot
 from .targets import Target, look_up, pool_named, reference, require_writable
 
@@ -46,7 +47,13 @@ def plan_creation(view: ClusterView, attributes: Mapping[str, Any]) -> Plan:
         words = ["create", *place_args(pool.name, spec.namespace), f"--size={size}B"]
         headline = f"Creating image {spec}"
     else:
-        headline, arguments, images = _from_source(view, sources[0], attributes[sources[0]], spec)
+        headline, arguments, source = _from_source(view, sources[0], attributes[sources[0]], spec)
+        images = [source.id]
+        data_pool = view.osd_map.pool_by_id.get(source.data_pool or -1)
+        stays = sources == ["copy_of"] and source.pool == pool.id
+        if data_pool and stays and "data_pool" not in attributes:  # `rbd copy` would drop it
+            require_writable(view, data_pool, "data_pool")
+            options.append(f"--data-pool={data_pool.name}")
         words = [*arguments["args"], *place_args(pool.name, spec.namespace, "dest-")]
     _require_namespace(view, pool, spec)
     require_free(view, spec)
@@ -71,25 +78,26 @@ def plan_creation(view: ClusterView, attributes: Mapping[str, Any]) -> Plan:
 
 def _from_source(
     view: ClusterView, field: str, text: str, spec: Spec
-) -> tuple[str, dict[str, Any], list[str]]:
-    """The headline, the agent's arguments, and the source's id."""
+) -> tuple[str, dict[str, Any], Image]:
+    """The headline, the agent's arguments, and the source."""
     is_clone = field == "clone_of"
     origin = (parse_snapshot if is_clone or "@" in text else parse_image)(text, field)
     source = Target.find(view, origin, field=field)
     snapshot = source.snapshot(origin.snapshot, field) if origin.snapshot else None
-    if source.image.error or (source.image.unfinished_rollback and not snapshot):
-        why = source.image.error or "Its rollback is unfinished"
-        raise Conflict(f"{source.spec} cannot be read. {why}", field=field)
+    verb = "clone" if is_clone else "copy"
+    source.require(verb, field)
+    if source.image.unfinished_rollback and not snapshot:
+        raise Conflict(f"{source.spec} cannot be read. Its rollback is unfinished", field=field)
     if is_clone and "layering" not in source.image.features:
         raise Conflict(f"{source.spec} lacks the feature layering: copy it instead", field=field)
     # Format 2 needs no protected snapshot, but clients from Ceph 13 on
     clone_format = ["--rbd-default-clone-format=2"] if snapshot and not snapshot.protected else []
-    verb, more = ("clone", clone_format) if is_clone else ("copy", [])
-    _, arguments = source.command(verb, *more, snapshot=snapshot)
+    more = clone_format if is_clone else []
+    _, arguments = source.command(verb, *more, snapshot=snapshot, operation=verb)
     return (
         f"{'Cloning' if is_clone else 'Copying'} {origin} to {spec}",
         arguments,
-        [source.image.id],
+        source.image,
     )
 
 

@@ -15,10 +15,12 @@ from calamari_agent.rbd.commands import TEMPORARY
 from ..clock import from_epoch
 from ..listing.rows import RowList
 from ..yielding import yielding
-from .owners import owner_of
+from .owners import blocked_by_snapshots, owner_of
 from .reports import Image, Namespace
+from .restrictions import POOL_DELETED, UNREADABLE, restrictions_of
 from .rows import (
     RbdCloneTreeRow,
+    RbdGroup,
     RbdImageRow,
     RbdNamespaceRow,
     RbdParent,
@@ -71,6 +73,11 @@ class Inventory:
         return {self.id_of(each): each for each in yielding(self.images.values()) if not each.trash}
 
     @cached_property
+    def owned(self) -> list[Image]:
+        """Those that their platform cannot delete while they have scheduled snapshots."""
+        return [each for each in yielding(self.images.values()) if blocked_by_snapshots(each)]
+
+    @cached_property
     def image_rows(self) -> RowList:
         return _sorted(self._row(RbdImageRow, *each) for each in self.by_id.items())
 
@@ -83,6 +90,7 @@ class Inventory:
                 image,
                 deleted_at=_time(trash.deleted),
                 expires_at=_time(trash.expires),
+                kept_until=_time(trash.kept_until),
                 source="removing" if trash.removing else trash.source,
             )
             for image in self.images.values()
@@ -97,6 +105,8 @@ class Inventory:
             elif not key.startswith(OURS):
                 metadata[key] = value
         unfinished = "creation" if image.name.startswith(TEMPORARY) else None
+        restrictions, group = tuple(restrictions_of(image, self.pools, self.images)), image.group
+        errors = [each.reason for each in restrictions if each.code in (UNREADABLE, POOL_DELETED)]
         return kind(
             id=identifier,
             pool=self.pools[image.pool],
@@ -108,9 +118,7 @@ class Inventory:
             object_size=None if image.order is None else 1 << image.order,
             features=image.features,
             data_pool=None if data is None else self.pools.get(data, str(data)),
-            parent=self._parent(image)
-            if image.parent and not image.parent.only_snapshots
-            else None,
+            parent=self._parent(image) if image.is_clone else None,
             snapshots=sum(each.kind == "user" for each in image.snapshots),
             clones=len(self.clones_of(image)),
             locks=image.locks,
@@ -123,7 +131,9 @@ class Inventory:
             qos=qos,
             metadata=metadata,
             unfinished="rollback" if image.unfinished_rollback else unfinished,
-            error=image.error,
+            error=errors[0] if errors else None,
+            group=group and RbdGroup(self.pools.get(group.pool), group.name, group.id),
+            restrictions=restrictions,
             **more,
         )
 

@@ -6,6 +6,10 @@ import msgspec
 
 from calamari_agent.rbd.commands import ROLLING_BACK
 
+DEFAULT_DEFERMENT = 100 * 3600
+"""Seconds for which Cinder and Ceph's purge schedules leave alone what was moved to the trash
+without `keep_days`. It is no whole number of days, which tells the two apart."""
+
 
 class RbdLock(msgspec.Struct, frozen=True, gc=False):
     """A client's lock on an image."""
@@ -59,11 +63,23 @@ class Parent(msgspec.Struct, frozen=True, gc=False):
     only_snapshots: bool = False
 
 
+class Group(msgspec.Struct, frozen=True, gc=False):
+    pool: int
+    id: str
+    name: str | None = None
+
+
 class Trash(msgspec.Struct, frozen=True, gc=False):
     source: str = "unknown"
     deleted: int = 0
     expires: int = 0
     removing: bool = False
+
+    @property
+    def kept_until(self) -> int:
+        """0 if nobody has asked to keep it. `rbd` reads its clock twice, so the span is inexact."""
+        span = self.expires - self.deleted
+        return 0 if span <= 0 or abs(span - DEFAULT_DEFERMENT) < 60 else self.expires
 
 
 class Image(msgspec.Struct, frozen=True, gc=False):
@@ -89,6 +105,13 @@ class Image(msgspec.Struct, frozen=True, gc=False):
     trash: Trash | None = None
     csi: tuple[str, str] | None = None
     """The name of its PersistentVolume, and its Kubernetes namespace."""
+    group: Group | None = None
+    encrypted_clone: bool | None = None
+    """None: it is no clone, its first object is its parent's, or the agent may not read data."""
+
+    @property
+    def is_clone(self) -> bool:
+        return self.parent is not None and not self.parent.only_snapshots
 
     @property
     def key(self) -> str:

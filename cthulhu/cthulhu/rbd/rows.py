@@ -9,6 +9,7 @@ import msgspec
 from ..formats import Time, one_of
 from .owners import RbdOwner
 from .reports import RbdLock, RbdMirroring, RbdProblem
+from .restrictions import RbdRestriction
 
 
 class RbdParent(msgspec.Struct, frozen=True, gc=False):
@@ -22,6 +23,17 @@ class RbdParent(msgspec.Struct, frozen=True, gc=False):
     in_trash: bool
     snapshot_deleted: bool
     """The snapshot was deleted, and is kept only for its clones"""
+
+
+class RbdGroup(msgspec.Struct, frozen=True, gc=False):
+    """The group (`rbd group`) that an image is in."""
+
+    pool: str | None
+    """Name of the group's pool; null: it was deleted"""
+    name: str | None
+    """null if the agent's key may not read `rbd_group_directory`"""
+    group_id: str
+    """Ceph's id"""
 
 
 class RbdImageRow(msgspec.Struct, gc=False):
@@ -54,7 +66,8 @@ class RbdImageRow(msgspec.Struct, gc=False):
     locked: bool
     created_at: Time | None
     last_opened: Time | None
-    """When it was last opened for writing or changed; for an image in use, about a minute ago"""
+    """When it was last opened for writing or changed; about a minute ago while librbd uses it. The
+    kernel's client does not move it while it has the image mapped"""
     mirroring: RbdMirroring | None
     migration: str | None
     """The state of its live migration"""
@@ -67,6 +80,9 @@ class RbdImageRow(msgspec.Struct, gc=False):
     was cancelled"""
     error: str | None
     """Why it cannot be read"""
+    group: RbdGroup | None
+    restrictions: tuple[RbdRestriction, ...]
+    """What Calamari refuses to do with it, and why"""
 
 
 class RbdTrashRow(RbdImageRow, gc=False):
@@ -74,6 +90,8 @@ class RbdTrashRow(RbdImageRow, gc=False):
 
     deleted_at: Time | None
     expires_at: Time | None
+    """From then on, Cinder and Ceph's trash purge schedules may purge it"""
+    kept_until: Time | None
     """Until then, purging it needs `force`"""
     source: str
     """What moved it here: `user`, `mirroring`, `migration`, `user_parent`, or `removing` for a

@@ -49,7 +49,9 @@ def update(target: Target, snapshot: Snapshot, attributes: Mapping[str, Any]) ->
         require_no_clones(target, snapshot, "protected")
     if protected != snapshot.protected:
         commands.append(protect_command(target, snapshot, protected))
-    if (name := attributes.get("name", snapshot.name)) != snapshot.name:
+    given = attributes.get("name", snapshot.name)
+    name = given.strip() if isinstance(given, str) else given
+    if snapshot.name not in (given, name):
         _require_free(target, validation.name(name))
         effect = {"snapshots": [{"id": snapshot.id, "name": name}]}
         words = f"--dest-snap={name}", f"--dest={target.image.name}"

@@ -14,6 +14,7 @@ from typing import Any
 import msgspec
 
 from calamari_agent.rbd import commands as agent
+from calamari_agent.rbd.encryption import NEED_PASSPHRASES
 from calamari_agent.rbd.program import place_args
 
 from ..cluster.client_io import Service, service_of
@@ -23,9 +24,10 @@ from ..cluster.view import ClusterView
 from ..errors import CommandRefused, Conflict, InUse, NotFound, listed
 from ..requests.plan import Command, Plan
 from ..requests.query_expectations import AnswerHas
-from .cache import rbd_pools
+from . import cache
 from .kinds import ImageChange, LongImageChange
 from .reports import Image, Snapshot
+from .restrictions import OPERATIONS, restrictions_of, why_unaddressable
 from .specs import Spec
 
 FULL = frozenset({"full", "full_quota"})
@@ -39,7 +41,7 @@ class Watcher(msgspec.Struct):
 def pool_named(view: ClusterView, name: str, field: str | None = None) -> Pool:
     """One that can hold images. Raises NotFound."""
     for pool in view.osd_map.pools:
-        if pool.name == name and pool.id in rbd_pools(view):
+        if pool.name == name and pool.id in cache.rbd_pools(view):
             return pool
         if pool.name == name:
             why = "it must be replicated, and have the application rbd"
@@ -116,12 +118,20 @@ class Target:
     def args(self) -> list[str]:
         """The image, for `rbd`. Raises Conflict."""
         image = self.image
-        if not image.id:
-            raise Conflict(f"{self.spec} has format 1: convert it with `rbd migration`")
-        if not image.trash and ("/" in image.name or "@" in image.name):
-            raise Conflict(f"`rbd` cannot address {self.spec}: its name contains `/` or `@`")
+        if why := why_unaddressable(image):
+            raise Conflict(f"Image {self.spec} is only listed. {why}")
         named = f"--image-id={image.id}" if image.trash else f"--image={image.name}"
         return [*place_args(self.pool.name, image.namespace), named]
+
+    def require(self, operation: str, field: str | None = None) -> None:
+        """Raises Conflict if one of its restrictions refuses this; and as `cache.listed`."""
+        others = {}
+        if self.image.is_clone and operation in NEED_PASSPHRASES:
+            others = cache.listed(self.view, in_background=False).inventory.images
+        for each in restrictions_of(self.image, self.view.osd_map.pool_by_id, others):
+            if operation in each.refuses:
+                refusal = f"Image {self.spec} cannot be {OPERATIONS[operation]}"
+                raise Conflict(f"{refusal}. {each.reason}", field=field)
 
     def snapshot(self, name: str, field: str | None = None) -> Snapshot:
         """One that users may change. Raises NotFound, Conflict."""
@@ -150,9 +160,11 @@ class Target:
         present: bool = True,
         snapshot: Snapshot | None = None,
         unused: bool = False,
+        operation: str | None = None,
     ) -> Command:
         """`rbd <verb> <image> <more>`. It is skipped if the image's row contains `effect` or, with
-        `present` False, does not. `unused`: the agent refuses it if the image is open."""
+        `present` False, does not. `unused`: the agent refuses it if the image is open.
+        `operation`: as given to `require`, for the agent to check again."""
         named = [f"--snap={snapshot.name}"] if snapshot else []
         words = [*verb.split(), *self.args, *named, *more]
         arguments: dict[str, Any] = {
@@ -162,6 +174,7 @@ class Target:
         }
         optional = {
             "unused": unused,
+            "operation": operation,
             "snapshot": snapshot and {"id": snapshot.id, "name": snapshot.name},
         }
         arguments |= {name: value for name, value in optional.items() if value}
@@ -176,12 +189,13 @@ class Target:
         *,
         is_long: bool = False,
         frees_space: bool = False,
+        operation: str = "change",
     ) -> Plan:
         """After a crash it is complete if all are `command`s with an effect that the image shows,
         and is repeated otherwise. Raises Conflict."""
         image = self.image
-        if image.error and not image.trash:
-            raise Conflict(f"Image {self.spec} cannot be changed. {image.error}")
+        if not image.trash:
+            self.require(operation)
         require_writable(self.view, self.pool, frees_space=frees_space)
         if data_pool := self.view.osd_map.pool_by_id.get(image.data_pool or -1):
             require_writable(self.view, data_pool, "data_pool", frees_space=frees_space)

@@ -28,7 +28,8 @@ def restore(target: Target, arguments: Mapping[str, Any]) -> Plan:
 def purge(target: Target, arguments: Mapping[str, Any]) -> Plan:
     """With its snapshots. All that could stop it is checked before the first one is deleted."""
     trash, force = _entry(target), bool(arguments.get("force"))
-    if trash.expires > time.time() and not force:
+    target.require("purge")
+    if trash.kept_until > time.time() and not force:
         until = f"{from_epoch(trash.expires):%Y-%m-%d %H:%M} UTC"
         raise Conflict(f"{target.spec} is to be kept until {until}", field="force")
     snapshots.require_no_clones(target, None)
@@ -45,7 +46,7 @@ def purge(target: Target, arguments: Mapping[str, Any]) -> Plan:
     if own:
         effect = {"snapshots": [{"kind": "user"}]}
         commands.append(target.command("snap purge", effect=effect, present=False, unused=True))
-    words = ["--force"] if force else []
+    words = ["--force"] if force or (trash.expires > trash.deleted and not trash.kept_until) else []
     commands.append(
         target.command("trash remove", *words, effect={}, present=False, unused=is_whole)
     )

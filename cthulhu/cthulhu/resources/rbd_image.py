@@ -114,6 +114,8 @@ class RbdImageResource(RbdResource):
                 for row in rows
                 if (row.last_opened or limit) < limit
                 if not row.locked and not row.clones
+                # Without it, the kernel's client writes for months and leaves no trace in the header
+                if "exclusive-lock" in row.features
             ]
         return rows
 

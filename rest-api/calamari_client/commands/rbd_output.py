@@ -13,11 +13,13 @@ def _owner(row: Row) -> str | None:
 
 
 def _notes(row: Row) -> str:
-    mirroring, parent = row["mirroring"], row["parent"]
+    mirroring, parent, group = row["mirroring"], row["parent"], row.get("group")
     notes = (
         row["error"],
         row["unfinished"] and f"unfinished {row['unfinished']}",
         row["migration"] and f"migration {row['migration']}",
+        group and f"in group {group['name'] or group['group_id']}",
+        any(it["code"] == "encrypted_clone" for it in row.get("restrictions", ())) and "encrypted",
         row["locked"] and "locked",
         mirroring and ("mirrored, not primary" if mirroring["primary"] is False else "mirrored"),
         parent and (f"clone of {parent['id']}@{parent['snapshot']}" if parent["id"] else "clone"),

@@ -27,7 +27,7 @@ class _Settings(InputSerializer):
         "with `read_` or `write_` in front. 0: no limit; null: that of the pool or cluster",
     )
     metadata = serializers.DictField(
-        child=serializers.CharField(allow_null=True, trim_whitespace=False),
+        child=serializers.CharField(allow_null=True, allow_blank=True, trim_whitespace=False),
         required=False,
         help_text="Keys to set; null removes one, and the others stay",
     )
@@ -44,12 +44,20 @@ class RbdImageCreate(_Settings):
     copy_of = serializers.CharField(
         max_length=1024, required=False, help_text="Id of an image or a snapshot"
     )
-    data_pool = serializers.CharField(max_length=1024, required=False, allow_null=True)
+    data_pool = serializers.CharField(
+        max_length=1024,
+        required=False,
+        allow_null=True,
+        help_text="Where its data is, if not in `pool`. A copy within a pool has that of its "
+        "source, unless this is null",
+    )
     object_size = WholeNumber(required=False, help_text="Bytes; Ceph's default is 4 MiB")
 
 
 class RbdImageUpdate(_Settings):
-    name = serializers.CharField(max_length=255, required=False, help_text="Without `/` and `@`")
+    name = serializers.CharField(
+        max_length=4096, required=False, trim_whitespace=False, help_text="Without `/` and `@`"
+    )
     size = WholeNumber(required=False, help_text="Bytes")
     allow_shrink = serializers.BooleanField(
         required=False, help_text="`size` may be smaller, which discards the data beyond it"
@@ -61,7 +69,11 @@ class RbdImageUpdate(_Settings):
 
 class RbdImageRemove(InputSerializer):
     force = serializers.BooleanField(required=False, help_text=IN_USE)
-    keep_days = WholeNumber(required=False, help_text="Until then, purging it needs `force`")
+    keep_days = WholeNumber(
+        required=False,
+        help_text="Until then, purging it needs `force`. Without it, only other tools must "
+        "wait, for 100 hours",
+    )
 
 
 class RbdBlocklist(InputSerializer):
@@ -123,7 +135,8 @@ FACE = ResourceFace(
         Parameter(
             "unused_days",
             WholeNumber(max_value=36500),
-            "Only those without locks and clones that were last opened more days ago",
+            "Only those without locks and clones that were last opened more days ago. Images "
+            "without the feature exclusive-lock are left out, since their use may leave no trace",
         ),
     ),
     timeout=140.0,

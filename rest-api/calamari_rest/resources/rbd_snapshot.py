@@ -16,7 +16,9 @@ class RbdSnapshotCreate(InputSerializer):
 
 
 class RbdSnapshotUpdate(InputSerializer):
-    name = serializers.CharField(max_length=255, required=False, help_text="Without `/` and `@`")
+    name = serializers.CharField(
+        max_length=4096, required=False, trim_whitespace=False, help_text="Without `/` and `@`"
+    )
     protected = serializers.BooleanField(required=False, help_text="It cannot be deleted")
 
 

@@ -18,7 +18,7 @@ class RbdPurge(InputSerializer):
     snapshots = serializers.BooleanField(
         required=False, help_text="Also if it has snapshots, protected ones too"
     )
-    force = serializers.BooleanField(required=False, help_text="Also before `expires_at`")
+    force = serializers.BooleanField(required=False, help_text="Also before `kept_until`")
 
 
 FACE = ResourceFace(

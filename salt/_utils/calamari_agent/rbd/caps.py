@@ -10,7 +10,7 @@ from ..mon_client import MonClient
 from ..problems import AgentError, CommandError, Problem, problem
 
 _OBJECTS = (
-    *("rbd_directory", "rbd_namespace", "rbd_trash", "rbd_mirroring"),
+    *("rbd_directory", "rbd_namespace", "rbd_trash", "rbd_mirroring", "rbd_group_directory"),
     *("rbd_header.", "rbd_object_map.", "journal.", "csi.volume."),
 )
 TO_LIST = ", ".join(f"allow r object_prefix {prefix}" for prefix in _OBJECTS)

@@ -21,7 +21,7 @@ from ..maps import compact
 from ..mon_client import MonClient, Reply
 from ..objects import reader_of
 from ..problems import CommandError
-from . import caps, images, object_map, program
+from . import caps, encryption, images, object_map, program
 from .formats import Row
 from .unreadable import Causes
 
@@ -94,6 +94,7 @@ def change(client: MonClient, arguments: Arguments) -> None:
                 _finish_snapshot(client, arguments, row)
             return
         _check(client, arguments, row)
+        _check_operation(client, arguments, row)
     program.change(
         client, arguments["args"], arguments.get("tolerated", ()), arguments.get("limit")
     )
@@ -147,6 +148,7 @@ def flatten(client: MonClient, arguments: Arguments) -> None:
         row = _readable(client, arguments)
         try:
             if contains(row, arguments["effect"]):
+                _check_operation(client, arguments, row)
                 if "object-map" in row["features"] and not object_map.is_consistent(client, row):
                     _change_checked(client, arguments, "feature disable", "object-map")
                 _change_checked(client, arguments, "flatten")
@@ -194,7 +196,9 @@ def make(client: MonClient, arguments: Arguments) -> None:
     temporary = [*place, f"--image={name}"]
     _remove_temporary(client, target, name)
     if "image" in arguments:
-        _check(client, arguments, state(client, arguments["image"]))
+        source = state(client, arguments["image"])
+        _check(client, arguments, source)
+        _check_operation(client, arguments, source)
     try:
         option = "--dest" if "image" in arguments else "--image"
         program.change(client, [*arguments["args"], f"{option}={name}"])
@@ -255,6 +259,16 @@ def _check(client: MonClient, arguments: Arguments, row: Row | None) -> None:
     if "snapshot" in arguments and not contains(row, {"snapshots": [arguments["snapshot"]]}):
         name = arguments["snapshot"]["name"]
         raise CommandError(errno.ESTALE, f"Snapshot {name} was renamed or removed meanwhile")
+
+
+def _check_operation(client: MonClient, arguments: Arguments, row: Row | None) -> None:
+    """Refuses what `rbd` would do although it does damage. Raises CommandError."""
+    assert row
+    image, operation = arguments["image"], arguments.get("operation")
+    if operation == "remove" and "group" in row:
+        raise CommandError(errno.EMLINK, f"Image {image['name']} was added to a group meanwhile")
+    if operation in encryption.NEED_PASSPHRASES and row.keys() & {"parent", "by_librbd"}:
+        encryption.require_one_key(client, image, arguments.get("snapshot", {}).get("name"))
 
 
 def _require_unused(client: MonClient, image: Arguments) -> bool:

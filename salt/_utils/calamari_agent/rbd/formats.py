@@ -150,6 +150,12 @@ def _parent(data: Decoder) -> Row:
     return {**row, "only_snapshots": data.version >= 2 and not data.number(1)}
 
 
+def group(raw: bytes) -> Row:
+    """From `rbd_group_ref` in the header. The group is in a namespace of the same name."""
+    data = Decoder(raw).struct(1)
+    return {"pool": data.number(), "id": data.text()}
+
+
 def _migration(data: Decoder) -> str:
     data.take(9)
     data.text(), data.text(), data.text()

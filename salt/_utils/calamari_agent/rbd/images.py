@@ -16,7 +16,7 @@ from ..containers.object_reader import Found, Read
 from ..mon_client import MonClient
 from ..objects import ReadObjects
 from ..problems import CommandError, error_text
-from . import formats, program
+from . import encryption, formats, program
 from .formats import Decoder, Row, UnknownFormat
 
 LIBRBD_BUDGET = 3.0
@@ -25,6 +25,7 @@ MAX_OBJECT_MAP = 64 << 20
 """Bytes: librbd allows no larger one."""
 NO_ID = "-"
 """For an image that has format 1, or is on its way to the trash, or does not exist."""
+_GROUPS, _FIRST_OBJECT = "rbd_group_directory", f".{0:016x}"
 _CSI_VOLUME = re.compile(r"csi-vol-([0-9a-f-]{36})")
 
 
@@ -140,6 +141,8 @@ class Describer:
                 row["error"] = f"Its header cannot be read: {error_text(header.code, '')}"
                 return row
             row["opened"] = header.mtime
+            if b"rbd_group_ref" in header.omap:
+                row["group"] = formats.group(header.omap[b"rbd_group_ref"])
             if locks := formats.locks(header.xattrs):
                 row["locks"] = locks
             if entry.mirroring:
@@ -204,6 +207,13 @@ def _more_reads(entry: Entry, row: Row) -> list[Read]:
         reads.append(entry.read(f"journal.{entry.id}", "tag_"))
     if volume := _CSI_VOLUME.fullmatch(row["name"]):
         reads.append(entry.read(f"csi.volume.{volume[1]}", "csi.vol"))
+    if group := row.get("group"):
+        reads.append(Read(group["pool"], entry.namespace, _GROUPS, f"id_{group['id']}"))
+    if "parent" in row and not row["parent"]["only_snapshots"]:
+        # A key that may only list is denied this, and then it stays unknown
+        prefix = entry.header.omap.get(b"object_prefix", b"")[4:].decode(errors="replace")
+        first = entry.read(prefix + _FIRST_OBJECT, length=len(encryption.CLONE_MAGIC))
+        reads.append(first._replace(pool=row.get("data_pool", entry.pool)))
     return reads
 
 
@@ -212,6 +222,11 @@ def _add(row: Row, read: Read, found: Found) -> None:
         row["partial"] = True
     elif found.code:
         return
+    elif read.name == _GROUPS:
+        name = found.omap.get(f"id_{row['group']['id']}".encode(), b"")[4:]
+        row["group"]["name"] = name[: formats.MAX_VALUE].decode(errors="replace") or None
+    elif read.name.endswith(_FIRST_OBJECT):
+        row["encrypted_clone"] = found.data == encryption.CLONE_MAGIC
     elif read.length:
         row["used"] = formats.used_bytes(row, found.data)
     elif read.prefix == "tag_":

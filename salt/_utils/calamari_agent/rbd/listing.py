@@ -151,8 +151,8 @@ class _Listing:
             sums = [_entry_sum(entry), _header_sum(entry), zlib.crc32(encoded)]
             if "error" in row or "partial" in row or row.get("created", 0) > recent:
                 sums[:2] = AGAIN, AGAIN
-            elif entry.header.mtime > recent or not entry.id:
-                sums[1] = AGAIN
+            elif entry.header.mtime > recent or not entry.id or "group" in row:
+                sums[1] = AGAIN  # renaming a group does not change its members' headers
             if sums[2:] != self._old.get(entry.key, [])[2:]:
                 self.changed.append(encoded)
             self.sums[entry.key] = sums

@@ -7,9 +7,10 @@ import os
 import re
 import select
 import subprocess
+import tempfile
 import time
 from collections.abc import Sequence
-from typing import Any
+from typing import IO, Any
 
 from .. import objects, programs
 from ..mon_client import MonClient, decoded
@@ -17,6 +18,7 @@ from ..problems import CommandError, error_text
 from . import caps
 
 QUERY_LIMIT = 15.0
+READ_LIMIT = 60.0
 _PROGRESS = re.compile(rb"(\d+)% complete")
 _LOG_PREFIX = re.compile(r"^\d{4}-\S+ \S+ +-?\d+ (librbd\S*: )?(0x\w+ \w+: )?")
 
@@ -56,18 +58,51 @@ def change(
         raise _failure(client, status, errors)
 
 
-def _run(client: MonClient, args: Sequence[str], limit: float | None) -> tuple[int, str]:
+def first_bytes(client: MonClient, image: Sequence[str], count: int) -> bytes:
+    """Of an image's data; fewer only if it is smaller. Raises CommandError."""
     try:
-        process = subprocess.Popen(
+        return _first_bytes(client, image, count)
+    except CommandError as error:
+        if error.code != errno.EPERM or not caps.obtain(client, caps.TO_CHANGE):
+            raise
+    return _first_bytes(client, image, count)
+
+
+def _first_bytes(client: MonClient, image: Sequence[str], count: int) -> bytes:
+    """`rbd export` opens the image read-only, so killing it leaves no watch behind."""
+    args = ["export", "--no-progress", "--rbd-concurrent-management-ops=1", *image, "--path=-"]
+    with tempfile.TemporaryFile() as log, _start(client, args, subprocess.PIPE, log) as process:
+        assert process.stdout
+        try:
+            if not select.select([process.stdout], [], [], READ_LIMIT)[0]:
+                raise CommandError(errno.ETIMEDOUT, f"rbd read nothing within {READ_LIMIT:g} s")
+            data = process.stdout.read(count)
+            if len(data) < count and process.wait():
+                log.seek(0)
+                raise _failure(client, process.returncode, log.read().decode(errors="replace"))
+            return data
+        finally:
+            process.kill()
+
+
+def _start(
+    client: MonClient, args: Sequence[str], stdout: int, stderr: int | IO[bytes]
+) -> subprocess.Popen[bytes]:
+    try:
+        return subprocess.Popen(
             _command(client, "rbd", args),
             stdin=subprocess.DEVNULL,
-            stdout=subprocess.DEVNULL,
-            stderr=subprocess.PIPE,
+            stdout=stdout,
+            stderr=stderr,
             env=programs.environment(),
             preexec_fn=programs.die_with_parent,
         )
     except FileNotFoundError:
         raise CommandError(errno.ENOEXEC, "rbd is not installed on this host") from None
+
+
+def _run(client: MonClient, args: Sequence[str], limit: float | None) -> tuple[int, str]:
+    process = _start(client, args, subprocess.DEVNULL, subprocess.PIPE)
     errors, began = b"", time.monotonic()
     with process:
         assert process.stderr

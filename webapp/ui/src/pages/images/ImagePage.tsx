@@ -40,6 +40,7 @@ export default function ImagePage() {
     <Page page="images" object={id} summary={image && !image.error && <ImageMarks image={image} />} actions={image && <Actions context={context} image={image} />}>
       <div className={`calamari-stack ${classes.notes}`}>
         {image && <Trouble context={context} image={image} />}
+        {image && <Restrictions context={context} image={image} />}
         <AccessNotes namespaces={namespaces.filter((row) => row.id === namespaceOf(id))} />
         {image && <StaleNote reply={query.data} />}
         {image && <Missing parts={[{ what: t("note.notReloaded"), query }]} />}
@@ -70,6 +71,23 @@ function Trouble({ context: { t }, image: { error, unfinished } }: { context: Co
       {unfinished && <p>{t(`note.${unfinished}`)}</p>}
     </Alert>
   );
+}
+
+/** Why actions are missing. `Trouble` explains errors, and a schedule says which images it skips. */
+function Restrictions({ context: { t }, image: { restrictions, error } }: { context: Context; image: ImageRow }) {
+  const shown = restrictions.filter(({ reason, refuses }) => reason !== error && refuses.some((one) => one !== "schedule"));
+  const labels: Record<string, string> = {
+    shrink: t("restriction.shrink"),
+    flatten: t("flatten.label"),
+    copy: t("copy.label"),
+    remove: t("remove.label"),
+  };
+  return shown.map(({ code, reason, refuses }) => (
+    <Alert key={code} role="note" variant="light" color="orange" icon={<Icon name="info" />}>
+      <p>{refuses.includes("change") ? t("restriction.all") : t("restriction.some", { actions: refuses.flatMap((one) => labels[one] ?? []).join(", ") })}</p>
+      <p>{reason}</p>
+    </Alert>
+  ));
 }
 
 function Actions({ context, image }: { context: Context; image: ImageRow }) {

@@ -13,11 +13,11 @@ import { FORCE, known } from "./checks";
 import { type Context, type Focus, offered } from "./context";
 import { imageQueries, type TrashRow } from "./data";
 import classes from "./Images.module.css";
-import { namespaceOf } from "./words";
+import { namespaceOf, refusals } from "./words";
 
 /** What it was called; its id has Ceph's image id in place of the name. */
 const nameOf = ({ id, name }: TrashRow) => `${namespaceOf(id)}/${name}`;
-const keptUntil = ({ expires_at: until }: TrashRow) => (until && Date.parse(until) > Date.now() ? until : null);
+const keptUntil = ({ kept_until: until }: TrashRow) => (until && Date.parse(until) > Date.now() ? until : null);
 
 export function TrashTab({ context }: { context: Context }) {
   const { t, fsid, format } = context;
@@ -70,6 +70,11 @@ function TrashMarks({ context: { t, format }, row }: { context: Context; row: Tr
           <Cut title={t("state.damaged", { reason: row.error })} />
         </StateMark>
       )}
+      {refusals(row, "purge").map((reason) => (
+        <StateMark key={reason} tone="warn" icon="warning" wrap>
+          {reason}
+        </StateMark>
+      ))}
       {until && (
         <StateMark tone="info" icon="clock">
           {t("trash.kept", { time: format.full(until) })}
@@ -90,7 +95,7 @@ function trashActions(context: Context, row: TrashRow): RowAction[] {
   if (row.source === "migration") return [];
   return offered(context, [
     { key: "restore", label: t("restore.label"), icon: "undo", needs: "update", when: row.source !== "removing", run: (from) => restore(context, row, from) },
-    { key: "purge", label: t("purge.label"), icon: "trash", danger: true, needs: "delete", run: (from) => purge(context, row, from) },
+    { key: "purge", label: t("purge.label"), icon: "trash", danger: true, needs: "delete", when: refusals(row, "purge").length === 0, run: (from) => purge(context, row, from) },
   ]);
 }
 

@@ -38,7 +38,7 @@ export function CardButton({ icon, run, children }: { icon: IconName; run: (retu
 }
 
 /** What is unusual about an image; nothing for most. */
-export function ImageMarks({ image: { error, unfinished, migration, locked, mirroring } }: { image: ImageRow }) {
+export function ImageMarks({ image: { error, unfinished, migration, locked, mirroring, group, restrictions } }: { image: ImageRow }) {
   const { t } = useTranslation("images");
   return (
     <span className={classes.marks}>
@@ -55,6 +55,16 @@ export function ImageMarks({ image: { error, unfinished, migration, locked, mirr
       {migration && (
         <StateMark tone="info" icon="running">
           {t("state.migration", { state: migration })}
+        </StateMark>
+      )}
+      {group && (
+        <StateMark tone="info" icon="info">
+          <Cut title={t("state.group", { group: group.name ?? group.group_id })} />
+        </StateMark>
+      )}
+      {restrictions.some(({ code }) => code === "encrypted_clone") && (
+        <StateMark tone="info" icon="lock">
+          {t("state.encrypted")}
         </StateMark>
       )}
       {locked && (

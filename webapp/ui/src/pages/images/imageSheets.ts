@@ -7,7 +7,7 @@ import { type Context, type Focus, offered } from "./context";
 import type { ClientRow, ImageRow, UnusedRow } from "./data";
 import { mirroringOffers } from "./mirroringSheets";
 import { createSchedule } from "./scheduleSheets";
-import { namespaceOf, ownerText } from "./words";
+import { namespaceOf, ownerText, refusals } from "./words";
 
 const FEATURES = ["layering", "exclusive-lock", "object-map", "fast-diff", "deep-flatten", "journaling"];
 const DIRECTIONS = ["", "read_", "write_"] as const;
@@ -17,10 +17,10 @@ export const QOS = (["limit", "burst"] as const).flatMap((what) =>
 
 const options = (values: readonly string[]) => values.map((value) => ({ value, label: value }));
 
-/** A damaged image accepts no change. `onRemoved` is for its own page. */
+/** Without those that the server refuses; its page says why. `onRemoved` is for its own page. */
 export function imageActions(context: Context, image: ImageRow, onRemoved?: () => void): RowAction[] {
   const { t } = context;
-  if (image.error) return [];
+  const allowed = ({ key }: RowAction) => refusals(image, ["copy", "flatten", "remove"].includes(key) ? key : "change").length === 0;
   return offered(context, [
     { key: "resize", label: t("resize.label"), icon: "edit", needs: "update", run: (from) => resize(context, image, from) },
     { key: "snapshot", label: t("snapshot.label"), icon: "camera", needs: "create", run: (from) => createSnapshot(context, image, from) },
@@ -32,7 +32,7 @@ export function imageActions(context: Context, image: ImageRow, onRemoved?: () =
     { key: "qos", label: t("qos.label"), needs: "update", run: (from) => qos(context, image, from) },
     ...mirroringOffers(context, image),
     { key: "remove", label: t("remove.label"), icon: "trash", danger: true, needs: "delete", run: (from) => moveToTrash(context, image, from, onRemoved) },
-  ]);
+  ]).filter(allowed);
 }
 
 /** Of a new image: where it goes, and its name; then `more`; then how it is stored. */
@@ -58,7 +58,7 @@ function newImageFields({ t, namespaces, pools }: Context, ...more: FormField[])
   ];
 }
 
-function newImage({ fsid, namespaces }: Context, { pool, features: chosen, ...rest }: Parsed) {
+function newImage({ fsid, namespaces }: Context, { pool, features: chosen, ...rest }: Record<string, unknown>) {
   const place = namespaces.find(({ id }) => id === pool);
   return create(fsid, "rbd_image", {
     pool: place?.pool ?? pool,
@@ -88,10 +88,10 @@ export function createFrom(context: Context, how: "copy" | "clone", source: stri
     title: t(`${how}.title`, { source }),
     text: t(`${how}.text`),
     button: t(`${how}.label`),
-    fields: newImageFields(context),
-    initial: { pool: namespaceOf(image.id) },
+    fields: newImageFields(context).map((field) => (field.name === "data_pool" ? { ...field, advanced: !image.data_pool } : field)),
+    initial: { pool: namespaceOf(image.id), data_pool: (how === "copy" && image.data_pool) || "" },
     checks: source === image.id ? known(image.locked && { key: "locked", tone: "warn", text: t("copy.locked") }) : undefined,
-    action: (parsed) => newImage(context, { ...parsed, [`${how}_of`]: source }),
+    action: (parsed) => newImage(context, { ...parsed, data_pool: parsed.data_pool || (image.data_pool ? null : undefined), [`${how}_of`]: source }),
     headline: ({ pool, name }) => t(`${how}.headline`, { source, image: `${pool}/${name}` }),
     returnTo,
   });
@@ -136,7 +136,7 @@ function resize(context: Context, image: ImageRow, returnTo: Focus): void {
     initial: { size: writeBytes(present) },
     changesOnly: true,
     action: (parsed) => update(fsid, "rbd_image", id, parsed),
-    confirm: ({ size }) => (Number(size) < present && may("delete") ? shrink(Number(size)) : undefined),
+    confirm: ({ size }) => (Number(size) < present && may("delete") && refusals(image, "shrink").length === 0 ? shrink(Number(size)) : undefined),
     headline: () => t("resize.headline", { image: id }),
     returnTo,
   });

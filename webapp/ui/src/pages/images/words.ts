@@ -2,11 +2,21 @@
 
 import type { ImageRow, ScheduleRow } from "./data";
 
-const PLATFORMS = { kubernetes: "Kubernetes", proxmox: "Proxmox VM", cinder: "Cinder", nova: "Nova" } as const;
+const PLATFORMS = { kubernetes: "Kubernetes", proxmox: "Proxmox VM", cinder: "Cinder", nova: "Nova", glance: "Glance" } as const;
 export const OWNER_KINDS = Object.keys(PLATFORMS) as (keyof typeof PLATFORMS)[];
 
 export function ownerText(owner: ImageRow["owner"]): string {
   return owner ? `${PLATFORMS[owner.kind]} ${owner.namespace ? `${owner.namespace}/` : ""}${owner.name}` : "";
+}
+
+/** The server's reasons for refusing this operation. */
+export function refusals({ restrictions }: Pick<ImageRow, "restrictions">, operation: string): string[] {
+  return restrictions.filter(({ refuses }) => refuses.includes(operation)).map(({ reason }) => reason);
+}
+
+/** Its platform cannot delete it while it has scheduled snapshots. */
+export function isOwned({ restrictions }: Pick<ImageRow, "restrictions">): boolean {
+  return restrictions.some(({ code }) => code === "owned");
 }
 
 /** The id of an image's namespace. A slash within a name is percent-encoded in ids. */
