@@ -68,6 +68,8 @@ class Inventory(msgspec.Struct):
     exports: list[Export] = []
     cephx_users: list[str] = []
     """Those with which the gateways mount the exported file systems."""
+    credentials: dict[str, str] = {}
+    """By export: its cephx user, or the id of its S3 access key."""
     services: dict[str, Service] = {}
 
     def get(self, identifier: str) -> Export:

@@ -9,13 +9,14 @@ from typing import Annotated, Any, ClassVar, Literal
 
 import msgspec
 
+from calamari_client import sizes
+
 from ...cephx import caps, templates
 from ...cephx.protection import protection_of
 from ...nfs import values as nfs_values
 from ...nfs.inventory import Access
 from ...orchestrator.specs.errors import SpecInvalid
 from ...orchestrator.specs.making import Record, named
-from ...orchestrator.specs.sizes import parse_size
 from ...redaction import CEPHX_KEY, names_a_secret
 from ...s3 import documents
 from ...s3.bucket_changes import id_of_new
@@ -321,10 +322,10 @@ def _check_cephx_name(name: str, field: str) -> None:
 def _quota(given: Quota, name: str = "quota_bytes") -> dict[str, int]:
     if given is None:
         return {}
-    with inside("quota"):
-        size = parse_size(0 if given == "none" else given)
-    # A forgotten unit would stop every writer
-    is_plain = size.unit == 1 and 0 < size.number < 2**20
-    require(not is_plain, "quota", f"A quota of {given} bytes is too small", "Add a unit: 10G")
-    require(size.number * size.unit < MAX_BYTES, "quota", "This is too large", "0 is no quota")
-    return {name: size.bytes}
+    try:
+        # Only a large number may stand for bytes: a forgotten unit would stop every writer
+        size = 0 if given == "none" else sizes.parse(str(given), bare_from=2**20)
+    except sizes.NotASize as error:
+        raise SpecInvalid(f"`{given!s:.80}` {error.cause}", error.remedy, field="quota") from None
+    require(size < MAX_BYTES, "quota", "This is too large", "0 is no quota")
+    return {name: size}

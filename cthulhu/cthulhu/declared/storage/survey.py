@@ -9,11 +9,12 @@ from typing import Any
 
 import gevent
 
+from calamari_client import sizes
+
 from ...cephx import caps
 from ...cluster.view import ClusterView
 from ...errors import CalamariError
 from ...orchestrator.pending_changes import PlannedRow
-from ...orchestrator.specs.sizes import readable
 from ...requests.plan import Plan
 from .entry import ACCESS, Entry, parse_key
 from .kinds import KINDS, Found, Reading
@@ -127,7 +128,7 @@ class Difference:
 
 def _shown(name: str, value: Any) -> str:
     if name.endswith("_bytes"):
-        return readable(value) if value else "none"
+        return sizes.exact(value) if value else "none"
     if name == "caps":
         value = caps.present(value)
     text = json.dumps(value, ensure_ascii=False)

@@ -30,8 +30,14 @@ def _list(client: MonClient, arguments: Arguments) -> Any:
         "clusters": sorted(clusters),
         "exports": [module.facts_of(each) for each in found],
         "cephx_users": sorted(f"client.{user}" for user in users if user),
+        "credentials": {f"{it['cluster_id']}/{it['export_id']}": _credential(it) for it in found},
         "services": gateways.listed(client) if clusters and arguments.get("services") else {},
     }
+
+
+def _credential(export: module.Export) -> str:
+    fsal = export["fsal"]
+    return str(fsal.get("access_key_id") or f"client.{fsal.get('user_id')}")
 
 
 def _clusters(client: MonClient) -> dict[str, bool]:
