@@ -1,4 +1,4 @@
-"""What alert rules can watch: the measures of the metrics, of quotas, and of the orchestrator's waits."""
+"""What alert rules can watch: metrics, quotas, the orchestrator's waits, and mirrored images."""
 
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ NEVER: Final = 3650.0
 
 @dataclass(frozen=True)
 class QuotaMeasure:
-    """Its values come from samples (`usage.quotas`, `orchestrator.waits`), not from the metrics
-    store."""
+    """Its values come from samples (`usage.quotas`, `orchestrator.waits`, `rbd.mirror_watch`), not
+    from the metrics store."""
 
     scope: str
     name: str
@@ -48,8 +48,9 @@ _OF_QUOTAS = (
     QuotaMeasure("bucket", "objects_per_shard", "objects", "Each index shard has", None),
 )
 STALLED: Final = QuotaMeasure("wait", "stalled", "minutes", "No progress for", None)
+MIRROR_OVERDUE: Final = QuotaMeasure("rbd_image", "mirror_overdue", "minutes", "Overdue by", None)
 MEASURE: Final[Mapping[tuple[str, str], Measure | QuotaMeasure]] = {
     **{(str(it.scope), it.name): it for it in MEASURES},
-    **{(it.scope, it.name): it for it in (*_OF_QUOTAS, STALLED)},
+    **{(it.scope, it.name): it for it in (*_OF_QUOTAS, STALLED, MIRROR_OVERDUE)},
 }
 SCOPES: Final = tuple(dict.fromkeys(scope for scope, _ in MEASURE))

@@ -6,7 +6,7 @@ from ..cluster.sync_objects import SyncType
 from ..cluster.view import ClusterView
 from ..metrics.measures import Measure, Scope
 from ..persistence.alerts import Alert, Rule
-from .measures import MEASURE, NEVER, QUOTA_NOUNS, STALLED, QuotaMeasure
+from .measures import MEASURE, MIRROR_OVERDUE, NEVER, QUOTA_NOUNS, STALLED, QuotaMeasure
 
 
 def measure_of(rule: Rule) -> Measure | QuotaMeasure:
@@ -31,6 +31,8 @@ def phrase(scope: str, identifier: str, view: ClusterView) -> str:
     name = name_of(scope, identifier, view)
     if scope == STALLED.scope:
         return f"the wait of {name}"
+    if scope == MIRROR_OVERDUE.scope:
+        return f"image '{name}'"
     return f"host {name}" if scope == Scope.HOST else f"{QUOTA_NOUNS.get(scope, scope)} '{name}'"
 
 
@@ -50,6 +52,8 @@ def ended(rule: Rule, alert: Alert, name: str) -> str:
 def gone(rule: Rule, alert: Alert, name: str) -> str:
     if rule.scope == STALLED.scope:
         return f"Resolved: {rule.name}: {name} has ended"
+    if rule.scope == MIRROR_OVERDUE.scope:
+        return f"Resolved: {rule.name}: {name} no longer exists or is not mirrored"
     more = " or has no quota" if rule.measure in ("quota_fill", "days_until_full") else ""
     return f"Resolved: {rule.name}: {name} no longer exists{more}"
 

@@ -390,6 +390,16 @@ class QuotaSamplesRecord(models.Model):
         ]
 
 
+class MirrorCopiesRecord(models.Model):
+    """The copies of a cluster's mirrored images, as zlib-compressed JSON (`rbd.mirror_copies`)."""
+
+    fsid = models.CharField(max_length=36, primary_key=True)
+    data = models.BinaryField()
+
+    class Meta:
+        db_table = "cthulhu_mirror_copies"
+
+
 class LeaseRecord(models.Model):
     """One row: which cthulhu may use a PostgreSQL database. Times are the database's."""
 

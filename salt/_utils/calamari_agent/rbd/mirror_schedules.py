@@ -1,0 +1,98 @@
+"""Ceph's mirror snapshot schedules, which the mgr module rbd_support keeps and runs."""
+
+from __future__ import annotations
+
+import errno
+import json
+from typing import Any
+
+from ..mon_client import MonClient
+from ..problems import CommandError
+from . import commands, program
+from .commands import Arguments
+from .scheduled import LIMIT
+
+INTERVAL = "calamari.mirror_interval"
+"""Metadata: the seconds of the primary's schedule. Ceph mirrors metadata, but no schedule."""
+DEFAULT_INTERVAL = 900
+_SECONDS = {"m": 60, "h": 3600, "d": 86400}
+
+Schedules = dict[str, Any]
+"""By `<pool id>/<namespace>/<image id>`, or a beginning of that."""
+
+
+def read(client: MonClient) -> Schedules:
+    """Raises CommandError."""
+    if not client.json("mgr stat")["available"]:  # the next command would wait for one
+        raise CommandError(errno.EAGAIN, "No manager is active")
+    return {key: each["schedule"] for key, each in json.loads(_send(client, "list")).items()}
+
+
+def interval_of(schedules: Schedules, pool: int, namespace: str, image_id: str) -> int | None:
+    """Ceph runs only the most specific level: image, namespace, pool or cluster."""
+    for level in (f"{pool}/{namespace}/{image_id}", f"{pool}/{namespace}", str(pool), ""):
+        if schedules.get(level):
+            return min(map(_seconds, schedules[level]))
+    return None
+
+
+def noted_interval(row: Arguments) -> int | None:
+    text = row.get("metadata", {}).get(INTERVAL, "")
+    seconds = int(text) if text.isdecimal() and len(text) < 9 else 0
+    return seconds if seconds and not seconds % 60 else None
+
+
+def ensure(client: MonClient, arguments: Arguments) -> None:
+    """Give the image a schedule of `interval` seconds. Without that, one that applies is kept."""
+    image, wanted = arguments["image"], arguments.get("interval")
+    row = commands.state(client, image)
+    if not row or row["name"] != image["name"] or not row["mirroring"]:
+        raise CommandError(errno.ESTALE, f"Image {image['name']} was changed meanwhile")
+    try:
+        schedules = read(client)
+        present = interval_of(schedules, image["pool_id"], image["namespace"], image["id"])
+        interval = wanted or present or noted_interval(row) or DEFAULT_INTERVAL
+        if wanted or not present:
+            _replace(client, image, schedules, interval)
+    except CommandError as error:
+        role = "the primary" if row["mirroring"].get("primary") else "a copy"
+        raise CommandError(
+            error.code,
+            f"Image {image['name']} is mirrored and is {role}, but its schedule could not be set: "
+            f"{error.message}. Enable mirroring again to set it",
+        ) from error
+    if row["mirroring"].get("primary") and noted_interval(row) != interval:
+        _tell_the_copy(client, image, interval)
+
+
+def _tell_the_copy(client: MonClient, image: Arguments, interval: int) -> None:
+    """Metadata travels with the next mirror snapshot, which Ceph refuses in a pool without peers."""
+    named = [*program.place_args(image["pool"], image["namespace"]), f"--image={image['name']}"]
+    note = ["image-meta", "set", *named, INTERVAL, str(interval)]
+    commands.change(client, {"image": image, "args": note})
+    program.change(client, ["mirror", "image", "snapshot", *named], [errno.EINVAL], LIMIT)
+
+
+def _replace(client: MonClient, image: Arguments, schedules: Schedules, interval: int) -> None:
+    """It adds before it removes, so that the image is never without a schedule."""
+    own = schedules.get(f"{image['pool_id']}/{image['namespace']}/{image['id']}", [])
+    level = f"{image['pool']}/{image['namespace']}/{image['name']}"
+    if interval not in map(_seconds, own):
+        start = min(own, key=_seconds)["start_time"] if own else None
+        _send(client, "add", level_spec=level, interval=f"{interval // 60}m", start_time=start)
+    for each in own:
+        if _seconds(each) != interval:
+            _send(client, "remove", level_spec=level, **each)
+
+
+def _seconds(item: Arguments) -> int:
+    return int(item["interval"][:-1]) * _SECONDS[item["interval"][-1]]
+
+
+def _send(client: MonClient, verb: str, **arguments: str | None) -> bytes:
+    given = {name: value for name, value in arguments.items() if value}
+    request = {"prefix": f"rbd mirror snapshot schedule {verb}", **given}
+    code, out, message = client.raw(request, target=["mgr"])
+    if code:
+        raise CommandError.from_reply(code, message)
+    return out
