@@ -95,6 +95,23 @@ class MethodNotAllowed(CalamariError):
     status, code, title = 405, "method_not_allowed", "Method not allowed"
 
 
+class PreconditionFailed(CalamariError):
+    """The object is not as the caller's `If-Match` says."""
+
+    status, code, title = 412, "precondition_failed", "Precondition failed"
+
+
+class StateUnknown(CalamariError):
+    """Only an earlier state of the object is known, which `If-Match` must not be compared with."""
+
+    status, code, title = 503, "state_unknown", "State unknown"
+
+    @classmethod
+    def of(cls, what: str, why: str = "") -> StateUnknown:
+        cause = f": {why}" if why else ""
+        return cls(f"Nothing was changed, because {what} cannot be read now for If-Match{cause}")
+
+
 class TooLarge(CalamariError):
     status, code, title = 413, "too_large", "Body too large"
 

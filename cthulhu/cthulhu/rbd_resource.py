@@ -48,7 +48,12 @@ class RbdResource(FetchedResource):
         return Fetched(self.rows_of(found.inventory, query), found.age, self.row_type)
 
     def fetch_one(self, view: ClusterView, identifier: str) -> Fetched:
-        found = self.listed(view)
+        return self._find(self.listed(view), identifier)
+
+    def current(self, view: ClusterView, identifier: str) -> Any:
+        return self._find(cache.read_again(view, identifier.partition("@")[0]), identifier).value
+
+    def _find(self, found: cache.Listed, identifier: str) -> Fetched:
         rows = self.rows_of(found.inventory, {})
         at = bisect_left(rows, identifier, key=attrgetter("id"))
         if at < len(rows) and rows[at].id == identifier:

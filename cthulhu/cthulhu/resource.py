@@ -17,7 +17,7 @@ import msgspec
 
 from .cluster.sync_objects import SyncType
 from .cluster.view import ClusterView
-from .errors import CommandNotValid, Invalid, MethodNotAllowed, NotFound
+from .errors import CommandNotValid, Invalid, MethodNotAllowed, NotFound, StateUnknown
 from .manager import Manager
 from .requests.caller import Caller as Caller
 from .requests.factory import RequestFactory
@@ -134,6 +134,14 @@ class FetchedResource(ClusterResource):
     def fetch_one(self, view: ClusterView, identifier: Any) -> Fetched:
         """One row. Raises NotFound."""
 
+    def current(self, view: ClusterView, identifier: Any) -> Any:
+        """The row as it is now, for `If-Match`; it may lack its usage. The maps have just been
+        fetched, and the query caches have expired. Raises NotFound or a 503."""
+        fetched = self.fetch_one(view, identifier)
+        if fetched.age()[1]:
+            raise StateUnknown.of(f"{self.name} {identifier}")
+        return fetched.value
+
     def check(self, view: ClusterView, identifier: Any) -> None:
         """Raises NotFound unless there is such an object."""
         self.fetch_one(view, identifier)
@@ -170,6 +178,10 @@ class ServiceResource(ABC):
 
     @abstractmethod
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> Any: ...
+
+    def unshown(self, manager: Manager, identifier: str) -> Any:
+        """What an object's ETag covers beside its row (`Tag.of`)."""
+        return None
 
     def detail(
         self, manager: Manager, fsid: str | None, identifier: str, name: str, query: Query

@@ -7,6 +7,9 @@ from typing import Any, Literal
 import msgspec
 
 ETAG = "ETag"
+ETAG_FIELDS = "X-Calamari-ETag-Fields"
+"""The members of an object that its ETag is to cover (in a call) or covers (in a reply)."""
+IF_MATCH = "If-Match"
 IF_NONE_MATCH = "If-None-Match"
 IDEMPOTENCY_KEY = "Idempotency-Key"
 USER = "X-Calamari-User"
@@ -21,7 +24,7 @@ STALE = "X-Calamari-Stale"
 DETAILS = "X-Calamari-Details"
 """`200/10000`: how many of a list's rows have their details."""
 
-FRESHNESS_HEADERS = (ETAG, VERSION, AGE, STALE, DETAILS)
+FRESHNESS_HEADERS = (ETAG, ETAG_FIELDS, VERSION, AGE, STALE, DETAILS)
 
 HIDDEN_SCOPES = "hidden_scope"
 """A query parameter, once for each scope whose data the caller may not read."""

@@ -1,4 +1,4 @@
-"""The base of all API views: the Allow and caching headers."""
+"""The base of all API views: the Allow and caching headers, and conditional calls."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from rest_framework.request import Request
 from rest_framework.views import APIView
 
 from .cluster_gate import admit
+from .conditional import conditional
 from .metadata import EndpointMetadata
 from .permissions import permits
 from .roles import GrantedRole, Role
@@ -22,6 +23,8 @@ class CalamariView(APIView):
     """`Allow` lists what this user may do; the original's UI hides controls by it."""
 
     metadata_class = EndpointMetadata
+    forwards_conditions = False
+    """cthulhu makes its ETags, and compares them."""
 
     @property
     def resource(self) -> str:
@@ -37,6 +40,12 @@ class CalamariView(APIView):
     def check_permissions(self, request: Request) -> None:
         super().check_permissions(request)
         admit(request, self)
+
+    def initial(self, request: Request, *args: Any, **kwargs: Any) -> None:
+        super().initial(request, *args, **kwargs)
+        method = request.method or ""
+        if not self.forwards_conditions and method != "OPTIONS" and method in self.allowed_methods:
+            setattr(self, method.lower(), conditional(self, getattr(self, method.lower())))
 
     def finalize_response(self, request: Request, response: Any, *args: Any, **kwargs: Any) -> Any:
         # Unset if authentication failed.

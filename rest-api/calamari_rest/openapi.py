@@ -13,6 +13,8 @@ from drf_spectacular.utils import OpenApiParameter, OpenApiResponse, inline_seri
 from rest_framework import serializers
 from rest_framework.fields import Field
 
+from cthulhu import wire
+
 from .bulk import bulk_serializer
 from .faces import ResourceFace
 from .inputs import Parameter
@@ -311,16 +313,41 @@ def drop_suffixed(endpoints: list[tuple[str, str, str, Any]], **_: Any) -> list[
 
 
 def add_problems(result: dict[str, Any], **_: Any) -> dict[str, Any]:
-    """POSTPROCESSING_HOOKS: any operation can end with a problem."""
+    """POSTPROCESSING_HOOKS: any operation can end with a problem, and any write with a 412."""
     # The endpoints' operations have already registered this component.
     problem = {"$ref": "#/components/schemas/Problem"}
     for item in result["paths"].values():
+        _add_conditions(item, problem)
         for operation in item.values():
             operation["responses"]["default"] = {
                 "description": "An error",
                 "content": {"application/json": {"schema": problem}},
             }
     return result
+
+
+def _add_conditions(item: dict[str, Any], problem: dict[str, str]) -> None:
+    """`item` has the operations of one path."""
+
+    def text(description: str) -> dict[str, Any]:
+        return {"schema": {"type": "string"}, "description": description}
+
+    for method in item.keys() - {"get"}:
+        condition = text("Change nothing unless the object still has one of these ETags")
+        parameters = item[method].setdefault("parameters", [])
+        parameters.append({"in": "header", "name": wire.IF_MATCH, **condition})
+        item[method]["responses"]["412"] = {
+            "description": "If-Match does not hold",
+            "content": {"application/json": {"schema": problem}},
+        }
+    read = item.get("get", {})
+    if "200" in read.get("responses", ()) and (
+        "304" in read["responses"] or item.keys() & {"patch", "delete"}
+    ):
+        read["responses"]["200"]["headers"] = {
+            wire.ETAG: text("For If-Match and If-None-Match"),
+            wire.ETAG_FIELDS: text("The members that If-Match compares; absent: the whole body"),
+        }
 
 
 def tagged(tag: str) -> AutoSchema:

@@ -16,6 +16,7 @@ from rest_framework.request import Request
 from cthulhu import wire
 from cthulhu.rpc.client import Reply, RpcClient, Sender
 
+from .etags import coverage_of
 from .problems import ProblemError
 from .roles import clusters_of_request
 
@@ -24,7 +25,7 @@ MAX_IDEMPOTENCY_KEY = 255
 
 @cache
 def rpc() -> RpcClient:
-    return RpcClient(settings.CALAMARI_RPC_SOCKET)
+    return RpcClient(settings.CALAMARI_RPC_SOCKET, coverage=coverage_of)
 
 
 class DecodedReplies:
@@ -89,4 +90,13 @@ def caller_of(request: Request) -> Sender:
         )
     dry_run = getattr(request, "dry_run", False)
     user, address = request.user.get_username(), remote_address(request._request)
-    return Sender(user, address, key, dry_run, clusters_of_request(request))
+    return Sender(user, address, key, dry_run, clusters_of_request(request), if_match_of(request))
+
+
+def if_match_of(request: Request) -> str | None:
+    """What cannot be an ETag matches none, as an empty header does."""
+    given = request.headers.get(wire.IF_MATCH)
+    if given is None:
+        return None
+    text = " ".join(given.split())
+    return text if text and text.isascii() and text.isprintable() else '""'

@@ -56,6 +56,7 @@ class ResourceViewSet(CalamariView, ViewSet):
     parent_parameter: str | None = None
     """Set on routes below another resource: the query parameter its id becomes."""
     schema = EndpointSchema()
+    forwards_conditions = True
 
     @property
     def resource(self) -> str:
@@ -196,6 +197,7 @@ class ResourceViewSet(CalamariView, ViewSet):
             return HttpResponseNotModified(headers=headers)
         if _wants_html(request):
             headers.pop(wire.ETAG, None)
+            headers.pop(wire.ETAG_FIELDS, None)
             data = reply.decode() if reply.body else None
             return Response(data, status=reply.status, headers=headers)
         if not reply.body:
@@ -222,6 +224,8 @@ class ResourceViewSet(CalamariView, ViewSet):
         if query is not None:
             query = query + self._hidden_scopes(request)
             options |= {"query": query, "if_none_match": _if_none_match(request)}
+        elif self.parent_parameter and wire.IF_MATCH in request.headers:
+            options["query"] = [(self.parent_parameter, self.kwargs["parent"])]
         return options
 
     def _hidden_scopes(self, request: Request) -> Pairs:

@@ -11,11 +11,12 @@ import msgspec
 
 from ..cluster.command_output import typed
 from ..cluster.osd_map import REPLICATED
-from ..cluster.query_cache import Cached
+from ..cluster.query_cache import Cached, QueryCache
 from ..cluster.view import ClusterView
-from ..errors import AgentFailed, CalamariError
+from ..errors import AgentFailed, CalamariError, StateUnknown
 from .inventory import Inventory
 from .reports import Changes, Image
+from .specs import Spec
 
 RESOURCES = ("rbd_image", "rbd_snapshot", "rbd_trash", "rbd_namespace", "rbd_clone_tree")
 REFRESH_EVERY = 5.0
@@ -44,6 +45,8 @@ class Listed:
     token: str | None = None
     full_at: float = 0.0
     """Of the last attempt to read all of it."""
+    unread: tuple[str, ...] = ()
+    """Beginnings of the keys of the images that could not be read."""
 
     def age(self) -> tuple[float, bool]:
         """For `Fetched`."""
@@ -79,14 +82,14 @@ def listed(view: ClusterView, *, in_background: bool = True) -> Listed:
     """With `in_background` False, it is not kept fresh after this call. Raises as `view.call`."""
     if not rbd_pools(view):
         return Listed(Inventory({}, [], {}), time.time())
-    cache = view.cache("rbd images", lambda: rbd_pools(view))
+    cache = _cache(view)
     cached: Cached[Listed] = cache.get(
         None,
         lambda: _fetch(view, cache.peek(None)),
         MAX_AGE,
         REFRESH_EVERY if in_background else None,
     )
-    return replace(cached.value, stale=True) if cached.stale else cached.value
+    return replace(cached.value, stale=True, unread=("",)) if cached.stale else cached.value
 
 
 def readable(view: ClusterView, *, in_background: bool = True) -> Listed:
@@ -96,6 +99,35 @@ def readable(view: ClusterView, *, in_background: bool = True) -> Listed:
     if places and not found.inventory.images and all(each.mirroring is None for each in places):
         raise Unreadable(found.cause)
     return found
+
+
+def read_again(view: ClusterView, identifier: str) -> Listed:
+    """The list, in which this image or namespace is as it is now. Raises StateUnknown if it cannot
+    be read; others that cannot do not matter."""
+
+    def images_in(found: Listed) -> list[Image]:
+        inventory = found.inventory
+        if image := inventory.by_id.get(identifier):
+            return [image]
+        trash = (each for each in inventory.images.values() if each.trash)
+        return [each for each in trash if inventory.id_of(each) == identifier]
+
+    if last := _cache(view).peek(None):
+        touch(view, [image.id for image in images_in(last)])
+    view.changes += 1
+    found = listed(view)
+    keys = [image.key for image in images_in(found)] or [
+        f"{place.pool}/{place.name}/"
+        for place in found.inventory.namespaces
+        if str(Spec(found.inventory.pools[place.pool], place.name)) == identifier
+    ]
+    if any(key.startswith(found.unread) for key in keys):
+        raise StateUnknown.of(identifier, found.cause)
+    return found
+
+
+def _cache(view: ClusterView) -> QueryCache[None, Listed]:
+    return view.cache("rbd images", lambda: rbd_pools(view))
 
 
 def _fetch(view: ClusterView, old: Listed | None) -> Listed:
@@ -134,6 +166,7 @@ def _fetch(view: ClusterView, old: Listed | None) -> Listed:
         inventory,
         when=began if (full or is_whole) and not changes.unread else last.when,
         stale=bool(changes.unread),
+        unread=tuple(changes.unread),
         # The agent does not know the rows that were kept, so it would never report their removal
         token=None if is_whole and changes.unread and old else changes.token,
         full_at=began if full or is_whole else last.full_at,

@@ -14,7 +14,7 @@ MAX_KEPT = 64 * 1024
 """Maximum bytes of a stored body; a CRUSH map's text can be megabytes."""
 
 
-class RequestCall(msgspec.Struct):
+class RequestCall(msgspec.Struct, omit_defaults=True):
     """The API call that submitted a request, with secrets replaced by `(hidden)`."""
 
     method: str
@@ -24,6 +24,8 @@ class RequestCall(msgspec.Struct):
     """The JSON body; null if there was none or it was too large to store"""
     complete: bool
     """Nothing was omitted or redacted, so the call can be repeated"""
+    if_match: str | None = None
+    """Its header `If-Match`; absent if it had none"""
 
 
 @dataclass(frozen=True)
@@ -39,6 +41,9 @@ class Caller:
     """Change nothing, and return the commands that would run."""
     clusters: frozenset[str] | None = None
     """The fsids that it is limited to; None: all clusters."""
+    if_match: str | None = None
+    covered: tuple[str, ...] = ()
+    """The members of an object that its ETag covers; none: all."""
 
     def has(self, fsid: str | None) -> bool:
         return self.clusters is None or fsid in self.clusters
@@ -49,5 +54,5 @@ def call_of(method: str, parts: list[str], attributes: dict[str, Any]) -> Reques
     path = "/".join(quote(part, safe="~:") for part in parts)
     if len(msgspec.json.encode(attributes)) > MAX_KEPT:
         return RequestCall(method, path, None, False)
-    shown = redacted(attributes)
+    shown = redacted({"path": path, "body": attributes})["body"]
     return RequestCall(method, path, shown or None, shown == attributes)

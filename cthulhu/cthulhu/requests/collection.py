@@ -123,13 +123,14 @@ class RequestCollection:
         `identifier`: a UUID that the caller has chosen and stored in advance.
         """
         self._driver_of(plan)
+        call = caller.call and msgspec.structs.replace(caller.call, if_match=caller.if_match)
         record = UserRequestRecord(
             id=identifier or str(uuid4()),
             fsid=fsid,
             kind=plan.kind,
             headline=plan.headline,
             state=str(State.NEW),
-            call=msgspec.to_builtins(caller.call),
+            call=msgspec.to_builtins(call),
             params=msgspec.to_builtins(plan),
             status="New",
             user=caller.user,
@@ -226,6 +227,9 @@ class RequestCollection:
         return [
             active.request for active in self._active.values() if active.request.record.fsid == fsid
         ]
+
+    def unfinished(self) -> list[UserRequest]:
+        return [each.request for each in self._active.values() if not each.request.finished]
 
     def on_output(self, identifier: str, minion_id: str, payload: dict[str, Any]) -> None:
         """A `ceph/async/<request id>` event: a program's output or exit."""

@@ -46,6 +46,13 @@ class FilesystemResource(FetchedResource):
                 row.used_bytes, row.available_bytes = pools.stored(system, space), default.max_avail
         return Fetched(rows, lambda: age)
 
+    def current(self, view: ClusterView, identifier: str) -> FilesystemRow:
+        """From the maps alone: a change must not depend on a manager or an MDS that is down."""
+        for row in filesystems.current(view):
+            if row.id == identifier:
+                return row
+        raise NotFound.of(self.name, identifier)
+
     def fetch_one(self, view: ClusterView, identifier: str) -> Fetched:
         fetched = self.fetch(view, {})
         for row in fetched.value:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import os
 import socket
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import closing
 from dataclasses import dataclass, field
 from functools import partial
@@ -57,12 +57,16 @@ class Sender:
     """Change nothing, and return a `wire.DryRun`."""
     clusters: frozenset[str] | None = None
     """The fsids that the user is limited to; None: all clusters."""
+    if_match: str | None = None
+    """Write only if the object still has one of these ETags."""
 
     def headers(self) -> dict[str, str]:
         # quote(): a user name may hold any Unicode character, a header may not.
         headers = {wire.USER: quote(self.user, safe="@+ "), wire.REMOTE: self.remote}
         if self.idempotency_key is not None:
             headers[wire.IDEMPOTENCY_KEY] = self.idempotency_key
+        if self.if_match is not None:
+            headers[wire.IF_MATCH] = self.if_match
         if self.dry_run:
             headers[wire.DRY_RUN] = "1"
         if self.clusters is not None:
@@ -117,8 +121,14 @@ class RpcClient:
     """One per process, with pooled connections. Every method raises RpcError or LostRemote."""
 
     def __init__(
-        self, socket_path: str | os.PathLike[str], *, timeout: float = READ_TIMEOUT
+        self,
+        socket_path: str | os.PathLike[str],
+        *,
+        timeout: float = READ_TIMEOUT,
+        coverage: Callable[[str], Sequence[str]] = lambda _: (),
     ) -> None:
+        """`coverage` gives the members that the ETag of a resource's object covers; none: all."""
+        self._coverage = coverage
         self.socket_path = os.fspath(socket_path)
         self._timeout = urllib3.Timeout(connect=CONNECT_TIMEOUT, read=timeout)
         self._pool = _UnixConnectionPool(
@@ -231,6 +241,8 @@ class RpcClient:
         headers = caller.headers() if caller else {}
         if if_none_match:
             headers[wire.IF_NONE_MATCH] = if_none_match
+        if covered := self._coverage(parts[0]):
+            headers[wire.ETAG_FIELDS] = ",".join(covered)
         encoded: bytes | None = None
         if body is not None:
             encoded = msgspec.json.encode(body)

@@ -50,8 +50,8 @@ def run_bulk(call: BulkCall, path: str, caller: Caller, write: Write) -> Answer:
     pause = Yielder()
     for each in call.objects:
         identifier = each["id"]
-        attributes = {name: value for name, value in each.items() if name != "id"}
-        own_caller = _caller_for(caller, f"{call.verb} {path}/{identifier}", identifier, attributes)
+        attributes = _attributes(each)
+        own_caller = caller_for(caller, call.verb, path, each)
         results.append(_result(identifier, partial(write, str(identifier), attributes, own_caller)))
         pause()
     kinds = Counter(_kind(result.status) for result in results)
@@ -83,15 +83,17 @@ def _kind(status: int) -> str:
     return "accepted" if status < 300 else "failed"
 
 
-def _caller_for(
-    caller: Caller, call: str, identifier: int | str, attributes: dict[str, Any]
-) -> Caller:
+def _attributes(each: dict[str, Any]) -> dict[str, Any]:
+    return {name: value for name, value in each.items() if name != "id"}
+
+
+def caller_for(caller: Caller, verb: str, path: str, each: dict[str, Any]) -> Caller:
     """Derives an Idempotency-Key per object, so that a repeated bulk call does nothing twice."""
     if caller.idempotency_key is None:
         return caller
-    key = f"{caller.idempotency_key}#{identifier}"
+    key = f"{caller.idempotency_key}#{each['id']}"
     if len(key) > MAX_KEY:
         key = hashlib.sha256(key.encode()).hexdigest()
-    body = msgspec.json.encode(attributes, order="sorted")
-    digest = hashlib.sha256(call.encode() + b"\n" + body).hexdigest()
+    body = msgspec.json.encode(_attributes(each), order="sorted")
+    digest = hashlib.sha256(f"{verb} {path}/{each['id']}\n".encode() + body).hexdigest()
     return replace(caller, idempotency_key=key, fingerprint=digest)

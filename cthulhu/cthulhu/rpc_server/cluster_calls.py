@@ -6,7 +6,7 @@ import functools
 import logging
 import time
 import typing
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, cast
 
@@ -16,15 +16,17 @@ from gevent.lock import Semaphore
 
 from ..cluster.monitor import ClusterMonitor
 from ..cluster.query_cache import Cached
-from ..errors import CalamariError, DatabaseUnavailable, MethodNotAllowed, NotFound
+from ..errors import CalamariError, DatabaseUnavailable, MethodNotAllowed, NotFound, StateUnknown
 from ..listing.encoding import encode, etag_of
 from ..listing.parameters import parse
 from ..listing.rows import Orders, Scanned, query_rows
+from ..listing.tags import Tag
 from ..manager import Manager
 from ..requests.caller import call_of
-from ..requests.detail import command_lines
+from ..requests.dry_run import dry_run_of
+from ..requests.plan import Plan
 from ..resource import Caller, ClusterResource, Fetched, FetchedResource, Query, plan_call
-from ..wire import AGE, DETAILS, ETAG, STALE, VERSION, DryRun, Problem, RequestAccepted
+from ..wire import AGE, DETAILS, STALE, VERSION, Problem, RequestAccepted
 from ..yielding import Yielder
 
 log = logging.getLogger(__name__)
@@ -43,6 +45,12 @@ class Answer:
     @classmethod
     def of(cls, value: Any, status: int = 200) -> Answer:
         return cls(status, msgspec.json.encode(value), dict(JSON))
+
+    def tagged(self, tag: Tag, if_none_match: str | None) -> Answer:
+        headers = self.headers | tag.headers()
+        if tag.is_cached(if_none_match):
+            return Answer(304, b"", headers)
+        return Answer(self.status, self.body, headers)
 
 
 def problem_of(error: Exception, call: str) -> Problem:
@@ -107,6 +115,7 @@ class ClusterCalls:
         rest: list[str],
         query: Query,
         if_none_match: str | None,
+        covered: Sequence[str] = (),
     ) -> Answer:
         cluster = self._manager.cluster(fsid)
         if rest == ["command"]:
@@ -121,17 +130,52 @@ class ClusterCalls:
         if len(rest) == 2:
             detail = resource.detail(cluster.view, rest[0], rest[1], query)
             return self._reply(cluster, resource, detail)
+        answer, tag = self._read_rows(cluster, resource, rest, query, covered)
+        return answer.tagged(tag, if_none_match)
+
+    def current_tag(
+        self,
+        resource: ClusterResource,
+        fsid: str,
+        identifier: str | None,
+        query: Query,
+        caller: Caller,
+    ) -> Tag:
+        """From the held maps, and from no query cache. Raises NotFound or a 503."""
+        cluster = self._manager.cluster(fsid)
+        is_queried = isinstance(resource, FetchedResource) or resource.max_age is not None
+        if is_queried:
+            cluster.view.changes += 1
+        if isinstance(resource, FetchedResource) and identifier is not None:
+            row = resource.current(cluster.view, resource.parse_id(identifier))
+            return Tag.of(encode(row), caller.covered)
+        rest = [] if identifier is None else [identifier]
+        answer, tag = self._read_rows(cluster, resource, rest, query, caller.covered)
+        if is_queried and answer.headers[STALE] == "true":
+            raise StateUnknown.of(" ".join([resource.name, *rest]))
+        return tag
+
+    def _read_rows(
+        self,
+        cluster: ClusterMonitor,
+        resource: ClusterResource,
+        rest: list[str],
+        query: Query,
+        covered: Sequence[str],
+    ) -> tuple[Answer, Tag]:
+        covered = covered if rest or resource.singleton else ()
         if isinstance(resource, FetchedResource):
-            return self._read_fetched(cluster, resource, rest, query, if_none_match)
+            return self._read_fetched(cluster, resource, rest, query, covered)
         rows = self._rows(cluster, resource)
         if not rest and not query:
-            return self._reply(cluster, resource, rows.bytes, rows, rows.etag, if_none_match)
+            tag = Tag.of(rows.bytes, covered) if covered else Tag(rows.etag)
+            return self._reply(cluster, resource, rows.bytes, rows), tag
         if not rest:
             value = _selected(resource, cluster, rows, query)
         else:
             value = resource.one(cluster.view, _find(resource, rows, rest[0]))
         body = value if isinstance(value, bytes) else encode(value)
-        return self._reply(cluster, resource, body, rows, etag_of(body), if_none_match, *rest[:1])
+        return self._reply(cluster, resource, body, rows, *rest[:1]), Tag.of(body, covered)
 
     def _read_fetched(
         self,
@@ -139,8 +183,8 @@ class ClusterCalls:
         resource: FetchedResource,
         rest: list[str],
         query: Query,
-        if_none_match: str | None,
-    ) -> Answer:
+        covered: Sequence[str],
+    ) -> tuple[Answer, Tag]:
         versions = _versions(cluster, resource)
         if rest:
             fetched = resource.fetch_one(cluster.view, resource.parse_id(rest[0]))
@@ -149,10 +193,10 @@ class ClusterCalls:
         value = fetched.value if rest else _page_of(resource, fetched, query)
         body = encode(value)
         rows = FetchedRows(fetched, versions)
-        answer = self._reply(cluster, resource, body, rows, etag_of(body), if_none_match)
+        answer = self._reply(cluster, resource, body, rows)
         if fetched.detailed:
             answer.headers[DETAILS] = "{}/{}".format(*fetched.detailed)
-        return answer
+        return answer, Tag.of(body, covered)
 
     def write(
         self,
@@ -162,7 +206,10 @@ class ClusterCalls:
         rest: list[str],
         attributes: dict[str, Any],
         caller: Caller,
+        check: Callable[[Plan | None], None] = lambda _: None,
     ) -> Answer:
+        """`check` raises to refuse the call. It follows the planning, so that an object which is
+        replaced in between cannot give the plan its identity."""
         cluster = self._manager.cluster(fsid)
         known = self._manager.requests.known(caller)
         if known is not None:
@@ -170,16 +217,22 @@ class ClusterCalls:
         if resource.factory is None:
             raise MethodNotAllowed(f"{resource.name} cannot be modified")
         cluster.require_contact()
-        plan = plan_call(
-            resource.factory(cluster.view),
-            resource,
-            method,
-            rest,
-            attributes,
-            lambda text: self._existing(cluster, resource, text),
-        )
+        try:
+            plan = plan_call(
+                resource.factory(cluster.view),
+                resource,
+                method,
+                rest,
+                attributes,
+                lambda text: self._existing(cluster, resource, text),
+            )
+        except CalamariError as error:
+            if error.status < 500:
+                check(None)  # that the object has changed is the better explanation
+            raise
+        check(plan)
         if caller.dry_run:
-            return Answer.of(DryRun(command_lines(plan) if plan else []))
+            return Answer.of(dry_run_of(plan))
         if plan is None:
             return Answer(304)
         plan.about = plan.about or [resource.name, *rest[:1]]
@@ -248,8 +301,6 @@ class ClusterCalls:
         resource: ClusterResource,
         value: Any,
         rows: Rows | FetchedRows | None = None,
-        etag: str | None = None,
-        if_none_match: str | None = None,
         identifier: str | None = None,
     ) -> Answer:
         headers = dict(JSON)
@@ -259,10 +310,6 @@ class ClusterCalls:
             headers |= freshness(*cluster.freshness(resource.maps_of(identifier)))
         # Newer maps may have arrived while the rows were built: report the rows' own versions.
         headers[VERSION] = _versions(cluster, resource) if rows is None else rows.versions
-        if etag is not None:
-            headers[ETAG] = etag
-            if if_none_match is not None and etag in if_none_match:
-                return Answer(304, b"", headers)
         return Answer(
             200, value if isinstance(value, bytes) else msgspec.json.encode(value), headers
         )

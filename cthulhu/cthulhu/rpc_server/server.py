@@ -24,21 +24,24 @@ from ..config import Config
 from ..errors import GatewayError, GatewayUnavailable, Invalid, NotFound, TooLarge
 from ..manager import Manager
 from ..remote.gateway import Gateway
-from ..resource import Caller, ClusterResource, Query, ServiceResource
+from ..resource import AnyResource, Caller, ClusterResource, Query
 from ..wire import (
     CLUSTERS,
     DRY_RUN,
+    ETAG_FIELDS,
     IDEMPOTENCY_KEY,
+    IF_MATCH,
     REMOTE,
     USER,
     GatewayStatus,
     MasterStatus,
     ServiceStatus,
 )
-from .bulk import parse_bulk, run_bulk
+from .bulk import parse_bulk
 from .call_times import CallTimes
 from .cluster_calls import Answer, ClusterCalls, problem_of
 from .hub_watch import HubWatch
+from .preconditions import Target, Writes
 from .service_calls import ServiceCalls
 
 log = logging.getLogger(__name__)
@@ -56,6 +59,7 @@ class RpcServer:
         self._started = now()
         self._cluster_calls = ClusterCalls(manager)
         self._service_calls = ServiceCalls(manager)
+        self._writes = Writes(manager, self._cluster_calls, self._service_calls)
         self.hub_watch = HubWatch()
         self.times = CallTimes(manager.resources)
         self._server = _CheckedServer(
@@ -133,40 +137,23 @@ class RpcServer:
         caller = _caller(environ, f"{method} {path}", body)
         if fsid is not None and not caller.has(fsid):
             raise NotFound.of("cluster", fsid)
+        if not isinstance(resource, AnyResource) or (
+            isinstance(resource, ClusterResource) and fsid is None
+        ):
+            raise NotFound(f"No resource {name} {'of a cluster' if fsid else ''}".strip())
         if method == "POST" and rest == ["bulk"]:
-            return self._bulk(name, fsid, body, caller)
-        if isinstance(resource, ClusterResource) and fsid is not None:
-            calls = self._cluster_calls
-            if method == "GET":
-                return calls.read(resource, fsid, rest, query, environ.get("HTTP_IF_NONE_MATCH"))
-            return calls.write(resource, fsid, method, rest, _attributes(body), caller)
-        if isinstance(resource, ServiceResource):
-            if method == "GET":
-                return self._service_calls.read(resource, fsid, rest, query, caller.clusters)
-            attributes = _attributes(body)
-            return self._service_calls.write(resource, fsid, method, rest, attributes, caller)
-        raise NotFound(f"No resource {name} {'of a cluster' if fsid else ''}".strip())
-
-    def _bulk(self, name: str, fsid: str | None, body: bytes, caller: Caller) -> Answer:
-        """PATCH or DELETE of several objects, each handled as a separate call."""
-        resource = self._manager.resources.get(name)
-        call = parse_bulk(body)
-        path = f"/v1/cluster/{fsid}/{name}" if fsid else f"/v1/{name}"
-
-        def write(identifier: str, attributes: dict[str, Any], each: Caller) -> Answer:
-            arguments = call.verb, [identifier], attributes, each
-            if isinstance(resource, ClusterResource):
-                return self._cluster_calls.write(resource, fsid or "", *arguments)
-            assert isinstance(resource, ServiceResource)
-            return self._service_calls.write(resource, fsid, *arguments)
-
-        if isinstance(resource, ClusterResource) and fsid is not None:
-            self._manager.cluster(fsid)
-            return run_bulk(call, path, caller, write)
-        if isinstance(resource, ServiceResource):
-            self._service_calls.before_bulk(resource, fsid, call, caller)
-            return run_bulk(call, path, caller, write)
-        raise NotFound(f"No resource {name} {'of a cluster' if fsid else ''}".strip())
+            return self._writes.bulk(Target(resource, fsid, None, query), parse_bulk(body), caller)
+        if method != "GET":
+            target = Target(resource, fsid, rest[0] if rest else None, query)
+            return self._writes.one(target, method, rest, _attributes(body), caller)
+        cached = environ.get("HTTP_IF_NONE_MATCH")
+        if isinstance(resource, ClusterResource):
+            return self._cluster_calls.read(
+                resource, fsid or "", rest, query, cached, caller.covered
+            )
+        return self._service_calls.read(
+            resource, fsid, rest, query, caller.clusters, cached, caller.covered
+        )
 
     def _stream(self, after: str | None) -> Iterator[bytes]:
         # An immediate keepalive shows the client that it is connected.
@@ -234,7 +221,16 @@ def _caller(environ: dict[str, Any], call: str, body: bytes) -> Caller:
     except msgspec.DecodeError:
         raise Invalid("Must be a JSON list of fsids", field=CLUSTERS) from None
     remote = (header(REMOTE) or "")[:64]
-    return Caller(user, remote, key, digest, dry_run=dry_run, clusters=clusters)
+    return Caller(
+        user,
+        remote,
+        key,
+        digest,
+        dry_run=dry_run,
+        clusters=clusters,
+        if_match=header(IF_MATCH),
+        covered=tuple(filter(None, (header(ETAG_FIELDS) or "").split(","))),
+    )
 
 
 def _allowed_uids(names: tuple[str, ...]) -> frozenset[int]:

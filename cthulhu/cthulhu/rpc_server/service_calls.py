@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import Any
 
-from ..errors import MethodNotAllowed
+from ..errors import MethodNotAllowed, StateUnknown
 from ..listing.parameters import parse
 from ..listing.rows import query_rows
+from ..listing.tags import Tag
 from ..manager import Manager
 from ..requests.caller import call_of
 from ..resource import Caller, LastKnown, Query, Result, ServiceResource
@@ -30,8 +32,48 @@ class ServiceCalls:
         rest: list[str],
         query: Query,
         clusters: frozenset[str] | None = None,
+        if_none_match: str | None = None,
+        covered: Sequence[str] = (),
     ) -> Answer:
         headers = self._freshness(fsid)
+        reply = self._read(resource, fsid, rest, query, clusters)
+        reply.headers = headers | reply.headers
+        if len(rest) > 1:
+            return reply
+        return reply.tagged(self._tag(resource, rest, reply, covered), if_none_match)
+
+    def current_tag(
+        self,
+        resource: ServiceResource,
+        fsid: str | None,
+        identifier: str | None,
+        query: Query,
+        caller: Caller,
+    ) -> Tag:
+        """Raises NotFound, MethodNotAllowed or a 503."""
+        rest = [] if identifier is None else [identifier]
+        reply = self._read(resource, fsid, rest, query, caller.clusters)
+        if STALE in reply.headers:
+            raise StateUnknown.of(resource.name)
+        return self._tag(resource, rest, reply, caller.covered)
+
+    def _tag(
+        self, resource: ServiceResource, rest: list[str], reply: Answer, covered: Sequence[str]
+    ) -> Tag:
+        assert isinstance(reply.body, bytes)
+        if not rest:
+            return Tag.of(reply.body)
+        return Tag.of(reply.body, covered, resource.unshown(self._manager, rest[0]))
+
+    def _read(
+        self,
+        resource: ServiceResource,
+        fsid: str | None,
+        rest: list[str],
+        query: Query,
+        clusters: frozenset[str] | None,
+    ) -> Answer:
+        headers = {}
         limit = limit_of(self._manager, resource, fsid, clusters)
         if not rest:
             rows = limit.list(query) if limit else resource.list(self._manager, fsid, query)
@@ -58,12 +100,15 @@ class ServiceCalls:
         rest: list[str],
         attributes: dict[str, Any],
         caller: Caller,
+        check: Callable[[], None] = lambda: None,
     ) -> Answer:
+        """`check` raises to refuse the call. It sees no object that is hidden from the caller."""
         self._freshness(fsid)
         manager = self._manager
         if limit := limit_of(manager, resource, fsid, caller.clusters):
             command = rest[2] if len(rest) == 3 else ""
             limit.check_change(Change(method, rest[0] if rest else None, command, attributes))
+        check()
         if caller.dry_run:
             commands = resource.commands_for(manager, fsid, method, rest, attributes)
             return Answer.of(DryRun(list(commands)))

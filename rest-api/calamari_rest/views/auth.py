@@ -10,6 +10,7 @@ from typing import Any, cast
 import msgspec
 from django.contrib.auth import get_user, login, logout
 from django.contrib.auth.models import AbstractBaseUser, User
+from django.db.models import QuerySet
 from django.http import HttpResponse
 from django.middleware.csrf import get_token
 from django.views.decorators.debug import sensitive_variables
@@ -275,11 +276,23 @@ class TokenView(CalamariView):
     permission_classes = (RevokesTokens,)
     schema = tagged("auth")
 
-    @extend_schema(responses={204: EMPTY}, summary="Revoke a token")
-    def delete(self, request: Request, id: str) -> HttpResponse:
+    def _tokens(self, request: Request, id: str) -> QuerySet[ApiToken]:
         tokens = ApiToken.objects.filter(token_key=id)
         if role_of_request(request) is not Role.SUPERUSER:
             tokens = tokens.filter(user__username=request.user.get_username())
+        return tokens
+
+    @extend_schema(
+        responses={200: described(TokenRow)}, summary="Get a token", operation_id="auth_token_get"
+    )
+    def get(self, request: Request, id: str) -> Response:
+        for token in _no_wider(request, self._tokens(request, id)):
+            return Response(msgspec.to_builtins(TokenRow.of(token, clusters_of_request(request))))
+        raise ProblemError(404, "not_found", f"You have no token {id}")
+
+    @extend_schema(responses={204: EMPTY}, summary="Revoke a token")
+    def delete(self, request: Request, id: str) -> HttpResponse:
+        tokens = self._tokens(request, id)
         if isinstance(request.auth, ApiToken) and request.auth.read_only:
             # A read-only token may revoke only itself.
             tokens = tokens.filter(pk=request.auth.pk)
