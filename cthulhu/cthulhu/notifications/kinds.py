@@ -24,6 +24,8 @@ SETTINGS: Final[dict[str, dict[str, Any]]] = {
 }
 """By kind: its settings and their defaults."""
 SECRETS: Final = {"email": ("password",), "webhook": ("webhook_url", "webhook_secret")}
+SECRET_CHANGES: Final = "secret_changes"
+"""Counted among the settings, for the ETag: a digest of a password could be guessed."""
 
 
 @dataclass(frozen=True)
@@ -49,6 +51,8 @@ def validated(kind: str, known: Settings, attributes: dict[str, Any]) -> Setting
         name: attributes[name] or "" for name in SECRETS[kind] if name in attributes
     }
     found = Settings(public, {name: value for name, value in secrets.items() if value})
+    if known.public and found.secrets != known.secrets:
+        found.public[SECRET_CHANGES] = known.public.get(SECRET_CHANGES, 0) + 1
     if kind == "email":
         _check_mail(found, known, attributes)
     else:

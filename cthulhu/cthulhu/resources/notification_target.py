@@ -61,6 +61,9 @@ class NotificationTargetResource(ServiceResource):
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> NotificationTargetRow:
         return _row(manager.notifier.get(identifier))
 
+    def unshown(self, manager: Manager, identifier: str) -> Any:
+        return manager.notifier.get(identifier).settings.get(SECRET_CHANGES)
+
     def create(
         self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
     ) -> Result:
