@@ -14,6 +14,7 @@ from ..cluster.osd_map import REPLICATED
 from ..cluster.query_cache import Cached, QueryCache
 from ..cluster.view import ClusterView
 from ..errors import AgentFailed, CalamariError, StateUnknown
+from . import mirror_copies
 from .inventory import Inventory
 from .reports import Changes, Image
 from .specs import Spec
@@ -151,7 +152,7 @@ def _fetch(view: ClusterView, old: Listed | None) -> Listed:
         touch(view, list(touched))
         raise
     inventory = last.inventory
-    images = _merged(inventory.images, changes, changed)
+    images = mirror_copies.added_to(_merged(inventory.images, changes, changed), view, pools)
     if (images, changes.namespaces, names) != (
         inventory.images,
         inventory.namespaces,

@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+from typing import Annotated
+
 import msgspec
 
 from calamari_agent.rbd.commands import ROLLING_BACK
+
+from ..formats import Time, one_of
 
 DEFAULT_DEFERMENT = 100 * 3600
 """Seconds for which Cinder and Ceph's purge schedules leave alone what was moved to the trash
@@ -31,6 +35,12 @@ class RbdMirroring(msgspec.Struct, frozen=True, gc=False):
     """`enabled`, `creating` or `disabling`"""
     primary: bool | None = None
     """Clients may write it in this cluster; null: not known"""
+    copy_time: Time | None = None
+    """The copy has all writes before this time. null: not known, as always with `journal`"""
+    interval: int | None = None
+    """Seconds between mirror snapshots; null: there is no schedule, or it is not known"""
+    problem: Annotated[str, one_of("no_schedule", "no_peer", "not_replaying")] | None = None
+    """Why the copy is not updated"""
 
 
 class RbdProblem(msgspec.Struct, frozen=True):

@@ -15,9 +15,11 @@ from cthulhu.clock import now
 from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Conflict
-from cthulhu.rbd import changes, mirroring
+from cthulhu.rbd import changes, mirror_trash, mirroring
 from cthulhu.rbd.creation import plan_creation
 from cthulhu.rbd.inventory import Inventory
+from cthulhu.rbd.mirror_loss import RbdMirrorLoss as RbdMirrorLoss
+from cthulhu.rbd.mirror_loss import loss_of
 from cthulhu.rbd.rows import RbdImageRow
 from cthulhu.rbd.specs import parse_image
 from cthulhu.rbd.targets import Target
@@ -27,7 +29,7 @@ from cthulhu.resource import Query, integer_of
 from cthulhu.yielding import yielding
 
 COMMANDS = {
-    "remove": changes.remove,
+    "remove": mirror_trash.remove,
     "flatten": changes.flatten,
     "blocklist": changes.blocklist,
     "enable_mirroring": mirroring.enable,
@@ -164,6 +166,7 @@ _DETAILS: dict[str, Callable[[Target], Any]] = {
     "clients": _clients,
     "usage": _usage,
     "mirror_status": _mirror_status,
+    "mirror_loss": loss_of,
 }
 
 RESOURCE = RbdImageResource()

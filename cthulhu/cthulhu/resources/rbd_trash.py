@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from cthulhu.rbd import trash
+from cthulhu.rbd import mirror_trash, trash
 from cthulhu.rbd.inventory import Inventory
 from cthulhu.rbd.rows import RbdTrashRow
 from cthulhu.rbd.specs import parse_image
@@ -14,7 +14,7 @@ from cthulhu.rbd_resource import RbdRequestFactory, RbdResource
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Query
 
-COMMANDS = {"restore": trash.restore, "purge": trash.purge}
+COMMANDS = {"restore": mirror_trash.restore, "purge": trash.purge}
 
 
 class RbdTrashRequestFactory(RbdRequestFactory):

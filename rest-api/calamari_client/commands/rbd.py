@@ -143,12 +143,14 @@ COMMANDS = (
 
     mirror("status", "Show what rbd-mirror reports", "get mirror_status", IMAGE,
            columns=columns.SITES),
-    mirror("enable", "Mirror an image", "enable_mirroring", IMAGE,
-           argument("--mode", "snapshot (the default) or journal")),
+    mirror("loss", "Show what a forced promotion would lose", "get mirror_loss", IMAGE),
+    mirror("enable", "Mirror an image, or change its interval", "enable_mirroring", IMAGE,
+           argument("--mode", "snapshot (the default) or journal"), EVERY()),
     mirror("disable", "Stop mirroring; the other cluster deletes its copy", "disable_mirroring",
            IMAGE, flag("--force", "also if it is not the primary")),
     mirror("promote", "Make an image the primary", "promote", IMAGE,
-           flag("--force", "also if the other cluster has not demoted it")),
+           flag("--force", "also if the other cluster has not demoted it"),
+           argument("--max-loss", "refuse if the copy is older, such as 30m", given.duration)),
     mirror("demote", "Make an image a copy", "demote", IMAGE, IN_USE),
     mirror("resync", "Discard a copy and fetch the primary again", "resync", IMAGE),
 )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from . import rbd_mirroring
 from .output import Row, cell, fields
 
 
@@ -21,7 +22,7 @@ def _notes(row: Row) -> str:
         group and f"in group {group['name'] or group['group_id']}",
         any(it["code"] == "encrypted_clone" for it in row.get("restrictions", ())) and "encrypted",
         row["locked"] and "locked",
-        mirroring and ("mirrored, not primary" if mirroring["primary"] is False else "mirrored"),
+        mirroring and rbd_mirroring.note(mirroring),
         parent and (f"clone of {parent['id']}@{parent['snapshot']}" if parent["id"] else "clone"),
     )
     return "; ".join(filter(None, notes))

@@ -7,7 +7,13 @@ from rest_framework import serializers
 from calamari_rest.faces import ResourceFace, Scope
 from calamari_rest.inputs import InputSerializer, Parameter, WholeNumber
 from calamari_rest.slashes import PATH
-from cthulhu.resources.rbd_image import RbdClient, RbdImageRow, RbdMirrorSite, RbdUsage
+from cthulhu.resources.rbd_image import (
+    RbdClient,
+    RbdImageRow,
+    RbdMirrorLoss,
+    RbdMirrorSite,
+    RbdUsage,
+)
 
 IN_USE = "Also if a client has the image open"
 
@@ -85,6 +91,11 @@ class RbdEnableMirroring(InputSerializer):
     mode = serializers.ChoiceField(
         ("snapshot", "journal"), required=False, help_text="By default `snapshot`"
     )
+    interval = WholeNumber(
+        required=False,
+        help_text="Seconds between mirror snapshots, in whole minutes; also for an image that is "
+        "mirrored already. By default a schedule that applies is kept, or else it is 900",
+    )
 
 
 class RbdDisableMirroring(InputSerializer):
@@ -94,6 +105,10 @@ class RbdDisableMirroring(InputSerializer):
 class RbdPromote(InputSerializer):
     force = serializers.BooleanField(
         required=False, help_text="Also if the other cluster has not demoted it"
+    )
+    max_loss = WholeNumber(
+        required=False,
+        help_text="With `force`: refuse if the copy is more seconds old, or its age is not known",
     )
 
 
@@ -125,6 +140,7 @@ FACE = ResourceFace(
         "clients": list[RbdClient],
         "usage": list[RbdUsage],
         "mirror_status": list[RbdMirrorSite],
+        "mirror_loss": RbdMirrorLoss,
     },
     query=(
         Parameter(

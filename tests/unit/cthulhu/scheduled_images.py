@@ -121,7 +121,7 @@ class Scheduled:
             value = "broken" if self.cannot_list else self._listing()
         elif function == "ceph.request_outcome":
             value = {"state": "started", "lost": True}
-        elif function == "ceph.rados_commands":
+        elif function == "ceph.rados_commands" and arguments[2][0][0] in (TRY, commands.STATE):
             changes = arguments[2][0][0] == TRY
             if changes:
                 self.before_change()
