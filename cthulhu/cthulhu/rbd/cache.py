@@ -93,6 +93,12 @@ def listed(view: ClusterView, *, in_background: bool = True) -> Listed:
     return replace(cached.value, stale=True, unread=("",)) if cached.stale else cached.value
 
 
+def last_known(view: ClusterView) -> Inventory:
+    """Without asking the cluster; empty if nothing was listed."""
+    found: Listed | None = view.cache("rbd images", lambda: rbd_pools(view)).peek(None)
+    return found.inventory if found else Inventory({}, [], {})
+
+
 def readable(view: ClusterView, *, in_background: bool = True) -> Listed:
     """The same, but raises Unreadable in place of a list that is empty for lack of access."""
     found = listed(view, in_background=in_background)

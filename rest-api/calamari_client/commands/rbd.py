@@ -46,6 +46,7 @@ SIZE = argument("--size", "with a unit, such as 10G", given.size, required=True)
 SHRINK = flag("--allow-shrink", "discard the data beyond a smaller size")
 EVERY = partial(argument, "--every", "such as 15m, 6h or 1d", given.duration, "interval")
 KEEP = partial(argument, "--keep", "snapshots of each image", given.number)
+OWNED = flag("--include-owned", "also volumes of Kubernetes and OpenStack; delays their deletion")
 START = argument("--start", "02:00 (UTC), or a time such as 2030-01-31T02:00Z", given.start)
 
 
@@ -119,9 +120,10 @@ COMMANDS = (
     schedule("create", "Create a schedule for an image, a namespace or a pool", "create",
              argument("--image", IMAGE.help, parse.image), argument("--pool", "all of its images"),
              argument("--namespace", "only these of the pool; '' is the default one", given.name),
-             EVERY(required=True), KEEP(required=True), START,
+             EVERY(required=True), KEEP(required=True), START, OWNED,
              flag("--paused", "until it is resumed", "enabled", False)),
-    schedule("update", "Change a schedule", "update", SCHEDULE, EVERY(), KEEP(), START,
+    schedule("update", "Change a schedule", "update", SCHEDULE, EVERY(), KEEP(), START, OWNED,
+             flag("--skip-owned", "the opposite", "include_owned", False),
              flag("--allow-deletion", "also if old snapshots are then deleted earlier")),
     schedule("pause", "Pause a schedule", "update", SCHEDULE, fixed={"enabled": False}),
     schedule("resume", "Resume a schedule", "update", SCHEDULE, fixed={"enabled": True}),

@@ -65,6 +65,7 @@ SCHEDULES = fields(
     state="state",
     problems="problem_count",
     error="error",
+    warning=lambda row: row.get("warning"),
 )
 CLIENTS = fields("address", "client", "user", "watching", "locked")
 USAGE = fields("snapshot", provisioned="provisioned_size", used="used_size")
