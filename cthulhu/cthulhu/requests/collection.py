@@ -31,6 +31,7 @@ from .caller import Caller
 from .cancellable_runner import CancellableRunner
 from .detail import RequestRow, detail_of
 from .driver import Driver
+from .identities import with_pools
 from .journalled_runner import may_still_begin
 from .kind import AsyncCommand, Kind, MdsMapModifying, OsdMapModifying
 from .output import OutputRow, output_of
@@ -123,6 +124,7 @@ class RequestCollection:
         `identifier`: a UUID that the caller has chosen and stored in advance.
         """
         self._driver_of(plan)
+        plan = with_pools(plan, lambda: self._cluster_of(fsid or "").view)
         call = caller.call and msgspec.structs.replace(caller.call, if_match=caller.if_match)
         record = UserRequestRecord(
             id=identifier or str(uuid4()),

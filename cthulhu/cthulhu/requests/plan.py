@@ -41,6 +41,7 @@ class Plan(msgspec.Struct, kw_only=True):
     - `repeatable`: the commands are safe to run again if the outcome stays unknown.
     - `note`: extra data for the kind, such as a user's reason.
     - `about`: resource and id of the changed object; only the resource if it has no id yet.
+    - `identities`: kind, name and id of objects that the agent checks first (`identities.py`).
     - `warnings`: shown in previews.
     - `opens`: how it widens access to data; shown in previews. See `RequestFactory.openings`.
     """
@@ -53,5 +54,6 @@ class Plan(msgspec.Struct, kw_only=True):
     repeatable: bool = True
     note: dict[str, Any] = {}
     about: list[str] = []
+    identities: list[tuple[str, str, int | None]] = []
     warnings: list[Warned] = []
     opens: list[Opening] = []
