@@ -14,7 +14,12 @@ export interface Action {
   body?: unknown;
   /** Queries to refetch afterwards, where the stream does not report the change. */
   refresh?: QueryKey[];
-  run: () => Promise<Outcome>;
+  /** Of a POST on a list, which takes no ETag: the path of the object that it relies on. That is compared right before. */
+  about?: string;
+  /** Of several actions as one: each gets the ETag of its own object. */
+  parts?: readonly Action[];
+  /** Dialogs give it the ETag of what the operator saw (`seen.ts`); a wrapper has to pass that on. */
+  run: (ifMatch?: string) => Promise<Outcome>;
 }
 
 export interface Outcome {
@@ -40,6 +45,8 @@ interface Options<B> {
   /** Path parameters. */
   params?: Record<string, string | number>;
   body?: B;
+  /** As in an action, with the same parameters as the path. */
+  about?: keyof paths;
   refresh?: QueryKey[];
 }
 
@@ -47,23 +54,24 @@ interface Options<B> {
 export function action<M extends Method, P extends PathsWith<M>>(
   method: M,
   path: P,
-  { params = {}, body, refresh }: Options<BodyOf<P, M>> = {},
+  { params = {}, body, about, refresh }: Options<BodyOf<P, M>> = {},
 ): Action {
-  const filled = path.replaceAll(/\{(\w+)\}/g, (_, name: string) => encodeURIComponent(String(params[name])));
+  const fill = (template: string) => template.replaceAll(/\{(\w+)\}/g, (_, name: string) => encodeURIComponent(String(params[name])));
   return {
     method: method.toUpperCase() as Action["method"],
-    path: filled,
+    path: fill(path),
+    about: about && fill(about),
     body,
     refresh,
-    run: () => send(method, filled, body),
+    run: (ifMatch) => send(method, fill(path), body, { ifMatch }),
   };
 }
 
 /** Sends a change; `key` is its idempotency key. */
-export async function send(method: string, path: string, body: unknown, key?: string): Promise<Outcome> {
+export async function send(method: string, path: string, body: unknown, { key, ifMatch }: { key?: string; ifMatch?: string }): Promise<Outcome> {
   // The path's type is a union here; the client needs a single member.
   const call = api.request as (method: string, path: string, init: object) => Promise<{ data?: unknown; response: Response }>;
-  const { data, response } = await call(method, path, { body, headers: key && { "Idempotency-Key": key } });
+  const { data, response } = await call(method, path, { body, headers: { "Idempotency-Key": key, "If-Match": ifMatch } });
   const answer = data as { request_id?: string } | undefined;
   return { requestId: answer?.request_id ?? null, unchanged: response.status === 304, data };
 }

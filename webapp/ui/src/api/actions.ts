@@ -18,6 +18,7 @@ export function together(actions: readonly Action[]): Action {
   const [first] = actions;
   return {
     ...first!,
+    parts: actions,
     run: async () => {
       let outcome: Outcome = { requestId: null, unchanged: true, data: undefined };
       for (const one of actions) outcome = await one.run();

@@ -1,4 +1,5 @@
 import createClient, { type Middleware } from "openapi-fetch";
+import { PREFIX } from "@/base";
 import { live } from "@/stream/live";
 import { prefetchedAt, takePrefetched } from "./ahead";
 import { XSRF_HEADER, xsrfToken } from "./cookies";
@@ -9,6 +10,8 @@ import type { paths } from "./schema";
 /** A response body with the metadata from its headers. */
 export interface Reply<T> {
   data: T;
+  /** What was read, from `/api/v2/` on and without the query. */
+  path?: string;
   /** When the API call was sent, in epoch milliseconds. */
   fetchedAt: number;
   /** Epoch milliseconds at which a monitor last confirmed what is shown; null if not cluster state. */
@@ -56,7 +59,7 @@ const session: Middleware = {
 };
 
 export const api = createClient<paths>({
-  baseUrl: "",
+  baseUrl: PREFIX,
   credentials: "same-origin",
   fetch: (request) => takePrefetched(request) ?? fetch(request),
 });
@@ -75,6 +78,7 @@ export async function reply<T>(
   const details = /^(\d+)\/(\d+)$/.exec(response.headers.get("X-Calamari-Details") ?? "");
   return {
     data: data as T,
+    path: /\/api\/v2\/[^?]*/.exec(response.url)?.[0],
     fetchedAt: prefetchedAt(response) ?? now,
     confirmedAt: age === null ? null : Date.now() - Number(age) * 1000,
     stale: response.headers.get("X-Calamari-Stale") === "true",

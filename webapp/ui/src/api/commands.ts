@@ -1,4 +1,5 @@
-import { type UseQueryResult, keepPreviousData, queryOptions, useQuery } from "@tanstack/react-query";
+import { useDebouncedValue } from "@mantine/hooks";
+import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import type { Action } from "./action";
 import { api } from "./client";
 
@@ -22,20 +23,25 @@ export function changesOf(actions: readonly Action[]): Change[] {
     });
 }
 
-/** What actions would run, line by line, as the server plans it; null: none of them is a command. */
-export function useCommandsOf(actions: readonly Action[]): UseQueryResult<string[], Error> | null {
-  const changes = changesOf(actions);
-  const query = useQuery(
-    queryOptions<string[], Error>({
-      queryKey: ["commands", changes],
-      queryFn: async ({ signal }) => (await api.POST("/api/v2/preview/commands", { body: { changes } as never, signal })).data!.commands,
-      enabled: changes.length > 0,
-      placeholderData: keepPreviousData,
-      // The plan depends on the cluster's current state.
-      gcTime: 0,
-      retry: false,
-      refetchInterval: false,
-    }),
-  );
-  return changes.length > 0 ? query : null;
+/** Debounce before a form's calls are planned; ms. */
+const TYPING = 400;
+
+/**
+ * The server's dry run of actions: their commands, their warnings, and who gains access. Null: none of them is a
+ * command. While it is `pending`, `data` is that of earlier actions.
+ */
+export function usePlanOf(actions: readonly Action[]) {
+  const now = JSON.stringify(changesOf(actions));
+  const [settled] = useDebouncedValue(now, TYPING);
+  const { data, error, isFetching } = useQuery({
+    queryKey: ["commands", settled],
+    queryFn: async ({ signal }) => (await api.POST("/api/v2/preview/commands", { body: { changes: JSON.parse(settled) as never }, signal })).data!,
+    enabled: settled !== "[]",
+    placeholderData: keepPreviousData,
+    // The plan depends on the cluster's current state.
+    gcTime: 0,
+    retry: false,
+    refetchInterval: false,
+  });
+  return now === "[]" ? null : { data, error, pending: settled !== now || isFetching };
 }

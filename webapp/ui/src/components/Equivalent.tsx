@@ -1,18 +1,15 @@
 import { CopyButton, SegmentedControl, Text, UnstyledButton } from "@mantine/core";
-import { useDebouncedValue } from "@mantine/hooks";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { type Action, asCurl, asPython } from "@/api/action";
-import { useCommandsOf } from "@/api/commands";
+import { usePlanOf } from "@/api/commands";
 import { withoutSecrets } from "@/api/recorder";
+import { serverUrl } from "@/base";
 import { Icon } from "@/icons";
 import classes from "./Equivalent.module.css";
 import { problemText } from "./problemText";
 
 type Way = "cli" | "curl" | "python";
-
-/** Debounce before a form's commands are fetched; ms. */
-const TYPING = 400;
 
 interface Props {
   actions: Action[];
@@ -23,13 +20,12 @@ interface Props {
 /** Actions as shell commands on a Ceph host, and as API calls. */
 export function Equivalent({ actions, ran }: Props) {
   const { t } = useTranslation();
-  const [settled] = useDebouncedValue(actions, TYPING);
-  const asked = useCommandsOf(ran ? NONE : settled);
-  const commands = ran ?? asked?.data;
+  const asked = usePlanOf(ran ? [] : actions);
+  const commands = ran ?? asked?.data?.commands;
   const ways: Way[] = asked || ran?.length ? ["cli", "curl", "python"] : ["curl", "python"];
   const [way, setWay] = useState<Way>("cli");
   const shown = ways.includes(way) ? way : "curl";
-  const { origin } = window.location;
+  const origin = serverUrl();
   const calls = actions.map(({ method, path, body }) => ({ method, path, body: withoutSecrets(body) }));
   return (
     <section aria-label={t("confirm.equivalent")}>
@@ -58,8 +54,6 @@ export function Equivalent({ actions, ran }: Props) {
     </section>
   );
 }
-
-const NONE: Action[] = [];
 
 /** Text to be copied: a command, a program, a fingerprint. */
 export function CodeBlock({ text, label }: { text: string; label: string }) {

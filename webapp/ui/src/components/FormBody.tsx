@@ -1,6 +1,7 @@
 import { NativeSelect, Switch, Text, Textarea, TextInput } from "@mantine/core";
 import { type ComponentProps, type FormEvent, useId, useMemo, useState } from "react";
 import { useTranslation } from "react-i18next";
+import type { Seen } from "@/api/seen";
 import { parseBytes, writeBytes } from "@/format/bytes";
 import { formatNumber } from "@/format/numbers";
 import { ChecksField } from "./ChecksField";
@@ -13,11 +14,10 @@ import { type FieldValue, type Form, type FormField, openSheet } from "./sheets"
 import { useSend } from "./useSend";
 
 /** A form's fields with their errors: validated here immediately, and by the server on submit. */
-export function FormBody({ form }: { form: Form }) {
+export function FormBody({ form, seen }: { form: Form; seen: Seen }) {
   const { t } = useTranslation();
   const [values, setValues] = useState(form.initial);
   const [faults, setFaults] = useState<Record<string, Fault>>({});
-  const send = useSend(form);
   const results = useChecks(form.checks);
   const fields = form.fields.filter((field) => !field.when || field.when(values));
   const { parsed: all, faults: found } = useMemo(() => readForm(form.fields, values), [form, values]);
@@ -25,7 +25,9 @@ export function FormBody({ form }: { form: Form }) {
   const valid = Object.keys(found).length === 0;
   const action = valid ? ((isForced(form, results.list) && form.forced) || form.action)(parsed, values) : null;
   const confirmation = valid ? form.confirm?.(parsed, values) : undefined;
-  const changed = !form.changesOnly || Object.keys(parsed).length > 0;
+  const edits = form.edits ?? action?.method === "PATCH";
+  const changed = form.changesOnly ? Object.keys(parsed).length > 0 : !edits || JSON.stringify(all) !== JSON.stringify(readForm(form.fields, form.initial).parsed);
+  const send = useSend(form, seen, action ? [action] : []);
   const actions = action && changed && !confirmation ? [action] : [];
 
   function submit(event: FormEvent<HTMLFormElement>) {

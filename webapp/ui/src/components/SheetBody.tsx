@@ -1,17 +1,18 @@
 import { Text } from "@mantine/core";
 import { useTranslation } from "react-i18next";
+import type { Seen } from "@/api/seen";
 import { Equivalent } from "./Equivalent";
 import { isForced, SheetEnd, useChecks } from "./SheetEnd";
 import type { Sheet } from "./sheets";
 import { useSend } from "./useSend";
 
 /** A confirmation dialog for an action. */
-export function SheetBody({ sheet }: { sheet: Sheet }) {
+export function SheetBody({ sheet, seen }: { sheet: Sheet; seen: Seen }) {
   const { i18n } = useTranslation();
   const { title, text, facts, headline } = sheet;
   const results = useChecks(sheet.checks);
   const actions = (isForced(sheet, results.list) && sheet.forced) || sheet.actions;
-  const send = useSend(sheet);
+  const send = useSend(sheet, seen, actions);
   return (
     <form
       lang={i18n.language}
@@ -32,7 +33,7 @@ export function SheetBody({ sheet }: { sheet: Sheet }) {
             </Text>
           </div>
         ))}
-        <SheetEnd open={sheet} results={results} send={send} actions={sheet.actions} ready>
+        <SheetEnd open={sheet} results={results} send={send} actions={sheet.actions} sent={actions} ready>
           <Equivalent actions={actions} />
         </SheetEnd>
       </div>

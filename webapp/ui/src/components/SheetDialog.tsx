@@ -1,18 +1,16 @@
+import { useMemo } from "react";
+import { Seen } from "@/api/seen";
 import { Dialog } from "./Dialog";
 import { FormBody } from "./FormBody";
 import { SheetBody } from "./SheetBody";
-import { closeSheet, type Form, type Sheet } from "./sheets";
+import { closeSheet, type Opened } from "./sheets";
 
-interface Props {
-  id: number;
-  open: Sheet | Form;
-  opened: boolean;
-}
-
-export default function SheetDialog({ id, open, opened }: Props) {
+export default function SheetDialog({ id, open, shown, opened }: Opened & { opened: boolean }) {
+  // A form and its confirmation share it.
+  const seen = useMemo(() => new Seen(shown), [shown]);
   return (
     <Dialog opened={opened} onClose={closeSheet} title={open.title} returnTo={open.returnTo}>
-      {open.kind === "form" ? <FormBody key={id} form={open} /> : <SheetBody key={id} sheet={open} />}
+      {open.kind === "form" ? <FormBody key={id} form={open} seen={seen} /> : <SheetBody key={id} sheet={open} seen={seen} />}
     </Dialog>
   );
 }

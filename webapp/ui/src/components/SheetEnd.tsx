@@ -4,8 +4,11 @@ import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useId, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Action } from "@/api/action";
+import { usePlanOf } from "@/api/commands";
 import { impactOf } from "@/api/impact";
+import { ApiProblem } from "@/api/problem";
 import type { IconName } from "@/icons";
+import { OutdatedNote } from "./OutdatedNote";
 import { problemText } from "./problemText";
 import classes from "./Sheet.module.css";
 import { type Check, type CheckTone, closeSheet, type Form, type Sheet } from "./sheets";
@@ -21,14 +24,18 @@ const LOOK: Record<CheckTone, { tone: Tone; icon: IconName }> = {
 
 /** Milliseconds. */
 const TYPING = 500;
+/** A change of these can widen access, so the button waits for its dry run. Other dialogs are not slowed down. */
+const GRANTS = /^\/api\/v2\/cluster\/[^/]+\/(nfs_export|bucket|s3_user|cephx_user|subvolume)(\/|$)/;
 
 interface Props {
   open: Sheet | Form;
   /** Results of the safety checks. */
   results: CheckResults;
-  send: Pick<Sending, "isPending" | "error" | "accepted">;
+  send: Sending;
   /** What would be sent now. */
   actions: readonly Action[];
+  /** The same with `force`, where that is sent in their place. */
+  sent?: readonly Action[];
   /** Whether there is anything to send. */
   ready: boolean;
   /** Names of the fields that show their own errors. */
@@ -38,7 +45,7 @@ interface Props {
 }
 
 /** The lower half of sheets and forms: checks, safer ways, equivalents, the word to type, the buttons. */
-export function SheetEnd({ open, results, send, actions, ready, fields, children }: Props) {
+export function SheetEnd({ open, results, send, actions, sent = actions, ready, fields, children }: Props) {
   const { t } = useTranslation();
   const [typed, setTyped] = useState("");
   const impact = useImpact(open, actions);
@@ -47,11 +54,14 @@ export function SheetEnd({ open, results, send, actions, ready, fields, children
   const list = [...results.list, ...impact.list];
   const risky = isRisky(list);
   const demanded = open.typed !== undefined && (open.always || risky);
-  const may = ready && !pending && (!demanded || typed === open.typed);
+  const warnings = useWarnings(sent, send.error);
+  const may = ready && !pending && !warnings.pending && !send.outdated && (!demanded || typed === open.typed);
   const shownAtField = Object.keys(send.error?.errors ?? {}).some((name) => fields?.has(name));
   return (
     <>
-      {asked && <Checks title={t(open.dryRun ? "confirm.changes" : "confirm.checks")} pending={pending} list={list} />}
+      {send.outdated && <OutdatedNote outdated={send.outdated} fields={open.kind === "form" ? open.fields : undefined} onAccept={send.accept} />}
+      {warnings.list.length > 0 && !send.outdated && <Checks title={t("confirm.warnings")} testId="warnings" pending={false} list={warnings.list} />}
+      {asked && !send.outdated && <Checks title={t(open.dryRun ? "confirm.changes" : "confirm.checks")} pending={pending} list={list} />}
       {open.alternatives && open.alternatives.length > 0 && (risky || !asked) && (
         <section aria-label={t("confirm.alternatives")} className={classes.alternatives}>
           <h3 className={classes.heading}>{t("confirm.alternatives")}</h3>
@@ -65,8 +75,8 @@ export function SheetEnd({ open, results, send, actions, ready, fields, children
           ))}
         </section>
       )}
-      {children}
-      {demanded && (
+      {!send.outdated && children}
+      {demanded && !send.outdated && (
         <TextInput
           label={t("confirm.typeName", { name: open.typed })}
           value={typed}
@@ -76,9 +86,9 @@ export function SheetEnd({ open, results, send, actions, ready, fields, children
           data-autofocus
         />
       )}
-      {send.error && !shownAtField && (
+      {(send.error || send.accepted) && !shownAtField && (
         <Alert color="red" variant="light" role="alert">
-          {problemText(send.error, t)}
+          {send.error && problemText(send.error, t)}
           {send.accepted && <div>{t("confirm.accepted", send.accepted)}</div>}
         </Alert>
       )}
@@ -88,7 +98,7 @@ export function SheetEnd({ open, results, send, actions, ready, fields, children
         </Button>
         <Button
           type="submit"
-          color={open.danger || risky ? "red" : undefined}
+          color={open.danger || risky || isRisky(warnings.list) ? "red" : undefined}
           loading={send.isPending}
           disabled={!may}
         >
@@ -150,7 +160,24 @@ function useImpact({ moves: fsid, dryRun }: Pick<Sheet, "moves" | "dryRun">, act
   return about === now || !asks ? results : { asked: true, pending: true, list: [] };
 }
 
-function Checks({ title, pending, list }: { title: string; pending: boolean; list: Check[] }) {
+/** What the server's plan warns of: first who gains access. `refusal` may show some of it already. */
+function useWarnings(actions: readonly Action[], refusal: ApiProblem | null): Omit<CheckResults, "asked"> {
+  const { t } = useTranslation();
+  const plan = usePlanOf(actions);
+  const grants = actions.some(({ method, path }) => method !== "DELETE" && GRANTS.test(path));
+  const { opens = [], warnings = [] } = plan?.data ?? {};
+  const list: Omit<Check, "key">[] = [
+    ...opens.map(({ to, message }) =>
+      to === "everybody" ? { tone: "err" as const, text: t("confirm.opensToAll"), detail: message } : { tone: "warn" as const, text: t("confirm.opens"), detail: message },
+    ),
+    ...warnings.filter(({ message }) => !refusal?.detail.includes(message)).map(({ message }) => ({ tone: "warn" as const, text: message })),
+  ];
+  // Any other error refuses the call itself, too.
+  if (grants && plan?.error instanceof ApiProblem && plan.error.temporary) list.push({ tone: "unknown", text: t("confirm.opensUnknown") });
+  return { pending: grants && plan?.pending === true, list: list.map((one, at) => ({ key: String(at), ...one })) };
+}
+
+function Checks({ title, testId = "checks", pending, list }: { title: string; testId?: string; pending: boolean; list: Check[] }) {
   const { t } = useTranslation();
   const worst = list.some(({ tone }) => tone === "err")
     ? "err"
@@ -163,7 +190,7 @@ function Checks({ title, pending, list }: { title: string; pending: boolean; lis
       aria-label={title}
       aria-busy={pending}
       data-tone={pending ? undefined : worst}
-      data-testid="checks"
+      data-testid={testId}
     >
       <h3 className={classes.heading}>{title}</h3>
       <div role="status">

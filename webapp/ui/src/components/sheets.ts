@@ -1,5 +1,6 @@
 import type { ReactNode } from "react";
 import type { Action, Outcome } from "@/api/action";
+import type { Reply } from "@/api/client";
 import { Store, useStore } from "@/store";
 
 export type CheckTone = "ok" | "warn" | "err" | "unknown";
@@ -98,6 +99,8 @@ export interface Form extends Common {
   fields: FormField[];
   initial: FormValues;
   changesOnly?: boolean;
+  /** `initial` is the present state, so the button is off until a value differs. By default, a PATCH edits. */
+  edits?: boolean;
   /** The action that the values mean, with its equivalents. */
   action: (parsed: Parsed, values: FormValues) => Action;
   /** As in a sheet. */
@@ -111,24 +114,39 @@ export interface Form extends Common {
 
 type Open = Sheet | Form;
 
-const current = new Store<{ id: number; open: Open } | null>(null);
+export interface Opened {
+  id: number;
+  open: Open;
+  /** What the page showed. A dialog that another one has opened has the same array. */
+  shown: readonly Reply<unknown>[];
+}
+
+const current = new Store<Opened | null>(null);
 let counter = 0;
+let readShown: () => Opened["shown"] = () => [];
+
+export function setShownReader(read: typeof readShown): void {
+  readShown = read;
+}
+
+function show(open: Open): void {
+  counter += 1;
+  current.set({ id: counter, open, shown: current.get()?.shown ?? readShown() });
+}
 
 /** Ask before doing something. One sheet is open at a time. */
 export function openSheet(sheet: Sheet): void {
-  counter += 1;
-  current.set({ id: counter, open: sheet });
+  show(sheet);
 }
 
 export function openForm(form: Omit<Form, "kind">): void {
-  counter += 1;
-  current.set({ id: counter, open: { ...form, kind: "form" } });
+  show({ ...form, kind: "form" });
 }
 
 export function closeSheet(): void {
   current.set(null);
 }
 
-export function useOpenSheet(): { id: number; open: Open } | null {
+export function useOpenSheet(): Opened | null {
   return useStore(current);
 }

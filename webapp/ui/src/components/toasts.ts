@@ -19,6 +19,8 @@ export interface RequestBatch {
   /** Translated: the server's headlines are English. */
   headline: string;
   requestIds: readonly string[];
+  /** Runs when all have succeeded, before the toast says so. */
+  settle?: () => Promise<unknown>;
 }
 
 interface Followed {
@@ -91,7 +93,9 @@ export class ToastStore extends Store<readonly Toast[]> {
     if (row.error) one.failed += 1;
     // A failure is shown immediately; success only when the whole batch has succeeded.
     else if (one.waiting > 0 || one.failed > 0) return;
-    this.put({ ...one.toast, request: row, ...this.describe(row, one.batch, one.failed) });
+    const ended = { ...one.toast, request: row, ...this.describe(row, one.batch, one.failed) };
+    if (one.batch.settle && !row.error) void one.batch.settle().finally(() => this.put(ended));
+    else this.put(ended);
   };
 
   /** Shows it in place of the one with its key, or below the others. */

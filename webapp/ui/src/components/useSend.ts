@@ -1,11 +1,21 @@
-import { useMutation, useQueryClient } from "@tanstack/react-query";
+import { useDebouncedValue } from "@mantine/hooks";
+import { type QueryClient, useMutation, useQueryClient } from "@tanstack/react-query";
 import type { TFunction } from "i18next";
-import { useState } from "react";
+import { useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Action, Outcome } from "@/api/action";
 import type { ApiProblem } from "@/api/problem";
+import { objectsOf, Outdated, Seen } from "@/api/seen";
+import { idOf, mayShow, repliesOf } from "@/api/shown";
 import { closeSheet, type Form, type Sheet } from "./sheets";
 import { toasts } from "./toasts";
+
+/** So many objects are read when a dialog opens; each of the others right before its call. */
+const READ_AHEAD = 10;
+/** A name that is being typed may be a part of the path; ms. */
+const TYPING = 500;
+/** How long "Done" waits for the page to show the change; ms. */
+const CATCH_UP = 3000;
 
 interface What {
   actions: Action[];
@@ -19,27 +29,36 @@ export interface Sending {
   error: ApiProblem | null;
   /** Of several calls, how many had been accepted when one was refused. */
   accepted: { done: number; total: number } | null;
+  /** An object is not as the operator saw it; nothing can be sent meanwhile. */
+  outdated: Outdated | null;
+  /** Goes on with its present state; absent where that would change what the dialog means. */
+  accept?: () => void;
 }
 
 /** Submits a sheet or form, tracks the resulting requests, and closes it. */
-export function useSend(open: Pick<Sheet | Form, "onSent" | "desiredState">): Sending {
+export function useSend(open: Sheet | Form, seen: Seen, planned: readonly Action[]): Sending {
   const { t } = useTranslation();
   const client = useQueryClient();
   /** Accepted before another was refused: trying again sends the rest. */
   const [accepted] = useState(() => new Map<Action, Outcome>());
-  const { mutate, isPending, error, variables } = useMutation<Outcome[], ApiProblem, What>({
+  const [found, setOutdated] = useOutdated(seen, planned);
+  const [read, setRead] = useState<Outdated[]>([]);
+  const allowed = (one: Outdated) => one.allows(planned, open.kind === "form" ? open.fields : []);
+  // The form still has the former values, so a later edit of a field that has changed is held back again.
+  const outdated = found ?? read.find((one) => !allowed(one)) ?? null;
+  const { mutate, reset, isPending, error, variables } = useMutation<Outcome[], ApiProblem, What>({
     mutationFn: async ({ actions, headline, undo }) => {
       const fresh: Outcome[] = [];
       try {
         // One after the other: a failure stops the rest.
         for (const one of actions) {
           if (accepted.has(one)) continue;
-          fresh.push(await one.run());
+          fresh.push(await seen.run(one));
           accepted.set(one, fresh.at(-1)!);
         }
       } finally {
         const [done, total] = [fresh.length, actions.length];
-        follow(fresh, done < total ? t("toast.part", { headline, done, total }) : headline, undo, t);
+        follow(fresh, { actions, headline: done < total ? t("toast.part", { headline, done, total }) : headline, undo }, client, t);
       }
       return actions.map((one) => accepted.get(one)!);
     },
@@ -52,6 +71,7 @@ export function useSend(open: Pick<Sheet | Form, "onSent" | "desiredState">): Se
       closeSheet();
       open.onSent?.(outcomes);
     },
+    onError: (problem) => setOutdated(problem instanceof Outdated ? problem : null),
     onSettled: (_outcomes, _error, { actions }) => {
       for (const queryKey of actions.flatMap(({ refresh }) => refresh ?? [])) {
         void client.invalidateQueries({ queryKey });
@@ -60,25 +80,66 @@ export function useSend(open: Pick<Sheet | Form, "onSent" | "desiredState">): Se
   });
   const asked = variables?.actions ?? [];
   const done = asked.filter((one) => accepted.has(one)).length;
-  return { mutate, isPending, error, accepted: error && done > 0 ? { done, total: asked.length } : null };
+  const accept = () => {
+    seen.accept(outdated!);
+    setRead([...read, outdated!]);
+    setOutdated(null);
+    reset();
+    for (const key of ["checks", "commands"]) void client.resetQueries({ queryKey: [key] });
+  };
+  return {
+    mutate,
+    isPending,
+    error: error instanceof Outdated ? null : error,
+    accepted: error && done > 0 ? { done, total: asked.length } : null,
+    outdated,
+    accept: outdated && allowed(outdated) ? accept : undefined,
+  };
+}
+
+/** Tells at once if the page was out of date, and refreshes it for the next dialog. */
+function useOutdated(seen: Seen, planned: readonly Action[]) {
+  const client = useQueryClient();
+  const [outdated, setOutdated] = useState<Outdated | null>(null);
+  const [objects] = useDebouncedValue(objectsOf(planned).slice(0, READ_AHEAD).join(" "), TYPING);
+  useEffect(() => {
+    for (const object of objects.split(" ").filter(Boolean)) {
+      // Sending reads again, and shows any other error.
+      seen.stateOf(object).catch((error: unknown) => error instanceof Outdated && setOutdated(error));
+    }
+  }, [seen, objects]);
+  useEffect(() => {
+    if (outdated) void showAgain(client, [outdated.object]);
+  }, [client, outdated]);
+  return [outdated, setOutdated] as const;
+}
+
+function showAgain(client: QueryClient, objects: string[]): Promise<void> {
+  return client.invalidateQueries({ predicate: (query) => repliesOf(query).some((reply) => objects.some((object) => mayShow(reply, object))) });
 }
 
 /** Shows a toast for the accepted calls and tracks their outcome. */
-function follow(outcomes: Outcome[], headline: string, undo: Sheet["undo"], t: TFunction<"common">): void {
+function follow(outcomes: Outcome[], { actions, headline, undo }: What, client: QueryClient, t: TFunction<"common">): void {
   const requestIds = outcomes.flatMap(({ requestId }) => requestId ?? []);
   if (requestIds.length === 0) return;
-  const back = undo && { label: t("toast.undo"), run: () => void runUndo(undo, t) };
-  toasts.show({ tone: "busy", text: t("toast.submitted", { headline }), undo: back }, { headline, requestIds });
+  // An undo applies to the state that the change has left, and so does the next dialog.
+  const left = new Seen();
+  const settle = () => {
+    const reads = [showAgain(client, objectsOf(actions)), ...objectsOf(undo ? [undo.action] : []).map((object) => left.stateOf(object))];
+    return Promise.race([Promise.allSettled(reads), new Promise((resolve) => setTimeout(resolve, CATCH_UP))]);
+  };
+  const back = undo && { label: t("toast.undo"), run: () => void runUndo(undo, left, client, t) };
+  toasts.show({ tone: "busy", text: t("toast.submitted", { headline }), undo: back }, { headline, requestIds, settle });
 }
 
-async function runUndo(
-  { action, headline }: NonNullable<Sheet["undo"]>,
-  t: TFunction<"common">,
-): Promise<void> {
+async function runUndo({ action, headline }: NonNullable<Sheet["undo"]>, seen: Seen, client: QueryClient, t: TFunction<"common">): Promise<void> {
   try {
-    follow([await action.run()], headline, undefined, t);
+    follow([await seen.run(action)], { actions: [action], headline }, client, t);
   } catch (error) {
-    const detail = error instanceof Error ? error.message : String(error);
+    let detail = error instanceof Error ? error.message : String(error);
+    if (error instanceof Outdated) {
+      detail = error.present ? t("outdated.since", { fields: error.changes.map(({ field }) => field).join(", ") }) : t("outdated.gone", { name: idOf(error.object) });
+    }
     toasts.show({ tone: "bad", text: t("toast.failed", { headline }), detail });
   }
 }

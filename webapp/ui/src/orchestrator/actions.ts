@@ -75,7 +75,7 @@ export function removeService(fsid: string, id: string): Action {
 }
 
 export function removeOsd(fsid: string, osd: number, how: { replace?: boolean; zap?: boolean }): Action {
-  return action("post", "/api/v2/cluster/{fsid}/osd_removal", { params: { fsid }, body: { osd, ...how }, refresh: changed(fsid, "osd_removal") });
+  return action("post", "/api/v2/cluster/{fsid}/osd_removal", { params: { fsid, id: osd }, about: "/api/v2/cluster/{fsid}/osd/{id}", body: { osd, ...how }, refresh: changed(fsid, "osd_removal") });
 }
 
 export function changeRemoval(fsid: string, osd: number, body: { new_disk?: string; force?: boolean }): Action {

@@ -9,17 +9,20 @@ export interface Setting {
   value: string;
 }
 
+const optionId = (who: string, name: string) => `${who}:${name}`.replaceAll("/", "~");
+
 /** Sets an option for a section, a mask of it or a daemon, whether it was set there or not. */
 export function setOption(fsid: string, { who, name, value }: Setting): Action {
   return action("post", "/api/v2/cluster/{fsid}/config_option", {
-    params: { fsid },
+    params: { fsid, id: optionId(who, name) },
+    about: "/api/v2/cluster/{fsid}/config_option/{id}",
     body: { who, name, value },
   });
 }
 
 export function removeOption(fsid: string, { who, name }: Omit<Setting, "value">): Action {
   return action("delete", "/api/v2/cluster/{fsid}/config_option/{id}", {
-    params: { fsid, id: `${who}:${name}`.replaceAll("/", "~") },
+    params: { fsid, id: optionId(who, name) },
   });
 }
 
@@ -57,7 +60,8 @@ export function termsAgain({ reason, expires_at: end }: FlagRow): Terms {
 
 export function setFlag(fsid: string, place: Place, terms: Terms = {}): Action {
   return action("post", "/api/v2/cluster/{fsid}/flag", {
-    params: { fsid },
+    params: { fsid, id: flagId(place) },
+    about: "/api/v2/cluster/{fsid}/flag/{id}",
     body: {
       flag: place.flag,
       ...(place.scope === "cluster" ? {} : { scope: place.scope, target: place.target }),

@@ -26,6 +26,7 @@ export function useFlagSheets(fsid: string) {
       return {
         fields: termFields(t, same),
         initial: { reason: known?.reason ?? "", expires_in: end ? SAME_END : "" },
+        edits: known !== undefined,
       };
     };
 

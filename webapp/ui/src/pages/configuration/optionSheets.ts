@@ -36,6 +36,7 @@ export function useOptionSheets(fsid: string) {
           valueField(row, t),
         ],
         initial: { who: who || sectionFor(row), value: shownValue(there ?? row) },
+        edits: there !== undefined,
         action: (parsed) => setOption(fsid, { name, who: String(parsed.who ?? ""), value: String(parsed.value ?? "") }),
         headline: ({ who: whom }) => t("option.setHeadline", { name, who: String(whom) }),
         checks: async () => checksOf(row, t),

@@ -128,6 +128,7 @@ export function useTunableSheets(fsid: string) {
           danger: true,
           fields: [{ name: "profile", label: t("tunable.name"), kind: "select", options: same(PROFILES) }],
           initial: { profile: "optimal" },
+          edits: false,
           action: ({ profile }) => change({ profile }),
           headline: () => t("tunable.headline"),
           returnTo,

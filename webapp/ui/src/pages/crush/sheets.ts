@@ -31,6 +31,7 @@ export function useCrushSheets(fsid: string) {
         },
       ],
       initial: { to: String(tree.parents.get(row.id) ?? targets[0]?.id ?? "") },
+      edits: tree.parents.has(row.id),
     });
     return {
       move: (row: TreeRow, tree: CrushTree, returnTo: Focus) => {
@@ -93,6 +94,7 @@ export function useCrushSheets(fsid: string) {
           button: t("rename.button"),
           fields: [{ name: "name", label: t("column.name"), required: true }],
           initial: { name: row.name },
+          edits: true,
           action: ({ name }) => renamed(row, String(name)),
           headline: () => t("rename.headline", { name: row.name }),
           undo: ({ name }) => ({ headline: t("rename.headline", { name: String(name) }), action: renamed(row, row.name) }),

@@ -56,6 +56,7 @@ export function useMuteSheets(fsid: string) {
             { name: "sticky", label: t("mute.sticky"), help: t("mute.stickyHelp"), kind: "switch" },
           ],
           initial: { ...MUTE, sticky: false },
+          edits: false,
           action: (parsed) =>
             action("patch", path, {
               params: { fsid, id: code },

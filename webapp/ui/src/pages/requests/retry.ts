@@ -19,7 +19,8 @@ export function originalCall({ id, call }: Pick<RequestDetail, "id" | "call">): 
     method: call.method as Action["method"],
     path,
     body,
-    run: () => send(call.method.toLowerCase(), path, body, key),
+    // It applies to the state that its sender saw: another object may have the name by now.
+    run: (ifMatch) => send(call.method.toLowerCase(), path, body, { key, ifMatch: call.if_match ?? ifMatch }),
   };
 }
 
