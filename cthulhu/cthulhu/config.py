@@ -106,10 +106,12 @@ class Config:
     delete_after_days: float
     """Age at which archived series are deleted; 0: never."""
     warnings: tuple[str, ...]
-    """One message for each obsolete, renamed or unknown key."""
+    """One message for each obsolete, renamed, unknown or repeated key."""
     standby: Standby | None = None
     sign_on: Mapping[str, Mapping[str, str]] = field(default_factory=dict, repr=False, hash=False)
     """[ldap] and [oidc] as written, for calamari_rest.sso.options."""
+    sign_on_bad_lines: tuple[tuple[str, int], ...] = ()
+    """Section and number of each line of theirs that cannot be read."""
     public_url: str = ""
     """The address that users open, without a final slash; empty: a call's headers tell it."""
 
@@ -121,17 +123,12 @@ class Config:
         parser = configparser.ConfigParser(
             interpolation=None, strict=False, inline_comment_prefixes=("#", ";")
         )
-        # Names of groups and passwords may hold ` #` and ` ;`.
-        verbatim = configparser.ConfigParser(interpolation=None, strict=False, default_section="")
         try:
-            content = location.read_text(encoding="utf-8-sig")
-            parser.read_string(content, str(location))
-            if any(name in parser for name in SIGN_ON_SECTIONS):
-                verbatim.read_string(content, str(location))
+            sign_on = _SignOn(location.read_text(encoding="utf-8-sig"))
+            parser.read_file(sign_on.other_lines, str(location))
         except (OSError, UnicodeDecodeError, configparser.Error) as error:
             raise ConfigError(f"Cannot read the configuration {location}: {error}") from error
-        sign_on = {name: dict(verbatim[name]) for name in SIGN_ON_SECTIONS if name in verbatim}
-        warnings = _rename_old_keys(parser)
+        warnings = [*_rename_old_keys(parser), *sign_on.warnings]
         read: set[tuple[str, str]] = set()
 
         def text(section: str, key: str, default: str) -> str:
@@ -221,7 +218,8 @@ class Config:
             delete_after_days=number("graphite", "delete_after_days", 90),
             warnings=(),
             standby=standby if any(astuple(standby)) else None,
-            sign_on=sign_on,
+            sign_on=sign_on.sections,
+            sign_on_bad_lines=tuple(sign_on.bad_lines),
             public_url=_public_url(location, text("calamari_web", "public_url", "")),
         )
         _check(config)
@@ -229,7 +227,7 @@ class Config:
             (section, key)
             for section in parser.sections()
             for key in parser.options(section)
-            if (section, key) not in read and section not in sign_on
+            if (section, key) not in read and section not in SIGN_ON_SECTIONS
         ]
         return replace(config, warnings=(*warnings, *(warning_of(key) for key in unread)))
 
@@ -258,6 +256,43 @@ class Config:
             return pwd.getpwnam(self.user).pw_uid
         except KeyError:
             raise ConfigError(f"{self.path}: there is no user {self.user!r}") from None
+
+
+class _SignOn:
+    """Takes [ldap] and [oidc] out of the file. configparser would refuse the whole file for one
+    bad line of theirs, and would cut groups and passwords at ` #` and ` ;`."""
+
+    def __init__(self, content: str) -> None:
+        self.sections: dict[str, dict[str, str]] = {}
+        self.bad_lines: list[tuple[str, int]] = []
+        self.warnings: list[str] = []
+        self.other_lines = content.split("\n")
+        section, key, key_indent = "", "", 0
+        for number, line in enumerate(content.split("\n"), 1):
+            text, indent = line.strip(), len(line) - len(line.lstrip())
+            if not text or text[0] in "#;":
+                continue
+            continues = bool(key) and indent > key_indent
+            if not continues:
+                name, *value = re.split("[=:]", text, maxsplit=1)
+                key, key_indent = name.strip().lower() if value else "", indent
+                # A broken header stays fatal: it may be that of [database].
+                if text[0] == "[":
+                    section, key = text[1:].partition("]")[0], ""
+                    continue
+            if section not in SIGN_ON_SECTIONS:
+                continue
+            self.other_lines[number - 1] = ""
+            values = self.sections.setdefault(section, {})
+            if continues:
+                values[key] += f"\n{text}"
+            elif not key:
+                self.bad_lines.append((section, number))
+            else:
+                if key in values:
+                    repeated = f"[{section}] {key} is repeated in line {number}"
+                    self.warnings.append(f"{repeated}, and only the last one counts")
+                values[key] = value[0].strip()
 
 
 def _rename_old_keys(parser: configparser.ConfigParser) -> list[str]:

@@ -17,17 +17,22 @@ ROLES = f"superuser = {ADMINS}\nread/write = operators\nreadonly = readers"
 
 
 class RealProvider(Daemon):
-    def __init__(self, directory: Path, port: int, calamari_url: str) -> None:
+    def __init__(self, directory: Path, port: int, *calamari_urls: str) -> None:
         super().__init__(directory, port, ["node", Path(__file__).parent / "provider/server.mjs"])
         # To the browser, another site than Calamari's 127.0.0.1
         self.issuer = f"https://localhost:{port}"
         client = {
             "client_id": "calamari",
             "client_secret": CLIENT_SECRET,
-            "redirect_uris": [f"{calamari_url}/sso/callback"],
+            "redirect_uris": [f"{url}/sso/callback" for url in calamari_urls],
         }
+        clients = [
+            client,
+            client | {"client_id": "no-groups", "scope": "openid profile email offline_access"},
+            client | {"client_id": "no-offline", "scope": "openid profile email groups"},
+        ]
         settings = {"port": port, "issuer": self.issuer, "certificate": str(self.certificate)}
-        (directory / "settings.json").write_text(json.dumps(settings | {"client": client}))
+        (directory / "settings.json").write_text(json.dumps(settings | {"clients": clients}))
         self._accounts: dict[str, Any] = {}
         self.start()
 

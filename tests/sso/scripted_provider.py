@@ -24,16 +24,19 @@ class ScriptedProvider:
         """The same for these replies."""
         self.token_status = 200
         self._published = self.key.as_dict(private=False)
+        self.asked: dict[str, str] = {}
+        """The query of the last login."""
         self._nonce = ""
         provider = self
 
         class Handler(BaseHTTPRequestHandler):
             def do_GET(self) -> None:
                 self.rfile.read(int(self.headers.get("Content-Length", 0)))
-                self.send_response(provider.token_status if self.path == "/token" else 200)
+                path = self.path.removeprefix(urlsplit(provider.issuer).path)
+                self.send_response(provider.token_status if path == "/token" else 200)
                 self.send_header("Content-Type", "application/json")
                 self.end_headers()
-                self.wfile.write(json.dumps(provider._reply(self.path)).encode())
+                self.wfile.write(json.dumps(provider._reply(path)).encode())
 
             do_POST = do_GET
 
@@ -54,7 +57,9 @@ class ScriptedProvider:
         return {"issuer": self.issuer, "roles": roles} | fixed | changes
 
     def visit(self, url: str, subject: str) -> str:
-        asked = {name: value for name, (value,) in parse_qs(urlsplit(url).query).items()}
+        self.asked = asked = {
+            name: value for name, (value,) in parse_qs(urlsplit(url).query).items()
+        }
         self._nonce = asked["nonce"]
         return f"{asked['redirect_uri']}?code=the-code&state={asked['state']}"
 

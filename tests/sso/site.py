@@ -62,8 +62,8 @@ class Site:
         """The last reply of Calamari, a redirect."""
         client = self.client()
         reply = client.get("/sso/login", {"next": page})
-        if reply.url.startswith(provider.issuer):
-            return client.get(provider.visit(reply.url, subject))
+        while reply.url.startswith(provider.issuer):
+            reply = client.get(provider.visit(reply.url, subject))
         return reply
 
     def by_provider(self, provider: Any, subject: str = "") -> Client:

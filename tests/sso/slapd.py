@@ -34,6 +34,7 @@ attributetype ( 2.999.3 NAME 'userAccountControl' {TEXT} )
 attributetype ( 2.999.4 NAME 'accountExpires' {TEXT} )
 attributetype ( 2.999.5 NAME 'objectGUID' {BYTES} )
 attributetype ( 2.999.6 NAME 'nsAccountLock' {TEXT} )
+attributetype ( 2.999.9 NAME 'groupType' {TEXT} )
 objectclass ( 2.999.7 NAME 'user' AUXILIARY )
 objectclass ( 2.999.8 NAME 'computer' AUXILIARY )
 modulepath /usr/lib/ldap

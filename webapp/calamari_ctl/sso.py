@@ -45,6 +45,7 @@ def _problems(source: str, config: Config, user: str | None) -> Iterator[str]:
     from calamari_rest.sso.identity import Unavailable
     from calamari_rest.sso.options import LDAP, LdapOptions, OidcOptions
 
+    yield from (warning for warning in config.warnings if warning.startswith(f"[{source}]"))
     try:
         with _as_web_user(config):
             options = LdapOptions() if source == LDAP else OidcOptions()
@@ -84,7 +85,7 @@ def _as_web_user(config: Config) -> Iterator[None]:
 def _ldap_problems(options: LdapOptions, user: str | None) -> Iterator[str]:
     from calamari_rest.accounts import local_users
     from calamari_rest.sso.directory import Directory, ask
-    from calamari_rest.sso.identity import Unavailable, normalized_name
+    from calamari_rest.sso.identity import Unavailable
 
     for url in options.urls:
         try:
@@ -93,7 +94,7 @@ def _ldap_problems(options: LdapOptions, user: str | None) -> Iterator[str]:
             yield from error.args
     if user is None:
         return
-    identity = ask(options, lambda directory: directory.by_name(normalized_name(user)))
+    identity = ask(options, lambda directory: directory.by_name(user))
     if identity is None:
         print(f"[ldap] {user}: no open account has this name, or several have")
     else:
@@ -103,10 +104,12 @@ def _ldap_problems(options: LdapOptions, user: str | None) -> Iterator[str]:
 
 
 def _oidc_problems(options: OidcOptions, config: Config, user: str | None) -> Iterator[str]:
+    from django.utils import timezone
+
     from calamari_rest.models import ExternalAccount
     from calamari_rest.sso.oidc import Provider
     from calamari_rest.sso.options import OIDC, is_loopback
-    from calamari_rest.sso.views import CALLBACK
+    from calamari_rest.sso.views import CALLBACK, UNCHECKED
 
     if user is not None:
         account = ExternalAccount.objects.filter(source=OIDC, user__username=user).first()
@@ -119,9 +122,19 @@ def _oidc_problems(options: OidcOptions, config: Config, user: str | None) -> It
     named = (host for host in config.allowed_hosts if host[0] not in "*.")
     host = next((it for it in named if not is_loopback(f"//{it}")), "calamari.example.com")
     redirect_uri = (config.public_url or f"https://{host}") + CALLBACK
-    print(f"[oidc] scopes: {provider.scope}")
     print(f"[oidc] the provider must know the redirect URI, such as {redirect_uri}")
     yield from provider.problems(redirect_uri)
+    if scope := next((it for it in provider.scopes if not provider.refuses(it, redirect_uri)), ""):
+        print(f"[oidc] scopes: {scope}")
+    else:
+        yield f"[oidc] the provider refuses this client the scopes {provider.scopes[-1]}"
+    if options.relogin:
+        print(f"[oidc] sessions and tokens need a login every {options.relogin:.0f} s")
+    unchecked = ExternalAccount.objects.filter(
+        source=OIDC, credential="", trusted_until__gt=timezone.now()
+    )
+    if names := sorted(unchecked.values_list("user__username", flat=True)):
+        print(f"warning: [oidc] {UNCHECKED}: {', '.join(names)}")
 
 
 def _show(title: str, groups: Sequence[str], role: str | None) -> None:

@@ -48,6 +48,11 @@ class AuditRecord(models.Model):
         ]
 
 
+def summary_limit(code: str) -> int:
+    """The operator needs all groups of a refused login, to find the one that `roles` should name."""
+    return 100_000 if code == "no_role" else MAX_SUMMARY
+
+
 def clean(text: str, length: int) -> str:
     """Cut, and without the NULs that PostgreSQL does not take."""
     text = text.replace("\x00", "\ufffd").encode(errors="replace").decode()

@@ -5,6 +5,7 @@ from __future__ import annotations
 import errno
 import os
 import time
+import unicodedata
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from functools import cache
@@ -13,7 +14,7 @@ from uuid import UUID
 
 from gevent.threadpool import ThreadPool
 
-from .identity import Identity, Unavailable, normalized_name, waiting_for
+from .identity import Identity, Unavailable, bare_name, normalized_name, waiting_for
 from .options import LDAP, LdapOptions, is_loopback
 
 try:
@@ -33,6 +34,7 @@ Entry = tuple[str, dict[str, list[bytes]]]
 THREADS: Final = 8
 STATE: Final = ("userAccountControl", "accountExpires", "pwdAccountLockedTime", "nsAccountLock")
 ACCOUNT_DISABLED: Final = 0x2
+SECURITY_GROUP: Final = 0x80000000
 SECONDS_FROM_1601_TO_1970: Final = 11_644_473_600
 LOCKED_BY_ADMINISTRATOR: Final = "000001010000Z"
 """Any other time is a lock after wrong passwords, which anybody can bring about."""
@@ -89,6 +91,21 @@ def _comparable(dn: str) -> object:
     return tuple(
         frozenset((name.lower(), value.lower()) for name, value, _ in part) for part in str2dn(dn)
     )
+
+
+def _loose(dn: str) -> object:
+    """Also without what only some directories ignore, such as a second space in a row."""
+    return tuple(
+        frozenset(
+            (name.lower(), *unicodedata.normalize("NFKC", value).casefold().split())
+            for name, value, _ in part
+        )
+        for part in str2dn(dn)
+    )
+
+
+def _is_distribution_group(entry: Entry) -> bool:
+    return any(not int(flags) & SECURITY_GROUP for flags in _texts(entry, "groupType"))
 
 
 def _texts(entry: Entry, attribute: str) -> list[str]:
@@ -160,8 +177,8 @@ class Directory:
 
     def _group_check(self, group: str) -> Callable[[], None]:
         def check() -> None:
-            inner: Any = _comparable(group)
-            outer: Any = _comparable(self._options.group_base)
+            inner: Any = _loose(group)
+            outer: Any = _loose(self._options.group_base)
             if inner[-len(outer) :] != outer:
                 raise Unavailable(f"[ldap] roles: {group} is not below group_base")
             with self._step(f"roles: {group}"):
@@ -236,11 +253,14 @@ class Directory:
         with self._step("binding as bind_dn" if self._options.bind_dn else "binding anonymously"):
             self._link.simple_bind_s(self._options.bind_dn, self._options.bind_password)
 
-    def _named(self, name: str) -> Entry | None:
+    def _named(self, typed: str) -> Entry | None:
+        name = normalized_name(typed)
+        # Python's lower case of `İ` is not the directory's.
+        spellings = {name, bare_name(typed)}
         attributes = [self._options.name_attribute]
         if self._options.active_directory:
             attributes.append("userPrincipalName")
-        any_of = "".join(f"({attribute}={escaped(name)})" for attribute in attributes)
+        any_of = "".join(f"({it}={escaped(one)})" for it in attributes for one in spellings)
         # Directories also match other spellings, and each would have its own count of failures.
         entries = [
             entry
@@ -276,7 +296,18 @@ class Directory:
             raise Unavailable(f"[ldap] id_attribute of {entry[0]} is no text or GUID") from error
         groups = self._groups(entry[0], name)
         email = next(iter(_texts(entry, "mail")), "")
-        return Identity(LDAP, "", text, name, email, groups, options.role_for(groups, _comparable))
+        role = next((role for role, group in options.roles if self._is_among(group, groups)), None)
+        return Identity(LDAP, "", text, name, email, groups, role)
+
+    def _is_among(self, written: str, groups: tuple[str, ...]) -> bool:
+        """The directory decides whether a similar spelling names the same group."""
+        wanted = _loose(written)
+        similar = {_comparable(group) for group in groups if _loose(group) == wanted}
+        if similar and _comparable(written) not in similar:
+            with self._step(f"roles: {written}"), suppress(ldap.NO_SUCH_OBJECT):
+                found = self._link.search_s(written, ldap.SCOPE_BASE, attrlist=["1.1"])
+                return any(_comparable(dn) in similar for dn, _ in _entries(found))
+        return _comparable(written) in similar
 
     def _required(self, entry: Entry, attribute: str) -> bytes:
         if values := entry[1].get(attribute.lower()):
@@ -294,7 +325,12 @@ class Directory:
         return expires > 0 and expires / 10**7 - SECONDS_FROM_1601_TO_1970 < time.time()
 
     def _groups(self, dn: str, name: str) -> tuple[str, ...]:
-        """With the groups that contain them, to any depth."""
+        """With the groups that contain them, to any depth.
+
+        Whoever manages a mail list can add members. So a distribution group of Active Directory
+        counts only where `roles` names it, and never leads to another group.
+        """
+        named = {_loose(group) for _, group in self._options.roles}
         is_ad = self._options.active_directory
         attributes = ("member",) if is_ad else ("member", "uniqueMember")
         by_name = "" if is_ad else f"(memberUid={escaped(name)})"
@@ -302,9 +338,11 @@ class Directory:
         members = {dn}
         while members:
             any_of = "".join(f"({it}={escaped(one)})" for one in members for it in attributes)
-            groups = self._search("group_base", self._options.group_base, f"(|{any_of}{by_name})")
-            members = {group for group, _ in groups} - found
-            found |= members
+            wanted, read = f"(|{any_of}{by_name})", ["groupType"] if is_ad else None
+            groups = self._search("group_base", self._options.group_base, wanted, read)
+            lists = {entry[0] for entry in groups if _is_distribution_group(entry)}
+            members = {group for group, _ in groups} - lists - found
+            found |= members | {group for group in lists if _loose(group) in named}
         return tuple(sorted(found))
 
     def _search(

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from datetime import timedelta
+import unicodedata
+from datetime import UTC, datetime, timedelta
 from itertools import chain, count
 from typing import Any, Final
 
@@ -17,7 +18,7 @@ from calamari_rest.accounts import end_logins
 from calamari_rest.limits import MGR_USER
 from calamari_rest.models import ExternalAccount
 from calamari_rest.roles import Role, assign_role, assigned_role, role_named
-from cthulhu.persistence.audit import API, MAX_SUMMARY, AuditRecord, clean
+from cthulhu.persistence.audit import API, AuditRecord, clean, summary_limit
 
 from .identity import Identity, Refused
 from .options import OidcOptions, Options
@@ -25,6 +26,7 @@ from .options import OidcOptions, Options
 MAX_NAME: Final = 130
 """Leaves room for a suffix."""
 MAX_EMAIL: Final = 254
+INVISIBLE_MARK: Final = re.compile("VARIATION SELECTOR|JOINER|INHERENT|FILLER")
 
 
 def admit(identity: Identity, options: Options) -> User:
@@ -36,7 +38,8 @@ def admit(identity: Identity, options: Options) -> User:
     name = user.username if user else identity.name
     if user is None or identity.role is None:
         groups = "; ".join(identity.groups) or "none"
-        raise Refused("no_role", f"No group maps to a role. The groups: {groups}", name)
+        why = identity.groups_problem or f"The groups: {groups}"
+        raise Refused("no_role", f"No group maps to a role. {why}", name)
     if assigned_role(user) is Role.NONE:
         raise Refused("no_role", f"The role {identity.role} does not exist", name)
     if not user.is_active:
@@ -58,7 +61,7 @@ def _known_or_new(identity: Identity, options: Options) -> User | None:
 
 def _free_name(identity: Identity) -> str:
     """It never changes afterwards: the audit trail knows users by name."""
-    name = re.sub(r"[^\w.@+-]", "_", User.normalize_username(identity.name))[:MAX_NAME]
+    name = re.sub(r"[^\w.@+-]", _replacement, User.normalize_username(identity.name))[:MAX_NAME]
     marked = f"{name}+{identity.source}"
     names = chain((name, marked), (f"{marked}{number}" for number in count(2)))
     # That user is created only by the first `ceph calamari login`.
@@ -66,11 +69,17 @@ def _free_name(identity: Identity) -> str:
     return next(it for it in allowed if not User.objects.filter(username__iexact=it).exists())
 
 
+def _replacement(found: re.Match[str]) -> str:
+    """Many scripts write vowels as combining marks. An invisible one would imitate another name."""
+    is_mark = unicodedata.category(found[0]) in ("Mn", "Mc")
+    return found[0] if is_mark and not INVISIBLE_MARK.search(unicodedata.name(found[0])) else "_"
+
+
 def follow(account: ExternalAccount, identity: Identity, options: Options) -> None:
     """Call it in a transaction that has locked the account."""
     account.groups = list(identity.groups)
     if identity.role is None:
-        close(account, "No group maps to a role")
+        close(account, identity.groups_problem or "No group maps to a role")
         return
     now = account.answered = timezone.now()
     account.credential, account.refresh_unanswered = identity.credential, False
@@ -80,6 +89,9 @@ def follow(account: ExternalAccount, identity: Identity, options: Options) -> No
     else:
         account.next_check = now + timedelta(seconds=options.recheck)
         account.trusted_until = account.next_check + timedelta(seconds=options.grace)
+    if identity.login_expires is not None:
+        expires = datetime.fromtimestamp(identity.login_expires, UTC)
+        account.trusted_until = min(account.trusted_until, expires)
     account.save()
     user, email = account.user, _valid_email(identity.email)
     if user.email != email:
@@ -124,6 +136,6 @@ def record(user: str, summary: str, **fields: Any) -> None:
         source=API,
         when=timezone.now(),
         user=clean(user, 150),
-        summary=clean(summary, MAX_SUMMARY),
+        summary=clean(summary, summary_limit(fields.get("code", ""))),
         **fields,
     )

@@ -23,6 +23,10 @@ class Identity:
     """The name of the role that the groups map to."""
     credential: str = field(default="", repr=False)
     """What the provider needs to be asked again, encrypted."""
+    login_expires: float | None = None
+    """The Unix time from which only another login confirms the account."""
+    groups_problem: str = ""
+    """Why the groups could not be read."""
 
 
 class Refused(Exception):
@@ -41,9 +45,14 @@ class Unavailable(Exception):
         return "; ".join(self.args)
 
 
+def bare_name(typed: str) -> str:
+    """Without `DOMAIN\\`."""
+    return unicodedata.normalize("NFC", typed).rpartition("\\")[2].strip()
+
+
 def normalized_name(typed: str) -> str:
-    """One spelling of a name in the directory: in lower case, and without `DOMAIN\\`."""
-    return unicodedata.normalize("NFC", typed).rpartition("\\")[2].strip().lower()
+    """One spelling of a name in the directory, for which wrong passwords are counted."""
+    return bare_name(typed).lower()
 
 
 @contextmanager

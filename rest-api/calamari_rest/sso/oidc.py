@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import json
+import time
 from base64 import urlsafe_b64encode
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from functools import partial
 from typing import Any, Final
+from urllib.parse import parse_qs, urlsplit
 
 import requests
 from authlib.integrations.base_client import (
@@ -31,8 +33,17 @@ Claims = Mapping[str, Any]
 CLOCK_SKEW: Final = 60
 MAX_SUBJECT: Final = 255
 SCOPES: Final = ("profile", "email")
-SCOPES_IF_OFFERED: Final = ("groups", "offline_access")
+OFFLINE: Final = "offline_access"
+SCOPES_IF_OFFERED: Final = (("groups", OFFLINE), (OFFLINE,), ("groups",), ())
+"""Tried in this order: a provider also lists scopes that this client or user may not have."""
 ENDPOINTS: Final = ("authorization_endpoint", "token_endpoint", "jwks_uri")
+
+
+class ScopeRefused(Refused):
+    """A login with fewer scopes may succeed."""
+
+    def __init__(self, said: str) -> None:
+        super().__init__("denied", f"The provider says: {said}")
 
 
 def seal(purpose: str, content: Claims) -> str:
@@ -106,12 +117,25 @@ class Provider:
             if options.client_secret and by_post:
                 self._app.client_kwargs["token_endpoint_auth_method"] = "client_secret_post"
             offered = metadata.get("scopes_supported") or ()
-            usual = [*SCOPES, *(scope for scope in SCOPES_IF_OFFERED if scope in offered)]
-        self.scope = " ".join(dict.fromkeys(["openid", *(options.scopes or usual)]))
+            usual = [[*SCOPES, *it] for it in SCOPES_IF_OFFERED if set(it) <= set(offered)]
+        choices = [options.scopes] if options.scopes else usual
+        self.scopes = [" ".join(dict.fromkeys(["openid", *choice])) for choice in choices]
+        """What each attempt of a login asks for."""
 
-    def begin(self, redirect_uri: str) -> dict[str, str]:
+    def begin(self, redirect_uri: str, attempt: int = 0) -> dict[str, str]:
         """`url` for the browser, and the `state`, `nonce` and `code_verifier` for `finish`."""
-        return self._app.create_authorization_url(redirect_uri, scope=self.scope)
+        scope = self.scopes[attempt]
+        wanted = self._for_refresh_token(scope) | self._options.login_parameters
+        parameters = {name: value for name, value in wanted.items() if value}
+        return self._app.create_authorization_url(redirect_uri, scope=scope, **parameters)
+
+    def _for_refresh_token(self, scope: str) -> dict[str, str]:
+        if self._options.is_google:
+            return {"access_type": "offline", "prompt": "consent"}
+        # OpenID Connect Core, section 11, demands the prompt. Entra ID needs none, and with it
+        # refuses users who may not consent, even after an administrator has done so.
+        is_entra = "cloud_instance_name" in self._metadata
+        return {"prompt": "consent"} if OFFLINE in scope.split() and not is_entra else {}
 
     def finish(self, redirect_uri: str, begun: Claims, reply: Mapping[str, str]) -> Identity:
         """`reply` is the query with which the browser has come back. Raises Refused."""
@@ -119,11 +143,19 @@ class Provider:
             raise Refused("invalid_token", "The reply is from another issuer")
         if "error" in reply or not reply.get("code"):
             said = f"{reply.get('error', 'no code')} {reply.get('error_description', '')}"
+            if reply.get("error") == "invalid_scope":
+                raise ScopeRefused(said.strip())
             raise Refused("denied", f"The provider says: {said.strip()}")
         with self._asking("a login's tokens"):
-            tokens = self._app.fetch_access_token(
-                redirect_uri, code=reply["code"], code_verifier=begun["code_verifier"]
-            )
+            try:
+                tokens = self._app.fetch_access_token(
+                    redirect_uri, code=reply["code"], code_verifier=begun["code_verifier"]
+                )
+            except OAuthError as error:
+                # The second is Keycloak's answer for a user without the role offline_access.
+                if error.error in ("invalid_scope", "not_allowed"):
+                    raise ScopeRefused(str(error)) from error
+                raise
             signed = self._app.parse_id_token(tokens, begun["nonce"], leeway=CLOCK_SKEW)
             claims: Claims = signed or {}
             subject = claims.get("sub")
@@ -132,8 +164,9 @@ class Provider:
             ):
                 raise Refused("invalid_token", "There is no ID token with a valid `sub`")
             first = {name: claims[name] for name in ("iss", "sub", "aud", "nonce")}
-            credential = _credential(tokens.get("refresh_token"), first)
-            return self._identity(self._completed(claims, tokens, first), credential)
+            login = time.time()
+            credential = _credential(tokens.get("refresh_token"), first, login)
+            return self._identity(self._completed(claims, tokens, first), credential, login)
 
     def refresh(self, credential: str, keep: Callable[[str], None]) -> Identity | None:
         """None: the provider no longer accepts the refresh token.
@@ -143,7 +176,8 @@ class Provider:
         held = unseal("credential", credential)
         if held is None:
             raise Unavailable("The refresh token was encrypted with another secret key")
-        first = held["claims"]
+        # Earlier releases stored no time of the login.
+        first, login = held["claims"], held.get("login", time.time())
         try:
             with self._asking("a refresh"):
                 tokens = self._app.fetch_access_token(
@@ -151,7 +185,7 @@ class Provider:
                 )
         except Refused:
             return None
-        credential = _credential(tokens.get("refresh_token") or held["token"], first)
+        credential = _credential(tokens.get("refresh_token") or held["token"], first, login)
         keep(credential)
         try:
             with self._asking("the claims"):
@@ -161,7 +195,18 @@ class Provider:
             raise Unavailable(str(error)) from error
         if signed is None and _claim(claims, self._options.groups_claim) is None:
             raise Unavailable("A refresh brings neither an ID token nor the groups")
-        return self._identity(claims, credential)
+        return self._identity(claims, credential, login)
+
+    def refuses(self, scope: str, redirect_uri: str) -> bool:
+        """Begins a login for nobody. A provider tells only a redirect URI that it knows."""
+        options = self._options
+        with self._asking("a test of the scopes"):
+            # prompt=none would make a strict provider drop offline_access unchecked.
+            url = self.begin(redirect_uri, self.scopes.index(scope))["url"]
+            verify = options.authorities or True
+            reply = requests.get(url, allow_redirects=False, verify=verify, timeout=options.timeout)
+            said = parse_qs(urlsplit(reply.headers.get("Location", "")).query)
+        return said.get("error") == ["invalid_scope"]
 
     def problems(self, redirect_uri: str) -> list[str]:
         """For `calamari-ctl sso check`."""
@@ -193,15 +238,28 @@ class Provider:
         bearer = {"access_token": tokens["access_token"], "token_type": "Bearer", "userinfo": first}
         return {**self._app.userinfo(token=bearer), **claims}
 
-    def _identity(self, claims: Claims, credential: str) -> Identity:
+    def _identity(self, claims: Claims, credential: str, login: float) -> Identity:
         options = self._options
         claimed = _claim(claims, options.groups_claim)
         listed = claimed if isinstance(claimed, list | dict) else [claimed]
         groups = tuple(group for group in listed if isinstance(group, str))
+        problem, about = "", f"The claim {options.groups_claim}"
+        if claimed is None:
+            problem = f"{about} is missing. The claims: {', '.join(sorted(claims))}"
+        elif listed and not groups:
+            problem = f"{about} is not a list of names: {json.dumps(claimed, ensure_ascii=False)}"
+        elif (
+            options.is_google
+            and groups == (claims.get("email"),)
+            and not claims.get("email_verified")
+        ):
+            groups, problem = (), f"{about} is not verified"
         names = (_claim(claims, options.name_claim), claims.get("email"), claims["sub"])
         name = next(name for name in names if isinstance(name, str) and name)
         email, role = str(claims.get("email", "")), options.role_for(groups)
-        return Identity(OIDC, options.issuer, claims["sub"], name, email, groups, role, credential)
+        expires = login + options.relogin if options.relogin else None
+        person = OIDC, options.issuer, claims["sub"], name, email
+        return Identity(*person, groups, role, credential, expires, problem)
 
     @contextmanager
     def _asking(self, what: str) -> Iterator[None]:
@@ -225,8 +283,9 @@ class Provider:
             raise Unavailable(f"{issuer}, asked for {what}: {reason}") from error
 
 
-def _credential(refresh_token: str | None, claims: Claims) -> str:
-    return seal("credential", {"token": refresh_token, "claims": claims}) if refresh_token else ""
+def _credential(refresh_token: str | None, claims: Claims, login: float) -> str:
+    held = {"token": refresh_token, "claims": claims, "login": login}
+    return seal("credential", held) if refresh_token else ""
 
 
 def _claim(claims: Claims, name: str) -> Any:

@@ -8,10 +8,10 @@ from __future__ import annotations
 import ipaddress
 import re
 import ssl
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from pathlib import Path
 from typing import Final
-from urllib.parse import urlsplit
+from urllib.parse import parse_qsl, urlsplit
 
 from django.conf import settings
 
@@ -20,6 +20,11 @@ from .identity import Unavailable
 LDAP: Final = "ldap"
 OIDC: Final = "oidc"
 YEAR: Final = 365 * 24 * 3600
+GOOGLE: Final = "https://accounts.google.com"
+AUTHENTIK_PATH: Final = "/application/o/"
+OWN_PARAMETERS: Final = re.compile(
+    r"client_id|code_.*|nonce|redirect_uri|response_.*|scope|state|url"
+)
 
 
 def configured() -> list[str]:
@@ -46,7 +51,12 @@ class Section:
     def __init__(self, name: str) -> None:
         self._name = name
         self._unread: dict[str, str] = dict(settings.CALAMARI_SIGN_ON.get(name, {}))
-        self._problems: list[str] = []
+        # Without the line's text, which may be a secret
+        self._problems = [
+            f"[{name}] line {number} is not KEY = VALUE (the lines of `roles` must be indented)"
+            for section, number in settings.CONFIG.sign_on_bad_lines
+            if section == name
+        ]
 
     def complain(self, key: str, problem: str) -> None:
         self._problems.append(f"[{self._name}] {key} {problem}")
@@ -65,7 +75,9 @@ class Section:
         return value
 
     def seconds(self, key: str, default: float) -> float:
-        raw = self.text(key, str(default))
+        raw = self.text(key)
+        if not raw:
+            return default
         if re.fullmatch(r"[0-9]+(\.[0-9]+)?", raw) and 0 < float(raw) <= YEAR:
             return float(raw)
         self.complain(key, f"= {raw!r} is not a number of seconds above 0 and up to a year")
@@ -117,6 +129,18 @@ class Section:
             self.complain(f"{key}_file", f"= {path} is empty")
         return text.rstrip("\r\n"), Path(path)
 
+    def parameters(self, key: str) -> dict[str, str]:
+        """Of a URL's query."""
+        try:
+            query = "&".join(self.text(key).split())
+            found = dict(parse_qsl(query, keep_blank_values=True, strict_parsing=True))
+        except ValueError:
+            self.complain(key, "is not like name=value name=value")
+            return {}
+        for name in filter(OWN_PARAMETERS.fullmatch, found):
+            self.complain(key, f"must not set {name}")
+        return found
+
     def roles(self) -> tuple[tuple[str, str], ...]:
         pairs = []
         for line in filter(None, self.verbatim("roles", required=True).splitlines()):
@@ -161,10 +185,10 @@ class Options:
         """The file of the certificates to trust: the system's by default."""
         return self.ca_file or ssl.get_default_verify_paths().cafile
 
-    def role_for(self, groups: Iterable[str], key: Callable[[str], object] = str) -> str | None:
+    def role_for(self, groups: Iterable[str]) -> str | None:
         """The first line that names one of the groups wins."""
-        held = {key(group) for group in groups}
-        return next((role for role, group in self.roles if key(group) in held), None)
+        held = set(groups)
+        return next((role for role, group in self.roles if group in held), None)
 
 
 class LdapOptions(Options):
@@ -205,9 +229,15 @@ class OidcOptions(Options):
         self.client_id = section.text("client_id", required=True)
         self.client_secret, self.secret_file = section.secret("client_secret")
         self.scopes = section.text("scopes").replace(",", " ").split()
-        self.groups_claim = section.text("groups_claim", "groups")
+        self.login_parameters = section.parameters("login_parameters")
+        self.is_google = self.issuer == GOOGLE
+        # Google's tokens have no groups, so `roles` names people.
+        self.groups_claim = section.text("groups_claim", "email" if self.is_google else "groups")
         self.name_claim = section.text("name_claim", "preferred_username")
         self.lifetime = section.seconds("lifetime_seconds", 8 * 3600)
+        # authentik applies an application's policy at a login, but not at a refresh.
+        is_authentik = AUTHENTIK_PATH in self.issuer
+        self.relogin = section.seconds("relogin_seconds", self.lifetime if is_authentik else 0)
         section.text("label")
         section.finish()
 

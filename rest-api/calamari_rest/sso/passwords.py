@@ -27,9 +27,9 @@ def user_with_password(request: HttpRequest, name: str, password: str) -> Abstra
     """A local user's password never goes to the directory. Raises a 403 or 503 problem."""
     if LDAP not in configured() or local_users().filter(username__iexact=name).exists():
         return authenticate(request, username=name, password=password)
-    name = normalized_name(name)
+    typed, name = name, normalized_name(name)
     try:
-        user = authenticate(request, username=name, directory_password=password)
+        user = authenticate(request, username=name, typed=typed, directory_password=password)
     except Refused as error:
         raise ProblemError(403, error.code, str(error)) from error
     except Unavailable as error:
@@ -49,10 +49,10 @@ class DirectoryBackend(BaseBackend):
 
     @sensitive_variables()
     def authenticate(  # type: ignore[override]
-        self, request: HttpRequest, username: str, directory_password: str
+        self, request: HttpRequest, username: str, typed: str, directory_password: str
     ) -> User | None:
         from .directory import ask
 
         options = LdapOptions()
-        identity = ask(options, lambda directory: directory.log_in(username, directory_password))
+        identity = ask(options, lambda directory: directory.log_in(typed, directory_password))
         return admit(identity, options) if identity else None

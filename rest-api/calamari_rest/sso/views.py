@@ -27,24 +27,28 @@ COOKIE: Final = "calamari_sso_"
 asked, and any worker can read it."""
 LOGIN_SECONDS: Final = 900
 MAX_NEXT: Final = 1000
+UNCHECKED: Final = "No refresh token was issued, so a closed account works for lifetime_seconds"
 
 
 @require_GET
 @never_cache
 def begin(request: HttpRequest) -> HttpResponse:
     _require_oidc()
+    return _to_provider(request, _own_page(request.GET.get("next", "")), 0)
+
+
+def _to_provider(request: HttpRequest, page: str, attempt: int) -> HttpResponse:
     from .oidc import Provider, seal
 
-    page = _own_page(request.GET.get("next", ""))
     try:
-        begun = Provider(OidcOptions()).begin(public_url(request, CALLBACK))
+        begun = Provider(OidcOptions()).begin(public_url(request, CALLBACK), attempt)
     except Unavailable as error:
         logger.error("No login by OpenID Connect: %s", error)
         return _login_page("provider_unavailable", page)
     response = HttpResponseRedirect(begun.pop("url"))
     response.set_cookie(
         COOKIE + begun["state"],
-        seal("login", {**begun, "next": page}),
+        seal("login", {**begun, "next": page, "attempt": attempt}),
         max_age=LOGIN_SECONDS,
         path=public_path(CALLBACK),
         httponly=True,
@@ -57,7 +61,7 @@ def begin(request: HttpRequest) -> HttpResponse:
 @never_cache
 def callback(request: HttpRequest) -> HttpResponse:
     _require_oidc()
-    from .oidc import Provider, unseal
+    from .oidc import Provider, ScopeRefused, unseal
 
     state = request.GET.get("state", "")
     begun = unseal("login", request.COOKIES.get(COOKIE + state, ""), LOGIN_SECONDS)
@@ -68,18 +72,27 @@ def callback(request: HttpRequest) -> HttpResponse:
     try:
         options = OidcOptions()
         reply = {name: request.GET.get(name, "") for name in request.GET}
-        identity = Provider(options).finish(public_url(request, CALLBACK), begun, reply)
+        provider = Provider(options)
+        identity = provider.finish(public_url(request, CALLBACK), begun, reply)
         user = admit(identity, options)
     except Refused as error:
-        _record(request, 403 if error.name else 401, error.code, str(error), error.name)
-        response = _login_page(error.code, begun["next"])
+        attempt = begun.get("attempt", 0) + 1
+        if isinstance(error, ScopeRefused) and attempt < len(provider.scopes):
+            response = _to_provider(request, begun["next"], attempt)
+        else:
+            _record(request, 403 if error.name else 401, error.code, str(error), error.name)
+            response = _login_page(error.code, begun["next"])
     except Unavailable as error:
         logger.error("No login by OpenID Connect: %s", error)
         _record(request, 503, "provider_unavailable", "The log says why")
         response = _login_page("provider_unavailable", begun["next"])
     else:
+        summary = f"Subject {identity.subject}"
+        if not identity.credential:
+            summary += f". {UNCHECKED}"
+            logger.warning("The login of %s: %s", user.username, UNCHECKED)
         # First: no login without a trace
-        _record(request, 200, "", f"Subject {identity.subject}", user.username)
+        _record(request, 200, "", summary, user.username)
         login(request, user, backend="calamari_rest.authentication.UserBackend")
         response = HttpResponseRedirect(begun["next"])
     response.delete_cookie(COOKIE + state, path=public_path(CALLBACK))

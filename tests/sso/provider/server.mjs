@@ -1,23 +1,22 @@
 // oidc-provider over HTTPS, with a login page that asks only for a name. It reads accounts.json
-// of its working directory at each call, and rotates refresh tokens.
+// of its working directory at each call, and rotates refresh tokens. It issues one only as the
+// standard says: for the scope offline_access together with prompt=consent.
 import { generateKeyPairSync } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:https";
 import { text } from "node:stream/consumers";
 import Provider from "oidc-provider";
 
-const { port, issuer, client, certificate } = JSON.parse(readFileSync("settings.json"));
-const scope = "openid profile email groups";
+const { port, issuer, clients, certificate } = JSON.parse(readFileSync("settings.json"));
 const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
 
 const provider = new Provider(issuer, {
-  clients: [{ ...client, grant_types: ["authorization_code", "refresh_token"] }],
+  clients: clients.map((client) => ({ ...client, grant_types: ["authorization_code", "refresh_token"] })),
   jwks: { keys: [privateKey.export({ format: "jwk" })] },
   cookies: { keys: ["for tests"] },
   claims: { openid: ["sub"], profile: ["preferred_username"], email: ["email"], groups: ["groups"] },
   pkce: { required: () => true },
   rotateRefreshToken: true,
-  issueRefreshToken: () => true,
   // Its own pages load fonts from the internet.
   features: { devInteractions: { enabled: false } },
   renderError: (context, problem) => void (context.body = problem),
@@ -36,8 +35,9 @@ async function interact(request, response) {
     return;
   }
   const accountId = new URLSearchParams(await text(request)).get("account");
-  const grant = new provider.Grant({ accountId, clientId: client.client_id });
-  grant.addOIDCScope(scope);
+  const { params } = await provider.interactionDetails(request, response);
+  const grant = new provider.Grant({ accountId, clientId: params.client_id });
+  grant.addOIDCScope(params.scope);
   const result = { login: { accountId }, consent: { grantId: await grant.save() } };
   await provider.interactionFinished(request, response, accountId ? result : { error: "access_denied" });
 }
