@@ -105,13 +105,14 @@ class CompressedBodies:
     """The latest compressed bodies, by ETag: each version of a large list is compressed once."""
 
     def __init__(self) -> None:
-        self._kept: OrderedDict[tuple[str, str], bytes] = OrderedDict()
+        self._kept: OrderedDict[tuple[str, str, int], bytes] = OrderedDict()
         self._size = 0
 
     def get(self, path: str, etag: str | None, body: bytes) -> bytes:
         if etag is None:
             return compress(body)
-        key = (path, etag)
+        # An object keeps its ETag when only its usage changes
+        key = (path, etag, zlib.crc32(body))
         found = self._kept.get(key)
         if found is not None:
             self._kept.move_to_end(key)
