@@ -132,18 +132,20 @@ def _drop(rows: Any, most: int | None = None) -> int:
 
 
 def _is_audited(request: HttpRequest) -> bool:
-    if not request.path.startswith("/api/"):
-        return request.path == "/enter"  # a login
-    if request.method == "POST" and request.path.endswith(("/preview", "/preview/commands")):
+    if not request.path_info.startswith("/api/"):
+        return request.path_info == "/enter"  # a login
+    if request.method == "POST" and request.path_info.endswith(("/preview", "/preview/commands")):
         return False  # it only asks what a change would do
-    if request.method == "POST" and re.fullmatch(r"/api/v2/cluster_spec/[^/]+/plan", request.path):
+    if request.method == "POST" and re.fullmatch(
+        r"/api/v2/cluster_spec/[^/]+/plan", request.path_info
+    ):
         return False
     # Old clients log out with a GET.
-    return request.method not in SAFE or request.path.rstrip("/").endswith("/auth/logout")
+    return request.method not in SAFE or request.path_info.rstrip("/").endswith("/auth/logout")
 
 
 def _described(request: HttpRequest) -> AuditRecord:
-    path, _, query = request.get_full_path().partition("?")
+    path, _, query = request.get_full_path_info().partition("?")
     record = AuditRecord(
         source=API,
         when=timezone.now(),
@@ -178,7 +180,7 @@ def _body_of(request: HttpRequest) -> bytes | None:
 def _caller(request: HttpRequest, body: bytes | None) -> tuple[str, str]:
     """The user's name and the token's id, as far as the call says who it is."""
     scheme, _, token = request.META.get("HTTP_AUTHORIZATION", "").partition(" ")
-    path = request.path.rstrip("/")
+    path = request.path_info.rstrip("/")
     if request.method == "POST" and path.endswith(("/auth/login", "/auth/token")):
         return _claimed_name(request, body), ""
     try:
