@@ -13,6 +13,8 @@ from collections.abc import Container, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from calamari_agent.secret_rule import hidden_words, scope_of_output
+
 from .cluster.view import ClusterView
 from .errors import CommandNotValid, Invalid, NotReady
 
@@ -20,7 +22,6 @@ TOOLS = ("ceph", "rbd", "radosgw-admin")
 MAX_WORDS = 500
 MAX_LENGTH = 64 * 1024
 MAX_SHOWN = 150
-_SECRET = re.compile("secret|pass|key$|token")
 
 _OPTIONS = frozenset(
     [
@@ -113,15 +114,13 @@ class Program:
     def words(self) -> list[str]:
         return [self.tool, *self.arguments]
 
+    @property
+    def secret_scope(self) -> str | None:
+        return scope_of_output(self.tool, self.arguments)
+
     def __str__(self) -> str:
         """For display: redacted and truncated."""
-        shown, secret = [], False
-        for word in self.words:
-            name, equals, _ = word.partition("=")
-            is_option = bool(_SECRET.search(name)) and name.startswith("--")
-            shown.append("***" if secret else f"{name}=***" if is_option and equals else word)
-            secret = is_option and not equals
-        text = shlex.join(shown)
+        text = shlex.join(hidden_words(self.words, "***"))
         return text if len(text) <= MAX_SHOWN else f"{text[:MAX_SHOWN]}…"
 
 

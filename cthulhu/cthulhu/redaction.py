@@ -2,50 +2,76 @@
 
 from __future__ import annotations
 
-import re
 import shlex
+from collections.abc import Callable
 from typing import Any
-from urllib.parse import parse_qsl, quote_plus, urlencode
+from urllib.parse import parse_qsl, quote_plus, unquote, urlencode
 
 import msgspec
 
-from calamari_agent.cephx_hiding import KEY
+from calamari_agent.secret_rule import CEPHX_KEY as CEPHX_KEY
+from calamari_agent.secret_rule import HIDDEN as HIDDEN
+from calamari_agent.secret_rule import IDENTIFIERS, hidden_text, hidden_words, holds_a_secret
+from calamari_agent.secret_rule import names_a_secret as names_a_secret
 
-HIDDEN = "(hidden)"
-_SECRET = re.compile(
-    r"passw(or)?d|passphrase|secret|token|keyring|credential|private|webhook(_url|s$)"
-    r"|(^|[_.-])key$",
-    re.IGNORECASE,
-)
-CEPHX_KEY = re.compile(KEY.pattern.decode())
-_HOLDS_SECRET = re.compile(rf"PRIVATE KEY-----|(password|secret)\w{{0,20}}: |{CEPHX_KEY.pattern}")
-"""A PEM key, YAML with a secret, or a cephx key."""
-# `config-key set <name> <value>` and the like: any value may be a secret.
-_VALUES_FOLLOW = (("config-key", "set"), ("config-key", "put"), ("dashboard",), ("auth", "import"))
-
-
-def names_a_secret(name: str) -> bool:
-    return bool(_SECRET.search(name))
+ENCRYPTED = "(encrypted with secret.key)"
+"""Begins a secret in the database (`persistence/encryption.py`)."""
+OTHER_KEY = "A secret was stored with another secret.key: restore that file, or enter it again"
 
 
 def redacted(value: Any) -> Any:
     """JSON with its secrets hidden, judged by field names and content."""
     if isinstance(value, dict):
+        if isinstance(value.get("path"), str) and "body" in value:  # a call, as in a preview
+            value = value | {"body": _without_value(value["path"], value["body"])}
         # {"name": "rgw_keystone_admin_password", "value": ...}: the name is a value here.
-        named = any(names_a_secret(str(value[key])) for key in ("name", "option") if key in value)
+        named = any(names_a_secret(str(value.get(key, ""))) for key in ("name", "option", "id"))
         return {
             key: HIDDEN
-            if names_a_secret(key) or (named and key == "value")
+            if names_a_secret(str(key)) or (named and key == "value")
             else _words(inner)
-            if key in ("command", "args")
+            if key in ("command", "args", "extra_entrypoint_args", "extra_container_args")
             else redacted(inner)
             for key, inner in value.items()
         }
-    if isinstance(value, list):
+    if isinstance(value, list | tuple):
         if any(isinstance(line, str) and "PRIVATE KEY-----" in line for line in value):
             return HIDDEN
         return [redacted(inner) for inner in value]
-    return HIDDEN if isinstance(value, str) and _HOLDS_SECRET.search(value) else value
+    return HIDDEN if isinstance(value, str) and holds_a_secret(value) else value
+
+
+def redacted_call(path: str, body: Any) -> Any:
+    return redacted(_without_value(path, body))
+
+
+def _without_value(path: str, body: Any) -> Any:
+    """The name of an option can be in the path."""
+    if isinstance(body, dict) and "value" in body and names_a_secret(unquote(path).rstrip("/")):
+        return body | {"value": HIDDEN}
+    return body
+
+
+def with_secrets_replaced(value: Any, replace: Callable[[Any], Any]) -> Any:
+    """JSON in which `replace` has been applied to each secret."""
+
+    def walk(inner: Any, shown: Any) -> Any:
+        if inner == shown or not inner or inner is True:
+            return inner
+        if isinstance(shown, dict):
+            return {
+                key: walk(each, redacted(each) if key in IDENTIFIERS else shown[key])
+                for key, each in inner.items()
+            }
+        return list(map(walk, inner, shown)) if isinstance(shown, list) else replace(inner)
+
+    return walk(value, redacted(value))
+
+
+def secrets_in(value: Any) -> list[Any]:
+    found: list[Any] = []
+    with_secrets_replaced(value, found.append)
+    return found
 
 
 def _words(command: Any) -> Any:
@@ -58,32 +84,7 @@ def _words(command: Any) -> Any:
         return " ".join(_words(words))
     if not isinstance(command, list) or not all(isinstance(word, str) for word in command):
         return redacted(command)
-    shown: list[str] = []
-    hide_next = False
-    for word in command:
-        option, equals, _ = word.partition("=")
-        if hide_next and not word.startswith("--"):
-            shown.append(HIDDEN)
-        elif equals and names_a_secret(option):
-            shown.append(f"{option}={HIDDEN}")
-        else:
-            shown.append(CEPHX_KEY.sub(HIDDEN, word))
-        hide_next = word.startswith("--") and not equals and names_a_secret(option)
-    return _without_values(shown)
-
-
-def _without_values(words: list[str]) -> list[str]:
-    plain = [index for index, word in enumerate(words) if not word.startswith("-")]
-    names = tuple(words[index] for index in plain)
-    for start in range(min(2, len(names))):
-        for known in _VALUES_FOLLOW:
-            if names[start : start + len(known)] == known:
-                keep = plain[: start + len(known) + 1]
-                return [
-                    HIDDEN if index in plain and index not in keep else word
-                    for index, word in enumerate(words)
-                ]
-    return words
+    return hidden_words(command)
 
 
 def redacted_query(query: str) -> str:
@@ -103,16 +104,14 @@ def redacted_body(body: bytes, content_type: str, path: str) -> str:
         return ""
     kind = content_type.partition(";")[0].strip().lower()
     if kind == "text/plain":
-        return body.decode(errors="replace")
+        return hidden_text(body.decode(errors="replace"))
     if kind == "application/x-www-form-urlencoded":
         return redacted_query(body.decode(errors="replace"))
     try:
         value = msgspec.json.decode(body)
     except (msgspec.DecodeError, UnicodeDecodeError, RecursionError):
         return f"({len(body)} bytes that are not JSON)"
-    if isinstance(value, dict) and "value" in value and names_a_secret(path.rpartition("/")[2]):
-        value = value | {"value": HIDDEN}
     try:
-        return msgspec.json.encode(redacted(value)).decode()
+        return msgspec.json.encode(redacted_call(path, value)).decode()
     except RecursionError:
         return f"({len(body)} bytes, nested too deeply)"

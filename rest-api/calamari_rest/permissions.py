@@ -9,6 +9,7 @@ from rest_framework.request import Request
 
 from .grants import allows, required_permissions
 from .roles import AnyRole, GrantedRole, Role, role_of_request
+from .scopes import Permission, Scope
 
 if TYPE_CHECKING:
     # rest_framework.views imports this module, through the settings.
@@ -30,6 +31,12 @@ def permits(role: AnyRole, view: APIView, method: str) -> bool:
         permissions = required_permissions(method, resource, action, command)
         return all(allows(role.grants, permission, resource) for permission in permissions)
     return role.may_read if method in SAFE_METHODS else role.may_write
+
+
+def may_update(role: AnyRole, *scopes: Scope) -> bool:
+    if isinstance(role, GrantedRole):
+        return all(Permission.UPDATE in role.grants.get(scope, ()) for scope in scopes)
+    return role.may_write
 
 
 class HasRole(BasePermission):

@@ -194,15 +194,19 @@ def start_program(
     limit: float,
     request_key: str,
     not_after: float | None = None,
+    encryption: Mapping[str, str] | None = None,
 ) -> dict[str, Any]:
     """Start `ceph`, `rbd` or `radosgw-admin` in the background; returns as `request_outcome`.
 
     Journalled like `rados_commands`. The program survives a restart of the minion and runs for at
-    most `limit` seconds. Raises CommandExecutionError.
+    most `limit` seconds. With `encryption` (`{"secret"}`), its output is encrypted. Raises
+    CommandExecutionError.
     """
     if program not in ("ceph", "rbd", "radosgw-admin"):
         raise ValueError(f"not a Ceph program: {program!r}")
-    return _salt_call(_agent.start_program, fsid, program, args, limit, request_key, not_after)
+    return _salt_call(
+        _agent.start_program, fsid, program, args, limit, request_key, not_after, encryption
+    )
 
 
 def end_program(request_key: str) -> dict[str, Any]:
@@ -227,7 +231,7 @@ def ceph_command(
     """Run `ceph` with a list of arguments: `{"out", "err", "status"}`; time limit in seconds.
 
     `cluster_name` may be the fsid, here and in the next two functions. In all three, cephx keys in
-    the output are hidden; with `public_key` (`ceph`, `rbd`), the whole output is then also in `sealed`.
+    the output are hidden; with `public_key`, output that can contain a secret is only in `sealed`.
     """
     answer: dict[str, Any] = _agent.program(
         _settings(), "ceph", args, cluster_name, timeout, public_key
@@ -244,7 +248,7 @@ def rbd_command(
 ) -> dict[str, Any]:
     """Run `rbd` with a list of arguments: `{"out", "err", "status"}`; time limit in seconds."""
     pooled = ["--pool", pool] if pool else []
-    argv = [*pooled, *args]
+    argv = [*pooled, *_agent.opened(_settings(), args)]
     answer: dict[str, Any] = _agent.program(
         _settings(), "rbd", argv, cluster_name, timeout, public_key
     )
@@ -252,11 +256,14 @@ def rbd_command(
 
 
 def radosgw_admin_command(
-    args: Sequence[str], cluster_name: str | None = None, timeout: float = 60
+    args: Sequence[str],
+    cluster_name: str | None = None,
+    timeout: float = 60,
+    public_key: str | None = None,
 ) -> dict[str, Any]:
     """Run `radosgw-admin` with a list of arguments: `{"out", "err", "status"}`."""
     answer: dict[str, Any] = _agent.program(
-        _settings(), "radosgw-admin", args, cluster_name, timeout
+        _settings(), "radosgw-admin", args, cluster_name, timeout, public_key
     )
     return answer
 

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import json
 import os
+import runpy
 import stat
 import subprocess
 import time
@@ -87,7 +88,13 @@ def tail(subpath: str, n: int = 40) -> dict[str, Any] | None:
         return None
     with os.fdopen(descriptor, "rb") as log:
         lines = _last_lines(log, facts.st_size, count)
-    return {"lines": "\n".join(lines), "size": facts.st_size, "modified": facts.st_mtime}
+    return {"lines": _without_secrets(lines), "size": facts.st_size, "modified": facts.st_mtime}
+
+
+def _without_secrets(lines: list[str]) -> str:
+    """Salt puts `_modules` and `_utils` side by side, as `modules` and `utils`."""
+    rule = min(Path(__file__).resolve().parent.parent.glob("*utils/calamari_agent/secret_rule.py"))
+    return str(runpy.run_path(str(rule))["hidden_text"]("\n".join(lines)))
 
 
 def _last_lines(log: Any, size: int, count: int) -> list[str]:
@@ -165,7 +172,7 @@ def _tail_of_journal(unit: str, count: int) -> dict[str, Any]:
     output = _run("journalctl", *options, f"--unit={unit}", f"--lines={count}")
     entries = [json.loads(line) for line in output.splitlines()]
     lines = "\n".join(map(_line_of, entries)).splitlines()[-count:] if count else []
-    text = "\n".join(lines)[-MAX_BYTES:]
+    text = _without_secrets(lines)[-MAX_BYTES:]
     modified = int(entries[-1]["__REALTIME_TIMESTAMP"]) / 1e6 if entries else 0.0
     return {"lines": text, "size": len(text), "modified": modified}
 

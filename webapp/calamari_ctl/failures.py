@@ -10,11 +10,9 @@ from collections.abc import Sequence
 from datetime import UTC, datetime
 from pathlib import Path
 
+from calamari_agent.secret_rule import hidden_words
 from cthulhu import __version__
 from cthulhu.config import Config
-
-PASSWORD_OPTIONS = ("--password", "--admin-password")
-HIDDEN = "(hidden)"
 
 
 def real_user() -> str:
@@ -23,17 +21,8 @@ def real_user() -> str:
 
 
 def hidden(arguments: Sequence[str]) -> list[str]:
-    """The command line without passwords."""
-    shown: list[str] = []
-    for argument in arguments:
-        option, equals, _ = argument.partition("=")
-        if shown and shown[-1] in PASSWORD_OPTIONS:
-            shown.append(HIDDEN)
-        elif equals and option in PASSWORD_OPTIONS:
-            shown.append(f"{option}={HIDDEN}")
-        else:
-            shown.append(argument)
-    return shown
+    """The command line without secrets."""
+    return hidden_words(arguments)
 
 
 def write_failure(config: Config | None, arguments: Sequence[str]) -> str:

@@ -9,6 +9,8 @@ from typing import Any
 
 import msgspec
 
+from calamari_agent.secret_rule import hidden_config
+
 from ..errors import NotReady
 from ..yielding import Pause, no_yield
 from .decoding import Parts, assemble, parts_of, spliced, unpack
@@ -118,6 +120,8 @@ class SyncObject:
                 data = assemble(parts, OsdMap, pause, known)
             else:
                 data = msgspec.json.decode(raw, type=_DECODERS[kind], strict=False)
+            if kind is SyncType.CONFIG and (shown := hidden_config(data)) != data:
+                data, raw = shown, msgspec.json.encode(shown)  # from an older agent
         except (msgspec.DecodeError, msgspec.ValidationError) as error:
             raise BadSyncObject(f"{kind} {version}: {error}") from error
         return cls(kind, version, raw, when, data, parts)

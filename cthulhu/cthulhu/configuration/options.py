@@ -8,9 +8,8 @@ from uuid import UUID
 
 import msgspec
 
-_SECRET = re.compile(
-    r"(secret|passw(or)?d|passphrase|token|credentials?|(^|[_/])(api|access|private|ssl)?_?keys?)$"
-)
+from calamari_agent.secret_rule import is_secret as is_secret
+
 _PREFIXES = {
     "bluefs": "osd",
     "bluestore": "osd",
@@ -63,11 +62,6 @@ def services_of(name: str, listed: list[str]) -> list[str]:
         return listed
     word = re.split("[_/]", name, maxsplit=1)[0]
     return [_PREFIXES.get(word, word)]
-
-
-def is_secret(name: str) -> bool:
-    """Guessed from the name: Ceph does not flag passwords and keys."""
-    return _SECRET.search(name) is not None
 
 
 def target_of(who: str) -> tuple[str, str] | None:

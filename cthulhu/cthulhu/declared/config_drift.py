@@ -7,9 +7,10 @@ it was set, not with the spec.
 from __future__ import annotations
 
 import logging
-from hashlib import sha256
 
 import gevent
+
+from calamari_agent.secret_rule import digest_of
 
 from ..cluster.sync_objects import SyncType
 from ..errors import CalamariError
@@ -81,7 +82,7 @@ class ConfigDrift:
         self._engine.wake([self._fsid])
 
     def _differs(self, option: str, mark: str, value: str | None) -> bool:
-        now = mark + sha256(repr(value).encode()).hexdigest()[:16]
+        now = mark + digest_of(value)
         seen = self._engine.cluster(self._fsid).annotations.get(SEEN + option, "")
         if not seen.startswith(mark):
             desired = self._desired().get(option, "")

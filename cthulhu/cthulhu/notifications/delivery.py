@@ -13,6 +13,7 @@ import gevent
 
 from ..errors import NotDelivered
 from ..persistence.notifications import Target
+from ..redaction import ENCRYPTED, OTHER_KEY
 from . import mail, webhook
 from .message import Message
 
@@ -25,6 +26,8 @@ _SEND: Final[dict[str, Send]] = {"email": mail.send, "webhook": webhook.send}
 
 def deliver(target: Target, message: Message) -> str:
     """Returns the error for refused recipients, if any. Raises NotDelivered."""
+    if ENCRYPTED in str(target.secrets):
+        raise NotDelivered(OTHER_KEY)
     limit = gevent.Timeout(TIMEOUT)
     try:
         with limit:

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from django.db import models
 
+from .encryption import JsonTextWithSecrets, JsonWithSecrets
+
 
 class UserRequestRecord(models.Model):
     """The journal of a UserRequest. `cthulhu.requests.user_request` is the only writer."""
@@ -15,7 +17,7 @@ class UserRequestRecord(models.Model):
     state = models.CharField(max_length=16, db_index=True)
     call = models.JSONField(null=True)
     """The API call that submitted it, without secrets (`requests.caller.RequestCall`)."""
-    params = models.JSONField()
+    params = JsonWithSecrets()
     """The Plan: all that is needed to resume after a restart."""
     progress = models.JSONField(default=dict)
     """Step, results so far, and the map versions that it waits for."""
@@ -169,7 +171,7 @@ class NotificationTargetRecord(models.Model):
     lasting = models.IntegerField(default=0)
     clusters = models.JSONField()
     settings = models.JSONField()
-    secrets = models.JSONField()
+    secrets = JsonWithSecrets()
     """Never included in a reply."""
     series = models.CharField(max_length=32)
     """The prefix of its message ids."""
@@ -283,7 +285,7 @@ class WantedClusterRecord(models.Model):
     noted = models.JSONField(default=dict)
     mgr_module = models.JSONField(default=None, null=True)
     upgrade = models.JSONField(default=None, null=True)
-    policy = models.JSONField(default=dict)
+    policy = JsonWithSecrets(default=dict)
 
     class Meta:
         db_table = "cthulhu_wanted_cluster"
@@ -295,7 +297,7 @@ class DeclarationRecord(models.Model):
     name = models.CharField(max_length=64)
     version = models.IntegerField()
     fsid = models.CharField(max_length=36)
-    document = models.TextField()
+    document = JsonTextWithSecrets()
     """JSON, as text: PostgreSQL would sort its members."""
     plan = models.JSONField()
     changed_at = models.DateTimeField()
@@ -313,7 +315,7 @@ class WantedServiceRecord(models.Model):
 
     fsid = models.CharField(max_length=36)
     name = models.CharField(max_length=255)
-    spec = models.JSONField()
+    spec = JsonWithSecrets()
     """The service spec, in Ceph's format."""
     leaving = models.BooleanField()
     created_at = models.DateTimeField()

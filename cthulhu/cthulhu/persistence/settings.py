@@ -6,9 +6,9 @@ from cthulhu.config import Config
 
 from .database import database_settings
 
-_config = Config.load()
+CONFIG = Config.load()
 
 INSTALLED_APPS = ["cthulhu.persistence.apps.PersistenceConfig"]
-DATABASES = {"default": database_settings(_config.database_url, keep_connection=True)}
+DATABASES = {"default": database_settings(CONFIG.database_url, keep_connection=True)}
 USE_TZ = True
 TIME_ZONE = "UTC"

@@ -19,6 +19,7 @@ from gevent.lock import Semaphore
 from ..errors import GatewayError, GatewayUnavailable
 from ..hooks import Listeners
 from ..yielding import Yielder
+from .sealed_arguments import sealed
 
 log = logging.getLogger(__name__)
 
@@ -83,12 +84,19 @@ class Gateway:
         keywords: dict[str, Any] | None = None,
     ) -> None:
         """Publish a job with our own jid."""
+
+        def public_key() -> str:
+            keys = self.call("key_export", id=minion_id)
+            if minion_id not in keys:
+                raise GatewayError("not_found", f"{minion_id} has no accepted minion key")
+            return str(keys[minion_id][1])
+
         self.call(
             "publish",
             minions=[minion_id],
             fun=function,
-            arg=arguments,
-            kwarg=keywords or {},
+            arg=[sealed(function, each, public_key) for each in arguments],
+            kwarg={name: sealed(function, it, public_key) for name, it in (keywords or {}).items()},
             jid=jid,
         )
 

@@ -7,8 +7,10 @@ from typing import Any
 
 import msgspec
 
+from calamari_agent.secret_rule import is_secret
+
 from ..persistence.models import UserRequestRecord
-from ..redaction import HIDDEN, names_a_secret, redacted
+from ..redaction import HIDDEN, redacted
 from . import salt_runner
 from .caller import RequestCall
 from .kind import AsyncCommand
@@ -76,7 +78,7 @@ def _command_line(command: Command) -> str:
         return " && ".join(
             map(shlex.join, arguments.get("__lines__", [arguments.get("__words__", ())]))
         )
-    secret = names_a_secret(str(arguments.get("name", "")))
+    secret = is_secret(str(arguments.get("name", "")), str(arguments.get("value", "")))
     words = ["ceph", *prefix.split()]
     for name, value in arguments.items():
         if name.startswith("__"):  # the target daemon, which `ceph` determines itself

@@ -2,11 +2,19 @@
 
 from __future__ import annotations
 
+import base64
+from typing import Any
+
 import msgspec
 
-from ..errors import GatewayError, GatewayUnavailable, NoReply
+from calamari_agent.program_output import crypted, whole_characters
+from calamari_agent.secret_rule import scope_of_output
+
+from ..errors import Conflict, GatewayError, GatewayUnavailable, NoReply
 from ..formats import Uuid
+from ..persistence.encryption import decrypted
 from ..persistence.models import UserRequestRecord
+from ..redaction import ENCRYPTED, OTHER_KEY
 from ..remote.jobs import JobFailed, Jobs, NoAnswer
 from .user_request import TRANSITIONS, State
 
@@ -31,13 +39,19 @@ class OutputRow(msgspec.Struct):
     """Negative: killed by that signal. null: still running, or unknown"""
     incomplete: bool
     """The host is not responding; this is from the last 64 KiB, which Calamari stored"""
+    secret_scope: str | None = None
+    """The command can print a secret, so a role needs `update` in `command` and in this scope"""
+    withheld: bool = False
+    """`text` is empty because the caller's role lacks that"""
 
 
 def output_of(record: UserRequestRecord, jobs: Jobs, offset: int) -> OutputRow:
     """Raises NoReply if neither the minion nor the journal has it."""
     finished = not TRANSITIONS[State(record.state)]
-    kept = record.progress.get("output") or {}
+    kept = decrypted(record.progress.get("output") or {})
     row = OutputRow(record.id, 0, "", 0, 0, finished, kept.get("status"), False)
+    tool, options = record.params["commands"][0]
+    row.secret_scope = scope_of_output(tool, options["args"])
     if record.minion_id is None:
         return row
     try:
@@ -47,6 +61,7 @@ def output_of(record: UserRequestRecord, jobs: Jobs, offset: int) -> OutputRow:
             [f"{record.id}.{record.attempt}", offset, MAX_BYTES],
             timeout=TIMEOUT,
         )
+        reply = _opened(reply, options)
         row.offset, row.text = int(reply["offset"]), str(reply["text"])
         row.next, row.total = int(reply["next"]), int(reply["total"])
         if row.total or not kept.get("total"):
@@ -54,8 +69,20 @@ def output_of(record: UserRequestRecord, jobs: Jobs, offset: int) -> OutputRow:
     except (NoAnswer, JobFailed, GatewayError, GatewayUnavailable) as error:
         if "text" not in kept:
             raise NoReply(f"{record.minion_id} is not responding: {error}") from error
+    kept = _opened(kept, options)
     begin = max(offset, int(kept["offset"]))
     text = str(kept["text"]).encode()[begin - int(kept["offset"]) :]
     row.offset, row.text, row.next = begin, text.decode("utf-8", "replace"), int(kept["next"])
     row.total, row.incomplete = int(kept["total"]), True
     return row
+
+
+def _opened(part: dict[str, Any], options: dict[str, Any]) -> dict[str, Any]:
+    """The host encrypts output that can contain a secret, with a key from the request."""
+    if "encrypted" not in part:
+        return part
+    secret, offset = options["output_secret"], int(part["offset"])
+    if secret.startswith(ENCRYPTED):
+        raise Conflict(OTHER_KEY)
+    data = whole_characters(crypted(base64.b64decode(part["encrypted"]), secret, offset))
+    return part | {"text": data.decode("utf-8", "replace"), "next": offset + len(data)}

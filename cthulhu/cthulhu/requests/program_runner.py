@@ -45,12 +45,15 @@ class ProgramRunner(CancellableRunner):
     def _publish(self, jid: str) -> None:
         self._started = False
         tool, options = self.request.plan.commands[0]
+        keywords: dict[str, Any] = {"request_key": self.request.key, "not_after": self._not_after()}
+        if "output_secret" in options:
+            keywords["encryption"] = {"secret": options["output_secret"]}
         self._gateway.publish(
             self._minion_id,
             "ceph.start_program",
             [self._cluster.fsid, tool, options["args"], options["limit"]],
             jid,
-            {"request_key": self.request.key, "not_after": self._not_after()},
+            keywords,
         )
 
     def _await_return(self) -> None:
@@ -108,9 +111,8 @@ class ProgramRunner(CancellableRunner):
         except (NoAnswer, JobFailed, GatewayError) as error:
             log.info("Cannot fetch the output of request %s: %s", self.request.id, error)
             output = {}
-        kept = {
-            name: output[name] for name in ("offset", "text", "next", "total") if name in output
-        }
+        names = ("offset", "text", "encrypted", "next", "total")
+        kept = {name: output[name] for name in names if name in output}
         ending = {"status": result["results"][0].get("status"), **kept}
         record.progress = {**record.progress, "output": ending}
         self._commit(self.request, {"progress": record.progress})

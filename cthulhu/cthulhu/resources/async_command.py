@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import secrets
 from typing import Any
 
 from cthulhu.errors import Invalid
@@ -35,6 +36,8 @@ class AsyncCommandResource(PostOnlyResource):
         program = checked(program, view)
         view.asker.minion()
         options = {"args": list(program.arguments), "limit": limit}
+        if program.secret_scope:
+            options["output_secret"] = secrets.token_hex(32)
         plan = Plan(
             kind=AsyncCommand.name,
             headline=f"Running {program}",

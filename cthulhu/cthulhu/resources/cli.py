@@ -33,7 +33,7 @@ class CliReply(msgspec.Struct):
 
 class _Sealed(CliReply, omit_defaults=True):
     sealed: str = ""
-    """The output with its cephx keys, for the process that sent `public_key`."""
+    """The output with its secrets, for the process that sent `public_key`."""
 
 
 class CliResource(PostOnlyResource):
@@ -51,7 +51,7 @@ class CliResource(PostOnlyResource):
         program = checked(program, cluster.view)
         function, given = _call_of(program, cluster.fsid)
         given = [*given, timeout]
-        if attributes.get("public_key") and program.tool != "radosgw-admin":
+        if attributes.get("public_key"):
             given.append(attributes["public_key"])
         answer = cluster.view.call(function, *given, timeout=timeout + GRACE, resume=False)
         cluster.view.changes += 1  # any command may have made cached replies stale

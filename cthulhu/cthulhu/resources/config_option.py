@@ -7,6 +7,7 @@ from typing import Any
 
 import msgspec
 
+from calamari_agent.secret_rule import digest_of
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.configuration.library import LIBRARY
@@ -102,12 +103,12 @@ class ConfigOptionRequestFactory(RequestFactory):
         if target[0].partition(".")[0] in ("global", "osd"):
             check_mclock(self.view, name, target[0])
         # Ceph keeps 0.25 as 0.250000.
-        kept = float if option.type == "float" else str
+        kept = digest_of if is_secret(name, value) or option.type != "float" else float
         for entry in _dump(self.view):
             there = (entry["section"], entry["mask"], entry["name"])
             if there == (*target, name) and kept(text_of(entry["value"])) == kept(value):
                 return None
-        shown = "***" if is_secret(name) else value
+        shown = "***" if is_secret(name, value) else value
         return Plan(
             kind="rados",
             headline=f"Setting the option {name}={shown:.100} for {who} in {self.view.name}",
@@ -222,7 +223,7 @@ def _of_daemon(view: ClusterView, daemon: str) -> list[ConfigOptionRow]:
 def _row(
     name: str, section: str | None, mask: str, value: Any, source: str, option: Option | None
 ) -> ConfigOptionRow:
-    secret = is_secret(name)
+    secret = is_secret(name, text_of(value))
     return ConfigOptionRow(
         id=_identifier(section or "", mask, name),
         name=name,

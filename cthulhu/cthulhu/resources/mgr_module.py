@@ -174,7 +174,7 @@ def _option(identifier: str, option: _Option, held: Mapping[str, Any]) -> Module
         level=option.level,
         description=option.desc.strip(),
         default=default,
-        value=None if is_secret(identifier) and value else value,
+        value=None if is_secret(identifier, value) and value else value,
         is_set=is_set,
         enum_values=option.enum_allowed,
     )

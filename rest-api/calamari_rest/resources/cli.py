@@ -1,23 +1,23 @@
 from __future__ import annotations
 
-import re
+import shlex
 from typing import Any
 
 import msgspec
 from django.http.response import HttpResponseBase
 from rest_framework.request import Request
 
+from calamari_agent import cephx_hiding
 from calamari_agent.managing.sealing import OneTimeKey
+from calamari_agent.secret_rule import hidden_text, scope_of_output
 from calamari_rest.base import json_response
 from calamari_rest.faces import ResourceFace, Route, Scope
 from calamari_rest.inputs import CommandLine, InputSerializer, WholeNumber
+from calamari_rest.permissions import may_update
 from calamari_rest.remote import rpc
-from calamari_rest.roles import GrantedRole, role_of_request
+from calamari_rest.roles import role_of_request
 from calamari_rest.viewsets import ResourceViewSet
 from cthulhu.resources.cli import CliReply
-
-PRINTS_KEYS = re.compile("auth|key|mirror|export")
-"""Making a key pair takes a tenth of a second, so other commands get none."""
 
 
 class CliCommand(InputSerializer):
@@ -34,10 +34,11 @@ class CliCommand(InputSerializer):
 
 class CliViewSet(ResourceViewSet):
     def create(self, request: Request, fsid: str | None = None, **kwargs: Any) -> HttpResponseBase:
-        """The agent hides cephx keys in the output. They reach a role that may see them sealed."""
+        """Output that can contain a secret travels sealed. Making a key pair takes a tenth of a
+        second, so other commands get none."""
         role, body = role_of_request(request), self.validated(request, CliCommand)
-        may_see = not isinstance(role, GrantedRole) or role.grants.get(Scope.CEPHX_KEY)
-        if not may_see or not PRINTS_KEYS.search(str(body["command"])):
+        scope = _secret_scope(body["command"])
+        if scope is None:
             return super().create(request, fsid, **kwargs)
         ours = OneTimeKey()
         reply = rpc().create(
@@ -45,8 +46,23 @@ class CliViewSet(ResourceViewSet):
         )
         result = reply.decode()
         if "sealed" in result:
-            result |= ours.unseal(result.pop("sealed"))
+            for name, text in ours.unseal(result.pop("sealed")).items():
+                if not may_update(role, Scope(scope)):
+                    text = hidden_text(text)
+                result[name] = (
+                    text if may_update(role, Scope.CEPHX_KEY) else cephx_hiding.hidden(text)
+                )
         return json_response(msgspec.json.encode(result), headers={"Cache-Control": "no-store"})
+
+
+def _secret_scope(command: str | list[str]) -> str | None:
+    try:
+        tool, *words = shlex.split(command) if isinstance(command, str) else command
+    except ValueError:
+        return None  # cthulhu refuses it, and says why
+    if tool in ("ceph", "rbd", "radosgw-admin"):
+        return scope_of_output(tool, words)
+    return scope_of_output("ceph", [tool, *words])
 
 
 FACE = ResourceFace(

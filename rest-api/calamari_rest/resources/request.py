@@ -1,12 +1,31 @@
 from __future__ import annotations
 
+import msgspec
+from django.http.response import HttpResponseBase
 from rest_framework import serializers
+from rest_framework.request import Request
 
 from calamari_rest.faces import FSID, ResourceFace, Scope
 from calamari_rest.inputs import Parameter, WholeNumber
+from calamari_rest.permissions import may_update
+from calamari_rest.roles import role_of_request
+from calamari_rest.viewsets import ResourceViewSet
 from cthulhu.resources.request import OutputRow, RequestListedRow, RequestRow
+from cthulhu.rpc.client import Reply
 
 STATES = ("submitted", "complete")
+
+
+class RequestViewSet(ResourceViewSet):
+    def passed(self, request: Request, reply: Reply) -> HttpResponseBase:
+        """Withholds output that can contain a secret from roles that may not see it."""
+        is_output = self.action == "named_view" and reply.status == 200
+        row = reply.decode() if is_output else {}
+        if scope := row.get("secret_scope"):
+            if not may_update(role_of_request(request), Scope.COMMAND, Scope(scope)):
+                row |= {"text": "", "offset": row["total"], "next": row["total"], "withheld": True}
+            reply = Reply(200, msgspec.json.encode(row), {"Cache-Control": "no-store"})
+        return super().passed(request, reply)
 
 
 FACE = ResourceFace(
@@ -20,6 +39,7 @@ FACE = ResourceFace(
     in_cluster=True,
     id_pattern=FSID,
     paginated=True,
+    view=RequestViewSet,
     posts=("cancel",),
     details={"output": OutputRow},
     detail_query={

@@ -27,6 +27,7 @@ from . import (
     mon_client,
     placement_groups,
     programs,
+    secret_rule,
 )
 from . import diagnose as chain
 from . import heartbeat as beats
@@ -53,6 +54,7 @@ __all__ = [
     "get_heartbeats",
     "heartbeat",
     "is_current",
+    "opened",
     "perf_counters",
     "pg_brief",
     "pg_query",
@@ -206,6 +208,11 @@ def preview(
         return previews.preview(client, changes)
 
 
+def opened(settings: Settings, argument: Any) -> Any:
+    """The server seals an argument that holds a secret. Raises AgentError."""
+    return sealing.opened_argument(argument, settings.pki_dir)
+
+
 def rados_commands(
     settings: Settings,
     fsid: str,
@@ -215,6 +222,7 @@ def rados_commands(
     not_after: float | None = None,
 ) -> commands.Result:
     """With a `request_key`, execute at most once. Ceph's errors are returned, not raised."""
+    batch = opened(settings, batch)
     if batch and all(command[0] in LOCAL_COMMANDS for command in batch):
         results = [LOCAL_COMMANDS[prefix](settings, given) for prefix, given in batch]
         answer = {"error": False, "error_status": "", "error_code": 0, "results": results}
@@ -239,9 +247,11 @@ def start_program(
     limit: float,
     request_key: str,
     not_after: float | None,
+    encryption: Mapping[str, str] | None = None,
 ) -> Payload:
-    argv = command_line(settings, name, args, fsid)
-    return async_programs.start(settings, fsid, argv, limit, request_key, not_after)
+    argv = command_line(settings, name, opened(settings, args), fsid)
+    secret = opened(settings, encryption or {}).get("secret")
+    return async_programs.start(settings, fsid, argv, limit, request_key, not_after, secret)
 
 
 def end_program(settings: Settings, request_key: str) -> Payload:
@@ -265,14 +275,17 @@ def program(
     public_key: str | None = None,
 ) -> Payload:
     """Run a Ceph program as the agent's cephx user. cephx keys in its output are hidden; with
-    `public_key`, the whole output is then also in `sealed`."""
+    `public_key`, output that can contain a secret is only in `sealed`."""
     try:
+        args = [str(word) for word in opened(settings, args)]
         argv = command_line(settings, name, args, cluster_name)
     except AgentError as error:
         return {"out": "", "err": str(error), "status": error.error_code}
     done = programs.run(argv, limit=limit)
     whole = {name: done[name] for name in ("out", "err")}
     shown = {name: cephx_hiding.hidden(text) for name, text in whole.items()}
+    if public_key and secret_rule.scope_of_output(name, args):
+        shown = {part: text and secret_rule.HIDDEN for part, text in whole.items()}
     if public_key and shown != whole:
         shown["sealed"] = sealing.seal(whole, public_key)
     return done | shown

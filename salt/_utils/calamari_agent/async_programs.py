@@ -15,6 +15,7 @@ null), and bytes of output.
 
 from __future__ import annotations
 
+import base64
 import contextlib
 import errno
 import json
@@ -59,6 +60,7 @@ def start(
     limit: float,
     key: str,
     not_after: float | None,
+    secret: str | None = None,
 ) -> dict[str, Any]:
     """Start a program unless this attempt id was used before; returns `Journal.outcome`.
 
@@ -73,6 +75,7 @@ def start(
             "words": [str(word) for word in argv],
             "limit": limit,
             "key": key,
+            "secret": secret,
             "not_after": not_after,
         }
         runner = subprocess.Popen(
@@ -121,9 +124,12 @@ def output(settings: Settings, key: str, offset: int, most: int) -> dict[str, An
     for an invalid attempt id."""
     answer = Journal(settings).outcome(key, forbid=False)
     answer.pop("result")
-    begin, data, total = Output(directory_of(settings, key)).read(offset, most)
-    text = data.decode("utf-8", "replace")
-    return {**answer, "offset": begin, "text": text, "next": begin + len(data), "total": total}
+    kept = Output(directory_of(settings, key))
+    begin, data, total = kept.read(offset, most)
+    answer |= {"offset": begin, "next": begin + len(data), "total": total}
+    if kept.is_encrypted:
+        return {**answer, "text": "", "encrypted": base64.b64encode(data).decode()}
+    return {**answer, "text": data.decode("utf-8", "replace")}
 
 
 def keep(text: str) -> None:
@@ -147,7 +153,7 @@ class _Runner:
     def __init__(self, settings: Settings, job: dict[str, Any]) -> None:
         self._job = job
         self._directory = directory_of(settings, job["key"])
-        self._output = Output(self._directory)
+        self._output = Output(self._directory, job.get("secret"))
         self._filter = KeyFilter()
         self._ended: str | None = None
         self._cancelled = False
@@ -222,7 +228,7 @@ class _Runner:
                 self._ended, f"Timed out after {self._job['limit']:g} s"
             )
         elif status:
-            last = self._output.last_line()
+            last = self._output.last_line(self._job["words"] if self._job.get("secret") else ())
             message = f"Exit status {status}" + (f": {last}" if last else "")
         return {
             "error": bool(message),

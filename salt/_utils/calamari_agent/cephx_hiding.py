@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import re
 
-HIDDEN = b"(hidden)"
-KEY = re.compile(rb"A[Qg][A-D][A-Za-z0-9+/]{11}AA(?:[A-Za-z0-9+/]{22}==|[A-Za-z0-9+/]{43}=)")
-"""In base64: the type (1 or 2), a time, a length, and a secret of 16 or 32 bytes."""
+from . import secret_rule
+
+HIDDEN = secret_rule.HIDDEN.encode()
+KEY = re.compile(secret_rule.CEPHX_KEY.pattern.encode())
 _BEGINNING = re.compile(rb"A(?:[Qg](?:[A-D][A-Za-z0-9+/=]{0,56})?)?\Z")
 
 

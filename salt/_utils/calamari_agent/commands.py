@@ -15,6 +15,7 @@ from .problems import AgentError, CommandError, error_text
 from .rbd import commands as rbd
 from .rbd import scheduled
 from .s3 import commands as s3
+from .secret_rule import hidden_options, hidden_text, without_typed
 from .settings import Settings
 from .subvolumes import commands as subvolumes
 from .usage import commands as usage
@@ -89,11 +90,14 @@ def execute(
                     code, out, message = client.raw(request, inbuf, target)
                 if code:
                     code = _definite_code(abs(code), message)
+                    if prefix == "config set":
+                        typed = [prefix, str(arguments.get("name")), str(arguments.get("value"))]
+                        message = without_typed(message, typed)
                     text = error_text(code, message)
                     if code == errno.EACCES and "(fix: " not in text:
                         text += f" (fix: {_grant_for(client, target)})"
                     return failure(fsid, code, text, results) | {"output": decoded(out)}
-                results.append(decoded(out))
+                results.append(_without_secrets(prefix, arguments, decoded(out)))
                 last = time.monotonic()
             versions = _versions(client, fsid)
     except AgentError as error:
@@ -106,6 +110,15 @@ def execute(
         "versions": versions,
         "fsid": fsid,
     }
+
+
+def _without_secrets(prefix: str, arguments: dict[str, Any], result: Any) -> Any:
+    """Salt caches results, and the server has no use for the secrets in these."""
+    if prefix in ("config dump", "config get", "config show", "config show-with-defaults"):
+        return hidden_options(result, str(arguments.get("key", "")))
+    if prefix == "log last" and isinstance(result, list):
+        return [entry | {"message": hidden_text(entry["message"])} for entry in result]
+    return result
 
 
 def _definite_code(code: int, message: str) -> int:

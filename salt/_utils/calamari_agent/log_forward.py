@@ -7,6 +7,8 @@ import time
 from collections import deque
 from typing import Any, NamedTuple
 
+from .secret_rule import hidden_text
+
 MAX_BUFFERED = 200
 """Lines kept for the next event; in a flood the first ones matter most."""
 MAX_PER_SECOND = 50
@@ -76,7 +78,8 @@ class LogForwarder:
         return {
             "fsid": fsid,
             "lines": [
-                {**line._asdict(), "message": line.message[:LONGEST_MESSAGE]} for line in lines
+                {**line._asdict(), "message": hidden_text(line.message)[:LONGEST_MESSAGE]}
+                for line in lines
             ],
             "dropped": dropped,
             "sent_at": time.time(),

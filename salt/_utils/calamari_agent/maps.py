@@ -21,6 +21,7 @@ from . import admin_socket
 from .mon_client import MonClient
 from .problems import AgentError, CommandError, problem
 from .programs import crush_text
+from .secret_rule import hidden_config
 
 Version = Union[int, str]
 MAPS = ("osd_map", "mds_map", "mon_map", "mon_status", "quorum_status")
@@ -264,7 +265,8 @@ def config(client: MonClient, local: admin_socket.AdminSocket | None) -> SyncObj
     """
     data = _ask_local(local, "config show")
     shared = {key: value for key, value in data.items() if not _OWN_OPTIONS.search(key)}
-    return SyncObject("config", digest([shared, client.json("config dump")]), compact(data))
+    version = digest([shared, client.json("config dump")])
+    return SyncObject("config", version, compact(hidden_config(data)))
 
 
 def config_help(local: admin_socket.AdminSocket | None) -> SyncObject:

@@ -1,13 +1,17 @@
 """A program's output, in files of bounded size that can be read by offset.
 
 `output.<offset>` holds the bytes from that offset on. When it has grown to twice of what is kept,
-its second half becomes a file of its own, and takes its place.
+its second half becomes a file of its own, and takes its place. Output that can contain a secret
+is encrypted; the empty file `encrypted` says so.
 """
 
 from __future__ import annotations
 
 import os
+from collections.abc import Sequence
 from pathlib import Path
+
+from .secret_rule import without_typed
 
 KEPT = 1024 * 1024
 LINE = 300
@@ -16,12 +20,21 @@ LINE = 300
 class Output:
     """One program's output. One process appends; others read meanwhile."""
 
-    def __init__(self, directory: Path) -> None:
+    def __init__(self, directory: Path, secret: str | None = None) -> None:
+        """Only the process that appends has the `secret`."""
+        self._secret = secret
         self._directory = directory
         self._path: Path | None = None
         self.total = 0
 
+    @property
+    def is_encrypted(self) -> bool:
+        return (self._directory / "encrypted").exists()
+
     def append(self, data: bytes) -> None:
+        if self._secret:
+            (self._directory / "encrypted").touch()
+            data = crypted(data, self._secret, self.total)
         if self._path is None:
             self._path = self._directory / "output.0"
         with self._path.open("ab") as file:
@@ -44,16 +57,18 @@ class Output:
                     total = base + os.fstat(file.fileno()).st_size
                     begin = min(max(offset, base), total)
                     file.seek(begin - base)
-                    return begin, _whole(file.read(most)), total
+                    data = file.read(most)
+                    return begin, data if self.is_encrypted else whole_characters(data), total
             except FileNotFoundError:
                 continue  # it was halved after the glob
         return offset, b"", offset
 
-    def last_line(self) -> str:
-        """The last line that is not empty."""
-        _, data, _ = self.read(max(0, self.total - 4096), 4096)
+    def last_line(self, words: Sequence[str] = ()) -> str:
+        """The last line that is not empty, without secrets; `words` is the command."""
+        begin, data, _ = self.read(max(0, self.total - 4096), 4096)
+        data = crypted(data, self._secret, begin) if self._secret else data
         lines = [line for line in data.decode("utf-8", "replace").splitlines() if line.strip()]
-        return lines[-1].strip()[:LINE] if lines else ""
+        return without_typed(lines[-1].strip(), words)[:LINE] if lines else ""
 
     def _halve(self, path: Path) -> None:
         base = _base(path)
@@ -76,7 +91,16 @@ def _base(path: Path) -> int:
     return int(path.suffix[1:])
 
 
-def _whole(data: bytes) -> bytes:
+def crypted(data: bytes, secret: str, offset: int) -> bytes:
+    """Encrypts or decrypts. AES in counter mode keeps the offsets; each program has its own key."""
+    from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
+
+    block, within = divmod(offset, 16)
+    cipher = Cipher(algorithms.AES(bytes.fromhex(secret)), modes.CTR(block.to_bytes(16, "big")))
+    return cipher.encryptor().update(bytes(within) + data)[within:]
+
+
+def whole_characters(data: bytes) -> bytes:
     """Without a UTF-8 character at the end of which bytes are missing."""
     for back in range(1, min(4, len(data)) + 1):
         byte = data[-back]

@@ -62,7 +62,10 @@ class ProgramReports(threading.Thread):
         if over or total - sent > BEHIND:
             sent = max(sent, total - CHUNK)
         begin, data, total = output.read(sent, CHUNK)
-        if data or over:
+        is_new = bool(data)
+        if output.is_encrypted:  # a gap, which those who may see it read from the API
+            begin, data = total, b""
+        if is_new or over:
             self._sent[key] = begin + len(data)
             payload = {
                 "key": key, "offset": begin, "text": data.decode("utf-8", "replace"),

@@ -29,6 +29,7 @@ from . import (
     sources,
 )
 from .host import Host
+from .sealing import opened_argument
 
 log = logging.getLogger(__name__)
 Result = dict[str, Any]
@@ -89,7 +90,8 @@ def call(
             host = Host.of(settings)
             host.require_managed()
             function = FUNCTIONS[name]
-            value = function(host, **inputs.checked(function, arguments))
+            given = opened_argument(arguments, settings.pki_dir)
+            value = function(host, **inputs.checked(function, given))
             durability.flush(host)
         except AgentError as error:
             return _failed(error.error_code, error.problem)

@@ -15,6 +15,8 @@ from typing import Any
 
 from .refusals import invalid, refusal
 
+SEALED = "sealed_argument"
+
 
 def seal(secrets: Mapping[str, str], public_key: str) -> str:
     """For the owner of `public_key` (PEM). Raises AgentError (`invalid`)."""
@@ -40,6 +42,17 @@ def unseal(sealed: str, private_key: Path) -> dict[str, str]:
     from cryptography.hazmat.primitives.serialization import load_pem_private_key
 
     return _unseal(sealed, load_pem_private_key(private_key.read_bytes(), None))
+
+
+def seal_argument(argument: Any, public_key: str) -> dict[str, str]:
+    return {SEALED: seal({"json": json.dumps(argument)}, public_key)}
+
+
+def opened_argument(argument: Any, pki_dir: Path) -> Any:
+    """A job's argument, whether it was sealed or not. Raises as `unseal`."""
+    if isinstance(argument, Mapping) and SEALED in argument:
+        return json.loads(unseal(argument[SEALED], pki_dir / "minion.pem")["json"])
+    return argument
 
 
 class OneTimeKey:

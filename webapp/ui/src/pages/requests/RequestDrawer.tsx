@@ -119,6 +119,13 @@ function Output({ row: { id, state } }: { row: RequestRow }) {
     if (state === "complete") void refetch();
   }, [state, refetch]);
   const said = data?.data;
+  if (said?.withheld) {
+    return (
+      <Text size="sm" className="calamari-quiet">
+        {t("outputWithheld")}
+      </Text>
+    );
+  }
   if (!said?.text) return null;
   return (
     <section aria-label={t("output")}>
