@@ -13,6 +13,8 @@ import struct
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ..secret_rule import HIDDEN, is_secret
+
 Row = dict[str, Any]
 
 FEATURES = (
@@ -27,6 +29,7 @@ OBJECT_MAP_HEADER = 18
 MAX_METADATA, MAX_VALUE = 256, 1024
 """Entries of an image, and characters of each. Whoever may write the image chooses them."""
 SECRET = re.compile(r"/dek$|passphrase|password|secret", re.IGNORECASE)
+"""Keys that cannot be set through Calamari."""
 _BASICS = struct.Struct("<QQB")
 _PLAIN = frozenset(
     b"features size order snap_seq object_prefix access_timestamp modify_timestamp".split()
@@ -119,7 +122,9 @@ def metadata_of(omap: Mapping[bytes, bytes]) -> dict[str, str]:
     }
     keys = sorted(metadata, key=lambda key: not key.startswith(("calamari.", "conf_", "csi.")))
     return {
-        key[:MAX_VALUE]: "(hidden)" if SECRET.search(key) else metadata[key][:MAX_VALUE]
+        key[:MAX_VALUE]: HIDDEN
+        if is_secret(key, metadata[key][: 2 * MAX_VALUE])
+        else metadata[key][:MAX_VALUE]
         for key in keys[:MAX_METADATA]
     }
 
