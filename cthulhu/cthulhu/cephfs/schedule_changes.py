@@ -12,7 +12,7 @@ from ..cluster.maps import FileSystem
 from ..errors import Conflict, Invalid, NotFound
 from ..requests.factory import RequestFactory
 from ..requests.plan import Command, Plan, Warned
-from . import directories, paths, ranks, schedules
+from . import directories, paths, ranks, schedule_room, schedules
 from .inputs import whole
 from .kinds import FilesystemChange
 from .schedule_units import KEEP_FIELDS, SECONDS, UNITS, Letters, spec_of
@@ -43,10 +43,11 @@ class FsScheduleRequestFactory(RequestFactory):
         name = system.mdsmap.fs_name
         plan = _plan(f"Creating a snapshot schedule for {path} in {name}", commands)
         plan.about = ["fs_schedule", paths.id_of(name, path)]
+        self._warn_of_limit(plan, system, path, retention)
         if not held.enabled:
             plan.commands.insert(0, ("mgr module enable", {"module": agent.MODULE}))
             plan.headline += f", and enabling the manager module {agent.MODULE}"
-            plan.warnings = [Warned(field, f"Enabling {agent.MODULE} restarts the manager")]
+            plan.warnings += [Warned(field, f"Enabling {agent.MODULE} restarts the manager")]
         return plan
 
     def update(self, identifier: str, attributes: dict[str, Any]) -> Plan | None:
@@ -61,7 +62,10 @@ class FsScheduleRequestFactory(RequestFactory):
         if attributes.get("allow_deletion") is not True:
             _require_no_loss(letters, row, retention, intervals)
         commands = _setting(system, path, intervals, held.schedules, retention, bool(active))
-        return _plan(f"Changing the snapshot schedule of {path} in {row.filesystem}", commands)
+        plan = _plan(f"Changing the snapshot schedule of {path} in {row.filesystem}", commands)
+        if active:
+            self._warn_of_limit(plan, system, path, retention)
+        return plan
 
     def delete(self, identifier: str) -> Plan:
         system, path, held = self._existing(identifier)
@@ -69,6 +73,15 @@ class FsScheduleRequestFactory(RequestFactory):
         words = _words(system, path, "remove")
         command = "calamari cephfs schedule rm", {**_which(system, path), "__words__": words}
         return _plan(f"Deleting the snapshot schedule of {path} in {name}", [command])
+
+    def _warn_of_limit(
+        self, plan: Plan, system: FileSystem, path: str, retention: dict[str, int]
+    ) -> None:
+        """Also in the headline, for callers that make no dry run."""
+        room = schedule_room.fetch(self.view, system, path)
+        if problems := room.problems_with({path: agent.spec_of(retention)}):
+            plan.warnings += [Warned("keep_last", each.message) for each in problems[:5]]
+            plan.headline += f" (warning: snapshots stop at Ceph's limit of {room.limit})"
 
     def _existing(self, identifier: str) -> tuple[FileSystem, str, schedules.Schedules]:
         name, path = paths.split(identifier)
@@ -131,10 +144,13 @@ def _interval(attributes: dict[str, Any], start: datetime) -> Interval:
         raise Invalid("Must be at most 10 years", field="every")
     if attributes.get("start"):
         start = _moment(attributes["start"])
-    # Ceph sets no timer for a schedule that starts in the future, so it would never run.
-    step, ahead = timedelta(seconds=every * SECONDS[unit]), start - now() + timedelta(minutes=1)
-    start -= max(0, ahead // step + 1) * step
-    return spec_of(every, unit), start.strftime("%Y-%m-%dT%H:%M:%S")
+    return spec_of(every, unit), _begun(start, every * SECONDS[unit])
+
+
+def _begun(start: datetime, seconds: int) -> str:
+    """Ceph sets no timer for a schedule that starts in the future, so it would never run."""
+    step, ahead = timedelta(seconds=seconds), start - now() + timedelta(minutes=1)
+    return (start - max(0, ahead // step + 1) * step).strftime("%Y-%m-%dT%H:%M:%S")
 
 
 def _moment(text: str) -> datetime:
@@ -153,6 +169,15 @@ def _new_intervals(
     """None: they stay as they are."""
     if not attributes.keys() & {"every", "unit", "start"}:
         return None
+    if len(held.schedules) > 1 and not attributes.keys() & {"every", "unit"}:
+        moment = _moment(attributes["start"])
+        moved = [
+            (it.schedule, _begun(moment, _seconds(held.letters, it.schedule)))
+            for it in held.schedules
+        ]
+        if len(set(moved)) < len(moved):
+            raise Conflict("Two of its intervals differ only in their start", field="start")
+        return None if moved == [(it.schedule, it.start) for it in held.schedules] else moved
     first = row.intervals[0]
     given = {"every": first.every, "unit": first.unit, **attributes}
     spec, start = _interval(given, datetime.fromisoformat(first.start or ""))
@@ -204,8 +229,13 @@ def _setting(
     for verb, spec in (("remove", before), ("add", retention)):
         if spec and retention != before:
             lines.append(_words(system, path, f"retention {verb}", agent.spec_of(spec)))
+    paused = []
+    if active and len(new) == len(held) and any(it.active for it in held):
+        paused = [each for each, entry in zip(new, held, strict=True) if not entry.active]
     lines.append(_words(system, path, "activate" if active else "deactivate"))
+    lines += [_words(system, path, "deactivate", *each) for each in paused]
     wanted = {"intervals": intervals, "before": before, "retention": retention, "active": active}
+    wanted |= {"paused": paused} if paused else {}
     return [
         ("calamari cephfs schedule set", {**_which(system, path), **wanted, "__lines__": lines})
     ]

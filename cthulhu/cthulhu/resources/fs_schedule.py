@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Sequence
 
-from cthulhu.cephfs import paths, ranks, schedules
+from cthulhu.cephfs import paths, ranks, schedule_room, schedules
 from cthulhu.cephfs.schedule_changes import FsScheduleRequestFactory
 from cthulhu.cephfs.schedules import FsScheduleRow as FsScheduleRow
 from cthulhu.cluster.view import ClusterView
@@ -22,20 +22,28 @@ class FsScheduleResource(FetchedResource):
         return rows
 
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
+        systems = ranks.by_name(ranks.mirrored(view))
         read = {
             name: schedules.recent(view, system)
-            for name, system in ranks.by_name(ranks.mirrored(view)).items()
+            for name, system in systems.items()
             if not ranks.never_started(system.mdsmap)
         }
-        rows = [row for name, cached in read.items() for row in cached.value.rows(name)]
+        rows = [
+            row
+            for name, cached in read.items()
+            if cached.value.schedules
+            for row in cached.value.rows(name, schedule_room.recent(view, systems[name]))
+        ]
         when = min((cached.when for cached in read.values()), default=time.time())
         stale = any(cached.stale for cached in read.values())
         return Fetched(sorted(rows, key=self.id_of), lambda: (when, stale))
 
     def fetch_one(self, view: ClusterView, identifier: str) -> Fetched:
         name, path = paths.split(identifier)
-        cached = schedules.recent(view, ranks.named(ranks.mirrored(view), name), path)
-        return Fetched(cached.value.row(name, path), cached.age)
+        system = ranks.named(ranks.mirrored(view), name)
+        cached = schedules.recent(view, system, path)
+        room = schedule_room.recent(view, system) if cached.value.schedules else None
+        return Fetched(cached.value.row(name, path, room), cached.age)
 
     def check(self, view: ClusterView, identifier: str) -> None:
         """The factory looks at the cluster itself."""

@@ -39,7 +39,16 @@ def _ranks(row: Row) -> list[str]:
 
 
 def _intervals(row: Row) -> list[str]:
-    return [f"{each['every']} {each['unit']}" for each in row["intervals"]]
+    return [
+        f"{each['every']} {each['unit']}"
+        + " (paused)" * (each.get("active") is False and row["active"])
+        for each in row["intervals"]
+    ]
+
+
+def _problem(row: Row) -> str | None:
+    problem = row.get("problem")  # an older server has none
+    return problem and f"{'STOPPED: ' * (row['state'] == 'stopped')}{problem['message']}"
 
 
 def _kept(row: Row) -> list[str]:
@@ -94,7 +103,7 @@ COMMANDS = (
            argument("--files", "a number; 0 removes it", given.number, "quota_files")),
 
     schedule("list", "List schedules", "list", OF_FS, columns=fields(
-        "id", "active", "last_run", every=_intervals, keep=_kept)),
+        "id", "active", "last_run", every=_intervals, keep=_kept, problem=_problem)),
     schedule("show", "Show all about a schedule", "get", SCHEDULE),
     schedule("create", "Create a schedule for a directory or a subvolume", "create",
              argument("--directory", DIRECTORY.help, directory, "path"),

@@ -39,7 +39,7 @@ class FsScheduleCreate(_Settings):
 
 
 class FsScheduleUpdate(_Settings):
-    """`every`, `unit` and `start` replace all of its intervals."""
+    """`every` and `unit` replace all of its intervals; `start` alone moves all of them."""
 
     every = WholeNumber(required=False, help_text="A snapshot is made every so many units")
     unit = serializers.CharField(max_length=10, required=False, help_text=UNIT)

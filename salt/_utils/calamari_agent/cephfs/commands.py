@@ -38,6 +38,7 @@ COMMANDS = commands_of(
         "rm pool": removal.remove_pool,
         "schedule ls": schedules.listed,
         "schedule target": schedules.target,
+        "schedule room": schedules.room,
         "schedule set": schedules.apply,
         "schedule rm": schedules.remove,
     },

@@ -126,13 +126,30 @@ def snapshots(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
     return list(mount.snapshots(path))
 
 
+def count_snapshots(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
+    """For those of `paths` that exist, and are reached within `seconds`."""
+    found, end = {}, time.monotonic() + task["seconds"]
+    for each in task["paths"]:
+        try:
+            names = list(mount.snapshots(each.encode()))
+        except (FileNotFoundError, NotADirectoryError):
+            continue
+        # One of a directory above is listed as `_<name>_<inode>`
+        own = sum(name.startswith(task["prefix"]) for name in names)
+        above = sum(name.startswith("_" + task["prefix"]) for name in names)
+        found[each] = {"own": own, "above": above, "other": len(names) - own - above}
+        if time.monotonic() > end:
+            break
+    return found
+
+
 def set_quotas(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
     mount.facts(path)
     for key, value in task["quotas"].items():
         mount.set_attribute(path, _NUMBERS[key], str(value).encode())
 
 
-_VERBS = {verb.__name__: verb for verb in (browse, content, snapshots, set_quotas)}
+_VERBS = {verb.__name__: verb for verb in (browse, content, snapshots, count_snapshots, set_quotas)}
 
 
 def main(conf: str, keyring: str) -> None:

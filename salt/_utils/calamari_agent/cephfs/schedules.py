@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import errno
+import random
 import time
 from collections import defaultdict
 from collections.abc import Mapping
@@ -79,9 +80,28 @@ def target(client: MonClient, arguments: Arguments) -> dict[str, Any]:
     return {"path": path, "snapshots": sum(each.startswith(PREFIX) for each in names)}
 
 
+def room(client: MonClient, arguments: Arguments) -> dict[str, Any]:
+    """The limit of snapshots, all retentions, and the snapshots of the schedules' directories: of
+    all, or at and below `path`."""
+    name, top = arguments["filesystem"], arguments["path"]
+    held = _paths(client, name) if MODULE in client.json("mgr dump")["modules"] else {}
+    paths = [it for it in held if not top or it.startswith(top.rstrip("/") + "/")]
+    random.shuffle(paths)  # if there is no time for all, it is not always the same that are left
+    task = {"paths": [top, *paths] if top else paths, "prefix": PREFIX, "seconds": DETAILS_TIME}
+    snapshots = {}
+    with contextlib.suppress(CommandError):  # schedules of subvolumes need no MDS cap
+        snapshots = mount.run(client, "count_snapshots", name, "/", **task)
+    return {
+        "limit": int(client.json("config get", who="mds", key="mds_max_snaps_per_dir")),
+        "retentions": {path: next(iter(it.values()))[0]["spec"] for path, it in held.items()},
+        "snapshots": snapshots,
+    }
+
+
 def apply(client: MonClient, arguments: Arguments) -> None:
     """Gives `path` the `intervals` (null: as they are), `retention` and `active`, from any state
-    that an interrupted attempt has left. `before` is the retention that the plan saw."""
+    that an interrupted attempt has left. `before` is the retention that the plan saw; the
+    intervals in `paused` stay so."""
     name, path, wanted = arguments["filesystem"], arguments["path"], arguments["retention"]
     spellings = list(_paths_once_loaded(client, name).get(path, ()))
     _require_same(client, arguments)
@@ -111,7 +131,13 @@ def apply(client: MonClient, arguments: Arguments) -> None:
             command("retention add", retention_spec_or_period=spec_of(wanted))
     for interval, start in sorted(have - want):
         command("remove", repeat=interval, start=start)
-    command("activate" if arguments["active"] else "deactivate")
+    if paused := set(map(tuple, arguments.get("paused", ()))):
+        for interval, start in sorted(want - paused):
+            command("activate", repeat=interval, start=start)
+        for interval, start in sorted(want & paused):
+            command("deactivate", repeat=interval, start=start)
+    else:
+        command("activate" if arguments["active"] else "deactivate")
 
 
 def remove(client: MonClient, arguments: Arguments) -> None:
