@@ -9,6 +9,7 @@ from .agents import AgentKeeper
 from .alerts.measures import STALLED, QuotaMeasure, Sampled
 from .alerts.watch import AlertWatch
 from .cephfs import kinds as cephfs_kinds
+from .cephfs.schedule_watch import ScheduleWatch
 from .config import Config
 from .core import Core
 from .declared.registry import Registry
@@ -33,6 +34,7 @@ from .standby.servers import ManagementServers
 from .subvolumes import kinds as subvolume_kinds
 from .usage.load.watch import LoadWatch
 from .usage.quotas import Quotas
+from .used_by import finders
 
 
 class Manager(Core):
@@ -69,11 +71,13 @@ class Manager(Core):
         for kinds in (pool_kinds, rbd_kinds, cephfs_kinds, subvolume_kinds, nfs_kinds, s3_kinds):
             kinds.register(requests)
         muting.register(requests)
+        finders.register()
         # A feature comes after those that it depends on
         for feature in (
             *(self.notifier, self.alerts, self.housekeeper, self.agents, self.plugins, self.flags),
             *(self.orchestrator, self.stops, self.modules, self.declared, self.diamond),
             *(self.rbd_schedules, self.load, self.quotas, self.management_servers),
+            ScheduleWatch(eventer, self.clusters),
         ):
             feature.register(self.hooks)
 

@@ -25,6 +25,8 @@ class Refused(Exception):
 def run(cluster: SimulatedCluster, prefix: str, arguments: Arguments) -> Any:
     """Returns the decoded output. Raises Refused."""
     command = _COMMANDS.get(prefix)
+    if prefix == "calamari rbd watchers":
+        return []
     if command is None and prefix.startswith("calamari rbd "):
         raise Refused(errno.EOPNOTSUPP, "this is not simulated: RBD images can only be listed")
     if command is None:

@@ -128,6 +128,8 @@ class EndpointSchema(AutoSchema):
     def _tail(self) -> str:
         """The last path segment, or the name of a custom action whose path ends in an argument."""
         tail = self.path.rpartition("/")[2]
+        if self._action == "named_view" and tail == "{id}":  # as in used_by/pool/{id}
+            return self.path.split("/")[-2]
         return self._action if self._is_own and tail.startswith("{") else tail
 
     def get_summary(self) -> str:

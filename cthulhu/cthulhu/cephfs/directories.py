@@ -102,14 +102,14 @@ class FsDirectoryRequestFactory(RequestFactory):
             for field in _ATTRIBUTES
             if field in attributes
         }
-        if wanted.get("quota_bytes", 0) % BLOCK:
-            raise Invalid(f"Must be a multiple of {BLOCK} bytes", field="quota_bytes")
         ranks.require_serving(ranks.named(ranks.mirrored(self.view), name))
         found = ask(self.view, "browse", filesystem=name, path=path, alone=True)
         row = _row(name, found["directory"])
         changes = {field: value for field, value in wanted.items() if value != getattr(row, field)}
         if not changes:
             return None
+        if changes.get("quota_bytes", 0) % BLOCK:
+            raise Invalid(f"Must be a multiple of {BLOCK} bytes", field="quota_bytes")
         if ".snap" in path.split("/"):
             raise Conflict("A snapshot cannot be changed")
         used = {"quota_bytes": row.used_bytes, "quota_files": row.files}

@@ -12,7 +12,7 @@ from ..cluster.view import ClusterView
 from ..errors import CalamariError, Conflict, NotFound
 from ..requests.factory import RequestFactory
 from ..requests.kind import Done, Failed, OsdMapModifying, Verdict, Waiting
-from ..requests.plan import Plan
+from ..requests.plan import Command, Plan
 from ..requests.user_request import UserRequest
 from . import clients, ranks
 
@@ -31,15 +31,19 @@ def find(found: clients.Clients, identifier: str) -> clients.FsClientRow:
     raise NotFound.of("fs_client", identifier)
 
 
+def command_for(row: clients.FsClientRow) -> Command:
+    if row.address.endswith("/0"):
+        raise Conflict(f"{row.address} has no nonce: its whole host would be blocklisted")
+    return "osd blocklist", {"blocklistop": "add", "addr": row.address}
+
+
 class FsClientRequestFactory(RequestFactory):
     def apply(self, identifier: str, command: str, arguments: dict[str, Any]) -> Plan:
         row = find(clients.fetch(self.view), identifier)
-        if row.address.endswith("/0"):
-            raise Conflict(f"{row.address} has no nonce: its whole host would be blocklisted")
         return Plan(
             kind=Evicting.name,
             headline=f"Evicting {row.label} from the file system {row.filesystem}",
-            commands=[("osd blocklist", {"blocklistop": "add", "addr": row.address})],
+            commands=[command_for(row)],
             note={"filesystem": row.filesystem, "client": row.id},
         )
 

@@ -8,6 +8,8 @@ from typing import Annotated, Any
 
 import msgspec
 
+from calamari_agent.identities import FILESYSTEM
+
 from ..cluster.maps import FileSystem, MdsMap
 from ..cluster.view import ClusterView
 from ..confirmation import require_confirmed
@@ -119,8 +121,10 @@ class FilesystemRequestFactory(RequestFactory):
     def update(self, name: str, attributes: dict[str, Any]) -> Plan | None:
         mds_map = ranks.live(self.view)
         row = _row(self.view, mds_map, ranks.named(mds_map, name))
-        wanted = _settings_in(attributes)
-        changes = {key: value for key, value in wanted.items() if value != getattr(row, key)}
+        # What it has is valid, such as max_mds 0 while it is down
+        changes = _settings_in(
+            {key: value for key, value in attributes.items() if value != getattr(row, key, None)}
+        )
         if not changes:
             return None
         told = ", ".join(f"{key}={str(value).lower()}" for key, value in changes.items())
@@ -128,6 +132,7 @@ class FilesystemRequestFactory(RequestFactory):
             kind=MapChange.name,
             headline=f"Modifying the file system {name} ({told})",
             commands=_setting(name, changes),
+            identities=[(FILESYSTEM, name, row.fscid)],
             note={"filesystem": name},
         )
 

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 import gevent
 import msgspec
 
+from ..cluster import dependents
 from ..cluster.command_output import typed
 from ..cluster.maps import FileSystem
 from ..cluster.osd_map import Pool
@@ -16,7 +17,7 @@ from ..confirmation import Deletion, deletion_of
 from ..errors import CalamariError, Conflict
 from ..pools.deletion import check_deletion
 from ..requests.plan import Command, Plan
-from . import clients, pools, ranks
+from . import pools, ranks
 from .kinds import MapChange
 
 log = logging.getLogger(__name__)
@@ -51,15 +52,15 @@ def examine(view: ClusterView, name: str) -> Examined:
     mds_map = ranks.live(view)
     system = ranks.named(mds_map, name)
     own, others = pools.divided(view, mds_map, system)
-    asking = gevent.spawn(clients.of_map, view, mds_map)
+    asking = gevent.spawn(dependents.damaged, view, "filesystem", name)
+    refusal = gevent.spawn(_refusal, view, own)
     used_bytes, entries = _content(view, system)
-    mounts = asking.get().of(name)
-    labels = None if mounts is None else [row.label for row in mounts]
+    labels = asking.get().names()
     deletion = FilesystemDeletion(
         **msgspec.structs.asdict(deletion_of(name, used_bytes, entries, labels)),
         deleted_pools=[pool.name for pool in own],
         kept_pools=[pool.name for pool in others],
-        pools_refused=_refusal(view, own),
+        pools_refused=refusal.get(),
     )
     return Examined(system, own, deletion)
 
@@ -90,6 +91,10 @@ def _refusal(view: ClusterView, own: list[Pool]) -> str | None:
     try:
         for pool in own:
             check_deletion(view, pool)
+            # Images can have their data in a pool that has only the application cephfs
+            dependents.require_unused(
+                view, "pool", str(pool.id), f"Pool {pool.name}", field=None, only=["rbd_image"]
+            )
     except Conflict as error:
         return error.detail
     return None

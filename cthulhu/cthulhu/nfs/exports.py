@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from ..cluster.view import ClusterView
-from ..subvolumes import deletion
 from . import inventory
 from .changes import NfsExportRequestFactory as NfsExportRequestFactory
 from .rows import NfsExportRow as NfsExportRow
@@ -24,20 +23,5 @@ def exports_of_bucket(view: ClusterView, bucket_id: str, owner: str | None = Non
     ]
 
 
-def _exports_of_directory(
-    view: ClusterView, filesystem: str, directory: str
-) -> deletion.OtherClients:
-    known = inventory.current(view)
-    exports = [
-        _as_client(row)
-        for row in export_rows(view, known)
-        if row.filesystem == filesystem and deletion.overlap(row.path or "/", directory)
-    ]
-    return deletion.OtherClients(exports, known.cephx_users)
-
-
 def _as_client(row: NfsExportRow) -> str:
     return f"NFS export {row.pseudo_path} of {row.nfs_cluster}"
-
-
-deletion.OTHER_CLIENTS.append(_exports_of_directory)

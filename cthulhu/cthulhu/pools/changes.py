@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Any
 
 from ..cluster.pool_attributes import current
@@ -10,9 +11,11 @@ from ..requests.factory import RequestFactory
 from ..requests.plan import Command, Plan
 from ..requests.pool_expectations import PoolExists, PoolGone, PoolIs
 from .commands import changes_for_new, changes_of, commands_for
-from .deletion import check_deletion, deletion_of
+from .deletion import check_deletion, check_dependents, deletion_of
 from .validation import check_change, check_new
 from .warnings import pool_warnings
+
+COMMANDS = ("remove",)
 
 
 class PoolRequestFactory(RequestFactory):
@@ -76,8 +79,15 @@ class PoolRequestFactory(RequestFactory):
         )
 
     def delete(self, pool_id: int) -> Plan | None:
+        return self.apply(pool_id, "remove", {})
+
+    def valid_commands(self, pool_ids: Iterable[int]) -> dict[int, list[str]]:
+        return {pool_id: list(COMMANDS) for pool_id in pool_ids}
+
+    def apply(self, pool_id: int, command: str, arguments: dict[str, Any]) -> Plan | None:
         pool = self.view.osd_map.pool_by_id[pool_id]
         check_deletion(self.view, pool)
+        check_dependents(self.view, pool, arguments.get("force") is True)
         return Plan(
             kind="osd_map",
             headline=f"Deleting pool '{pool.name}'",

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from ..cluster import dependents
 from ..cluster.osd_map import Pool
 from ..cluster.view import ClusterView
-from ..errors import Conflict
+from ..errors import Conflict, InUse
 from ..requests.plan import Command
 from .settings import allows
 
@@ -42,3 +43,14 @@ def check_deletion(view: ClusterView, pool: Pool) -> None:
         raise Conflict(f"Pool {pool.name} has the cache tier {tiers}: remove the tier first")
     if not allows(view, OPTION):
         raise Conflict(DISABLED)
+
+
+def check_dependents(view: ClusterView, pool: Pool, force: bool) -> None:
+    """Raises InUse. Ceph deletes no pool of a file system, so `force` does not help there."""
+    identifier, what = str(pool.id), f"Pool {pool.name}"
+    for system in dependents.damaged(view, "pool", identifier, ["filesystem"]).dependents:
+        other_way = ", or take the pool from it (ceph fs rm_data_pool)" * (
+            system.relation == "data"
+        )
+        raise InUse(f"{what} is in use by {system.label}: delete that first{other_way}")
+    dependents.require_unused(view, "pool", identifier, what, force)

@@ -13,12 +13,14 @@ from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound, NotReady
 from cthulhu.formats import one_of
-from cthulhu.pools.changes import PoolRequestFactory
+from cthulhu.pools.changes import COMMANDS, PoolRequestFactory
 from cthulhu.pools.settings import number
 from cthulhu.pools.sizes import default_rule, min_size
 from cthulhu.resource import ClusterResource, Query
 from cthulhu.usage.pool_contents import PoolContents as PoolContents
 from cthulhu.usage.pool_contents import contents_of
+from cthulhu.used_by.reply import UsedBy as UsedBy
+from cthulhu.used_by.reply import used_by
 
 
 class PoolRow(msgspec.Struct):
@@ -90,12 +92,17 @@ class PoolResource(ClusterResource):
     name = "pool"
     maps = (SyncType.OSD_MAP,)
     factory = PoolRequestFactory
+    commands = COMMANDS
 
     def rows(self, view: ClusterView) -> Sequence[PoolRow]:
         osd_map = view.osd_map
         return [_row(pool, osd_map) for pool in sorted(osd_map.pools, key=lambda pool: pool.id)]
 
-    def detail(self, view: ClusterView, identifier: str, name: str, query: Query) -> PoolContents:
+    def detail(
+        self, view: ClusterView, identifier: str, name: str, query: Query
+    ) -> PoolContents | UsedBy:
+        if name == "deletion":
+            return used_by(view, self.name, identifier, {**query, "fresh": ["True"]})
         pool = view.osd_map.pool_by_id.get(self.parse_id(identifier))
         if pool is None or name != "contents":
             raise NotFound.of(self.name, identifier)

@@ -15,6 +15,7 @@ class SubvolumeGroupResource(FetchedResource):
     name = "subvolume_group"
     maps = ()  # the inventory announces its own changes
     factory = groups.SubvolumeGroupRequestFactory
+    commands = groups.COMMANDS
 
     def rows(self, view: ClusterView) -> Sequence[SubvolumeGroupRow]:
         return groups.rows_of(inventory.listed(view))

@@ -10,12 +10,13 @@ import msgspec
 
 from calamari_agent.subvolumes.commands import PREFIX
 
+from ..cephfs import clients, eviction, ranks
 from ..cephx.protection import require_unprotected
 from ..cephx.users import NEW_NAME
 from ..cluster.command_output import typed
 from ..cluster.view import ClusterView
-from ..errors import Conflict, Invalid
-from ..requests.plan import Plan
+from ..errors import CalamariError, Conflict, Invalid, listed
+from ..requests.plan import Opening, Plan, Warned
 from . import inventory
 from .kinds import answers, line, plan
 from .names import Place, place_of
@@ -95,11 +96,11 @@ def plan_authorize(
     place, user, access = place_of(row.id), _user(arguments), arguments.get("access", "rw")
     if access not in ("rw", "r"):
         raise Invalid("Must be rw or r", field="access")
-    if _authorized(view, row).get(user) == access:
+    if (held := _authorized(view, row).get(user)) == access:
         return None
     _require_ours(view, place, user)
     options = {"access_level": access, "tenant_id": f"calamari:{place}"}
-    return plan(
+    planned = plan(
         f"Letting {user} {'read' if access == 'r' else 'read and write'} the subvolume {place}",
         "authorize",
         place,
@@ -107,6 +108,16 @@ def plan_authorize(
         line("subvolume authorize", place, user.removeprefix("client."), **options),
         [answers("authorized", place, {user: access})],
     )
+    planned.opens = openings({"access": held}, {"user": user, "access": access})
+    return planned
+
+
+def openings(held: Mapping[str, Any], given: Mapping[str, Any]) -> list[Opening]:
+    user, access = given.get("user"), given.get("access", "rw")
+    if not user or held.get("access") in ("rw", access):
+        return []
+    may = "read" if access == "r" else "read and write"
+    return [Opening("access", user, f"{user} may {may} the subvolume")]
 
 
 def plan_deauthorize(
@@ -116,7 +127,7 @@ def plan_deauthorize(
     if user not in _authorized(view, row):
         return None
     _require_ours(view, place, user)
-    return plan(
+    planned = plan(
         f"Revoking the access of {user} to the subvolume {place}",
         "deauthorize",
         place,
@@ -124,6 +135,33 @@ def plan_deauthorize(
         line("subvolume deauthorize", place, user.removeprefix("client.")),
         [answers("authorized", place, {user: access}, False) for access in ("rw", "r")],
     )
+    mounted = _mounted_as(view, place, user)
+    names = listed([each.label for each in mounted or ()], 5)
+    if arguments.get("evict") is not True:
+        if mounted != []:
+            who = names or "not known, because an MDS does not answer"
+            left = f"Clients that keep their access until they unmount or are evicted: {who}"
+            planned.warnings = [Warned("evict", left)]
+            planned.headline += f" (still mounted by {names})" if names else ""
+    elif mounted is None:
+        why = f"The clients of {user} are not known: an MDS does not answer"
+        raise ranks.FilesystemUnavailable(why, field="evict")
+    elif mounted:
+        # Afterwards, so that they cannot mount again. That the user is gone does not prove it.
+        planned.commands += map(eviction.command_for, mounted)
+        planned.asks = []
+        planned.headline += f", and evicting {names}"
+        planned.warnings = [Warned("evict", f"What is not written yet is lost for {names}")]
+    return planned
+
+
+def _mounted_as(view: ClusterView, place: Place, user: str) -> list[clients.FsClientRow] | None:
+    """None: not known, which must not keep anybody from revoking access."""
+    try:
+        rows = clients.fetch(view).of(place.filesystem)
+    except CalamariError:
+        return None
+    return None if rows is None else [row for row in rows if row.user == user]
 
 
 def _user(arguments: Mapping[str, Any]) -> str:

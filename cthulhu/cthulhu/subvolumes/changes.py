@@ -26,6 +26,8 @@ class QuotaBelowUsed(Conflict):
 
 
 class SubvolumeRequestFactory(RequestFactory):
+    openings = staticmethod(access.openings)
+
     def create(self, attributes: dict[str, Any]) -> Plan:
         return plan_creation(self.view, attributes)
 

@@ -2,39 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from typing import NamedTuple
-
 from calamari_agent.subvolumes.changing import CLONING
 
-from ..cephfs import clients
+from ..cluster import dependents
 from ..cluster.command_output import typed
 from ..cluster.view import ClusterView
 from ..confirmation import Deletion, deletion_of, require_confirmed
-from ..errors import CalamariError, Conflict, NotFound
+from ..errors import Conflict, NotFound
 from ..requests.plan import Plan
 from . import inventory
 from .kinds import answers, line, plan
 from .names import Place
 from .rows import Details
-
-
-class OtherClients(NamedTuple):
-    names: list[str]
-    gateway_users: list[str]
-    """cephx users that mount more than they serve, as Ganesha mounts `/` since Ceph 19. `names` has
-    all that they serve of the subvolume."""
-
-
-OTHER_CLIENTS: list[Callable[[ClusterView, str, str], OtherClients]] = []
-"""Packages above this one add a function that names their users of a subvolume, given its file
-system and its directory `/volumes/<group>/<name>`. It raises a CalamariError if it cannot tell."""
-
-
-def overlap(one: str, other: str) -> bool:
-    """Whether one of these paths is the other, or inside it."""
-    one, other = one.rstrip("/") + "/", other.rstrip("/") + "/"
-    return one.startswith(other) or other.startswith(one)
 
 
 def deletion(view: ClusterView, place: Place) -> Deletion:
@@ -69,22 +48,11 @@ def _deletion(view: ClusterView, place: Place, found: Details) -> Deletion:
     count = len(found.snapshots)
     name = f"{place} and {count} snapshot{'' if count == 1 else 's'}" if count else str(place)
     entries = count if count or found.never_written else None
-    return deletion_of(name, found.used_bytes, entries, _clients(view, place))
+    clients = dependents.damaged(view, "subvolume", str(place)).names()
+    return deletion_of(name, found.used_bytes, entries, clients)
 
 
-def _clients(view: ClusterView, place: Place) -> list[str] | None:
-    """A client that has mounted a directory above it may use it, too."""
-    try:
-        mounts = clients.fetch(view).of(place.filesystem)
-        others = [find(view, place.filesystem, place.directory) for find in OTHER_CLIENTS]
-    except CalamariError:
-        return None
-    if mounts is None:
-        return None
-    gateways = {user for each in others for user in each.gateway_users}
-    return [
-        row.label
-        for row in mounts
-        if overlap(row.root or "/", place.directory)
-        and not (row.user in gateways and (row.type, row.root) == ("library", "/"))
-    ] + [name for each in others for name in each.names]
+def overlap(one: str, other: str) -> bool:
+    """Whether one of these paths is the other, or inside it."""
+    one, other = one.rstrip("/") + "/", other.rstrip("/") + "/"
+    return one.startswith(other) or other.startswith(one)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 import msgspec
@@ -10,6 +10,7 @@ import msgspec
 from calamari_agent.subvolumes.commands import PREFIX
 from calamari_agent.subvolumes.place import not_serving
 
+from ..cluster import dependents
 from ..cluster.command_output import typed
 from ..cluster.view import ClusterView
 from ..errors import Conflict, Invalid, NotFound
@@ -19,6 +20,8 @@ from ..requests.query_expectations import AnswerHas
 from . import inventory
 from .kinds import plan
 from .names import NO_GROUP, Place, new_name, parts_of
+
+COMMANDS = ("remove",)
 
 
 class SubvolumeGroupRow(msgspec.Struct):
@@ -66,6 +69,12 @@ class SubvolumeGroupRequestFactory(RequestFactory):
         return _plan("Creating", "create_group", "create", place)
 
     def delete(self, identifier: str) -> Plan:
+        return self.apply(identifier, "remove", {})
+
+    def valid_commands(self, identifiers: Iterable[str]) -> dict[str, list[str]]:
+        return {identifier: list(COMMANDS) for identifier in identifiers}
+
+    def apply(self, identifier: str, command: str, arguments: dict[str, Any]) -> Plan:
         place = Place(*parts_of("subvolume_group", identifier))
         try:
             members = of_filesystem(self.view, place.filesystem).get(place.group)
@@ -75,6 +84,8 @@ class SubvolumeGroupRequestFactory(RequestFactory):
             raise NotFound.of("subvolume_group", identifier)
         if members:
             raise Conflict(f"{place} is not empty: delete its subvolumes first")
+        force = arguments.get("force") is True
+        dependents.require_unused(self.view, "subvolume_group", identifier, identifier, force)
         return _plan("Deleting", "remove_group", "rm", place)
 
 

@@ -32,6 +32,7 @@ ROLES = ("data", "metadata", "trash", "index", "multipart", "log", "control", "c
 TIMEOUT = 12.0
 SPACE_MAX_AGE = 5.0
 ZONE_MAX_AGE = 60.0
+NO_ZONE = "It has the application rgw, but no running gateway's zone names it"
 STALE = "The cluster does not answer; these are the last known figures"
 
 
@@ -167,7 +168,7 @@ def _subvolumes(view: ClusterView, pool: Pool) -> list[PoolPart]:
     return parts
 
 
-def _rgw_roles(view: ClusterView, pool: Pool) -> list[tuple[str, str]]:
+def rgw_roles(view: ClusterView, pool: Pool) -> list[tuple[str, str]]:
     """Role and placement target, in the zone of the gateway that the agent uses."""
     if "rgw" not in pool.application_metadata or not has_gateway(view):
         return []
@@ -182,15 +183,15 @@ def _rgw_roles(view: ClusterView, pool: Pool) -> list[tuple[str, str]]:
 
 
 def _rgw(view: ClusterView, pool: Pool) -> list[PoolPart]:
-    roles = _rgw_roles(view, pool)
+    roles = rgw_roles(view, pool)
     if not roles and "rgw" in pool.application_metadata:
-        return _unknown("rgw", "It has the application rgw, but no running gateway's zone names it")
+        return _unknown("rgw", NO_ZONE)
     stored = _stored(view, pool) if len(roles) == 1 else None
     return [PoolPart("rgw", target or None, role, None, stored, "bucket") for role, target in roles]
 
 
 def _buckets(view: ClusterView, pool: Pool) -> list[PoolPart]:
-    roles = [each for each in _rgw_roles(view, pool) if each[0] in ("data", "index")]
+    roles = [each for each in rgw_roles(view, pool) if each[0] in ("data", "index")]
     if not roles:
         return []
     if not is_in_use(view):

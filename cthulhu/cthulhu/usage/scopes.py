@@ -8,14 +8,21 @@ from ..wire import HIDDEN_SCOPES
 
 SCOPE_OF = {
     "rbd_image": "rbd",
+    "rbd_client": "rbd",
     "filesystem": "cephfs",
     "fs_client": "cephfs",
     "subvolume": "cephfs",
+    "subvolume_group": "cephfs",
+    "nfs_cluster": "nfs",
     "nfs_export": "nfs",
     "rgw": "s3",
     "bucket": "s3",
     "s3_user": "s3",
+    "s3_key": "s3",
+    "pool": "pool",
     "rados_client": "pool",
+    "cephx_user": "cephx",
+    "session": "cephx",
 }
 
 

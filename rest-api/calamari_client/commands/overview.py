@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import shlex
 import sys
 from typing import Any
 
@@ -11,10 +12,11 @@ from .arguments import SORT, number
 from .calls import Calls
 from .output import fields, print_object, print_rows, printable
 from .parsers import AddCommand, Group, add_timeout, commands_below
-from .resource_command import add_subject, on
+from .resource_command import TIMEOUT, add_subject, on
 
 CLUSTERS = fields(name="display_name", fsid="id", health="health", stale="stale", error="error")
 POOLS = fields("id", "name", "type", "pg_num", "applications", size=lambda row: row["size"])
+DEPENDENTS = fields("kind", "name", "relation", "damaged")
 REQUESTS = fields("id", "requested_at", "user", "phase", "headline", error="error_message")
 
 
@@ -49,6 +51,35 @@ def pool_show(options: argparse.Namespace, calls: Calls) -> Any:
     return row
 
 
+def pool_deletion(options: argparse.Namespace, calls: Calls) -> Any:
+    return _print_dependents(calls, str(pool_named(calls, options.pool)["id"]))
+
+
+def pool_remove(options: argparse.Namespace, calls: Calls) -> None:
+    pool = str(pool_named(calls, options.pool)["id"])
+    found = _print_dependents(calls, pool)
+    if options.confirm != options.pool:
+        way = f"--confirm {shlex.quote(options.pool)}" + " --force" * found["in_use"]
+        harm = ", and what uses it would be damaged" * found["in_use"]
+        detail = f"It cannot be undone{harm}. To delete it with all data, add {way}"
+        raise CommandError(printable(detail), code="confirmation_required")
+    body = {"force": options.force}
+    reply = calls.apply("pool", pool, "remove", body, fsid=calls.cluster(), timeout=TIMEOUT)
+    calls.follow(reply.data["request_id"], lambda line: calls.say(printable(line)))
+
+
+def _print_dependents(calls: Calls, pool: str) -> Any:
+    found = calls.get("pool", pool, "deletion", fsid=calls.cluster(), timeout=TIMEOUT).data
+    print_rows(found["dependents"], DEPENDENTS)
+    if more := sum(found["counts"].values()) - len(found["dependents"]):
+        print(f"and {more} more")
+    for each in found["unknown"]:
+        calls.warn(printable(f"not known: {each['kind']}: {each['message']}"))
+    if found["hidden"]:
+        calls.warn(f"your role may not see: {', '.join(found['hidden'])}")
+    return found
+
+
 def request_list(options: argparse.Namespace, calls: Calls) -> Any:
     query = {"limit": str(options.limit)} | ({"state": "submitted"} if options.running else {})
     fsid = calls.cluster() if options.cluster else None
@@ -80,8 +111,14 @@ def add_cluster_commands(add: AddCommand) -> None:
 
 def add_commands(group: Group, command: AddCommand) -> None:
     pools = on("pool")("list", "List pools", "list", *SORT, columns=POOLS)
-    add = add_subject(group, command, "pool", "List and show pools", [pools], {})[""]
+    add = add_subject(group, command, "pool", "List, show and delete pools", [pools], {})[""]
     add("show", pool_show, "Show all about a pool", False).add_argument("pool", help="its name")
+    made = add("deletion", pool_deletion, "Show what deleting a pool would destroy", False)
+    made.add_argument("pool", help="its name")
+    made = add("remove", pool_remove, "Name what uses a pool, and delete it with its data")
+    made.add_argument("pool", help="its name")
+    made.add_argument("--confirm", metavar="POOL", help="its name once more")
+    made.add_argument("--force", action="store_true", help="also if that damages something outside")
 
     add = commands_below(group, command, "request", "Requests: changes and their progress")
     made = add("list", request_list, "List requests, the newest first", False)

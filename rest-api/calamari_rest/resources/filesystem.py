@@ -10,7 +10,7 @@ from cthulhu.resources.filesystem import FilesystemDeletion, FilesystemRow
 
 
 class FilesystemUpdate(InputSerializer):
-    max_mds = WholeNumber(min_value=1, max_value=256, required=False)
+    max_mds = WholeNumber(max_value=256, required=False)
     standby_replay = serializers.BooleanField(required=False)
     standby_count_wanted = WholeNumber(max_value=256, required=False)
 

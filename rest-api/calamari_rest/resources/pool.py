@@ -6,7 +6,7 @@ from rest_framework import serializers
 
 from calamari_rest.faces import ResourceFace, Scope
 from calamari_rest.inputs import FiniteNumber, InputSerializer, Parameter, WholeNumber
-from cthulhu.resources.pool import PoolContents, PoolRow
+from cthulhu.resources.pool import PoolContents, PoolRow, UsedBy
 
 MAX_PG_NUM = 2**31 - 1
 TYPES = ("replicated", "erasure")
@@ -94,6 +94,12 @@ class PoolCreate(PoolUpdate):
         return attrs
 
 
+class PoolRemove(InputSerializer):
+    force = serializers.BooleanField(
+        required=False, help_text="Also if it is in use (see `used_by`), or that is not known"
+    )
+
+
 FACE = ResourceFace(
     name="pool",
     scope=Scope.POOL,
@@ -104,8 +110,11 @@ FACE = ResourceFace(
     create=PoolCreate,
     update=PoolUpdate,
     delete=True,
-    details={"contents": PoolContents},
-    combines=(Scope.RBD, Scope.CEPHFS, Scope.NFS, Scope.S3),
+    commands=True,
+    arguments={"remove": PoolRemove},
+    timeout=80.0,
+    details={"contents": PoolContents, "deletion": UsedBy},
+    combines=(Scope.RBD, Scope.CEPHFS, Scope.NFS, Scope.S3, Scope.CEPHX),
     query=(
         Parameter(
             "defaults",

@@ -39,11 +39,19 @@ class SubvolumeUpdate(InputSerializer):
     )
 
 
-class SubvolumeDeauthorize(InputSerializer):
+class _User(InputSerializer):
     user = serializers.CharField(max_length=255, help_text="A cephx user, such as client.web")
 
 
-class SubvolumeAuthorize(SubvolumeDeauthorize):
+class SubvolumeDeauthorize(_User):
+    evict = serializers.BooleanField(
+        required=False,
+        help_text="Also evict its clients, which lose what they have not written yet. Otherwise "
+        "they keep their access until they unmount",
+    )
+
+
+class SubvolumeAuthorize(_User):
     access = serializers.ChoiceField(("rw", "r"), required=False, help_text="By default `rw`")
 
 

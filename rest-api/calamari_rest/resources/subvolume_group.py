@@ -15,6 +15,12 @@ class SubvolumeGroupCreate(InputSerializer):
     name = serializers.CharField(max_length=255, help_text="ASCII letters, digits and `_ . -`")
 
 
+class SubvolumeGroupRemove(InputSerializer):
+    force = serializers.BooleanField(
+        required=False, help_text="Also if it is in use (see `used_by`), or that is not known"
+    )
+
+
 FACE = ResourceFace(
     name="subvolume_group",
     scope=Scope.CEPHFS,
@@ -24,6 +30,8 @@ FACE = ResourceFace(
     id_pattern=PATH,
     create=SubvolumeGroupCreate,
     delete=True,
+    commands=True,
+    arguments={"remove": SubvolumeGroupRemove},
     bulk=False,
-    timeout=50.0,
+    timeout=70.0,
 )

@@ -10,12 +10,15 @@ import pytest
 from cthulhu.orchestrator.specs import HostSpec
 from cthulhu.persistence import yielding_sqlite
 from cthulhu.persistence.store import Store
+from cthulhu.used_by import finders
 
 from .fake_hosts import FakeHosts
 from .rpc_calls import Service
 from .scripted_gateway import CthulhuProcess, cthulhu_process, migrated
 from .three_osds import show
 from .world import ClusterState, World
+
+finders.register()  # as Manager does: many of these tests use a RequestFactory without one
 
 
 @pytest.fixture

@@ -7,7 +7,7 @@ import { ApiProblem } from "@/api/problem";
  * `shown`: the warnings that this form has already shown; `again`: how to proceed.
  */
 export function withWarnings(fsid: string, change: Action, shown: Set<string>, again: string): Action {
-  const run = async () => {
+  const run = async (ifMatch?: string) => {
     const errors: Record<string, string[]> = {};
     for (const { field, message } of await warningsOf(fsid, change)) {
       if (shown.has(message)) continue;
@@ -15,7 +15,7 @@ export function withWarnings(fsid: string, change: Action, shown: Set<string>, a
       errors[field] = [...(errors[field] ?? []), message];
     }
     const fresh = Object.values(errors);
-    if (fresh.length === 0) return change.run();
+    if (fresh.length === 0) return change.run(ifMatch);
     fresh.at(-1)!.push(again);
     throw new ApiProblem(409, "warned", fresh.flat().join(" "), errors);
   };

@@ -106,6 +106,7 @@ function grant({ t, fsid, go }: Context, { id }: SubvolumeRow, returnTo: Focus, 
       { name: "user", label: t("field.user"), help: t("field.userHelp"), required: true },
       { name: "access", label: t("field.access"), kind: "select", options: (["rw", "r"] as const).map((value) => ({ value, label: t(`access.${value}`) })) },
     ],
+    edits: known !== undefined,
     initial: { user: known?.user ?? "client.", access: known?.access ?? "rw" },
     action: (parsed) => {
       user = String(parsed.user);

@@ -1,0 +1,163 @@
+"""The registry that answers "who uses this", for pages and for the guards of deletions.
+
+An object's dependents mostly belong to features above its own, so `cthulhu.used_by` registers the
+finders here, where every feature can ask them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Container, Iterator, Sequence
+from typing import Annotated, NamedTuple
+
+import gevent
+import msgspec
+
+from ..errors import CalamariError, InUse, listed
+from ..formats import one_of
+from .view import ClusterView
+
+TIMEOUT = 35.0
+NOUNS = {
+    "rbd_image": "image",
+    "rbd_client": "",
+    "filesystem": "file system",
+    "subvolume": "subvolume",
+    "fs_client": "",
+    "rgw": "S3 gateway",
+    "bucket": "bucket",
+    "nfs_cluster": "NFS cluster",
+    "nfs_export": "NFS export",
+    "cephx_user": "cephx user",
+    "session": "",
+}
+"""The kinds of dependents. The name of a client says what it is."""
+RELATIONS = (
+    *("inside", "data", "metadata", "clone", "migration", "open"),
+    *("mount", "export", "owned", "key", "caps"),
+)
+
+
+class Dependent(msgspec.Struct, frozen=True):
+    """Something that is in the object, or uses it."""
+
+    kind: Annotated[str, one_of(*NOUNS)]
+    name: str
+    """For people"""
+    relation: Annotated[str, one_of(*RELATIONS)]
+    """How it depends on the object"""
+    resource: str | None = None
+    """Where the API has it, or the image that a client has open: `cluster/<fsid>/<resource>`"""
+    id: str | None = None
+    """Its id there"""
+    damaged: bool = True
+    """It is outside the object, and deleting the object would damage it"""
+
+    @property
+    def label(self) -> str:
+        return f"{NOUNS[self.kind]} {self.name}".strip()
+
+
+class UnknownDependents(msgspec.Struct, frozen=True):
+    """There may be more of this kind."""
+
+    kind: Annotated[str, one_of(*NOUNS)]
+    message: str
+    """Why that is not known"""
+    damaged: bool = True
+    """Deleting the object could damage them"""
+
+
+class Subject(NamedTuple):
+    """The object that is asked about."""
+
+    view: ClusterView
+    id: str
+    fresh: bool
+    """Nothing that decides about a deletion may come from a cache."""
+
+
+Findings = Iterator[Dependent | UnknownDependents]
+
+
+class Finder(NamedTuple):
+    kinds: tuple[str, ...]
+    """Of the dependents that it finds."""
+    find: Callable[[Subject], Findings]
+    """May raise a CalamariError; what it has found until then counts."""
+    guards: bool = True
+    """False: deletions need not ask it."""
+
+
+FINDERS: dict[str, Sequence[Finder]] = {}
+"""By the kind of the subject."""
+
+
+class Found(NamedTuple):
+    dependents: list[Dependent]
+    unknown: list[UnknownDependents]
+
+    def names(self) -> list[str] | None:
+        """None: not all are known."""
+        return None if self.unknown else [each.label for each in self.dependents]
+
+
+def find(subject: Subject, finders: Sequence[Finder]) -> Found:
+    """A finder that is slow or fails holds up no other."""
+    calls = [gevent.spawn(_findings, finder, subject) for finder in finders]
+    found = [each for call in calls for each in call.get()]
+    return Found(
+        [each for each in found if isinstance(each, Dependent)],
+        [each for each in found if isinstance(each, UnknownDependents)],
+    )
+
+
+def _findings(finder: Finder, subject: Subject) -> list[Dependent | UnknownDependents]:
+    found: list[Dependent | UnknownDependents] = []
+
+    def collect() -> str | None:
+        try:
+            found.extend(finder.find(subject))
+        except CalamariError as error:
+            return error.detail
+        return None
+
+    call = gevent.spawn(collect)
+    call.join(TIMEOUT)
+    why = call.get() if call.ready() else f"No answer in {TIMEOUT:g} s"
+    return found + ([] if why is None else [UnknownDependents(finder.kinds[0], why, finder.guards)])
+
+
+def damaged(
+    view: ClusterView, kind: str, identifier: str, only: Container[str] | None = None
+) -> Found:
+    """What deleting the object would damage outside of it, read now. `only` selects finders by
+    their first kind."""
+    finders = [it for it in FINDERS[kind] if it.guards and (only is None or it.kinds[0] in only)]
+    found = find(Subject(view, identifier, fresh=True), finders)
+    return Found(
+        [each for each in found.dependents if each.damaged],
+        [each for each in found.unknown if each.damaged],
+    )
+
+
+def require_unused(
+    view: ClusterView,
+    kind: str,
+    identifier: str,
+    what: str,
+    force: bool = False,
+    field: str | None = "force",
+    only: Container[str] | None = None,
+) -> None:
+    """Raises InUse, also if it is not known. `what` begins the message."""
+    if force:
+        return
+    found = damaged(view, kind, identifier, only)
+    if found.dependents:
+        why = f"{what} is in use by {listed([each.label for each in found.dependents], 8)}"
+    elif found.unknown:
+        why = f"{what} may be in use; that is not known: {found.unknown[0].message}"
+    else:
+        return
+    way = "; force does it anyway" if field == "force" else ""
+    raise InUse(f"{why}. Whatever uses it would lose access{way}", field=field)

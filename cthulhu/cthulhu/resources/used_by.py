@@ -1,0 +1,26 @@
+"""Who uses an object of any kind of storage."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from cthulhu.cluster.view import ClusterView
+from cthulhu.resource import Query
+from cthulhu.resource_bases import NamedResource
+from cthulhu.used_by.reply import UsedBy as UsedBy
+from cthulhu.used_by.reply import used_by
+
+
+class UsedByResource(NamedResource):
+    name = "used_by"
+    maps = ()
+
+    def rows(self, view: ClusterView) -> Sequence[UsedBy]:
+        """It has no list."""
+        return []
+
+    def detail(self, view: ClusterView, identifier: str, name: str, query: Query) -> UsedBy:
+        return used_by(view, name, identifier, query)
+
+
+RESOURCE = UsedByResource()

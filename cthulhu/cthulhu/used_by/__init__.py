@@ -1,0 +1,1 @@
+"""Who uses an object: the finders of `cluster.dependents`, and the reply of the API."""
