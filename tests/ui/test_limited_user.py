@@ -95,3 +95,19 @@ def test_no_page_is_refused_anything(browser: Browser, calamari: Calamari) -> No
         calamari.admin.patch(f"role/{ROLE}", {"clusters": []})
         ui.page.goto("/")
         expect(ui.page.get_by_text("Your access is limited")).to_be_visible(timeout=PATIENCE)
+
+
+def test_what_the_role_lacks_is_left_out_or_said_once(browser: Browser, calamari: Calamari) -> None:
+    with limited_ui(browser, calamari) as ui:
+        ui.page.goto(f"/cluster/{GONE}")
+        expect(ui.page.get_by_text("This cluster does not exist")).to_be_visible(timeout=PATIENCE)
+        expect(ui.page.get_by_text("not_found")).to_have_count(0)
+        expect(ui.page.get_by_role("banner")).not_to_contain_text("ceph")
+        ui.page.get_by_role("link", name="Go to the list of clusters").click()
+        expect(ui.row("ceph")).to_be_visible(timeout=PATIENCE)
+
+        calamari.admin.patch(f"role/{ROLE}", {"grants": {"cluster": ["read"], "pool": ["read"]}})
+        ui.page.reload()
+        links = ui.page.locator("#navigation").get_by_role("link")
+        expect(links.filter(has_text="Pools")).to_have_count(1, timeout=PATIENCE)
+        expect(links.filter(has_text="OSDs")).to_have_count(0, timeout=PATIENCE)

@@ -3,8 +3,9 @@ import { useTranslation } from "react-i18next";
 import { Icon } from "@/icons";
 import classes from "./Nav.module.css";
 import { GROUPS } from "./page";
-import { pageHref, pagePath, PAGES } from "./pages";
+import { pageHref, pagePath } from "./pages";
 import { prefer, usePreferences } from "./preferences";
+import { useReadablePages } from "./useReadablePages";
 
 interface Props {
   fsid: string | undefined;
@@ -17,9 +18,10 @@ interface Props {
 export function Nav({ fsid, opened, onClose }: Props) {
   const { t } = useTranslation();
   const { narrowNav } = usePreferences();
+  const readable = useReadablePages();
   const groups = GROUPS.map((group) => ({
     group,
-    pages: PAGES.filter((page) => page.group === group).flatMap((page) => {
+    pages: readable.filter((page) => page.group === group).flatMap((page) => {
       const to = pageHref(page, fsid);
       return to ? [{ page, to }] : [];
     }),

@@ -4,6 +4,7 @@ import { lazy, Suspense, useCallback, useEffect, useMemo, useRef, useState } fro
 import { useTranslation } from "react-i18next";
 import { SheetHost } from "@/components/SheetHost";
 import { ToastRegion } from "@/components/ToastRegion";
+import { loadCatalogues } from "@/i18n";
 import logo from "@/icon.svg";
 import { Icon } from "@/icons";
 import { RequestTray } from "@/tray/RequestTray";
@@ -19,6 +20,7 @@ import { UserMenu } from "./UserMenu";
 
 const CommandPalette = lazy(() => import("./CommandPalette"));
 const KeysHelp = lazy(() => import("./KeysHelp"));
+const UnknownCluster = lazy(() => loadCatalogues(["clusters"]).then(() => import("@/pages/clusters/UnknownCluster")));
 
 /** As labelled on keyboards. */
 const PALETTE_KEY = "Ctrl K";
@@ -108,7 +110,13 @@ export function Shell() {
       <div className={classes.body}>
         <Nav fsid={fsid} opened={menu} onClose={() => setMenu(false)} />
         <main ref={main} id="content" tabIndex={-1} className={classes.main}>
-          <Outlet />
+          {addressed && !fsid ? (
+            <Suspense fallback={null}>
+              <UnknownCluster />
+            </Suspense>
+          ) : (
+            <Outlet />
+          )}
         </main>
       </div>
       <ToastRegion />

@@ -43,11 +43,16 @@ function needsAllClusters(scope: Scope, right: Permission): boolean {
   return (scope === "key" && right !== "read") || (scope === "cluster" && right === "create");
 }
 
+/** Undefined for a built-in role, and until they are known. */
+export function useCustomGrants() {
+  const role = useQuery(queries.me()).data?.data.role ?? "none";
+  return useQuery({ ...read("/api/v2/role/{id}", { params: { id: role }, key: keys.role(role) }), enabled: !BUILT_IN.includes(role) }).data?.data.grants;
+}
+
 /** Whether the signed-in user has one of these write permissions; false until that is known. */
 export function useCan(): Can {
   const role = useQuery(queries.me()).data?.data.role ?? "none";
-  const custom = useQuery({ ...read("/api/v2/role/{id}", { params: { id: role }, key: keys.role(role) }), enabled: !BUILT_IN.includes(role) });
-  const grants = custom.data?.data.grants;
+  const grants = useCustomGrants();
   const limited = useIsLimited();
   return useCallback(
     (scope, ...permissions) =>

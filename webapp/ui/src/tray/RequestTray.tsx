@@ -2,7 +2,9 @@ import { ActionIcon, Popover } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { lazy, Suspense, useMemo, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
+import { queries } from "@/api/queries";
 import { useShortcuts } from "@/app/shortcuts";
+import { useCustomGrants } from "@/components/useCan";
 import { Icon } from "@/icons";
 import { failuresSeen, openRequests, rememberSeen, sorted } from "./data";
 import classes from "./RequestTray.module.css";
@@ -16,11 +18,14 @@ export function RequestTray({ fsid }: { fsid: string }) {
   const [opened, setOpened] = useState(false);
   const [seen, setSeen] = useState(() => failuresSeen(fsid));
   const rows = useQuery(openRequests(fsid)).data?.data.results;
-  const { running, failed } = sorted(rows ?? [], seen);
+  const { running, failed: everyFailure } = sorted(rows ?? [], seen);
+  // A custom role has a narrower job, so it is alerted only to its own failures.
+  const name = useQuery(queries.me()).data?.data.username;
+  const failed = useCustomGrants() ? everyFailure.filter(({ user }) => user === name) : everyFailure;
 
   function turn(open: boolean) {
     setOpened(open);
-    const last = failed.map(({ completed_at: ended }) => ended!).toSorted().at(-1);
+    const last = everyFailure.map(({ completed_at: ended }) => ended!).toSorted().at(-1);
     if (open || !last) return;
     // What was shown has been seen.
     rememberSeen(fsid, last);
