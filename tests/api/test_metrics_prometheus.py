@@ -152,3 +152,13 @@ def test_requests_of_all_workers_are_added_up() -> None:
     counts, seconds = counters.durations()
     assert (counts[0], counts[-2], counts[-1]) == (2, 2, 4)
     assert seconds == pytest.approx(40.006)
+
+
+def test_without_a_manager_the_pgs_are_unknown(store: Path, token: str, cthulhu: FakeCthulhu):
+    assert scrape(token).value("ceph_pgs_stale", **CLUSTER) == 0
+    row = {"id": FSID, "name": "ceph", "age": 1, "stale": False, "health": "HEALTH_WARN"}
+    cthulhu.script("GET", "/v1/cluster", [row | {"pg_summary_stale": True}])
+    found = scrape(token)
+    assert found.value("ceph_pgs_stale", **CLUSTER) == 1
+    assert found.value("ceph_pgs", **CLUSTER, state="unknown") > 2
+    assert b"active+" not in Client().get(URL, headers={"Authorization": f"Bearer {token}"}).content

@@ -204,3 +204,12 @@ def test_it_needs_a_role_and_only_reads(db: None, cthulhu: FakeCthulhu) -> None:
     for method in ("POST", "PUT", "PATCH", "DELETE"):
         assert writer.generic(method, f"{V1}/osd", b"{}").status_code == 405
     assert not cthulhu.calls
+
+
+def test_without_a_manager_no_pg_counts_as_clean(old: Client, cthulhu: FakeCthulhu) -> None:
+    cthulhu.script("GET", f"/v1/cluster/{FSID}", CLUSTER | {"pg_summary_stale": True})
+    reply = old.get(f"{V1}/health_counters")
+    assert reply["X-Calamari-Stale"] == "true"
+    assert reply.json()["pg"]["ok"]["count"] == 0
+    assert reply.json()["pg"]["critical"]["states"] == {"unknown": 24}
+    assert get(old, "/osd")["pg_state_counts"] == {"unknown": 2}

@@ -176,6 +176,8 @@ def _cluster(out: Exposition, request: Request, row: dict[str, Any]) -> None:
     out.gauge("ceph_cluster_info", "Clusters", 1, {**labels, "name": row["name"]})
     out.gauge("ceph_state_age_seconds", "Age of the cached cluster state", row["age"], labels)
     out.gauge("ceph_state_stale", "The cluster is out of contact", int(row["stale"]), labels)
+    no_manager = bool(row.get("pg_summary_stale"))
+    out.gauge("ceph_pgs_stale", "No manager reports the states of PGs", int(no_manager), labels)
     health = HEALTH.get(row["health"] or "")
     out.gauge("ceph_health_status", "0: HEALTH_OK, 1: HEALTH_WARN, 2: HEALTH_ERR", health, labels)
     objects = Objects(request, fsid)
@@ -184,6 +186,8 @@ def _cluster(out: Exposition, request: Request, row: dict[str, Any]) -> None:
         states = objects.pg_states()
     except (LostRemote, RpcError):
         return  # Not cached yet, or just deleted.
+    if no_manager:
+        states = {"unknown": sum(states.values())}
     for state, count in osds.items():
         out.gauge("ceph_osds", "OSDs: all, up, in", count, {**labels, "state": state})
     for state, count in sorted(states.items(), key=lambda item: -item[1])[:MAX_STATES]:

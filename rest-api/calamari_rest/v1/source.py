@@ -9,6 +9,7 @@ import msgspec
 from rest_framework.request import Request
 
 from calamari_rest.remote import DecodedReplies, caller_of, rpc
+from cthulhu import wire
 from cthulhu.rpc.client import RpcError
 
 T = TypeVar("T")
@@ -98,6 +99,19 @@ class Cluster:
         maps = self._maps if keep else DecodedReplies(0)
         found: T | None = maps.raw_map(self.fsid, name, kind, self._caller)
         return found
+
+    def pg_summary(self, row: dict[str, Any]) -> PgSummary | None:
+        """While no manager answers, all PGs are `unknown`: v1's clients look at no header."""
+        last = self.map("pg_summary", PgSummary)
+        if last is None or not row.get("pg_summary_stale"):
+            return last
+        by_osd = {osd: {"unknown": sum(states.values())} for osd, states in last.by_osd.items()}
+        return PgSummary({"unknown": sum(last.all.values())}, by_osd)
+
+
+def stale_header(row: dict[str, Any]) -> dict[str, str]:
+    """For a reply with the states of PGs."""
+    return {wire.STALE: "true"} if row.get("stale") or row.get("pg_summary_stale") else {}
 
 
 def update_times(row: dict[str, Any]) -> dict[str, Any]:

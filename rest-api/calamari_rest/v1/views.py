@@ -14,7 +14,7 @@ from calamari_rest.remote import caller_of, rpc
 from cthulhu import wire
 
 from . import pg_states
-from .source import Cluster, FsMap, OsdEntry, OsdMap, PgSummary, RawOsds, update_times
+from .source import Cluster, FsMap, OsdEntry, OsdMap, PgSummary, RawOsds, stale_header, update_times
 
 MAX_STATES = 1000
 
@@ -56,17 +56,18 @@ class HealthCountersView(V1View):
 
     def get(self, request: Request, fsid: str) -> Response:
         cluster = Cluster(request, fsid)
-        times = update_times(cluster.row())
+        row = cluster.row()
         osd_map = cluster.map("osd_map", OsdMap) or OsdMap()
-        summary = cluster.map("pg_summary", PgSummary) or PgSummary()
+        summary = cluster.pg_summary(row) or PgSummary()
         return Response(
             {
                 "pg": pg_states.counted(summary.all),
                 "mds": _mds_counter(cluster.map("mds_map", FsMap) or FsMap()),
                 "mon": _mon_counter(cluster),
                 "osd": _osd_counter(osd_map.osds),
-                **times,
-            }
+                **update_times(row),
+            },
+            headers=stale_header(row),
         )
 
 
@@ -105,7 +106,8 @@ class OsdsView(V1View):
     def get(self, request: Request, fsid: str) -> Response:
         cluster = Cluster(request, fsid)
         osd_map = cluster.map("osd_map", OsdMap)
-        summary = cluster.map("pg_summary", PgSummary)
+        cluster_row = cluster.row()
+        summary = cluster.pg_summary(cluster_row)
         if osd_map is None or summary is None:
             return Response([], status=202)
         known = {row["id"]: row for row in cluster.rows("osd")}
@@ -140,7 +142,9 @@ class OsdsView(V1View):
         requested = _requested_states(request)
         if requested:
             osds = [osd for osd in osds if requested & osd["pg_states"].keys()]
-        return Response({"osds": osds, "pg_state_counts": counts})
+        return Response(
+            {"osds": osds, "pg_state_counts": counts}, headers=stale_header(cluster_row)
+        )
 
 
 class OsdView(V1View):
