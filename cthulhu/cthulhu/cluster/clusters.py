@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import logging
 import re
+import time
 from collections.abc import Callable
 from typing import Any
 
@@ -18,6 +19,8 @@ from .monitor import ClusterMonitor
 log = logging.getLogger(__name__)
 
 _FSID = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
+LONGEST_DELAY = 600.0
+"""Seconds for which a report can be queued. Beyond it, a clock that was set back does no harm."""
 
 
 class Clusters:
@@ -30,6 +33,8 @@ class Clusters:
         self._hooks = hooks
         self._create = create
         self._monitors: dict[str, ClusterMonitor] = {}
+        self._forgotten: dict[tuple[str, str], tuple[float, float]] = {}
+        """By fsid and minion: when the cluster was forgotten, on its clock and monotonic."""
 
     def restore(self) -> None:
         for stored in self._store.run(table.load):
@@ -55,6 +60,9 @@ class Clusters:
         cluster = self.get(fsid)
         for listener in reversed(self._hooks.on_forget_cluster):
             listener(fsid)
+        for server in cluster.view.servers.servers():
+            if minion_id := server.minion_id:
+                self._forgotten[fsid, minion_id] = cluster.clock_of(minion_id), time.monotonic()
         self._monitors.pop(fsid).forget()
         cluster.view.servers.forget_cluster(fsid)
         self._store.run(table.forget, fsid)
@@ -65,10 +73,19 @@ class Clusters:
             if not _FSID.fullmatch(fsid):
                 log.warning("%s reports a cluster with an invalid fsid: %.60r", minion_id, fsid)
                 return
+            if self._was_queued(fsid, minion_id, payload.get("sent_at")):
+                return
             added = self.add(fsid, str(payload.get("name") or "ceph")[:255])
             # Stored before any request of this cluster, which a restart could not resume without.
             self._store.later(table.touch, fsid, added.view.conf_name, now())
         self._monitors[fsid].on_heartbeat(minion_id, payload)
+
+    def _was_queued(self, fsid: str, minion_id: str, sent_at: object) -> bool:
+        """Whether a report was sent before its cluster was forgotten."""
+        if (fsid, minion_id) not in self._forgotten or not isinstance(sent_at, int | float):
+            return False
+        on_host, here = self._forgotten[fsid, minion_id]
+        return sent_at <= on_host and time.monotonic() - here < LONGEST_DELAY
 
     def on_log(self, fsid: str, minion_id: str, payload: dict[str, Any]) -> None:
         if fsid in self._monitors:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import time
+
 import gevent
 import pytest
 
@@ -113,3 +115,17 @@ def test_a_cluster_is_given_up_when_no_monitor_runs_or_by_force(there, is_forgot
     assert gone == [[], [], []]
     assert [host.clusters for host in hosts] == [[], [], []]
     assert there.service.get("cluster") == there.service.get("orchestrator") == there.called == []
+
+
+@pytest.mark.parametrize("ahead", [0, 3600, -3600])
+def test_a_report_that_was_queued_does_not_bring_the_cluster_back(there, ahead):
+    def report(age):
+        data = {"name": "ceph", "sent_at": time.time() + ahead - age}
+        there.manager.hooks.dispatch(f"ceph/cluster/{FSID}", {"id": minion, "data": data})
+        return there.service.get("cluster")
+
+    minion = next(it.minion_id for it in there.manager.servers.servers() if it.minion_id)
+    report(0)
+    forget(there)
+    assert report(6) == []
+    assert len(report(0)) == 1
