@@ -8,6 +8,7 @@ from __future__ import annotations
 import time
 from pathlib import Path
 
+PROC_UPTIME = Path("/proc/uptime")
 READ_WITHIN = 10.0
 """Seconds; keepalived reads the file every second, and waits up to five for its script."""
 
@@ -17,13 +18,18 @@ def uptime() -> float:
     return time.clock_gettime(time.CLOCK_BOOTTIME)
 
 
+def _proc_uptime() -> float:
+    """What keepalived's script reads. In LXC it is the container's age, not that of the host."""
+    return float(PROC_UPTIME.read_text().split()[0])
+
+
 class ActiveFile:
     def __init__(self, run_dir: Path) -> None:
         self.path = run_dir / "active-until"
 
     def write(self, until: float) -> None:
         new = self.path.with_suffix(".new")
-        new.write_text(f"{int(until)}\n")
+        new.write_text(f"{int(_proc_uptime() + until - uptime())}\n")
         new.replace(self.path)
 
     def remove(self) -> None:
@@ -31,7 +37,7 @@ class ActiveFile:
 
     def is_active(self) -> bool:
         try:
-            return uptime() < int(self.path.read_text())
+            return _proc_uptime() < int(self.path.read_text())
         except (OSError, ValueError):
             return False
 
