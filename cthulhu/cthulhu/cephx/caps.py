@@ -46,6 +46,30 @@ def present(caps: Mapping[str, str]) -> dict[str, str]:
     return {service: cap for service, cap in caps.items() if cap}
 
 
+def gained(before: str, after: str) -> list[str]:
+    """The grants of `after` that `before` does not plainly include."""
+    held = _grants(before)
+    return [new for new in _grants(after) if not any(_includes(old, new) for old in held)]
+
+
+def pools_in(osd_cap: str) -> set[str]:
+    named = re.findall(rf"\bpool(?:\s*=\s*|\s+)({_QUOTED.pattern}|[^\s,;]+)", osd_cap)
+    return {name.strip("\"'") for name in named}
+
+
+def _grants(cap: str) -> list[str]:
+    found = re.findall(rf"(?:{_QUOTED.pattern}|,(?=\s*\d)|[^,;])+", cap)
+    return [" ".join(grant.split()) for grant in found]
+
+
+def _includes(old: str, new: str) -> bool:
+    """`new` has no further permission, and no fewer restrictions."""
+    wide, narrow = (re.fullmatch(r"allow ([rwxfps]+)( .*|)", grant) for grant in (old, new))
+    if wide and narrow:
+        return set(narrow[1]) <= set(wide[1]) and wide[2] in ("", narrow[2])
+    return old in (new, "allow *", "allow all") or new.startswith(f"{old} pool=")
+
+
 def _check(service: str, cap: str) -> None:
     field = f"caps.{service}"
     if len(cap) > MAX_LENGTH or not cap.isprintable():

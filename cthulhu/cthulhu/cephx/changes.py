@@ -9,7 +9,7 @@ from calamari_agent.cephx import words_of
 
 from ..errors import Conflict, InUse, Invalid, listed
 from ..requests.factory import RequestFactory
-from ..requests.plan import Plan
+from ..requests.plan import Opening, Plan, Warned
 from ..requests.query_expectations import AnswerHas
 from . import caps, sessions, templates, users
 from .protection import protection_of, require_unprotected
@@ -35,13 +35,31 @@ class CephxUserRequestFactory(RequestFactory):
         wanted = self._caps_of_new(attributes)
         if users.current(self.view).find(name):
             raise Conflict(f"{name} exists already", field="name")
-        return _plan(
+        plan = _plan(
             f"Creating the cephx user {name}",
             ("add", name, {"caps": wanted}),
             ["add", name, *words_of(wanted)],
             [_has(name, caps=wanted)],
             about=["cephx_user", name],
         )
+        return self._with_risks(plan, name, {}, wanted)
+
+    @staticmethod
+    def openings(held: Mapping[str, Any], given: Mapping[str, Any]) -> list[Opening]:
+        name, before = given["name"], held.get("caps", {})
+        return [
+            Opening(f"caps.{service}", name, f"{name} gains {service} '{', '.join(grants)}'")
+            for service, cap in given.get("caps", {}).items()
+            if (grants := caps.gained(before.get(service, ""), cap))
+        ]
+
+    def _with_risks(
+        self, plan: Plan, name: str, before: Mapping[str, str], wanted: Mapping[str, str]
+    ) -> Plan:
+        plan.opens = self.openings({"caps": before}, {"name": name, "caps": wanted})
+        missing = caps.pools_in(wanted["osd"]) - {pool.name for pool in self.view.osd_map.pools}
+        plan.warnings = [Warned("caps.osd", f"There is no pool {it}") for it in sorted(missing)]
+        return plan
 
     def _caps_of_new(self, attributes: dict[str, Any]) -> dict[str, str]:
         if ("template" in attributes) == ("caps" in attributes):
@@ -62,12 +80,13 @@ class CephxUserRequestFactory(RequestFactory):
             raise CapsChanged(
                 f"The caps of {name} have changed meanwhile: read them again", field="previous_caps"
             )
-        return _plan(
+        plan = _plan(
             f"Changing the caps of {name}",
             ("caps", name, {"caps": wanted, "before": user.caps}),
             ["caps", name, *words_of(wanted)],
             [_has(name, caps=wanted)],
         )
+        return self._with_risks(plan, name, user.caps, wanted)
 
     def delete(self, name: str) -> Plan:
         return self._remove(self._changeable(name), force=False)

@@ -58,7 +58,8 @@ def _csi_cephfs(values: Values) -> dict[str, str]:
     return {
         "mon": f"allow r fsname={fs}",
         "mgr": "allow rw",
-        "osd": f"allow rw tag cephfs metadata={fs}, allow rw tag cephfs data={fs}",
+        # The node plugin takes a RADOS lock in the metadata pool for an encrypted volume.
+        "osd": f"allow rwx tag cephfs metadata={fs}, allow rw tag cephfs data={fs}",
         "mds": f"allow r fsname={fs} path=/volumes, allow rws fsname={fs} path={group}",
     }
 

@@ -10,14 +10,14 @@ Protection = Literal["admin", "bootstrap", "calamari", "daemon"]
 
 _DAEMONS = re.compile(
     r"(?!client\.).*|client\.(rbd-mirror-peer|(agent|ceph-exporter|cephfs-mirror|crash|iscsi|nfs|"
-    r"node-proxy|nvmeof|osd-lockbox|radosgw|rbd-mirror|rgw|smb)(\..*)?)",
+    r"fs-mirror|nfs-ganesha|node-proxy|nvmeof|osd-lockbox|radosgw|rbd-mirror|rgw|smb)(\..*)?)",
     re.DOTALL,
 )
 
 
 def protection_of(name: str, own: Container[str] = ()) -> Protection | None:
     """`own`: the agent's users, which may have any name."""
-    if name == "client.admin":
+    if name in ("client.admin", "client.admin-rotator"):
         return "admin"
     if name.startswith("client.bootstrap-"):
         return "bootstrap"

@@ -151,3 +151,34 @@ def test_server_and_host_protect_the_same_users():
 def test_a_key_that_a_client_sends_is_not_audited():
     key = new_secret()
     assert key not in str(redacted({"caps": {"mon": key}, "command": f"config set a b {key}"}))
+
+
+@pytest.mark.parametrize("name", ["nfs-ganesha.share.a", "fs-mirror", "admin-rotator"])
+def test_rooks_own_users_are_protected(name):
+    assert protection_of(f"client.{name}")
+
+
+def test_a_plan_names_what_the_user_gains_and_a_pool_that_does_not_exist():
+    cap = 'profile rbd pool=rdb, allow r pool="a,b"'
+    plan = CephxUserRequestFactory(View()).update("client.a", {"caps": {"osd": cap}})
+    assert [each.message for each in plan.opens] == [f"client.a gains osd '{cap}'"]
+    assert [each.message for each in plan.warnings] == ["There is no pool rdb"]
+
+
+@pytest.mark.parametrize(
+    ("wide", "narrow"),
+    [
+        ("allow rw pool=a", "allow r pool=a"),
+        ("allow r", "allow r pool=a"),
+        ("profile rbd", "profile rbd pool=a"),
+        ("allow *", "profile rbd"),
+        ("allow r pool=a, allow r pool=b", "allow r pool=b"),
+    ],
+)
+def test_only_wider_caps_are_marked(wide, narrow):
+    def opens(before, after):
+        given = {"name": "client.a", "caps": {"osd": after}}
+        return CephxUserRequestFactory.openings({"caps": {"osd": before}}, given)
+
+    assert opens(narrow, wide)
+    assert not opens(wide, narrow)
