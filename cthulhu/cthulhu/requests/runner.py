@@ -16,6 +16,7 @@ from ..remote.jobs import JobFailed, NoAnswer
 from . import driver
 from .detail import failure_message
 from .expectations import all_hold
+from .identities import guarded
 from .journalled_runner import JournalledRunner
 from .kind import Done, Failed, Kind, Verdict, Waiting
 from .query_expectations import all_confirmed
@@ -54,10 +55,11 @@ class Runner(JournalledRunner):
         return self._cluster.clock_of(minion_id)
 
     def _publish(self, jid: str) -> None:
+        commands = guarded(self.request.plan, self.request.record.attempt)
         self._gateway.publish(
             self._minion_id,
             "ceph.rados_commands",
-            [self._cluster.fsid, self._cluster.view.conf_name, self.request.plan.commands],
+            [self._cluster.fsid, self._cluster.view.conf_name, commands],
             jid,
             {"request_key": self.request.key, "not_after": self._not_after()},
         )

@@ -7,7 +7,17 @@ import time
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from . import cache_pools, cap_fixes, ceph_conf, cephx, cephx_sessions, crush_maps, live_state, maps
+from . import (
+    cache_pools,
+    cap_fixes,
+    ceph_conf,
+    cephx,
+    cephx_sessions,
+    crush_maps,
+    identities,
+    live_state,
+    maps,
+)
 from .cephfs import commands as cephfs
 from .mon_client import MonClient, connect, decoded
 from .nfs import commands as nfs
@@ -76,9 +86,11 @@ def execute(
                 return failure(fsid, errno.ECANCELED, "The request expired before it could run")
             last = time.monotonic()
             for command in commands:
+                prefix, arguments = command[0], dict(command[1]) if len(command) > 1 else {}
+                if identities.ARGUMENT in arguments:
+                    identities.require(client, arguments.pop(identities.ARGUMENT))
                 if time.monotonic() - last > LONGEST_PAUSE:
                     return failure(fsid, errno.EINTR, "The agent was stopped half-way", results)
-                prefix, arguments = command[0], dict(command[1]) if len(command) > 1 else {}
                 given = arguments.pop("__inbuf__", "") or ""
                 target = arguments.pop("__target__", None)
                 request = {"prefix": prefix, "format": "json", **arguments}
