@@ -26,7 +26,15 @@ from django.http.response import HttpResponseBase
 from django.utils import timezone
 from rest_framework.exceptions import AuthenticationFailed
 
-from cthulhu.persistence.audit import API, CTL, MAX_BODY, MAX_SUMMARY, AuditRecord, clean
+from cthulhu.persistence.audit import (
+    API,
+    CTL,
+    MAX_BODY,
+    MAX_SUMMARY,
+    AuditRecord,
+    clean,
+    summary_limit,
+)
 from cthulhu.redaction import redacted_body, redacted_query
 
 from .authentication import find_token
@@ -240,7 +248,7 @@ def _read_reply(record: AuditRecord, response: HttpResponseBase) -> None:
     record.request_id = fields.request_id[:36]
     if response.status_code >= 400:
         record.code = fields.code[:64]
-        record.summary = clean(fields.detail, MAX_SUMMARY)
+        record.summary = clean(fields.detail, summary_limit(fields.code))
     elif fields.results is not None:
         ids = " ".join(result.request_id for result in fields.results if result.request_id)
         counts = (

@@ -140,8 +140,8 @@ def test_no_reply_message_or_file_has_a_secret(calamari, radosgw, mark, notified
 
         calamari.cluster.ceph("config", "set", "mgr", DASHBOARD, f"{mark}1", "--force")
         calamari.cluster.ceph("config", "set", "global", "rgw_keystone_admin_password", f"{mark}2")
-        calamari.cluster.ceph("tell", "mon.*", "config", "set", "rgw_opa_token", f"{mark}3")
-        stack.callback(calamari.cluster.ceph, "tell", "mon.*", "config", "unset", "rgw_opa_token")
+        refused = "tell", "mon.*", "config", "set", "rgw_opa_token", f"{mark}3"  # but logged
+        calamari.cluster.ceph(*refused, check=False)
         calamari.cluster.ceph("config-key", "set", "app/db", f"{mark}4")
 
         assert run(calamari, f"config set globl {TOKEN} {mark}5")["error"]

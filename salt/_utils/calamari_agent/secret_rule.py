@@ -26,7 +26,7 @@ _ONLY_ABOUT_ONE = re.compile(
     r"|(^|_)(per|max|missing|payload|scrub|insecure|public|gen|gen_access)_(keys?|secret)$"
 )
 """Limits, paths and switches, such as `rgw_keystone_token_cache_size`."""
-_PATHS = ("keyring", "ssl_private_key", "rgw_ldap_secret", "rgw_crypt_kmip_client_key")
+_PATHS = ("keyring", "ssl_private_key", "rgw_crypt_kmip_client_key")
 """These name a file, unless somebody has put its contents there."""
 
 _HINT = re.compile("pas|secret|token|key|credential|webhook|dek|totp|snmp|peer_", re.IGNORECASE)
@@ -108,7 +108,7 @@ def _start_of_value(words: Sequence[str], in_text: bool = False) -> int | None:
         if (is_name and names_a_secret(word)) or (word, following) == ("peer_bootstrap", "import"):
             return index + 1
         about_options = about_options or bool(_SETS_OPTIONS.search(word))
-        sets = sets or word in ("set", "config-set", "injectargs")
+        sets = sets or word in ("set", "setting", "config-set", "injectargs")
     return None
 
 
