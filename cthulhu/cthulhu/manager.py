@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from .agents import AgentKeeper
-from .alerts.measures import STALLED, QuotaMeasure, Sampled
+from .alerts.measures import MIRROR_OVERDUE, STALLED, QuotaMeasure, Sampled
 from .alerts.watch import AlertWatch
 from .cephfs import kinds as cephfs_kinds
 from .cephfs.schedule_watch import ScheduleWatch
@@ -27,6 +27,7 @@ from .orchestrator.stops import Stops
 from .plugins.monitor import PluginMonitor
 from .pools import kinds as pool_kinds
 from .rbd import kinds as rbd_kinds
+from .rbd.mirror_watch import MirrorWatch
 from .rbd.schedules import Schedules
 from .s3 import kinds as s3_kinds
 from .standby.lease import Lease
@@ -52,6 +53,7 @@ class Manager(Core):
         self.notifier = Notifier(store)
         self.load = LoadWatch()
         self.quotas = Quotas(store, self.clusters)
+        self.mirrors = MirrorWatch(store, self.clusters)
         self.alerts = AlertWatch(config, store, eventer, servers, self.clusters, self._sampled)
         self.housekeeper = Housekeeper(config, eventer, servers, self.clusters)
         self.agents = AgentKeeper(self.jobs, eventer, server_of=servers.of_minion)
@@ -76,15 +78,17 @@ class Manager(Core):
         for feature in (
             *(self.notifier, self.alerts, self.housekeeper, self.agents, self.plugins, self.flags),
             *(self.orchestrator, self.stops, self.modules, self.declared, self.diamond),
-            *(self.rbd_schedules, self.load, self.quotas, self.management_servers),
+            *(self.rbd_schedules, self.mirrors, self.load, self.quotas, self.management_servers),
             ScheduleWatch(eventer, self.clusters),
         ):
             feature.register(self.hooks)
 
     def _sampled(self, fsid: str, measure: QuotaMeasure) -> Sampled | None:
-        if measure != STALLED:
+        if measure not in (STALLED, MIRROR_OVERDUE):
             return self.quotas.values(fsid, measure)
-        stalls = self.orchestrator.stalls(fsid)
-        minutes = {about: it.minutes for about, it in stalls.items() if it}
-        reasons = {about: it.why for about, it in stalls.items() if it}
-        return Sampled(list(stalls), minutes, {}, reasons=reasons)
+        late = self.orchestrator.stalls(fsid) if measure == STALLED else self.mirrors.delays(fsid)
+        if late is None:
+            return None
+        minutes = {about: it.minutes for about, it in late.items() if it}
+        reasons = {about: it.why for about, it in late.items() if it}
+        return Sampled(list(late), minutes, {}, reasons=reasons)

@@ -14,7 +14,13 @@ from .output import fields, print_object, print_rows, printable
 from .parsers import AddCommand, Group, add_timeout, commands_below
 from .resource_command import TIMEOUT, add_subject, on
 
-CLUSTERS = fields(name="display_name", fsid="id", health="health", stale="stale", error="error")
+CLUSTERS = fields(
+    name="display_name",
+    fsid="id",
+    health="health",
+    stale=lambda row: row["stale"] or bool(row.get("pg_summary_stale")),
+    error="error",
+)
 POOLS = fields("id", "name", "type", "pg_num", "applications", size=lambda row: row["size"])
 DEPENDENTS = fields("kind", "name", "relation", "damaged")
 REQUESTS = fields("id", "requested_at", "user", "phase", "headline", error="error_message")
@@ -26,6 +32,9 @@ def cluster_list(options: argparse.Namespace, calls: Calls) -> Any:
     for row in rows:
         if note := row.get("release_note"):  # an older server has none
             print(printable(f"{row['display_name']}: {note}"), file=sys.stderr)
+        if row.get("pg_summary_stale"):
+            lost = "No manager answers, so the states of PGs and the usage are stale"
+            print(printable(f"{row['display_name']}: {lost}"), file=sys.stderr)
     return rows
 
 

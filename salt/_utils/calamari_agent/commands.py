@@ -23,7 +23,7 @@ from .mon_client import MonClient, connect, decoded
 from .nfs import commands as nfs
 from .problems import AgentError, CommandError, error_text
 from .rbd import commands as rbd
-from .rbd import scheduled
+from .rbd import mirror_copies, scheduled
 from .s3 import commands as s3
 from .secret_rule import hidden_options, hidden_text, without_typed
 from .settings import Settings
@@ -42,6 +42,7 @@ COMMANDS = {
     **cephx_sessions.COMMANDS,
     **rbd.COMMANDS,
     **scheduled.COMMANDS,
+    **mirror_copies.COMMANDS,
     **cephfs.COMMANDS,
     **subvolumes.COMMANDS,
     **nfs.COMMANDS,
