@@ -60,7 +60,8 @@ class Dependent(msgspec.Struct, frozen=True):
 class UnknownDependents(msgspec.Struct, frozen=True):
     """There may be more of this kind."""
 
-    kind: Annotated[str, one_of(*NOUNS)]
+    kind: str
+    """As that of a dependent"""
     message: str
     """Why that is not known"""
     damaged: bool = True
