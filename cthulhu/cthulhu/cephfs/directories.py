@@ -50,6 +50,8 @@ class FsDirectoryRow(msgspec.Struct):
     """Files and directories; 0: none of its own"""
     changed_at: Time
     """The last change of anything below it"""
+    inode: int | None = None
+    """Tells it from a later directory with its path"""
 
 
 class Listing(msgspec.Struct):
@@ -116,7 +118,7 @@ class FsDirectoryRequestFactory(RequestFactory):
         return Plan(
             kind=FilesystemChange.name,
             headline=f"Changing the quotas of {path} in the file system {name}",
-            commands=[_setting(name, path, *change) for change in changes.items()],
+            commands=[_setting(row, *change) for change in changes.items()],
             warnings=[
                 Warned(field, "It holds more already, so clients cannot write")
                 for field, value in changes.items()
@@ -125,7 +127,8 @@ class FsDirectoryRequestFactory(RequestFactory):
         )
 
 
-def _setting(filesystem: str, path: str, field: str, value: int) -> Command:
+def _setting(row: FsDirectoryRow, field: str, value: int) -> Command:
+    filesystem, path = row.filesystem, row.path
     words = ["setfattr", "-n", _ATTRIBUTES[field], "-v", str(value), f"/mnt/{filesystem}{path}"]
     arguments = {"filesystem": filesystem, "path": path, "quotas": {field: value}}
-    return "calamari cephfs quota", {**arguments, "__words__": words}
+    return "calamari cephfs quota", {**arguments, "inode": row.inode, "__words__": words}

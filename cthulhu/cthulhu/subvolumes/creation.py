@@ -91,7 +91,7 @@ def _plan_clone(view: ClusterView, place: Place, attributes: Mapping[str, Any]) 
         f"Starting to clone {snapshot.id} as the subvolume {place}",
         "clone",
         place,
-        {"clone_of": snapshot.id},
+        {"clone_of": snapshot.id, "created": snapshot.created},
         line(
             "subvolume snapshot clone", source, snapshot.name, place.name, target_group_name=group
         ),

@@ -24,7 +24,9 @@ def _content(client: MonClient, arguments: Arguments) -> Any:
 
 def _set_quotas(client: MonClient, arguments: Arguments) -> None:
     where = arguments["filesystem"], arguments["path"]
-    mount.run(client, "set_quotas", *where, quotas=arguments["quotas"])
+    mount.run(
+        client, "set_quotas", *where, quotas=arguments["quotas"], inode=arguments.get("inode")
+    )
 
 
 COMMANDS = commands_of(

@@ -18,6 +18,7 @@ from ctypes import byref, c_size_t, c_void_p
 from typing import Any, Dict, Iterator, Optional, Tuple
 
 _IS_DIRECTORY = 4
+_STATX_INO = 0x100
 _NUMBERS = {
     "used_bytes": "ceph.dir.rbytes",
     "files": "ceph.dir.rfiles",
@@ -89,11 +90,17 @@ class Mount:
         for found, _ in self.entries(path + b"/" + name.value):
             yield found.decode(errors="replace")
 
+    def inode(self, path: bytes) -> int:
+        statx = (ctypes.c_uint64 * 32)()  # `struct ceph_statx` has it at byte 24
+        _checked(self._lib.ceph_statx(self._handle, path, statx, _STATX_INO, 0))
+        return int(statx[3])
+
     def facts(self, path: bytes) -> Dict[str, Any]:
         changed = self.attribute(path, "ceph.dir.rctime")
         if changed is None:
             raise OSError(errno.ENOTDIR, os.strerror(errno.ENOTDIR))
         facts = {key: int(self.attribute(path, name) or 0) for key, name in _NUMBERS.items()}
+        facts["inode"] = self.inode(path)
         return dict(facts, path=path.decode(errors="replace"), changed=int(float(changed)))
 
 
@@ -144,7 +151,8 @@ def count_snapshots(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
 
 
 def set_quotas(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
-    mount.facts(path)
+    if task["inode"] not in (None, mount.facts(path)["inode"]):
+        raise OSError(errno.EBUSY, "It was replaced after this request was made")
     for key, value in task["quotas"].items():
         mount.set_attribute(path, _NUMBERS[key], str(value).encode())
 

@@ -55,6 +55,9 @@ def clone(client: MonClient, place: Place, arguments: Arguments) -> None:
             raise _taken(place, ". If this request was interrupted, that may be its clone")
         return
     source, _, snapshot = arguments["clone_of"].rpartition("/")
+    held = snapshot_of(client, Place.of(source), snapshot)
+    if held and held["created"] != arguments.get("created", held["created"]):
+        raise _changed(f"The snapshot {arguments['clone_of']} was replaced")
     Place.of(source).run(
         client,
         "subvolume snapshot clone",
