@@ -154,7 +154,9 @@ def test_mirroring_is_enabled_and_an_image_is_demoted_and_promoted(images, mode)
     for command, primary in (("demote", False), ("promote", True)):
         images.done(images.command("rbd_image", spec, command))
         assert images.rbd("info", spec, "--format=json")["mirroring"]["primary"] is primary
-        expected = {"mode": mode, "state": "enabled", "primary": primary}
+        expected = {"mode": mode, "state": "enabled", "primary": primary, "copy_time": None}
+        expected["interval"] = 900 if mode == "snapshot" else None
+        expected["problem"] = "no_peer" if primary else "not_replaying"
         assert images.get("rbd_image", spec)["mirroring"] == expected
     assert images.get("rbd_image", spec, "/mirror_status")[0]["site_name"] == ""
     images.done(images.command("rbd_image", spec, "disable_mirroring"))

@@ -125,8 +125,8 @@ def _ask(view: ClusterView, pools: Mapping[int, str], image_id: str = "") -> _An
 
 
 def _after(old: Copy | None, new: Copy) -> Copy:
-    """rbd-mirror drops its status when it restarts without the primary, which is when it matters
-    most. A copy in this cluster still has its data then, so its time is kept. That of another
+    """rbd-mirror reports the time only while it replays, but it matters most after a
+    failure. A copy in this cluster still has its data then, so its time is kept. That of another
     cluster is not: it may have been deleted for a resync."""
     now = int(time.time())
     if old and (old.global_id, old.primary) != (new.global_id, new.primary):

@@ -32,7 +32,7 @@ class AlertRow(msgspec.Struct):
     fsid: str
     scope: Annotated[str, one_of(*SCOPES)]
     object: str
-    """Id of the OSD, pool, subvolume, bucket or S3 user, FQDN of the host, fsid; of a
+    """Id of the OSD, pool, image, subvolume, bucket or S3 user, FQDN of the host, fsid; of a
     `wait`, what it is about"""
     object_name: str
     """Display name of the object"""

@@ -26,7 +26,7 @@ class AlertRuleRow(msgspec.Struct):
     measure: str
     """A measure of the scope as listed by `metrics`, such as `fill` or `latency` for `osd`. For
     `subvolume`, `bucket` and `s3_user`: `quota_fill` or `days_until_full`; for `bucket` also
-    `objects_per_shard`. For `wait`: `stalled`"""
+    `objects_per_shard`. For `rbd_image`: `mirror_overdue`. For `wait`: `stalled`"""
     unit: str
     condition: Annotated[str, one_of("above", "below")]
     threshold: float

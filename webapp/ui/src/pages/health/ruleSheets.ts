@@ -13,13 +13,14 @@ type T = TFunction<"health">;
 type Focus = HTMLElement | null;
 type Measure = { scope: string; name: string; unit: string; title?: string };
 
-const SCOPES = ["osd", "pool", "host", "cluster", ...QUOTA_SCOPES, "wait"] as const;
+const SCOPES = ["osd", "pool", "host", "cluster", ...QUOTA_SCOPES, "rbd_image", "wait"] as const;
 const SAMPLED: Measure[] = [
   ...QUOTA_SCOPES.flatMap((scope) => [
     { scope, name: "quota_fill", unit: "ratio" },
     { scope, name: "days_until_full", unit: "days" },
   ]),
   { scope: "bucket", name: "objects_per_shard", unit: "objects" },
+  { scope: "rbd_image", name: "mirror_overdue", unit: "minutes" },
   { scope: "wait", name: "stalled", unit: "minutes" },
 ];
 const SEVERITIES = ["CRITICAL", "ERROR", "WARNING", "INFO"] as const;

@@ -1,0 +1,114 @@
+"""A primary image in the mode `snapshot` has one of Ceph's mirror snapshot schedules."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.fixtures.images import refused
+
+pytestmark = pytest.mark.slow
+
+SCHEDULE = "mirror", "snapshot", "schedule"
+
+
+@pytest.fixture(scope="module", autouse=True)
+def mirrored_pool(images):
+    images.rbd("mirror", "pool", "enable", images.pool, "image")
+
+
+def schedule_of(images, name):
+    """Its own, as Ceph says."""
+    rows = images.rbd(*SCHEDULE, "ls", "-R", "-p", images.pool, "--format=json")
+    items = [item for row in rows if row["image"] == name for item in row["items"]]
+    return [f"{each['interval']} {each['start_time']}".strip() for each in items]
+
+
+def enable(images, spec, **body):
+    return images.command("rbd_image", spec, "enable_mirroring", **body)
+
+
+def shown(images, spec):
+    mirroring = images.get("rbd_image", spec)["mirroring"]
+    return mirroring["copy_time"], mirroring["interval"], mirroring["problem"]
+
+
+def test_enabling_adds_a_schedule_and_no_copy_is_claimed(images):
+    spec = images.create("plain")
+    images.done(enable(images, spec))
+    assert schedule_of(images, "plain") == ["15m"]
+    assert shown(images, spec) == (None, 900, "no_peer")
+    assert enable(images, spec).status_code == 304
+
+
+@pytest.mark.long
+def test_a_missing_schedule_is_shown_and_one_of_cephs_tools_is_kept_until_it_is_changed(images):
+    spec = images.create("earlier")
+    images.rbd("mirror", "image", "enable", spec, "snapshot")
+    images.shown(spec, timeout=30)
+    images.calamari.wait_for(lambda: images.get("rbd_image", spec)["mirroring"])
+    images.calamari.wait_for(lambda: shown(images, spec) == (None, None, "no_schedule"), 60, 1)
+    images.rbd(*SCHEDULE, "add", "-p", images.pool, "--image=earlier", "1d", "02:30")
+    images.done(enable(images, spec))
+    assert schedule_of(images, "earlier") == ["1d 02:30:00"]
+    for body in ({"interval": 0}, {"interval": 90}, {"interval": 60, "mode": "journal"}):
+        assert refused(enable(images, spec, **body)) == (400, "interval")
+    images.done(enable(images, spec, interval=7200))
+    assert schedule_of(images, "earlier") == ["2h 02:30:00"]
+
+
+@pytest.mark.long
+def test_the_schedule_of_a_namespace_is_inherited(images):
+    images.rbd("namespace", "create", f"{images.pool}/tenant")
+    images.rbd("mirror", "pool", "enable", f"{images.pool}/tenant", "image")
+    images.rbd(*SCHEDULE, "add", "-p", images.pool, "--namespace=tenant", "3h")
+    spec = images.create("tenant/heir")
+    images.shown(spec, timeout=30)
+    images.done(enable(images, spec))
+    assert schedule_of(images, "heir") == []
+    assert shown(images, spec)[1] == 3 * 3600
+
+
+@pytest.mark.long
+def test_a_forced_promotion_says_that_its_loss_is_unknown(images):
+    spec = images.create("demoted")
+    images.rbd("mirror", "image", "enable", spec, "snapshot")
+    images.rbd("mirror", "image", "demote", spec)
+
+    def ctl(verb, *more):
+        words = "rbd", "mirror", verb, spec, *more, "--cluster", images.calamari.fsid
+        return images.calamari.server.ctl(*words, check=False)
+
+    assert "is not known" in ctl("loss").stdout
+    assert "--max-loss: The age" in ctl("promote", "--force", "--max-loss=1d").stderr
+    assert "any number of writes may be lost" in ctl("promote", "--force").stdout
+    assert schedule_of(images, "demoted") == ["15m"]
+
+
+@pytest.mark.long
+def test_ceph_itself_does_not_mirror_a_restored_image(images):
+    spec = images.create("by-hand")
+    images.rbd("mirror", "image", "enable", spec, "snapshot")
+    image_id = images.rbd("info", spec, "--format=json")["id"]
+    images.rbd("trash", "move", spec)
+    images.rbd("trash", "restore", f"{images.pool}/{image_id}")
+    assert "mirroring" not in images.rbd("info", spec, "--format=json")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("body", [{"mode": "snapshot", "interval": 300}, {"mode": "journal"}])
+def test_the_trash_needs_force_and_a_restored_image_is_mirrored_as_before(images, body):
+    mode = body["mode"]
+    spec = images.create(f"trashed-{mode}")
+    images.done(enable(images, spec, **body))
+    image_id = images.rbd("info", spec, "--format=json")["id"]
+    if mode == "snapshot":  # as the manager does within a minute of the move
+        images.rbd(*SCHEDULE, "rm", "-p", images.pool, f"--image=trashed-{mode}")
+    reply = images.delete("rbd_image", spec)
+    assert refused(reply) == (409, "force")
+    assert "the other cluster deletes its copy" in reply.json()["detail"]
+    images.done(images.command("rbd_image", spec, "remove", force=True))
+    images.done(images.command("rbd_trash", f"{images.pool}/{image_id}", "restore", name=mode))
+    restored = f"{images.pool}/{mode}"
+    assert images.rbd("info", restored, "--format=json")["mirroring"]["mode"] == mode
+    assert schedule_of(images, mode) == (["5m"] if mode == "snapshot" else [])
+    assert "calamari.mirrored" not in images.rbd("image-meta", "list", restored)

@@ -1,0 +1,48 @@
+"""Two clusters, their peering and rbd-mirror, all set up only through Calamari."""
+
+from __future__ import annotations
+
+import base64
+import time
+
+import pytest
+
+from tests.fixtures.disaster import Site, lose_the_primary
+from tests.fixtures.grown import declare
+from tests.fixtures.rack import own_rack
+from tests.fixtures.secret_search import SecretSearch
+
+pytestmark = [pytest.mark.long, pytest.mark.timeout(1800)]
+
+SMALL = {
+    "mon": {"count": 1},
+    "config": {"global": {"osd_pool_default_size": 1, "mon_warn_on_pool_no_redundancy": False}},
+    "osds": [{"data_devices": {"all": True}}],
+    "storage": {"pools": [{"name": "images", "application": "rbd", "pg_num": 8}]},
+}
+
+
+def test_the_promoted_image_has_everything_older_than_the_age_that_was_shown(new_path):
+    with own_rack(new_path("own"), hosts=2) as managed:
+        first, second = managed.rack.hosts.values()
+        peering = [{"pool": "images", "peer": "east"}]
+        clusters = (
+            declare(managed, "east", hosts=["n1"], **SMALL),
+            declare(managed, "west", hosts=["n2"], mirroring=peering, **SMALL),
+        )
+        for each in clusters:
+            each.wait_until_ready()
+        print(time.ctime(), "both are ready")
+        east, west = (
+            Site(managed, each.fsid, "images", "/etc/ceph/ceph.conf", host.entrance())
+            for each, host in zip(clusters, (first, second), strict=True)
+        )
+        key = first.run("ceph", "auth", "get-key", "client.rbd-mirror-peer").stdout
+
+        lose_the_primary(east, west, first.power_off, lambda: None)
+
+        search = SecretSearch(managed.server.directory, managed.rack.salt.directory)
+        search.add_key(key, "the peer's key")
+        for shift in range(3):  # a token is JSON with that key, in base64
+            search.add(base64.b64encode(key[16 + shift : 34 + shift].encode()).decode(), "token")
+        assert search.found() == set()
