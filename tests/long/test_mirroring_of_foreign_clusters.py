@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import signal
 import time
+from dataclasses import replace
 
 import pytest
 
 from calamari_demo import processes
 from tests.fixtures.disaster import PATIENCE, Site, lose_the_primary
+from tests.fixtures.images import Images
 from tests.fixtures.second import second_cluster
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(1200)]
@@ -16,14 +18,14 @@ pytestmark = [pytest.mark.long, pytest.mark.timeout(1200)]
 RULE = "A copy is a minute late"
 
 
-@pytest.fixture
+@pytest.fixture(scope="module")
 def first(calamari, salt_cluster, new_path, images):
     with second_cluster(calamari, new_path("east"), salt_cluster) as cluster:
         cluster.ceph("osd", "pool", "rename", "second-only", images.pool)
         yield cluster
 
 
-@pytest.fixture
+@pytest.fixture(scope="module")
 def restart_daemon(calamari, ceph):
     def stop():
         processes.end(ceph.directory, ["rbd-mirror"], number=signal.SIGKILL)
@@ -39,9 +41,8 @@ def restart_daemon(calamari, ceph):
     calamari.remove("alert_rule", RULE)
 
 
-def test_the_age_outlasts_restarts_after_the_disaster_and_raises_an_alert(
-    calamari, ceph, images, first, restart_daemon
-):
+@pytest.fixture(scope="module")
+def sites(calamari, ceph, images, first, restart_daemon):
     east, west = (Site(calamari, it.fsid, images.pool, str(it.conf)) for it in (first, ceph))
     for site in (east, west):
         site.ctl("namespace", "mirroring", images.pool, "image")
@@ -50,6 +51,45 @@ def test_the_age_outlasts_restarts_after_the_disaster_and_raises_an_alert(
     west.rbd(*bootstrap, "import", "--direction=rx-only", images.pool, "-", stdin=token)
     restart_daemon()
     calamari.wait_for(lambda: "tx-only" in east.rbd("mirror", "pool", "info", images.pool), 90, 2)
+    return east, west
+
+
+def test_a_demotion_is_refused_for_a_client_but_not_for_rbd_mirror(calamari, first, sites):
+    east, west = (replace(site, image="planned") for site in sites)
+    spec = f"{east.pool}/planned"
+    east.rbd("import", "-", spec, stdin="before")
+    east.ctl("mirror", "enable", spec, "--every=2h")
+    calamari.wait_for(west.copy_time, PATIENCE, 2)
+    with Images(calamari, first, east.pool).opened("planned") as image:
+        image.write(b"latest", 0)
+        assert "is in use" in east.ctl("mirror", "demote", spec, check=False).stderr
+    assert "watcher=" in east.rbd("status", spec)
+    east.ctl("mirror", "demote", spec)
+    calamari.wait_for(
+        lambda: not west.ctl("mirror", "promote", spec, check=False).returncode, 90, 3
+    )
+    assert west.rbd("export", spec, "-") == "latest"
+    assert (
+        west.mirroring().items() >= {"primary": True, "interval": 7200, "copy_time": None}.items()
+    )
+
+
+def test_a_replayed_journal_has_no_problem_and_its_copy_goes_with_the_trash(calamari, sites):
+    east, west = (replace(site, image="journal") for site in sites)
+    spec = f"{east.pool}/journal"
+    east.ctl("create", spec, "--size=4M")
+    east.ctl("mirror", "enable", spec, "--mode=journal")
+    for site in (east, west):
+        calamari.wait_for(lambda it=site: it.mirroring().get("problem", "") is None, PATIENCE, 2)
+        assert not site.copy_time()
+    east.ctl("remove", spec, "--force", "--keep-days=7")
+    calamari.wait_for(lambda: "journal" not in west.rbd("ls", west.pool), 120, 3)
+
+
+def test_the_age_outlasts_restarts_after_the_disaster_and_raises_an_alert(
+    calamari, sites, images, first, restart_daemon
+):
+    east, west = sites
     rule = {"scope": "rbd_image", "measure": "mirror_overdue", "threshold": 0.5, "lasting": 0}
     reply = calamari.admin.post("alert_rule", {"name": RULE, "fsid": west.fsid, **rule})
     assert reply.status_code == 201, reply

@@ -74,7 +74,10 @@ class RbdImageUpdate(_Settings):
 
 
 class RbdImageRemove(InputSerializer):
-    force = serializers.BooleanField(required=False, help_text=IN_USE)
+    force = serializers.BooleanField(
+        required=False,
+        help_text=f"{IN_USE}, or if it is mirrored: the other cluster deletes its copy",
+    )
     keep_days = WholeNumber(
         required=False,
         help_text="Until then, purging it needs `force`. Without it, only other tools must "

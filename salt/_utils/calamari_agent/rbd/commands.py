@@ -68,9 +68,16 @@ def state(client: MonClient, image: Arguments) -> Row | None:
 
 
 def watchers(client: MonClient, image: Arguments) -> list[Row]:
-    """The clients that have it open."""
+    """The clients that have it open. `without_mirror`: except for rbd-mirror daemons, which also
+    watch the object `rbd_mirroring`."""
+    found = _watchers_of(client, image, f"rbd_header.{image['id']}")
+    daemons = _watchers_of(client, image, "rbd_mirroring") if image.get("without_mirror") else []
+    return [each for each in found if each not in daemons]
+
+
+def _watchers_of(client: MonClient, image: Arguments, name: str) -> list[Row]:
     place = program.place_args(image["pool"], image["namespace"])
-    listed = program.query(client, "rados", [*place, "listwatchers", f"rbd_header.{image['id']}"])
+    listed = program.query(client, "rados", [*place, "listwatchers", name])
     lines = str(listed or "").splitlines()
     found = [_WATCHER.match(line) for line in lines]
     if not all(found):

@@ -10,6 +10,7 @@ import { type Context, offered } from "./context";
 import { type ClientRow, imageQueries, type ImageRow } from "./data";
 import classes from "./Images.module.css";
 import { blocklist, QOS, removeMetadata, setMetadata } from "./imageSheets";
+import { CopyFacts } from "./MirrorCopy";
 import { namespaceOf, ownerText } from "./words";
 
 interface Props {
@@ -83,12 +84,15 @@ function Mirroring({ context, image }: Props) {
   return (
     <Card title={t("column.mirroring")} summary={mirroringText(context, image.mirroring)} query={query} lines={2}>
       {(sites) => (
-        <Facts
-          facts={sites.map(({ site_name: site, state, description, last_update: updated }) => ({
-            label: site || t("mirroring.here"),
-            value: [state, description, updated].filter(Boolean).join(" · ") || t("mirroring.noStatus"),
-          }))}
-        />
+        <>
+          {image.mirroring && <CopyFacts mirroring={image.mirroring} />}
+          <Facts
+            facts={sites.map(({ site_name: site, state, description, last_update: updated }) => ({
+              label: site || t("mirroring.here"),
+              value: [state, description, updated].filter(Boolean).join(" · ") || t("mirroring.noStatus"),
+            }))}
+          />
+        </>
       )}
     </Card>
   );

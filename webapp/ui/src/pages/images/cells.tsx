@@ -9,6 +9,7 @@ import { Ago } from "@/pages/pgs/Ago";
 import type { Context, Focus } from "./context";
 import type { ImageRow } from "./data";
 import classes from "./Images.module.css";
+import { MirrorMark } from "./MirrorCopy";
 import { ownerText } from "./words";
 
 /** One line, cut if it is long; `title` has all of it. */
@@ -72,11 +73,7 @@ export function ImageMarks({ image: { error, unfinished, migration, locked, mirr
           {t("state.locked")}
         </StateMark>
       )}
-      {mirroring && (
-        <StateMark tone="info" icon="copy">
-          {t(mirroring.primary === false ? "state.secondary" : "state.mirrored")}
-        </StateMark>
-      )}
+      {mirroring && <MirrorMark mirroring={mirroring} />}
     </span>
   );
 }

@@ -240,7 +240,7 @@ export function moveToTrash(context: Context, image: UnusedRow, returnTo: Focus,
   const warnings: Check[] = [];
   if (owner) warnings.push({ key: "owner", tone: "warn", text: t("check.owner", { owner: ownerText(owner) }) });
   if (clones > 0) warnings.push({ key: "clones", tone: "warn", text: t("check.clones", { count: clones }) });
-  if (mirroring) warnings.push({ key: "mirrored", tone: "warn", text: t("remove.mirrored") });
+  if (mirroring) warnings.push({ key: "mirrored", tone: "err", text: t("remove.mirrored") });
   const restore = command(fsid, "rbd_trash", `${namespaceOf(id)}/${image.image_id}`, "restore");
   openForm({
     title: t("remove.title", { image: id }),
@@ -253,7 +253,7 @@ export function moveToTrash(context: Context, image: UnusedRow, returnTo: Focus,
     typed: image.name,
     action: (parsed) => command(fsid, "rbd_image", id, "remove", parsed),
     forced: (parsed) => command(fsid, "rbd_image", id, "remove", { ...parsed, force: true }),
-    forcedBy: FORCE,
+    forcedBy: mirroring ? "mirrored" : FORCE,
     headline: () => t("remove.headline", { image: id }),
     undo: () => (may("update") ? { headline: t("restore.headline", { image: id }), action: restore } : undefined),
     onSent,

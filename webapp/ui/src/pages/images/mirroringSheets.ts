@@ -1,18 +1,21 @@
-import { openForm, openSheet, type Sheet } from "@/components/sheets";
+import { api } from "@/api/client";
+import { type Check, type FormField, openForm, openSheet, type Sheet } from "@/components/sheets";
 import { command } from "./actions";
 import { FORCE, known, notInUse } from "./checks";
 import type { Context, Focus, Offer } from "./context";
 import type { ImageRow } from "./data";
+import { roundedUp } from "./MirrorCopy";
 import { namespaceOf } from "./words";
 
 type Verb = "enable_mirroring" | "disable_mirroring" | "promote" | "demote" | "resync";
+type Key = Verb | "mirror_schedule";
 
 /** Mirroring is enabled and disabled for single images only in a namespace of the mode `image`. */
 export function mirroringOffers(context: Context, { id, name, mirroring }: ImageRow): Offer[] {
-  const { fsid, t, namespaces } = context;
+  const { fsid, t, format, namespaces } = context;
   const mode = namespaces.find((namespace) => namespace.id === namespaceOf(id))?.mirroring;
   const call = (verb: Verb, body?: object) => command(fsid, "rbd_image", id, verb, body);
-  const sheet = (verb: Verb, returnTo: Focus) =>
+  const sheet = (verb: Key, returnTo: Focus) =>
     ({
       title: t(`${verb}.title`, { image: id }),
       text: t(`${verb}.text`),
@@ -21,6 +24,9 @@ export function mirroringOffers(context: Context, { id, name, mirroring }: Image
       returnTo,
     }) satisfies Partial<Sheet>;
   const forceable = (verb: Verb) => ({ actions: [call(verb)], forced: [call(verb, { force: true })], forcedBy: FORCE, typed: name, danger: true });
+
+  const minutes: FormField = { name: "interval", label: t("mirroring.interval"), kind: "integer" };
+  const seconds = (count: unknown) => (count === undefined ? undefined : Number(count) * 60);
 
   function enable(from: Focus) {
     const texts = sheet("enable_mirroring", from);
@@ -34,11 +40,30 @@ export function mirroringOffers(context: Context, { id, name, mirroring }: Image
           kind: "select",
           options: ["snapshot", "journal"].map((value) => ({ value, label: value })),
         },
+        { ...minutes, help: t("enable_mirroring.intervalHelp"), when: (values) => values.mode === "snapshot" },
       ],
       initial: { mode: "snapshot" },
-      action: (parsed) => call("enable_mirroring", parsed),
+      action: (parsed) => call("enable_mirroring", { ...parsed, interval: seconds(parsed.interval) }),
       headline: () => texts.headline,
     });
+  }
+
+  function schedule(from: Focus) {
+    const texts = sheet("mirror_schedule", from);
+    openForm({
+      ...texts,
+      fields: [{ ...minutes, required: true }],
+      initial: { interval: mirroring?.interval ? String(mirroring.interval / 60) : "" },
+      action: ({ interval }) => call("enable_mirroring", { interval: seconds(interval) }),
+      headline: () => texts.headline,
+    });
+  }
+
+  async function loss(signal: AbortSignal): Promise<Check[]> {
+    const { data } = await api.GET("/api/v2/cluster/{fsid}/rbd_image/{id}/mirror_loss", { params: { path: { fsid, id } }, signal });
+    const { copy_time: time, seconds: age } = data!;
+    if (time === null || age === null) return [{ key: "loss", tone: "unknown", text: t("promote.lossUnknown") }];
+    return [{ key: "loss", tone: "err", text: t("promote.loss", { time: format.full(time), age: format.duration(roundedUp(age)) }) }];
   }
 
   function disable(from: Focus) {
@@ -49,7 +74,7 @@ export function mirroringOffers(context: Context, { id, name, mirroring }: Image
   // Only the other cluster knows whether it has demoted the image, so the user chooses force.
   function promote(from: Focus) {
     const texts = sheet("promote", from);
-    const forced: Sheet = { ...texts, text: t("promote.forcedText"), actions: [call("promote", { force: true })], danger: true, typed: name, always: true };
+    const forced: Sheet = { ...texts, text: t("promote.forcedText"), checks: loss, actions: [call("promote", { force: true })], danger: true, typed: name, always: true };
     openForm({
       ...texts,
       fields: [{ name: "force", label: t("promote.force"), help: t("promote.forceHelp"), kind: "switch" }],
@@ -63,8 +88,9 @@ export function mirroringOffers(context: Context, { id, name, mirroring }: Image
   const demote = (from: Focus) => openSheet({ ...sheet("demote", from), ...forceable("demote"), checks: notInUse(context, id) });
   const resync = (from: Focus) => openSheet({ ...sheet("resync", from), actions: [call("resync")], danger: true, typed: name, always: true });
 
-  const offers: (Omit<Offer, "label"> & { key: Verb })[] = [
+  const offers: (Omit<Offer, "label"> & { key: Key })[] = [
     { key: "enable_mirroring", needs: "update", when: !mirroring && mode === "image", run: enable },
+    { key: "mirror_schedule", needs: "update", when: mirroring?.mode === "snapshot" && mirroring.primary === true, run: schedule },
     { key: "promote", needs: "update", when: mirroring !== null && !mirroring.primary, run: promote },
     { key: "demote", needs: "update", when: mirroring !== null && mirroring.primary !== false, run: demote },
     { key: "resync", needs: "delete", when: mirroring?.primary === false, danger: true, run: resync },
