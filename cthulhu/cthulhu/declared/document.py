@@ -19,6 +19,7 @@ from ..orchestrator.specs.making import Record, named
 from ..orchestrator.specs.options import option_value
 from ..orchestrator.specs.service import fields_of, type_in
 from ..orchestrator.steps.settings import as_text
+from .empty_values import refuse_empty_values
 from .fields import inside, read_each, require
 from .storage.spec import entries_of
 
@@ -98,6 +99,8 @@ class Document:
     def __init__(self, data: Any, *, stored: bool = False) -> None:
         read = partial(checked, stored=stored)
         self.cluster = top = Cluster.from_json(data)
+        if not stored:
+            refuse_empty_values(data)
         with inside("networks"):
             self.networks = Networks.from_json(top.networks)
             for network in (*self.networks.public, *self.networks.cluster):

@@ -7,23 +7,35 @@ from typing import Any
 
 import msgspec
 
-from calamari_agent.nfs.module import squash_word
+from calamari_agent.nfs.rules import OTHERS, squash_word
 
 from ..cephfs import ranks
 from ..errors import Conflict, Invalid, NotFound, listed
 from ..requests.factory import RequestFactory
-from ..requests.plan import Plan, Warned
+from ..requests.plan import Opening, Plan, Warned
 from ..requests.query_expectations import AnswerHas
 from ..subvolumes import inventory as subvolumes
 from ..subvolumes.deletion import overlap
-from . import inventory, values
-from .inventory import Access, Inventory
+from . import exposure, inventory, values
+from .inventory import Access, Export, Inventory, NfsRule
 from .kinds import ExportChange
 
 SOURCES = ("filesystem", "subvolume", "bucket")
+BEHIND_PROXY = (
+    "The ingress hides the addresses of clients. If its hosts are admitted, so is everybody who can"
+    " reach the virtual IP address; otherwise nobody can mount through it"
+)
+NEW_USER = (
+    "This export is from before Ceph 19. Ceph gives it another cephx user, and restarts the gateways"
+    " if it has an orchestrator"
+)
 
 
 class NfsExportRequestFactory(RequestFactory):
+    @staticmethod
+    def openings(held: Mapping[str, Any], given: Mapping[str, Any]) -> list[Opening]:
+        return exposure.openings(*rules_around(held, given), held.get("security", ()))
+
     def create(self, attributes: dict[str, Any]) -> Plan:
         pseudo_path = values.path(attributes.get("pseudo_path"), "pseudo_path")
         access = values.access(Access(), attributes)
@@ -52,28 +64,35 @@ class NfsExportRequestFactory(RequestFactory):
             words,
             asks=[AnswerHas(inventory.LIST, {"exports": [{**export, "access": wanted}]})],
             about=["nfs_export"],
-            warnings=_warnings(access),
+            warnings=_warnings(known, cluster, access.rules()),
+            opens=exposure.openings([], access.rules()),
         )
 
     def update(self, identifier: str, attributes: dict[str, Any]) -> Plan | None:
-        export = inventory.current(self.view).get(identifier)
-        given = [name in attributes for name in values.ACCESS_FIELDS]
+        known = inventory.current(self.view)
+        export = known.get(identifier)
+        if attributes.get("custom_rules") and not export.access.custom:
+            raise Invalid("Only `ceph nfs export apply` makes custom rules", field="custom_rules")
         access = values.access(export.access, attributes)
-        if access == export.access or not any(given):
+        if access == export.access:
             return None
-        if export.access.custom and not all(given):
-            raise Conflict(
-                f"{export.pseudo_path} has rules that differ between clients. To replace them all, "
-                "give read_only, squash and clients",
-                field=values.ACCESS_FIELDS[given.index(False)],
-            )
-        change = {"export": export.identity, "before": export.access, "access": access}
+        rules = exposure.rules_after(export.rules, export.access, access)
+        before = msgspec.structs.asdict(export.access)
+        if export.access.custom:
+            _check_custom(export, access, rules, attributes)
+            # This also stops an older agent, which would replace rules that are to be kept
+            before |= {"rules": export.rules} if export.rules else {}
+        warnings = _warnings(known, export.nfs_cluster, rules)
+        if export.lacks_mount_path and (self.view.release or 0) >= 19:
+            warnings.append(Warned("id", NEW_USER))
+        change = {"export": export.identity, "before": before, "access": access}
         # No `asks`: a stored export does not prove that the gateways have been told.
         return _plan(
             f"Changing the NFS export {export.pseudo_path} of {export.nfs_cluster}",
             ("update", msgspec.to_builtins(change)),
             [],
-            warnings=_warnings(access),
+            warnings=warnings,
+            opens=exposure.openings(export.rules, rules, export.security),
         )
 
     def delete(self, identifier: str) -> Plan:
@@ -140,11 +159,40 @@ def _require_free(known: Inventory, cluster: str, wanted: str) -> None:
             raise Conflict(f"It would be above or below the export {taken}", field="pseudo_path")
 
 
-def _warnings(access: Access) -> list[Warned]:
-    if access.clients:
-        return []
-    may = "read" if access.read_only else "read, change and delete"
-    return [Warned("clients", f"Everybody who can reach a gateway may {may} the data")]
+def access_in(held: Mapping[str, Any]) -> Access:
+    """Of a row's fields; without any, that of a new export."""
+    return Access(*(held[it] for it in (*values.ACCESS_FIELDS, "custom_rules") if held))
+
+
+def rules_around(
+    held: Mapping[str, Any], given: Mapping[str, Any]
+) -> tuple[list[NfsRule], list[NfsRule]]:
+    """Before and after a change; the arguments are those of `openings`."""
+    before, rules = access_in(held), held.get("rules", [])
+    return rules, exposure.rules_after(rules, before, values.merged(before, given))
+
+
+def _check_custom(
+    export: Export, access: Access, rules: list[NfsRule], given: Mapping[str, Any]
+) -> None:
+    if access.custom and rules == export.rules:
+        raise Conflict(
+            f"No rule of {export.pseudo_path} is known to admit anybody. To replace its rules, give"
+            " read_only, squash and clients, and set custom_rules to false",
+            field="clients",
+        )
+    if not access.custom and (missing := [it for it in values.ACCESS_FIELDS if it not in given]):
+        raise Conflict(
+            f"{export.pseudo_path} has rules that differ between clients. To replace them all, "
+            "give read_only, squash and clients",
+            field=missing[0],
+        )
+
+
+def _warnings(known: Inventory, cluster: str, rules: list[NfsRule]) -> list[Warned]:
+    if known.is_behind_proxy(cluster) and any(rule.clients != [OTHERS] for rule in rules):
+        return [Warned("clients", BEHIND_PROXY)]
+    return []
 
 
 def _plan(

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import errno
 from datetime import datetime
-from typing import Any
+from typing import Annotated, Any
 
 import msgspec
+
+from calamari_agent.nfs.rules import OTHERS, levels_of
 
 from ..cephx.users import MissingCap
 from ..cluster.command_output import typed
@@ -14,10 +16,23 @@ from ..cluster.deployment_tool import deployment_tool
 from ..cluster.query_cache import Cached
 from ..cluster.view import ClusterView
 from ..errors import ClusterUnavailable, CommandRefused, NotFound
+from ..formats import one_of
 
 LIST = ("calamari nfs ls", dict[str, Any]())
 POOL = ".nfs"
 MAX_AGE = 5.0
+SQUASH = ("none", "root", "root_id", "all")
+
+
+class NfsRule(msgspec.Struct):
+    """What some clients may do with an export."""
+
+    clients: list[str]
+    """Addresses, networks, host names and netgroups. `*`: everybody. Empty: nobody"""
+    access: Annotated[str, one_of("rw", "ro", "none")]
+    """Read and write, read-only, or refused"""
+    squash: Annotated[str, one_of(*SQUASH)]
+    """Who is mapped to the anonymous user"""
 
 
 class Access(msgspec.Struct):
@@ -25,6 +40,9 @@ class Access(msgspec.Struct):
     squash: str = "none"
     clients: list[str] = []
     custom: bool = False
+
+    def rules(self) -> list[NfsRule]:
+        return [NfsRule(self.clients or [OTHERS], **levels_of(msgspec.structs.asdict(self)))]
 
 
 class Export(msgspec.Struct):
@@ -36,6 +54,13 @@ class Export(msgspec.Struct):
     path: str
     """In the file system; or a bucket's name, with `/` for all buckets of `s3_user`."""
     access: Access
+    rules: list[NfsRule] = []
+    security: list[str] = []
+    lacks_mount_path: bool = False
+
+    def __post_init__(self) -> None:
+        if not self.rules and not self.access.custom:  # from an older agent
+            self.rules = self.access.rules()
 
     @property
     def id(self) -> str:
@@ -44,7 +69,8 @@ class Export(msgspec.Struct):
     @property
     def identity(self) -> dict[str, Any]:
         """What tells it from a later export that gets its id."""
-        return {name: it for name, it in msgspec.structs.asdict(self).items() if name != "access"}
+        names = "nfs_cluster", "export_id", "pseudo_path", "filesystem", "s3_user", "path"
+        return {name: getattr(self, name) for name in names}
 
 
 class Gateway(msgspec.Struct):
@@ -61,6 +87,8 @@ class Service(msgspec.Struct):
     gateways: list[Gateway] = []
     virtual_ip: str | None = None
     virtual_port: int | None = None
+    passes_addresses: bool = False
+    """Its ingress is known to let the gateways see the addresses of clients."""
 
 
 class Inventory(msgspec.Struct):
@@ -71,6 +99,10 @@ class Inventory(msgspec.Struct):
     credentials: dict[str, str] = {}
     """By export: its cephx user, or the id of its S3 access key."""
     services: dict[str, Service] = {}
+
+    def is_behind_proxy(self, cluster: str) -> bool:
+        service = self.services.get(cluster, Service())
+        return bool(service.virtual_ip) and not service.passes_addresses
 
     def get(self, identifier: str) -> Export:
         for export in self.exports:

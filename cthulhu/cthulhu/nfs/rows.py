@@ -12,9 +12,9 @@ import msgspec
 from ..clock import iso
 from ..cluster.view import ClusterView
 from ..formats import Time, one_of
-from .inventory import Export, Inventory, Service
+from .exposure import is_public
+from .inventory import SQUASH, Export, Inventory, NfsRule, Service
 
-SQUASH = ("none", "root", "root_id", "all")
 DEFAULT_PORT = 2049
 _SUBVOLUME = re.compile(r"/volumes/([^/]+/[^/]+)/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 
@@ -74,9 +74,19 @@ class NfsExportRow(msgspec.Struct):
     """Addresses and networks that may mount it; everybody else is refused. Empty: everybody"""
     custom_rules: bool
     """It has rules that differ between clients, or admits nobody. `read_only`, `squash` and
-    `clients` then describe the widest access, and a change must give all three"""
+    `clients` then describe the widest access, and `rules` has the details"""
     mount: str
     """The command for a client; it has GATEWAY in place of an address that is not known"""
+    rules: list[NfsRule]
+    """As Ceph has them. The first rule that names a client applies to it"""
+    security: list[str]
+    """How clients must authenticate: sys, none, or with Kerberos krb5, krb5i, krb5p. Empty: the
+    gateway's default, which needs no Kerberos"""
+    public: bool
+    """Everybody who can reach a gateway may mount it, without Kerberos"""
+    behind_proxy: bool
+    """cephadm's ingress hides the addresses of clients: the rule for its hosts applies to
+    everybody who uses the virtual IP address"""
 
 
 def gateways(view: ClusterView, known: Inventory) -> defaultdict[str, list[NfsGateway]]:
@@ -116,11 +126,11 @@ def export_rows(view: ClusterView, known: Inventory) -> list[NfsExportRow]:
         if service.virtual_ip:
             targets[name] = service.virtual_ip, service.virtual_port or DEFAULT_PORT
     unknown = "GATEWAY", DEFAULT_PORT
-    rows = [_row(each, *targets.get(each.nfs_cluster, unknown)) for each in known.exports]
+    rows = [_row(it, known, *targets.get(it.nfs_cluster, unknown)) for it in known.exports]
     return sorted(rows, key=lambda row: row.id)
 
 
-def _row(export: Export, address: str, port: int) -> NfsExportRow:
+def _row(export: Export, known: Inventory, address: str, port: int) -> NfsExportRow:
     subvolume = _SUBVOLUME.fullmatch(export.path) if export.filesystem else None
     return NfsExportRow(
         id=export.id,
@@ -136,6 +146,10 @@ def _row(export: Export, address: str, port: int) -> NfsExportRow:
         clients=export.access.clients,
         custom_rules=export.access.custom,
         mount=_mount(export.pseudo_path, address, port),
+        rules=export.rules,
+        security=export.security,
+        public=is_public(export.rules or export.access.rules(), export.security),
+        behind_proxy=known.is_behind_proxy(export.nfs_cluster),
     )
 
 

@@ -14,8 +14,7 @@ from typing import Any
 import msgspec
 
 from ..errors import Invalid
-from .inventory import Access
-from .rows import SQUASH
+from .inventory import SQUASH, Access
 
 ACCESS_FIELDS = ("read_only", "squash", "clients")
 MAX_LENGTH = 1000
@@ -46,21 +45,43 @@ def path(given: Any, field: str) -> str:
 
 
 def access(before: Access, attributes: Mapping[str, Any]) -> Access:
-    """`before` with the fields that `attributes` has."""
+    """`before` with the fields that `attributes` has. Other clients replace custom rules."""
     given = {name: attributes[name] for name in ACCESS_FIELDS if name in attributes}
     if not isinstance(given.get("read_only", False), bool):
         raise Invalid("Must be true or false", field="read_only")
     if given.get("squash", "none") not in SQUASH:
         raise Invalid(f"Must be one of {', '.join(SQUASH)}", field="squash")
     if given.get("clients", before.clients) != before.clients:
-        given["clients"] = _clients(given["clients"])
-    return msgspec.structs.replace(before, **given, custom=False)
+        given["clients"] = _clients(given["clients"], before.clients)
+    return merged(before, {**attributes, **given})
 
 
-def _clients(given: Any) -> list[str]:
+def merged(before: Access, attributes: Mapping[str, Any]) -> Access:
+    """As `access`, without its checks."""
+    given = {name: attributes[name] for name in ACCESS_FIELDS if name in attributes}
+    is_same = same_clients(given.get("clients", before.clients), before.clients)
+    custom = before.custom and is_same and attributes.get("custom_rules", True)
+    if custom:
+        given["clients"] = before.clients
+    return msgspec.structs.replace(before, **given, custom=custom)
+
+
+def same_clients(some: list[str], others: list[str]) -> bool:
+    return set(map(_canonical, some)) == set(map(_canonical, others))
+
+
+def _canonical(client: str) -> str:
+    try:
+        return _client(client)
+    except Invalid:
+        return client
+
+
+def _clients(given: Any, held: list[str]) -> list[str]:
+    """What the export has already stays valid, such as a host name from Ceph's own tools."""
     if not isinstance(given, list) or len(given) > MAX_CLIENTS:
         raise Invalid(f"Must be a list of at most {MAX_CLIENTS} addresses", field="clients")
-    return list(dict.fromkeys(map(_client, given)))
+    return list(dict.fromkeys(it if it in held else _client(it) for it in given))
 
 
 def _client(given: Any) -> str:

@@ -43,7 +43,8 @@ RESTARTS = {
     "mds": "CephFS pauses until an MDS has taken over",
 }
 INTERRUPTS, REDUCES, FORMATS = "interrupts_service", "reduces_redundancy", "formats_disk"
-SECOND_CLUSTER, DELETES = "second_cluster", "deletes_data"
+SECOND_CLUSTER, DELETES, OPENS = "second_cluster", "deletes_data", "opens_access"
+RISKS = INTERRUPTS, REDUCES, FORMATS, SECOND_CLUSTER, DELETES, OPENS
 RESTART_RISKS = {"mon": [REDUCES], "osd": [REDUCES], "mgr": [], "crash": []}
 """By daemon type; the restart of any other interrupts its service."""
 
@@ -58,12 +59,14 @@ class PlannedRow(msgspec.Struct):
     service: str = ""
     host: str = ""
     done: bool = False
-    risks: list[Annotated[str, one_of(INTERRUPTS, REDUCES, FORMATS, SECOND_CLUSTER, DELETES)]] = []
+    risks: list[Annotated[str, one_of(*RISKS)]] = []
     """Why a person should confirm it first; empty if there is no reason"""
     disks: dict[str, str] = {}
     """The devices that a new OSD writes to, its data device first: path to identity"""
     storage: str = ""
     """The object of `storage` that it creates or changes, such as `bucket photos`"""
+    opens_to: list[str] = []
+    """With the risk opens_access, who gains access: `everybody`, users or networks"""
 
 
 def pending_changes(snapshot: ClusterSnapshot) -> list[PlannedRow]:

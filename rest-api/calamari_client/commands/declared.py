@@ -17,7 +17,7 @@ from ..errors import ApiError, ClientError, CommandError, Conflict, OutcomeUnkno
 from ..waiting import POLL_INTERVAL
 from .calls import Calls
 from .files import name_in, read_text
-from .output import table, waited
+from .output import printable, table, waited
 from .parsers import AddCommand, Group, Run, commands_below
 
 SPEC = "cluster_spec"
@@ -27,6 +27,7 @@ RISKS = {
     "reduces_redundancy": "reduces redundancy",
     "formats_disk": "formats a disk",
     "deletes_data": "deletes data",
+    "opens_access": "opens data",
 }
 
 
@@ -125,12 +126,11 @@ def _is_interactive(options: argparse.Namespace) -> bool:
 
 def _confirm(draft: dict[str, Any]) -> None:
     """Raises CommandError unless the plan has no risks, or the answer is yes."""
-    counts = Counter(risk for step in draft["plan"] for risk in step["risks"])
+    counts = Counter(risk for step in draft["plan"] for risk in _risks(step))
     if not counts:
         return
     risks = ", ".join(
-        RISKS.get(risk, risk) + (f" ({count} steps)" if count > 1 else "")
-        for risk, count in counts.items()
+        risk + (f" ({count} steps)" if count > 1 else "") for risk, count in counts.items()
     )
     try:
         with nullcontext(sys.stdin) if sys.stdin.isatty() else open("/dev/tty") as terminal:
@@ -146,6 +146,12 @@ def _confirm(draft: dict[str, Any]) -> None:
         print()
     if answer.strip().lower() not in ("y", "yes"):
         raise CommandError("Nothing was applied", code="declined")
+
+
+def _risks(step: dict[str, Any]) -> list[str]:
+    is_public = "everybody" in step.get("opens_to", ())
+    words = {**RISKS, "opens_access": "opens data to everybody"} if is_public else RISKS
+    return [words.get(risk, risk) for risk in step["risks"]]
 
 
 def _name(name: str) -> str:
@@ -164,8 +170,8 @@ def _tell_version(name: str, reply: Reply) -> None:
 def _tell(plan: list[dict[str, Any]]) -> None:
     for step in plan:
         line = f"[{'x' if step['done'] else ' '}] {step['headline']}. {step['effect']}".rstrip(". ")
-        risks = ", ".join(RISKS.get(risk, risk) for risk in step["risks"])
-        print(f"{line} [! {risks}]" if risks and not step["done"] else line)
+        risks = ", ".join(_risks(step))
+        print(printable(f"{line} [! {risks}]" if risks and not step["done"] else line))
     if not plan:
         print("Nothing to do")
 
@@ -212,7 +218,7 @@ def status(options: argparse.Namespace, calls: Calls) -> Any:
     )
     _tell(row["plan"])
     for line in row["drift"]:
-        print(f"Drift: {line}")
+        print(printable(f"Drift: {line}"))
     return row
 
 

@@ -19,6 +19,21 @@ def _source(row: Row) -> str:
     return f"bucket {row['bucket']}" if row["bucket"] else f"all buckets of {row['s3_user']}"
 
 
+def _admitted(row: Row) -> object:
+    if not row["custom_rules"]:
+        return row["clients"] or "all"
+    rules = [
+        f"{','.join(it['clients']) or 'nobody'}({it['access']},squash={it['squash']})"
+        for it in row.get("rules", ())
+    ]
+    return " ".join(["custom rules", *rules])
+
+
+def _security(row: Row) -> list[str]:
+    """An older server has none of these fields."""
+    return [*filter(row.get, ("public", "behind_proxy")), *row.get("security", ())]
+
+
 def _gateways(row: Row) -> list[str]:
     return [f"{it['host']}:{it['port']} ({it['state']})" for it in row["gateways"]]
 
@@ -31,7 +46,7 @@ ACCESS = (
 )
 EXPORTS = fields(
     "id", "pseudo_path", "read_only", "squash", source=_source,
-    clients=lambda row: "custom rules" if row["custom_rules"] else row["clients"] or "all",
+    clients=_admitted, security=_security,
 )  # fmt: skip
 
 export = on("nfs_export")
@@ -49,7 +64,8 @@ COMMANDS = (
            argument("--subvolume", "such as shared/_nogroup/projects"),
            argument("--bucket", "its name"), *ACCESS),
     export("update", "Change who may do what", "update", EXPORT, *ACCESS,
-           flag("--read-write", "clients can write", "read_only", False)),
+           flag("--read-write", "clients can write", "read_only", False),
+           flag("--replace-rules", "drop its custom rules", "custom_rules", False)),
     export("remove", "Delete an export; its data stays", "delete", EXPORT),
 )
 # fmt: on

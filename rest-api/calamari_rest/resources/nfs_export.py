@@ -14,13 +14,21 @@ def _text(text: str) -> serializers.CharField:
     return serializers.CharField(required=False, trim_whitespace=False, help_text=text)
 
 
-class NfsExportUpdate(InputSerializer):
+class NfsAccess(InputSerializer):
     read_only = serializers.BooleanField(required=False)  # type: ignore[assignment]
     squash = serializers.ChoiceField(SQUASH, required=False)
     clients = serializers.ListField(child=serializers.CharField(), required=False)
 
 
-class NfsExportCreate(NfsExportUpdate):
+class NfsExportUpdate(NfsAccess):
+    custom_rules = serializers.BooleanField(
+        required=False,
+        help_text="false replaces custom rules, as other `clients` do; both need `read_only`, "
+        "`squash` and `clients`",
+    )
+
+
+class NfsExportCreate(NfsAccess):
     nfs_cluster = _text("Not needed if there is only one")
     pseudo_path = serializers.CharField(trim_whitespace=False)
     filesystem = _text("Export a directory of this file system")

@@ -6,7 +6,8 @@ from typing import Any
 
 import pytest
 
-from calamari_agent.nfs.module import access_of, facts_of, with_access
+from calamari_agent.nfs.module import facts_of
+from calamari_agent.nfs.rules import access_of, with_access
 
 EXPORT = {
     "cluster_id": "share",

@@ -14,6 +14,7 @@ import time
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from textwrap import shorten
 
 import gevent
 import msgspec
@@ -252,7 +253,7 @@ class StorageController:
                 return False
             pending.add(key)
             self._active_at = time.monotonic()
-            message = f"{self._row.name}: {difference.drift()}; repairing it"
+            message = f"{self._row.name}: {shorten(difference.drift(), 500)}; repairing it"
             self._eventer.emit(Severity.INFO, message, fsid=self._row.fsid)
         self._steps.setdefault(key, difference.step())
         return True

@@ -14,9 +14,10 @@ from ...cephx import users as cephx_users
 from ...cephx.changes import CephxUserRequestFactory
 from ...cluster import pool_attributes
 from ...cluster.view import ClusterView
-from ...nfs import exports
+from ...nfs import exports, exposure
 from ...nfs import inventory as nfs
 from ...nfs import values as nfs_values
+from ...nfs.changes import access_in, rules_around
 from ...orchestrator.pending_changes import DELETES, INTERRUPTS, REDUCES
 from ...pools.changes import PoolRequestFactory
 from ...requests.factory import RequestFactory
@@ -50,6 +51,8 @@ class Kind:
     """Settings that are chosen at creation."""
     disruptive: ClassVar[Collection[str]] = ()
     """Settings whose change can lock clients out."""
+    together: ClassVar[Collection[str]] = ()
+    """Settings that an update gives even if they do not differ."""
 
     def read(self, view: ClusterView, ids: Collection[str]) -> Reading:
         """Now; it may have more than `ids`. Raises a CalamariError if that is not known."""
@@ -61,6 +64,9 @@ class Kind:
 
     def matches(self, name: str, declared: Any, held: Any) -> bool:
         return bool(declared == (held or 0 if name.startswith("quota_") else held))
+
+    def check(self, entry: Entry, found: Found | None) -> None:
+        """What depends on the object alone, and not on those that it needs. Raises Invalid."""
 
     def create(self, view: ClusterView, entry: Entry) -> Plan | None:
         return self.factory(view).create(entry.creation | entry.settings)
@@ -250,7 +256,7 @@ class Buckets(InGateway):
 class Exports(Kind):
     name, scope, factory = names.EXPORT, "nfs", exports.NfsExportRequestFactory
     fixed = ("filesystem", "path", "subvolume", "bucket")
-    disruptive = nfs_values.ACCESS_FIELDS
+    disruptive = together = nfs_values.ACCESS_FIELDS
 
     def read(self, view: ClusterView, ids: Collection[str]) -> Reading:
         rows = exports.current(view)
@@ -261,7 +267,19 @@ class Exports(Kind):
         return "" if name in nfs.recent(view).value.clusters else f"There is no NFS cluster {name}"
 
     def matches(self, name: str, declared: Any, held: Any) -> bool:
-        return sorted(declared) == sorted(held) if name == "clients" else bool(declared == held)
+        if name == "clients":
+            return nfs_values.same_clients(declared, held)
+        return bool(declared == held)
+
+    def check(self, entry: Entry, found: Found | None) -> None:
+        nfs_values.access(access_in(found.settings if found else {}), entry.settings)
+
+    def impact_of(self, changed: Mapping[str, Any], found: Found | None) -> tuple[str, list[str]]:
+        if found and found.settings["filesystem"]:  # for a bucket, Ceph restarts the gateways
+            before, after = rules_around(found.settings, changed)
+            if not exposure.openings(after, before):
+                return "none", []
+        return super().impact_of(changed, found)
 
 
 def _found(row: Any, **more: Any) -> Found:

@@ -12,9 +12,10 @@ from ...cluster.view import ClusterView
 from ...errors import CalamariError, Invalid, listed
 from ...orchestrator.pending_changes import PlannedRow
 from ...orchestrator.specs.errors import SpecInvalid
+from ..fields import inside
 from .entry import Entry
 from .kinds import KINDS
-from .survey import Difference, Survey, survey
+from .survey import Difference, Survey, survey, with_openings
 
 READ_TIMEOUT = 12.0
 CHECK_TIMEOUT = 6.0
@@ -45,6 +46,8 @@ def plan_storage(
         elif difference.conflict and is_new:
             raise SpecInvalid(difference.conflict, "Declare it as it is", field=entry.field)
         elif not difference.is_settled:
+            with inside(entry.field):
+                KINDS[entry.kind].check(entry, difference.found)
             plan.steps.append(difference.step())
             open_items.append(difference)
         # Also if it matches now: `drift: repair` would act for the caller later
@@ -58,26 +61,29 @@ def plan_storage(
         plan.notes.append(f"No longer declared, and not deleted: {listed(dropped, MAX_NAMED)}")
     if view:
         missing = entries.keys() - seen.found.keys()
-        _check(view, (it for it in open_items if missing.isdisjoint(it.entry.needs)))
+        ready = (it for it in open_items if missing.isdisjoint(it.entry.needs))
+        plan.notes.extend(_check(view, ready))
     return plan
 
 
 def _unknown_step(entry: Entry) -> PlannedRow:
     effect = "It cannot be read now. It is created or changed if it differs"
     impact, risks = KINDS[entry.kind].impact_of(entry.settings, None)
-    return PlannedRow(f"Check {entry.key}", impact, effect, risks=risks, storage=entry.key)
+    step = PlannedRow(f"Check {entry.key}", impact, effect, risks=risks, storage=entry.key)
+    return with_openings(step, entry, {}, entry.settings)
 
 
-def _check(view: ClusterView, differences: Iterable[Difference]) -> None:
+def _check(view: ClusterView, differences: Iterable[Difference]) -> list[str]:
     """Refuse the values that the API would refuse. What there is no time for, or what depends on
-    other steps, is checked when it is applied."""
+    other steps, is checked when it is applied. Returns the API's warnings."""
+    warnings: list[str] = []
     deadline = time.monotonic() + CHECK_TIMEOUT
 
     def refusal() -> Invalid | None:
         for each in differences:
             try:
-                if time.monotonic() < deadline and not each.conflict:
-                    each.plan(view)
+                if time.monotonic() < deadline and not each.conflict and (plan := each.plan(view)):
+                    warnings.extend(f"{each.entry.key}: {it.message}" for it in plan.warnings)
             except Invalid as error:
                 return SpecInvalid(error.detail, field=each.entry.field)
             except CalamariError:
@@ -88,3 +94,4 @@ def _check(view: ClusterView, differences: Iterable[Difference]) -> None:
     checker.join(CHECK_TIMEOUT)
     if checker.value:
         raise checker.value
+    return warnings

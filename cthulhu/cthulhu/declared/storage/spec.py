@@ -182,10 +182,10 @@ class Export(Declared, kw_only=True):
             source["path"] = nfs_values.path(self.path or "/", "path")
         path = nfs_values.path(self.pseudo_path, "pseudo_path")
         given = self._given(*nfs_values.ACCESS_FIELDS)
-        access = nfs_values.access(Access(), given)
-        settings = source | {name: getattr(access, name) for name in given}
+        # Which clients are valid depends on those that it has, so the plan checks them
+        nfs_values.access(Access(clients=self.clients or []), given)
         place = {"nfs_cluster": self.nfs_cluster, "pseudo_path": path}
-        yield Entry(EXPORT, export_id(self.nfs_cluster, path), place, settings, needs)
+        yield Entry(EXPORT, export_id(self.nfs_cluster, path), place, source | given, needs)
 
 
 class S3User(Declared, kw_only=True):

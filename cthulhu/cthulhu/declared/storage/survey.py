@@ -2,24 +2,19 @@
 
 from __future__ import annotations
 
-import json
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
 import gevent
 
-from calamari_client import sizes
-
-from ...cephx import caps
 from ...cluster.view import ClusterView
 from ...errors import CalamariError
-from ...orchestrator.pending_changes import PlannedRow
+from ...orchestrator.pending_changes import OPENS, PlannedRow
 from ...requests.plan import Plan
 from .entry import ACCESS, Entry, parse_key
 from .kinds import KINDS, Found, Reading
-
-MAX_SHOWN = 120
+from .wording import change_of
 
 
 @dataclass(frozen=True)
@@ -89,10 +84,14 @@ class Difference:
         entry, kind = self.entry, KINDS[self.entry.kind]
         if self.found is None:
             verb = "Grant" if entry.kind == ACCESS else "Create"
-            return PlannedRow(f"{verb} {entry.key}", storage=entry.key)
+            step = PlannedRow(f"{verb} {entry.key}", storage=entry.key)
+            return with_openings(step, entry, {}, entry.settings)
         impact, risks = kind.impact_of(self.changed, self.found)
         effect = self.conflict or self._changes(self.changed)
-        return PlannedRow(f"Change {entry.key}", impact, effect, risks=risks, storage=entry.key)
+        step = PlannedRow(f"Change {entry.key}", impact, effect, risks=risks, storage=entry.key)
+        if self.conflict:
+            return step
+        return with_openings(step, entry, self.found.settings, self.changed)
 
     def drift(self) -> str:
         if self.found is None:
@@ -105,7 +104,8 @@ class Difference:
         kind = KINDS[self.entry.kind]
         if self.found is None:
             return kind.create(view, self.entry)
-        return kind.update(view, self.found, self.changed)
+        held = {it: self.found.settings[it] for it in kind.together if it in self.entry.settings}
+        return kind.update(view, self.found, held | self.changed)
 
     def _differing(self) -> dict[str, Any]:
         if self.found is None:
@@ -120,16 +120,15 @@ class Difference:
     def _changes(self, names: Collection[str]) -> str:
         assert self.found
         held, wanted = self.found.settings, self.entry.settings
-        return "; ".join(
-            f"{name} from {_shown(name, held.get(name))} to {_shown(name, wanted[name])}"
-            for name in names
-        )
+        return "; ".join(change_of(name, held.get(name), wanted[name]) for name in names)
 
 
-def _shown(name: str, value: Any) -> str:
-    if name.endswith("_bytes"):
-        return sizes.exact(value) if value else "none"
-    if name == "caps":
-        value = caps.present(value)
-    text = json.dumps(value, ensure_ascii=False)
-    return text if len(text) <= MAX_SHOWN else f"{text[:MAX_SHOWN]}…"
+def with_openings(
+    step: PlannedRow, entry: Entry, held: Mapping[str, Any], changed: Mapping[str, Any]
+) -> PlannedRow:
+    """Marks the step if it widens access, by the rule of the API's dry runs."""
+    if opens := KINDS[entry.kind].factory.openings(held, {**entry.creation, **changed}):
+        step.risks = [OPENS, *step.risks]
+        step.opens_to = list(dict.fromkeys(each.to for each in opens))
+        step.effect = ". ".join(filter(None, [*(each.message for each in opens), step.effect]))
+    return step

@@ -13,7 +13,7 @@ from ..answers import contains
 from ..mon_client import MonClient
 from ..own_commands import Arguments, commands_of
 from ..problems import CommandError
-from . import gateways, module, pool
+from . import gateways, module, pool, rules
 
 
 def _list(client: MonClient, arguments: Arguments) -> Any:
@@ -66,14 +66,14 @@ def _create(client: MonClient, arguments: Arguments) -> None:
     given["readonly"] = access["read_only"]
     if access["clients"]:
         given["client_addr"] = access["clients"]
-    given["squash"] = module.squash_word(access)
+    given["squash"] = rules.squash_word(access)
     if _at_pseudo_path(client, wanted) is None:
         try:
             module.ask(client, f"export create {'cephfs' if 'fsname' in given else 'rgw'}", **given)
         except CommandError as error:
             raise _explained(error, wanted["path"]) from error
     made = _at_pseudo_path(client, wanted)
-    if not (made and contains(module.facts_of(made), wanted) and module.access_of(made) == access):
+    if not (made and contains(module.facts_of(made), wanted) and rules.access_of(made) == access):
         raise CommandError(errno.EEXIST, f"Another export has taken {wanted['pseudo_path']}")
 
 
@@ -91,22 +91,38 @@ def _update(client: MonClient, arguments: Arguments) -> None:
     export = _at_pseudo_path(client, planned)
     if export is None or not contains(module.facts_of(export), planned):
         raise _changed_meanwhile(planned)
-    if module.access_of(export) not in (arguments["before"], access):
+    held, before = rules.access_of(export), arguments["before"]
+    more = {"rules": rules.rules_of(export)} if "rules" in before else {}
+    if held != access and held | more != before:
         raise _changed_meanwhile(planned)
-    cluster, is_bucket = planned["nfs_cluster"], not planned["filesystem"]
-    if is_bucket:
-        pool.clusters(client)  # a missing cap must show before anything has changed
-    if module.access_of(export) != access:
+    changed = rules.with_access(export, access)
+    if not planned["filesystem"]:
+        _apply_with_restart(client, planned, changed if held != access else None)
+    elif held != access:
         try:
-            module.apply(client, cluster, module.with_access(export, access))
-        except CommandError:
-            # For a bucket, the module stores the export and then asks the orchestrator to restart
-            # the gateways instead of notifying them. That fails if there is none, or it refuses.
-            stored = _at_pseudo_path(client, planned)
-            if not (is_bucket and stored and module.access_of(stored) == access):
+            module.apply(client, planned["nfs_cluster"], changed)
+        except CommandError as error:
+            if not (user := module.demanded_user(error)):
                 raise
-    if is_bucket:
-        pool.reload_gateways(client, cluster)
+            changed["fsal"] = {**changed["fsal"], "user_id": user}
+            _apply_with_restart(client, planned, changed)
+
+
+def _apply_with_restart(
+    client: MonClient, planned: Arguments, export: module.Export | None
+) -> None:
+    """For a bucket or another cephx user, the module stores the export and then asks the
+    orchestrator to restart the gateways instead of notifying them. That fails if there is none, or
+    it refuses. `export` is None if an earlier attempt has stored it."""
+    pool.clusters(client)  # a missing cap must show before anything has changed
+    if export:
+        try:
+            module.apply(client, planned["nfs_cluster"], export)
+        except CommandError:
+            stored = _at_pseudo_path(client, planned)
+            if not (stored and rules.rules_of(stored) == rules.rules_of(export)):
+                raise
+    pool.reload_gateways(client, planned["nfs_cluster"])
 
 
 def _remove(client: MonClient, arguments: Arguments) -> None:
@@ -116,7 +132,21 @@ def _remove(client: MonClient, arguments: Arguments) -> None:
         return
     if not contains(module.facts_of(export), planned):
         raise _changed_meanwhile(planned)
-    module.ask(client, "export rm", cluster_id=export["cluster_id"], pseudo_path=export["pseudo"])
+    cluster = export["cluster_id"]
+    try:
+        module.ask(client, "export rm", cluster_id=cluster, pseudo_path=export["pseudo"])
+    except CommandError as error:
+        if "cmount_path" not in error.message:
+            raise
+        old = [
+            it["pseudo"] for it in module.exports(client, cluster) if module.lacks_mount_path(it)
+        ]
+        message = (
+            f"Ceph deletes no export of a directory while {cluster} has exports from before Ceph 19:"
+            f" {', '.join(old)} (fix: change the access of each, or give it to `ceph nfs export"
+            " apply` with a cmount_path and no user_id; both restart the gateways)"
+        )
+        raise CommandError(errno.EINVAL, message) from error
 
 
 def _at_pseudo_path(client: MonClient, export: Arguments) -> module.Export | None:

@@ -15,15 +15,29 @@ _ANY_ADDRESS = (None, "", "0.0.0.0", "::")
 
 def listed(client: MonClient) -> dict[str, dict[str, Any]]:
     """By NFS cluster; empty if the orchestrator does not answer, which must not hide the exports."""
-    request = {"prefix": "orch ps", "daemon_type": "nfs", "format": "json"}
-    code, out, _ = client.raw(request, b"", ["mgr"])
-    daemons = None if code else decoded(out)
+    daemons = _orch(client, "ps", daemon_type="nfs")
     if not isinstance(daemons, list):
         return {}
     clusters: Any = {}
     with contextlib.suppress(CommandError):
         clusters = module.ask(client, "cluster info") or {}
-    return of_replies(daemons, clusters)
+    found = of_replies(daemons, clusters)
+    if fronted := [name for name in found if found[name]["virtual_ip"]]:
+        # `nfs cluster info` of Ceph 18 does not tell the mode
+        services = _orch(client, "ls", service_type="ingress")
+        specs = [it.get("spec", {}) for it in services] if isinstance(services, list) else []
+        for name in fronted:
+            own = [it for it in specs if it.get("backend_service") == f"nfs.{name}"]
+            found[name]["passes_addresses"] = bool(own) and all(
+                it.get("keepalive_only") or it.get("enable_haproxy_protocol") for it in own
+            )
+    return found
+
+
+def _orch(client: MonClient, verb: str, **arguments: str) -> Any:
+    request = {"prefix": f"orch {verb}", **arguments, "format": "json"}
+    code, out, _ = client.raw(request, b"", ["mgr"])
+    return None if code else decoded(out)
 
 
 def of_replies(daemons: list[Any], clusters: dict[str, Any]) -> dict[str, dict[str, Any]]:

@@ -4,21 +4,16 @@ from __future__ import annotations
 
 import errno
 import json
+import re
 import time
-from collections.abc import Mapping
 from typing import Any
 
 from ..mon_client import MonClient, decoded
 from ..problems import CommandError
+from .rules import Export as Export
+from .rules import access_of, rules_of, security_of
 
-Export = dict[str, Any]
 START_SECONDS = 90
-_SQUASH = {
-    "root": ("root", "root_squash", "rootsquash"),
-    "root_id": ("rootid", "root_id_squash", "rootidsquash"),
-    "all": ("all", "all_squash", "allsquash", "all_anonymous", "allanonymous"),
-}
-"""Ganesha's synonyms. All other values mean `none`."""
 
 
 def ask(client: MonClient, words: str, inbuf: bytes = b"", **arguments: Any) -> Any:
@@ -57,7 +52,22 @@ def exports(client: MonClient, cluster: str) -> list[Export]:
 
 def apply(client: MonClient, cluster: str, export: Export) -> None:
     """As the command's input, which Ceph does not log."""
-    ask(client, "export apply", json.dumps(export).encode(), cluster_id=cluster)
+    given = {**export, "sectype": security_of(export) or None}
+    if lacks_mount_path(export):
+        # Earlier releases ignore it. With `/`, the cephx user would get the whole file system.
+        given["fsal"] = {**export["fsal"], "cmount_path": export["path"]}
+    ask(client, "export apply", json.dumps(given).encode(), cluster_id=cluster)
+
+
+def lacks_mount_path(export: Export) -> bool:
+    """As all exports of directories that were made before Ceph 19."""
+    return export["fsal"]["name"] == "CEPH" and not export["fsal"].get("cmount_path")
+
+
+def demanded_user(error: CommandError) -> str | None:
+    """The cephx user of the mount path, if `apply` has refused the export's own."""
+    found = re.search(r"user_id must be '(nfs\.\S+\.[0-9a-f]{8})'", error.message)
+    return found[1] if found else None
 
 
 def facts_of(export: Export) -> dict[str, Any]:
@@ -70,44 +80,7 @@ def facts_of(export: Export) -> dict[str, Any]:
         "s3_user": fsal.get("user_id") if fsal["name"] == "RGW" else None,
         "path": str(export["path"]),
         "access": access_of(export),
+        "rules": rules_of(export),
+        "security": security_of(export),
+        "lacks_mount_path": lacks_mount_path(export),
     }
-
-
-def access_of(export: Export) -> dict[str, Any]:
-    """`custom`: the other members cannot express its rules, and describe the widest access."""
-    rules = [
-        (
-            (rule.get("access_type") or export["access_type"]).lower(),
-            _squash(rule.get("squash") or export["squash"]),
-            [str(address) for address in rule["addresses"]],
-        )
-        for rule in export["clients"]
-    ]
-    if export["access_type"].lower() != "none":
-        rules.append((export["access_type"].lower(), _squash(export["squash"]), []))
-    granting = [rule for rule in rules if rule[0] != "none"]
-    addresses = [rule[2] for rule in granting]
-    squashes = {rule[1] for rule in granting}
-    return {
-        "read_only": all(rule[0] != "rw" for rule in granting),
-        "squash": next((it for it in ("none", "root_id", "root") if it in squashes), "all"),
-        "clients": [it for some in addresses for it in some] if all(addresses) else [],
-        "custom": len(rules) != 1 or not granting,
-    }
-
-
-def with_access(export: Export, access: Mapping[str, Any]) -> Export:
-    """The same form as `nfs export create` writes."""
-    rule = {"access_type": "RO" if access["read_only"] else "RW", "squash": squash_word(access)}
-    if not access["clients"]:
-        return {**export, **rule, "clients": []}
-    rules = [{**rule, "addresses": access["clients"]}]
-    return {**export, "access_type": "none", "squash": "none", "clients": rules}
-
-
-def squash_word(access: Mapping[str, Any]) -> str:
-    return str(access["squash"]).replace("_", "")
-
-
-def _squash(word: str) -> str:
-    return next((name for name, words in _SQUASH.items() if word.lower() in words), "none")

@@ -26,9 +26,9 @@ export class Review {
   action(make: (more: { plan_id?: string }) => Action): Action {
     const shown = make({});
     const refresh: QueryKey[] = [...(shown.refresh ?? [])];
-    const run = () =>
+    const run = (ifMatch?: string) =>
       make({ plan_id: this.planId })
-        .run()
+        .run(ifMatch)
         .catch((error: unknown) => {
           refresh.push(["checks"]); // the dialog stays open, and shows the new plan
           throw error;
@@ -51,6 +51,6 @@ export function draftChecks({ plan, removes, notes }: Pick<Draft, "plan" | "remo
   return checks.map((check, at) => ({ key: String(at), ...check }));
 }
 
-export function risksOf({ risks }: Planned, t: T): string {
-  return risks.map((risk) => t(`risk.${risk}`)).join(" · ");
+export function risksOf({ risks, opens_to: to }: Planned, t: T): string {
+  return risks.map((risk) => t(risk === "opens_access" && to.includes("everybody") ? "risk.opens_to_everybody" : `risk.${risk}`)).join(" · ");
 }
