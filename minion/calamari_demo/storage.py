@@ -5,7 +5,7 @@ from __future__ import annotations
 import contextlib
 import signal
 import socket
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 
 from calamari_demo import ceph_bootstrap, processes
@@ -56,16 +56,17 @@ def create_filesystem(ceph: CephCluster, name: str) -> None:
 
 
 class Gateway:
-    """One radosgw on the loopback interface."""
+    """One radosgw on the loopback interface. Further ones have a `number`, and share its key."""
 
-    def __init__(self, ceph: CephCluster) -> None:
-        self.ceph = ceph
-        self.port = ceph.spec.base_port + GATEWAY_OFFSET
+    def __init__(self, ceph: CephCluster, number: int = 0, options: Sequence[str] = ()) -> None:
+        self.ceph, self.options = ceph, options
+        self.name = f"{RGW}{number or ''}"
+        self.port = ceph.spec.base_port + GATEWAY_OFFSET + number
         self.url = f"http://127.0.0.1:{self.port}"
 
     @property
     def pid(self) -> int | None:
-        return processes.pid_of(self.ceph.directory, RGW)
+        return processes.pid_of(self.ceph.directory, self.name)
 
     def start(self) -> None:
         """Returns when it serves and the service map has it."""
@@ -75,26 +76,28 @@ class Gateway:
             "rgw-data": directory / RGW,
             "rgw-frontends": f"beast endpoint=127.0.0.1:{self.port}",
             "rgw-thread-pool-size": 16,
-            "admin-socket": host.run_dir / f"ceph-{RGW}.asok",
-            "log-file": directory / "log" / f"{RGW}.log",
+            "admin-socket": host.run_dir / f"ceph-{self.name}.asok",
+            "log-file": directory / "log" / f"{self.name}.log",
             "debug-rgw": 0,
         }
         argv = ["env", "-C", "/", "radosgw", "-f", "-n", RGW, "-c", str(self.ceph.conf)]
         argv += [f"--{name}={value}" for name, value in options.items()]
+        argv += self.options
         # Ceph 20 aborts at its second start if the locale is not installed
         identity = {"NODE_NAME": host.name, "CONTAINER_NAME": RGW, "LC_ALL": "C"}
-        log = directory / "log" / f"{RGW}.out"
+        log = directory / "log" / f"{self.name}.out"
         if not self.pid:
-            processes.spawn(directory, RGW, argv, log=log, environment=identity)
-        _wait(self.ceph, [RGW], self._serves)
+            processes.spawn(directory, self.name, argv, log=log, environment=identity)
+        _wait(self.ceph, [self.name], self._serves)
 
     def kill(self) -> None:
-        processes.end(self.ceph.directory, [RGW], number=signal.SIGKILL)
-        Path(self.ceph.hosts[0].run_dir, f"ceph-{RGW}.asok").unlink(missing_ok=True)
+        processes.end(self.ceph.directory, [self.name], number=signal.SIGKILL)
+        Path(self.ceph.hosts[0].run_dir, f"ceph-{self.name}.asok").unlink(missing_ok=True)
 
     def admin(self, *words: str) -> str:
         """The output of `radosgw-admin`. CommandFailed."""
-        return processes.run(["radosgw-admin", "-c", str(self.ceph.conf), *words]).stdout
+        line = ["radosgw-admin", "-c", str(self.ceph.conf), *self.options, *words]
+        return processes.run(line).stdout
 
     def _serves(self) -> bool:
         with socket.socket() as probe:

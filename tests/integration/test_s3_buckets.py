@@ -68,8 +68,9 @@ def test_a_bucket_is_created_changed_given_away_and_purged(s3: S3, tenant: str, 
     s3.change(BUCKET, name, owner=f"{owner}2", versioning=True)
     assert heir.get_bucket_versioning(Bucket="b.1")["Status"] == "Enabled"
     s3.change(BUCKET, name, versioning=False)
-    back = s3.calamari.wait_for_request(accepted(s3.patch(BUCKET, name, owner=owner)))
-    assert "has versions" in back["error_message"]
+    back = s3.patch(BUCKET, name, owner=owner)
+    assert refusal(back) == (409, "restricted", "owner")
+    assert "has versions" in back.json()["detail"]
     assert heir.get_object(Bucket="b.1", Key="a")["Body"].read() == b"abc"
     assert error_of(client.get_object, Bucket="b.1", Key="a") == "AccessDenied"
     (row,) = (each for each in s3.row(BUCKET) if each["id"] == name)

@@ -15,11 +15,12 @@ from ..confirmation import Deletion, deletion_of, require_confirmed
 from ..errors import CalamariError, Conflict, InUse, Invalid, NotFound, listed
 from ..nfs.exports import exports_of_bucket
 from ..requests.factory import RequestFactory
-from ..requests.plan import Command, Plan
-from . import buckets, documents, users
+from ..requests.plan import Command, Opening, Plan, Warned
+from . import buckets, documents, lifecycle_changes, policy_changes, users
 from .buckets import BucketRow
 from .gateways import ask, has_gateway, require_gateway
-from .plans import command, plan, quota_changes, quota_words
+from .plans import command, plan, quota_changes, quota_warnings, quota_words
+from .restrictions import S3Restriction, require
 from .user_changes import unprotected
 
 COMMANDS = ("remove",)
@@ -38,9 +39,17 @@ class _Contents(msgspec.Struct):
     object_lock: bool
     used_bytes: int | None
     entries: int | None
+    restrictions: list[S3Restriction] = []
 
 
 class BucketRequestFactory(RequestFactory):
+    @staticmethod
+    def openings(held: Mapping[str, Any], given: Mapping[str, Any]) -> list[Opening]:
+        found = policy_changes.openings(held, given["policy"]) if "policy" in given else []
+        if held and (owner := given.get("owner")) not in (None, held.get("owner")):
+            found.append(Opening("owner", str(owner), f"{owner} gets the bucket and its objects"))
+        return found
+
     def create(self, attributes: dict[str, Any]) -> Plan:
         owner, lock = attributes.get("owner"), bool(attributes.get("object_lock"))
         if not isinstance(owner, str):
@@ -48,6 +57,7 @@ class BucketRequestFactory(RequestFactory):
         identifier = id_of_new(attributes.get("name"), owner)
         tenant, name = buckets.names_of(identifier)
         new = BucketRow(identifier, name, tenant, owner, versioning=lock, object_lock=lock)
+        attributes = self._with_documents(new, attributes)
         settings = list(_settings(new, attributes))
         require_gateway(self.view)
         user = self._owner(owner)
@@ -58,18 +68,25 @@ class BucketRequestFactory(RequestFactory):
             raise Conflict(f"{owner} may have {most} buckets: raise its max_buckets", field="owner")
         line = _aws("create-bucket", new, *["--object-lock-enabled-for-bucket"] * lock)
         creation = command("bucket create", line, bucket=identifier, owner=owner, object_lock=lock)
-        return _plan(f"Creating the bucket {identifier}", identifier, [creation, *settings], owner)
+        made = _plan(f"Creating the bucket {identifier}", identifier, [creation, *settings], owner)
+        made.opens, made.warnings = self.openings({}, attributes), list(_warnings(new, attributes))
+        return made
 
     def update(self, identifier: str, attributes: dict[str, Any]) -> Plan | None:
         row = buckets.inventory(self.view).get(identifier)
         if attributes.get("object_lock", row.object_lock) != row.object_lock:
             raise Conflict("Object lock is chosen when a bucket is created", field="object_lock")
+        attributes = self._with_documents(row, attributes)
         commands, owner = list(_settings(row, attributes)), attributes.get("owner", row.owner)
         if owner != row.owner:
             commands.insert(0, self._change_owner(row, str(owner)))
         if not commands:
             return None
-        return _plan(f"Changing the bucket {identifier}", identifier, commands, row.owner, owner)
+        require(identifier, row.restrictions, "update")
+        made = _plan(f"Changing the bucket {identifier}", identifier, commands, row.owner, owner)
+        made.opens = self.openings(msgspec.structs.asdict(row), attributes)
+        made.warnings = list(_warnings(row, attributes))
+        return made
 
     def delete(self, identifier: str) -> Plan:
         return self.apply(identifier, "remove", {})
@@ -93,16 +110,33 @@ class BucketRequestFactory(RequestFactory):
     def valid_commands(self, identifiers: Iterable[str]) -> dict[str, list[str]]:
         return {identifier: list(COMMANDS) for identifier in identifiers}
 
+    def _with_documents(self, row: BucketRow, attributes: dict[str, Any]) -> dict[str, Any]:
+        """Policy and lifecycle are checked, and left out if the bucket has them already."""
+        found = dict(attributes)
+        if (given := found.pop("policy", row.policy)) != row.policy:
+            policy = documents.policy_of(given)
+            if not documents.same_policy(policy, row.policy):
+                policy_changes.check(row, policy)
+                found["policy"] = policy
+        if (given := found.pop("lifecycle", row.lifecycle)) != row.lifecycle:
+            rules = documents.lifecycle_of(given, row.lifecycle)
+            if not documents.same_lifecycle(rules, row.lifecycle):
+                lifecycle_changes.check(self.view, row, rules)
+                found["lifecycle"] = rules
+        return found
+
     def _owner(self, uid: str) -> users.S3UserRow:
         try:
             user = unprotected(users.inventory(self.view).get(uid), "owner")
         except NotFound:
             raise Invalid(f"There is no S3 user {uid}", field="owner") from None
+        require(uid, user.restrictions, "add_bucket", "owner")
         if user.suspended:
             raise Conflict(f"{uid} is suspended, and so can get no bucket", field="owner")
         return user
 
     def _change_owner(self, row: BucketRow, owner: str) -> Command:
+        require(row.id, row.restrictions, "owner", "owner")
         if self._owner(owner).tenant != row.tenant:
             raise Invalid("The new owner must be in the bucket's tenant", field="owner")
         if exports := exports_of_bucket(self.view, row.id, row.owner):
@@ -147,7 +181,17 @@ def _contents(view: ClusterView, identifier: str) -> _Contents:
     found = ask(view, "bucket contents", bucket=identifier) if has_gateway(view) else None
     if found is None:
         raise NotFound.of("bucket", identifier)
-    return typed(found, _Contents)
+    contents = typed(found, _Contents)
+    require(identifier, contents.restrictions, "delete")
+    return contents
+
+
+def _warnings(row: BucketRow, attributes: Mapping[str, Any]) -> Iterator[Warned]:
+    yield from quota_warnings(row, attributes)
+    yield from lifecycle_changes.warnings(attributes.get("lifecycle"))
+    if row.acl and attributes.get("owner", row.owner) != row.owner:
+        grantees = listed(sorted({each.grantee for each in row.acl}), 3)
+        yield Warned("owner", f"Ceph resets the bucket's ACL, which grants access to {grantees}")
 
 
 def _settings(row: BucketRow, attributes: Mapping[str, Any]) -> Iterator[Command]:
@@ -159,20 +203,14 @@ def _settings(row: BucketRow, attributes: Mapping[str, Any]) -> Iterator[Command
         return command(f"bucket {name}", line, **target, value=value)
 
     if "policy" in attributes:
-        policy = documents.policy_of(attributes["policy"])
-        if not documents.same_policy(policy, row.policy):
-            words = (
-                ("put-bucket-policy", "--policy", policy) if policy else ("delete-bucket-policy",)
-            )
-            yield setting("policy", policy, _aws(words[0], row, *words[1:]))
+        policy = attributes["policy"]
+        words = ("put-bucket-policy", "--policy", policy) if policy else ("delete-bucket-policy",)
+        yield setting("policy", policy, _aws(words[0], row, *words[1:]))
     if "lifecycle" in attributes:
-        rules = documents.lifecycle_of(attributes["lifecycle"])
-        if not documents.same_lifecycle(rules, row.lifecycle):
-            option = "--lifecycle-configuration", json.dumps(rules)
-            put = _aws("put-bucket-lifecycle-configuration", row, *option)
-            yield setting(
-                "lifecycle", rules, put if rules else _aws("delete-bucket-lifecycle", row)
-            )
+        rules = attributes["lifecycle"]
+        option = "--lifecycle-configuration", json.dumps(rules)
+        put = _aws("put-bucket-lifecycle-configuration", row, *option)
+        yield setting("lifecycle", rules, put if rules else _aws("delete-bucket-lifecycle", row))
     if (versioning := attributes.get("versioning")) not in (None, row.versioning):
         if row.object_lock and not versioning:
             raise Conflict("Object lock needs versioning", field="versioning")
@@ -187,6 +225,7 @@ def _settings(row: BucketRow, attributes: Mapping[str, Any]) -> Iterator[Command
         option = "--object-lock-configuration", json.dumps(lock)
         yield setting("lock", lock, _aws("put-object-lock-configuration", row, *option))
     if limits := quota_changes(row if row.instance else None, attributes):
+        require(row.id, row.restrictions, "quota", next(iter(limits)))
         yield setting("quota", limits, quota_words("bucket", f"--bucket={row.id}", limits))
 
 

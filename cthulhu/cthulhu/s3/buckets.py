@@ -10,6 +10,7 @@ import msgspec
 from ..cluster.view import ClusterView
 from ..formats import Time
 from .inventory import Inventory, Source, inventory_of
+from .restrictions import S3Restriction
 
 
 class BucketRetention(msgspec.Struct):
@@ -19,6 +20,15 @@ class BucketRetention(msgspec.Struct):
     """governance, or compliance: nobody can end it early"""
     days: int
     """A year counts as 365"""
+
+
+class BucketGrant(msgspec.Struct):
+    """An entry of a bucket's ACL."""
+
+    grantee: str
+    """A user, AllUsers or AuthenticatedUsers; unknown for what was granted through Swift"""
+    permission: str
+    """READ, WRITE, READ_ACP, WRITE_ACP, FULL_CONTROL or SWIFT"""
 
 
 class BucketRow(msgspec.Struct):
@@ -31,7 +41,7 @@ class BucketRow(msgspec.Struct):
     tenant: str
     """Empty: none"""
     owner: str | None = None
-    """Id of an S3 user"""
+    """Id of an S3 user, or of an account"""
     instance: str | None = None
     """Ceph's id, which differs for a new bucket of the same name"""
     created_at: Time | None = None
@@ -39,7 +49,8 @@ class BucketRow(msgspec.Struct):
     placement: str | None = None
     """Its placement target, such as default-placement"""
     used_bytes: int | None = None
-    """With old versions and the parts of unfinished uploads; null also if it has no index"""
+    """With old versions and the parts of unfinished uploads; null also if it has no index, or is
+    in another zone group"""
     objects: int | None = None
     """Likewise"""
     shards: int | None = None
@@ -64,6 +75,23 @@ class BucketRow(msgspec.Struct):
     """When this row was read; null: not yet"""
     error: str | None = None
     """Why it could not be read"""
+    public: bool | None = None
+    """Its ACL or policy allows something to everybody, or to all S3 users. null: not known, or it
+    depends on a condition such as the client's address. ACLs of single objects are not read"""
+    public_by: list[str] = []
+    """What makes it public, or may do so: acl, policy"""
+    acl: list[BucketGrant] | None = None
+    """Grants to others than the owner; null: not known"""
+    public_access_block: list[str] = []
+    """The settings that are on, such as BlockPublicPolicy"""
+    zonegroup: str | None = None
+    """The zone group that holds its objects; null: the gateway is in no realm"""
+    account: str | None = None
+    """Id of the account that owns it; null: a user does"""
+    restrictions: list[S3Restriction] = []
+    """What Calamari refuses to do with it, and why"""
+    disabled_limits: dict[str, int] = {}
+    """Limits that are set in Ceph but not enabled, such as `quota_bytes`"""
 
 
 def names_of(identifier: str) -> tuple[str, str]:
@@ -72,7 +100,7 @@ def names_of(identifier: str) -> tuple[str, str]:
 
 
 def _cost(row: BucketRow) -> float:
-    settings = (row.object_lock, row.policy, row.lifecycle)
+    settings = (row.object_lock, row.policy, row.lifecycle, row.acl, row.public_access_block)
     return 0.003 + 0.00025 * (row.shards or 1) + 0.001 * sum(map(bool, settings))
 
 

@@ -7,10 +7,14 @@ from typing import Annotated, Any
 
 import msgspec
 
+from calamari_agent.s3.policies import without_comments
+
 from ..errors import Invalid
 
 MAX_TEXT = 20 * 1024
 """Characters: the limit of S3 for a policy."""
+_BOM = "\ufeff"
+_ONLY_IN_AWS = "TransitionDefaultMinimumObjectSize"
 Days = Annotated[int, msgspec.Meta(ge=1, le=36500)]
 DaysOrNow = Annotated[int, msgspec.Meta(ge=0, le=36500)]
 Text = Annotated[str, msgspec.Meta(max_length=1024, pattern=r"\A[^\x00-\x1f\ud800-\udfff]*\Z")]
@@ -75,7 +79,7 @@ class _Rule(_Part):
 
 
 class _Lifecycle(_Part):
-    rules: Annotated[list[_Rule], msgspec.Meta(max_length=1000)]
+    rules: Annotated[list[Any], msgspec.Meta(max_length=1000)]
 
 
 def policy_of(given: object) -> str | None:
@@ -85,40 +89,59 @@ def policy_of(given: object) -> str | None:
         return None
     if not document.get("Statement"):
         raise Invalid("A policy needs a Statement", field="policy")
-    text = given if isinstance(given, str) else json.dumps(document, ensure_ascii=False)
+    text = (
+        given.removeprefix(_BOM)
+        if isinstance(given, str)
+        else json.dumps(document, ensure_ascii=False)
+    )
     if len(text) > MAX_TEXT:
         raise Invalid(f"A policy has at most {MAX_TEXT} characters", field="policy")
     return text
 
 
-def lifecycle_of(given: object) -> dict[str, Any] | None:
-    """In one form for all that mean the same; None: no rules."""
+def lifecycle_of(given: object, present: dict[str, Any] | None = None) -> dict[str, Any] | None:
+    """In one form for all that mean the same; None: no rules. An S3 client can set more than
+    Calamari can check: such a rule is taken if it is unchanged from `present`."""
     document = _document(given, "lifecycle")
-    try:
-        rules = msgspec.convert(document, _Lifecycle).rules if document else []
-    except msgspec.ValidationError as error:
-        raise Invalid(str(error), field="lifecycle") from None
-    for number, rule in enumerate(rules, 1):
-        rule.id = rule.id or f"rule-{number}"
-        _normalize(rule)
-    if len({rule.id for rule in rules}) < len(rules):
+    if not document:
+        return None
+    if _ONLY_IN_AWS in document:
+        raise Invalid(f"Remove {_ONLY_IN_AWS}: Ceph does not have this setting", field="lifecycle")
+    rules = []
+    for index, each in enumerate(_converted(document, _Lifecycle, "the lifecycle").rules):
+        try:
+            rule = _converted(each, _Rule, f"Rules[{index}]")
+            rule.id = rule.id or f"rule-{index + 1}"
+            _normalize(rule)
+            rules.append(msgspec.to_builtins(rule))
+        except Invalid:
+            if not present or each not in present["Rules"]:
+                raise
+            rules.append(each)
+    if len({rule["ID"] for rule in rules}) < len(rules):
         raise Invalid("Two rules have the same ID", field="lifecycle")
-    rules.sort(key=lambda rule: rule.id)
-    return {"Rules": msgspec.to_builtins(rules)} if rules else None
+    return {"Rules": sorted(rules, key=lambda rule: rule["ID"])} if rules else None
 
 
 def same_policy(wanted: str | None, present: str | None) -> bool:
     try:
         return _document(wanted, "policy") == _document(present, "policy")
-    except Invalid:  # the gateway accepts comments
+    except Invalid:  # the gateway has taken what is not JSON
         return False
 
 
 def same_lifecycle(wanted: dict[str, Any] | None, present: dict[str, Any] | None) -> bool:
     try:
-        return wanted == lifecycle_of(present)
-    except Invalid:  # an S3 client has set more than Calamari can
+        return wanted == lifecycle_of(present, present)
+    except Invalid:  # an S3 client has set more rules than Calamari can
         return False
+
+
+def _converted(given: object, part: type[_Part], place: str) -> Any:
+    try:
+        return msgspec.convert(given, part)
+    except msgspec.ValidationError as error:
+        raise Invalid(f"{error} in {place}", field="lifecycle") from None
 
 
 def _normalize(rule: _Rule) -> None:
@@ -134,14 +157,23 @@ def _normalize(rule: _Rule) -> None:
     rule.prefix = ""
     rule.transitions.sort(key=lambda each: each.storage_class)
     rule.noncurrent_version_transitions.sort(key=lambda each: each.storage_class)
+    if rule.expiration and len(msgspec.to_builtins(rule.expiration)) != 1:
+        members = "Days, Date and ExpiredObjectDeleteMarker"
+        raise Invalid(f"{rule.id}: Expiration needs exactly one of {members}", field="lifecycle")
+    if any((each.days is None) == (each.date is None) for each in rule.transitions):
+        raise Invalid(f"{rule.id}: a transition needs either Days or Date", field="lifecycle")
     if msgspec.to_builtins(rule).keys() <= {"ID", "Status", "Filter"}:
         raise Invalid(f"{rule.id} has no action, such as Expiration", field="lifecycle")
 
 
 def _document(given: object, field: str) -> dict[str, Any] | None:
     if isinstance(given, str) and given.strip():
+        text = given.removeprefix(_BOM)
+        if text.lstrip().startswith("<"):
+            message = f"The {field} is XML. Calamari takes only JSON, as `aws s3api` prints it"
+            raise Invalid(message, field=field)
         try:
-            given = json.loads(given)
+            given = json.loads(without_comments(text) if field == "policy" else text)
         except (ValueError, RecursionError) as error:
             raise Invalid(f"The {field} is not JSON: {error}", field=field) from None
     elif given is None or isinstance(given, str):

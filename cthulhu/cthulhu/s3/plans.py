@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ..requests.plan import Command, Plan
+from ..confirmation import rounded_size
+from ..requests.plan import Command, Plan, Warned
 
 QUOTA = ("quota_bytes", "quota_objects")
 
@@ -31,15 +32,44 @@ def plan(
 
 def quota_changes(row: object, attributes: Mapping[str, Any], prefix: str = "") -> dict[str, Any]:
     """The limits that differ, by their names in QUOTA; None: no limit. `row` is None for a new
-    object, which may get a default quota from Ceph's configuration."""
-    given = {
-        name: attributes[prefix + name] or None for name in QUOTA if prefix + name in attributes
-    }
+    object, which may get a default quota from Ceph's configuration. 0 means no limit, but does not
+    remove a limit of 0 that radosgw-admin has set: sending a row back must change nothing."""
+    given = {name: attributes[prefix + name] for name in QUOTA if prefix + name in attributes}
     return {
-        name: value
+        name: value or None
         for name, value in given.items()
-        if row is None or value != getattr(row, prefix + name)
+        if row is None or getattr(row, prefix + name) not in (value, value or None)
     }
+
+
+def quota_warnings(row: Any, attributes: Mapping[str, Any], prefix: str = "") -> Iterator[Warned]:
+    """`row` is that of a user or of a bucket."""
+    limits = {prefix + name: it for name, it in quota_changes(row, attributes, prefix).items()}
+    for name, used in zip(QUOTA, (row.used_bytes, row.objects), strict=True):
+        if 0 < (limits.get(name) or 0) < (used or 0):
+            amount = _amount(name, used) + " objects" * (name == "quota_objects")
+            yield Warned(
+                name,
+                f"{row.id} holds {amount}, which is more than this quota: its clients cannot "
+                "write until objects are deleted",
+            )
+    if limits:
+        others = {prefix + name for name in QUOTA} - limits.keys()
+        yield from dropped_limits(row, others, next(iter(limits)))
+
+
+def dropped_limits(row: Any, names: set[str], field: str) -> Iterator[Warned]:
+    """Ceph enables several limits with one switch, and those that nobody asked for must not apply."""
+    for name in sorted(names & row.disabled_limits.keys()):
+        yield Warned(
+            field,
+            f"{row.id} has a disabled {name} of {_amount(name, row.disabled_limits[name])}, which "
+            "this change drops. To enable it instead, set it too",
+        )
+
+
+def _amount(name: str, value: int) -> str:
+    return rounded_size(value) if name.endswith("_bytes") else str(value)
 
 
 def quota_words(scope: str, target: str, limits: Mapping[str, int | None]) -> list[str]:

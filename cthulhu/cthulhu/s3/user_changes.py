@@ -14,16 +14,18 @@ from calamari_agent.s3.protection import AGENT, refusal_of
 
 from ..errors import CalamariError, Conflict, InUse, Invalid, NotFound
 from ..requests.factory import RequestFactory
-from ..requests.plan import Command, Plan
+from ..requests.plan import Command, Opening, Plan, Warned
 from . import users
 from .gateways import require_gateway
-from .plans import command, plan, quota_changes, quota_words
+from .plans import command, dropped_limits, plan, quota_changes, quota_warnings, quota_words
+from .restrictions import require
 from .users import S3UserRow
 
 COMMANDS = ("add_key", "remove_key", "add_subuser", "remove_subuser")
 ACCESS = ("read", "write", "readwrite", "full")
 _SETTINGS = ("display_name", "email", "max_buckets", "suspended")
 _UID = re.compile(r"([A-Za-z0-9_]{1,64}\$)?[^$:/\s]([^$:/]{0,126}[^$:/\s])?")
+_EMAIL = re.compile(r"[^@\s]+@[^@\s]+")
 _SUBUSER = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.@-]{0,63}")
 
 
@@ -36,12 +38,22 @@ class NotSupported(Conflict):
 
 
 class S3UserRequestFactory(RequestFactory):
+    @staticmethod
+    def openings(held: Mapping[str, Any], given: Mapping[str, Any]) -> list[Opening]:
+        if held.get("suspended") and given.get("suspended") is False:
+            message = f"The keys of {held['id']} work again, and its buckets can be used"
+            return [Opening("suspended", held["id"], message)]
+        return []
+
     def create(self, attributes: dict[str, Any]) -> Plan:
         uid = checked_uid(attributes.get("name"))
         settings = {"display_name": users.names_of(uid)[1]} | _settings_of(attributes)
         require_gateway(self.view)
-        if users.inventory(self.view).find(uid):
-            raise Conflict(f"The S3 user {uid} exists already", field="name")
+        # The agent's own user has the restrictions of the zone
+        for found in users.measured(self.view, [uid, AGENT]):
+            if found.id == uid:
+                raise Conflict(f"The S3 user {uid} exists already", field="name")
+            require(uid, found.restrictions, "create")
         key = _new_access_key()
         line = _line("user create", uid, {**settings, "access_key": key, "suspended": None})
         commands = [command("user create", line, uid=uid, access_key=key, settings=settings)]
@@ -49,12 +61,10 @@ class S3UserRequestFactory(RequestFactory):
         return _plan(f"Creating the S3 user {uid}", uid, *commands)
 
     def update(self, uid: str, attributes: dict[str, Any]) -> Plan | None:
-        user, commands = self._changeable(uid), []
-        changes = {
-            name: value
-            for name, value in _settings_of(attributes).items()
-            if value != getattr(user, name)
-        }
+        user, commands = unprotected(users.inventory(self.view).get(uid)), []
+        changes = _settings_of(attributes, user)
+        if "max_buckets" in changes:
+            require(uid, user.restrictions, "quota", "max_buckets")
         if "suspended" in changes:
             state = {"suspended": changes.pop("suspended")}
             line = _line("user suspend" if state["suspended"] else "user enable", uid)
@@ -63,10 +73,16 @@ class S3UserRequestFactory(RequestFactory):
             line = _line("user modify", uid, changes)
             commands.insert(0, command("user modify", line, uid=uid, settings=changes))
         commands += self._limits(uid, user, attributes)
-        return _plan(f"Changing the S3 user {uid}", uid, *commands) if commands else None
+        if not commands:
+            return None
+        require(uid, user.restrictions, "update")
+        made = _plan(f"Changing the S3 user {uid}", uid, *commands)
+        made.opens = self.openings(msgspec.structs.asdict(user), attributes)
+        made.warnings = list(_warnings(user, attributes))
+        return made
 
     def delete(self, uid: str) -> Plan:
-        user = self._changeable(uid)
+        user = self._changeable(uid, "delete")
         if user.buckets != 0:
             raise InUse(
                 f"{uid} owns {user.buckets} bucket{'' if user.buckets == 1 else 's'}: delete them, "
@@ -100,21 +116,21 @@ class S3UserRequestFactory(RequestFactory):
         """All: one that does not apply says why, which a 403 would not."""
         return {uid: list(COMMANDS) for uid in uids}
 
-    def _changeable(self, uid: str) -> S3UserRow:
-        return unprotected(users.inventory(self.view).get(uid))
+    def _changeable(self, uid: str, operation: str = "update") -> S3UserRow:
+        user = unprotected(users.inventory(self.view).get(uid))
+        require(uid, user.restrictions, operation)
+        return user
 
     def _limits(
         self, uid: str, user: S3UserRow | None, attributes: Mapping[str, Any]
     ) -> Iterator[Command]:
         for scope, prefix in (("user", ""), ("bucket", "bucket_")):
             if limits := quota_changes(user, attributes, prefix):
+                if user:
+                    require(uid, user.restrictions, "quota", prefix + next(iter(limits)))
                 line = quota_words(scope, f"--uid={uid}", limits)
                 yield command("user quota", line, uid=uid, scope=scope, limits=limits)
-        wanted = {name: value or 0 for name, value in (attributes.get("rate_limit") or {}).items()}
-        had = msgspec.structs.asdict((user and user.rate_limit) or users.S3RateLimit())
-        for name in sorted(wanted.keys() - had.keys()):
-            raise Invalid(f"There is no rate limit {name}", field="rate_limit")
-        if limits := {name: value for name, value in wanted.items() if value != had[name]}:
+        if limits := _rate_changes(user, attributes):
             if (user or users.inventory(self.view).get(AGENT)).rate_limit is None:
                 raise NotSupported(
                     "This gateway has no rate limits: they came with Ceph 17", field="rate_limit"
@@ -143,14 +159,39 @@ def checked_uid(uid: object) -> str:
     return uid
 
 
-def _settings_of(attributes: Mapping[str, Any]) -> dict[str, Any]:
-    found = {name: attributes[name] for name in _SETTINGS if attributes.get(name) is not None}
+def _settings_of(attributes: Mapping[str, Any], user: S3UserRow | None = None) -> dict[str, Any]:
+    """Those that differ. The others are not checked, because radosgw-admin accepts more."""
+    found = {
+        name: attributes[name]
+        for name in _SETTINGS
+        if attributes.get(name) not in (None, getattr(user, name, None))
+    }
     for name in ("display_name", "email"):
         if not str(found.get(name, "")).isprintable():
             raise Invalid("Must not have control characters", field=name)
     if "email" in found:
-        found["email"] = found["email"].lower()  # as the gateway stores it
+        found["email"] = email = found["email"].lower()  # as the gateway stores it
+        if user and email == (user.email or "").lower():
+            del found["email"]
+        elif email and not _EMAIL.fullmatch(email):
+            raise Invalid("Enter a valid email address.", field="email")
     return found
+
+
+def _rate_changes(user: S3UserRow | None, attributes: Mapping[str, Any]) -> dict[str, int]:
+    wanted = {name: value or 0 for name, value in (attributes.get("rate_limit") or {}).items()}
+    had = msgspec.structs.asdict((user and user.rate_limit) or users.S3RateLimit())
+    for name in sorted(wanted.keys() - had.keys()):
+        raise Invalid(f"There is no rate limit {name}", field="rate_limit")
+    return {name: value for name, value in wanted.items() if value != had[name]}
+
+
+def _warnings(user: S3UserRow, attributes: Mapping[str, Any]) -> Iterator[Warned]:
+    for prefix in ("", "bucket_"):
+        yield from quota_warnings(user, attributes, prefix)
+    if rates := _rate_changes(user, attributes):
+        others = set(users.S3RateLimit.__struct_fields__) - rates.keys()
+        yield from dropped_limits(user, others, "rate_limit")
 
 
 def _remove_key(user: S3UserRow, key: object) -> Plan:
@@ -169,7 +210,10 @@ def _add_subuser(uid: str, name: object, access: object) -> Plan:
     given = {"subuser": name, "access": access, "access_key": _new_access_key()}
     line = [*_line("subuser create", uid, given), "--key-type=s3", "--gen-secret"]
     addition = command("subuser create", line, uid=uid, **given)
-    return _plan(f"Creating the subuser {uid}:{name}", uid, addition)
+    made = _plan(f"Creating the subuser {uid}:{name}", uid, addition)
+    message = f"{uid}:{name} gets {access} access to the buckets of {uid}"
+    made.opens = [Opening("access", f"{uid}:{name}", message)]
+    return made
 
 
 def _new_access_key() -> str:

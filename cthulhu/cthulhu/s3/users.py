@@ -9,6 +9,7 @@ import msgspec
 from ..cluster.view import ClusterView
 from ..formats import Time
 from .inventory import Inventory, Source, inventory_of
+from .restrictions import S3Restriction
 
 
 class S3AccessKey(msgspec.Struct):
@@ -85,6 +86,12 @@ class S3UserRow(msgspec.Struct):
     """When this row was read; null: not yet"""
     error: str | None = None
     """Why it could not be read"""
+    account: str | None = None
+    """Id of its account, which then has the buckets, the usage and the quotas; null: none"""
+    restrictions: list[S3Restriction] = []
+    """What Calamari refuses to do with it, and why"""
+    disabled_limits: dict[str, int] = {}
+    """Limits that are set in Ceph but not enabled, such as `quota_bytes`"""
 
 
 def names_of(uid: str) -> tuple[str, str]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import json
 import re
 from pathlib import Path
 from typing import Any
@@ -10,7 +11,7 @@ from typing import Any
 from . import arguments as given
 from .arguments import CONFIRM, FRESH, SORT, argument, flag
 from .calls import Calls
-from .output import fields, print_object
+from .output import Row, fields, print_object
 from .parsers import AddCommand, Group, add_format
 from .resource_command import TIMEOUT, add_subject, on
 
@@ -34,10 +35,21 @@ def _retention(text: str) -> dict[str, Any]:
 
 def _document(path: str) -> str:
     """An empty file is more likely a mistake than meant to remove the document."""
+    if path == "none":
+        return ""
     try:
-        return "" if path == "none" else given.text(Path(path).read_text().strip())
+        data = Path(path).read_bytes()
+        return given.text(data.decode(json.detect_encoding(data)).strip())
     except (OSError, UnicodeDecodeError) as error:
         raise argparse.ArgumentTypeError(str(error)) from None
+
+
+def _public(row: Row) -> object:
+    return "unknown" if row.get("public") is None else row["public"]
+
+
+def _restrictions(row: Row) -> list[str]:
+    return [each["code"] for each in row.get("restrictions", ())]
 
 
 CLIENTS = ("aws", "s3cmd")
@@ -77,6 +89,7 @@ USERS = fields(
     used="used_bytes",
     quota="quota_bytes",
     measured="measured_at",
+    restrictions=_restrictions,
 )
 BUCKETS = fields(
     "id",
@@ -86,6 +99,8 @@ BUCKETS = fields(
     used="used_bytes",
     quota="quota_bytes",
     measured="measured_at",
+    public=_public,
+    restrictions=_restrictions,
 )
 
 user, key, subuser = (on("s3_user", group) for group in ("user", "key", "subuser"))

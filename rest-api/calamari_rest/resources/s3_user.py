@@ -24,7 +24,7 @@ class S3RateLimitInput(InputSerializer):
 
 class S3UserUpdate(InputSerializer):
     display_name = serializers.CharField(max_length=255, required=False)
-    email = serializers.EmailField(max_length=255, required=False, allow_blank=True)
+    email = serializers.CharField(max_length=255, required=False, allow_blank=True)
     max_buckets = WholeNumber(min_value=-1, max_value=2**31 - 1, required=False)
     suspended = serializers.BooleanField(required=False)
     quota_bytes = _limit("For all its buckets together")
@@ -33,6 +33,7 @@ class S3UserUpdate(InputSerializer):
     bucket_quota_objects = _limit("For each of its buckets")
     rate_limit = S3RateLimitInput(
         required=False,
+        allow_null=True,
         help_text="The limits to change, for each minute and each gateway; 0: no limit. Not on "
         "Ceph 16",
     )

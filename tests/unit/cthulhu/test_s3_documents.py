@@ -8,7 +8,7 @@ import pytest
 
 from calamari_agent.s3.s3_xml import from_xml, to_xml
 from cthulhu.errors import Invalid
-from cthulhu.s3.documents import lifecycle_of, same_lifecycle
+from cthulhu.s3.documents import lifecycle_of, policy_of, same_lifecycle
 
 RULE = {"Status": "Enabled", "Expiration": {"Days": 1}}
 
@@ -43,3 +43,22 @@ def test_the_forms_of_a_prefix_are_the_same_also_after_xml() -> None:
 @pytest.mark.parametrize("nothing", [None, "", {}, {"Rules": []}])
 def test_no_rules_are_no_lifecycle(nothing: object) -> None:
     assert lifecycle_of(nothing) is None
+
+
+@pytest.mark.parametrize(
+    ("given", "cause"),
+    [
+        ({"Rules": [RULE | {"Expiration": {}}]}, "exactly one of Days"),
+        ({"Rules": [RULE | {"Transitions": [{"StorageClass": "COLD"}]}]}, "either Days or Date"),
+        ("<LifecycleConfiguration/>", "is XML"),
+        ({"Rules": [RULE], "TransitionDefaultMinimumObjectSize": ""}, "Ceph does not have"),
+    ],
+)
+def test_a_refusal_names_its_cause(given: object, cause: str) -> None:
+    with pytest.raises(Invalid, match=cause):
+        lifecycle_of(given)
+
+
+def test_a_policy_loses_its_byte_order_mark_and_keeps_its_comments() -> None:
+    text = '{"Statement": {"Resource": ["a/*", "*/b//c"]} // a "comment\n}'
+    assert policy_of("\ufeff" + text) == text

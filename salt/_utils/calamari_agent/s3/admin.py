@@ -14,6 +14,7 @@ from . import own_user, signed
 from .endpoints import Endpoint, endpoints
 from .protection import AGENT
 from .signed import Key, NoAnswer, Refused
+from .sites import Site
 
 PROBE_LIMIT = 4.0
 LIMIT = 10.0
@@ -74,6 +75,11 @@ class Admin:
                 raise
             return False
         return bool(json.loads(found)["user_id"] == AGENT)
+
+    @cached_property
+    def site(self) -> Site:
+        period = self.find("realm/period", {"realm_id": self.endpoint.realm_id or None})
+        return Site(self.endpoint.zone[-1], period)
 
     def find(self, path: str, query: Mapping[str, object]) -> Any:
         """None if there is no such user, bucket or entry."""

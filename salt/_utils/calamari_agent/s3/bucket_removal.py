@@ -13,6 +13,7 @@ from ..problems import CommandError
 from . import buckets
 from .admin import Admin
 from .buckets import Bucket
+from .restrictions import require
 from .s3_xml import from_xml
 from .signed import Refused
 
@@ -32,6 +33,7 @@ def contents(admin: Admin, arguments: Arguments) -> dict[str, Any] | None:
         "object_lock": bucket.object_lock,
         "used_bytes": bucket.usage("size"),
         "entries": _entries(admin, bucket),
+        "restrictions": bucket.restrictions,
     }
 
 
@@ -40,6 +42,7 @@ def remove(admin: Admin, arguments: Arguments) -> None:
     if bucket is None:
         return
     buckets.require_same(bucket, arguments)
+    require(bucket.name, bucket.restrictions, "delete")
     if _entries(admin, bucket) == 0:
         admin.s3("DELETE", bucket.name, {})  # the gateway checks it again
     elif bucket.object_lock:

@@ -3,66 +3,91 @@
 from __future__ import annotations
 
 import errno
+import json
+import re
 from collections.abc import Mapping
 from typing import Any
 
 from ..own_commands import Arguments
 from ..problems import CommandError
-from . import own_user, quotas
+from . import own_user, quotas, users
 from .admin import Admin
+from .bucket_access import access_of, block_of
+from .restrictions import require, restrictions_of
 from .s3_xml import from_xml, to_xml
 from .signed import Refused
+from .sites import Site
 
 VERSIONED, VERSIONS_SUSPENDED, OBJECT_LOCK = 0x2, 0x4, 0x20
 CHOWN_LIMIT = 6 * 3600.0
+INDEXLESS = 1
+_ACCOUNT = re.compile("RGW[0-9]{17}")
 
 
 class Bucket:
-    """What the admin API tells."""
+    """What the admin API tells. `stats` is empty if the gateway has none."""
 
-    def __init__(self, name: str, stats: Mapping[str, Any], metadata: Mapping[str, Any]) -> None:
+    def __init__(
+        self, site: Site, name: str, stats: Mapping[str, Any], metadata: Mapping[str, Any]
+    ) -> None:
         self.name, self.stats, self.info = name, stats, metadata["bucket_info"]
-        self.attributes = {each["key"] for each in metadata["attrs"] if each["val"]}
-        self.instance: str = stats["id"]
-        self.owner: str = stats["owner"]
+        self.attributes = {each["key"]: each["val"] for each in metadata["attrs"] if each["val"]}
+        self.instance: str = self.info["bucket"]["bucket_id"]
+        self.owner: str = self.info["owner"]
+        self.account = self.owner if _ACCOUNT.fullmatch(self.owner) else None
         self.object_lock = bool(self.info["flags"] & OBJECT_LOCK)
+        elsewhere = site.other_group(self.info["zonegroup"])
+        is_indexless = self.info.get("index_type") == INDEXLESS
+        self.zonegroup = elsewhere or (site.group["name"] if site.group else None)
+        # Ceph 18 has an empty index for each bucket of another zone group
+        self._is_counted = "usage" in stats and not elsewhere and not is_indexless
+        self.restrictions = restrictions_of(
+            site,
+            other_zonegroup=elsewhere,
+            replicated=not elsewhere and ", ".join(site.peers),
+            account_bucket=self.account,
+            indexless=is_indexless,
+            versioned=self.info["flags"] & VERSIONED and self.usage("num_objects"),
+        )
 
     def usage(self, member: str) -> int | None:
         """As quotas count it. `rgw.none` has only entries of the index."""
-        if self.stats.get("index_type") == "Indexless":
+        if not self._is_counted:
             return None
-        parts = self.stats.get("usage", {}).items()
+        parts = self.stats["usage"].items()
         return sum(int(part.get(member, 0)) for category, part in parts if category != "rgw.none")
 
 
 def find(admin: Admin, name: str) -> Bucket | None:
     try:
         stats = admin.find("bucket", {"bucket": name, "stats": True}) if name else None
+        # Ceph 18 has no statistics of a bucket without an index
+        entry = admin.find("metadata/bucket", {"key": name}) if name and not stats else None
     except Refused as error:
         if error.code != errno.EINVAL:  # no bucket can have such a name
             raise
         return None
-    # The gateway also finds the bucket under other forms of its name
-    return _with_metadata(admin, stats) if stats and name == _name_in(stats) else None
+    if stats:
+        # The gateway also finds the bucket under other forms of its name
+        return with_settings(admin, stats) if name == _name_in(stats, "bucket") else None
+    if entry and name == _name_in(entry["data"]["bucket"], "name"):
+        return _with_metadata(admin, name, entry["data"]["bucket"]["bucket_id"], {})
+    return None
 
 
 def with_settings(admin: Admin, stats: Mapping[str, Any]) -> Bucket | None:
-    """For listing. Ceph 20 tells the version of a bucket's metadata, and the first version has
-    neither a policy nor lifecycle rules, unless resharding has copied it from an older instance."""
-    is_plain = stats.get("versioning") == "off" and stats.get("object_lock_enabled") is False
-    if is_plain and stats.get("read_tracker") == 1 and stats["id"] == stats["marker"]:
-        return Bucket(_name_in(stats), stats, {"bucket_info": {"flags": 0}, "attrs": []})
-    return _with_metadata(admin, stats)
+    return _with_metadata(admin, _name_in(stats, "bucket"), stats["id"], stats)
 
 
-def _name_in(stats: Mapping[str, Any]) -> str:
-    return "/".join(filter(None, (stats.get("tenant"), stats["bucket"])))
+def _name_in(found: Mapping[str, Any], member: str) -> str:
+    return "/".join(filter(None, (found.get("tenant"), found[member])))
 
 
-def _with_metadata(admin: Admin, stats: Mapping[str, Any]) -> Bucket | None:
-    name = _name_in(stats)
-    metadata = admin.find("metadata/bucket.instance", {"key": f"{name}:{stats['id']}"})
-    return Bucket(name, stats, metadata["data"]) if metadata else None
+def _with_metadata(
+    admin: Admin, name: str, instance: str, stats: Mapping[str, Any]
+) -> Bucket | None:
+    metadata = admin.find("metadata/bucket.instance", {"key": f"{name}:{instance}"})
+    return Bucket(admin.site, name, stats, metadata["data"]) if metadata else None
 
 
 def read(admin: Admin, name: str, exact: bool) -> dict[str, Any] | None:
@@ -76,23 +101,40 @@ def row_of(admin: Admin, bucket: Bucket) -> dict[str, Any]:
     row = {
         "owner": bucket.owner,
         "instance": bucket.instance,
-        "created_at": stats["creation_time"].replace("Z", "+00:00"),
-        "placement": stats["placement_rule"],
+        "created_at": bucket.info["creation_time"].replace("Z", "+00:00"),
+        "placement": bucket.info["placement_rule"],
+        "zonegroup": bucket.zonegroup,
+        "account": bucket.account,
+        "restrictions": bucket.restrictions,
         "used_bytes": bucket.usage("size"),
         "objects": objects,
         "shards": shards,
         "objects_per_shard": objects and -(-objects // shards),
-        **quotas.limits_of(stats["bucket_quota"]),
+        **quotas.limits_of(bucket.info["quota"]),
+        "disabled_limits": quotas.disabled_limits(bucket.info["quota"]),
+        **access_of(admin, name, bucket.owner, bucket.attributes),
         "versioning": bucket.info["flags"] & (VERSIONED | VERSIONS_SUSPENDED) == VERSIONED,
         "object_lock": bucket.object_lock,
     }
     if bucket.object_lock:
         row["retention"] = _retention(from_xml(admin.s3("GET", name, {"object-lock": ""})))
-    if "user.rgw.iam-policy" in bucket.attributes:
-        row["policy"] = admin.s3("GET", name, {"policy": ""}).decode(errors="replace")
     if "user.rgw.lc" in bucket.attributes:
         row["lifecycle"] = _lifecycle(from_xml(admin.s3("GET", name, {"lifecycle": ""})))
     return row
+
+
+def storage_classes(admin: Admin, arguments: Arguments) -> list[str]:
+    """Of a placement target; without one, of the target that the owner's next bucket gets. The
+    zone group has them all, and the zone lacks those that are in a cloud."""
+    group = admin.site.group or json.loads(
+        own_user.run(admin.client, admin.endpoint, "zonegroup", "get")
+    )
+    rule = arguments["placement"]
+    if rule is None:
+        rule = (admin.find("user", {"uid": arguments["owner"]}) or {}).get("default_placement")
+    name = (rule or group["default_placement"]).partition("/")[0]
+    targets = [each for each in group["placement_targets"] if each["name"] == name]
+    return sorted({"STANDARD", *(it for each in targets for it in each["storage_classes"])})
 
 
 def create(admin: Admin, arguments: Arguments) -> None:
@@ -101,8 +143,7 @@ def create(admin: Admin, arguments: Arguments) -> None:
     name, owner, lock = arguments["bucket"], arguments["owner"], arguments["object_lock"]
     earlier = find(admin, name)
     if earlier is None:
-        if admin.find("user", {"uid": owner}) is None:
-            raise CommandError(errno.ENOENT, f"There is no S3 user {owner}")
+        users.require_owner(admin, owner)
         headers = {"x-amz-bucket-object-lock-enabled": "true"} if lock else {}
         admin.s3("PUT", name, {"rgwx-uid": owner}, headers=headers)
     elif earlier.usage("num_objects") != 0:
@@ -113,19 +154,30 @@ def create(admin: Admin, arguments: Arguments) -> None:
 
 
 def set_policy(admin: Admin, arguments: Arguments) -> None:
-    name, text = planned(admin, arguments).name, arguments["value"]
+    bucket = planned(admin, arguments)
+    name, text = bucket.name, arguments["value"]
     try:
         admin.s3("PUT" if text else "DELETE", name, {"policy": ""}, (text or "").encode())
     except Refused as error:
         if error.code == errno.EINVAL:  # Ceph 16 gives no reason
             error.message = f"Check the policy's statements. {error.message}"
+        elif error.name == "AccessDenied" and (
+            "BlockPublicPolicy" in block_of(admin, name, bucket.attributes)
+        ):
+            error.message += f": it takes the policy for public, and {name} has BlockPublicPolicy"
         raise
 
 
 def set_lifecycle(admin: Admin, arguments: Arguments) -> None:
     name, rules = planned(admin, arguments).name, arguments["value"]
     body = to_xml("LifecycleConfiguration", rules) if rules else b""
-    admin.s3("PUT" if rules else "DELETE", name, {"lifecycle": ""}, body)
+    try:
+        admin.s3("PUT" if rules else "DELETE", name, {"lifecycle": ""}, body)
+    except Refused as error:
+        if error.code == errno.EINVAL:  # it speaks of XML, which the caller has not sent
+            advice = "dates must be at midnight UTC, and a rule has either dates or days"
+            error.message = f"Check the lifecycle's rules: {advice}. {error.message}"
+        raise
 
 
 def set_versioning(admin: Admin, arguments: Arguments) -> None:
@@ -139,33 +191,31 @@ def set_lock(admin: Admin, arguments: Arguments) -> None:
 
 
 def set_quota(admin: Admin, arguments: Arguments) -> None:
-    bucket = planned(admin, arguments)
-    quota = quotas.changed(bucket.stats["bucket_quota"], arguments["value"])
-    target = {"uid": bucket.owner, "bucket": bucket.stats["bucket"]}
+    bucket = planned(admin, arguments, "quota")
+    quota = quotas.changed(bucket.info["quota"], arguments["value"])
+    target = {"uid": bucket.owner, "bucket": bucket.info["bucket"]["name"]}
     admin.call("PUT", "bucket", {"quota": "", **target}, quota)
 
 
 def change_owner(admin: Admin, arguments: Arguments) -> None:
     """The admin API leaves the objects to the old owner, and the new one could not read them."""
-    bucket, owner = planned(admin, arguments), arguments["owner"]
-    if bucket.info["flags"] & VERSIONED and bucket.usage("num_objects"):
-        # On Ceph 18 `bucket chown` stops half-way, at the first delete marker
-        message = f"{bucket.name} has versions of objects, which Ceph cannot give to another owner"
-        raise CommandError(errno.ENOTEMPTY, f"{message} reliably")
+    bucket, owner = planned(admin, arguments, "owner"), arguments["owner"]
+    users.require_owner(admin, owner)
     if bucket.owner != owner:
         link = {"bucket": bucket.name, "bucket-id": bucket.instance, "uid": owner}
         admin.call("PUT", "bucket", link)
-    if bucket.usage("num_objects"):
+    if bucket.usage("num_objects") != 0:
         words = "bucket", "chown", f"--bucket={bucket.name}", f"--uid={owner}"
         own_user.run(admin.client, admin.endpoint, *words, limit=CHOWN_LIMIT)
 
 
-def planned(admin: Admin, arguments: Arguments) -> Bucket:
+def planned(admin: Admin, arguments: Arguments, *operations: str) -> Bucket:
     """By its instance; one that this request has created, by its owner."""
     name, bucket = arguments["bucket"], find(admin, arguments["bucket"])
     if bucket is None:
         raise CommandError(errno.ENOENT, f"There is no bucket {name}")
     require_same(bucket, arguments)
+    require(name, bucket.restrictions, "update", *operations)
     return bucket
 
 
@@ -177,10 +227,14 @@ def require_same(bucket: Bucket, arguments: Arguments) -> None:
 
 
 def _lifecycle(document: dict[str, Any]) -> dict[str, Any] | None:
-    """Ceph 16 leaves out the `And` around a prefix and one tag."""
+    """Ceph writes some conditions of a filter beside its `And`, or leaves that out."""
     for rule in document.get("Rules", ()):
-        if (given := rule.get("Filter", {})).keys() == {"Prefix", "Tag"}:
-            rule["Filter"] = {"And": {"Prefix": given["Prefix"], "Tags": [given["Tag"]]}}
+        conditions = dict(rule.get("Filter", {}))
+        if len(conditions) > 1:
+            conditions.update(conditions.pop("And", {}))
+            if "Tag" in conditions:
+                conditions["Tags"] = [conditions.pop("Tag")]
+            rule["Filter"] = {"And": conditions}
     return document or None
 
 

@@ -62,6 +62,7 @@ _ON_GATEWAY: dict[str, Callable[[Admin, Arguments], Any]] = {
     "bucket ls": partial(_list, "bucket"),
     "bucket read": partial(_read, buckets.read),
     "bucket scan": bucket_scan.scan,
+    "bucket classes": buckets.storage_classes,
     "bucket create": buckets.create,
     "bucket policy": buckets.set_policy,
     "bucket lifecycle": buckets.set_lifecycle,

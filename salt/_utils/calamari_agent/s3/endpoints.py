@@ -22,6 +22,7 @@ class Endpoint:
     release: int
     zone: tuple[str, ...]
     """Names of realm, zone group and zone."""
+    realm_id: str = ""
 
     @property
     def authority(self) -> str:
@@ -74,7 +75,8 @@ def _of_daemon(daemon: Mapping[str, Any]) -> Iterator[Endpoint]:
             port = port.rstrip("s") or ("443" if tls else "80")
             if port.isdigit():
                 release = int(major) if major.isdigit() else 0
-                yield Endpoint(own if _is_wildcard(host) else host, int(port), tls, release, zone)
+                host = own if _is_wildcard(host) else host
+                yield Endpoint(host, int(port), tls, release, zone, facts.get("realm_id", ""))
 
 
 def _split(place: str) -> tuple[str, str]:

@@ -15,6 +15,7 @@ from ..rbd.program import query
 from .endpoints import Endpoint
 from .protection import AGENT
 from .signed import Key
+from .sites import Site
 
 CAP = "allow rwx tag rgw *=*"
 LIMIT = 15.0
@@ -59,6 +60,7 @@ def obtain(client: MonClient, endpoint: Endpoint) -> Key:
         caps.obtain(client, CAP)  # or another job has just done that
         user = _info(client, endpoint)
     if user is None:
+        _require_single_site(client, endpoint)
         # Only a system user can act on the buckets of others, whatever their keys and policies
         options = f"--uid={AGENT}", "--display-name=Calamari's agent", "--system"
         try:
@@ -89,6 +91,24 @@ def run(client: MonClient, endpoint: Endpoint, *words: str, limit: float = LIMIT
         raise MissingCap(client)
     told = "; ".join(done["err"].strip().splitlines()[-2:])
     raise CommandError(errno.EIO, f"radosgw-admin {' '.join(words[:2])} failed: {told}")
+
+
+def _require_single_site(client: MonClient, endpoint: Endpoint) -> None:
+    """Ceph copies a user and its key to every zone of the realm. Reading a list must not do that."""
+    try:
+        site = Site(endpoint.zone[-1], json.loads(run(client, endpoint, "period", "get")))
+    except CommandError as error:
+        if f"({errno.ENOENT})" in error.message:  # there is no realm
+            return
+        raise
+    if site.others:
+        raise CommandError(
+            errno.EHOSTDOWN,
+            f"The zone {site.zone} is part of a multi-site realm. Calamari needs a system user, "
+            f"whose key would also be valid in {', '.join(site.others)}, so it does not create "
+            "one by itself (fix, in the master zone's cluster: radosgw-admin user create "
+            f"--rgw-zone={site.master} --uid={AGENT} --display-name=Calamari --system)",
+        )
 
 
 def _info(client: MonClient, endpoint: Endpoint) -> dict[str, Any] | None:

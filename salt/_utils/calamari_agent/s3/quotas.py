@@ -15,6 +15,11 @@ def limits_of(quota: Mapping[str, Any], prefix: str = "") -> dict[str, int | Non
     }
 
 
+def disabled_limits(quota: Mapping[str, Any], prefix: str = "") -> dict[str, int]:
+    prepared = limits_of({**quota, "enabled": not quota["enabled"]}, prefix)
+    return {name: value for name, value in prepared.items() if value is not None}
+
+
 def changed(quota: Mapping[str, Any], limits: Mapping[str, int | None]) -> dict[str, Any]:
     """The limits of a disabled quota do not come back with it."""
     wanted = {**limits_of(quota), **limits}

@@ -21,8 +21,18 @@ _LIST_OF = {
     ("Rule", "Transition"): "Transitions",
     ("Rule", "NoncurrentVersionTransition"): "NoncurrentVersionTransitions",
     ("And", "Tag"): "Tags",
+    ("AccessControlList", "Grant"): "Grants",
+    ("Grant", "Permission"): "Permissions",
 }
-_NUMBERS = ("Days", "Years", "NoncurrentDays", "DaysAfterInitiation", "NewerNoncurrentVersions")
+_NUMBERS = (
+    "Days",
+    "Years",
+    "NoncurrentDays",
+    "DaysAfterInitiation",
+    "NewerNoncurrentVersions",
+    "ObjectSizeGreaterThan",
+    "ObjectSizeLessThan",
+)
 
 
 def to_xml(root: str, document: Mapping[str, Any]) -> bytes:

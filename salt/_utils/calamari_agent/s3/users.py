@@ -17,6 +17,7 @@ from ..problems import CommandError
 from . import quotas
 from .admin import Admin
 from .protection import protection_of, refusal_of
+from .restrictions import require, restrictions_of
 from .signed import Refused
 
 RATE_LIMITS_SINCE = 17
@@ -29,10 +30,16 @@ _ACCESS = {"read": "read", "write": "write", "read-write": "readwrite", "full-co
 def read(admin: Admin, uid: str, exact: bool) -> dict[str, Any] | None:
     owned = admin.find("bucket", {"uid": uid})
     sync = exact and 0 < len(owned or ()) <= MOST_TO_ADD_UP
-    user = _find(admin, uid, stats=True, sync=sync)
+    try:
+        user = _find(admin, uid, stats=True, sync=sync)
+    except Refused:  # Ceph 20 cannot add up a bucket that has no index in this zone
+        user = _find(admin, uid, stats=True)
     if user is None:
         return None
-    stats = user.get("stats", {})
+    stats, account = user.get("stats", {}), user.get("account_id") or None
+    if account:  # the gateway has told the account's buckets and usage
+        stats, owned = {}, []
+    rates, disabled_rates = _rate_limits(admin, uid)
     return {
         **{name: user[name] for name in ("display_name", "email", "max_buckets")},
         "suspended": bool(user["suspended"]),
@@ -48,7 +55,14 @@ def read(admin: Admin, uid: str, exact: bool) -> dict[str, Any] | None:
         ],
         **quotas.limits_of(user["user_quota"]),
         **quotas.limits_of(user["bucket_quota"], "bucket_"),
-        "rate_limit": _rate_limit(admin, uid),
+        "rate_limit": rates,
+        "disabled_limits": {
+            **quotas.disabled_limits(user["user_quota"]),
+            **quotas.disabled_limits(user["bucket_quota"], "bucket_"),
+            **disabled_rates,
+        },
+        "account": account,
+        "restrictions": _restrictions(admin, user),
         "used_bytes": stats.get("size"),
         "objects": stats.get("num_objects"),
     }
@@ -58,6 +72,7 @@ def create(admin: Admin, arguments: Arguments) -> None:
     uid, key = arguments["uid"], arguments["access_key"]
     user = _find(admin, uid)
     if user is None:
+        require(uid, _restrictions(admin, {}), "create")
         new = {"uid": uid, "access-key": key, "generate-key": True, "exclusive": True}
         admin.call("PUT", "user", {**new, **_parameters(arguments["settings"])})
     elif key not in _secrets(user):
@@ -72,14 +87,14 @@ def modify(admin: Admin, arguments: Arguments) -> None:
 
 def set_quota(admin: Admin, arguments: Arguments) -> None:
     uid, scope = arguments["uid"], arguments["scope"]
-    quota = quotas.changed(_changeable(admin, uid)[f"{scope}_quota"], arguments["limits"])
+    quota = quotas.changed(_changeable(admin, uid, "quota")[f"{scope}_quota"], arguments["limits"])
     admin.call("PUT", "user", {"quota": "", "uid": uid, "quota-type": scope}, quota)
 
 
 def set_rate_limit(admin: Admin, arguments: Arguments) -> None:
     uid = arguments["uid"]
     _changeable(admin, uid)
-    limits = {**(_rate_limit(admin, uid) or {}), **arguments["limits"]}
+    limits = {**(_rate_limits(admin, uid)[0] or {}), **arguments["limits"]}
     given = _parameters({f"max_{name}": value for name, value in limits.items()})
     target = {"ratelimit-scope": "user", "uid": uid}
     admin.call("POST", "ratelimit", {**target, **given, "enabled": any(limits.values())})
@@ -91,7 +106,7 @@ def remove(admin: Admin, arguments: Arguments) -> None:
     if _find(admin, uid) is None:
         return
     # A user has no id but its name: one that was created again has other keys
-    if not _secrets(_changeable(admin, uid)).keys() <= set(arguments["access_keys"]):
+    if not _secrets(_changeable(admin, uid, "delete")).keys() <= set(arguments["access_keys"]):
         raise CommandError(errno.EBUSY, f"{uid} has got a new key since this request was made")
     if admin.call("GET", "bucket", {"uid": uid}):
         raise CommandError(errno.ENOTEMPTY, f"{uid} has got a bucket since this request was made")
@@ -133,7 +148,7 @@ def remove_subuser(admin: Admin, arguments: Arguments) -> None:
 
 def export_key(admin: Admin, arguments: Arguments) -> dict[str, Any]:
     uid, key = arguments["uid"], arguments["access_key"]
-    secret = _secrets(_changeable(admin, uid)).get(key)
+    secret = _secrets(_unprotected(admin, uid)).get(key)
     if secret is None:
         raise CommandError(errno.ENOENT, f"{uid} has no key {key}")
     return {
@@ -141,6 +156,11 @@ def export_key(admin: Admin, arguments: Arguments) -> dict[str, Any]:
         "sealed": sealing.seal({"secret_key": secret}, arguments["public_key"]),
         "endpoints": list(dict.fromkeys(it.url for it in (admin.endpoint, *admin.endpoints))),
     }
+
+
+def require_owner(admin: Admin, uid: str) -> None:
+    """That this user can get a bucket."""
+    _changeable(admin, uid, "add_bucket")
 
 
 def _find(admin: Admin, uid: str, **more: bool) -> dict[str, Any] | None:
@@ -160,7 +180,13 @@ def _find(admin: Admin, uid: str, **more: bool) -> dict[str, Any] | None:
     return user if same else None
 
 
-def _changeable(admin: Admin, uid: str) -> dict[str, Any]:
+def _changeable(admin: Admin, uid: str, *operations: str) -> dict[str, Any]:
+    user = _unprotected(admin, uid)
+    require(uid, _restrictions(admin, user), *operations, "update")
+    return user
+
+
+def _unprotected(admin: Admin, uid: str) -> dict[str, Any]:
     user = _find(admin, uid)
     if user is None:
         raise CommandError(errno.ENOENT, f"There is no S3 user {uid}")
@@ -169,12 +195,19 @@ def _changeable(admin: Admin, uid: str) -> dict[str, Any]:
     return user
 
 
-def _rate_limit(admin: Admin, uid: str) -> dict[str, int] | None:
+def _restrictions(admin: Admin, user: Mapping[str, Any]) -> list[dict[str, Any]]:
+    return restrictions_of(admin.site, account_user=user.get("account_id"))
+
+
+def _rate_limits(admin: Admin, uid: str) -> tuple[dict[str, int] | None, dict[str, int]]:
+    """Those that apply, and those that are set but disabled."""
     if admin.endpoint.release < RATE_LIMITS_SINCE:
-        return None
+        return None, {}
     found = admin.call("GET", "ratelimit", {"ratelimit-scope": "user", "uid": uid})
-    limit = found["user_ratelimit"]
-    return {name: limit[f"max_{name}"] if limit["enabled"] else 0 for name in _RATES}
+    limits = {name: found["user_ratelimit"][f"max_{name}"] for name in _RATES}
+    if found["user_ratelimit"]["enabled"]:
+        return limits, {}
+    return dict.fromkeys(_RATES, 0), {name: value for name, value in limits.items() if value > 0}
 
 
 def _secrets(user: Mapping[str, Any]) -> dict[str, str]:

@@ -20,9 +20,15 @@ export function bucketColumns(context: Context): Column<BucketRow>[] {
   };
   const lock = ({ object_lock: locked, retention }: BucketRow) =>
     retention ? t("retention.summary", { mode: t(`retention.${retention.mode as "governance"}`), count: retention.days }) : onOff(locked);
+  const access = ({ public: open, public_by: by = [] }: BucketRow) => {
+    if (open === false) return t("public.no");
+    if (!open) return <StateMark tone="quiet" icon="info">{t("public.unknown")}</StateMark>;
+    return <StateMark tone="warn" icon="warning">{t("public.yes", { by: by.map((each) => t(`public.${each as "acl"}`)).join(", ") })}</StateMark>;
+  };
   return [
     own("id", t("column.name"), ({ id }) => <NameLink resource="bucket" id={id} />, { optional: false }),
-    own("owner", t("column.owner"), ({ owner }) => owner && <NameLink resource="s3_user" id={owner} />),
+    own("owner", t("column.owner"), ({ owner, account }) => (account ? t("account", { account }) : owner && <NameLink resource="s3_user" id={owner} />)),
+    own("public", t("column.public"), access),
     used,
     objects,
     own("objects_per_shard", t("column.perShard"), perShard, { end: true }),
@@ -30,6 +36,7 @@ export function bucketColumns(context: Context): Column<BucketRow>[] {
     own("versioning", t("column.versioning"), ({ versioning }) => onOff(versioning)),
     own("object_lock", t("column.lock"), lock, { extra: true }),
     own("placement", t("column.placement"), ({ placement }) => placement, { extra: true }),
+    own("zonegroup", t("column.zonegroup"), ({ zonegroup }) => zonegroup, { extra: true }),
     own("created_at", t("column.created"), ({ created_at: time }) => time && format.full(time), { extra: true }),
     measured,
   ];

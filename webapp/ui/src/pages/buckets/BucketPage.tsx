@@ -19,7 +19,7 @@ export default function BucketPage() {
       {(bucket) => (
         <>
           <Card title={context.t("summary")}>
-            <Facts facts={factsOf(bucketColumns(context), bucket)} />
+            <Facts facts={[...factsOf(bucketColumns(context), bucket), ...accessFacts(context, bucket)]} />
           </Card>
           {bucket.measured_at && <DocumentCard context={context} bucket={bucket} kind="policy" />}
           {bucket.measured_at && <DocumentCard context={context} bucket={bucket} kind="lifecycle" />}
@@ -27,6 +27,14 @@ export default function BucketPage() {
       )}
     </S3Object>
   );
+}
+
+function accessFacts({ t }: Context, { acl, public_access_block: block }: BucketRow) {
+  const grants = acl?.map(({ grantee, permission }) => `${grantee}: ${permission}`).join(", ");
+  return [
+    { label: t("public.acl"), value: acl ? grants || t("public.ownerOnly") : t("public.unknown") },
+    { label: t("public.block"), value: block?.join(", ") || null },
+  ];
 }
 
 function DocumentCard({ context, bucket, kind }: { context: Context; bucket: BucketRow; kind: Document }) {

@@ -29,7 +29,7 @@ import { Ago } from "@/pages/pgs/Ago";
 import type { Context, Focus } from "./context";
 import { type BucketRow, KEEP_WATCHED, type Resource, s3Queries } from "./data";
 
-type Measured = Pick<BucketRow, "id" | "used_bytes" | "objects" | "quota_bytes" | "quota_objects" | "measured_at" | "error">;
+type Measured = Pick<BucketRow, "id" | "used_bytes" | "objects" | "quota_bytes" | "quota_objects" | "measured_at" | "error" | "restrictions" | "disabled_limits">;
 
 export const PAGES = { bucket: "buckets", s3_user: "s3users" } as const;
 /** Milliseconds. */
@@ -83,6 +83,19 @@ function StaleNote({ context: { t, format }, reply }: { context: Context; reply:
       {t("stale", { age: format.age(reply.confirmedAt ?? reply.fetchedAt, now) })}
     </Alert>
   );
+}
+
+/** What other tools have set up, and what Calamari therefore refuses. */
+function Notes({ context: { t, format }, row }: { context: Context; row: Measured }) {
+  const limits = Object.entries(row.disabled_limits ?? {}).map(([name, value]) => `${name} ${name.endsWith("_bytes") ? format.bytes(value) : format.number(value)}`);
+  // Most buckets with versioning have that restriction, and the form names it when it matters.
+  const notes = (row.restrictions ?? []).filter(({ code }) => code !== "versioned").map(({ reason }) => `${reason}.`);
+  if (limits.length) notes.push(t("quota.disabled", { limits: limits.join(", ") }));
+  return notes.map((note) => (
+    <Alert key={note} role="note" variant="light" icon={<Icon name="info" />}>
+      {note}
+    </Alert>
+  ));
 }
 
 interface ListProps<T> {
@@ -165,7 +178,7 @@ interface ObjectProps<T> {
 }
 
 /** The page of one bucket or user. */
-export function S3Object<T>({ context, resource, query, actions, children }: ObjectProps<T>) {
+export function S3Object<T extends Measured>({ context, resource, query, actions, children }: ObjectProps<T>) {
   const [id, page, navigate] = [useObjectId(), PAGES[resource], useNavigate()];
   const gone = isNotFound(query.error);
   const row = gone ? undefined : query.data?.data;
@@ -185,6 +198,7 @@ export function S3Object<T>({ context, resource, query, actions, children }: Obj
           <div className="calamari-stack">
             <StaleNote context={context} reply={query.data} />
             <Missing parts={[{ what: context.t("notReloaded"), query }]} />
+            <Notes context={context} row={found} />
             {children(found)}
           </div>
         )}

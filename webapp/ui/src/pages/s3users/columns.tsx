@@ -10,6 +10,7 @@ export function userColumns({ t, s3, format }: UserContext): Column<UserRow>[] {
   const state = (user: UserRow) => {
     if (user.suspended) return <StateMark tone="warn" icon="cancel">{t("state.suspended")}</StateMark>;
     if (user.protected) return <StateMark tone="quiet" icon="lock">{t("state.protected")}</StateMark>;
+    if (user.account) return <Cut title={s3.t("account", { account: user.account })} />;
     return user.measured_at && t("state.active");
   };
   const most = ({ max_buckets: count }: UserRow) => (count == null ? null : count === 0 ? t("noLimit") : format.number(Math.max(count, 0)));
