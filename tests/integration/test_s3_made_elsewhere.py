@@ -203,7 +203,7 @@ def test_a_bucket_without_an_index_is_shown_and_never_taken_for_empty(s3: S3) ->
     row = s3.row("bucket", "blind")
     assert (row["objects"], restrictions(row)) == (None, ["indexless"])
     assert s3.row("s3_user", "blind")["buckets"] == 1
-    s3.change("bucket", "blind", lifecycle={"Rules": [RULE]})
+    s3.change("bucket", "blind", quota_objects=5)
     assert refusal(s3.patch("bucket", "blind", owner="ann")) == (409, "restricted", "owner")
     assert refusal(s3.api.delete(s3.path("bucket", "blind")))[1] == "confirmation_required"
     sentence = s3.api.get(s3.path("bucket", "blind", "deletion")).json()["confirm"]

@@ -9,11 +9,11 @@ from typing import Any
 
 import msgspec
 
+from ..cluster import dependents
 from ..cluster.command_output import typed
 from ..cluster.view import ClusterView
 from ..confirmation import Deletion, deletion_of, require_confirmed
-from ..errors import CalamariError, Conflict, InUse, Invalid, NotFound, listed
-from ..nfs.exports import exports_of_bucket
+from ..errors import Conflict, Invalid, NotFound, listed
 from ..requests.factory import RequestFactory
 from ..requests.plan import Command, Opening, Plan, Warned
 from . import buckets, documents, lifecycle_changes, policy_changes, users
@@ -139,11 +139,7 @@ class BucketRequestFactory(RequestFactory):
         require(row.id, row.restrictions, "owner", "owner")
         if self._owner(owner).tenant != row.tenant:
             raise Invalid("The new owner must be in the bucket's tenant", field="owner")
-        if exports := exports_of_bucket(self.view, row.id, row.owner):
-            raise InUse(
-                f"{listed(exports, 3)} would lose access: it uses a key of {row.owner}",
-                field="owner",
-            )
+        dependents.require_unused(self.view, "bucket", row.id, row.id, field="owner")
         line = ["radosgw-admin", "bucket", "chown", f"--bucket={row.id}", f"--uid={owner}"]
         return command("bucket chown", line, bucket=row.id, instance=row.instance, owner=owner)
 
@@ -170,10 +166,7 @@ def deletion(view: ClusterView, identifier: str) -> Deletion:
 
 
 def _deletion(view: ClusterView, identifier: str, found: _Contents) -> Deletion:
-    try:
-        clients = exports_of_bucket(view, identifier, found.owner)
-    except CalamariError:
-        clients = None
+    clients = dependents.damaged(view, "bucket", identifier).names()
     return deletion_of(identifier, found.used_bytes, found.entries, clients)
 
 
@@ -197,20 +190,21 @@ def _warnings(row: BucketRow, attributes: Mapping[str, Any]) -> Iterator[Warned]
 def _settings(row: BucketRow, attributes: Mapping[str, Any]) -> Iterator[Command]:
     """Those that differ. First come the ones that only the gateway can check."""
 
-    def setting(name: str, value: object, line: list[str]) -> Command:
+    def setting(name: str, value: object, line: list[str], **more: object) -> Command:
         # A new bucket has no instance yet
         target = {"bucket": row.id, "instance": row.instance, "owner": row.owner}
-        return command(f"bucket {name}", line, **target, value=value)
+        return command(f"bucket {name}", line, **target, value=value, **more)
 
     if "policy" in attributes:
         policy = attributes["policy"]
         words = ("put-bucket-policy", "--policy", policy) if policy else ("delete-bucket-policy",)
-        yield setting("policy", policy, _aws(words[0], row, *words[1:]))
+        yield setting("policy", policy, _aws(words[0], row, *words[1:]), before=row.policy)
     if "lifecycle" in attributes:
         rules = attributes["lifecycle"]
         option = "--lifecycle-configuration", json.dumps(rules)
         put = _aws("put-bucket-lifecycle-configuration", row, *option)
-        yield setting("lifecycle", rules, put if rules else _aws("delete-bucket-lifecycle", row))
+        line = put if rules else _aws("delete-bucket-lifecycle", row)
+        yield setting("lifecycle", rules, line, before=row.lifecycle)
     if (versioning := attributes.get("versioning")) not in (None, row.versioning):
         if row.object_lock and not versioning:
             raise Conflict("Object lock needs versioning", field="versioning")

@@ -12,6 +12,7 @@ import msgspec
 
 from calamari_agent.s3.protection import AGENT, refusal_of
 
+from ..cluster import dependents
 from ..errors import CalamariError, Conflict, InUse, Invalid, NotFound
 from ..requests.factory import RequestFactory
 from ..requests.plan import Command, Opening, Plan, Warned
@@ -79,7 +80,7 @@ class S3UserRequestFactory(RequestFactory):
         made = _plan(f"Changing the S3 user {uid}", uid, *commands)
         made.opens = self.openings(msgspec.structs.asdict(user), attributes)
         made.warnings = list(_warnings(user, attributes))
-        return made
+        return _for(user, made)
 
     def delete(self, uid: str) -> Plan:
         user = self._changeable(uid, "delete")
@@ -88,12 +89,23 @@ class S3UserRequestFactory(RequestFactory):
                 f"{uid} owns {user.buckets} bucket{'' if user.buckets == 1 else 's'}: delete them, "
                 "or give them to another user"
             )
-        keys = [key.access_key for key in user.keys]
-        removal = command("user rm", _line("user rm", uid), uid=uid, access_keys=keys)
-        return _plan(f"Deleting the S3 user {uid}", uid, removal)
+        dependents.require_unused(self.view, "s3_user", uid, uid, field=None, only=["nfs_export"])
+        removal = command("user rm", _line("user rm", uid), uid=uid)
+        return _for(user, _plan(f"Deleting the S3 user {uid}", uid, removal))
 
     def apply(self, uid: str, verb: str, arguments: dict[str, Any]) -> Plan | None:
-        user, name = self._changeable(uid), arguments.get("subuser")
+        user = self._changeable(uid)
+        made = self._command(user, verb, arguments)
+        member = {"remove_key": "access_key", "remove_subuser": "subuser"}.get(verb)
+        force = arguments.get("force") is True
+        for each in user.keys:
+            if member and getattr(each, member) == arguments[member]:
+                key, what = f"{uid}/{each.access_key}", f"The key {each.access_key}"
+                dependents.require_unused(self.view, "s3_key", key, what, force)
+        return _for(user, made)
+
+    def _command(self, user: S3UserRow, verb: str, arguments: dict[str, Any]) -> Plan:
+        uid, name = user.id, arguments.get("subuser")
         if verb == "remove_key":
             return _remove_key(user, arguments.get("access_key"))
         exists = any(each.name == name for each in user.subusers)
@@ -170,7 +182,7 @@ def _settings_of(attributes: Mapping[str, Any], user: S3UserRow | None = None) -
         if not str(found.get(name, "")).isprintable():
             raise Invalid("Must not have control characters", field=name)
     if "email" in found:
-        found["email"] = email = found["email"].lower()  # as the gateway stores it
+        found["email"] = email = found["email"].lower()  # as older gateways store it
         if user and email == (user.email or "").lower():
             del found["email"]
         elif email and not _EMAIL.fullmatch(email):
@@ -225,6 +237,13 @@ def _line(verb: str, uid: str, options: Mapping[str, Any] | None = None) -> list
     given = [(name, value) for name, value in (options or {}).items() if value is not None]
     words = [f"--{name.replace('_', '-')}={value}" for name, value in given]
     return ["radosgw-admin", *verb.split(), f"--uid={uid}", *words]
+
+
+def _for(user: S3UserRow, made: Plan) -> Plan:
+    """By its keys, the agent tells the user from a later one of the same name."""
+    keys = {"access_keys": [key.access_key for key in user.keys]}
+    made.commands = [(words, {**given, **keys}) for words, given in made.commands]
+    return made
 
 
 def _plan(headline: str, uid: str, *commands: Command) -> Plan:

@@ -56,6 +56,7 @@ CLIENTS = ("aws", "s3cmd")
 USER = argument("USER", "a name, or tenant$name", field="id")
 BUCKET = argument("BUCKET", "a name, or tenant/name", field="id")
 SUBUSER = argument("SUBUSER", "its name, without the user")
+FORCE = flag("--force", "even if an NFS export uses the key")
 QUOTA = (
     argument("--quota", "such as 100G, or none", given.quota, "quota_bytes"),
     argument("--quota-objects", "0 is none", given.number),
@@ -120,11 +121,12 @@ COMMANDS = (
     user("remove", "Delete a user that owns no bucket", "delete", USER),
 
     key("add", "Add a key", "add_key", USER, argument("--subuser", "for this subuser")),
-    key("remove", "Delete a key", "remove_key", USER, argument("ACCESS_KEY", "as in `user show`")),
+    key("remove", "Delete a key", "remove_key", USER, argument("ACCESS_KEY", "as in `user show`"),
+        FORCE),
 
     subuser("add", "Create a subuser with one key", "add_subuser", USER, SUBUSER,
             argument("--access", "read (the default), write, readwrite or full")),
-    subuser("remove", "Delete a subuser and its keys", "remove_subuser", USER, SUBUSER),
+    subuser("remove", "Delete a subuser and its keys", "remove_subuser", USER, SUBUSER, FORCE),
 
     bucket("list", "List buckets", "list",
            argument("--owner", "only those of this user", field="owner__eq"), *SORT, FRESH,

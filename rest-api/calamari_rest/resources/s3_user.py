@@ -53,15 +53,23 @@ class S3AddKey(InputSerializer):
     )
 
 
-class S3RemoveKey(InputSerializer):
+class S3KeyRemoval(InputSerializer):
+    force = serializers.BooleanField(required=False, help_text="Even if an NFS export uses the key")
+
+
+class S3RemoveKey(S3KeyRemoval):
     access_key = serializers.CharField(max_length=1024, help_text="Of one of the user's `keys`")
 
 
-class S3RemoveSubuser(InputSerializer):
+class S3NamedSubuser(InputSerializer):
     subuser = serializers.CharField(max_length=255, help_text="Its name, without the user's id")
 
 
-class S3AddSubuser(S3RemoveSubuser):
+class S3RemoveSubuser(S3NamedSubuser, S3KeyRemoval):
+    """Its keys are deleted with it."""
+
+
+class S3AddSubuser(S3NamedSubuser):
     """It gets one key."""
 
     access = serializers.ChoiceField(

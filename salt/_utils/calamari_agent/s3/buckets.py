@@ -156,6 +156,7 @@ def create(admin: Admin, arguments: Arguments) -> None:
 def set_policy(admin: Admin, arguments: Arguments) -> None:
     bucket = planned(admin, arguments)
     name, text = bucket.name, arguments["value"]
+    _require_unchanged(admin, bucket, "policy", arguments)
     try:
         admin.s3("PUT" if text else "DELETE", name, {"policy": ""}, (text or "").encode())
     except Refused as error:
@@ -169,7 +170,9 @@ def set_policy(admin: Admin, arguments: Arguments) -> None:
 
 
 def set_lifecycle(admin: Admin, arguments: Arguments) -> None:
-    name, rules = planned(admin, arguments).name, arguments["value"]
+    bucket = planned(admin, arguments)
+    name, rules = bucket.name, arguments["value"]
+    _require_unchanged(admin, bucket, "lifecycle", arguments)
     body = to_xml("LifecycleConfiguration", rules) if rules else b""
     try:
         admin.s3("PUT" if rules else "DELETE", name, {"lifecycle": ""}, body)
@@ -224,6 +227,25 @@ def require_same(bucket: Bucket, arguments: Arguments) -> None:
     if getattr(bucket, fact) != arguments[fact]:
         message = f"{bucket.name} was created again or resharded after this request was made"
         raise CommandError(errno.EBUSY, message)
+
+
+def _require_unchanged(admin: Admin, bucket: Bucket, field: str, arguments: Arguments) -> None:
+    """A document is replaced as a whole. An earlier attempt may have done that already."""
+    present = row_of(admin, bucket).get(field)
+    is_as_planned = present == arguments.get("before", present)
+    if not is_as_planned and _values(present) != _values(arguments["value"]):
+        message = f"The {field} of {bucket.name} was changed after this request was made"
+        raise CommandError(errno.EBUSY, message)
+
+
+def _values(document: Any, rule: str = "", name: str = "") -> set[tuple[str, str, Any]]:
+    """What a document says, however the gateway orders and nests the members of each rule."""
+    if isinstance(document, dict):
+        rule = document.get("ID", rule)
+        return {it for key, inner in document.items() for it in _values(inner, rule, key)}
+    if isinstance(document, list):
+        return {it for inner in document for it in _values(inner, rule)}
+    return {(rule, name, document)} if document else set()
 
 
 def _lifecycle(document: dict[str, Any]) -> dict[str, Any] | None:

@@ -80,20 +80,22 @@ def create(admin: Admin, arguments: Arguments) -> None:
 
 
 def modify(admin: Admin, arguments: Arguments) -> None:
-    _changeable(admin, arguments["uid"])
+    _planned(admin, arguments)
     settings = _parameters(arguments["settings"])
     admin.call("POST", "user", {"uid": arguments["uid"], "generate-key": False, **settings})
 
 
 def set_quota(admin: Admin, arguments: Arguments) -> None:
     uid, scope = arguments["uid"], arguments["scope"]
-    quota = quotas.changed(_changeable(admin, uid, "quota")[f"{scope}_quota"], arguments["limits"])
+    quota = quotas.changed(
+        _planned(admin, arguments, "quota")[f"{scope}_quota"], arguments["limits"]
+    )
     admin.call("PUT", "user", {"quota": "", "uid": uid, "quota-type": scope}, quota)
 
 
 def set_rate_limit(admin: Admin, arguments: Arguments) -> None:
     uid = arguments["uid"]
-    _changeable(admin, uid)
+    _planned(admin, arguments)
     limits = {**(_rate_limits(admin, uid)[0] or {}), **arguments["limits"]}
     given = _parameters({f"max_{name}": value for name, value in limits.items()})
     target = {"ratelimit-scope": "user", "uid": uid}
@@ -115,7 +117,7 @@ def remove(admin: Admin, arguments: Arguments) -> None:
 
 def add_key(admin: Admin, arguments: Arguments) -> None:
     uid, key, name = arguments["uid"], arguments["access_key"], arguments["subuser"]
-    user = _changeable(admin, uid)
+    user = _planned(admin, arguments)
     if name is not None and not _has_subuser(uid, user, name):
         raise CommandError(errno.ENOENT, f"{uid} has no subuser {name}")
     if key not in _secrets(user):
@@ -131,7 +133,7 @@ def remove_key(admin: Admin, arguments: Arguments) -> None:
 
 def add_subuser(admin: Admin, arguments: Arguments) -> None:
     uid, key, name = arguments["uid"], arguments["access_key"], arguments["subuser"]
-    user = _changeable(admin, uid)
+    user = _planned(admin, arguments)
     if key in _secrets(user):
         return
     if _has_subuser(uid, user, name):
@@ -143,6 +145,7 @@ def add_subuser(admin: Admin, arguments: Arguments) -> None:
 def remove_subuser(admin: Admin, arguments: Arguments) -> None:
     uid, name = arguments["uid"], arguments["subuser"]
     if _has_subuser(uid, _changeable(admin, uid), name):
+        _planned(admin, arguments)
         admin.call("DELETE", "user", {"subuser": name, "uid": uid, "purge-keys": True})
 
 
@@ -178,6 +181,15 @@ def _find(admin: Admin, uid: str, **more: bool) -> dict[str, Any] | None:
     with_namespace = rf"{tenant}\$[^$]+\${name}"
     same = uid == user.get("full_user_id") or re.fullmatch(f"{usual}|{with_namespace}", uid)
     return user if same else None
+
+
+def _planned(admin: Admin, arguments: Arguments, *operations: str) -> dict[str, Any]:
+    uid, keys = arguments["uid"], arguments.get("access_keys")
+    user = _changeable(admin, uid, *operations)
+    if keys and _secrets(user).keys().isdisjoint(keys):
+        message = f"{uid} was created again, or lost all its keys, after this request was made"
+        raise CommandError(errno.EBUSY, message)
+    return user
 
 
 def _changeable(admin: Admin, uid: str, *operations: str) -> dict[str, Any]:
