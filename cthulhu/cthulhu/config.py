@@ -327,7 +327,7 @@ def _public_url(location: Path, text: str) -> str:
     """Spelt as browsers spell an origin. The path needs no escapes, in a URL or in HTML."""
     if not text:
         return ""
-    form = r"(https?)://([a-z\d.-]+|\[[a-f\d:]+\])(?::([1-9]\d{0,4}))?((?:/[\w~-][\w.~-]*)*)/?"
+    form = r"(https?)://([a-z\d.-]+|\[\w*:[\w:]+\])(?::([1-9]\d{0,4}))?((?:/[\w~-][\w.~-]*)*)/?"
     found = re.fullmatch(form, text, re.ASCII | re.IGNORECASE)
     if not found or int(found[3] or 0) > 65535:
         raise ConfigError(

@@ -17,14 +17,14 @@ ROLES = f"superuser = {ADMINS}\nread/write = operators\nreadonly = readers"
 
 
 class RealProvider(Daemon):
-    def __init__(self, directory: Path, port: int, *calamari_urls: str) -> None:
+    def __init__(self, directory: Path, port: int, calamari_url: str) -> None:
         super().__init__(directory, port, ["node", Path(__file__).parent / "provider/server.mjs"])
         # To the browser, another site than Calamari's 127.0.0.1
         self.issuer = f"https://localhost:{port}"
         client = {
             "client_id": "calamari",
             "client_secret": CLIENT_SECRET,
-            "redirect_uris": [f"{url}/sso/callback" for url in calamari_urls],
+            "redirect_uris": [f"{calamari_url}/sso/callback"],
         }
         clients = [
             client,
