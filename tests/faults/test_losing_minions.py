@@ -12,11 +12,11 @@ from typing import Any
 
 import pytest
 
+from tests.fixtures.mutes import mutes
 from tests.fixtures.stack import Calamari
 from tests.integration.changes import (
     accepted,
     carried_out,
-    ceph_json,
     ceph_osd,
     ceph_pools,
     create_pool,
@@ -109,8 +109,7 @@ def test_requests_of_every_kind_survive_the_loss_of_their_agent(
     assert pools[shrinking]["pg_num"] == 4
     assert (pools[pool_name]["tiers"], pools[cache_name]["tier_of"]) == ([], -1)
     assert ceph_osd(calamari, 2)["primary_affinity"] == pytest.approx(0.5, abs=1e-3)
-    muted = ceph_json(calamari, "health", "detail")["mutes"]
-    assert [mute["code"] for mute in muted] == [MUTED]
+    assert list(mutes(calamari)) == [MUTED]
 
 
 def begun(calamari: Calamari, request: str) -> dict[str, Any]:

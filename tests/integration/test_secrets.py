@@ -159,7 +159,7 @@ def test_no_reply_message_or_file_has_a_secret(calamari, radosgw, mark, notified
         ]
         path = calamari.cluster_path(f"config_option/{quote(row['id'])}")
         call = {"method": "PATCH", "path": path, "body": {"value": f"{mark}a"}}
-        preview = admin.post("preview/commands", {"calls": [call]})
+        preview = admin.post("preview/commands", {"changes": [call]})
         assert "(hidden)" in preview.text
         carried_out(calamari, admin.patch(path, call["body"]))
 

@@ -82,7 +82,7 @@ class CephxUserRequestFactory(RequestFactory):
             )
         plan = _plan(
             f"Changing the caps of {name}",
-            ("caps", name, {"caps": wanted, "before": user.caps}),
+            ("caps", name, {"caps": wanted, "before": user.caps, "key_created": user.key_created}),
             ["caps", name, *words_of(wanted)],
             [_has(name, caps=wanted)],
         )

@@ -72,10 +72,12 @@ def _add(client: MonClient, arguments: Arguments) -> None:
 
 def _set_caps(client: MonClient, arguments: Arguments) -> None:
     entity = arguments["entity"]
-    caps = _get(client, entity)["caps"]
-    if caps == arguments["caps"]:
+    user = _get(client, entity)
+    if user["caps"] == arguments["caps"]:
         return
-    if caps != arguments["before"]:
+    if user["key_created"] != arguments.get("key_created", user["key_created"]):
+        raise _changed_meanwhile(f"The key of {entity}")
+    if user["caps"] != arguments["before"]:
         raise _changed_meanwhile(f"The caps of {entity}")
     client.bytes("auth caps", entity=entity, caps=words_of(arguments["caps"]))
 

@@ -89,6 +89,8 @@ def test_caps_and_users_that_changed_meanwhile_are_left_alone():
     caps = dict.fromkeys(cephx.SERVICES, "")
     wanted, before = caps | {"mon": "allow rw"}, caps | {"mon": "allow x"}
     assert monitors.run("caps", caps=wanted, before=before) == errno.EBUSY
+    same = caps | {"mon": "allow r"}
+    assert monitors.run("caps", caps=wanted, before=same, key_created="1.0") == errno.EBUSY
     assert monitors.run("rm", key_created="1.000000000") == errno.EBUSY
     assert set(monitors.sent) == {"auth get"}
     assert monitors.run("caps", caps=wanted, before=caps | {"mon": "allow r"}) == 0
