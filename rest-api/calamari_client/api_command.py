@@ -29,7 +29,7 @@ def call(options: argparse.Namespace, calls: Calls) -> Any:
     elif options.method == "GET":
         reply = client.send("GET", path)
         calls.warn_if_stale(reply)
-        document = reply.data
+        document = f"{reply.etag or ''}\n" if options.etag else reply.data
     else:
         try:
             result = client.write(
@@ -39,6 +39,7 @@ def call(options: argparse.Namespace, calls: Calls) -> Any:
                 wait=not options.no_wait,
                 wait_timeout=calls.timeout,
                 idempotency_key=options.idempotency_key,
+                if_match=options.if_match,
             )
         except KeyboardInterrupt:
             detail = "Interrupted. An accepted request goes on: see `calamari request list`"
@@ -75,4 +76,6 @@ def add_commands(group: Group) -> None:
     made.add_argument("--text", action="store_true", help="the body is plain text, not JSON")
     made.add_argument("--all", action="store_true", help="the rows of all pages, as one list")
     made.add_argument("--no-wait", action="store_true", help="do not wait for the request")
+    made.add_argument("--etag", action="store_true", help="of a GET, print only the ETag")
+    made.add_argument("--if-match", metavar="ETAG", help="only if the object still has this ETag")
     made.add_argument("--idempotency-key", metavar="KEY", help="by default a random one")

@@ -22,6 +22,7 @@ from .errors import (
     Unreachable,
     error_of,
 )
+from .etags import quoted
 from .logins import find_login
 from .waiting import POLL_TIMEOUT, wait_for_request
 
@@ -49,6 +50,7 @@ class WriteOptions(TypedDict, total=False):
     wait: bool
     wait_timeout: float | None
     idempotency_key: str | None
+    if_match: str | None
 
 
 class Client:
@@ -113,10 +115,11 @@ class Client:
         wait: bool = True,
         wait_timeout: float | None = 3600.0,
         idempotency_key: str | None = None,
+        if_match: str | None = None,
     ) -> Result:
         """Send a change, and wait for its requests. Of a bulk change it waits for all, and then
-        raises the first error."""
-        reply = self.send(method, path, body, idempotency_key=idempotency_key)
+        raises the first error. `if_match` is the `etag` of the reply that showed the object."""
+        reply = self.send(method, path, body, idempotency_key=idempotency_key, if_match=if_match)
         if reply.status != 202:
             reads = repeating.only_reads(method.upper(), _split(path)[0])
             return Result(reply.status != 304 and not reads, reply.data)
@@ -156,6 +159,7 @@ class Client:
         query: Mapping[str, Any] | None = None,
         idempotency_key: str | None = None,
         timeout: float | None = None,
+        if_match: str | None = None,
     ) -> Reply:
         """One call, repeated while that is safe. It does not wait for a 202.
 
@@ -174,6 +178,8 @@ class Client:
         if idempotency_key and not (idempotency_key.isascii() and idempotency_key.isprintable()):
             raise BadSettings("The key must be printable ASCII", field="idempotency_key")
         headers = {"Idempotency-Key": idempotency_key} if idempotency_key else {}
+        if if_match is not None:
+            headers["If-Match"] = quoted(if_match)
         return self._repeat(
             lambda: self._connector.exchange(
                 method, target, body, headers, timeout or self.timeout
@@ -208,7 +214,7 @@ class Client:
                 if error.code == "still_reading":  # the server has waited, and is not done yet
                     self.progress(error.detail)
                     continue
-                if error.status in (400, 409):
+                if error.status in (400, 409, 412):
                     raise  # about the call itself, so its key is unknown: no attempt was accepted
                 failure = error
                 in_doubt |= not reads and repeating.leaves_doubt(error, key is not None)

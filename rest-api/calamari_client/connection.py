@@ -51,6 +51,19 @@ class Reply:
         known, _, total = self.headers.get(DETAILS, "").partition("/")
         return (int(known), int(total)) if total else None
 
+    @property
+    def etag(self) -> str | None:
+        """For `if_match` of a later change."""
+        return self._header("etag")
+
+    @property
+    def etag_fields(self) -> list[str]:
+        """The members of the object that its ETag covers."""
+        return (self._header("x-calamari-etag-fields") or "").replace(",", " ").split()
+
+    def _header(self, name: str) -> str | None:
+        return next((value for key, value in self.headers.items() if key.lower() == name), None)
+
 
 class NoAnswer(Exception):
     """From the network or a proxy. `sent`: the server may have got the call."""

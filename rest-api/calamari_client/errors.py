@@ -88,6 +88,10 @@ class Conflict(ApiError):
     """409: the present state does not allow it."""
 
 
+class PreconditionFailed(Conflict):
+    """412: the object has changed since the ETag in `if_match` was read."""
+
+
 class Unavailable(ApiError):
     """503: the cluster, or a part of Calamari, does not answer."""
 
@@ -102,6 +106,7 @@ _KINDS: dict[str | int, type[ApiError]] = {
     403: PermissionDenied,
     404: NotFound,
     409: Conflict,
+    412: PreconditionFailed,
     503: Unavailable,
 }
 

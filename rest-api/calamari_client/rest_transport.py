@@ -27,6 +27,16 @@ class RestTransport:
 
     def __call__(self, call: Call) -> Reply:
         timeout = (call.timeout or RPC_TIMEOUT) + MARGIN
+        if call.dry_run:
+            changes = [{"method": call.method, "path": call.path, "body": call.body or {}}]
+            return self.client.send(
+                "POST", "preview/commands", {"changes": changes}, timeout=timeout
+            )
         return self.client.send(
-            call.method, call.path, call.body, query=call.query, timeout=timeout
+            call.method,
+            call.path,
+            call.body,
+            query=call.query,
+            timeout=timeout,
+            if_match=call.if_match,
         )

@@ -9,20 +9,34 @@ from hypothesis import given, strategies
 
 from calamari_client import sizes
 from calamari_client.commands import arguments
+from cthulhu.declared.document import Document
+from cthulhu.errors import Invalid
 
 CASES = json.loads(Path(__file__).with_name("sizes.json").read_text())
 
 
+def in_a_spec(quota):
+    storage = {"subvolumes": [{"filesystem": "home", "name": "a", "quota": quota}]}
+    (entry,) = Document({"hosts": ["n1"], "mon": {"count": 1}, "storage": storage}).storage.values()
+    return entry.settings["quota_bytes"]
+
+
+def test_a_spec_still_takes_a_large_number_as_bytes():
+    assert in_a_spec(2**20) == in_a_spec("1048576") == 2**20
+
+
 @pytest.mark.parametrize(("text", "size"), [*CASES["read"].items(), *CASES["written"].items()])
-def test_a_command_reads_a_size(text, size):
-    assert arguments.size(text) == arguments.quota(text) == size
+def test_commands_and_specs_read_a_size(text, size):
+    assert arguments.size(text) == arguments.quota(text) == in_a_spec(text) == size
 
 
 @pytest.mark.parametrize(("text", "fault"), CASES["refused"].items())
-def test_a_command_refuses_what_could_be_misread(text, fault):
+def test_commands_and_specs_refuse_what_could_be_misread(text, fault):
     with pytest.raises(ArgumentTypeError) as refusal:
         arguments.quota(text)
     assert str(refusal.value) == str(sizes.NotASize(fault))
+    with pytest.raises(Invalid, match=sizes.NotASize(fault).cause):
+        in_a_spec(text)
 
 
 @pytest.mark.parametrize(("text", "size"), CASES["written"].items())

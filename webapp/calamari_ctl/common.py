@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 from collections.abc import Callable
+from dataclasses import replace
 
 import msgspec
 
@@ -32,8 +33,10 @@ class Calls(calls.Calls):
     """Calls to cthulhu, as the calling user."""
 
     def __init__(self, options: argparse.Namespace, config: Config) -> None:
+        from calamari_rest.etags import coverage_of  # needs Django, which is set up by now
+
         super().__init__(options, self._over_rpc, PROGRAM)
-        self.client = rpc.RpcClient(config.rpc_socket)
+        self.client = rpc.RpcClient(config.rpc_socket, coverage=coverage_of)
         self.caller = rpc.Sender(user=real_user(), remote=PROGRAM)
 
     def _over_rpc(self, call: Call) -> Reply:
@@ -45,14 +48,16 @@ class Calls(calls.Calls):
             # Of a refused connection, the cause of the cause is the socket's error
             cause = error.__cause__ and error.__cause__.__cause__
             unsent = isinstance(cause, FileNotFoundError | ConnectionRefusedError)
-            kind = Unreachable if unsent or only_reads(call.method, call.path) else OutcomeUnknown
+            reads = call.dry_run or only_reads(call.method, call.path)
+            kind = Unreachable if unsent or reads else OutcomeUnknown
             raise kind(f"{error}. Is cthulhu running?") from error
         return Reply(reply.status, reply.decode() if reply.body else None, reply.headers)
 
     def _dispatch(self, call: Call) -> rpc.Reply:
         client, resource, id, body = self.client, call.resource, call.id or "", call.body or {}
+        caller = replace(self.caller, if_match=call.if_match, dry_run=call.dry_run)
         options = rpc.Options(
-            fsid=call.fsid, query=[*call.query.items()], caller=self.caller, timeout=call.timeout
+            fsid=call.fsid, query=[*call.query.items()], caller=caller, timeout=call.timeout
         )
         match call.method:
             case "GET" if id:

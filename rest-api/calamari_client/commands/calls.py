@@ -13,6 +13,7 @@ from ..connection import Reply
 from ..errors import CommandError, OutcomeUnknown, PermissionDenied
 from ..repeating import only_reads
 from ..waiting import POLL_TIMEOUT, wait_for_request
+from .asking import Asker
 from .transport import Call, Transport
 
 if TYPE_CHECKING:
@@ -35,6 +36,7 @@ def wants_json(options: argparse.Namespace) -> bool:
 class Calls:
     def __init__(self, options: argparse.Namespace, transport: Transport, program: str) -> None:
         self.program, self._transport = program, transport
+        self._asker = Asker(options, transport)
         self.progress = sys.stderr if wants_json(options) else sys.stdout
         self.timeout: int | None = getattr(options, "timeout", None)
         self.changed = False
@@ -85,7 +87,7 @@ class Calls:
         call = Call(method, resource, id, name, body, **options)
         reads = only_reads(method, call.path)
         try:
-            reply = self._transport(call)
+            reply = self._transport(call) if reads else self._asker.send(call)
         except KeyboardInterrupt:
             if reads:
                 raise

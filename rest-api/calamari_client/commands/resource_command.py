@@ -116,7 +116,7 @@ class Command:
             calls.warn(f"{known} of {total} rows have details so far; --fresh reads all of them")
         value = reply.data
         if self.columns is None:
-            print_object(value)
+            print_object(value | {"etag": reply.etag} if reply.etag_fields else value)
         else:  # a tree is printed as its nodes
             print_rows([node for row in value for node in row.get("nodes", [row])], self.columns)
         return value

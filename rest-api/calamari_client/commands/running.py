@@ -9,6 +9,7 @@ from contextlib import nullcontext, redirect_stdout
 
 from ..errors import ClientError, OutcomeUnknown, Unavailable, Unreachable
 from . import (
+    asking,
     cephx,
     declared,
     fs,
@@ -24,7 +25,7 @@ from . import (
 )
 from .calls import Calls, wants_json
 from .output import print_json
-from .parsers import Group, add_command
+from .parsers import Group, Run, add_command
 
 FAILED, CHANGED, NOT_KNOWN, INTERRUPTED = 1, 3, 4, 130
 """Exit statuses; argparse has 2."""
@@ -33,7 +34,16 @@ FAILED, CHANGED, NOT_KNOWN, INTERRUPTED = 1, 3, 4, 130
 def add_commands(group: Group) -> None:
     storage = rbd, fs, subvolume, nfs, s3, usage, cephx
     for module in (keys, orchestrator, declared, mgr_module, overview, *storage):
-        module.add_commands(group, add_command)
+        module.add_commands(group, _add_shared)
+
+
+def _add_shared(
+    group: Group, name: str, run: Run, text: str, audited: bool = True
+) -> argparse.ArgumentParser:
+    made = add_command(group, name, run, text, audited)
+    if audited:
+        asking.add_options(made)
+    return made
 
 
 def run(options: argparse.Namespace, calls: Calls) -> int:

@@ -26,6 +26,9 @@ class Call:
     fsid: str | None = None
     query: Mapping[str, str] = field(default_factory=dict)
     timeout: float | None = None
+    if_match: str | None = None
+    dry_run: bool = False
+    """Change nothing, and reply as `POST preview/commands` does."""
 
     @property
     def path(self) -> str:

@@ -17,9 +17,9 @@ const CLUSTER = /(?<=^\/api\/v2)\/cluster\/[^/]+(?=\/)/;
 /** The path of the object whose ETag the call takes; undefined if it creates one, or changes several. */
 export function objectOf({ method, path, body }: Pick<Action, "method" | "path" | "body">): string | undefined {
   if (method !== "POST") return Array.isArray(body) ? undefined : path;
-  const [, , verb] = path.replace(CLUSTER, "").split("/").slice(3);
+  const command = path.replace(CLUSTER, "").split("/").slice(5).join("/");
   // `pool/<id>/snapshot` is a list, not a command.
-  return verb === undefined || verb === "snapshot" ? undefined : path.replace(/(\/command)?\/[^/]+$/, "");
+  return command === "" || command === "snapshot" ? undefined : path.slice(0, -command.length - 1);
 }
 
 export function repliesOf(query: Query): Reply<unknown>[] {

@@ -3,7 +3,7 @@ import { ApiProblem } from "@/api/problem";
 
 /** The user's role leaves it out. */
 export function isForbidden(error: unknown): boolean {
-  return error instanceof ApiProblem && error.code === "permission_denied";
+  return error instanceof ApiProblem && ["permission_denied", "cluster_limited"].includes(error.code);
 }
 
 /** Why something could not be loaded or done, in words. */
@@ -24,6 +24,8 @@ export function problemText(error: unknown, t: TFunction<"common">): string {
       return t("error.service", { detail });
     case "permission_denied":
       return t("error.forbidden");
+    case "cluster_limited":
+      return detail;
     default:
       return t("error.other", { detail, code });
   }

@@ -1,0 +1,156 @@
+"""Sends a command's changes. What an operator confirms applies to the state that was shown."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import shlex
+import sys
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import replace
+from typing import Any
+
+from .. import sizes
+from ..connection import Reply
+from ..errors import ApiError, CommandError, NotFound, PreconditionFailed
+from ..etags import quoted
+from .output import cell, printable
+from .transport import Call, Transport
+
+
+def add_options(parser: argparse.ArgumentParser) -> None:
+    text = "show the object, who gains access and any warnings, and ask before the change"
+    parser.add_argument("--ask", action="store_true", help=text)
+    text = "change the object only if it still has this ETag, which `show` prints"
+    parser.add_argument("--if-match", metavar="ETAG", help=text)
+
+
+class Asker:
+    """Scripts also run on terminals. So it asks only with --ask, or in place of a refusal."""
+
+    def __init__(self, options: argparse.Namespace, transport: Transport) -> None:
+        self._transport = transport
+        self._asks: bool = getattr(options, "ask", False)
+        self._if_match: str | None = getattr(options, "if_match", None)
+        self._lacks_sentence = getattr(options, "confirm", "") is None
+
+    def send(self, call: Call) -> Reply:
+        """Raises CommandError if it is declined, and what the transport raises."""
+        if self._if_match is not None:
+            call = replace(call, if_match=quoted(self._if_match))
+        seen = Reply(404)
+        if self._asks:
+            seen = self._read(call)
+            self._agree(call, seen)
+            return self._send_for(seen, replace(call, if_match=call.if_match or seen.etag))
+        # The call itself reports what is wrong
+        if self._lacks_sentence and call.fsid:
+            with suppress(ApiError):
+                seen = self._read(call)
+        if sys.stderr.isatty():
+            with suppress(ApiError):
+                self._warn(call)
+        return self._send_for(seen, call)
+
+    def _send_for(self, seen: Reply, call: Call) -> Reply:
+        try:
+            return self._transport(call)
+        except PreconditionFailed:
+            with suppress(ApiError):
+                for line in _differences(seen, self._read(call)):
+                    _tell(line)
+            raise
+        except ApiError as error:
+            tag, body = call.if_match or seen.etag, call.body or {}
+            if not (self._needs_sentence(error) and tag) or "confirm" in body:
+                raise
+            if not (self._asks or _is_interactive()):
+                _tell(f"To confirm for this object only, add --if-match {shlex.quote(tag)}")
+                raise
+            _tell(error.detail)
+        body = {**body, "confirm": _answer("Type that sentence: ")}
+        return self._send_for(seen, replace(call, body=body, if_match=tag))
+
+    def _needs_sentence(self, error: ApiError) -> bool:
+        return self._lacks_sentence and error.code == "confirmation_required"
+
+    def _read(self, call: Call) -> Reply:
+        """The object of a change; without an ETag if it is new."""
+        if call.id is not None:
+            try:
+                read = Call("GET", call.resource, call.id, fsid=call.fsid, timeout=call.timeout)
+                return self._transport(read)
+            except NotFound:
+                if call.method != "PUT" and call.name != "adopt":
+                    raise
+        return Reply(404)
+
+    def _agree(self, call: Call, seen: Reply) -> None:
+        for field in seen.etag_fields:
+            if (value := _member(seen.data, field)) is not None:
+                _tell(f"{field}: {_shown(field, value)}")
+        try:
+            self._warn(call)
+        except ApiError as error:
+            if self._needs_sentence(error):
+                return  # typing that is the confirmation
+            raise
+        verbs = {"POST": "create", "DELETE": "delete"}
+        what = filter(None, (call.name or verbs.get(call.method, "change"), call.resource, call.id))
+        if _answer(f"Go on ({' '.join(what)})? [y/N] ").lower() not in ("y", "yes"):
+            raise _declined()
+
+    def _warn(self, call: Call) -> None:
+        if call.fsid is None:  # only a change to a cluster has a plan
+            return
+        plan = self._transport(replace(call, dry_run=True, if_match=None)).data or {}
+        for each in plan.get("opens", ()):
+            mark = "OPENS DATA TO EVERYBODY" if each["to"] == "everybody" else "Widens access"
+            _tell(f"{mark}: {each['message']}")
+        for each in plan.get("warnings", ()):
+            _tell(f"Warning: {each['message']}")
+
+
+def _differences(before: Reply, now: Reply) -> Iterator[str]:
+    for field in before.etag_fields:
+        old, new = _member(before.data, field), _member(now.data, field)
+        if old != new:
+            yield f"{field} has changed from {_shown(field, old)} to {_shown(field, new)}"
+
+
+def _member(value: Any, field: str) -> Any:
+    """A dot leads to a nested member; in a list, to that of each element."""
+    if not field or value is None:
+        return value
+    if isinstance(value, list):
+        return [_member(each, field) for each in value]
+    name, _, rest = field.partition(".")
+    return _member(value.get(name), rest)
+
+
+def _shown(field: str, value: Any) -> str:
+    if isinstance(value, int) and value >= 1024 and field.endswith(("size", "_bytes")):
+        return sizes.exact(value)  # the size of a pool counts replicas
+    return json.dumps(value) if value and isinstance(value, (dict, list)) else cell("", value)
+
+
+def _is_interactive() -> bool:
+    return all(each.isatty() for each in (sys.stdin, sys.stdout, sys.stderr))
+
+
+def _tell(text: str, end: str = "\n") -> None:
+    print(printable(text), end=end, file=sys.stderr, flush=True)
+
+
+def _answer(question: str) -> str:
+    """Raises CommandError if there is none."""
+    with suppress(KeyboardInterrupt):
+        _tell(question, end="")
+        if answer := sys.stdin.readline().strip():
+            return answer
+    raise _declined()
+
+
+def _declined() -> CommandError:
+    return CommandError("Not confirmed, so this change was not made", code="declined")
