@@ -132,7 +132,7 @@ def _s3_users(view: ClusterView) -> Entries:
 
 def _buckets(view: ClusterView) -> Entries:
     for row in buckets.measured(view, _few([row.id for row in buckets.current(view)])):
-        if not row.error:
+        if not row.error and not row.account:  # the owner must be a user
             yield _of(row, "name", "owner", "versioning", "object_lock", "quota", "quota_objects")
 
 

@@ -227,7 +227,9 @@ class S3Users(InGateway):
         return {row.id: row.error or _found(row) for row in users.measured(view, ids)}
 
     def matches(self, name: str, declared: Any, held: Any) -> bool:
-        return super().matches(name, declared.lower() if name == "email" else declared, held)
+        if name == "email":  # only some releases keep its capitals
+            return bool(declared.lower() == (held or "").lower())
+        return super().matches(name, declared, held)
 
 
 class Buckets(InGateway):
