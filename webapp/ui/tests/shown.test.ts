@@ -35,6 +35,11 @@ it("does not take the missing details of a row for its state", () => {
   expect(rowOf([reply("cluster/f/bucket", [{ id: "b", policy: null, measured_at: null }])], `${API}cluster/f/bucket/b`)).toEqual({ id: "b" });
 });
 
+it("does not take a daemon's effective value for a stored option", () => {
+  const shown = reply("cluster/f/config_option", [{ id: "osd.0:a", value: "1", source: "file" }]);
+  expect(rowOf([shown], `${API}cluster/f/config_option/osd.0%3Aa`)).toBeUndefined();
+});
+
 it("compares only the members that are covered and were shown", () => {
   const before = { used: 1, qos: { a: 1, b: 2 }, mirroring: null, holds: [{ kind: "osd", age: 1 }] };
   const now = { used: 2, qos: { b: 2, a: 1 }, mirroring: { mode: "journal" }, holds: [{ kind: "osd", age: 2 }], size: 5 };

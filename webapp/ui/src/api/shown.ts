@@ -51,6 +51,8 @@ export function rowOf(replies: readonly Reply<unknown>[], object: string): Membe
       const list = (Array.isArray(data) ? data : (data as Members).results) as Members[] | undefined;
       return list ? list.filter((row) => String(row.id ?? row.name ?? row.fqdn) === id) : [data as Members];
     })
+    // Options are also listed with their defaults and a daemon's effective values, which are no stored objects.
+    .filter((row) => !object.includes("/config_option/") || row.source === "database")
     // A row whose details have not been read yet shows only its name.
     .map((row) => (row.measured_at === null ? { id: row.id } : row));
   return rows.length > 0 ? (Object.assign({}, ...rows.toReversed()) as Members) : undefined;
