@@ -19,7 +19,7 @@ METADATA = {
     "conf_rbd_cache": "false",
     "conf_rbd_qos_iops_limit": "5000",
     "conf_rbd_qos_iops_burst_seconds": "7",
-    "conf_rbd_qos_exclude_ops": "discard",
+    "conf_rbd_qos_schedule_tick_min": "60",
     **{f"key{number}": "value" for number in range(40)},
 }
 TIMES = "info.access_timestamp", "info.modify_timestamp"
@@ -91,6 +91,8 @@ def test_a_row_is_sent_back_with_one_field_changed(images):
         send("size", lambda size: size + 16 * MIB)
     with it.changing("metadata.conf_rbd_qos_iops_limit"):
         send("qos", lambda qos: {**qos, "iops_limit": 6000})
+    with it.changing("metadata.token"):
+        send("metadata", lambda metadata: {**metadata, "token": "hidden once it is set"})
     with it.changing("metadata.key1"):
         send("metadata", lambda metadata: {**metadata, "key1": "new"})
     with it.changing("info.features.deep-flatten"):
@@ -110,7 +112,7 @@ def test_a_command_changes_one_field(images):
     def ctl(*words):
         images.calamari.server.ctl("rbd", *words, "--cluster", images.calamari.fsid)
 
-    with it.changing("info.size", "info.objects"):
+    with it.changing("info.size", "info.objects", "info.parent.overlap"):
         ctl("resize", it.spec, "--size=8M", "--allow-shrink")
     with it.changing("metadata.conf_rbd_qos_bps_limit"):
         ctl("qos", it.spec, "bps_limit=100M")

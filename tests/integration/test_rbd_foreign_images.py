@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import errno
 import os
+import shlex
 import time
 from datetime import datetime
 
@@ -15,6 +16,7 @@ from tests.fixtures.images import MIB, refused
 from tests.integration.changes import create_pool
 
 from .test_agent_rbd import Agent
+from .test_preview_commands import told
 
 pytestmark = [pytest.mark.slow, pytest.mark.long]
 
@@ -160,12 +162,11 @@ def test_another_tools_purge_leaves_a_deleted_image_and_ours_needs_no_force(imag
 def test_a_day_has_24_hours_on_a_host_in_tokyo(images, monkeypatch):
     spec = images.create("tokyo")
     trashed = trash_id(images, spec)
-    words = "rbd", "remove", spec, "--keep-days=1", "--dry-run", "--cluster", images.calamari.fsid
-    printed = images.calamari.server.ctl(*words).stdout
-    expiry = "--expires-at" + printed.split("--expires-at")[1].split("'")[0]
+    path = images.path("rbd_image", spec, "/command/remove")
+    (command,) = told(images.calamari, "POST", path, {"keep_days": 1})
     with monkeypatch.context() as patch:
         patch.setenv("TZ", "JST-9")
-        images.rbd("trash", "move", spec, expiry)
+        images.rbd(*shlex.split(command)[1:])
     until = datetime.fromisoformat(images.shown(trashed, "rbd_trash", 30)["kept_until"])
     assert until.timestamp() == pytest.approx(time.time() + 86400, abs=120)
 

@@ -370,6 +370,7 @@ class RbdScheduleRecord(models.Model):
     start = models.DateTimeField()
     keep = models.IntegerField()
     enabled = models.BooleanField()
+    include_owned = models.BooleanField(db_default=True)
     created_by = models.CharField(max_length=150)
     done_until = models.DateTimeField()
     last_run = models.JSONField(null=True)

@@ -49,6 +49,7 @@ class Schedule(msgspec.Struct, kw_only=True):
     start: datetime
     keep: int
     enabled: bool = True
+    include_owned: bool = False
     created_by: str
     done_until: datetime
     """Slots up to this time have run, or are not to be run."""

@@ -14,11 +14,12 @@ from ..clock import now
 from ..cluster.view import ClusterView
 from ..errors import Conflict, Invalid, NotFound
 from ..persistence.rbd_schedules import Schedule
-from . import cache
+from . import cache, schedule_owners
 from .specs import parse_image
 from .targets import Target, pool_named
 
 MIN_INTERVAL, MAX_INTERVAL = 300, 366 * 86400
+_SWITCHES = "enabled", "include_owned"
 MAX_KEEP = 500
 """The kernel's client cannot map an image with more than 510 snapshots."""
 
@@ -49,14 +50,14 @@ def changes_to(schedule: Schedule, attributes: Mapping[str, Any]) -> dict[str, A
     if (sooner or new.keep < schedule.keep) and attributes.get("allow_deletion") is not True:
         why = "It would run sooner" if sooner else "It would keep fewer snapshots"
         raise Conflict(f"{why}, and so delete old ones earlier", field="allow_deletion")
-    if changes.keys() - {"keep"}:  # slots that have passed are not made up for
+    if changes.keys() - {"keep", "include_owned"}:  # slots that have passed are not made up for
         changes["done_until"] = when
     return changes
 
 
 def _settings(attributes: Mapping[str, Any]) -> dict[str, Any]:
     found = {
-        name: attributes[name] for name in ("interval", "keep", "enabled") if name in attributes
+        name: attributes[name] for name in ("interval", "keep", *_SWITCHES) if name in attributes
     }
     for name, least, most, text in (
         ("interval", MIN_INTERVAL, MAX_INTERVAL, "from 5 minutes (300 seconds) to 366 days"),
@@ -64,8 +65,9 @@ def _settings(attributes: Mapping[str, Any]) -> dict[str, Any]:
     ):
         if name in found and (type(found[name]) is not int or not least <= found[name] <= most):
             raise Invalid(f"Must be {text}", field=name)
-    if type(found.get("enabled", True)) is not bool:
-        raise Invalid("Must be true or false", field="enabled")
+    for name in _SWITCHES:
+        if type(found.get(name, True)) is not bool:
+            raise Invalid("Must be true or false", field=name)
     if attributes.get("start") is not None:
         found["start"] = _time(attributes["start"])
     return found
@@ -87,6 +89,8 @@ def _place(view: ClusterView, attributes: Mapping[str, Any]) -> dict[str, Any]:
     if image is not None:
         target = Target.find(view, parse_image(str(image), "image"), field="image")
         _ = target.args  # refuses one that `rbd` cannot address
+        include_owned = attributes.get("include_owned", False)
+        schedule_owners.require_allowed(target.image, attributes["keep"], include_owned)
         pool, namespace = target.pool, target.image.namespace
         more = {"image_id": target.image.id, "image_name": target.image.name}
     else:

@@ -17,7 +17,8 @@ from ..requests.caller import Caller
 from ..requests.collection import RequestCollection
 from ..requests.plan import Command
 from ..requests.user_request import State, UserRequest
-from . import cache, schedule_plans
+from . import cache, schedule_owners, schedule_plans
+from .owners import blocked_by_snapshots
 from .targets import Target
 
 MAX_COMMANDS = 200
@@ -50,6 +51,8 @@ class ScheduleRun:
         self._slot = schedule.last_slot(self._run.began)
         self._left: deque[str] | None = None
         """The keys of the images that no request has had yet."""
+        self._needs_each = False
+        """Skipping is a failure: the schedule would do nothing, and somebody relies on it."""
         self.has_warned = False
         """One of its requests has failed, which is an event."""
 
@@ -90,19 +93,29 @@ class ScheduleRun:
             self._left = self._covered(found)
         while self._left and len(commands) < MAX_COMMANDS:
             image = images.get(self._left.popleft())
-            if image is None or image.trash:
+            if image is None or (image.trash and not blocked_by_snapshots(image)):
                 continue
             target = Target(view, pool, image)
             if schedule.image_id:
                 schedule.image_name = image.name
-            if why := schedule_plans.why_skipped(image):
-                # A schedule that skips its only image does nothing, and somebody relies on it
-                self._note(str(target.spec), why, failed=schedule.image_id is not None)
-                continue
             try:
-                commands += schedule_plans.commands_for(schedule, self._slot, target, found)
+                commands += self._commands_for(target, found)
             except Conflict as refusal:
                 self._note(str(target.spec), refusal.detail)
+        return commands
+
+    def _commands_for(self, target: Target, found: cache.Listed) -> list[Command]:
+        schedule, image = self._schedule, target.image
+        if image.trash:
+            return schedule_plans.commands_in_trash(schedule, self._slot, target, found)
+        if why := schedule_plans.why_skipped(schedule, image, found.inventory):
+            self._note(str(target.spec), why, failed=self._needs_each)
+            return []
+        commands = schedule_plans.commands_for(schedule, self._slot, target, found)
+        growth = sum(1 if arguments["present"] else -1 for _, arguments in commands)
+        if schedule_owners.has_too_many(image, len(image.snapshots) + growth):
+            self._note(str(target.spec), schedule_owners.TOO_MANY)
+            return [] if growth > 0 else commands
         return commands
 
     def _covered(self, found: cache.Listed) -> deque[str]:
@@ -111,10 +124,14 @@ class ScheduleRun:
         if not keys and found.stale:
             raise cache.Unreadable(f"The images of pool {schedule.pool} cannot be listed")
         if not keys and schedule.image_id:
-            raise NotFound(f"Image {schedule.image_name} is in the trash, or no longer exists")
+            self._run.error = f"Image {schedule.image_name} is in the trash, or no longer exists"
         places = {(each.pool, each.name) for each in inventory.namespaces}
         if not keys and (schedule.pool_id, schedule.namespace or "") not in places:
             raise NotFound(f"Pool {schedule.pool} has no namespace {schedule.namespace}")
+        owned = {each.key: each for each in inventory.owned}
+        skips_all = not schedule.include_owned and owned.keys() >= set(keys)
+        self._needs_each = skips_all or schedule.image_id is not None
+        keys += [key for key in owned if schedule_plans.covers(schedule, owned[key], in_trash=True)]
         return deque(sorted(keys))
 
     def _execute(self, commands: list[Command]) -> None:

@@ -14,7 +14,9 @@ from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
 from cthulhu.persistence.rbd_schedules import RbdScheduleProblem, Run, Schedule
 from cthulhu.rbd import cache
+from cthulhu.rbd.inventory import Inventory
 from cthulhu.rbd.reports import Image
+from cthulhu.rbd.schedule_owners import warning_of
 from cthulhu.rbd.specs import Spec
 from cthulhu.resource import Caller, Query, Result, ServiceResource
 
@@ -40,6 +42,11 @@ class RbdScheduleRow(msgspec.Struct):
     they are protected or have clones"""
     enabled: bool
     """false: paused"""
+    include_owned: bool
+    """It also covers the volumes of Kubernetes and OpenStack, which cannot delete a volume while
+    it has scheduled snapshots"""
+    warning: str | None
+    """How it affects such volumes; null: the last list of images had none"""
     snapshot_prefix: str
     """The name of each snapshot is this and the time in UTC, such as 20300131T020000Z"""
     created_by: str
@@ -73,7 +80,7 @@ class RbdScheduleResource(ServiceResource):
         self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
     ) -> Result:
         schedule = manager.rbd_schedules.create(fsid or "", attributes, caller.user)
-        return Result(201, _row(manager, schedule, {}, {}))
+        return Result(201, _rows(manager, fsid or "", [schedule], fresh=True)[0])
 
     def update(
         self,
@@ -91,33 +98,39 @@ class RbdScheduleResource(ServiceResource):
         return Result(204)
 
 
-def _rows(manager: Manager, fsid: str, schedules: Sequence[Schedule]) -> list[RbdScheduleRow]:
+def _rows(
+    manager: Manager, fsid: str, schedules: Sequence[Schedule], *, fresh: bool = False
+) -> list[RbdScheduleRow]:
     """With today's names, or else the last known."""
-    view, pools, images = manager.cluster(fsid).view, {}, {}
+    view, pools, inventory = manager.cluster(fsid).view, {}, Inventory({}, [], {})
     with suppress(CalamariError):
         pools = cache.rbd_pools(view)
-        if any(each.image_id for each in schedules):
-            images = cache.listed(view, in_background=False).inventory.images
-    return [_row(manager, each, pools, images) for each in schedules]
+        inventory = cache.last_known(view)
+        if fresh or any(each.image_id for each in schedules):
+            inventory = cache.listed(view, in_background=False).inventory
+    return [_row(manager, each, pools, inventory) for each in schedules]
 
 
 def _row(
-    manager: Manager, schedule: Schedule, pools: dict[int, str], images: dict[str, Image]
+    manager: Manager, schedule: Schedule, pools: dict[int, str], inventory: Inventory
 ) -> RbdScheduleRow:
     pool, namespace = pools.get(schedule.pool_id, schedule.pool), schedule.namespace or ""
     stored = Image(schedule.pool_id, namespace, schedule.image_id or "", schedule.image_name)
+    image = inventory.images.get(stored.key, stored)
     run = schedule.last_run or Run(now())
     state = "new" if schedule.last_run is None else "failed" if run.error else "ok"
     return RbdScheduleRow(
         id=schedule.id,
         pool=pool,
         namespace=schedule.namespace,
-        image=schedule.image_id and str(Spec(pool, namespace, images.get(stored.key, stored).name)),
+        image=schedule.image_id and str(Spec(pool, namespace, image.name)),
         image_id=schedule.image_id,
         interval=schedule.interval,
         start=iso(schedule.start),
         keep=schedule.keep,
         enabled=schedule.enabled,
+        include_owned=schedule.include_owned,
+        warning=warning_of(schedule, inventory),
         snapshot_prefix=schedule.prefix,
         created_by=schedule.created_by,
         state="running" if manager.rbd_schedules.is_running(schedule) else state,

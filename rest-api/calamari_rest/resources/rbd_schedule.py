@@ -17,6 +17,7 @@ class _Settings(InputSerializer):
         "the time of its creation",
     )
     enabled = serializers.BooleanField(required=False)
+    include_owned = serializers.BooleanField(required=False)
 
 
 class RbdScheduleCreate(_Settings):

@@ -12,6 +12,7 @@ import gevent
 
 from calamari_agent.problems import CommandError
 from calamari_agent.rbd import commands, program
+from calamari_agent.rbd.mirror_copies import COPIES
 from calamari_agent.rbd.scheduled import TRY, attempt
 from cthulhu.rbd import schedule_input, schedule_runs, schedules
 from cthulhu.resources import rbd_schedule
@@ -121,7 +122,9 @@ class Scheduled:
             value = "broken" if self.cannot_list else self._listing()
         elif function == "ceph.request_outcome":
             value = {"state": "started", "lost": True}
-        elif function == "ceph.rados_commands" and arguments[2][0][0] in (TRY, commands.STATE):
+        elif function == "ceph.rados_commands" and arguments[2][0][0] == COPIES:
+            value = {"error": False, "results": [{"images": [], "unread": []}]}
+        elif function == "ceph.rados_commands":
             changes = arguments[2][0][0] == TRY
             if changes:
                 self.before_change()
@@ -161,7 +164,8 @@ class Scheduled:
 
     def _rbd(self, _, words, *__):
         given = dict(word[2:].split("=", 1) for word in words[2:])
-        image = self._state(None, {"id": "", "namespace": "", **given, "name": given["image"]})
+        named = {"id": given.get("image-id", ""), "name": given.get("image")}
+        image = self._state(None, {"namespace": "", **given, **named})
         if (words[1], image["name"]) in self.refused:
             raise CommandError(errno.EROFS, "Read-only file system")
         self.executed.append((words[1], image["name"], given["snap"]))

@@ -31,7 +31,7 @@ def test_it_runs_daily_from_its_start_and_asks_nothing_in_between(it):
     row = it.create(pool="rbd", interval=86400, start="2030-01-31T03:00:00+01:00")
     assert (row["state"], row["next_run"]) == ("new", "2030-01-31T02:00:00+00:00")
     it.tick(minutes=59)
-    assert it.jobs == []
+    assert it.jobs == ["ceph.rbd_images"]  # for the warning in the reply
     it.tick(seconds=65)
     assert [each["name"] for each in image["snapshots"]] == [
         f"{row['snapshot_prefix']}20300131T020000Z"
@@ -178,8 +178,8 @@ def test_a_crash_makes_no_second_snapshot(it, monkeypatch):
 
 def test_a_run_waits_for_a_cluster_that_does_not_answer_and_warns_once(it):
     image = it.add("a")
-    it.create(pool="rbd", interval=86400)
     it.cannot_list = True
+    it.create(pool="rbd", interval=86400)
     it.tick()
     assert (it.row()["state"], it.events()) == ("new", [])
     it.tick(minutes=5)

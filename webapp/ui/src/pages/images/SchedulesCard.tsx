@@ -8,7 +8,7 @@ import { CardButton, ImageLink } from "./cells";
 import type { Context } from "./context";
 import { imageQueries, type ImageRow, type ScheduleRow } from "./data";
 import { createSchedule, scheduleActions, targetText } from "./scheduleSheets";
-import { covers, inUnits } from "./words";
+import { covers, inUnits, isOwned } from "./words";
 
 const LOOK = {
   new: { tone: "quiet", icon: "clock" },
@@ -47,7 +47,7 @@ export function SchedulesCard({ context, image = null }: { context: Context; ima
           main={image ? undefined : "images-schedules"}
           caption={t("caption.schedules")}
           columns={columns}
-          rows={image ? rows.filter((row) => covers(row, image)) : rows}
+          rows={image ? rows.filter((row) => covers(row, image) && (row.include_owned || row.image !== null || !isOwned(image))) : rows}
           rowKey={({ id }) => id}
           rowName={(row) => targetText(context, row)}
           actions={(row) => scheduleActions(context, row)}
@@ -69,6 +69,11 @@ function Outcome({ context: { t }, row }: { context: Context; row: ScheduleRow }
       <StateMark {...LOOK[row.state]} wrap>
         {row.error ?? t(`schedule.state.${row.state}`, { created: row.created, deleted: row.deleted })}
       </StateMark>
+      {row.warning && (
+        <div>
+          <StateMark tone="warn" icon="warning" wrap>{t(row.include_owned ? "schedule.ownedIncluded" : "schedule.ownedSkipped")}</StateMark>
+        </div>
+      )}
       {row.problem_count > 0 && (
         <details>
           <summary>{t("schedule.problems", { count: row.problem_count })}</summary>

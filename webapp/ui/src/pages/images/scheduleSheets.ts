@@ -3,7 +3,7 @@ import { type FormField, type FormValues, openForm, openSheet, type Parsed } fro
 import { create, remove, update } from "./actions";
 import { type Context, type Focus, offered } from "./context";
 import type { ImageRow, ScheduleRow } from "./data";
-import { inUnits, readStart, type Unit, UNITS, writeStart } from "./words";
+import { inUnits, isOwned, readStart, type Unit, UNITS, writeStart } from "./words";
 
 /** Which images a schedule is for, in words. */
 export function targetText({ t }: Context, { image, pool, namespace }: Pick<ScheduleRow, "image" | "pool" | "namespace">): string {
@@ -22,8 +22,12 @@ function timingFields({ t }: Context, present: Unit): FormField[] {
   ];
 }
 
-function timing({ keep, start }: Parsed, { interval, unit }: FormValues) {
-  return { interval: Number(interval) * UNITS[unit as Unit], keep, start: start === undefined ? undefined : readStart(String(start)) };
+function ownedField({ t }: Context, shown = true): FormField {
+  return { name: "include_owned", label: t("schedule.includeOwned"), help: t("schedule.includeOwnedHelp"), kind: "switch", when: () => shown };
+}
+
+function timing({ keep, start, include_owned }: Parsed, { interval, unit }: FormValues) {
+  return { interval: Number(interval) * UNITS[unit as Unit], keep, include_owned, start: start === undefined ? undefined : readStart(String(start)) };
 }
 
 /** Without an image, the user chooses a pool or a namespace. */
@@ -39,8 +43,8 @@ export function createSchedule(context: Context, image: ImageRow | null, returnT
     title: image ? t("schedule.imageTitle", { image: image.id }) : t("schedule.create"),
     text: t(image ? "schedule.text" : "schedule.manyText"),
     button: t("button.create"),
-    fields: [...timingFields(context, "days"), { name: "pool", label: t("schedule.target"), kind: "select", options, when: () => !image }],
-    initial: { pool: "0", interval: "1", unit: "days", keep: "7" },
+    fields: [...timingFields(context, "days"), { name: "pool", label: t("schedule.target"), kind: "select", options, when: () => !image }, ownedField(context, !image || isOwned(image))],
+    initial: { pool: "0", interval: "1", unit: "days", keep: "7", include_owned: false },
     action: (parsed, values) => create(fsid, "rbd_schedule", { ...targetOf(parsed.pool), ...timing(parsed, values) }),
     headline: () => t("schedule.createHeadline"),
     returnTo,
@@ -87,8 +91,8 @@ function edit(context: Context, schedule: ScheduleRow, returnTo: Focus): void {
     title: t("schedule.editTitle"),
     text: targetText(context, schedule),
     button: t("button.save"),
-    fields: timingFields(context, unit),
-    initial: { interval: String(count), unit, keep: String(schedule.keep), start: schedule.start ? writeStart(new Date(schedule.start)) : "" },
+    fields: [...timingFields(context, unit), ownedField(context, !schedule.image || schedule.warning !== null)],
+    initial: { interval: String(count), unit, keep: String(schedule.keep), include_owned: schedule.include_owned, start: schedule.start ? writeStart(new Date(schedule.start)) : "" },
     changesOnly: true,
     action: (parsed, values) => change(timing(parsed, values)),
     confirm: (parsed, values) => {
