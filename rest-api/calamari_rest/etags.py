@@ -24,6 +24,7 @@ IDENTITY = {
     "disk": "identity device_id size osd cluster holds.kind holds.osd_uuid",
     "filesystem": "fscid",
     "flag": "set_by since",
+    "fs_directory": "inode",
     "host": "fqdn added_at",
     "metrics_board": "owner created",
     "nfs_export": "s3_user",
@@ -45,6 +46,7 @@ IDENTITY = {
 
 WRITTEN = {
     "alert_mute": "until",
+    "bucket": "acl public_access_block disabled_limits",
     "cephx_user": "pending_key_created",
     "crash": "archived",
     "crush_node": "weight",
@@ -59,8 +61,8 @@ WRITTEN = {
     "notification_target": "address has_secret",
     "orchestrator": "upgrade.version upgrade.paused",
     "osd": "destroyed",
-    "rbd_image": "parent.id parent.snapshot mirroring.mode mirroring.primary",
-    "s3_user": "keys subusers",
+    "rbd_image": "parent.id parent.snapshot mirroring.mode mirroring.primary mirroring.interval",
+    "s3_user": "keys subusers account disabled_limits",
     "service": "placement unmanaged changed_at",
 }
 """What a command changes, or a field with another name."""

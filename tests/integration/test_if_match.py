@@ -8,28 +8,17 @@ import signal
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
-from pathlib import Path
 from typing import Any
 
 import pytest
 
-from calamari_rest.etags import coverage_of
-from cthulhu.rpc.client import RpcClient, RpcError, Sender
 from tests.fixtures import nfs
 from tests.fixtures.agent import LoadAgent
-from tests.fixtures.cephfs import (
-    agent_with_mds_cap,
-    mounted,
-    schedule_module_restored,
-    wait_until_served,
-)
 from tests.fixtures.images import Images
 from tests.fixtures.s3 import S3
 from tests.fixtures.stack import Calamari
-from tests.fixtures.writes import not_refused, tags_of, with_current_tag, writes
 
-from .changes import accepted, carried_out, ceph_pools, create_pool, pool_named
-from .test_crash import CRASH, REPORT
+from .changes import accepted, carried_out, ceph_pools, create_pool
 
 pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(600)]
 
@@ -83,9 +72,7 @@ def test_an_image_that_was_created_again_is_not_shrunk_or_trashed(
     old = seen(calamari, path)
     images.rbd("resize", image, "--size=32M")
     assert calamari.admin.patch(path, shrink, old).status_code == 412
-    bulk = images.path("rbd_image"), [{"id": image, **shrink}]
-    assert calamari.admin.patch(*bulk, old).status_code == 412
-    assert calamari.admin.patch(*bulk, seen(calamari, path)).json()["accepted"] == 1
+    images.done(calamari.admin.patch(path, shrink, seen(calamari, path)))
 
 
 def test_a_tag_outlasts_usage_and_a_restart_and_serves_one_call(
@@ -172,129 +159,3 @@ def test_a_deny_that_was_added_meanwhile_stays(calamari: Calamari, s3: S3) -> No
     client.put_bucket_policy(Bucket="guarded", Policy=json.dumps(policy))
     assert calamari.admin.patch(path, {"policy": None}, old).status_code == 412
     assert json.loads(client.get_bucket_policy(Bucket="guarded")["Policy"]) == policy
-
-
-@pytest.fixture
-def ids(
-    calamari: Calamari, images: Images, share: str, s3: S3, tmp_path: Path
-) -> Iterator[dict[str, Any]]:
-    """An object of each resource that the simulator lacks."""
-
-    def ceph(line: str) -> None:
-        calamari.ceph(*line.split())
-
-    def first(resource: str) -> Any:
-        def rows() -> Any:
-            reply = calamari.admin.get(calamari.cluster_path(resource))
-            return reply.status_code == 200 and reply.json()
-
-        return calamari.wait_for(rows, 60, 0.5, why=resource)[0]["id"]
-
-    (tmp_path / "crash").write_text(json.dumps(REPORT))
-    with ExitStack() as stack:
-        stack.enter_context(agent_with_mds_cap(calamari.cluster))
-        stack.enter_context(schedule_module_restored(calamari))
-        for name in ("base", "hot"):
-            ceph(f"osd pool create {name} 1")
-            stack.callback(remove_pool, calamari, name)
-        for line, undoing in (
-            ("osd tier add base hot", "osd tier remove base hot"),
-            ("auth add client.tagged", "auth rm client.tagged"),
-            ("config set osd osd_max_scrubs 2", "config rm osd osd_max_scrubs"),
-            (f"crash post -i {tmp_path / 'crash'}", f"crash rm {CRASH}"),
-            ("osd crush class create tagged", "osd crush class rm tagged"),
-            ("osd erasure-code-profile set tagged", "osd erasure-code-profile rm tagged"),
-            ("osd set noout", "osd unset noout"),
-        ):
-            ceph(line)
-            stack.callback(ceph, undoing)
-        stack.callback(ceph, "health unmute OSDMAP_FLAGS")
-        ceph("osd pool mksnap base tagged")
-        ceph(f"fs subvolumegroup create {share} tagged")
-        ceph(f"fs subvolume create {share} tagged")
-        ceph(f"fs subvolume snapshot create {share} tagged tagged")
-        image = images.create("tagged")
-        images.rbd("snap", "create", f"{image}@tagged")
-        images.rbd("trash", "mv", images.create("trashed"))
-        images.rbd("namespace", "create", f"{images.pool}/tagged")
-        s3.create("s3_user", "tagged")
-        s3.create("bucket", "tagged", owner="tagged")
-        schedule = images.post(
-            "rbd_schedule", pool=images.pool, namespace="tagged", interval=86400, keep=2
-        )
-        assert schedule.status_code == 201, schedule
-        stack.callback(images.delete, "rbd_schedule", str(schedule.json()["id"]))
-        wait_until_served(calamari, share)
-        (stack.enter_context(mounted(calamari.cluster, share, tmp_path / "mount")) / "dir").mkdir()
-        daily = {"every": 1, "unit": "days", "keep_last": 3}
-        images.done(images.post("fs_schedule", filesystem=share, path="/dir", **daily), 180)
-        exported = export(calamari, "/tagged", share)
-        stack.callback(images.delete, "nfs_export", exported)
-        named = ("bucket", "device_class", "erasure_profile", "s3_user")
-        listed = ("cache_tier", "rbd_trash", "snapshot", "subvolume", "subvolume_snapshot")
-        pool = calamari.wait_for(lambda: pool_named(calamari, "base"))["id"]
-        yield {
-            **dict.fromkeys(named, "tagged"),
-            **{name: first(name) for name in listed},
-            "cephx_user": "client.tagged",
-            "cluster": calamari.fsid,
-            "config_option": "osd:osd_max_scrubs",
-            "crash": CRASH,
-            "crush_map": "# no map",
-            "filesystem": share,
-            "fs_client": first(f"fs_client?mount_point={tmp_path / 'mount'}"),
-            "fs_directory": f"{share}/dir",
-            "fs_schedule": f"{share}/dir",
-            "health_check": "OSDMAP_FLAGS",
-            "mgr_module": "snap_schedule",
-            "nfs_export": exported,
-            "pg": f"{pool}.0",
-            "pool": pool,
-            "rbd_image": image,
-            "rbd_namespace": f"{images.pool}/tagged",
-            "rbd_schedule": schedule.json()["id"],
-            "rbd_snapshot": f"{image}@tagged",
-            "subvolume_group": f"{share}/tagged",
-        }
-
-
-def test_every_write_refuses_a_stale_tag_and_takes_the_current_one(
-    calamari: Calamari, ids: dict[str, Any]
-) -> None:
-    api = calamari.admin
-
-    def send(method: str, path: str, body: Any, headers: dict[str, str]) -> Any:
-        if isinstance(body, str):
-            return api.request(
-                method, path, None, headers | {"Content-Type": "text/plain"}, body.encode()
-            )
-        return api.request(method, path, body, headers)
-
-    found = list(writes(api.get("schema").json(), ids, on_ceph=True))
-    before = tags_of(send, found), api.get("request").json()["count"]
-    faults = not_refused(send, found)
-    assert (tags_of(send, found), api.get("request").json()["count"]) == before, faults
-
-    # Commands would destroy each other's objects, so they are dry runs, as calamari-ctl sends them
-    rpc = RpcClient(calamari.config.rpc_socket, coverage=coverage_of)
-    for write in (it for it in found if "/command/" in it.path):
-        caller = Sender(dry_run=True, if_match=seen(calamari, write.read)["If-Match"])
-        words = write.resource, str(ids[write.resource]), write.path.rpartition("/")[2]
-        try:
-            rpc.apply(*words, write.body, fsid=calamari.fsid, caller=caller)
-        except RpcError as error:
-            faults += [f"{write}: {error}"] * (error.problem.status >= 412)
-    single = [it for it in found if it.method != "POST" and it.path == it.read]
-    for write in sorted(single, key=lambda it: it.method == "DELETE"):
-        if (write.method, write.resource) in (("DELETE", "filesystem"), ("DELETE", "cache_tier")):
-            continue  # the fixtures remove them
-        old = tags_of(send, [write])
-        if not (reply := with_current_tag(send, write)):
-            continue  # it has gone with another object
-        if reply.status_code == 202:
-            ended = calamari.wait_for_request(accepted(reply))
-            if ended["error"] or tags_of(send, [write]) == old:
-                faults.append(f"{write} keeps its tag: {ended['error_message']}")
-        elif reply.status_code >= 412:
-            faults.append(f"{write}: {reply}")
-    assert not faults, "\n".join(faults)

@@ -1,5 +1,5 @@
 """`If-Match` through the API and a whole cthulhu. The clusters are simulated; what needs Ceph is in
-`integration/test_if_match.py`."""
+`integration/test_if_match*.py`."""
 
 from __future__ import annotations
 
@@ -101,6 +101,7 @@ def test_every_write_refuses_a_stale_tag_and_takes_the_current_one(two: TwoClust
 
     # No receiver exists for a test message, and the calls with a password have no tag
     tried = [it for it in found if not re.search(r"/(test|login|logout|token)$", it.path)]
+    tried = [it for it in tried if it.read != "/api/v2/cluster"]  # a list's tag covers its ages
     last = ("server", "host", "cluster")
     tried.sort(
         key=lambda it: (it.method == "DELETE", it.resource in last, it.resource == "cluster")
@@ -171,6 +172,9 @@ def test_one_of_simultaneous_calls_wins(two: TwoClusters) -> None:
         assert at_once(*calls) == [202, 412, 412]
         new = {"name": "twice", "pg_num": 8}
         assert at_once(*[lambda: rpc.create("pool", new, fsid=OURS)] * 2) == [202, 409]
+        for name in ("one", "another"):
+            steps = {"root": "default", "failure_domain": "host"}
+            two.do("POST", f"cluster/{OURS}/crush_rule", {"name": name, **steps})
     body = {"name": "new", "scope": "osd", "measure": "fill", "threshold": 0.5}
     number = str(two.do("POST", "alert_rule", body)["id"])
     rule = Sender(if_match=tag(two, f"alert_rule/{number}"))

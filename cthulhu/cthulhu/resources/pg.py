@@ -122,6 +122,11 @@ class PgResource(FetchedResource):
             rows = listed.filtered(functools.reduce(_both, filters))
         return Fetched(rows, lambda: (listed.when, listed.unconfirmed), row_type)
 
+    def current(self, view: ClusterView, identifier: str) -> Any:
+        """Without the query, which hangs for just those that need a command."""
+        groups = view.placement_groups
+        return _row(groups.one(identifier)[0], groups.pool_of(identifier))
+
     def fetch_one(self, view: ClusterView, identifier: str) -> Fetched:
         brief, held = view.placement_groups.one(identifier)
         row = _row(brief, view.placement_groups.pool_of(identifier))

@@ -114,7 +114,7 @@ class Writes:
                         _require_none(self._pending(target), target, caller)
                 for request in earlier:
                     # Ceph reports success for much that exists already, whatever its settings
-                    if plan is not None and request.plan.headline == plan.headline:
+                    if plan is not None and _creates_the_same(request, plan, name):
                         message = f"{name} is already being created by request {request.id}"
                         raise Conflict(message, field="name")
 
@@ -214,9 +214,16 @@ def _require_none(pending: UserRequest | None, target: Target, caller: Caller) -
         raise PreconditionFailed(f"{target} is being changed by the unfinished request{which}")
 
 
+def _creates_the_same(request: UserRequest, plan: Plan, name: str | None) -> bool:
+    """The headline has the place of a name, such as the pool of a snapshot."""
+    body = (request.record.call or {}).get("body") or {}
+    return body.get("name") == name and request.plan.headline == plan.headline
+
+
 def _new_name(target: Target, method: str, attributes: dict[str, Any]) -> str | None:
-    """Of the object that a call creates in a cluster. What a PUT can replace, a POST can too."""
-    factory = getattr(target.resource, "factory", None)
+    """Of the object that a call creates in a map; the agent itself refuses a taken name of storage.
+    What a PUT can replace, a POST can too."""
+    factory = getattr(target.resource, "factory", None) if target.resource.maps else None
     if method != "POST" or target.id is not None or factory is None or "name" not in attributes:
         return None
     return str(attributes["name"]) if factory.replace is RequestFactory.replace else None
