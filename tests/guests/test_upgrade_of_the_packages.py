@@ -86,8 +86,8 @@ def test_the_new_server_has_the_settings_logins_and_data_of_the_old(lab, before)
     assert server.wait_until_ready("lab", 600) == lab.fsid
 
 
-def test_salt_master_is_no_longer_the_lean_one(lab, before):
-    assert "lean_master" in before.master
+def test_salt_master_stays_the_stock_one(lab, before):
+    assert "/bin/salt-master" in before.master
     assert "/bin/salt-master" in master_command(lab.server)
 
 
