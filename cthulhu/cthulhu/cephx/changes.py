@@ -7,11 +7,12 @@ from typing import Any
 
 from calamari_agent.cephx import words_of
 
-from ..errors import Conflict, InUse, Invalid, listed
+from ..cluster import dependents
+from ..errors import Conflict, Invalid
 from ..requests.factory import RequestFactory
 from ..requests.plan import Opening, Plan, Warned
 from ..requests.query_expectations import AnswerHas
-from . import caps, sessions, templates, users
+from . import caps, templates, users
 from .protection import protection_of, require_unprotected
 from .users import User
 
@@ -158,18 +159,7 @@ class CephxUserRequestFactory(RequestFactory):
         return known.get(name)
 
     def _require_unused(self, name: str, force: bool) -> None:
-        if force:
-            return
-        found = sessions.fetch(self.view)
-        clients = [each.address for each in found.known if each.entity == name]
-        if clients:
-            why = f"{name} is in use by {listed(clients, 3)}"
-        elif found.silent:
-            monitors = listed([f"mon.{each}" for each in found.silent], 3)
-            why = f"It is not known whether {name} is in use: no answer from {monitors}"
-        else:
-            return
-        raise InUse(f"{why}. Its clients would lose access; force does it anyway", field="force")
+        dependents.require_unused(self.view, "cephx_user", name, name, force)
 
 
 def _plan(

@@ -14,6 +14,7 @@ from cthulhu.cephx.protection import protection_of
 from cthulhu.cluster.query_cache import QueryCache
 from cthulhu.errors import CalamariError, NoReply
 from cthulhu.redaction import redacted
+from cthulhu.used_by import finders
 
 USER = agent.without_keys({"entity": "client.a", "key": new_secret(), "caps": {"mon": "allow r"}})
 
@@ -111,6 +112,7 @@ def test_a_user_gets_the_caps_that_were_asked_for(body, service, cap):
     "answering", [{"a": []}, {"a": [], "b": [{"entity": "client.a", "address": "10.0.0.5:0/1"}]}]
 )
 def test_a_user_that_is_or_may_be_in_use_is_deleted_or_rotated_only_with_force(answering):
+    finders.register()
     factory = CephxUserRequestFactory(View(**answering))
     assert refusal(factory.delete, "client.a") == ("in_use", "force")
     assert refusal(factory.apply, "client.a", "rotate", {"immediately": True})[0] == "in_use"
