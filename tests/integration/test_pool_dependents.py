@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.fixtures import load
+from tests.fixtures.erasure import erasure as erasure
 
 from .changes import carried_out, ceph_pools, pool_named
 
@@ -60,8 +61,10 @@ def test_a_clone_in_another_pool_and_an_open_image_keep_a_pool(calamari, images,
 
 
 @pytest.mark.long
-def test_a_data_pool_is_kept_by_every_entry_point_until_forced(calamari, images, pool_name):
-    api, url = calamari.admin, made_by_ceph(calamari, pool_name, None, pool_type="erasure")
+def test_a_data_pool_is_kept_by_every_entry_point_until_forced(
+    calamari, images, erasure, pool_name
+):
+    api, url = calamari.admin, made_by_ceph(calamari, pool_name, None, **erasure)
     number = url.rpartition("/")[2]
     calamari.cluster.command("osd pool set", pool=pool_name, var="allow_ec_overwrites", val="true")
     split = images.create("split", f"--data-pool={pool_name}")

@@ -6,8 +6,10 @@ import json
 
 import pytest
 
+from calamari_demo.ceph_bootstrap import AGENT
 from tests.fixtures import load, nfs
-from tests.fixtures.cephfs import agent_with_mds_cap, wait_until_served
+from tests.fixtures.cephfs import wait_until_served
+from tests.fixtures.cephx import agent_managing_users, words_of
 from tests.fixtures.storage import fuse_mount
 from tests.fixtures.subvolumes import Subvolumes
 
@@ -19,7 +21,9 @@ pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(400)]
 @pytest.fixture(scope="module", autouse=True)
 def _storage(calamari, cephfs):
     wait_until_served(calamari, cephfs)
-    with nfs.nfs_cluster(calamari), agent_with_mds_cap(calamari.cluster):
+    with nfs.nfs_cluster(calamari), agent_managing_users(calamari.cluster):
+        caps = calamari.cluster.command("auth get", entity=AGENT)[0]["caps"] | {"mds": "allow r"}
+        calamari.cluster.command("auth caps", entity=AGENT, caps=words_of(caps))
         yield
 
 
@@ -89,7 +93,9 @@ def test_the_pool_of_a_file_system_is_refused_at_once_even_with_force(calamari):
 
 
 def test_a_file_system_does_not_take_the_data_of_an_image_with_it(calamari):
-    with load.image(calamari, "rbd/guest", "--data-pool=cephfs.shared.data"):
+    """Only older releases of Ceph made such images without this option."""
+    options = "--data-pool=cephfs.shared.data", "--rbd-validate-pool=false"
+    with load.image(calamari, "rbd/guest", *options):
         problem = remove(calamari, "filesystem/shared").json()
     assert problem["field"] == "keep_pools"
     assert "image rbd/guest" in problem["detail"]

@@ -97,8 +97,8 @@ def fetch(view: ClusterView, system: FileSystem, path: str | None = None) -> Roo
         return Room()
 
 
-def recent(view: ClusterView, system: FileSystem, patience: float = 5.0) -> Room:
-    """The last known, if mounting takes longer than `patience` seconds."""
+def recent(view: ClusterView, system: FileSystem, timeout: float = 5.0) -> Room:
+    """The last known, if mounting takes longer than `timeout` seconds."""
     cache = view.cache(f"room for the schedules of {system.id}")
-    gevent.spawn(cache.get, None, lambda: fetch(view, system), MAX_AGE).join(patience)
+    gevent.spawn(cache.get, None, lambda: fetch(view, system), MAX_AGE).join(timeout)
     return cache.peek(None) or Room()

@@ -14,7 +14,11 @@ _POOL = re.compile(r"""\bpool(?:\s*=\s*|\s+)(?:"([^"]*)"|'([^']*)'|([^\s,;]+))""
 
 def users_of_pool(subject: Subject) -> Findings:
     """Those whose caps name it. A cap for a pool that is gone does no harm."""
-    pool, found = pool_of(subject), users.recent(subject.view)
+    try:
+        pool, found = pool_of(subject), users.recent(subject.view)
+    except users.MissingCap:  # an optional one, so every pool need not show how to add it
+        yield UnknownDependents("cephx_user", "The agent may not list cephx users", damaged=False)
+        return
     for user in found.value.users:
         if any(pool.name in names for names in _POOL.findall(user.caps.get("osd", ""))):
             name = user.entity

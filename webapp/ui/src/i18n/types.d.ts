@@ -33,6 +33,7 @@ import type overview from "./en/overview.json";
 import type pgs from "./en/pgs.json";
 import type pools from "./en/pools.json";
 import type requests from "./en/requests.json";
+import type usedBy from "./en/usedBy.json";
 
 // A key that is not in the English catalogue does not compile.
 declare module "i18next" {
@@ -72,6 +73,7 @@ declare module "i18next" {
       pgs: typeof pgs;
       pools: typeof pools;
       requests: typeof requests;
+      usedBy: typeof usedBy;
     };
   }
 }

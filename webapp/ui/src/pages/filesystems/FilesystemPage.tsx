@@ -2,6 +2,7 @@ import { Alert, Button, Group } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useObjectId } from "@/app/links";
 import { Card } from "@/components/Card";
+import { UsedByCard } from "@/components/UsedByCard";
 import { DataTable } from "@/components/DataTable";
 import { Facts } from "@/components/Facts";
 import { ObjectGate } from "@/components/ObjectGate";
@@ -42,6 +43,7 @@ export default function FilesystemPage() {
               { key: "summary", label: t("tab.summary"), content: () => <Card title={t("tab.summary")} titleHidden query={query}>{() => <Summary context={context} row={row} />}</Card> },
               { key: "directories", label: t("tab.directories"), content: () => <DirectoriesCard filesystem={id} /> },
               { key: "clients", label: t("tab.clients"), hint: row.clients || null, content: () => <ClientsCard filesystem={id} /> },
+              { key: "used", label: t("tab.usedBy"), content: () => <UsedByCard fsid={fsid} kind="filesystem" id={id} /> },
               { key: "schedules", label: t("tab.schedules"), content: () => <SchedulesCard filesystem={id} /> },
             ]}
           />

@@ -1,3 +1,4 @@
+import { Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { Card } from "@/components/Card";
@@ -18,13 +19,27 @@ export function SchedulesCard({ filesystem, subvolume }: { filesystem?: string; 
   const query = useQuery(fsQueries.schedules(fsid));
   const names = useQuery(fsQueries.filesystems(fsid)).data?.data.map(({ id }) => id) ?? [];
   const columns = useMemo<Column<ScheduleRow>[]>(() => {
-    const every = ({ intervals }: ScheduleRow) => intervals.map(({ every: count, unit }) => t(`schedule.every.${unit}`, { count })).join(", ");
+    const every = (row: ScheduleRow) =>
+      row.intervals
+        .map(({ every: count, unit, active }) => {
+          const interval = t(`schedule.every.${unit}`, { count });
+          return row.active && active === false ? t("schedule.pausedInterval", { interval }) : interval;
+        })
+        .join(", ");
     const kept = (row: ScheduleRow) =>
       (["minutely", ...PERIODS] as const)
         .filter((period) => row[`keep_${period}`] > 0)
         .map((period) => t(`schedule.kept.${period}`, { number: row[`keep_${period}`] }))
         .join(", ") || t("schedule.kept.all");
-    const state = ({ active }: ScheduleRow) => {
+    const state = ({ active, problem, state: word }: ScheduleRow) => {
+      if (problem) {
+        return (
+          <>
+            {word === "stopped" ? <StateMark tone="err" icon="error">{t("schedule.stopped")}</StateMark> : <StateMark tone="warn" icon="warning">{t("schedule.willStop")}</StateMark>}
+            <Text size="xs" maw={360} className="calamari-quiet" style={{ whiteSpace: "normal" }}>{problem.message}</Text>
+          </>
+        );
+      }
       if (active === null) return <Unknown />;
       return active ? <StateMark tone="ok" icon="ok">{t("schedule.active")}</StateMark> : <StateMark tone="warn" icon="warning">{t("schedule.paused")}</StateMark>;
     };
@@ -33,7 +48,7 @@ export function SchedulesCard({ filesystem, subvolume }: { filesystem?: string; 
       { key: "every", title: t("schedule.interval"), cell: every, sort: every },
       { key: "kept", title: t("schedule.keeps"), optional: true, cell: kept, sort: kept },
       { key: "last", title: t("schedule.last"), optional: true, cell: (row) => row.active !== null && <Ago time={row.last_run} never={t("schedule.never")} />, sort: (row) => row.last_run ?? "" },
-      { key: "state", title: t("column.state"), cell: state, sort: ({ active }) => String(active) },
+      { key: "state", title: t("column.state"), cell: state, sort: (row) => row.state },
     ];
   }, [t]);
   const shown = (row: ScheduleRow) => (!filesystem || row.filesystem === filesystem) && (!subvolume || row.subvolume === subvolume);

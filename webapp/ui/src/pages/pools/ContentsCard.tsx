@@ -6,6 +6,7 @@ import { PageLink } from "@/app/links";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import { StateMark } from "@/components/StateMark";
+import { UsedByCard } from "@/components/UsedByCard";
 import { useFormat } from "@/format/useFormat";
 
 type Part = Data<"/api/v2/cluster/{fsid}/pool/{id}/contents">["parts"][number];
@@ -14,8 +15,17 @@ const PAGE = { rbd_image: "images", filesystem: "filesystems", subvolume: "subvo
 /** Milliseconds. */
 const EVERY = 60_000;
 
-/** What lives in a pool. */
+/** What lives in a pool, and who uses it. */
 export default function ContentsCard({ fsid, id }: { fsid: string; id: number }) {
+  return (
+    <div className="calamari-stack">
+      <Totals fsid={fsid} id={id} />
+      <UsedByCard fsid={fsid} kind="pool" id={String(id)} />
+    </div>
+  );
+}
+
+function Totals({ fsid, id }: { fsid: string; id: number }) {
   const { t } = useTranslation("pools");
   const format = useFormat();
   const key = [...keys.resource(fsid, "pool"), "contents", id];

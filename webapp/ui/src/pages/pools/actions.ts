@@ -13,6 +13,10 @@ export function deletePool(fsid: string, id: number): Action {
   return action("delete", "/api/v2/cluster/{fsid}/pool/{id}", { params: { fsid, id } });
 }
 
+export function forceDeletion(fsid: string, id: number): Action {
+  return action("post", "/api/v2/cluster/{fsid}/pool/{id}/command/{command}", { params: { fsid, id, command: "remove" }, body: { force: true } as never });
+}
+
 export function takeSnapshot(fsid: string, parent: number, input: Parsed): Action {
   return action("post", "/api/v2/cluster/{fsid}/pool/{parent}/snapshot", {
     params: { fsid, parent },

@@ -6,8 +6,9 @@ import { api } from "@/api/client";
 import type { PoolRow } from "@/api/types";
 import { formerly } from "@/components/forms";
 import { type Check, closeSheet, openForm, openSheet, type Parsed } from "@/components/sheets";
+import { IN_USE, type UsedBy, usedByChecks } from "@/components/usedBy";
 import { formatBytes, writeBytes } from "@/format/bytes";
-import { createPool, createProfile, deletePool, deleteProfile, deleteSnapshot, editPool, takeSnapshot } from "./actions";
+import { createPool, createProfile, deletePool, deleteProfile, deleteSnapshot, editPool, forceDeletion, takeSnapshot } from "./actions";
 import { poolQueries, type SnapshotRow } from "./data";
 import { createFields, editFields, EDITED, profileFields, quotaFields } from "./fields";
 import { withWarnings } from "./warnings";
@@ -80,6 +81,8 @@ export function usePoolSheets(fsid: string) {
         const { id, name } = named(pool);
         openSheet({
           actions: [deletePool(fsid, id)],
+          forced: [forceDeletion(fsid, id)],
+          forcedBy: IN_USE,
           title: t("deleteTitle", { pool: name }),
           text: t("deleteText"),
           button: t("deleteButton"),
@@ -195,13 +198,14 @@ function shown(pool: PoolRow, field: string): string | boolean {
 function deletionChecks(fsid: string, pool: Pool & Partial<PoolRow>, t: TFunction<"pools">, locale: string) {
   return async (signal: AbortSignal): Promise<Check[]> => {
     const path = { fsid };
-    const [df, allowed] = await Promise.all([
-      api.GET("/api/v2/cluster/{fsid}/df", { params: { path }, signal }),
+    const [users, df, allowed] = await Promise.all([
+      api.GET("/api/v2/cluster/{fsid}/pool/{id}/deletion", { params: { path: { fsid, id: String(pool.id) } }, signal }),
+      api.GET("/api/v2/cluster/{fsid}/df", { params: { path }, signal }).catch(() => null),
       api
         .GET("/api/v2/cluster/{fsid}/config/{id}", { params: { path: { fsid, id: "mon_allow_pool_delete" } }, signal })
         .catch(() => null),
     ]);
-    const stats = df.data?.pools.find(({ id }) => id === pool.id)?.stats;
+    const stats = df?.data?.pools.find(({ id }) => id === pool.id)?.stats;
     const checks: Check[] = [];
     if (!stats) checks.push({ key: "data", tone: "unknown", text: t("check.unknown") });
     else if (stats.objects === 0) checks.push({ key: "data", tone: "ok", text: t("check.empty") });
@@ -209,6 +213,7 @@ function deletionChecks(fsid: string, pool: Pool & Partial<PoolRow>, t: TFunctio
       const bytes = formatBytes(stats.stored, locale);
       checks.push({ key: "data", tone: "err", text: t("check.objects", { count: stats.objects, bytes }) });
     }
+    checks.push(...(await usedByChecks(users.data as UsedBy)));
     if (pool.applications?.length) {
       checks.push({ key: "applications", tone: "warn", text: t("check.applications", { names: pool.applications.join(", ") }) });
     }

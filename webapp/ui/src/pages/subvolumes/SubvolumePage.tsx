@@ -8,6 +8,7 @@ import { Facts } from "@/components/Facts";
 import { Missing } from "@/components/Missing";
 import { ObjectGate } from "@/components/ObjectGate";
 import { Page } from "@/components/Page";
+import { UsedByCard } from "@/components/UsedByCard";
 import { Icon } from "@/icons";
 import { subvolumeColumns } from "./cells";
 import { type Context, useSubvolumeContext } from "./context";
@@ -49,6 +50,7 @@ export default function SubvolumePage() {
             )}
             <Summary context={context} row={row} />
             {row.path && <UsersCard context={context} row={row} />}
+            {row.path && <UsedByCard fsid={fsid} kind="subvolume" id={row.id} />}
             {(row.path || row.state === "snapshot-retained") && <Snapshots context={context} row={row} />}
           </div>
         )}

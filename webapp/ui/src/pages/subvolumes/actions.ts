@@ -14,6 +14,10 @@ export function remove(fsid: string, resource: Exclude<Resource, "subvolume">, i
   return action("delete", `/api/v2/cluster/{fsid}/${resource}/{id}`, { params: { fsid, id } });
 }
 
+export function forceGroupRemoval(fsid: string, id: string): Action {
+  return action("post", "/api/v2/cluster/{fsid}/subvolume_group/{id}/command/{command}", { params: { fsid, id, command: "remove" }, body: { force: true } as never });
+}
+
 export function command(fsid: string, id: string, name: "authorize" | "deauthorize" | "cancel_clone" | "remove", body: object = {}): Action {
   return action("post", "/api/v2/cluster/{fsid}/subvolume/{id}/command/{command}", { params: { fsid, id, command: name }, body: body as never });
 }

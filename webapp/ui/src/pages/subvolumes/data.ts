@@ -2,6 +2,7 @@ import { api } from "@/api/client";
 import { keys } from "@/api/keys";
 import { read, type Row } from "@/api/read";
 import type { Deletion } from "@/components/deletion";
+import type { UsedBy } from "@/components/usedBy";
 
 export type SubvolumeRow = Row<"/api/v2/cluster/{fsid}/subvolume">;
 export type GroupRow = Row<"/api/v2/cluster/{fsid}/subvolume_group">;
@@ -36,4 +37,8 @@ export const subvolumeQueries = {
 
 export async function readDeletion(fsid: string, id: string): Promise<Deletion> {
   return (await api.GET("/api/v2/cluster/{fsid}/subvolume/{id}/deletion", { params: { path: { fsid, id } } })).data as Deletion;
+}
+
+export async function readGroupUsers(fsid: string, id: string, signal: AbortSignal): Promise<UsedBy> {
+  return (await api.GET("/api/v2/cluster/{fsid}/used_by/subvolume_group/{id}", { params: { path: { fsid, id }, query: { fresh: true } }, signal })).data as UsedBy;
 }

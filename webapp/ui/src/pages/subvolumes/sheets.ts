@@ -1,10 +1,11 @@
 import { askToDelete } from "@/components/deletion";
 import type { RowAction } from "@/components/RowMenu";
 import { type FormField, openForm, openSheet, type Sheet } from "@/components/sheets";
+import { IN_USE, usedByChecks } from "@/components/usedBy";
 import { writeBytes } from "@/format/bytes";
-import { command, create, remove, update } from "./actions";
+import { command, create, forceGroupRemoval, remove, update } from "./actions";
 import { type Context, type Focus, offered } from "./context";
-import { type GroupRow, isCloning, type MountRow, readDeletion, type SnapshotRow, type SubvolumeRow } from "./data";
+import { type GroupRow, isCloning, type MountRow, readDeletion, readGroupUsers, type SnapshotRow, type SubvolumeRow } from "./data";
 
 const options = (values: readonly string[]) => values.map((value) => ({ value, label: value }));
 const nameField = ({ t }: Context): FormField => ({ name: "name", label: t("field.name"), help: t("field.nameHelp"), required: true });
@@ -122,7 +123,17 @@ export function userActions(context: Context, row: SubvolumeRow, mount: MountRow
   const { t, fsid } = context;
   const { user } = mount;
   const revoke = (returnTo: Focus) =>
-    openSheet({ title: t("access.revokeTitle", { user }), text: t("access.revokeText"), button: t("access.revoke"), danger: true, actions: [command(fsid, row.id, "deauthorize", { user })], returnTo });
+    openForm({
+      title: t("access.revokeTitle", { user }),
+      text: t("access.revokeText"),
+      button: t("access.revoke"),
+      danger: true,
+      fields: [{ name: "evict", label: t("access.evict"), help: t("access.evictHelp"), kind: "switch" }],
+      initial: { evict: false },
+      action: ({ evict }) => command(fsid, row.id, "deauthorize", evict ? { user, evict } : { user }),
+      headline: () => t("access.revokeHeadline", { user }),
+      returnTo,
+    });
   return offered(context, [
     { key: "change", label: t("access.change"), icon: "edit", needs: "update", run: (from) => grant(context, row, from, mount) },
     { key: "revoke", label: t("access.revoke"), icon: "trash", danger: true, needs: "update", run: revoke },
@@ -186,6 +197,17 @@ export function createGroup(context: Context, filesystems: string[], returnTo: F
 export function groupActions(context: Context, { id }: GroupRow): RowAction[] {
   const { t, fsid } = context;
   const run = (returnTo: Focus) =>
-    openSheet({ title: t("group.remove", { name: id }), text: t("group.removeText"), button: t("button.delete"), danger: true, actions: [remove(fsid, "subvolume_group", id)], returnTo });
+    openSheet({
+      title: t("group.remove", { name: id }),
+      text: t("group.removeText"),
+      button: t("button.delete"),
+      danger: true,
+      actions: [remove(fsid, "subvolume_group", id)],
+      checks: (signal) => readGroupUsers(fsid, id, signal).then(usedByChecks),
+      typed: id,
+      forced: [forceGroupRemoval(fsid, id)],
+      forcedBy: IN_USE,
+      returnTo,
+    });
   return offered(context, [{ key: "remove", label: t("button.delete"), icon: "trash", danger: true, needs: "delete", run }]);
 }
