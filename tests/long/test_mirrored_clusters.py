@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import base64
+import shutil
 import time
+from pathlib import Path
 
 import pytest
 
@@ -20,11 +22,38 @@ SMALL = {
     "osds": [{"data_devices": {"all": True}}],
     "storage": {"pools": [{"name": "images", "application": "rbd", "pg_num": 8}]},
 }
+WRAPPER = """#!/bin/sh
+[ "$(id -u)" != 0 ] || exec {program} "$@"
+# Only root can have a mount namespace, and `--mkfs` runs as ceph
+cd {root}
+lib=$PWD/usr/lib/$(uname -m)-linux-gnu
+exec "$lib"/ld-linux-*.so.? --library-path "$lib:$lib/ceph" usr/bin/{program.name} "$@"
+"""
+
+
+def use_release_of_path(host):
+    """With tools/newer-ceph.sh on the PATH, the host runs those programs. Its ceph-volume stays.
+
+    Returns a Python with the librbd of that release.
+    """
+    programs = Path(shutil.which("ceph-mon")).parent
+    root = programs.with_name("root")
+    if not (root / "usr").exists():
+        return "/usr/bin/python3"
+    scripts = {it.name: WRAPPER.format(program=it, root=root) for it in programs.iterdir()}
+    del scripts["ceph-volume"]
+    scripts["ceph-python"] = (programs / "rbd").read_text().replace("/bin/rbd", "/bin/python3")
+    for name, text in scripts.items():
+        host.run("tee", f"/usr/local/bin/{name}", stdin=text)
+        host.run("chmod", "755", f"/usr/local/bin/{name}")
+    return "/usr/local/bin/ceph-python"
 
 
 def test_the_promoted_image_has_everything_older_than_the_age_that_was_shown(new_path):
     with own_rack(new_path("own"), hosts=2) as managed:
         first, second = managed.rack.hosts.values()
+        for host in (first, second):
+            python = use_release_of_path(host)
         peering = [{"pool": "images", "peer": "east"}]
         clusters = (
             declare(managed, "east", hosts=["n1"], **SMALL),
@@ -32,9 +61,9 @@ def test_the_promoted_image_has_everything_older_than_the_age_that_was_shown(new
         )
         for each in clusters:
             each.wait_until_ready()
-        print(time.ctime(), "both are ready")
+        print(time.ctime(), "both are ready:", clusters[1].ceph("versions", host="n2"))
         east, west = (
-            Site(managed, each.fsid, "images", "/etc/ceph/ceph.conf", host.entrance())
+            Site(managed, each.fsid, "images", "/etc/ceph/ceph.conf", host.entrance(), python)
             for each, host in zip(clusters, (first, second), strict=True)
         )
         key = first.run("ceph", "auth", "get-key", "client.rbd-mirror-peer").stdout
