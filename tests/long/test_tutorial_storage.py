@@ -61,6 +61,7 @@ def test_clients_use_block_file_and_object_storage_with_what_calamari_hands_out(
         assert "Disk quota exceeded" in done.stderr, told
         assert "Hello from CephFS" in done.stdout, told
         assert re.search(r"18 +s3://photos/hello.txt", done.stdout), told
+        assert (tmp_path / "s3cfg").stat().st_mode & 0o777 == 0o600
         assert "Images are identical" in done.stdout, told
         shown = lab.admin.post(lab.path("s3_key"), {"user": "backup"}).json()
         (tmp_path / "aws").write_text(shown["aws"])

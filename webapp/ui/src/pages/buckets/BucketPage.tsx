@@ -4,6 +4,7 @@ import { useObjectId } from "@/app/links";
 import { Card } from "@/components/Card";
 import { CodeBlock } from "@/components/Equivalent";
 import { Facts } from "@/components/Facts";
+import { UsedByCard } from "@/components/UsedByCard";
 import { CardButton } from "@/pages/images/cells";
 import { bucketColumns } from "./BucketList";
 import { type Context, useS3Context } from "./context";
@@ -23,6 +24,7 @@ export default function BucketPage() {
           </Card>
           {bucket.measured_at && <DocumentCard context={context} bucket={bucket} kind="policy" />}
           {bucket.measured_at && <DocumentCard context={context} bucket={bucket} kind="lifecycle" />}
+          <UsedByCard fsid={context.fsid} kind="bucket" id={bucket.id} />
         </>
       )}
     </S3Object>

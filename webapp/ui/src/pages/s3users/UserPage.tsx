@@ -4,6 +4,7 @@ import { useObjectId } from "@/app/links";
 import { Card } from "@/components/Card";
 import { DataTable } from "@/components/DataTable";
 import { Facts } from "@/components/Facts";
+import { UsedByCard } from "@/components/UsedByCard";
 import { BucketList } from "@/pages/buckets/BucketList";
 import { offered } from "@/pages/buckets/context";
 import { s3Queries, type UserRow } from "@/pages/buckets/data";
@@ -43,6 +44,7 @@ export default function UserPage() {
                 {user.measured_at && <Subusers {...props} />}
               </div>
               <BucketList context={s3} owner={user.id} />
+              <UsedByCard fsid={fsid} kind="s3_user" id={user.id} />
             </>
           );
         }}
