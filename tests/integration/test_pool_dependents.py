@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import shlex
+
 import pytest
 
 from tests.fixtures import load
@@ -88,7 +90,8 @@ def test_a_data_pool_is_kept_by_every_entry_point_until_forced(
             assert "split" not in reply.text
         assert client.get(images.path("used_by/rbd_image", split)).status_code == 403
 
-    calamari.server.ctl("pool", "remove", pool_name, "--confirm", pool_name, "--force")
+    advice = calamari.server.ctl("pool", "remove", pool_name, check=False).stderr
+    calamari.server.ctl("pool", "remove", pool_name, *shlex.split(advice.rpartition(", add ")[2]))
     assert pool_name not in ceph_pools(calamari)
 
 

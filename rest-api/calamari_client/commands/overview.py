@@ -66,9 +66,11 @@ def pool_deletion(options: argparse.Namespace, calls: Calls) -> Any:
 
 def pool_remove(options: argparse.Namespace, calls: Calls) -> None:
     pool = str(pool_named(calls, options.pool)["id"])
+    tag = calls.get("pool", pool, fsid=calls.cluster()).etag
     found = _print_dependents(calls, pool)
     if options.confirm != options.pool:
         way = f"--confirm {shlex.quote(options.pool)}" + " --force" * found["in_use"]
+        way += f" --if-match {shlex.quote(tag)}" if tag else ""
         harm = ", and what uses it would be damaged" * found["in_use"]
         detail = f"It cannot be undone{harm}. To delete it with all data, add {way}"
         raise CommandError(printable(detail), code="confirmation_required")

@@ -10,6 +10,7 @@ import { ObjectGate } from "@/components/ObjectGate";
 import { Page } from "@/components/Page";
 import { RowMenu } from "@/components/RowMenu";
 import { type Tab, TabbedView } from "@/components/TabbedView";
+import { UsedByCard } from "@/components/UsedByCard";
 import { ObjectGraphs } from "@/graphs/ObjectGraphs";
 import { Icon } from "@/icons";
 import { ImageMarks } from "./cells";
@@ -119,7 +120,16 @@ function Parts({ context, image }: { context: Context; image: ImageRow }) {
   const { t, fsid, format } = context;
   const count = (number: number) => number > 0 && format.number(number);
   const tabs: Tab[] = [
-    { key: "summary", label: t("tab.summary"), content: () => <ImageSummary context={context} image={image} /> },
+    {
+      key: "summary",
+      label: t("tab.summary"),
+      content: () => (
+        <div className="calamari-stack">
+          <ImageSummary context={context} image={image} />
+          <UsedByCard fsid={fsid} kind="rbd_image" id={image.id} />
+        </div>
+      ),
+    },
     {
       key: "snapshots",
       label: t("column.snapshots"),
