@@ -20,6 +20,7 @@ from .test_entry_points_agree import entries  # noqa: F401
 
 EXPORT = {"nfs_cluster": "share", "pseudo_path": "/proj", "filesystem": "home"}
 BUCKET = {"name": "photos", "owner": "ann"}
+SUBVOLUME = {"filesystem": "home", "name": "a"}
 USER = {"name": "client.a", "template": "cephfs", "fs": "home"}
 EXPIRY = {"Status": "Enabled", "Expiration": {"Days": 1}}
 READ = {"Effect": "Allow", "Principal": "*", "Action": "s3:*", "Resource": "arn:aws:s3:::photos/*"}
@@ -56,7 +57,7 @@ def test_apply_asks_on_a_terminal_and_not_in_a_script(there, apply):  # noqa: F8
         (spec("nfs_exports", EXPORT | {"path": None}), "nfs_exports[0].path"),
         (spec("cephx_users", USER | {"path": None}), "cephx_users[0].path"),
         (spec("cephx_users", USER | {"namespace": None}), "cephx_users[0].namespace"),
-        (spec("subvolumes", {"filesystem": "a", "name": "b", "group": None}), "[0].group"),
+        (spec("subvolumes", SUBVOLUME | {"group": None}), "[0].group"),
         (
             spec("buckets", BUCKET | {"lifecycle": {"Rules": [EXPIRY | {"Filter": None}]}}),
             "lifecycle.rules[0].filter",
@@ -110,6 +111,21 @@ def test_a_step_names_who_gains_access_to_an_export(blocks, given, gains, loses)
     step = step_of("nfs_exports", EXPORT | given, held)
     assert step.opens_to == gains
     assert step.risks == ["opens_access"] * bool(gains) + ["interrupts_service"] * loses
+
+
+@pytest.mark.parametrize(
+    ("name", "given", "held", "gains"),
+    [
+        ("buckets", BUCKET, None, []),
+        ("buckets", BUCKET | {"policy": {"Statement": [READ]}}, None, ["everybody"]),
+        ("cephx_users", USER, {"caps": {"mon": "allow r"}}, ["client.a"]),
+        ("subvolumes", SUBVOLUME | {"access": {"client.a": "rw"}}, {"access": "r"}, ["client.a"]),
+        ("subvolumes", SUBVOLUME | {"access": {"client.a": "r"}}, {"access": "rw"}, []),
+    ],
+)
+def test_so_does_a_step_for_policies_caps_and_subvolumes(name, given, held, gains):
+    step = step_of(name, given, held)
+    assert (step.opens_to, "opens_access" in step.risks) == (gains, bool(gains))
 
 
 def test_a_step_prints_the_parts_that_differ_and_no_others():

@@ -17,6 +17,7 @@ import { useNow } from "@/format/useNow";
 import { Icon } from "@/icons";
 import { Cut } from "@/pages/images/cells";
 import { type ClusterRow, type ExportRow, nfsQueries } from "./data";
+import { Rules, ruleTexts, securityText } from "./Rules";
 import { useNfsSheets } from "./sheets";
 
 export default function NfsPage() {
@@ -88,7 +89,8 @@ function Exports({ fsid, rows, clusters }: { fsid: string; rows: ExportRow[]; cl
   function actions(row: ExportRow): RowAction[] {
     const offered: [boolean, RowAction][] = [
       [true, { key: "mount", label: t("mount.menu"), icon: "copy", run: (returnTo) => setOpened({ row, returnTo }) }],
-      [can("nfs", "update"), { key: "edit", label: t("edit.menu"), icon: "edit", run: (from) => sheets.edit(row, from) }],
+      [can("nfs", "update"), { key: "edit", label: t("edit.menu"), icon: "edit", run: (from) => (row.custom_rules ? sheets.adjust : sheets.edit)(row, from) }],
+      [can("nfs", "update") && row.custom_rules, { key: "replace", label: t("replace.menu"), icon: "edit", run: (from) => sheets.replace(row, from) }],
       [can("nfs", "delete"), { key: "remove", label: t("remove.button"), icon: "trash", danger: true, run: (from) => sheets.remove(row, from) }],
     ];
     return offered.filter(([allowed]) => allowed).map(([, action]) => action);
@@ -113,6 +115,7 @@ function Exports({ fsid, rows, clusters }: { fsid: string; rows: ExportRow[]; cl
           <div className="calamari-stack">
             <Text>{t(hasAddress ? "mount.text" : "mount.noAddress")}</Text>
             <CodeBlock text={opened.row.mount} label={t("mount.menu")} />
+            <Rules row={opened.row} />
           </div>
         </Dialog>
       )}
@@ -135,16 +138,25 @@ function useColumns(): Column<ExportRow>[] {
       optional: true,
       ...more,
     });
-    const clients = (row: ExportRow) => (row.custom_rules ? t("clients.custom") : row.clients.join(", ") || t("clients.everybody"));
+    const isUnenforced = (row: ExportRow) => row.behind_proxy && (row.custom_rules || row.clients.length > 0);
+    const clients = (row: ExportRow) => {
+      const rules = row.custom_rules ? ruleTexts(row, t).join("; ") || t("clients.custom") : row.clients.join(", ");
+      if (!rules) return t(row.public ? "clients.everybody" : "clients.kerberos");
+      return row.public || row.behind_proxy ? t(row.public ? "clients.public" : "clients.proxy", { rules }) : rules;
+    };
     return [
       plain("pseudo_path", t("column.pseudoPath"), (row) => row.pseudo_path, { optional: false }),
       plain("source", t("column.source"), source),
       plain("clients", t("column.clients"), clients, {
         optional: false,
-        cell: (row) => (row.clients.length > 0 ? <Cut title={clients(row)} /> : <StateMark tone="warn" icon="warning">{clients(row)}</StateMark>),
+        cell: (row) => {
+          const text = <Cut title={clients(row)} />;
+          return row.public || isUnenforced(row) ? <StateMark tone="warn" icon="warning">{text}</StateMark> : text;
+        },
       }),
-      plain("access", t("column.access"), (row) => t(row.read_only ? "access.readOnly" : "access.readWrite")),
-      plain("squash", t("column.squash"), (row) => t(`squash.${row.squash}`)),
+      plain("access", t("column.access"), (row) => t(row.custom_rules ? "rules.each" : row.read_only ? "access.readOnly" : "access.readWrite")),
+      plain("squash", t("column.squash"), (row) => t(row.custom_rules ? "rules.each" : `squash.${row.squash}`)),
+      plain("security", t("column.security"), (row) => securityText(row, t)),
       plain("cluster", t("column.cluster"), (row) => row.nfs_cluster),
       plain("id", t("column.id"), (row) => row.id, { extra: true }),
     ];

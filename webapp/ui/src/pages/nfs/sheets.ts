@@ -1,10 +1,11 @@
-import { useMemo } from "react";
+import { createElement, useMemo } from "react";
 import { useTranslation } from "react-i18next";
-import { type Action, action } from "@/api/action";
+import { action } from "@/api/action";
 import { api } from "@/api/client";
 import type { Page } from "@/api/types";
-import { type Check, type FormField, type FormValues, openForm, openSheet } from "@/components/sheets";
+import { type FormField, type FormValues, openForm, openSheet } from "@/components/sheets";
 import type { ClusterRow, ExportRow } from "./data";
+import { Rules } from "./Rules";
 
 type Focus = HTMLElement | null;
 
@@ -23,15 +24,11 @@ async function idsOf(fsid: string, resource: (typeof SOURCES)[number]): Promise<
 export function useNfsSheets(fsid: string) {
   const { t } = useTranslation("nfs");
   return useMemo(() => {
-    const access: FormField[] = [
-      { name: "clients", label: t("column.clients"), kind: "words", help: t("field.clientsHelp"), placeholder: "10.0.0.0/24, 10.0.1.5" },
-      { name: "squash", label: t("column.squash"), kind: "select", help: t("field.squashHelp"), options: SQUASH.map((value) => ({ value, label: t(`squash.${value}`) })) },
-      { name: "read_only", label: t("access.readOnly"), kind: "switch" },
-    ];
-    const whoMay = async ([change]: readonly Action[]): Promise<Check[]> => {
-      const { clients } = change!.body as Pick<ExportRow, "clients">;
-      return [clients.length > 0 ? { key: "who", tone: "ok", text: t("check.named") } : { key: "who", tone: "warn", text: t("check.everybody") }];
-    };
+    const clients: FormField = { name: "clients", label: t("column.clients"), kind: "words", help: t("field.clientsHelp"), placeholder: "10.0.0.0/24, 10.0.1.5" };
+    const squashing = SQUASH.map((value) => ({ value, label: t(`squash.${value}`) }));
+    const squash: FormField = { name: "squash", label: t("column.squash"), kind: "select", help: t("field.squashHelp"), options: squashing };
+    const readOnly: FormField = { name: "read_only", label: t("access.readOnly"), kind: "switch" };
+    const access = [clients, squash, readOnly];
 
     const create = async (clusters: ClusterRow[], returnTo: Focus) => {
       const [subvolume, filesystem] = await Promise.all([idsOf(fsid, "subvolume"), idsOf(fsid, "filesystem")]);
@@ -50,23 +47,51 @@ export function useNfsSheets(fsid: string) {
         ],
         initial: { nfs_cluster: clusters[0]?.id ?? "", source: subvolume.length > 0 ? "subvolume" : "filesystem", filesystem: filesystem[0] ?? "", path: "/", squash: "none", read_only: false },
         action: ({ source: _source, ...body }) => action("post", "/api/v2/cluster/{fsid}/nfs_export", { params: { fsid }, body: body as never }),
-        dryRun: whoMay,
         headline: ({ pseudo_path: name }) => t("create.headline", { name }),
         returnTo,
       });
     };
 
-    const edit = ({ id, pseudo_path: name, ...row }: ExportRow, returnTo: Focus) =>
+    const patch = ({ id }: ExportRow, body: object) => action("patch", "/api/v2/cluster/{fsid}/nfs_export/{id}", { params: { fsid, id }, body });
+    const changing = (row: ExportRow, returnTo: Focus, note?: string) => ({
+      title: t("edit.title", { name: row.pseudo_path }),
+      text: createElement(Rules, { row, note: [note, row.s3_user && t("edit.restarts")].filter(Boolean).join(" ") }),
+      button: t("edit.button"),
+      changesOnly: true,
+      headline: () => t("edit.headline", { name: row.pseudo_path }),
+      returnTo,
+    });
+
+    const edit = (row: ExportRow, returnTo: Focus) =>
       openForm({
-        title: t("edit.title", { name }),
-        text: [row.custom_rules && t("edit.custom"), row.s3_user && t("edit.restarts")].filter(Boolean).join(" "),
-        button: t("edit.button"),
+        ...changing(row, returnTo),
         fields: access,
         initial: { clients: row.clients.join(", "), squash: row.squash, read_only: row.read_only },
-        action: (body) => action("patch", "/api/v2/cluster/{fsid}/nfs_export/{id}", { params: { fsid, id }, body }),
-        dryRun: whoMay,
-        headline: () => t("edit.headline", { name }),
-        returnTo,
+        action: (body) => patch(row, body),
+      });
+
+    /** The row's own fields can be wider than any of its rules, so neither form starts from them. */
+    const adjust = (row: ExportRow, returnTo: Focus) => {
+      const keep = { value: "", label: t("rules.each") };
+      const other = { value: "other", label: t(row.read_only ? "access.readWrite" : "access.readOnly") };
+      openForm({
+        ...changing(row, returnTo, t("edit.custom")),
+        fields: [
+          { name: "read_only", label: t("column.access"), kind: "select", options: [keep, other] },
+          { ...squash, options: [keep, ...squashing.filter(({ value }) => value !== row.squash)] },
+        ],
+        initial: { read_only: "", squash: "" },
+        action: ({ read_only: chosen, ...body }) => patch(row, chosen ? { ...body, read_only: !row.read_only } : body),
+      });
+    };
+
+    const replace = (row: ExportRow, returnTo: Focus) =>
+      openForm({
+        ...changing(row, returnTo, t("replace.text")),
+        title: t("replace.title", { name: row.pseudo_path }),
+        fields: [{ ...clients, kind: "text", required: true, help: t("replace.clientsHelp") }, squash, readOnly],
+        initial: { clients: "", squash: "all", read_only: true },
+        action: ({ clients: typed }, values) => patch(row, { ...values, clients: typed === "*" ? [] : (String(typed).match(/[^\s,]+/g) ?? [typed]), custom_rules: false }),
       });
 
     const remove = ({ id, pseudo_path: name }: ExportRow, returnTo: Focus) =>
@@ -79,6 +104,6 @@ export function useNfsSheets(fsid: string) {
         returnTo,
       });
 
-    return { create, edit, remove };
+    return { create, edit, adjust, replace, remove };
   }, [fsid, t]);
 }
