@@ -78,6 +78,8 @@ mgr-module install --replace-backend
 mgr-module remove
 mgr-module status
 pool show a
+pool deletion a
+pool remove a --confirm a --force
 request list --running --limit 5
 request show 1a
 request wait 1a
@@ -133,6 +135,7 @@ ROW = {
     **dict.fromkeys(("error", "upgrade", "health", "stale", "in_use"), False),
     **dict.fromkeys(("id", "fingerprint", "identity", "plan_id", "new_disk", "disk"), "1"),
     **{"fsid": FSID, "caps": {"mon": "r"}, "document": {}, "state": "Ready", "count": 0},
+    **{"dependents": (), "counts": {}, "unknown": (), "hidden": ()},
     "request_id": REQUEST_ID,
 }
 LISTS = {
