@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from calamari_demo.ceph_bootstrap import AGENT
+from calamari_demo.ceph_bootstrap import AGENT, USERS_CAP
 from calamari_rest.etags import coverage_of
 from cthulhu.rpc.client import RpcClient, RpcError, Sender
 from tests.fixtures import nfs
@@ -57,7 +57,7 @@ def ids(
         stack.enter_context(nfs.nfs_cluster(calamari))
         stack.enter_context(agent_with_mds_cap(calamari.cluster))
         caps = calamari.cluster.command("auth get", entity=AGENT)[0]["caps"]
-        caps["mon"] += ", allow service auth rwx"
+        caps["mon"] += f", {USERS_CAP}"
         calamari.cluster.command("auth caps", entity=AGENT, caps=words_of(caps))
         stack.enter_context(schedule_module_restored(calamari))
         for name in ("base", "hot"):
@@ -155,7 +155,7 @@ def test_commands_take_the_current_tag_over_the_rpc(
 ) -> None:
     """As dry runs, or they would destroy each other's objects."""
     faults = []
-    rpc = RpcClient(calamari.config.rpc_socket, coverage=coverage_of)
+    rpc = RpcClient(calamari.server.directory / "run" / "cthulhu.sock", coverage=coverage_of)
     for write in (it for it in found if "/command/" in it.path):
         caller = Sender(dry_run=True, if_match=seen(calamari, write.read)["If-Match"])
         words = write.resource, str(ids[write.resource]), write.path.rpartition("/")[2]
