@@ -73,7 +73,9 @@ def test_a_data_pool_is_kept_by_every_entry_point_until_forced(
     clone(images, split, f"{split}-child")
     images.rbd("trash", "mv", f"{split}-child")
     assert f"image {split}, image {split}-child" in refusal(api.delete(url))
-    assert "in_use" in api.delete(calamari.cluster_path("pool"), [{"id": int(number)}]).text
+    assert (
+        "in_use" in api.request("DELETE", calamari.cluster_path("pool"), [{"id": int(number)}]).text
+    )
     for words in ((), ("--force",), ("--confirm", pool_name)):
         done = calamari.server.ctl("pool", "remove", pool_name, *words, check=False)
         assert done.returncode

@@ -42,7 +42,7 @@ def test_a_subvolume_leads_to_its_nfs_export(ui, calamari, cephfs):
         carried_out(calamari, it.api.post(calamari.cluster_path("nfs_export"), body), 150)
         ui.open(f"subvolumes/{it.id}")
         ui.menu(it.user, "Revoke")
-        ui.dialog.get_by_text("Also evict its clients").click()
+        ui.dialog.get_by_role("switch", name="Also evict its clients").check()
         ui.confirm("Revoke")
         ui.done(f"Revoke the access of {it.user}")
         ui.card("Used by").get_by_role("link", name="/projects of share").click(timeout=PATIENCE)
