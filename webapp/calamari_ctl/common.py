@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 from collections.abc import Callable
 from dataclasses import replace
+from functools import cached_property
 
 import msgspec
 
@@ -33,11 +34,17 @@ class Calls(calls.Calls):
     """Calls to cthulhu, as the calling user."""
 
     def __init__(self, options: argparse.Namespace, config: Config) -> None:
-        from calamari_rest.etags import coverage_of  # needs Django, which is set up by now
-
         super().__init__(options, self._over_rpc, PROGRAM)
-        self.client = rpc.RpcClient(config.rpc_socket, coverage=coverage_of)
+        self.client = rpc.RpcClient(config.rpc_socket)
+        self._socket = config.rpc_socket
         self.caller = rpc.Sender(user=real_user(), remote=PROGRAM)
+
+    @cached_property
+    def _tagging(self) -> rpc.RpcClient:
+        """Only for calls whose ETag matters: importing every endpoint doubles a command's time."""
+        from calamari_rest.etags import coverage_of
+
+        return rpc.RpcClient(self._socket, coverage=coverage_of)
 
     def _over_rpc(self, call: Call) -> Reply:
         try:
@@ -55,6 +62,8 @@ class Calls(calls.Calls):
 
     def _dispatch(self, call: Call) -> rpc.Reply:
         client, resource, id, body = self.client, call.resource, call.id or "", call.body or {}
+        if call.if_match or (call.method == "GET" and id and resource != "request"):
+            client = self._tagging
         caller = replace(self.caller, if_match=call.if_match, dry_run=call.dry_run)
         options = rpc.Options(
             fsid=call.fsid, query=[*call.query.items()], caller=caller, timeout=call.timeout
