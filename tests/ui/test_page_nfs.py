@@ -106,7 +106,8 @@ class TestWithAnNfsCluster:
 
         ui.open("nfs")
         ui.menu("/custom", "Replace rules")
-        expect(ui.button("Save")).to_be_disabled(timeout=PATIENCE)
+        ui.button("Save").click(timeout=PATIENCE)  # no clients does not mean everybody here
+        expect(ui.field("Clients")).to_have_attribute("aria-invalid", "true")
         ui.field("Clients").fill("192.0.2.7")
         ui.confirm("Save")
         calamari.wait_for(lambda: not export.row()["custom_rules"], 60)
