@@ -89,7 +89,10 @@ def execute(
             for command in commands:
                 prefix, arguments = command[0], dict(command[1]) if len(command) > 1 else {}
                 if identities.ARGUMENT in arguments:
-                    identities.require(client, arguments.pop(identities.ARGUMENT))
+                    try:
+                        identities.require(client, arguments.pop(identities.ARGUMENT))
+                    except CommandError as error:
+                        return failure(fsid, error.code, error.message, results)
                 if time.monotonic() - last > LONGEST_PAUSE:
                     return failure(fsid, errno.EINTR, "The agent was stopped half-way", results)
                 given = arguments.pop("__inbuf__", "") or ""
