@@ -31,7 +31,7 @@ def test_a_volume_is_scheduled_only_after_the_switch_is_set(ui: Ui, images: Imag
     ui.button("Create schedule").click(timeout=PATIENCE)
     ui.dialog.get_by_role("button", name="Create", exact=True).click()
     shows(ui.dialog, "It belongs to Cinder")
-    ui.dialog.get_by_text("Include volumes of Kubernetes and OpenStack").click()
+    ui.dialog.get_by_role("switch", name="Include volumes of Kubernetes").check()
     ui.confirm("Create")
     shows(ui.card("Snapshot schedules"), "delay the deletion")
     (row,) = (each for each in images.get("rbd_schedule") if each["image"] == image)
