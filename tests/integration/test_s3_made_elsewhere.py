@@ -205,9 +205,7 @@ def test_a_bucket_without_an_index_is_shown_and_never_taken_for_empty(s3: S3) ->
     assert s3.row("s3_user", "blind")["buckets"] == 1
     s3.change("bucket", "blind", quota_objects=5)
     assert refusal(s3.patch("bucket", "blind", owner="ann")) == (409, "restricted", "owner")
-    assert refusal(s3.api.delete(s3.path("bucket", "blind")))[1] == "confirmation_required"
-    sentence = s3.api.get(s3.path("bucket", "blind", "deletion")).json()["confirm"]
-    s3.done(s3.command("bucket", "blind", "remove", confirm=sentence))
+    assert refusal(s3.api.delete(s3.path("bucket", "blind")))[:2] == (409, "restricted")
 
 
 def test_what_an_account_decides_is_refused_for_its_user_and_bucket(s3: S3) -> None:

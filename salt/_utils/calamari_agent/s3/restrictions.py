@@ -34,7 +34,7 @@ _TABLE = {
         ("owner", "quota"),
         "It belongs to the account {}. Manage accounts with radosgw-admin",
     ),
-    "indexless": (("owner",), "It has no index, so Ceph cannot list or count its objects"),
+    "indexless": (("owner", "delete"), "It has no index, so Ceph cannot list its objects"),
     # On Ceph 18 `bucket chown` stops half-way, at the first delete marker
     "versioned": (
         ("owner",),
