@@ -42,7 +42,7 @@ def test_a_schedule_is_added_and_a_forced_promotion_tells_its_loss(ui: Ui, image
         shows(ui.card("Mirroring"), "copy up to 3 hr old")
     with changed_replies(ui, "rbd_image/[^?]+/mirror_loss", with_a_copy):
         ui.menu(image, "Promote")
-        ui.dialog.get_by_text("The other cluster is lost").click()
+        ui.dialog.get_by_role("switch").check()
         ui.confirm_into("Promote", f"Promote {image}?")
         shows(checks(ui), "may be lost (up to 3 hr)")
     type_name(ui, "disk")

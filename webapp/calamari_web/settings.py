@@ -202,6 +202,7 @@ SPECTACULAR_SETTINGS = {
             "bucket",
             "s3_user",
             "wait",
+            "rbd_image",
         ],
         "QuotaKindEnum": ["bucket", "s3_user", "subvolume"],
         "LoadSourceEnum": ["rbd_image", "fs_client", "s3_user", "rados_client"],
