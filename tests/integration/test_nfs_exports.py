@@ -189,7 +189,7 @@ def test_a_repeated_change_has_no_second_effect_and_spares_a_later_export(
         assert not run("create", export=export, access=access)["error"]
     assert run("create", export=export, access=tighter)["error"]
     (first,) = listed()
-    del first["access"]
+    del first["access"], first["rules"]
     for _ in range(2):
         assert not run("update", export=first, before=access, access=tighter)["error"]
     assert run("update", export=first, before=access, access={**access, "clients": []})["error"]
