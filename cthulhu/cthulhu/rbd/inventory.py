@@ -132,7 +132,7 @@ class Inventory:
             metadata=metadata,
             unfinished="rollback" if image.unfinished_rollback else unfinished,
             error=errors[0] if errors else None,
-            group=group and RbdGroup(self.pools.get(group.pool), group.name, group.id),
+            group=RbdGroup(self.pools.get(group.pool), group.name, group.id) if group else None,
             restrictions=restrictions,
             **more,
         )

@@ -20,7 +20,7 @@ def _notes(row: Row) -> str:
         row["unfinished"] and f"unfinished {row['unfinished']}",
         row["migration"] and f"migration {row['migration']}",
         group and f"in group {group['name'] or group['group_id']}",
-        any(it["code"] == "encrypted_clone" for it in row.get("restrictions", ())) and "encrypted",
+        *("encrypted" for it in row.get("restrictions", ()) if it["code"] == "encrypted_clone"),
         row["locked"] and "locked",
         mirroring and rbd_mirroring.note(mirroring),
         parent and (f"clone of {parent['id']}@{parent['snapshot']}" if parent["id"] else "clone"),

@@ -76,7 +76,7 @@ def _first_bytes(client: MonClient, image: Sequence[str], count: int) -> bytes:
         try:
             if not select.select([process.stdout], [], [], READ_LIMIT)[0]:
                 raise CommandError(errno.ETIMEDOUT, f"rbd read nothing within {READ_LIMIT:g} s")
-            data = process.stdout.read(count)
+            data: bytes = process.stdout.read(count)
             if len(data) < count and process.wait():
                 log.seek(0)
                 raise _failure(client, process.returncode, log.read().decode(errors="replace"))
