@@ -156,7 +156,7 @@ class FakeCthulhu:
         if call.path.endswith("/cephx_key"):
             sealed = seal({"key": "secret"}, call.body["public_key"])
             return Scripted(200, {"conf": "", "sealed": sealed, "pending": False})
-        if call.path.endswith("/s3_key"):
+        if call.method == "POST" and call.path.endswith("/s3_key"):
             sealed = seal({"secret_key": "secret"}, call.body["public_key"])
             endpoints = ["http://gateway.invalid"]
             return Scripted(200, {"sealed": sealed, "access_key": "KEY", "endpoints": endpoints})

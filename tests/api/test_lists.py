@@ -184,7 +184,7 @@ def test_the_schema_has_the_words_of_lists_and_the_bulk_calls(admin: Client) -> 
         "array",
         "#/components/schemas/OsdPage",
     ]
-    assert set(osd["patch"]["responses"]) == {"202", "default"}
+    assert set(osd["patch"]["responses"]) == {"202", "412", "default"}
     assert osd["patch"]["requestBody"]
     pool = document["paths"]["/api/v2/cluster/{fsid}/pool"]
     assert pool["delete"]["requestBody"]["content"]["application/json"]["schema"]["items"]

@@ -67,7 +67,7 @@ def test_what_a_pool_takes_and_is(document: dict[str, Any]) -> None:
     assert "full" in schemas["Pool"]["properties"]
     osd = document["paths"]["/api/v2/cluster/{fsid}/osd/{id}"]
     assert {"200", "304", "default"} == set(osd["get"]["responses"])
-    assert {"202", "204", "304", "default"} == set(osd["patch"]["responses"])
+    assert {"202", "204", "304", "412", "default"} == set(osd["patch"]["responses"])
     assert osd["patch"]["security"]
 
 

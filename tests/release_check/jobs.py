@@ -15,12 +15,26 @@ MAKE_TEST = Job(
     {"CALAMARI_SEED": "0"},  # the same cases as in continuous integration
 )
 
-STORAGE = """
+BLOCK = """
     tests/integration/test_rbd_*.py tests/integration/test_busiest_images.py
-    tests/integration/test_cephx_users.py tests/integration/test_filesystems.py
-    tests/integration/test_fs_schedules.py tests/integration/test_subvolumes.py
-    tests/integration/test_nfs_*.py tests/integration/test_s3*.py
+    tests/integration/test_cephx_users*.py tests/integration/test_pool_dependents.py
 """
+FILE = """
+    tests/integration/test_filesystems.py tests/integration/test_fs_schedule*.py
+    tests/integration/test_subvolumes.py tests/integration/test_one_field_of_files.py
+    tests/integration/test_nfs_*.py tests/integration/test_foreign_nfs_exports.py
+"""
+OBJECT = " tests/integration/test_s3*.py "
+SAFEGUARDS = """
+    tests/integration/test_if_match*.py tests/integration/test_confirmations_send_if_match.py
+    tests/integration/test_used_by.py tests/integration/test_secrets.py
+"""
+PAGES_WITH_SAFEGUARDS = """
+    tests/ui/test_changes_apply_to_what_was_shown.py tests/ui/test_foreign_images.py
+    tests/ui/test_page_mirroring.py tests/ui/test_public_buckets.py tests/ui/test_used_by.py
+    tests/ui/test_limited_user.py tests/ui/test_behind_nginx.py
+"""
+ON_MANAGED_HOSTS = "tests/long/test_mirrored_clusters.py tests/long/test_secrets_in_specs.py"
 SEVERAL_KINDS_OF_STORAGE = """
     tests/integration/test_load.py tests/integration/test_quotas.py
     tests/integration/test_pool_contents.py tests/integration/test_declared_*.py
@@ -42,17 +56,24 @@ CAPS = """
 NOT_ABOUT_CEPH = "accessible or ten_thousand or role_that_may_not"
 """Tests of pages whose result no release of Ceph changes. `make test-long` runs them."""
 ONLY_ON_THE_NEWEST = "command_line or calamari_ctl or bad_input or bad_name or declared_pools"
-LOADED = "-k 'not state]'"
+EVERY_STATE = "state]"
 """Leaves axe's checks of pages in `[every state]` to `make test-long`."""
 SKIPS = {
-    20: ("Exports of Ceph 20 have cmount_path, which this machine's Ganesha lacks",),
-    18: ("its manager keeps the database of a deleted file system open",),
+    20: (
+        "Exports of Ceph 20 have cmount_path, which this machine's Ganesha lacks",
+        "This release lets no member into the trash",
+    ),
+    18: (
+        "its manager keeps the database of a deleted file system open",
+        "Accounts came with Ceph 19",
+    ),
 }
 BOOKWORM = {"DEBIANS": "bookworm"}
 
 
-def _pytest(tests: str, marks: str = "not soak") -> str:
-    return f'exec .venv/bin/python -m pytest -v $REPORT -m "{marks}" {" ".join(tests.split())}'
+def _pytest(tests: str, marks: str = "not soak", without: str = "") -> str:
+    command = f'exec .venv/bin/python -m pytest -v $REPORT -m "{marks}" {" ".join(tests.split())}'
+    return f"{command} -k 'not ({without})'" if without else command
 
 
 def _on_ceph(release: int, command: str) -> str:
@@ -61,7 +82,7 @@ def _on_ceph(release: int, command: str) -> str:
 
 
 def _storage(name: str, release: int, tests: str, minutes: float, without: str = "") -> Job:
-    command = _on_ceph(release, _pytest(tests)) + (f" -k 'not ({without})'" if without else "")
+    command = _on_ceph(release, _pytest(tests, without=without))
     return Job("storage", f"{name}-{release}", command, minutes, allowed_skips=SKIPS[release])
 
 
@@ -71,12 +92,17 @@ def _guests(name: str, files: str, minutes: float) -> Job:
 
 
 JOBS = (
-    _storage("storage", 20, STORAGE, 48),
+    _storage("block", 20, BLOCK, 30),
+    _storage("file-and-object", 20, FILE + OBJECT, 40),
+    _storage("safeguards", 20, SAFEGUARDS + PAGES_WITH_SAFEGUARDS, 36),
+    _storage("mirroring", 20, "tests/long/test_mirroring_of_foreign_clusters.py", 12),
+    Job("storage", "managed-hosts", _pytest(ON_MANAGED_HOSTS), 14),
     _storage("several-kinds", 20, SEVERAL_KINDS_OF_STORAGE + CAPS, 22),
-    _storage("storage", 18, STORAGE + SEVERAL_KINDS_OF_STORAGE, 46, without=ONLY_ON_THE_NEWEST),
+    _storage("block", 18, BLOCK + SEVERAL_KINDS_OF_STORAGE, 34, without=ONLY_ON_THE_NEWEST),
+    _storage("file-and-object", 18, FILE + OBJECT, 34, without=ONLY_ON_THE_NEWEST),
     _storage("pages", 20, PAGES, 19, without=NOT_ABOUT_CEPH),
     _storage("pages", 18, ONE_TEST_OF_EACH_PAGE, 6),
-    Job("extended", "extended-20", _on_ceph(20, f"{_pytest('tests', 'extended')} {LOADED}"), 18),
+    Job("extended", "extended-20", _on_ceph(20, _pytest("tests", "extended", EVERY_STATE)), 18),
     Job("cephadm", "cephadm-20", _pytest("tests/systemd/test_cephadm.py"), 12),
     Job("python-3.9", "python-3.9", _pytest("tests/long/test_python_3_9.py"), 5),
     _guests("install", "test_upgrade_of_the_packages.py test_server_and_standby.py", 20),

@@ -25,7 +25,7 @@ def test_each_pool_has_a_template_with_two_clones() -> None:
     ]
 
 
-@pytest.mark.parametrize("prefix", COMMANDS)
+@pytest.mark.parametrize("prefix", sorted(COMMANDS.keys() - {"calamari rbd watchers"}))
 def test_any_other_call_says_that_it_is_not_simulated(prefix: str) -> None:
     cluster = SimulatedCluster("c", {"host-000": "host-000.c.sim"}, mons=1, osds_per_host=1)
     with pytest.raises(commands.Refused, match="not simulated"):
