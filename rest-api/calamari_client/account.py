@@ -57,15 +57,10 @@ def login(options: argparse.Namespace, calls: Calls) -> Any:
 
 
 def _server_at(url: str | None, options: argparse.Namespace) -> Login:
-    """If Calamari itself says that its API is not there, the path is longer than its prefix."""
     found = find_login(url, "", options.ca_file, options.allow_http or None)
-    try:
-        _client(found).get("auth/login")
-    except ClientError as error:
-        if error.code != "not_found" or not urlsplit(found.url).path:
-            raise
-        return _server_at(found.url.rpartition("/")[0], options)
-    return found
+    client = _client(found)
+    client.get("auth/login")
+    return replace(found, url=urlsplit(found.url)._replace(path=client.prefix).geturl())
 
 
 def logout(options: argparse.Namespace, calls: Calls) -> None:

@@ -77,6 +77,11 @@ class Client:
         self._connector = Connector(self.login)
         self._answered = -math.inf
 
+    @property
+    def prefix(self) -> str:
+        """The path below which a proxy serves Calamari; certain after the first call."""
+        return self._connector.prefix
+
     def get(self, path: str, **query: Any) -> Any:
         """The reply's body. `send` also tells whether it is stale."""
         return self.send("GET", path, query=query).data

@@ -18,7 +18,7 @@ from http.client import HTTPConnection, HTTPException, HTTPResponse, HTTPSConnec
 from typing import Any
 from urllib.parse import unquote, urlsplit
 
-from .errors import BadSettings, Unreachable, error_of
+from .errors import BadSettings, NotFound, Unreachable, error_of
 from .logins import Login, is_loopback
 from .version import __version__
 
@@ -78,7 +78,7 @@ class Connector:
         """Raises BadSettings."""
         self._login, parts = login, urlsplit(login.url)
         self._host, self._tls = parts.hostname or "", None
-        self._prefix = parts.path
+        self.prefix, self._is_prefix_checked = parts.path, False
         self._port = parts.port or (443 if parts.scheme == "https" else 80)
         if not (login.token.isascii() and login.token.isprintable()):
             raise BadSettings("The token has characters that no token has", field="token")
@@ -100,6 +100,23 @@ class Connector:
         self, method: str, target: str, body: Any, headers: Mapping[str, str], timeout: float
     ) -> Reply:
         """A `body` of bytes is sent as plain text. Raises NoAnswer, ApiError, BadSettings."""
+        self._check_prefix(timeout)
+        return self._send(method, self.prefix + target, body, headers, timeout)
+
+    def _check_prefix(self, timeout: float) -> None:
+        """Drops as much of the URL's path as Calamari itself says is not that of its proxy."""
+        while (prefix := self.prefix) and not self._is_prefix_checked:
+            try:
+                self._send("GET", f"{prefix}/api/v2/auth/login", None, {}, timeout)
+                self._is_prefix_checked = True
+            except NotFound:
+                self.prefix = prefix.rpartition("/")[0]
+            except NoAnswer as error:
+                raise NoAnswer(str(error), sent=False) from error
+
+    def _send(
+        self, method: str, target: str, body: Any, headers: Mapping[str, str], timeout: float
+    ) -> Reply:
         sent = {"Accept": "application/json", "User-Agent": f"calamari/{__version__}", **headers}
         if self._login.token:
             sent["Authorization"] = f"Token {self._login.token}"
@@ -111,7 +128,7 @@ class Connector:
             self._connect(connection)
             try:
                 connection.sock.settimeout(timeout)
-                connection.request(method, self._prefix + target, body, sent)
+                connection.request(method, target, body, sent)
                 response = connection.getresponse()
                 if "event-stream" in response.getheader("Content-Type", ""):
                     raise BadSettings("The event stream never ends: read it with `curl -N`")
