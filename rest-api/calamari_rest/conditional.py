@@ -77,7 +77,7 @@ def _tag(view: Any, data: Any) -> Tag:
     body = CalamariJSONRenderer().render(data)
     if "id" not in view.kwargs:
         return Tag.of(body)
-    inputs = getattr(view, "input_serializers", dict)().values()
+    inputs = view.input_serializers().values() if hasattr(view, "input_serializers") else ()
     unshown = list(_stored(view).values_list(STORED[view.resource][2]))
     return Tag.of(body, covered(view.resource, inputs), unshown)
 

@@ -80,7 +80,7 @@ UNMEASURED = frozenset(
 def covered(resource: str, inputs: Iterable[type[InputSerializer] | None]) -> tuple[str, ...]:
     """Names that are no member of the object, such as `force`, have no effect."""
     names = {"id", *IDENTITY.get(resource, "").split(), *WRITTEN.get(resource, "").split()}
-    names.update(name for serializer in inputs if serializer for name in serializer().fields)
+    names.update(str(name) for serializer in inputs if serializer for name in serializer().fields)
     if resource in UNMEASURED:
         names.add(REST)
     return tuple(sorted(names))

@@ -94,9 +94,10 @@ def _guests(name: str, files: str, minutes: float) -> Job:
 JOBS = (
     _storage("block", 20, BLOCK, 30),
     _storage("file-and-object", 20, FILE + OBJECT, 40),
-    _storage("safeguards", 20, SAFEGUARDS + PAGES_WITH_SAFEGUARDS, 36),
+    _storage("safeguards", 20, SAFEGUARDS, 36),
+    _storage("safeguards-in-pages", 20, PAGES_WITH_SAFEGUARDS, 24),
     _storage("mirroring", 20, "tests/long/test_mirroring_of_foreign_clusters.py", 12),
-    Job("storage", "managed-hosts", _pytest(ON_MANAGED_HOSTS), 14),
+    _storage("managed-hosts", 20, ON_MANAGED_HOSTS, 14),
     _storage("several-kinds", 20, SEVERAL_KINDS_OF_STORAGE + CAPS, 22),
     _storage("block", 18, BLOCK + SEVERAL_KINDS_OF_STORAGE, 34, without=ONLY_ON_THE_NEWEST),
     _storage("file-and-object", 18, FILE + OBJECT, 34, without=ONLY_ON_THE_NEWEST),

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Container, Iterator
+from collections.abc import Callable, Container, Iterator
 from dataclasses import replace
 from typing import Annotated, Any, ClassVar, Literal
 
@@ -219,7 +219,10 @@ class Bucket(Declared, kw_only=True):
 
     def entries(self) -> Iterator[Entry]:
         settings = self._given("owner", "versioning", "object_lock", "quota_objects")
-        checks = {"policy": documents.policy_of, "lifecycle": documents.lifecycle_of}
+        checks: dict[str, Callable[[str], Any]] = {
+            "policy": documents.policy_of,
+            "lifecycle": documents.lifecycle_of,
+        }
         for field, value in self._given(*checks).items():
             # Through JSON, because YAML takes `Version: 2012-10-17` for a date
             text = value if isinstance(value, str) else json.dumps(value, default=str)
