@@ -109,7 +109,9 @@ class Connector:
             try:
                 self._send("GET", f"{prefix}/api/v2/auth/login", None, {}, timeout)
                 self._is_prefix_checked = True
-            except NotFound:
+            except NotFound as error:
+                if error.code != "not_found":  # another application must not get the token
+                    raise
                 self.prefix = prefix.rpartition("/")[0]
             except NoAnswer as error:
                 raise NoAnswer(str(error), sent=False) from error

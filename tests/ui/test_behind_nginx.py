@@ -205,6 +205,9 @@ def test_the_client_logs_in_pages_and_waits(
     assert "rbd" in run("pool", "list")
     run("logout")
 
+    astray = Client(f"{front.url}/no/prefix", front.token, ca_file=ca_file)
+    assert astray.get("user/me")["username"] == ADMIN
+
     api, osds = Client(front.url, front.token, ca_file=ca_file), calamari.cluster_path("osd")
     assert api.get(osds, page_size=1)["next"].startswith(f"{front.url}/api/v2/{osds}?")
     assert [row["id"] for row in api.rows(osds, page_size=1)] == [0, 1, 2]
