@@ -94,6 +94,7 @@ def test_a_journal_is_late_when_it_is_not_replayed(at):
         (False, {"primary": True}, 0),
         (True, {"primary": True}, 0),
     ],
+    ids=["kept", "in the future", "another image", "promoted", "primary"],
 )
 def test_only_a_copy_in_this_cluster_keeps_its_last_time(at, calls, was_primary, report, kept):
     view = calls.manager.cluster(FSID).view
