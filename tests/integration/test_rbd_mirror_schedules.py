@@ -27,16 +27,19 @@ def enable(images, spec, **body):
     return images.command("rbd_image", spec, "enable_mirroring", **body)
 
 
-def shown(images, spec):
-    mirroring = images.get("rbd_image", spec)["mirroring"]
-    return mirroring["copy_time"], mirroring["interval"], mirroring["problem"]
+def wait_until_shown(images, spec, interval, problem):
+    """The list does not wait for a slow manager."""
+    wanted = {"copy_time": None, "interval": interval, "problem": problem}.items()
+    images.calamari.wait_for(
+        lambda: wanted <= (images.get("rbd_image", spec)["mirroring"] or {}).items(), 90, 1
+    )
 
 
 def test_enabling_adds_a_schedule_and_no_copy_is_claimed(images):
     spec = images.create("plain")
     images.done(enable(images, spec))
     assert schedule_of(images, "plain") == ["15m"]
-    assert shown(images, spec) == (None, 900, "no_peer")
+    wait_until_shown(images, spec, 900, "no_peer")
     assert enable(images, spec).status_code == 304
 
 
@@ -45,8 +48,7 @@ def test_a_missing_schedule_is_shown_and_one_of_cephs_tools_is_kept_until_it_is_
     spec = images.create("earlier")
     images.rbd("mirror", "image", "enable", spec, "snapshot")
     images.shown(spec, timeout=30)
-    images.calamari.wait_for(lambda: images.get("rbd_image", spec)["mirroring"])
-    images.calamari.wait_for(lambda: shown(images, spec) == (None, None, "no_schedule"), 60, 1)
+    wait_until_shown(images, spec, None, "no_schedule")
     images.rbd(*SCHEDULE, "add", "-p", images.pool, "--image=earlier", "1d", "02:30")
     images.done(enable(images, spec))
     assert schedule_of(images, "earlier") == ["1d 02:30:00"]
@@ -65,7 +67,7 @@ def test_the_schedule_of_a_namespace_is_inherited(images):
     images.shown(spec, timeout=30)
     images.done(enable(images, spec))
     assert schedule_of(images, "heir") == []
-    assert shown(images, spec)[1] == 3 * 3600
+    wait_until_shown(images, spec, 3 * 3600, "no_peer")
 
 
 @pytest.mark.long

@@ -7,6 +7,7 @@ import time
 from collections.abc import Mapping
 from weakref import WeakKeyDictionary
 
+import gevent
 import msgspec
 from msgspec.structs import replace
 
@@ -23,6 +24,8 @@ MAX_AGE = 15.0
 """rbd-mirror reports every 30 seconds."""
 SILENT_AFTER = 120
 TIMEOUT = 25.0
+LIST_WAITS = 4.0
+"""The schedules come from the manager, which must not make the whole list stale if it is slow."""
 
 
 class Copy(msgspec.Struct, frozen=True, gc=False):
@@ -100,7 +103,8 @@ def added_to(
     mirrored = [(image, image.mirroring) for image in images.values() if image.mirroring]
     if not mirrored:
         return images
-    with contextlib.suppress(CalamariError):  # what was read earlier only makes a copy look older
+    # What was read earlier only makes a copy look older. The query goes on, for the next list
+    with contextlib.suppress(CalamariError), gevent.Timeout(LIST_WAITS, False):
         refresh(view, pools)
     copies, result = known.get(view, {}), dict(images)
     for image, mirroring in yielding(mirrored):
