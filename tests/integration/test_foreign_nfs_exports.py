@@ -16,6 +16,7 @@ from tests.fixtures import nfs
 from tests.fixtures.cephx import user_in_ceph
 from tests.fixtures.declared import PATH
 from tests.fixtures.foreign_exports import CUSTOM, NAMED, ONE_RULE, OPEN, ForeignExport
+from tests.fixtures.manager import switch_module
 from tests.fixtures.one_field import changes_only
 from tests.fixtures.release import ceph_release
 
@@ -36,16 +37,7 @@ OF_CEPH_18 = """EXPORT {
 
 def switch(calamari, verb, module):
     """The manager restarts, and then reads the exports from their objects."""
-    before = calamari.cluster.command("mgr dump")
-    if (module in before["modules"]) == (verb == "enable"):
-        return
-    calamari.cluster.command(f"mgr module {verb}", module=module)
-
-    def has_restarted():
-        now = calamari.cluster.command("mgr dump")
-        return now["available"] and now["active_gid"] != before["active_gid"]
-
-    calamari.wait_for(has_restarted, 120, 0.5)
+    switch_module(calamari.cluster, verb, module)
 
 
 def store_old_export(calamari):
