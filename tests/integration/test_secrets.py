@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 from contextlib import ExitStack, contextmanager
-from urllib.parse import quote
 from uuid import uuid4
 
 import pytest
@@ -152,12 +151,8 @@ def test_no_reply_message_or_file_has_a_secret(calamari, radosgw, mark, notified
             post(calamari, "cli", command=f"config set mon {TOKEN} {mark}9").json()["status"] == 0
         )
         assert f"{mark}9" in post(calamari, "cli", command="config dump").json()["out"]
-        (row,) = [
-            it
-            for it in admin.get(calamari.cluster_path("config_option")).json()
-            if it["name"] == TOKEN
-        ]
-        path = calamari.cluster_path(f"config_option/{quote(row['id'])}")
+        path = calamari.cluster_path(f"config_option/mon:{TOKEN}")
+        calamari.wait_for(lambda: admin.get(path).status_code == 200, 60, 1)
         call = {"method": "PATCH", "path": path, "body": {"value": f"{mark}a"}}
         preview = admin.post("preview/commands", {"changes": [call]})
         assert "(hidden)" in preview.text

@@ -66,6 +66,7 @@ SKIPS = {
     18: (
         "its manager keeps the database of a deleted file system open",
         "Accounts came with Ceph 19",
+        "With Python 3.13, its manager crashes when librbd reports progress",
     ),
 }
 BOOKWORM = {"DEBIANS": "bookworm"}
