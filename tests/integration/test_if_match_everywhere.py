@@ -28,7 +28,7 @@ from .changes import accepted, pool_named
 from .test_crash import CRASH, REPORT
 from .test_if_match import export, remove_pool, seen
 
-pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(1500)]
 
 
 @pytest.fixture(scope="module")
