@@ -49,7 +49,7 @@ def test_a_schedule_is_added_and_a_forced_promotion_tells_its_loss(ui: Ui, image
     ui.confirm("Promote")
     shows(ui.card("Mirroring"), "No mirror peer")
 
-    ui.menu(image, "Move to the trash")
+    ui.button("Move to the trash").click()
     shows(checks(ui), "the other cluster deletes its copy")
     type_name(ui, "disk")
     ui.confirm("Move to the trash")
