@@ -104,7 +104,7 @@ def test_what_the_role_lacks_is_left_out_or_said_once(browser: Browser, calamari
         expect(ui.page.get_by_text("not_found")).to_have_count(0)
         expect(ui.page.get_by_role("banner")).not_to_contain_text("ceph")
         ui.page.get_by_role("link", name="Go to the list of clusters").click()
-        expect(ui.row("ceph")).to_be_visible(timeout=PATIENCE)
+        expect(ui.page.get_by_role("link", name="ceph", exact=True)).to_be_visible(timeout=PATIENCE)
 
         calamari.admin.patch(f"role/{ROLE}", {"grants": {"cluster": ["read"], "pool": ["read"]}})
         ui.page.reload()
