@@ -47,6 +47,8 @@ def test_a_metadata_server_comes_stops_and_goes(calamari: Calamari, mds: str) ->
     calamari.cluster.start_daemon(mds)
     calamari.wait_for(lambda: running(calamari, mds), 60, why="it runs again")
     calamari.cluster.remove_daemon(mds)
+    # One that is stopped while it boots stays in the map as laggy
+    calamari.cluster.command("mds fail", role_or_gid=mds.removeprefix("mds."))
     calamari.wait_for(lambda: running(calamari, mds) is None, 90, why="it is gone")
 
 
