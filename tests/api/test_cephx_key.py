@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from django.test import Client
 
+from calamari_agent.managing.sealing import seal
+from calamari_demo.keyring import new_secret
 from calamari_rest.grants import parse_grants
 from calamari_rest.roles import Role, grants_of
 from calamari_rest.scopes import Scope
 from cthulhu.persistence.audit import AuditRecord
 
 from .conftest import CLUSTER, client_of, make_role, make_user
+from .fake_cthulhu import Scripted
 from .test_tokens import bearer, get_token
 
 
@@ -41,8 +44,18 @@ def test_no_right_to_read_and_no_other_scope_shows_a_key(reader: Client) -> None
         assert show(client).status_code == 403
 
 
-def test_cli_asks_for_the_keys_in_its_output_only_for_a_role_that_may_see_them(cthulhu, operator):
+def test_cli_shows_the_keys_in_its_output_only_to_a_role_that_may_see_them(
+    cthulhu, operator, monkeypatch
+):
+    def as_the_agent(call):
+        sealed = seal({"out": f"key: {key}", "err": ""}, call.body["public_key"])
+        return Scripted(200, {"out": "(hidden)", "err": "", "status": 0, "sealed": sealed})
+
+    key = new_secret()
+    monkeypatch.setattr(cthulhu, "_default", as_the_agent)
     plain = client_of(make_role("plain", parse_grants({"command": ["update"]})))
-    for client, may_see in ((plain, False), (operator, True)):
-        client.post(f"{CLUSTER}/cli", {"command": "auth ls"}, content_type="application/json")
-        assert ("public_key" in cthulhu.calls[-1].body) is may_see
+    for client, shown in ((plain, "(hidden)"), (operator, key)):
+        reply = client.post(
+            f"{CLUSTER}/cli", {"command": "auth ls"}, content_type="application/json"
+        )
+        assert reply.json() == {"out": f"key: {shown}", "err": "", "status": 0}
