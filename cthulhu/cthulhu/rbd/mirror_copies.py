@@ -16,7 +16,7 @@ from calamari_agent.rbd.mirror_copies import COPIES
 from ..clock import from_epoch
 from ..cluster.command_output import typed
 from ..cluster.view import ClusterView
-from ..errors import CalamariError
+from ..errors import CalamariError, NoReply
 from ..yielding import yielding
 from .reports import Image
 
@@ -104,7 +104,7 @@ def added_to(
     if not mirrored:
         return images
     # What was read earlier only makes a copy look older. The query goes on, for the next list
-    with contextlib.suppress(CalamariError), gevent.Timeout(LIST_WAITS, False):
+    with contextlib.suppress(CalamariError), gevent.Timeout(LIST_WAITS, NoReply("too slow")):
         refresh(view, pools)
     copies, result = known.get(view, {}), dict(images)
     for image, mirroring in yielding(mirrored):
