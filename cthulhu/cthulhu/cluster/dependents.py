@@ -150,7 +150,7 @@ def require_unused(
     field: str | None = "force",
     only: Container[str] | None = None,
 ) -> None:
-    """Raises InUse, also if it is not known. `what` begins the message."""
+    """Raises InUse, even if it is not known. `what` begins the message."""
     if force:
         return
     found = damaged(view, kind, identifier, only)

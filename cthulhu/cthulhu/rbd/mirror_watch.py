@@ -1,4 +1,4 @@
-"""MirrorWatch: follows the copies of mirrored images for the alert, also while nobody looks."""
+"""MirrorWatch: follows the copies of mirrored images for the alert, even while nobody looks."""
 
 from __future__ import annotations
 
