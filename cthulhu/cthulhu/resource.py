@@ -92,6 +92,10 @@ class ClusterResource(ABC):
         """The reply to a GET of one object: its row, or JSON as bytes."""
         return row
 
+    def unshown(self, view: ClusterView, row: Any) -> Any:
+        """What an object's ETag covers beside its row (`Tag.of`)."""
+        return None
+
     def select(self, view: ClusterView, rows: Sequence[Any], query: Query) -> Sequence[Any]:
         """The rows that match the endpoint's own parameters (`query=`). Raises Invalid.
 

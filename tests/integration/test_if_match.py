@@ -159,3 +159,15 @@ def test_a_deny_that_was_added_meanwhile_stays(calamari: Calamari, s3: S3) -> No
     client.put_bucket_policy(Bucket="guarded", Policy=json.dumps(policy))
     assert calamari.admin.patch(path, {"policy": None}, old).status_code == 412
     assert json.loads(client.get_bucket_policy(Bucket="guarded")["Policy"]) == policy
+
+
+def test_a_password_that_a_colleague_has_changed_is_not_overwritten(calamari: Calamari) -> None:
+    option, api = ("global", "rgw_keystone_admin_password"), calamari.admin
+    path = calamari.cluster_path(f"config_option/{':'.join(option)}")
+    calamari.ceph("config", "set", *option, "first")
+    calamari.wait_for(lambda: api.get(path).status_code == 200, 60, 0.5)
+    old = seen(calamari, path)
+    assert seen(calamari, path) == old
+    calamari.ceph("config", "set", *option, "second")
+    assert api.patch(path, {"value": "third"}, old).status_code == 412
+    carried_out(calamari, api.delete(path, seen(calamari, path)))

@@ -6,6 +6,7 @@ Each value is encrypted alone, so that a lost key costs the secrets and not the 
 from __future__ import annotations
 
 import base64
+import hmac
 import json
 from hashlib import sha256
 from typing import TYPE_CHECKING, Any
@@ -43,12 +44,22 @@ def decrypted(value: Any) -> Any:
         return value
 
 
+def keyed_digest(text: str) -> str:
+    """Changes with a secret, but nobody without `secret.key` can test a guess against it."""
+    return hmac.new(f"digests {_key()}".encode(), text.encode(), sha256).hexdigest()
+
+
+def _key() -> str | None:
+    try:
+        return str(settings.CONFIG.secret_key_path.read_text().strip())
+    except FileNotFoundError:
+        return None
+
+
 def _cipher() -> Fernet | None:
     from cryptography.fernet import Fernet
 
-    try:
-        key = settings.CONFIG.secret_key_path.read_text().strip()
-    except FileNotFoundError:
+    if (key := _key()) is None:
         return None
     return Fernet(base64.urlsafe_b64encode(sha256(f"stored secrets {key}".encode()).digest()))
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from typing import Any
+from uuid import uuid4
 
 import msgspec
 
@@ -19,7 +20,8 @@ from cthulhu.configuration.options import (
     target_of,
     text_of,
 )
-from cthulhu.errors import Invalid
+from cthulhu.errors import CalamariError, Invalid
+from cthulhu.persistence.encryption import keyed_digest
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Query
@@ -104,10 +106,9 @@ class ConfigOptionRequestFactory(RequestFactory):
             check_mclock(self.view, name, target[0])
         # Ceph keeps 0.25 as 0.250000.
         kept = digest_of if is_secret(name, value) or option.type != "float" else float
-        for entry in _dump(self.view):
-            there = (entry["section"], entry["mask"], entry["name"])
-            if there == (*target, name) and kept(text_of(entry["value"])) == kept(value):
-                return None
+        stored = _stored(self.view, *target, name)
+        if stored is not None and kept(stored) == kept(value):
+            return None
         shown = "***" if is_secret(name, value) else value
         return Plan(
             kind="rados",
@@ -138,6 +139,15 @@ class ConfigOptionResource(NamedResource):
             for entry in entries
         ]
         return sorted(rows, key=lambda row: row.id)
+
+    def unshown(self, view: ClusterView, row: ConfigOptionRow) -> str | None:
+        if not row.secret:
+            return None
+        try:
+            value = _stored(view, row.section, row.mask, row.name)
+        except CalamariError:
+            return uuid4().hex  # the row is still shown, with a tag that no write matches
+        return keyed_digest(f"{view.fsid} {digest_of(value)}")
 
     def select(self, view: ClusterView, rows: Sequence[Any], query: Query) -> Sequence[Any]:
         """`?match=backfill`: options with that in their name, set or not; `?all=true`: all options;
@@ -203,6 +213,13 @@ def _dump(view: ClusterView) -> list[dict[str, Any]]:
         for entry in reply or []
         if isinstance(entry, dict)
     ]
+
+
+def _stored(view: ClusterView, section: str | None, mask: str, name: str) -> str | None:
+    for entry in _dump(view):
+        if (entry["section"], entry["mask"], entry["name"]) == (section, mask, name):
+            return text_of(entry["value"])
+    return None
 
 
 def _of_daemon(view: ClusterView, daemon: str) -> list[ConfigOptionRow]:

@@ -171,11 +171,12 @@ class ClusterCalls:
             tag = Tag.of(rows.bytes, covered) if covered else Tag(rows.etag)
             return self._reply(cluster, resource, rows.bytes, rows), tag
         if not rest:
-            value = _selected(resource, cluster, rows, query)
+            value, unshown = _selected(resource, cluster, rows, query), None
         else:
-            value = resource.one(cluster.view, _find(resource, rows, rest[0]))
+            row = _find(resource, rows, rest[0])
+            value, unshown = resource.one(cluster.view, row), resource.unshown(cluster.view, row)
         body = value if isinstance(value, bytes) else encode(value)
-        return self._reply(cluster, resource, body, rows, *rest[:1]), Tag.of(body, covered)
+        return self._reply(cluster, resource, body, rows, *rest[:1]), Tag.of(body, covered, unshown)
 
     def _read_fetched(
         self,
