@@ -61,7 +61,8 @@ WRITTEN = {
     "notification_target": "address has_secret",
     "orchestrator": "upgrade.version upgrade.paused",
     "osd": "destroyed",
-    "rbd_image": "parent.id parent.snapshot mirroring.mode mirroring.primary mirroring.interval",
+    # Not `mirroring.interval`: it is null while the manager is slow, which would refuse a promotion
+    "rbd_image": "parent.id parent.snapshot mirroring.mode mirroring.primary",
     "s3_user": "keys subusers account disabled_limits",
     "service": "placement unmanaged changed_at",
 }

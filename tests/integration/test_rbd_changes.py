@@ -157,7 +157,9 @@ def test_mirroring_is_enabled_and_an_image_is_demoted_and_promoted(images, mode)
         expected = {"mode": mode, "state": "enabled", "primary": primary, "copy_time": None}
         expected["interval"] = 900 if mode == "snapshot" else None
         expected["problem"] = "no_peer" if primary else "not_replaying"
-        assert images.get("rbd_image", spec)["mirroring"] == expected
+        images.calamari.wait_for(  # the list does not wait for a slow manager
+            lambda wanted=expected: images.get("rbd_image", spec)["mirroring"] == wanted, 90, 1
+        )
     assert images.get("rbd_image", spec, "/mirror_status")[0]["site_name"] == ""
     images.done(images.command("rbd_image", spec, "disable_mirroring"))
     images.done(images.patch("rbd_namespace", images.pool, mirroring="disabled"))

@@ -343,15 +343,18 @@ def test_a_namespace_is_created_and_deleted_and_an_image_mirrored(ui: Ui, images
 
     ui.open(f"images/{image}")
     shows(ui.card("Mirroring"), "Not mirrored")
-    for action, state in (
-        ("Enable mirroring", "primary (snapshot)"),
-        ("Demote", "non-primary"),
+    for action, headline, state in (
+        ("Enable mirroring", "enable mirroring", "primary (snapshot)"),
+        ("Demote", "demote image", "non-primary"),
     ):
         ui.menu(image, action)
         ui.confirm(action)
+        # The next dialog would refuse an image that this request is still changing
+        ui.done(headline)
         shows(ui.card("Mirroring"), state)
     ui.menu(image, "Promote")
     ui.confirm("Promote")
+    ui.done("promote image")
     expect(ui.card("Mirroring")).not_to_contain_text("non-primary", timeout=DONE)
     ui.menu(image, "Disable mirroring")
     shows(ui.dialog, "the other cluster deletes its copy")
