@@ -114,3 +114,17 @@ def test_the_trash_needs_force_and_a_restored_image_is_mirrored_as_before(images
     assert images.rbd("info", restored, "--format=json")["mirroring"]["mode"] == mode
     assert schedule_of(images, mode) == (["5m"] if mode == "snapshot" else [])
     assert "calamari.mirrored" not in images.rbd("image-meta", "list", restored)
+
+
+@pytest.mark.long
+def test_turning_off_the_journal_of_a_mirrored_image_needs_force(images):
+    images.rbd("namespace", "create", f"{images.pool}/whole")
+    images.rbd("mirror", "pool", "enable", f"{images.pool}/whole", "pool")
+    spec = images.create("whole/journalled")
+    plain = {"features": images.rbd("info", spec, "--format=json")["features"]}
+    images.rbd("feature", "enable", spec, "journaling")
+    path, api = images.path("rbd_image", spec), images.calamari.admin
+    assert refused(api.patch(path, plain)) == (409, "force")
+    assert images.rbd("info", spec, "--format=json")["mirroring"]["state"] == "enabled"
+    images.done(api.patch(path, plain | {"force": True}))
+    assert "mirroring" not in images.rbd("info", spec, "--format=json")

@@ -29,6 +29,8 @@ def update(target: Target, attributes: Mapping[str, Any]) -> Plan | None:
     is_long = shrinks = False
     if "features" in attributes:
         commands += (changed := list(_features(target, attributes["features"])))
+        if "journaling" not in attributes["features"] and not attributes.get("force"):
+            _require_no_journal_mirror(target)
         is_long = bool(changed)
     if "size" in attributes:
         size = validation.size(attributes["size"])
@@ -106,6 +108,16 @@ def _features(target: Target, given: list[str]) -> Iterator[Command]:
         yield target.command("feature enable", *added, effect={"features": added})
     if "object-map" in added:
         yield target.command("object-map rebuild")
+
+
+def _require_no_journal_mirror(target: Target) -> None:
+    """In a pool of the mode `pool`, Ceph disables mirroring together with the journal."""
+    if (mirroring := target.image.mirroring) and mirroring.mode == "journal":
+        raise Conflict(
+            f"{target.spec} is mirrored by its journal. Without the feature journaling, the other "
+            "cluster deletes its copy",
+            field="force",
+        )
 
 
 def remove(target: Target, arguments: Mapping[str, Any]) -> Plan:

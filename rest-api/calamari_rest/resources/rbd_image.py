@@ -69,7 +69,9 @@ class RbdImageUpdate(_Settings):
         required=False, help_text="`size` may be smaller, which discards the data beyond it"
     )
     force = serializers.BooleanField(
-        required=False, help_text="Shrink it also if a client has it open"
+        required=False,
+        help_text="Shrink the image even if a client has it open, or turn off `journaling` even if "
+        "the other cluster then deletes its mirrored copy",
     )
 
 
