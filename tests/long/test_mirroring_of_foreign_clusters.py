@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import signal
 import time
 from dataclasses import replace
@@ -62,6 +63,8 @@ def test_a_demotion_is_refused_for_a_client_but_not_for_rbd_mirror(calamari, fir
     calamari.wait_for(west.copy_time, PATIENCE, 2)
     with Images(calamari, first, east.pool).opened("planned") as image:
         image.write(b"latest", 0)
+        clients = json.loads(east.ctl("clients", spec, "--format=json").stdout)
+        assert sorted(each["rbd_mirror"] for each in clients) == [False, True]
         assert "is in use" in east.ctl("mirror", "demote", spec, check=False).stderr
     assert "watcher=" in east.rbd("status", spec)
     east.ctl("mirror", "demote", spec)

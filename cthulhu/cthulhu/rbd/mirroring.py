@@ -113,8 +113,9 @@ def _with_loss(plan: Plan, target: Target, most: Any) -> Plan:
     return replace(plan, headline=headline, warnings=[Warned("force", loss.message)])
 
 
-class _Demoted(Target):
-    """rbd-mirror keeps a primary open. If that needed `force`, real clients would go unnoticed."""
+class WithoutMirror(Target):
+    """rbd-mirror keeps a primary open. If a demotion needed `force` for that, real clients would
+    go unnoticed."""
 
     @property
     def reference(self) -> dict[str, Any]:
@@ -124,7 +125,7 @@ class _Demoted(Target):
 def demote(target: Target, arguments: Mapping[str, Any]) -> Plan | None:
     if _mirroring(target).primary is False:
         return None
-    target = _Demoted(target.view, target.pool, target.image)
+    target = WithoutMirror(target.view, target.pool, target.image)
     if unused := not arguments.get("force"):
         target.require_unused()
     effect = {"mirroring": {"primary": False}}

@@ -58,6 +58,8 @@ class RbdClient(msgspec.Struct):
     """It has the image open, and has answered within 30 seconds"""
     locked: bool
     """It holds a lock. Without `watching`, it is dead or took the lock with `rbd lock add`"""
+    rbd_mirror: bool
+    """It is an rbd-mirror daemon, which does not prevent a demotion"""
 
 
 class RbdUsage(msgspec.Struct):
@@ -137,9 +139,13 @@ def _clients(target: Target) -> list[RbdClient]:
     watching = {each.address: each.client for each in target.watchers()}
     locking = {each.address: each.client for each in target.image.locks}
     users = users_by_address(target.view) if watching or locking else {}
+    daemons = set[str]()
+    if watching and target.image.mirroring:
+        others = mirroring.WithoutMirror(target.view, target.pool, target.image).watchers()
+        daemons = watching.keys() - {each.address for each in others}
     return [
-        RbdClient(address, client, users.get(address), address in watching, address in locking)
-        for address, client in sorted({**locking, **watching}.items())
+        RbdClient(at, client, users.get(at), at in watching, at in locking, at in daemons)
+        for at, client in sorted({**locking, **watching}.items())
     ]
 
 

@@ -11,10 +11,10 @@ function names(clients: ClientRow[]): string {
 }
 
 /** Who has the image open now, followed by `more`. */
-export function notInUse({ fsid, t }: Context, id: string, more: Check[] = []): (signal: AbortSignal) => Promise<Check[]> {
+export function notInUse({ fsid, t }: Context, id: string, more: Check[] = [], withoutMirror = false): (signal: AbortSignal) => Promise<Check[]> {
   return async (signal) => {
     const { data } = await api.GET("/api/v2/cluster/{fsid}/rbd_image/{id}/clients", { params: { path: { fsid, id } }, signal });
-    const open = data!.filter(({ watching }) => watching);
+    const open = data!.filter((client) => client.watching && !(withoutMirror && client.rbd_mirror));
     const locking = data!.filter(({ watching }) => !watching);
     const checks: Check[] = [
       open.length > 0

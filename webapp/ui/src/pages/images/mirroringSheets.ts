@@ -85,7 +85,7 @@ export function mirroringOffers(context: Context, { id, name, mirroring }: Image
     });
   }
 
-  const demote = (from: Focus) => openSheet({ ...sheet("demote", from), ...forceable("demote"), checks: notInUse(context, id) });
+  const demote = (from: Focus) => openSheet({ ...sheet("demote", from), ...forceable("demote"), checks: notInUse(context, id, [], true) });
   const resync = (from: Focus) => openSheet({ ...sheet("resync", from), actions: [call("resync")], danger: true, typed: name, always: true });
 
   const offers: (Omit<Offer, "label"> & { key: Key })[] = [
