@@ -7,8 +7,6 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
-from calamari_client import sizes
-
 from ...cephfs import filesystems
 from ...cephx import caps
 from ...cephx import users as cephx_users
@@ -67,7 +65,9 @@ def _tidy(entry: Mapping[str, Any]) -> dict[str, Any]:
     """Without what is empty, and with the quota in the largest unit that is exact."""
     kept = {name: value for name, value in entry.items() if value}
     if size := kept.get("quota"):
-        kept["quota"] = sizes.exact(size)
+        # Not `sizes.exact`: programs read this document, and know only this spelling
+        power = next(it for it in range(5, -1, -1) if not size % 1024**it)
+        kept["quota"] = f"{size // 1024**power}{'BKMGTP'[power]}"
     return kept
 
 
