@@ -162,7 +162,9 @@ def test_a_new_owner_resets_only_the_acl_and_the_preview_says_so(s3: S3, ann: An
         s3.change("bucket", "given", owner="guest")
 
 
-def test_a_rule_that_calamari_cannot_check_stays_when_another_is_added(s3: S3, ann: Any) -> None:
+def test_a_rule_that_calamari_cannot_check_stays_when_another_is_added(
+    s3: S3, ann: Any, declared: DeclaredStorage
+) -> None:
     ann.create_bucket(Bucket="rules")
     given = {"Rules": [*RULES, UNMODELLED]}
     ann.put_bucket_lifecycle_configuration(Bucket="rules", LifecycleConfiguration=given)
@@ -170,6 +172,13 @@ def test_a_rule_that_calamari_cannot_check_stays_when_another_is_added(s3: S3, a
     dump = partial(ann.get_bucket_lifecycle_configuration, Bucket="rules")
     with changes_only(dump, "Rules.3", ignore=["ResponseMetadata"]):
         s3.change("bucket", "rules", lifecycle={"Rules": [*rules, RULE | {"ID": "z"}]})
+    entry = {"name": "rules", "owner": "ann"}
+    new = declared.put({"buckets": [entry | {"lifecycle": {"Rules": [UNMODELLED | {"ID": "a"}]}}]})
+    assert new.status_code == 400
+    assert "ObjectSizeGreaterThan" in new.text
+    if ceph_release() >= 19:  # earlier gateways have dropped the members of later releases
+        with changes_only(dump, "Rules.3", ignore=["ResponseMetadata"]):
+            declared.apply({"buckets": [entry | {"lifecycle": {"Rules": rules}}]})
 
 
 def test_a_transition_needs_a_storage_class_and_a_past_date_is_warned_of(s3: S3) -> None:

@@ -15,6 +15,7 @@ MAX_TEXT = 20 * 1024
 """Characters: the limit of S3 for a policy."""
 _BOM = "\ufeff"
 _ONLY_IN_AWS = "TransitionDefaultMinimumObjectSize"
+_OF_LATER_RELEASES = "ObjectSizeGreaterThan", "ObjectSizeLessThan", "NewerNoncurrentVersions"
 Days = Annotated[int, msgspec.Meta(ge=1, le=36500)]
 DaysOrNow = Annotated[int, msgspec.Meta(ge=0, le=36500)]
 Text = Annotated[str, msgspec.Meta(max_length=1024, pattern=r"\A[^\x00-\x1f\ud800-\udfff]*\Z")]
@@ -121,6 +122,19 @@ def lifecycle_of(given: object, present: dict[str, Any] | None = None) -> dict[s
     if len({rule["ID"] for rule in rules}) < len(rules):
         raise Invalid("Two rules have the same ID", field="lifecycle")
     return {"Rules": sorted(rules, key=lambda rule: rule["ID"])} if rules else None
+
+
+def declared_lifecycle(text: str) -> dict[str, Any] | None:
+    """For a spec, which is read without the cluster. A rule with a member of later releases passes
+    here; the plan and the request take it only if the bucket has it already."""
+    given = (_document(text, "lifecycle") or {}).get("Rules")
+    later = [
+        rule
+        for rule in (given if isinstance(given, list) else ())
+        if isinstance(rule, dict) and isinstance(rule.get("ID"), str)
+        if any(member in str(rule) for member in _OF_LATER_RELEASES)
+    ]
+    return lifecycle_of(text, {"Rules": later})
 
 
 def same_policy(wanted: str | None, present: str | None) -> bool:

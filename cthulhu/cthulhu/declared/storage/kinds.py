@@ -247,6 +247,10 @@ class Buckets(InGateway):
             return documents.same_lifecycle(declared, held)
         return super().matches(name, declared, held)
 
+    def check(self, entry: Entry, found: Found | None) -> None:
+        held = found.settings["lifecycle"] if found else None
+        documents.lifecycle_of(entry.settings.get("lifecycle"), held)
+
     def impact_of(self, changed: Mapping[str, Any], found: Found | None) -> tuple[str, list[str]]:
         impact, risks = super().impact_of(changed, found)
         return ("destroys_data", [*risks, DELETES]) if changed.get("lifecycle") else (impact, risks)

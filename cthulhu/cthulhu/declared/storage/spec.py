@@ -221,7 +221,7 @@ class Bucket(Declared, kw_only=True):
         settings = self._given("owner", "versioning", "object_lock", "quota_objects")
         checks: dict[str, Callable[[str], Any]] = {
             "policy": documents.policy_of,
-            "lifecycle": documents.lifecycle_of,
+            "lifecycle": documents.declared_lifecycle,
         }
         for field, value in self._given(*checks).items():
             # Through JSON, because YAML takes `Version: 2012-10-17` for a date
