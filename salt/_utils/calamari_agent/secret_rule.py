@@ -146,9 +146,9 @@ def scope_of_output(tool: str, words: Sequence[str]) -> str | None:
     if tool == "radosgw-admin":
         if not words or words[0] not in _RGW_WITHOUT_SECRETS:
             return "s3_key"
-    elif tool == "ceph" and words and words[0] in ("nfs", "rgw"):
-        return "s3_key"
-    elif any(_PRINT_SECRETS[tool].search(word) or word in ("nfs", "rgw") for word in words):
+    elif tool == "ceph" and {"nfs", "rgw"} & {*words} and words[0].startswith(("nfs", "rgw", "-")):
+        return "s3_key"  # after an option, any word may be the first of the command
+    elif any(_PRINT_SECRETS[tool].search(word) for word in words):
         return "command"
     return None if hidden_words(words) == list(words) else "command"
 

@@ -74,6 +74,7 @@ def test_text_loses_its_secret(line):
     [
         "ceph osd pool set secrets size 3",
         "ceph osd tree",
+        "ceph osd pool application enable photos rgw",
         "rbd bench --io-type write keys/token",
         "radosgw-admin bucket stats --bucket secrets",
     ],
@@ -82,6 +83,11 @@ def test_an_ordinary_command_stays_whole_and_its_output_is_for_everybody(line):
     tool, *words = line.split()
     assert rule.hidden_words(words) == words
     assert rule.scope_of_output(tool, words) is None
+
+
+@pytest.mark.parametrize("options", ["", "--format json", "--format=json"])
+def test_an_export_with_its_s3_key_needs_the_same_grant_after_an_option(options):
+    assert rule.scope_of_output("ceph", f"{options} nfs export info a /b".split()) == "s3_key"
 
 
 def test_cephs_complaints_about_keys_stay_readable():
