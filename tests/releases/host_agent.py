@@ -60,8 +60,13 @@ class HostAgent:
     def do(self, function: str, **arguments: Any) -> Any:
         """The whole answer of a function of `ceph_daemon` that succeeds."""
         answer = self.ask(f"ceph_daemon.{function}", arguments)
-        assert not answer["error"], answer["error_status"]
+        assert not answer["error"], f"{answer['error_status']}\n{self._monitor_log()}"
         return answer
+
+    def _monitor_log(self) -> str:
+        """The host is gone by the time somebody reads the failure."""
+        script = "date; pgrep -a ceph-mon; find /var/log/ceph -name '*mon*' | xargs -r tail -n 40"
+        return str(self.host.run("sh", "-c", script, check=False).stdout)
 
     def stand_in_for_lvm(self) -> None:
         script = 'cat >"$0" && chmod 755 "$0"'
