@@ -95,7 +95,7 @@ def listed(view: ClusterView, *, in_background: bool = True) -> Listed:
 
 def last_known(view: ClusterView) -> Inventory:
     """Without asking the cluster; empty if nothing was listed."""
-    found: Listed | None = view.cache("rbd images", lambda: rbd_pools(view)).peek(None)
+    found = _cache(view).peek(None)
     return found.inventory if found else Inventory({}, [], {})
 
 

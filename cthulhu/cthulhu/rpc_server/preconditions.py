@@ -149,7 +149,7 @@ class Writes:
                 again |= {each.id: if_match for each in targets}
             else:
                 tags = self._compare_all(listed, targets, if_match, caller)
-                if isinstance(resource, FetchedResource):  # each plan reads its object anew
+                if isinstance(resource, FetchedResource):  # each plan reads its object again
                     again |= tags
             return run_bulk(call, path, caller, write)
 

@@ -49,8 +49,8 @@ class BucketRow(msgspec.Struct):
     placement: str | None = None
     """Its placement target, such as default-placement"""
     used_bytes: int | None = None
-    """With old versions and the parts of unfinished uploads; null also if it has no index, or is
-    in another zone group"""
+    """With old versions and the parts of unfinished uploads. It is null if the bucket has no
+    index, or is in another zone group"""
     objects: int | None = None
     """Likewise"""
     shards: int | None = None

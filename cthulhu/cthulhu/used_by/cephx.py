@@ -2,14 +2,10 @@
 
 from __future__ import annotations
 
-import re
-
-from ..cephx import sessions, users
+from ..cephx import caps, sessions, users
 from ..cluster.dependents import Dependent, Findings, Subject, UnknownDependents
 from ..errors import listed
 from .subjects import pool_of
-
-_POOL = re.compile(r"""\bpool(?:\s*=\s*|\s+)(?:"([^"]*)"|'([^']*)'|([^\s,;]+))""")
 
 
 def users_of_pool(subject: Subject) -> Findings:
@@ -20,7 +16,7 @@ def users_of_pool(subject: Subject) -> Findings:
         yield UnknownDependents("cephx_user", "The agent may not list cephx users", damaged=False)
         return
     for user in found.value.users:
-        if any(pool.name in names for names in _POOL.findall(user.caps.get("osd", ""))):
+        if pool.name in caps.pools_in(user.caps.get("osd", "")):
             name = user.entity
             yield Dependent("cephx_user", name, "caps", "cephx_user", name, damaged=False)
     if found.stale:

@@ -129,7 +129,7 @@ def add_commands(group: Group, command: AddCommand) -> None:
     made = add("remove", pool_remove, "Name what uses a pool, and delete it with its data")
     made.add_argument("pool", help="its name")
     made.add_argument("--confirm", metavar="POOL", help="its name once more")
-    made.add_argument("--force", action="store_true", help="also if that damages something outside")
+    made.add_argument("--force", action="store_true", help="even if that damages something outside")
 
     add = commands_below(group, command, "request", "Requests: changes and their progress")
     made = add("list", request_list, "List requests, the newest first", False)

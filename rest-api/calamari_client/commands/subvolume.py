@@ -82,7 +82,7 @@ COMMANDS = (
              argument("GROUP", "filesystem/name", _split("filesystem", "name"), "name")),
     in_group("remove", "Delete an empty group", "remove",
              argument("GROUP", "filesystem/name", field="id"),
-             flag("--force", "also if it is mounted or exported")),
+             flag("--force", "even if it is mounted or exported")),
 
     snap("list", "List the snapshots of a subvolume", "list", argument("SUBVOLUME", ID),
          columns=fields("name", "created", "pending_clones")),

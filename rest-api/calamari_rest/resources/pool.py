@@ -96,7 +96,7 @@ class PoolCreate(PoolUpdate):
 
 class PoolRemove(InputSerializer):
     force = serializers.BooleanField(
-        required=False, help_text="Also if it is in use (see `used_by`), or that is not known"
+        required=False, help_text="Delete it even if it is in use (see `used_by`), or may be"
     )
 
 

@@ -17,7 +17,7 @@ class SubvolumeGroupCreate(InputSerializer):
 
 class SubvolumeGroupRemove(InputSerializer):
     force = serializers.BooleanField(
-        required=False, help_text="Also if it is in use (see `used_by`), or that is not known"
+        required=False, help_text="Delete it even if it is in use (see `used_by`), or may be"
     )
 
 
