@@ -46,6 +46,7 @@ def test_each_figure_of_the_readme_is_a_recorded_result() -> None:
     section = (ROOT / "README.md").read_text().split("\n## Performance\n")[1].split("\n## ")[0]
     lines = [line for line in section.splitlines() if line.startswith("|")][2:]
     assert [[cell.strip() for cell in line.split("|")[2:-1]] for line in lines] == [
+        fresh_read("bucket"),
         fresh_read("subvolume"),
         [
             median("rbd_images", "2,000: Calamari, whole list, cold"),

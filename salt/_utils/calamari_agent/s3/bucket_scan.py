@@ -21,6 +21,7 @@ OWNERS_FOR, SETTINGS_FOR = 15.0, 90.0
 """Seconds after which no further owner is begun, and no further settings are read."""
 CALL_LIMIT = 60.0
 MAX_OWNERS = 5000
+PER_THREAD = 50
 PART = 1000
 """Rows that the server unpacks at a time."""
 EVERYBODY = ""
@@ -51,15 +52,23 @@ def scan(admin: Admin, arguments: Arguments) -> dict[str, Any]:
                 continue
         return rows
 
-    with ThreadPoolExecutor(THREADS) as pool:
-        done = list(takewhile(lambda it: it is not None, pool.map(stats_of, owners[:MAX_OWNERS])))
-        found = [stats for owned in done for stats in owned or ()]
-        count = max(THREADS, len(found) // PART + 1)
-        parts = list(pool.map(rows_of, [found[number::count] for number in range(count)]))
+    # Both at once: statistics mostly cost the gateway's time, and settings mostly the agent's
+    done, jobs = 0, []
+    with ThreadPoolExecutor(THREADS) as for_stats, ThreadPoolExecutor(THREADS) as for_settings:
+        for owned in for_stats.map(stats_of, owners[:MAX_OWNERS]):
+            if owned is None:
+                break
+            done += 1
+            jobs += [for_settings.submit(rows_of, some) for some in _split(owned, PER_THREAD)]
+    found = [each for job in jobs for each in job.result().items()]
     return {
-        "parts": [packed(rows) for rows in parts if rows],
-        "after": owners[len(done) - 1] if len(done) < len(owners) else None,
+        "parts": [packed(dict(some)) for some in _split(found, PART)],
+        "after": owners[done - 1] if done < len(owners) else None,
     }
+
+
+def _split(items: list[Any], size: int) -> list[list[Any]]:
+    return [items[at : at + size] for at in range(0, len(items), size)]
 
 
 def _owners(admin: Admin, buckets_known: int) -> list[str]:
