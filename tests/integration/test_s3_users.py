@@ -14,6 +14,7 @@ from typing import Any
 
 import pytest
 
+from calamari_demo import processes
 from calamari_demo.ceph_bootstrap import AGENT, AGENT_CAPS
 from tests.fixtures.agent import LoadAgent
 from tests.fixtures.cephx import words_of
@@ -174,6 +175,20 @@ def test_hosts_that_create_the_agents_user_together_agree_on_one_key(
         results = list(pool.map(lambda agent: run(agent, s3, "user ls"), agents))
     assert [result["error_status"] for result in results] == [""] * 3
     assert len(s3.row(USER, "calamari-agent")["keys"]) == 1
+
+
+def test_the_agent_recovers_from_an_interrupted_creation_of_its_user(
+    s3: S3, load_agent: LoadAgent
+) -> None:
+    (key,) = json.loads(s3.gateway.admin("user", "info", "--uid=calamari-agent"))["keys"]
+    index = "--pool=default.rgw.meta", "--namespace=users.keys"
+    processes.run(["rados", "-c", str(s3.gateway.ceph.conf), *index, "rm", key["access_key"]])
+    s3.gateway.kill()  # This empties its cache, and makes radosgw-admin slow for 30 s
+    s3.gateway.start()
+    agent = load_agent()
+    # A background job may be repairing it at the same time
+    s3.calamari.wait_for(lambda: not run(agent, s3, "user ls")["error"], 90)
+    s3.calamari.wait_for(lambda: s3.api.get(s3.path(USER, "nobody")).status_code == 404, 60)
 
 
 @pytest.mark.parametrize("osd", ["", "allow rx"])

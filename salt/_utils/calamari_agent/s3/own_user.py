@@ -19,6 +19,10 @@ from .sites import Site
 
 CAP = "allow rwx tag rgw *=*"
 LIMIT = 15.0
+CHANGE_LIMIT = 60.0
+"""After a gateway has crashed, each write of radosgw-admin waits 10 s for its acknowledgement."""
+MAX_KEYS = 4
+"""If new keys do not help, the agent must not add one with every call."""
 
 
 class MissingCap(CommandError):
@@ -62,20 +66,50 @@ def obtain(client: MonClient, endpoint: Endpoint) -> Key:
     if user is None:
         _require_single_site(client, endpoint)
         # Only a system user can act on the buckets of others, whatever their keys and policies
-        options = f"--uid={AGENT}", "--display-name=Calamari's agent", "--system"
+        options = "--display-name=Calamari's agent", "--system"
         try:
-            user = json.loads(run(client, endpoint, "user", "create", *options))
+            user = _create(client, endpoint, "user", *options)
         except CommandError:
             user = _info(client, endpoint)  # another host was faster
             if user is None:
                 raise
-    if user.get("system") not in (True, "true") or user["suspended"] or not user["keys"]:
+    key = None
+    if user.get("system") in (True, "true") and not user["suspended"] and _active_keys(user):
+        key = _indexed_key(client, endpoint, user)
+        if key is None and len(user["keys"]) < MAX_KEYS:
+            _require_single_site(client, endpoint)
+            user = _create(client, endpoint, "key", "--gen-access-key", "--gen-secret")
+            key = _indexed_key(client, endpoint, user)
+    if key is None:
         raise CommandError(
             errno.EIO,
             f"The S3 user {AGENT} is suspended, has no key or is no system user (fix: "
             f"radosgw-admin user rm --uid={AGENT}; the agent creates it again)",
         )
-    return Key(user["keys"][0]["access_key"], user["keys"][0]["secret_key"])
+    return key
+
+
+def _create(client: MonClient, endpoint: Endpoint, what: str, *options: str) -> dict[str, Any]:
+    """Returns the user as it is afterwards."""
+    words = what, "create", f"--uid={AGENT}", *options
+    return dict(json.loads(run(client, endpoint, *words, limit=CHANGE_LIMIT)))
+
+
+def _active_keys(user: dict[str, Any]) -> list[dict[str, str]]:
+    return [each for each in user["keys"] if each.get("active", True)]
+
+
+def _indexed_key(client: MonClient, endpoint: Endpoint, user: dict[str, Any]) -> Key | None:
+    """radosgw-admin writes the user, and then the index in which gateways look up an access key.
+    If it is killed in between, the user has a key that no gateway will ever accept."""
+    for each in _active_keys(user):
+        try:
+            run(client, endpoint, "user", "info", f"--access-key={each['access_key']}")
+            return Key(each["access_key"], each["secret_key"])
+        except CommandError as error:
+            if "user.init failed" not in error.message:  # The errno differs between releases
+                raise
+    return None
 
 
 def run(client: MonClient, endpoint: Endpoint, *words: str, limit: float = LIMIT) -> str:
