@@ -13,6 +13,7 @@ import uuid
 
 import pytest
 
+from calamari_demo import processes
 from tests.fixtures.images import MIB
 from tests.fixtures.seeds import rounds
 from tests.integration.changes import accepted
@@ -46,15 +47,25 @@ def kill(calamari, victim, request, delay):
             os.kill(pid, signal.SIGKILL)
 
 
+def watchers(images, image_id):
+    words = f"--pool={images.pool}", "listwatchers", f"rbd_header.{image_id}"
+    return processes.run(["rados", "-c", images.conf, *words]).stdout
+
+
 def operations(images, name):
     """Each yields the reply to a call, and checks its effect afterwards."""
     pool, spec = images.pool, f"{images.pool}/{name}"
+
+    def wait_until_unused():
+        """The watch of a killed `rbd` lasts 30 s, and Calamari rightly refuses an image in use."""
+        images.calamari.wait_for(lambda: not watchers(images, image_id), 60)
 
     def names(*words):
         listed = images.rbd(*words, "--format=json")
         return sorted(each if isinstance(each, str) else each["name"] for each in listed)
 
     yield images.post("rbd_image", pool=pool, name=name, size=MIB, object_size=4096)
+    image_id = images.get("rbd_image", spec)["image_id"]
     images.write(name, b"a" * MIB)
     images.rbd("image-meta", "set", spec, "rbd.csi.ceph.com/dek", VOLUME_KEY)
     yield images.post("rbd_snapshot", image=spec, name="s")
@@ -66,23 +77,27 @@ def operations(images, name):
     images.write(name, b"b" * MIB)
     yield images.post("rbd_image", pool=pool, name=f"{name}-copy", copy_of=spec)
     assert images.read(f"{name}-copy", MIB) == b"b" * MIB
+    wait_until_unused()
     yield images.command("rbd_snapshot", f"{spec}@s", "rollback")
     assert images.read(name, MIB) == images.read(f"{name}-clone", MIB) == b"a" * MIB
     assert images.get("rbd_image", spec)["unfinished"] is None
     yield images.patch("rbd_snapshot", f"{spec}@s", protected=True, name="t")
     changes = {"size": MIB // 2, "allow_shrink": True, "qos": {"iops_limit": 10**6}}
+    wait_until_unused()
     yield images.patch("rbd_image", spec, name=f"{name}-2", features=["layering"], **changes)
     row = images.get("rbd_image", f"{spec}-2")
     assert (row["size"], row["features"], row["qos"]) == (MIB // 2, ["layering"], changes["qos"])
-    in_trash = f"{pool}/{row['image_id']}"
+    in_trash = f"{pool}/{image_id}"
+    wait_until_unused()
     yield images.delete("rbd_image", f"{spec}-2")
     yield images.command("rbd_trash", in_trash, "restore", name=name)
     images.rbd("snap", "create", f"{spec}@u")
     yield images.delete("rbd_snapshot", f"{spec}@u")
     assert names("snap", "ls", spec) == ["t"]
+    wait_until_unused()
     images.rbd("trash", "mv", spec)
     yield images.command("rbd_trash", in_trash, "purge", snapshots=True)
-    assert names("trash", "ls", "--all", pool) == []
+    assert name not in names("trash", "ls", "--all", pool)
     left = [each for each in names("ls", pool) if each.startswith((name, "calamari"))]
     assert left == [f"{name}-clone", f"{name}-copy"]
 

@@ -19,6 +19,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(400)]
 def test_the_button_reads_what_the_list_lacks(ui: Ui, calamari: Calamari, cephfs: str) -> None:
     with Subvolumes.of(calamari, cephfs) as it:
         it.ceph("create", "shown", size=MIB)
+        it.api.get(it.url() + "?fresh=true")  # The cached names may be a minute old
         replies = [{"code": "still_reading", "detail": "1 of 2"}]
 
         def slow_at_first(route: Route) -> None:
