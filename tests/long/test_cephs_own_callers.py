@@ -79,7 +79,9 @@ def test_a_new_nfs_cluster_gets_its_packages_and_its_gateway(grown: Grown) -> No
     grown.says("nfs cluster create share n2")
     grown.until(lambda: ":2049" in grown.hosts["n2"].run("ss", "-ltn").stdout)
     grown.until(lambda: "10.88.0.2" in grown.says("nfs cluster info share"))
-    grown.wait_for_request(grown.admin.post(grown.path("daemon/nfs.share.n2/reconfigure")))
+    reconfigure = grown.path("daemon/nfs.share.n2/reconfigure")
+    assert grown.admin.post(reconfigure).status_code == 409  # It is the only gateway
+    grown.wait_for_request(grown.admin.post(reconfigure, {"force": True}))
     grown.says("nfs cluster rm share")
     grown.until(lambda: not grown.get("daemon?type=nfs"))
 
