@@ -8,6 +8,7 @@ from uuid import uuid4
 
 import pytest
 
+from calamari_agent.secret_rule import IDENTIFIERS, hidden_words, names_a_secret
 from calamari_demo.ceph_bootstrap import AGENT, AGENT_CAPS
 from tests.fixtures.cephx import words_of
 from tests.fixtures.receivers import MailServer, WebServer, listening
@@ -81,6 +82,26 @@ def test_a_password_reaches_ceph_and_only_those_who_may_see_it(calamari, mark):
         assert showing(reader, paths, mark) == {}
 
 
+def test_each_command_of_this_ceph_that_takes_a_password_by_position_is_known(calamari):
+    """Generated from Ceph's signatures, so that a new release's commands are covered."""
+    lines = []
+    for command in calamari.cluster.command("get_command_descriptions").values():
+        words = []
+        for part in command["sig"]:
+            if isinstance(part, str):
+                words.append(part)
+            elif part.get("positional") in (False, "false"):
+                break
+            elif part["type"] == "CephString" and part["name"] not in IDENTIFIERS:
+                words.append("MARK" if names_a_secret(part["name"]) else "value")
+            else:
+                words.append("value")
+        if "MARK" in words:
+            lines.append(words)
+    assert any(words[:3] == ["orch", "apply", "iscsi"] for words in lines)
+    assert [" ".join(words) for words in lines if "MARK" in hidden_words(words)] == []
+
+
 @pytest.fixture
 def agent_with_all_caps(calamari):
     caps = AGENT_CAPS | {"mon": "allow *"}
@@ -145,6 +166,8 @@ def test_no_reply_message_or_file_has_a_secret(calamari, radosgw, mark, notified
 
         assert run(calamari, f"config set globl {TOKEN} {mark}5")["error"]
         assert run(calamari, f"config set global {TOKEN} two {mark}6 {mark}7")["error"]
+        assert run(calamari, f"orch apply iscsi rbd admin {mark}c")["error"]
+        assert run(calamari, f"cephadm registry-login localhost me {mark}d")["error"]
         assert not run(calamari, f"config-key set app/db {mark}8")["error"]
         assert f"{mark}8" in output(admin, run(calamari, "config-key get app/db"))["text"]
         assert (

@@ -19,7 +19,7 @@ IDENTIFIERS = frozenset({"key", "keys", "access_key"})
 
 _SECRET = re.compile(
     r"pas+w(or)?d|passphrase|secret|token|keyring|credential|webhook(_url|s$)"
-    r"|(^|[_./])((api|private)?keys?|pass|dek|totp_seed|snmp_community)$"
+    r"|(^|[_./])((api|private)?keys?|pass|dek|psk|totp_seed|snmp_community)$"
 )
 _ONLY_ABOUT_ONE = re.compile(
     r"_(file|path|size|ttl|id|expiration|enabled|roles|engine|priority|cleartext|introspection_url)$"
@@ -29,18 +29,30 @@ _ONLY_ABOUT_ONE = re.compile(
 _PATHS = ("keyring", "ssl_private_key", "rgw_crypt_kmip_client_key")
 """These name a file, unless somebody has put its contents there."""
 
-_HINT = re.compile("pas|secret|token|key|credential|webhook|dek|totp|snmp|peer_", re.IGNORECASE)
+_TAKE_A_SECRET = re.compile(
+    r"dashboard (set-|ac-user-)\S*|peer_bootstrap import|cephadm registry-login"
+    r"|\S+ set-credentials|(apply|add) iscsi"
+)
+"""The last two words of commands that take a secret by position. All their arguments are hidden,
+because one that is left out by mistake moves the secret."""
+
+_HINT = re.compile(
+    "pas|secret|token|key|credential|webhook|dek|psk|totp|snmp|peer_|dashboard|registry-|iscsi",
+    re.IGNORECASE,
+)
 _PRIVATE_KEY = re.compile(r"(?<=PRIVATE KEY-----)[\w\s+/=\\]{8,}")
+_NVME_KEY = re.compile(r"(?:DHHC|NVMeTLSkey)-1:\d\d:[\w+/=]+:?")
 _URL_PASSWORD = re.compile(r"(://[^\s/:@]{0,200}:)[^\s/@]{1,500}(?=@)")
-_ASSIGNMENT = re.compile(r"""(?<![\w./-])([\w./-]+)(\\?["']: ?|: | = |=)""")
+_ASSIGNMENT = re.compile(r"""(?<![\w./-])([\w./-]+)(\\?["'] ?: ?|: | = |=)""")
 _VALUE = re.compile(r""""(?:[^"\\]|\\.)*"|'[^']*'|\S*""")
 _WORD = re.compile(r"[\w./-]+")
-_SETS_OPTIONS = re.compile("conf|image-meta|injectargs")
+_SETS_OPTIONS = re.compile("conf|image-meta|^metadata$|injectargs")
 _DIGEST = re.compile(r"\(hidden ([0-9a-f]{16})\)")
 
 _PRINT_SECRETS = {
     "ceph": re.compile(
-        r"conf|^(auth|authorize|calamari|cephadm|dashboard|log|orch|peer_bootstrap|restful|smb)$"
+        r"conf|^(auth|authorize|calamari|cephadm|dashboard|insights|log|orch|peer_bootstrap"
+        r"|restful|smb|telemetry)$"
     ),
     "rbd": re.compile(r"conf|^(image-meta|peer|--all)$"),
 }
@@ -65,7 +77,8 @@ def is_secret(name: str, value: str = "") -> bool:
 
 def hidden_text(text: str) -> str:
     """A log or a message without keys, passwords in URLs, and values that follow a secret's name."""
-    text = CEPHX_KEY.sub(HIDDEN, _PRIVATE_KEY.sub(HIDDEN, text))
+    for form in (_PRIVATE_KEY, _NVME_KEY, CEPHX_KEY):
+        text = form.sub(HIDDEN, text)
     text = _URL_PASSWORD.sub(rf"\1{HIDDEN}", text)
     return "\n".join(_line(line) if _HINT.search(line) else line for line in text.split("\n"))
 
@@ -98,14 +111,15 @@ def _start_of_value(words: Sequence[str], in_text: bool = False) -> int | None:
         following = words[index + 1] if index + 1 < len(words) else ""
         if word == "config-key" and following in ("set", "put"):
             return index + (4 if in_text and "key" in words[index + 2 : index + 3] else 3)
-        if word == "dashboard" and following.startswith(("set-", "ac-user-")):
+        if _TAKE_A_SECRET.fullmatch(f"{word} {following}"):
             return index + 2
         if word.startswith("--"):
-            is_name = in_text and word != "--keyring"
+            # Some commands take the name as an option: `--name=NAME --value=VALUE`
+            is_name = word != "--keyring" if in_text else word.startswith("--name=") and sets
         else:
             is_option = about_options or word.startswith(("rgw_", "mgr/"))
             is_name = is_option and (sets or not in_text) and word not in IDENTIFIERS
-        if (is_name and names_a_secret(word)) or (word, following) == ("peer_bootstrap", "import"):
+        if is_name and names_a_secret(word):
             return index + 1
         about_options = about_options or bool(_SETS_OPTIONS.search(word))
         sets = sets or word in ("set", "setting", "config-set", "injectargs")

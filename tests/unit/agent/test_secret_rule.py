@@ -42,6 +42,16 @@ def test_a_path_is_shown_and_a_password_in_a_value_is_not():
         "ceph dashboard set-grafana-api-password MARK",
         "ceph fs snapshot mirror peer_bootstrap import home MARK",
         "ceph config set mgr mgr/telemetry/proxy http://me:MARK@proxy",
+        "ceph config set --who=global --name=rgw_sts_key --value=MARK",
+        "ceph cephadm registry-login registry.example.com me MARK",
+        "ceph cephadm registry-login me MARK",
+        "ceph orch prometheus set-credentials admin MARK",
+        "ceph orch apply iscsi rbd admin MARK 10.0.0.1",
+        "ceph orch daemon add iscsi rbd admin MARK",
+        "ceph dashboard ac-user-create me MARK",
+        "ceph nvmeof host change_key nqn.a nqn.b DHHC-1:00:MARK+a/b=:",
+        "ceph nvmeof host add nqn.a nqn.b --psk MARK",
+        "ceph fs subvolume metadata set home web passphrase MARK",
         "rbd image-meta set rbd/a passphrase MARK",
         "radosgw-admin key create --uid a --secret-key MARK",
     ],
@@ -61,6 +71,7 @@ def test_a_typed_secret_is_hidden_in_the_command_and_in_a_log(line):
         """cmd='[{"prefix":"config-key set","key":"app/x","val":"MARK"}]': finished""",
         """cmd='config set' args=[rgw_sts_key MARK]: dispatch""",
         '    "secret_key": "MARK",',
+        '    "secret_key" : "MARK",',
         "api_password: two MARK",
         "-----BEGIN PRIVATE KEY-----\nMARKMARK\n-----END PRIVATE KEY-----",
     ],
@@ -74,6 +85,8 @@ def test_text_loses_its_secret(line):
     [
         "ceph osd pool set secrets size 3",
         "ceph osd tree",
+        "ceph osd metadata 0",
+        "ceph osd pool application enable iscsi rbd",
         "ceph osd pool application enable photos rgw",
         "rbd bench --io-type write keys/token",
         "radosgw-admin bucket stats --bucket secrets",
@@ -88,6 +101,11 @@ def test_an_ordinary_command_stays_whole_and_its_output_is_for_everybody(line):
 @pytest.mark.parametrize("options", ["", "--format json", "--format=json"])
 def test_an_export_with_its_s3_key_needs_the_same_grant_after_an_option(options):
     assert rule.scope_of_output("ceph", f"{options} nfs export info a /b".split()) == "s3_key"
+
+
+@pytest.mark.parametrize("line", ["insights", "telemetry status"])
+def test_a_report_that_includes_options_needs_a_grant(line):
+    assert rule.scope_of_output("ceph", line.split()) == "command"
 
 
 def test_cephs_complaints_about_keys_stay_readable():
