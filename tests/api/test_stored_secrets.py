@@ -102,19 +102,24 @@ def test_the_migration_hides_what_an_earlier_release_stored():
         progress={"output": {"offset": 0, "text": "MARK", "next": 4, "total": 4}},
         requested_at=NOW,
     )
+    words = ["image-meta", "set", "--pool=rbd", "--image=a", "--", "api_token", "MARK"]
+    change = ["calamari rbd change", {"args": words, "__words__": ["rbd", *words]}]
+    params = {"kind": "rbd_image", "headline": "", "commands": [change]}
+    then("UserRequest").create(id="2", state="complete", params=params, requested_at=NOW)
     then("Event").create(when=NOW, severity=3, message=f"Failed: {headline} ({error})")
     config = zlib.compress(json.dumps(OPTIONS).encode())
     then("SyncObject").create(sync_type="config", when=NOW, data=config)
     audit = apps.get_model("calamari_rest", "AuditRecord").objects
     audit.create(when=NOW, body=json.dumps({"command": TYPED}))
     audit.create(when=NOW, body=json.dumps(OPTIONS)[:-5])
-    assert sum("MARK" in value for value in stored()) == 14
+    assert sum("MARK" in value for value in stored()) == 15
 
     editor = SimpleNamespace(connection=connection, execute=connection.cursor().execute)
     import_module("calamari_rest.migrations.0008_hide_secrets").hide_secrets(apps, editor)
 
     assert_encrypted_and_whole()
-    request = today("UserRequest").get()
+    assert today("UserRequest").get(id="2").params["commands"][0][1]["args"] == words
+    request = today("UserRequest").get(id="1")
     assert (request.params["commands"], request.call["complete"]) == (commands, False)
     shown = output_of(request, SimpleNamespace(run=no_answer), 0)
     assert (shown.text, shown.secret_scope) == ("MARK", "command")

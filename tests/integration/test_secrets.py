@@ -82,6 +82,21 @@ def test_a_password_reaches_ceph_and_only_those_who_may_see_it(calamari, mark):
         assert showing(reader, paths, mark) == {}
 
 
+@pytest.mark.long
+def test_a_secret_in_the_metadata_of_an_image_is_not_shown_with_its_command(calamari, images, mark):
+    metadata = {"api_token": f"{mark}1", "backup": f"s3://me:{mark}2@example.com/a", "team": "web"}
+    made = post(calamari, "rbd_image", pool=images.pool, name="a", size=1 << 20, metadata=metadata)
+    path = calamari.cluster_path(f"rbd_image/{images.create('b')}")
+    requests = [carried_out(calamari, made)]
+    requests.append(carried_out(calamari, calamari.admin.patch(path, {"metadata": metadata})))
+    for name in "ab":
+        stored = images.rbd("image-meta", "list", f"{images.pool}/{name}", "--format=json")
+        assert metadata.items() <= stored.items()
+    paths = [f"request/{each['id']}" for each in requests]
+    assert "-- team web" in str(calamari.admin.get(paths[1]).json()["commands"])
+    assert showing(calamari.admin, [*paths, path, "audit?limit=10"], mark) == {}
+
+
 def test_each_command_of_this_ceph_that_takes_a_password_by_position_is_known(calamari):
     """Generated from Ceph's signatures, so that a new release's commands are covered."""
     lines = []

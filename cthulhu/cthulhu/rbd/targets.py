@@ -16,6 +16,7 @@ import msgspec
 from calamari_agent.rbd import commands as agent
 from calamari_agent.rbd.encryption import NEED_PASSPHRASES
 from calamari_agent.rbd.program import place_args
+from calamari_agent.secret_rule import hidden_words
 
 from ..cluster.client_io import Service, service_of
 from ..cluster.command_output import typed
@@ -170,7 +171,7 @@ class Target:
         arguments: dict[str, Any] = {
             "args": words,
             "image": self.reference,
-            "__words__": ["rbd", *words],
+            "__words__": ["rbd", *hidden_words(words)],  # metadata can hold a secret
         }
         optional = {
             "unused": unused,

@@ -1,5 +1,6 @@
 """Hides or encrypts the secrets that earlier releases stored (docs/secrets.md)."""
 
+import copy
 import json
 import zlib
 from collections.abc import Callable
@@ -8,7 +9,13 @@ from typing import Any
 from django.db import migrations
 from django.db.models import Q
 
-from calamari_agent.secret_rule import hidden_config, hidden_text, scope_of_output, without_typed
+from calamari_agent.secret_rule import (
+    hidden_config,
+    hidden_text,
+    hidden_words,
+    scope_of_output,
+    without_typed,
+)
 from cthulhu.persistence.encryption import decrypted, encrypted
 from cthulhu.redaction import redacted, redacted_call, with_secrets_replaced
 
@@ -45,6 +52,15 @@ def _message(column: str) -> Callable[[Any], str]:
         return without_typed(text, words) if words else text
 
     return change
+
+
+def _params(request: Any) -> Any:
+    """The `rbd` command that is shown for a change of metadata had its value."""
+    params = copy.deepcopy(request.params)
+    for _, given in params.get("commands", []):
+        if given.get("__words__", [])[:2] == ["rbd", "image-meta"]:
+            given["__words__"] = hidden_words(given["__words__"])
+    return _encrypt(params | {"headline": _message("headline")(request)})
 
 
 def _progress(request: Any) -> Any:
@@ -86,7 +102,7 @@ def hide_secrets(apps: Any, schema_editor: Any) -> None:
         schema_editor.execute("PRAGMA secure_delete = ON")
     _rewrite(
         rows("UserRequest"),
-        params=lambda row: _encrypt(row.params | {"headline": _message("headline")(row)}),
+        params=_params,
         progress=_progress,
         **{column: _message(column) for column in ("headline", "status", "error_message")},
     )
