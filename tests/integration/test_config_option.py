@@ -88,6 +88,9 @@ def test_setting_what_is_set_already_changes_nothing(calamari: Calamari) -> None
     assert calamari.admin.post(path, body).status_code == 304
     with_spaces = body | {"name": "osd max scrubs"}  # as many a ceph.conf writes it
     assert calamari.admin.post(path, with_spaces).status_code == 304
+    calamari.ceph("config", "set", "mgr", "mgr/elsewhere/level", "3", "--force")
+    forced = {"who": "mgr", "name": "mgr/elsewhere/level", "value": "3"}
+    assert calamari.admin.post(path, forced).status_code == 304
 
 
 @pytest.mark.parametrize(

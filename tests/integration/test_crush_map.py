@@ -101,11 +101,12 @@ def test_tunables_are_set_by_value_and_by_profile(calamari: Calamari) -> None:
     carried_out(calamari, calamari.admin.patch(path, change))
     assert ceph_json(calamari, "osd", "crush", "show-tunables")["choose_total_tries"] == 60
     assert calamari.admin.get(path).json()["profile"] == "unknown"
+    assert calamari.admin.patch(path, {"profile": "unknown", **change}).status_code == 304
     carried_out(calamari, calamari.admin.patch(path, {"profile": "optimal"}))
     assert ceph_json(calamari, "osd", "crush", "show-tunables")["profile"] == "jewel"
     assert weights(calamari) == before
-    both = {"profile": "jewel", "choose_total_tries": 51}
-    assert calamari.admin.patch(path, both).status_code == 400
+    for wrong in ({"profile": "hammer", "choose_total_tries": 50}, {"profile": "unknown"}):
+        assert calamari.admin.patch(path, wrong).json()["field"] == "profile"
 
 
 @pytest.mark.long

@@ -1,4 +1,7 @@
-"""Every write on a real cluster honours `If-Match`. `limits/test_if_match.py` has the others."""
+"""Every write on a real cluster honours `If-Match`, and accepts what a GET has shown.
+
+`limits/test_if_match.py` has the writes that need no Ceph.
+"""
 
 from __future__ import annotations
 
@@ -11,6 +14,7 @@ import pytest
 
 from calamari_demo.ceph_bootstrap import AGENT, USERS_CAP
 from calamari_rest.etags import coverage_of
+from calamari_rest.faces import all_endpoints
 from cthulhu.rpc.client import RpcClient, RpcError, Sender
 from tests.fixtures import nfs
 from tests.fixtures.cephfs import (
@@ -148,6 +152,19 @@ def test_a_stale_tag_changes_nothing(calamari: Calamari, send: Send, found: list
     faults = not_refused(send, found)
     assert not faults, "\n".join(faults)
     assert state() == before
+
+
+def test_the_fields_that_a_get_shows_are_valid_input_and_change_nothing(
+    calamari: Calamari, found: list[Write]
+) -> None:
+    faces, faults = {face.name: face for face in all_endpoints()}, []
+    for write in (it for it in found if it.method == "PATCH" and it.path == it.read):
+        if write.resource == "health_check":
+            continue  # `muted` is a command, which replaces an earlier mute
+        row, fields = calamari.admin.get(write.read).json(), faces[write.resource].update().fields
+        reply = calamari.admin.patch(write.path, {it: row[it] for it in fields if it in row})
+        faults += [f"{write}: {reply}"] * (reply.status_code not in (200, 304))
+    assert not faults, "\n".join(faults)
 
 
 def test_commands_take_the_current_tag_over_the_rpc(

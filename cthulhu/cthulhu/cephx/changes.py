@@ -72,8 +72,9 @@ class CephxUserRequestFactory(RequestFactory):
         return caps.merged({}, attributes["caps"])
 
     def update(self, name: str, attributes: dict[str, Any]) -> Plan | None:
-        user = self._changeable(name)
-        wanted = caps.merged(user.caps, attributes.get("caps", {}))
+        user, given = self._changeable(name), attributes.get("caps", {})
+        # `ceph auth add` can make a user without caps, which `merged` refuses
+        wanted = user.caps if given in ({}, user.caps) else caps.merged(user.caps, given)
         if wanted == user.caps:
             return None
         previous = caps.by_service(attributes.get("previous_caps", user.caps), "previous_caps")

@@ -28,7 +28,7 @@ from cthulhu.requests.plan import Command, Plan
 from cthulhu.requests.pool_expectations import TierIs
 from cthulhu.resource import ClusterResource
 
-HIT_SETS = ("bloom", "explicit_hash", "explicit_object")
+HIT_SETS = ("bloom", "explicit_hash", "explicit_object", "none")
 CREATABLE = frozenset({"pool", "cache_pool", "mode", "overlay", "force", *SETTINGS})
 CHANGEABLE = frozenset({"mode", "overlay", "force", *SETTINGS})
 

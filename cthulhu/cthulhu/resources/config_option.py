@@ -101,13 +101,15 @@ class ConfigOptionRequestFactory(RequestFactory):
         target = target_of(who)
         if target is None:
             raise Invalid(f"unrecognized config target {who!r:.200}", field="who")
+        stored = _stored(self.view, *target, name)
+        if stored is not None and digest_of(stored) == digest_of(value):
+            return None  # even if it was set with `--force`, and would not pass the checks
         option = LIBRARY.checked(self.view, name, value)
         if target[0].partition(".")[0] in ("global", "osd"):
             check_mclock(self.view, name, target[0])
         # Ceph keeps 0.25 as 0.250000.
-        kept = digest_of if is_secret(name, value) or option.type != "float" else float
-        stored = _stored(self.view, *target, name)
-        if stored is not None and kept(stored) == kept(value):
+        is_float = option.type == "float" and not is_secret(name, value)
+        if stored is not None and is_float and float(stored) == float(value):
             return None
         shown = "***" if is_secret(name, value) else value
         return Plan(

@@ -14,6 +14,7 @@ from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Command, Plan
 from cthulhu.resource import ClusterResource
 
+UNKNOWN = "unknown"
 _PROFILE_MARKERS: dict[str, dict[str, int | str]] = {
     "optimal": {"optimal_tunables": 1},
     "default": {},
@@ -52,6 +53,11 @@ class CrushTunablesRequestFactory(RequestFactory):
     def update(self, _: None, attributes: dict[str, Any]) -> Plan | None:
         held = self.view.osd_map.crush.tunables
         profile = attributes.get("profile")
+        if profile == held.get("profile", UNKNOWN) and (len(attributes) > 1 or profile == UNKNOWN):
+            # The row has both, and may come back with a changed value
+            profile, attributes = None, {it: attributes[it] for it in VALUES if it in attributes}
+        if profile == UNKNOWN:
+            raise Invalid("This is no profile that can be set", field="profile")
         command: Command
         expected: dict[str, int | str]
         if profile is not None:
@@ -88,7 +94,7 @@ class CrushTunablesResource(ClusterResource):
     def rows(self, view: ClusterView) -> CrushTunablesRow:
         held = view.osd_map.crush.tunables
         return CrushTunablesRow(
-            profile=str(held.get("profile", "unknown")),
+            profile=str(held.get("profile", UNKNOWN)),
             optimal_tunables=bool(held.get("optimal_tunables", 0)),
             legacy_tunables=bool(held.get("legacy_tunables", 0)),
             minimum_required_version=str(held.get("minimum_required_version", "")),

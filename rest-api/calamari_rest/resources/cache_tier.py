@@ -7,7 +7,7 @@ from calamari_rest.inputs import InputSerializer, WholeNumber
 from cthulhu.resources.cache_tier import CacheTierRow
 
 MODES = ("writeback", "readproxy", "proxy", "readonly", "none")
-HIT_SETS = ("bloom", "explicit_hash", "explicit_object")
+HIT_SETS = ("bloom", "explicit_hash", "explicit_object", "none")
 
 
 class CacheTierUpdate(InputSerializer):

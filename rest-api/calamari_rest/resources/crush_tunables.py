@@ -11,9 +11,10 @@ PROFILES = ("legacy", "argonaut", "bobtail", "firefly", "hammer", "jewel", "opti
 
 class CrushTunablesUpdate(InputSerializer):
     profile = serializers.ChoiceField(
-        PROFILES,
+        (*PROFILES, "unknown"),
         required=False,
-        help_text="Sets all tunables; cannot be combined with other fields",
+        help_text="Sets all tunables. Only the present profile, which may be `unknown`, can be "
+        "combined with other fields",
     )
     choose_local_tries = WholeNumber(max_value=10_000, required=False)
     choose_local_fallback_tries = WholeNumber(max_value=10_000, required=False)

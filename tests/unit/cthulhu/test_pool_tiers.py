@@ -127,7 +127,7 @@ def test_a_readonly_cache_is_not_flushed() -> None:
         {"mode": "fast"},
         {"overlay": 1},
         {"hit_set_count": -1},
-        {"hit_set_type": "none"},
+        {"hit_set_type": "exact"},
         {"pool": "base"},
     ],
 )
