@@ -41,6 +41,20 @@ def test_commands_run_in_order_and_their_results_are_decoded(
     assert answer["fsid"] == ceph.fsid
 
 
+def test_a_keepalive_that_seems_late_does_not_make_librados_send_a_command_again(
+    ceph: CephCluster, load_agent: LoadAgent, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """With these options, librados misjudges every keepalive, as it does some on a busy host."""
+    options = "ping-timeout=0.001", "ping-interval=0.4", "hunt-interval=0.4"
+    lines = [f"once-{uuid.uuid4().hex}" for _ in range(3)]
+    with monkeypatch.context() as patch:
+        patch.setenv("CEPH_ARGS", " ".join(f"--mon-client-{each}" for each in options))
+        commands = [["log", {"logtext": [line]}] for line in lines]
+        assert not load_agent().rados_commands(ceph.fsid, "ceph", commands)["error"]
+    logged = [entry["message"] for entry in ceph.command("log last", num=200)]
+    assert [logged.count(line) for line in lines] == [1, 1, 1]
+
+
 def test_versions_after_the_commands_contain_their_effect(
     ceph: CephCluster, load_agent: LoadAgent, pool_name: str
 ) -> None:

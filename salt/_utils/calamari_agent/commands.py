@@ -81,7 +81,7 @@ def execute(
     results: list[Any] = []
     try:
         client = connect(settings, ceph_conf.resolve(settings, cluster_name, fsid))
-        client.on_progress = on_progress
+        client.on_progress, client.stays_with_monitor = on_progress, True
         with client:
             if not_after is not None and time.time() > not_after:
                 return failure(fsid, errno.ECANCELED, "The request expired before it could run")

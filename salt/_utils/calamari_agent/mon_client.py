@@ -69,6 +69,10 @@ class MonClient:
         self.credentials = ceph_conf.credentials(settings, conf)
         self.on_progress: Callable[[int], None] = lambda percent: None
         """For the agent's own commands that take long."""
+        self.stays_with_monitor = False
+        """Set before `open`, for commands that must not run twice. On a busy host, librados now and
+        then takes a keepalive reply that has just arrived for an ancient one, reconnects, and sends
+        the pending command again. Without that check, a silent monitor causes a time-out."""
 
     @functools.cached_property
     def tools(self) -> containers.Tools:
@@ -134,13 +138,16 @@ class RadosClient(MonClient):
 
     def open(self) -> None:
         handle: Any = None
+        options = connection_options(self)
+        if self.stays_with_monitor:
+            options["mon_client_ping_timeout"] = "0"
         borrowed = (not HAS_RADOS or self.credentials.key_type() > ceph_conf.AES) and self.tools.pid
         try:
             handle = (functools.partial(ContainerRados, self.tools) if borrowed else rados.Rados)(
                 name=self.credentials.client,
                 clustername=self.conf.stem,
                 conffile=str(self.conf.path),
-                conf=connection_options(self),
+                conf=options,
             )
             handle.connect(timeout=self.settings.command_timeout)
         except Exception as error:  # rados' own classes differ between its releases
