@@ -106,8 +106,16 @@ def test_the_mgr_module_imports(python: Path) -> None:
 
 def test_the_agent_reports_the_maps_and_passes_the_doctor(old: Calamari) -> None:
     assert len(old.admin.get(old.cluster_path("osd")).json()) == 3
-    doctor = f"server/{old.cluster.hosts[0].fqdn}/doctor"
-    old.wait_for(lambda: old.admin.get(doctor).json()["verdict"] == "ok", 60, 2)
+    host = f"server/{old.cluster.hosts[0].fqdn}"
+    # The host's own report can arrive after the cluster's maps
+    old.wait_for(lambda: old.admin.get(host).status_code == 200, 60, 1)
+
+    def verdict() -> str:
+        reply = old.admin.get(f"{host}/doctor")
+        assert reply.status_code == 200, reply
+        return reply.json()["verdict"]
+
+    old.wait_for(lambda: verdict() == "ok", 60, 2)
 
 
 def test_a_change_is_previewed_and_carried_out(old: Calamari) -> None:
