@@ -106,7 +106,8 @@ def test_tunables_are_set_by_value_and_by_profile(calamari: Calamari) -> None:
     assert ceph_json(calamari, "osd", "crush", "show-tunables")["profile"] == "jewel"
     assert weights(calamari) == before
     for wrong in ({"profile": "hammer", "choose_total_tries": 50}, {"profile": "unknown"}):
-        assert calamari.admin.patch(path, wrong).json()["field"] == "profile"
+        reply = calamari.admin.patch(path, wrong)
+        assert (reply.status_code, reply.json()["field"]) == (400, "profile")
 
 
 @pytest.mark.long
