@@ -59,13 +59,13 @@ status:
 	@[ -x $(PYTHON) ] || { echo "nothing is installed: make run"; exit 3; }
 	@$(DEMO) status $(OPTIONS)
 
-# Hosts with empty disks: docs/hosts-demo.md
+# Hosts with empty disks: docs/dev/hosts-demo.md
 .PHONY: hosts
 hosts:
 	@tools/install.sh hosts
 	@exec $(PYTHON) -m calamari_demo.rack --dir $(VAR)/hosts run --port $(PORT) $(ARGS)
 
-# docs/simulator.md
+# docs/dev/simulator.md
 .PHONY: sim
 sim: install
 	@exec $(PYTHON) -m calamari_sim.stack --port $(PORT) $(ARGS)

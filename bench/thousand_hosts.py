@@ -26,7 +26,7 @@ SILENT = "host-042"
 LATE_WITHIN = 41
 """Three heartbeats, one tick of cthulhu, and a second to ask."""
 REPORT_WAIT = 25
-"""As in cthulhu.agents, which needs a database to be imported."""
+"""As in cthulhu.provisioning.agents, which needs a database to be imported."""
 TIMEOUT = 600
 
 

@@ -20,13 +20,14 @@ from hatchling.metadata.plugin.interface import MetadataHookInterface
 
 ROOT = Path(__file__).resolve().parents[1]
 HOME = "calamari_home"
-ROOTS = ("rest-api", "webapp", "cthulhu", "minion", "as-is")
+ROOTS = ("rest-api", "webapp", "cthulhu", "minion", "demo", "as-is")
 COPIED = (
     "rest-api",
     "webapp/calamari_web",
     "webapp/calamari_ctl",
     "cthulhu",
     "minion",
+    "demo",
     "salt",
     "conf",
 )

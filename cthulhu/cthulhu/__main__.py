@@ -4,6 +4,6 @@ from gevent import monkey
 
 monkey.patch_all()
 
-from cthulhu.main import main  # noqa: E402 - nothing may be imported before it is patched
+from cthulhu.service.main import main  # noqa: E402 - nothing may be imported before it is patched
 
 raise SystemExit(main())

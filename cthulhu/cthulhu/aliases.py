@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import importlib
+import importlib.util
 import sys
 from importlib.abc import Loader, MetaPathFinder
 from importlib.machinery import ModuleSpec
@@ -28,15 +28,35 @@ HEADLINES = {
 COLUMNS = {"annotations": "noted", "daemon_actions": "errands", "deleting": "leaving"}
 """Fields of the desired state, to the columns that store them."""
 
-MODULES = {
-    "cthulhu.breathing": "cthulhu.yielding",
-    "cthulhu.cluster.asking": "cthulhu.cluster.queries",
-    "cthulhu.requests.asked": "cthulhu.requests.caller",
-    "cthulhu.requests.asked_expectations": "cthulhu.requests.query_expectations",
-    "cthulhu.requests.kinds": "cthulhu.requests.kind",
-    "cthulhu.rpc.wire": "cthulhu.wire",
+_GROUPS = {
+    "base": "active_file backoff clock hooks old_config redaction watchdog yielding",
+    "monitoring": "alerts health notifications plugins",
+    "provisioning": "agents diamond",
+    "rados": "configuration flags osds pools",
+    "resources.shared": "ctl_commands doctor host_logs",
+    "service": "main own_metrics",
+    "storage": "cephfs cephx confirmation nfs rbd s3 subvolumes usage used_by",
 }
-"""What resources outside the source tree may import, to where it is now."""
+MODULES = {
+    **{old: f"{group}.{old}" for group, names in _GROUPS.items() for old in names.split()},
+    "breathing": "base.yielding",
+    "cluster.asking": "cluster.queries",
+    "metrics.archiver": "monitoring.archiving.archiver",
+    "metrics.housekeeper": "monitoring.archiving.housekeeper",
+    "metrics.image_series": "monitoring.archiving.image_series",
+    "orchestrator.sources": "orchestrator.package_versions",
+    "orchestrator.specs.making": "orchestrator.specs.record",
+    "programs": "rados.command_lines",
+    "progress": "service.watchdog_feed",
+    "rbd_resource": "resources.shared.rbd",
+    "requests.asked": "requests.caller",
+    "requests.asked_expectations": "requests.query_expectations",
+    "requests.kinds": "requests.kind",
+    "resource_bases": "resources.shared.bases",
+    "rpc.wire": "wire",
+}
+"""Modules and packages of `cthulhu` that code outside the source tree may import, to where they are
+now."""
 NAMES = {
     "Asked": "QueryExpectation",
     "Asker": "QueryClient",
@@ -48,12 +68,26 @@ NAMES = {
 """Within those modules."""
 
 
+def _moved(fullname: str) -> str | None:
+    name = fullname.removeprefix("cthulhu.")
+    package, dot, rest = (name, "", "") if name in MODULES else name.partition(".")
+    if name == fullname or package not in MODULES:
+        return None
+    return f"cthulhu.{MODULES[package]}{dot}{rest}"
+
+
 class _Finder(MetaPathFinder, Loader):
     def find_spec(self, fullname: str, path: object, target: object = None) -> ModuleSpec | None:
-        return ModuleSpec(fullname, self) if fullname in MODULES else None
+        moved = _moved(fullname)
+        found = importlib.util.find_spec(moved) if moved else None
+        if found is None:
+            return None
+        is_package = found.submodule_search_locations is not None
+        return ModuleSpec(fullname, self, loader_state=moved, is_package=is_package)
 
     def exec_module(self, module: ModuleType) -> None:
-        members = vars(importlib.import_module(MODULES[module.__name__]))
+        assert module.__spec__
+        members = vars(importlib.import_module(module.__spec__.loader_state))
         vars(module).update({name: it for name, it in members.items() if name[0] != "_"})
         vars(module).update({old: members[new] for old, new in NAMES.items() if new in members})
 

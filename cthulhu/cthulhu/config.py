@@ -14,7 +14,7 @@ from collections.abc import Mapping
 from dataclasses import astuple, dataclass, field, fields, replace
 from pathlib import Path
 
-from .old_config import RENAMED, renamed_warning, warning_of
+from .base.old_config import RENAMED, renamed_warning, warning_of
 
 log = logging.getLogger(__name__)
 

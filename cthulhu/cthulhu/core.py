@@ -7,6 +7,7 @@ from collections.abc import Callable
 
 import gevent
 
+from .base.hooks import Hooks
 from .cluster.clusters import Clusters
 from .cluster.monitor import ClusterMonitor
 from .cluster.servers import ServerMonitor
@@ -17,7 +18,6 @@ from .events.eventer import Eventer
 from .events.keys import KeyWatch
 from .events.salt_bus import SaltBus
 from .events.stream import Stream
-from .hooks import Hooks
 from .persistence import health as health_table
 from .persistence.store import Store
 from .remote.gateway import Gateway

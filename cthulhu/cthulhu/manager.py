@@ -5,37 +5,37 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from .agents import AgentKeeper
-from .alerts.measures import MIRROR_OVERDUE, STALLED, QuotaMeasure, Sampled
-from .alerts.watch import AlertWatch
-from .cephfs import kinds as cephfs_kinds
-from .cephfs.schedule_watch import ScheduleWatch
 from .config import Config
 from .core import Core
 from .declared.registry import Registry
-from .diamond import DiamondKeeper
-from .flags.keeper import FlagKeeper
-from .health import muting
-from .metrics.housekeeper import Housekeeper
 from .mgr.modules import Modules
-from .nfs import kinds as nfs_kinds
-from .notifications.notifier import Notifier
+from .monitoring.alerts.measures import MIRROR_OVERDUE, STALLED, QuotaMeasure, Sampled
+from .monitoring.alerts.watch import AlertWatch
+from .monitoring.archiving.housekeeper import Housekeeper
+from .monitoring.health import muting
+from .monitoring.notifications.notifier import Notifier
+from .monitoring.plugins.monitor import PluginMonitor
 from .orchestrator.engine import Engine
 from .orchestrator.hosts import HostInventory
-from .orchestrator.sources import Sources
+from .orchestrator.package_versions import Sources
 from .orchestrator.stops import Stops
-from .plugins.monitor import PluginMonitor
-from .pools import kinds as pool_kinds
-from .rbd import kinds as rbd_kinds
-from .rbd.mirror_watch import MirrorWatch
-from .rbd.schedules import Schedules
-from .s3 import kinds as s3_kinds
+from .provisioning.agents import AgentKeeper
+from .provisioning.diamond import DiamondKeeper
+from .rados.flags.keeper import FlagKeeper
+from .rados.pools import kinds as pool_kinds
 from .standby.lease import Lease
 from .standby.servers import ManagementServers
-from .subvolumes import kinds as subvolume_kinds
-from .usage.load.watch import LoadWatch
-from .usage.quotas import Quotas
-from .used_by import finders
+from .storage.cephfs import kinds as cephfs_kinds
+from .storage.cephfs.schedule_watch import ScheduleWatch
+from .storage.nfs import kinds as nfs_kinds
+from .storage.rbd import kinds as rbd_kinds
+from .storage.rbd.mirror_watch import MirrorWatch
+from .storage.rbd.schedules import Schedules
+from .storage.s3 import kinds as s3_kinds
+from .storage.subvolumes import kinds as subvolume_kinds
+from .storage.usage.load.watch import LoadWatch
+from .storage.usage.quotas import Quotas
+from .storage.used_by import finders
 
 
 class Manager(Core):

@@ -1,4 +1,4 @@
-"""The base classes of resource backends (docs/adding-a-resource.md).
+"""The base classes of resource backends (docs/dev/adding-a-resource.md).
 
 A module in `cthulhu.resources` holds the rows of one resource, its RequestFactory if it has one,
 and `RESOURCE`, an instance of a class below. The module of the same name in

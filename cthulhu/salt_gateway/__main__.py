@@ -8,9 +8,9 @@ import signal
 import sys
 from typing import TYPE_CHECKING, Any
 
+from cthulhu.base.watchdog import Watchdog
 from cthulhu.config import Config, ConfigError
-from cthulhu.plugins.discovery import find, function_of
-from cthulhu.watchdog import Watchdog
+from cthulhu.monitoring.plugins.discovery import find, function_of
 
 from . import allowed
 from .errors import GatewayStartError

@@ -78,7 +78,7 @@ EVENTS = ("ceph/", "salt/job/", "salt/minion/", "salt/auth", "salt/key")
 
 
 def forwarded(tag: str) -> bool:
-    """Whether an event of Salt's bus is passed on (docs/wire.md)."""
+    """Whether an event of Salt's bus is passed on (docs/dev/wire.md)."""
     if not tag.startswith(EVENTS):
         return False
     parts = tag.split("/")

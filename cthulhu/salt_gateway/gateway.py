@@ -14,7 +14,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from cthulhu.watchdog import Watchdog
+from cthulhu.base.watchdog import Watchdog
 
 from . import allowed, frames, key_copies
 from .errors import GatewayStartError, Refusal

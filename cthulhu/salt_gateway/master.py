@@ -18,8 +18,8 @@ import salt.utils.event
 import salt.utils.network
 import salt.version
 
+from cthulhu.base.watchdog import Watchdog
 from cthulhu.config import is_free_tag
-from cthulhu.watchdog import Watchdog
 
 from . import allowed
 from .bus import EventBus

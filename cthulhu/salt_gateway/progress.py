@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from cthulhu.watchdog import Stack, Watchdog
+from cthulhu.base.watchdog import Stack, Watchdog
 
 
 class Worker:

@@ -1,1 +1,1 @@
-"""Diamond on a Ceph host: collectors, handler and configuration (docs/metrics-internals.md)."""
+"""Diamond on a Ceph host: collectors, handler and configuration (docs/dev/metrics-internals.md)."""

@@ -26,6 +26,7 @@ from django.http.response import HttpResponseBase
 from django.utils import timezone
 from rest_framework.exceptions import AuthenticationFailed
 
+from cthulhu.base.redaction import redacted_body, redacted_query
 from cthulhu.persistence.audit import (
     API,
     CTL,
@@ -35,7 +36,6 @@ from cthulhu.persistence.audit import (
     clean,
     summary_limit,
 )
-from cthulhu.redaction import redacted_body, redacted_query
 
 from .authentication import find_token
 from .problems import problem_response

@@ -1,4 +1,4 @@
-"""Salt engine: report changes of this host's clusters within a second (docs/agent.md).
+"""Salt engine: report changes of this host's clusters within a second (docs/dev/agent.md).
 
 Configured as `engines: [{ceph_watch: {}}]`. It runs in its own process beside the minion and sends
 events to the master over the minion's bus. `calamari_agent.watch` does the work.

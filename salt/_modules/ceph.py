@@ -1,4 +1,4 @@
-"""Report on a host's Ceph clusters and run commands for Calamari (docs/agent.md).
+"""Report on a host's Ceph clusters and run commands for Calamari (docs/dev/agent.md).
 
 Distributed to minions by `saltutil.sync_all`. The package `calamari_agent` in `_utils` does the
 work; this module lists the functions that the server may call.
@@ -150,7 +150,7 @@ def crush_check(fsid: str, cluster_name: str, text: str) -> dict[str, Any]:
 def preview(fsid: str, cluster_name: str, changes: Mapping[str, Any]) -> dict[str, Any]:
     """Preview the data movement that weight and CRUSH changes would cause. Changes nothing.
 
-    Returns `{"pgs", "pools", "osds"}` (docs/agent.md). Raises CommandExecutionError.
+    Returns `{"pgs", "pools", "osds"}` (docs/dev/agent.md). Raises CommandExecutionError.
     """
     return _salt_call(_agent.preview, fsid, cluster_name, changes)
 

@@ -1,4 +1,4 @@
-"""Manage Ceph daemons and disks on this host for Calamari (docs/agent.md).
+"""Manage Ceph daemons and disks on this host for Calamari (docs/dev/agent.md).
 
 A host is managed if its minion's configuration has `calamari: {manage: true}`. On unmanaged hosts
 every function but `report` fails. `calamari_agent.managing` in `_utils` does the work.
@@ -61,7 +61,7 @@ def _call(
 
 
 def report(refresh_disks: bool = False) -> dict[str, Any]:
-    """The host, its daemons and disks (docs/agent.md). Changes nothing."""
+    """The host, its daemons and disks (docs/dev/agent.md). Changes nothing."""
     found: dict[str, Any] = _agent.get_report(_settings(), refresh_disks)
     return found
 

@@ -1,4 +1,4 @@
-"""List and tail a host's log files for Calamari (docs/agent.md).
+"""List and tail a host's log files for Calamari (docs/dev/agent.md).
 
 Nothing outside the log root can be read, not even through a symbolic link. The root is `/var/log`,
 or `calamari: log_root:` in the minion's configuration.

@@ -1,6 +1,6 @@
 """A stand-in for cthulhu, for tests of the HTTP layer only.
 
-It speaks the RPC of docs/wire.md on a real unix socket, but knows nothing about clusters: it
+It speaks the RPC of docs/dev/wire.md on a real unix socket, but knows nothing about clusters: it
 answers what a test has scripted and remembers what it was asked. How the API behaves in front
 of the real cthulhu is shown by tests/integration.
 """

@@ -10,8 +10,8 @@ from django.test import Client
 
 from calamari_agent.rbd.spec import Spec
 from calamari_agent.rbd_load import component_of
-from cthulhu.metrics import image_series
 from cthulhu.metrics.storage_classes import class_of, storage_classes
+from cthulhu.monitoring.archiving import image_series
 
 from .fake_cthulhu import FSID
 from .metrics_world import write

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from calamari_ctl import main as ctl
 from calamari_rest.scopes import Permission, Scope
-from cthulhu.clock import now
+from cthulhu.base.clock import now
 from cthulhu.persistence import rbd_schedules as table
 
 from .conftest import client_of, make_role

@@ -16,14 +16,14 @@ from calamari_client.commands.files import name_in
 from calamari_rest.faces import all_endpoints
 from calamari_rest.models import KEY_LENGTH
 from cthulhu import wire
-from cthulhu.cephx import caps, templates
 from cthulhu.errors import NotFound
 from cthulhu.orchestrator.specs.files import read_document
-from cthulhu.orchestrator.specs.making import named
-from cthulhu.rbd.specs import parse_image, parse_snapshot
+from cthulhu.orchestrator.specs.record import named
 from cthulhu.resource import Caller, ClusterResource
 from cthulhu.rpc_server.cluster_calls import ClusterCalls
 from cthulhu.rpc_server.service_calls import ServiceCalls
+from cthulhu.storage.cephx import caps, templates
+from cthulhu.storage.rbd.specs import parse_image, parse_snapshot
 from tests.unit.cthulhu.rpc_calls import Service
 from tests.unit.cthulhu.three_osds import a_map
 from tests.unit.cthulhu.world import FSID

@@ -135,7 +135,7 @@ def test_no_restart_while_salt_master_and_the_database_are_unavailable(
         database.execute("BEGIN EXCLUSIVE")
         supervised.supervise(3 * TIMEOUT)
     assert supervised.said == []
-    assert "cthulhu.watchdog" not in supervised.log(name)
+    assert "cthulhu.base.watchdog" not in supervised.log(name)
 
 
 @pytest.mark.long

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.fixtures.grown import Grown
+from tests.fixtures.deployed import Deployed
 
 pytestmark = pytest.mark.slow
 
@@ -13,11 +13,11 @@ OK_TO_STOP = ("ceph", "orch", "host", "ok-to-stop", "n4")
 CRASH = "service_type: crash\nplacement:\n  hosts: [n2]\n"
 
 
-def hosts(orch: Grown) -> dict[str, dict]:
+def hosts(orch: Deployed) -> dict[str, dict]:
     return {row["hostname"]: row for row in orch.ceph("orch", "host", "ls")}
 
 
-def test_the_lists_tell_what_is_there(orch: Grown) -> None:
+def test_the_lists_tell_what_is_there(orch: Deployed) -> None:
     assert "Backend: calamari\nAvailable: Yes" in orch.says("orch status")
     assert {name: row["addr"] for name, row in hosts(orch).items()} == {
         name: host.address for name, host in orch.hosts.items()
@@ -28,20 +28,20 @@ def test_the_lists_tell_what_is_there(orch: Grown) -> None:
     assert all(row["id"] in listed for row in orch.get("daemon"))
 
 
-def test_what_is_exported_changes_nothing_when_it_is_applied(orch: Grown) -> None:
+def test_what_is_exported_changes_nothing_when_it_is_applied(orch: Deployed) -> None:
     before = {row["id"]: row["changed_at"] for row in orch.get("service")}
     orch.says("orch apply -i -", orch.says("orch ls --export"))
     assert {row["id"]: row["changed_at"] for row in orch.get("service")} == before
 
 
-def test_a_dry_run_tells_and_changes_nothing(orch: Grown) -> None:
+def test_a_dry_run_tells_and_changes_nothing(orch: Deployed) -> None:
     host = "service_type: host\nhostname: n2\nlabels: [never]\n---\n"
     assert "n2" in orch.says("orch apply -i - --dry-run", host + CRASH)
     assert "crash" not in [row["id"] for row in orch.get("service")]
     assert "never" not in orch.admin.get("host/n2").json()["labels"]
 
 
-def test_a_service_follows_a_label_and_is_removed(orch: Grown) -> None:
+def test_a_service_follows_a_label_and_is_removed(orch: Deployed) -> None:
     orch.says("orch host label add n3 lab")
     orch.says("orch apply crash label:lab")
     orch.until(lambda: "crash.n3" in orch.daemons("crash"))
@@ -78,12 +78,14 @@ def test_a_service_follows_a_label_and_is_removed(orch: Grown) -> None:
         ),
     ],
 )
-def test_what_cannot_be_done_is_refused_with_the_reason(orch: Grown, line: str, words: str) -> None:
+def test_what_cannot_be_done_is_refused_with_the_reason(
+    orch: Deployed, line: str, words: str
+) -> None:
     assert words in orch.refuses(line.format(disk=orch.hosts["n2"].disks[0]))
 
 
 def test_a_host_that_is_not_admitted_is_refused_with_the_command_that_admits_it(
-    orch: Grown,
+    orch: Deployed,
 ) -> None:
     keys = orch.managed.rack.salt.master_config.parent / "pki"
     waiting = keys / "minions_pre/n5.rack.demo"
@@ -95,7 +97,7 @@ def test_a_host_that_is_not_admitted_is_refused_with_the_command_that_admits_it(
 
 
 @pytest.mark.long
-def test_a_daemon_is_added_restarted_stopped_and_removed(orch: Grown) -> None:
+def test_a_daemon_is_added_restarted_stopped_and_removed(orch: Deployed) -> None:
     def pid() -> str:
         return orch.hosts["n2"].run("pgrep", "-f", "ceph-crash", check=False).stdout
 
@@ -114,7 +116,9 @@ def test_a_daemon_is_added_restarted_stopped_and_removed(orch: Grown) -> None:
 
 @pytest.mark.long
 @pytest.mark.parametrize("service", ["mon", "osd.all"])
-def test_a_service_restarts_daemon_by_daemon_though_cthulhu_dies(orch: Grown, service: str) -> None:
+def test_a_service_restarts_daemon_by_daemon_though_cthulhu_dies(
+    orch: Deployed, service: str
+) -> None:
     def restarted() -> list[str]:
         now = orch.daemons(service[:3])
         return [name for name in now if now[name]["since"] != before[name]["since"]]
@@ -132,7 +136,7 @@ def test_a_service_restarts_daemon_by_daemon_though_cthulhu_dies(orch: Grown, se
 
 
 @pytest.mark.long
-def test_host_maintenance(orch: Grown) -> None:
+def test_host_maintenance(orch: Deployed) -> None:
     orch.wait_until_settled()
     # Its answer follows the statistics of placement groups, which lag behind the last restart
     orch.until(lambda: orch.hosts["n1"].run(*OK_TO_STOP, check=False).returncode == 0)
@@ -145,7 +149,7 @@ def test_host_maintenance(orch: Grown) -> None:
 
 
 @pytest.mark.long
-def test_an_osd_is_replaced_and_its_old_disk_wiped(orch: Grown) -> None:
+def test_an_osd_is_replaced_and_its_old_disk_wiped(orch: Deployed) -> None:
     (old,) = [row for row in orch.get("disk?host=n4") if row["osd"] is not None]
     orch.says(f"orch osd rm {old['osd']} --replace")
     orch.until(lambda: "waiting for disk" in orch.says("orch osd rm status"))
@@ -162,7 +166,7 @@ def test_an_osd_is_replaced_and_its_old_disk_wiped(orch: Grown) -> None:
 
 
 @pytest.mark.long
-def test_a_host_retires_and_comes_back(orch: Grown) -> None:
+def test_a_host_retires_and_comes_back(orch: Deployed) -> None:
     orch.says("orch host drain n4")
     orch.until(lambda: not orch.get("daemon?host=n4") and not orch.get("osd_removal"))
     orch.says("orch host rm n4")
@@ -175,7 +179,7 @@ def test_a_host_retires_and_comes_back(orch: Grown) -> None:
 
 
 @pytest.mark.long
-def test_new_options_reach_the_daemons_that_run(orch: Grown) -> None:
+def test_new_options_reach_the_daemons_that_run(orch: Deployed) -> None:
     gateway = "service_type: rgw\nservice_id: web\nplacement: {count: 1}\n"
     (name,) = orch.daemons("rgw")
     more = "spec: {rgw_frontend_port: 8080}\nconfig: {rgw_thread_pool_size: 33}\n"

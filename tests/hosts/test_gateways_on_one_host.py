@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.fixtures.grown import Grown
+from tests.fixtures.deployed import Deployed
 
 pytestmark = [pytest.mark.slow, pytest.mark.long]
 
@@ -12,22 +12,22 @@ GET = "import sys, urllib.request as it; print(it.urlopen(sys.argv[1], timeout=3
 
 
 def test_a_second_gateway_joins_the_first_and_a_misspelt_label_removes_neither(
-    grown: Grown,
+    deployed: Deployed,
 ) -> None:
-    host = grown.hosts["n2"]
+    host = deployed.hosts["n2"]
 
     def apply(**placement: object):
         options = {"rgw_frontend_port": 8000, "rgw_frontend_extra_args": ["tcp_nodelay=1"]}
         spec = {"service_name": "rgw.pair", "placement": placement, "spec": options}
-        return grown.admin.post(grown.path("service"), {"spec": spec})
+        return deployed.admin.post(deployed.path("service"), {"spec": spec})
 
     def running() -> dict[int, object]:
-        rows = [row for row in grown.daemons("rgw").values() if row["service"] == "rgw.pair"]
+        rows = [row for row in deployed.daemons("rgw").values() if row["service"] == "rgw.pair"]
         return {row["ports"][0]: row["since"] for row in rows if row["state"] == "running"}
 
     def run(each: int) -> dict[int, object]:
         assert apply(host_pattern="regex:n2$", count_per_host=each).status_code in (200, 201)
-        grown.until(lambda: len(running()) == each and not grown.missing())
+        deployed.until(lambda: len(running()) == each and not deployed.missing())
         for port in running():
             answer = host.run("python3", "-c", GET, f"http://{host.address}:{port}/").stdout
             assert "ListAllMyBucketsResult" in answer
@@ -39,5 +39,5 @@ def test_a_second_gateway_joins_the_first_and_a_misspelt_label_removes_neither(
         assert "No host matches" in apply(label="rgww").json()["detail"]
         assert run(1) == one
     finally:
-        grown.admin.delete(grown.path("service/rgw.pair"))
-        grown.until(lambda: not running() and not grown.missing())
+        deployed.admin.delete(deployed.path("service/rgw.pair"))
+        deployed.until(lambda: not running() and not deployed.missing())

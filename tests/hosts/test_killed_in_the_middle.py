@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from tests.fixtures.grown import Grown
-from tests.fixtures.mishaps import (
+from tests.fixtures.deployed import Deployed
+from tests.fixtures.interrupted_changes import (
     CHANGES,
     VICTIMS,
     a_disk_is_replaced,
@@ -17,17 +17,19 @@ from tests.fixtures.seeds import rounds
 pytestmark = pytest.mark.slow
 
 
-def test_cthulhu_dies_while_a_disk_is_replaced(grown: Grown) -> None:
-    survive(grown, a_disk_is_replaced, "cthulhu", seed=1)
+def test_cthulhu_dies_while_a_disk_is_replaced(deployed: Deployed) -> None:
+    survive(deployed, a_disk_is_replaced, "cthulhu", seed=1)
 
 
 @pytest.mark.parametrize("victim", ["minion", "salt-gateway"])
-def test_the_way_to_the_hosts_breaks_while_a_daemon_is_made(grown: Grown, victim: str) -> None:
-    survive(grown, more_and_fewer_managers, victim, seed=2)
+def test_the_way_to_the_hosts_breaks_while_a_daemon_is_made(
+    deployed: Deployed, victim: str
+) -> None:
+    survive(deployed, more_and_fewer_managers, victim, seed=2)
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("seed", rounds(50, without_soak=len(CHANGES)))
-def test_fifty_changes_and_as_many_deaths(grown: Grown, seed: int) -> None:
+def test_fifty_changes_and_as_many_deaths(deployed: Deployed, seed: int) -> None:
     change = CHANGES[seed % len(CHANGES)]
-    survive(grown, change, VICTIMS[(seed // len(CHANGES)) % len(VICTIMS)], seed)
+    survive(deployed, change, VICTIMS[(seed // len(CHANGES)) % len(VICTIMS)], seed)

@@ -13,7 +13,7 @@ import pytest
 import urllib3
 
 from calamari_demo import processes
-from tests.fixtures.grown import Grown
+from tests.fixtures.deployed import Deployed
 
 pytestmark = pytest.mark.slow
 
@@ -28,14 +28,14 @@ with rados.Rados(conffile="/etc/ceph/ceph.conf") as cluster:
 FETCH = "import sys, urllib.request as r; print(r.urlopen(sys.argv[1], timeout=5).read().decode())"
 
 
-def timed(orch: Grown, prefix: str, **arguments: object) -> tuple[float, str]:
+def timed(orch: Deployed, prefix: str, **arguments: object) -> tuple[float, str]:
     """Seconds that the manager takes for a command, without the start of `ceph`; and its words."""
     command = json.dumps({"prefix": prefix, **arguments})
     seconds, words = json.loads(orch.hosts["n1"].run("python3", "-c", TIMED, command).stdout)
     return seconds, words
 
 
-def checks(orch: Grown) -> set[str]:
+def checks(orch: Deployed) -> set[str]:
     return {row["id"] for row in orch.get("health_check") if row["active"]}
 
 
@@ -52,12 +52,12 @@ def standing_still(directory: Path, name: str) -> Iterator[None]:
             processes.send(pid, signal.SIGCONT)
 
 
-def test_it_tells_how_calamari_is(orch: Grown) -> None:
+def test_it_tells_how_calamari_is(orch: Deployed) -> None:
     told = orch.ceph("calamari", "status")
     assert (told["hosts"], told["paused"], told["url"]) == (4, False, orch.managed.url)
 
 
-def test_a_pause_is_a_health_check(orch: Grown) -> None:
+def test_a_pause_is_a_health_check(orch: Deployed) -> None:
     orch.says("orch pause")
     try:
         orch.until(lambda: "CALAMARI_PAUSED" in checks(orch))
@@ -66,7 +66,7 @@ def test_a_pause_is_a_health_check(orch: Grown) -> None:
     orch.until(lambda: "CALAMARI_PAUSED" not in checks(orch))
 
 
-def test_an_address_lets_one_browser_in_that_may_only_read(orch: Grown) -> None:
+def test_an_address_lets_one_browser_in_that_may_only_read(orch: Deployed) -> None:
     url = orch.says("calamari login osds/1").strip()
     first = urllib3.request("GET", url, redirect=False)
     assert first.headers["Location"] == f"/cluster/{orch.fsid}/osds/1"
@@ -77,7 +77,7 @@ def test_an_address_lets_one_browser_in_that_may_only_read(orch: Grown) -> None:
     assert url.rpartition("=")[2] not in orch.admin.get("audit").text
 
 
-def test_its_token_is_in_the_key_value_store_and_nowhere_else(orch: Grown) -> None:
+def test_its_token_is_in_the_key_value_store_and_nowhere_else(orch: Deployed) -> None:
     token = json.loads(orch.says("config-key get mgr/calamari/link"))["token"]
     assert token not in orch.says("config dump")
     places = [orch.managed.server.directory, orch.managed.rack.salt.directory]
@@ -93,20 +93,20 @@ def test_its_token_is_in_the_key_value_store_and_nowhere_else(orch: Grown) -> No
         ("token", "does not know this token"),
     ],
 )
-def test_both_ends_must_be_who_they_say(orch: Grown, wrong: str, words: str) -> None:
+def test_both_ends_must_be_who_they_say(orch: Deployed, wrong: str, words: str) -> None:
     link = json.loads(orch.says("config-key get mgr/calamari/link"))
     assert words in orch.refuses("calamari connect -i -", json.dumps({**link, wrong: "0" * 64}))
     assert "Available: Yes" in orch.says("orch status")
 
 
 @pytest.mark.long
-def test_the_status_can_be_watched(orch: Grown) -> None:
+def test_the_status_can_be_watched(orch: Deployed) -> None:
     words = ("timeout", "-s", "INT", "5", "ceph", "calamari", "status", "watch", "--period", "1")
     assert orch.hosts["n1"].run(*words, check=False).stdout.count("Hosts:") > 1
 
 
 @pytest.mark.long
-def test_the_self_test_passes(orch: Grown) -> None:
+def test_the_self_test_passes(orch: Deployed) -> None:
     orch.enable("selftest")
     assert (
         "Self-test OK"
@@ -115,7 +115,7 @@ def test_the_self_test_passes(orch: Grown) -> None:
 
 
 @pytest.mark.long
-def test_without_calamari_commands_say_so_within_two_seconds(orch: Grown) -> None:
+def test_without_calamari_commands_say_so_within_two_seconds(orch: Deployed) -> None:
     orch.says("config set mgr mgr/calamari/warn_after 1")
     with standing_still(orch.managed.server.directory, "cthulhu"):
         for prefix in ("orch status", "orch ps", "orch host ls", "calamari hosts"):
@@ -128,7 +128,7 @@ def test_without_calamari_commands_say_so_within_two_seconds(orch: Grown) -> Non
 
 
 @pytest.mark.long
-def test_without_salt_commands_say_so_and_changes_still_arrive(orch: Grown) -> None:
+def test_without_salt_commands_say_so_and_changes_still_arrive(orch: Deployed) -> None:
     with standing_still(orch.managed.rack.salt.directory, "salt-master"):
         seconds, words = timed(orch, "orch host ok-to-stop", hostname="n4")
         assert (seconds < 2, "salt-master" in words) == (True, True)
@@ -144,7 +144,7 @@ def test_without_salt_commands_say_so_and_changes_still_arrive(orch: Grown) -> N
 
 
 @pytest.mark.long
-def test_a_standby_leads_to_the_active_manager_and_takes_over(orch: Grown) -> None:
+def test_a_standby_leads_to_the_active_manager_and_takes_over(orch: Deployed) -> None:
     managers = orch.ceph("mgr", "dump")
     active, standby = (
         orch.hosts[name] for name in (managers["active_name"], managers["standbys"][0]["name"])
@@ -164,7 +164,7 @@ def test_a_standby_leads_to_the_active_manager_and_takes_over(orch: Grown) -> No
 
 
 @pytest.mark.long
-def test_it_replaces_another_backend_on_request_and_leaves_all_as_it_was(orch: Grown) -> None:
+def test_it_replaces_another_backend_on_request_and_leaves_all_as_it_was(orch: Deployed) -> None:
     ctl = orch.managed.server.ctl
     ctl("mgr-module", "remove")
     assert "calamari" not in orch.says("config dump")

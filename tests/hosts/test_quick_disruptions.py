@@ -5,13 +5,13 @@ from __future__ import annotations
 import pytest
 
 from tests.fixtures.bursts import run_bursts
-from tests.fixtures.grown import Grown
+from tests.fixtures.deployed import Deployed
 from tests.fixtures.writing_client import POOL
 
 pytestmark = pytest.mark.slow
 
 
-def test_a_burst_through_all_entry_points_leaves_every_pg_active(orch: Grown) -> None:
+def test_a_burst_through_all_entry_points_leaves_every_pg_active(orch: Deployed) -> None:
     outcomes = run_bursts(orch, [1], drains=False)
     assert {outcome.split()[2] for outcome in outcomes} == {"accepted", "refused"}
     orch.says("config set mon mon_allow_pool_delete true")

@@ -17,7 +17,7 @@ from calamari_demo.errors import CommandFailed, DemoError
 from calamari_demo.rack import Rack, RackHost, unmet_prerequisite
 from calamari_demo.rack.host import RESTART_MINION
 from tests.fixtures.ceph import NewPath
-from tests.fixtures.house import opened
+from tests.fixtures.sandbox import opened
 
 pytestmark = pytest.mark.slow
 
@@ -161,8 +161,8 @@ def test_a_killed_minion_stays_away_and_its_agent_can_have_it_restarted(n1: Rack
 def test_nothing_is_left_behind_when_whoever_started_it_is_gone() -> None:
     if reason := unmet_prerequisite():
         pytest.skip(reason)
-    with opened() as house:
-        directory = house.directory
+    with opened() as sandbox:
+        directory = sandbox.directory
         Rack(directory / "rack", hosts=2).switch_on()
         assert disks_in(directory)
     # the guard has done what it does when its owner is killed

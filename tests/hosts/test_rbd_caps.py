@@ -5,14 +5,14 @@ from __future__ import annotations
 import pytest
 
 from calamari_agent.rbd import caps
-from tests.fixtures.grown import Grown
+from tests.fixtures.deployed import Deployed
 
 pytestmark = [pytest.mark.slow, pytest.mark.long]
 
 WITHOUT_OSD = "auth caps client.calamari mon 'allow rw' mgr 'allow rw'"
 
 
-def test_listing_adds_no_access_to_data_and_the_first_change_does(orch: Grown) -> None:
+def test_listing_adds_no_access_to_data_and_the_first_change_does(orch: Deployed) -> None:
     def osd_caps():
         return orch.ceph("auth", "get", "client.calamari")[0]["caps"].get("osd")
 

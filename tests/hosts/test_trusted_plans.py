@@ -12,17 +12,17 @@ from pathlib import Path
 
 import pytest
 
-from tests.fixtures.grown import Grown, tutorial
+from tests.fixtures.deployed import Deployed, tutorial
 
 pytestmark = pytest.mark.slow
 
 CUT_OFF = "name: lab\nhosts: [n1, n2, n3, n4]\n"
 
 
-def on_terminal(grown: Grown, line: str, answer: str) -> tuple[int, str]:
+def on_terminal(deployed: Deployed, line: str, answer: str) -> tuple[int, str]:
     """Exit status and output of a shell command, with `CTL` for calamari-ctl."""
     line = line.replace("CTL", shlex.join([sys.executable, "-m", "calamari_ctl.main"]))
-    environment = {**os.environ, **grown.managed.server.environment()}
+    environment = {**os.environ, **deployed.managed.server.environment()}
     master, slave = pty.openpty()
     pid = os.posix_spawn(
         "/bin/sh",
@@ -45,30 +45,30 @@ def on_terminal(grown: Grown, line: str, answer: str) -> tuple[int, str]:
     return os.waitstatus_to_exitcode(status), printed
 
 
-def test_options_are_checked_against_cephs_list(grown: Grown) -> None:
+def test_options_are_checked_against_cephs_list(deployed: Deployed) -> None:
     for options, words in (
         ({"osd_max_scrubz": 2}, "Did you mean `osd_max_scrubs`"),
         ({"osd_memory_target": "lots"}, "Expected a size"),
     ):
-        document = {**grown.declared()["document"], "config": {"osd": options}}
-        reply = grown.admin.post("cluster_spec/lab/plan", {"document": document})
+        document = {**deployed.declared()["document"], "config": {"osd": options}}
+        reply = deployed.admin.post("cluster_spec/lab/plan", {"document": document})
         assert (reply.status_code, words in reply.json()["detail"]) == (400, True), reply.text
 
 
 @pytest.mark.long
-def test_a_terminal_is_asked_before_both_accidents(grown: Grown, tmp_path: Path) -> None:
-    file, version = tmp_path / "lab.yaml", grown.declared()["version"]
+def test_a_terminal_is_asked_before_both_accidents(deployed: Deployed, tmp_path: Path) -> None:
+    file, version = tmp_path / "lab.yaml", deployed.declared()["version"]
     file.write_text(CUT_OFF)
     for line, answer in ((f"CTL apply -f {file}", "n\n"), (f"cat {file} | CTL apply -f -", "\x04")):
-        status, printed = on_terminal(grown, line, answer)
+        status, printed = on_terminal(deployed, line, answer)
         assert (status, "This plan interrupts a service (2 steps)" in printed) == (1, True), printed
     file.write_text(tutorial()[0].replace("name: lab", "name: lba"))
-    status, printed = on_terminal(grown, f"CTL apply -f {file}", "\n")
+    status, printed = on_terminal(deployed, f"CTL apply -f {file}", "\n")
     assert (status, "The cluster lab is already on n1, n2, n3, n4" in printed) == (1, True), printed
-    assert [row["version"] for row in grown.admin.get("cluster_spec").json()] == [version]
+    assert [row["version"] for row in deployed.admin.get("cluster_spec").json()] == [version]
 
 
-def test_a_forgotten_cluster_comes_back_as_it_was(orch: Grown) -> None:
+def test_a_forgotten_cluster_comes_back_as_it_was(orch: Deployed) -> None:
     def state() -> object:
         services = {row["id"]: row["changed_at"] for row in orch.get("service")}
         daemons = {row["id"]: row["since"] for row in orch.get("daemon")}

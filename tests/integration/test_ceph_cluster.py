@@ -16,7 +16,7 @@ from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.cluster_spec import ClusterSpec
 from calamari_demo.errors import CommandFailed, DemoError, PortTaken
 from tests.fixtures.ceph import NewPath
-from tests.fixtures.house import BAND
+from tests.fixtures.sandbox import BAND
 
 pytestmark = pytest.mark.slow
 

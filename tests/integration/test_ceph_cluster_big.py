@@ -7,7 +7,7 @@ import pytest
 from calamari_demo import ports
 from calamari_demo.big_cluster import create_big_cluster
 from tests.fixtures.ceph import NewPath
-from tests.fixtures.house import BAND
+from tests.fixtures.sandbox import BAND
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 

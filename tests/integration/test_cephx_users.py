@@ -11,7 +11,7 @@ import pytest
 import rados
 
 from calamari_demo.ceph_bootstrap import AGENT, AGENT_CAPS
-from cthulhu.cephx.templates import TEMPLATES
+from cthulhu.storage.cephx.templates import TEMPLATES
 from tests.fixtures.agent import LoadAgent
 from tests.fixtures.cephx import connected, user_in_ceph, words_of
 from tests.fixtures.release import ceph_release

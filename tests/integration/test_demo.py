@@ -21,7 +21,7 @@ import pytest
 from calamari_demo import mon_commands, ports, processes, reaper
 from calamari_demo.api_client import ApiClient
 from tests.fixtures.ceph import CARBON_OFFSET, SALT_OFFSET, WEB_OFFSET
-from tests.fixtures.house import BAND
+from tests.fixtures.sandbox import BAND
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
 

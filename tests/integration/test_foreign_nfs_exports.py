@@ -10,8 +10,8 @@ import pytest
 
 from calamari_demo import processes
 from calamari_demo.ceph_bootstrap import MGR_MODULES
-from cthulhu.nfs import changes, inventory
-from cthulhu.nfs.rows import export_rows
+from cthulhu.storage.nfs import changes, inventory
+from cthulhu.storage.nfs.rows import export_rows
 from tests.fixtures import nfs
 from tests.fixtures.cephx import user_in_ceph
 from tests.fixtures.declared import PATH

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from calamari_agent.s3.packing import unpacked
-from cthulhu.s3.inventory import AT_ONCE
+from cthulhu.storage.s3.inventory import AT_ONCE
 from tests.fixtures.agent import LoadAgent
 from tests.fixtures.release import ceph_release
 from tests.fixtures.s3 import S3

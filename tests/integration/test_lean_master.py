@@ -22,7 +22,7 @@ from calamari_demo.salt_cluster import SaltCluster
 from calamari_sim.jobs import Return
 from calamari_sim.minion import Master, Minion, common_options, create_key
 from tests.fixtures.ceph import NewPath
-from tests.fixtures.house import BAND
+from tests.fixtures.sandbox import BAND
 
 pytestmark = pytest.mark.slow
 

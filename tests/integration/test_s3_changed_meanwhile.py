@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from cthulhu.s3.documents import lifecycle_of
+from cthulhu.storage.s3.documents import lifecycle_of
 from tests.fixtures.agent import LoadAgent
 from tests.fixtures.s3 import S3, foreign_user
 

@@ -16,7 +16,7 @@ from calamari_rest.roles import Role
 from calamari_sim.cluster import SimulatedCluster
 from calamari_sim.host import AgentRaised, SimulatedHost
 from calamari_sim.objects import Objects
-from cthulhu.clock import now
+from cthulhu.base.clock import now
 from cthulhu.events.event import Severity
 from cthulhu.persistence.alerts import Alert
 from cthulhu.rpc_server.server import RpcServer

@@ -6,7 +6,7 @@ import pytest
 
 from tests.fixtures.bursts import run_bursts
 from tests.fixtures.ceph import NewPath
-from tests.fixtures.grown import grow
+from tests.fixtures.deployed import deploy
 from tests.fixtures.rack import own_rack
 from tests.fixtures.seeds import SEED
 
@@ -16,7 +16,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.soak, pytest.mark.
 @pytest.mark.parametrize("first", range(0, 100, 25))
 def test_no_pg_is_inactive_beyond_peering_and_the_client_sees_no_error(new_path: NewPath, first):
     with own_rack(new_path("own")) as managed:
-        outcomes = run_bursts(grow(managed), range(SEED + first, SEED + first + 25))
+        outcomes = run_bursts(deploy(managed), range(SEED + first, SEED + first + 25))
     accepted = {tuple(it.split()[:2]) for it in outcomes if it.endswith("accepted")}
     assert {entry for entry, _ in accepted} == {"rest", "ctl", "orch"}
     assert {verb for _, verb in accepted} >= {"stop", "restart", "maintenance"}

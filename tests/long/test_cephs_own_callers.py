@@ -11,7 +11,7 @@ import pytest
 from calamari_agent.managing.disks import PATTERNS
 from calamari_demo import processes
 from tests.fixtures.ceph import NewPath
-from tests.fixtures.grown import Grown, grow
+from tests.fixtures.deployed import Deployed, deploy
 from tests.fixtures.packages import offer
 from tests.fixtures.rack import Managed, own_rack
 from tests.ui.browser import ARGUMENTS, CHROMIUM
@@ -56,70 +56,70 @@ def managed(new_path: NewPath) -> Iterator[Managed]:
 
 
 @pytest.fixture(scope="module")
-def grown(managed: Managed) -> Grown:
+def deployed(managed: Managed) -> Deployed:
     offer(managed.rack.hosts.values(), *PACKAGES)
-    return grow(managed)
+    return deploy(managed)
 
 
-def install(grown: Grown, host: str, package: str) -> None:
-    grown.hosts[host].run("apt-get", "update")
-    grown.hosts[host].run(
+def install(deployed: Deployed, host: str, package: str) -> None:
+    deployed.hosts[host].run("apt-get", "update")
+    deployed.hosts[host].run(
         "apt-get", "install", "-y", "--no-install-recommends", package, timeout=600
     )
 
 
-def test_a_new_volume_gets_its_metadata_servers(grown: Grown) -> None:
-    grown.says("fs volume create work")
-    grown.until(lambda: grown.get("service/mds.work")["running"] == 2)
-    grown.until(lambda: "up:active" in grown.says("fs get work"))
+def test_a_new_volume_gets_its_metadata_servers(deployed: Deployed) -> None:
+    deployed.says("fs volume create work")
+    deployed.until(lambda: deployed.get("service/mds.work")["running"] == 2)
+    deployed.until(lambda: "up:active" in deployed.says("fs get work"))
 
 
-def test_a_new_nfs_cluster_gets_its_packages_and_its_gateway(grown: Grown) -> None:
-    grown.enable("nfs")
-    grown.says("nfs cluster create share n2")
-    grown.until(lambda: ":2049" in grown.hosts["n2"].run("ss", "-ltn").stdout)
-    grown.until(lambda: "10.88.0.2" in grown.says("nfs cluster info share"))
-    reconfigure = grown.path("daemon/nfs.share.n2/reconfigure")
-    assert grown.admin.post(reconfigure).status_code == 409  # It is the only gateway
-    grown.wait_for_request(grown.admin.post(reconfigure, {"force": True}))
-    grown.says("nfs cluster rm share")
-    grown.until(lambda: not grown.get("daemon?type=nfs"))
+def test_a_new_nfs_cluster_gets_its_packages_and_its_gateway(deployed: Deployed) -> None:
+    deployed.enable("nfs")
+    deployed.says("nfs cluster create share n2")
+    deployed.until(lambda: ":2049" in deployed.hosts["n2"].run("ss", "-ltn").stdout)
+    deployed.until(lambda: "10.88.0.2" in deployed.says("nfs cluster info share"))
+    reconfigure = deployed.path("daemon/nfs.share.n2/reconfigure")
+    assert deployed.admin.post(reconfigure).status_code == 409  # It is the only gateway
+    deployed.wait_for_request(deployed.admin.post(reconfigure, {"force": True}))
+    deployed.says("nfs cluster rm share")
+    deployed.until(lambda: not deployed.get("daemon?type=nfs"))
 
 
-def test_the_dashboard_shows_hosts_services_disks_and_osds(grown: Grown) -> None:
-    for row in grown.daemons("mgr").values():
-        install(grown, row["host"], "ceph-mgr-dashboard")
+def test_the_dashboard_shows_hosts_services_disks_and_osds(deployed: Deployed) -> None:
+    for row in deployed.daemons("mgr").values():
+        install(deployed, row["host"], "ceph-mgr-dashboard")
         # Only one module of a manager can load Debian's `cryptography`
-        grown.hosts[row["host"]].run("rm", "-rf", "/usr/share/ceph/mgr/restful")
-    grown.says("config set mgr mgr/dashboard/ssl false --force")
-    grown.enable("dashboard")
-    grown.until(lambda: "dashboard" in grown.ceph("mgr", "services"))
-    grown.says("dashboard ac-user-create admin administrator --force-password -i -", PASSWORD)
+        deployed.hosts[row["host"]].run("rm", "-rf", "/usr/share/ceph/mgr/restful")
+    deployed.says("config set mgr mgr/dashboard/ssl false --force")
+    deployed.enable("dashboard")
+    deployed.until(lambda: "dashboard" in deployed.ceph("mgr", "services"))
+    deployed.says("dashboard ac-user-create admin administrator --force-password -i -", PASSWORD)
     pages = {
-        "hosts": [*grown.hosts, "6 GiB"],
+        "hosts": [*deployed.hosts, "6 GiB"],
         "services": ["rgw.web", "osd.all"],
-        "inventory": [grown.hosts["n3"].disks[0]],
+        "inventory": [deployed.hosts["n3"].disks[0]],
         "osd": ["n4", "up"],
     }
     given = json.dumps(
-        [CHROMIUM, ARGUMENTS, grown.ceph("mgr", "services")["dashboard"], PASSWORD, pages]
+        [CHROMIUM, ARGUMENTS, deployed.ceph("mgr", "services")["dashboard"], PASSWORD, pages]
     )
-    words = [*grown.managed.rack.switch.entrance, sys.executable, "-c", BROWSE]
+    words = [*deployed.managed.rack.switch.entrance, sys.executable, "-c", BROWSE]
     assert processes.run(words, stdin=given, timeout=400).stdout == ""
 
 
 @pytest.mark.parametrize(
     ("kind", "port"), [("node-exporter", 9100), ("alertmanager", 9093), ("prometheus", 9090)]
 )
-def test_a_daemon_of_monitoring_listens(grown: Grown, kind: str, port: int) -> None:
-    grown.says(f"orch apply {kind} n3")
-    grown.until(lambda: f":{port}" in grown.hosts["n3"].run("ss", "-ltn").stdout)
+def test_a_daemon_of_monitoring_listens(deployed: Deployed, kind: str, port: int) -> None:
+    deployed.says(f"orch apply {kind} n3")
+    deployed.until(lambda: f":{port}" in deployed.hosts["n3"].run("ss", "-ltn").stdout)
 
 
-def test_ledctl_understands_how_a_light_is_switched(grown: Grown) -> None:
+def test_ledctl_understands_how_a_light_is_switched(deployed: Deployed) -> None:
     """No disk has a light here: it complains of the disk, and not of the words."""
-    install(grown, "n3", "ledmon")
-    host = grown.hosts["n3"]
+    install(deployed, "n3", "ledmon")
+    host = deployed.hosts["n3"]
     said = {
         pattern: host.run("ledctl", f"{pattern}={host.disks[0]}", check=False).stderr
         for pattern in ("nonsense", *(word for words in PATTERNS.values() for word in words))

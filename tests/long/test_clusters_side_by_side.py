@@ -10,7 +10,7 @@ from collections.abc import Iterator
 import pytest
 
 from tests.fixtures.ceph import NewPath
-from tests.fixtures.grown import Grown, declare
+from tests.fixtures.deployed import Deployed, declare
 from tests.fixtures.packages import offer
 from tests.fixtures.rack import Managed, own_rack
 
@@ -27,7 +27,7 @@ SMALL = {"global": {"osd_pool_default_size": 1, "mon_warn_on_pool_no_redundancy"
 
 
 @pytest.fixture(scope="module")
-def clusters(managed: Managed) -> list[Grown]:
+def clusters(managed: Managed) -> list[Deployed]:
     made = [
         declare(
             managed,
@@ -42,19 +42,19 @@ def clusters(managed: Managed) -> list[Grown]:
     fsid = managed.server.ctl("cluster", "create", "n2").stdout.split()[-1]
     managed.wait_for(lambda: managed.admin.get(f"cluster/{fsid}/mon").status_code == 200, 60)
     managed.server.ctl("declared", "adopt", "third", "--cluster", fsid)
-    made.append(Grown(managed, "third"))
+    made.append(Deployed(managed, "third"))
     for each in made:
         each.wait_until_ready()
     return made
 
 
-def run(cluster: Grown, program: str, *words: str, **more: object) -> str:
+def run(cluster: Deployed, program: str, *words: str, **more: object) -> str:
     host = cluster.hosts["n1"]
     name = cluster.fsid if cluster.fsid in host.run("ls", "/etc/ceph").stdout else "ceph"
     return host.run(program, "--cluster", name, *words, **more).stdout
 
 
-def test_frozen_hosts_of_one_do_not_slow_the_others_down(clusters: list[Grown]) -> None:
+def test_frozen_hosts_of_one_do_not_slow_the_others_down(clusters: list[Deployed]) -> None:
     seconds: dict[bool, list[float]] = {False: [], True: []}
     third = clusters[2]
     for turn in range(40):
@@ -78,7 +78,7 @@ def test_frozen_hosts_of_one_do_not_slow_the_others_down(clusters: list[Grown]) 
     assert frozen_median < 1.5 * idle
 
 
-def test_an_image_is_mirrored(clusters: list[Grown]) -> None:
+def test_an_image_is_mirrored(clusters: list[Deployed]) -> None:
     east, west, _ = clusters
     offer([east.hosts["n1"]], "rbd-mirror")
     for each in (east, west):
@@ -94,7 +94,7 @@ def test_an_image_is_mirrored(clusters: list[Grown]) -> None:
 
 
 def test_one_is_deleted_without_data_or_by_its_name_and_the_others_stay(
-    clusters: list[Grown],
+    clusters: list[Deployed],
 ) -> None:
     east, west, third = clusters
     run(east, "ceph", "osd", "pool", "create", "kept", "8")

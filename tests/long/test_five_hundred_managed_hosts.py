@@ -15,8 +15,8 @@ from calamari_demo import ports
 from calamari_sim.control import Shape
 from calamari_sim.stack import SimulatedStack
 from tests.fixtures.ceph import NewPath
-from tests.fixtures.grown import SERVICES
-from tests.fixtures.house import BAND
+from tests.fixtures.deployed import SERVICES
+from tests.fixtures.sandbox import BAND
 from tests.fixtures.stack import Stack
 
 pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(1800)]

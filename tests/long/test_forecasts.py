@@ -15,11 +15,11 @@ from calamari_demo import ports
 from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.cluster_spec import ClusterSpec, PoolSpec
 from calamari_demo.processes import wait_until
-from cthulhu.osds.preview import Changes, Preview, Sums, build_preview, changes_of
+from cthulhu.rados.osds.preview import Changes, Preview, Sums, build_preview, changes_of
 from cthulhu.requests.plan import Command
 from tests.fixtures.agent import LoadAgent
 from tests.fixtures.ceph import NewPath
-from tests.fixtures.house import BAND
+from tests.fixtures.sandbox import BAND
 from tests.unit.cthulhu.world import as_osd_map
 
 pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(1800)]

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from tests.fixtures.ceph import NewPath
-from tests.fixtures.grown import Grown, declare
+from tests.fixtures.deployed import Deployed, declare
 from tests.fixtures.rack import own_rack
 
 pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(3600)]
@@ -22,7 +22,7 @@ ON_N2 = {
 
 
 @pytest.fixture(scope="module")
-def lab(new_path: NewPath) -> Iterator[Grown]:
+def lab(new_path: NewPath) -> Iterator[Deployed]:
     with own_rack(new_path("own"), hosts=2, disks=3) as managed:
         made = declare(
             managed, "lab", hosts=["n1"], mon={"count": 1}, mgr={"count": 1}, osds=[ON_N1]
@@ -31,21 +31,21 @@ def lab(new_path: NewPath) -> Iterator[Grown]:
         yield made
 
 
-def ready(lab: Grown) -> None:
+def ready(lab: Deployed) -> None:
     lab.wait_until(lambda: lab.declared()["state"] == "Ready", lab.declared, PATIENCE)
 
 
-def placement_groups(lab: Grown) -> list[dict[str, Any]]:
+def placement_groups(lab: Deployed) -> list[dict[str, Any]]:
     return list(lab.ceph("pg", "ls").get("pg_stats", ()))
 
 
-def above(lab: Grown, host: str) -> dict[str, str]:
+def above(lab: Deployed, host: str) -> dict[str, str]:
     (osd, *_) = lab.ceph("osd", "ls-tree", host)
     found: dict[str, str] = lab.ceph("osd", "find", str(osd))["crush_location"]
     return {kind: name for kind, name in found.items() if kind != "host"}
 
 
-def test_one_host_with_three_osds_becomes_healthy(lab: Grown) -> None:
+def test_one_host_with_three_osds_becomes_healthy(lab: Deployed) -> None:
     lab.says("osd pool create images 8")
     lab.says("osd pool set images pg_autoscale_mode off")
     lab.says("osd pool application enable images rbd")
@@ -59,7 +59,7 @@ def test_one_host_with_three_osds_becomes_healthy(lab: Grown) -> None:
     )
 
 
-def test_a_second_host_gets_a_replica_of_everything_and_none_is_lost(lab: Grown) -> None:
+def test_a_second_host_gets_a_replica_of_everything_and_none_is_lost(lab: Deployed) -> None:
     plan = lab.change(hosts=["n1", "n2"], osds=[ON_N1, ON_N2])
     assert "Place replicas on different hosts" in [step["headline"] for step in plan]
     ready(lab)
@@ -73,7 +73,7 @@ def test_a_second_host_gets_a_replica_of_everything_and_none_is_lost(lab: Grown)
     )
 
 
-def test_hosts_with_osds_move_to_their_rack_and_the_rack_to_its_zone(lab: Grown) -> None:
+def test_hosts_with_osds_move_to_their_rack_and_the_rack_to_its_zone(lab: Deployed) -> None:
     for location in ({"rack": "r1"}, {"rack": "r1", "zone": "a"}):
         plan = lab.change(hosts=[{"hostname": it, "location": location} for it in ("n1", "n2")])
         assert {step["impact"] for step in plan} == {"moves_data"}
@@ -82,7 +82,9 @@ def test_hosts_with_osds_move_to_their_rack_and_the_rack_to_its_zone(lab: Grown)
     assert lab.declared()["drift"] == []
 
 
-def test_a_host_that_an_operator_moved_is_drift_until_the_document_is_applied(lab: Grown) -> None:
+def test_a_host_that_an_operator_moved_is_drift_until_the_document_is_applied(
+    lab: Deployed,
+) -> None:
     lab.says("osd crush move n2 rack=r9 root=default")
     lab.until(lambda: lab.declared()["drift"])
     assert lab.declared()["drift"] == ["The host n2 is not in rack=r1 zone=a in the CRUSH map"]
@@ -91,13 +93,13 @@ def test_a_host_that_an_operator_moved_is_drift_until_the_document_is_applied(la
     lab.until(lambda: above(lab, "n2")["rack"] == "r1")
 
 
-def test_a_location_given_through_the_api_moves_the_host(lab: Grown) -> None:
+def test_a_location_given_through_the_api_moves_the_host(lab: Deployed) -> None:
     assert lab.admin.post("cluster_spec/lab/release").status_code == 204
     assert lab.admin.patch("host/n2", {"location": {"rack": "r2"}}).status_code == 200
     lab.until(lambda: above(lab, "n2") == {"rack": "r2", "zone": "a", "root": "default"})
 
 
-def test_an_osd_outside_of_its_hosts_bucket_has_noout_during_maintenance(lab: Grown) -> None:
+def test_an_osd_outside_of_its_hosts_bucket_has_noout_during_maintenance(lab: Deployed) -> None:
     (number,) = lab.ceph("osd", "ls-tree", "n2")
 
     def state() -> set[str]:

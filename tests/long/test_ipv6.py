@@ -8,7 +8,7 @@ from collections.abc import Iterator
 import pytest
 
 from tests.fixtures.ceph import NewPath
-from tests.fixtures.grown import Grown
+from tests.fixtures.deployed import Deployed
 from tests.fixtures.rack import own_rack
 
 pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(3600)]
@@ -26,7 +26,7 @@ DOCUMENT = {
 
 
 @pytest.fixture(scope="module")
-def cluster(new_path: NewPath) -> Iterator[Grown]:
+def cluster(new_path: NewPath) -> Iterator[Deployed]:
     with own_rack(new_path("six"), hosts=3) as managed:
         for name, host in managed.rack.hosts.items():
             host.run("ip", "address", "add", f"{PREFIX}{name[1]}/64", "dev", "eth0", "nodad")
@@ -41,14 +41,14 @@ def cluster(new_path: NewPath) -> Iterator[Grown]:
             ),
             120,
         )
-        made = Grown(managed, "six")
+        made = Deployed(managed, "six")
         made.wait_until(
             lambda: made.declared()["state"] == "Ready", lambda: made.declared()["conditions"], 900
         )
         yield made
 
 
-def test_every_daemon_listens_by_ipv6_alone(cluster: Grown) -> None:
+def test_every_daemon_listens_by_ipv6_alone(cluster: Deployed) -> None:
     def listening() -> list[tuple[str, str]]:
         shown = cluster.hosts["n2"].run("ss", "-Hltnp").stdout
         return re.findall(r' (\S+):\d+ .*"(ceph-\w+|radosgw)"', shown)
@@ -59,13 +59,13 @@ def test_every_daemon_listens_by_ipv6_alone(cluster: Grown) -> None:
     assert {address for address, _ in listening()} == {f"[{PREFIX}2]"}
 
 
-def test_the_gateway_answers_another_host(cluster: Grown) -> None:
+def test_the_gateway_answers_another_host(cluster: Deployed) -> None:
     assert (
         "ListAllMyBuckets" in cluster.hosts["n1"].run("curl", "-gs", f"http://[{PREFIX}2]/").stdout
     )
 
 
-def test_the_servers_are_shown_with_their_addresses(cluster: Grown) -> None:
+def test_the_servers_are_shown_with_their_addresses(cluster: Deployed) -> None:
     assert {row["frontend_addr"] for row in cluster.get("server")} == {
         f"{PREFIX}{n}" for n in "123"
     }

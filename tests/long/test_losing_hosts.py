@@ -8,7 +8,7 @@ from collections.abc import Iterator
 import pytest
 
 from tests.fixtures.ceph import NewPath
-from tests.fixtures.grown import Grown, declare
+from tests.fixtures.deployed import Deployed, declare
 from tests.fixtures.rack import Managed, own_rack
 
 pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(3600)]
@@ -21,7 +21,7 @@ def managed(new_path: NewPath) -> Iterator[Managed]:
 
 
 @pytest.fixture(scope="module")
-def lab(managed: Managed) -> Grown:
+def lab(managed: Managed) -> Deployed:
     made = declare(
         managed, "lab", hosts=list(managed.rack.hosts), osds=[{"data_devices": {"all": True}}]
     )
@@ -29,7 +29,7 @@ def lab(managed: Managed) -> Grown:
     return made
 
 
-def test_beside_a_frozen_host_all_else_goes_on(lab: Grown) -> None:
+def test_beside_a_frozen_host_all_else_goes_on(lab: Deployed) -> None:
     lab.hosts["n4"].freeze()
     try:
         lab.change(services=[{"service_type": "crash"}])
@@ -40,7 +40,7 @@ def test_beside_a_frozen_host_all_else_goes_on(lab: Grown) -> None:
     assert len(lab.daemons("crash")) == 4
 
 
-def test_a_lost_monitor_is_replaced_though_cthulhu_dies_in_the_middle(lab: Grown) -> None:
+def test_a_lost_monitor_is_replaced_though_cthulhu_dies_in_the_middle(lab: Deployed) -> None:
     lab.change(mon={"replace_after": 10})
     first = lab.ceph("mon", "dump")["epoch"]
     lab.hosts["n3"].power_off()
@@ -62,21 +62,21 @@ def test_a_lost_monitor_is_replaced_though_cthulhu_dies_in_the_middle(lab: Grown
     assert lab.ceph("mon", "dump")["epoch"] == now["epoch"]
 
 
-def test_a_host_that_the_document_no_longer_names_is_drained_and_removed(lab: Grown) -> None:
+def test_a_host_that_the_document_no_longer_names_is_drained_and_removed(lab: Deployed) -> None:
     plan = lab.change(hosts=["n1", "n2", "n4"], mon={})
     assert "moves_data" in {step["impact"] for step in plan}
     lab.until(lambda: lab.admin.get("host/n3").status_code == 404)
     assert len(lab.ceph("osd", "ls")) == 3
 
 
-def test_a_dead_disk_is_named_by_its_host(lab: Grown) -> None:
+def test_a_dead_disk_is_named_by_its_host(lab: Deployed) -> None:
     lab.hosts["n2"].pull_disk(lab.hosts["n2"].disks[0])
     lab.says("osd pool create something 8")
     lab.until(lambda: lab.condition("OsdsReady")["hosts"] == ["n2"])
     assert lab.declared()["state"] == "NotReady"
 
 
-def test_a_host_that_will_never_come_back_is_forgotten_with_its_key(lab: Grown) -> None:
+def test_a_host_that_will_never_come_back_is_forgotten_with_its_key(lab: Deployed) -> None:
     lab.hosts["n2"].power_off()
     lab.until(lambda: lab.admin.post("host/n2/give_up").status_code < 300)
     lab.until(lambda: lab.admin.get("host/n2").status_code == 404)

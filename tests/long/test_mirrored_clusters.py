@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
+from tests.fixtures.deployed import declare
 from tests.fixtures.disaster import Site, lose_the_primary
-from tests.fixtures.grown import declare
 from tests.fixtures.rack import own_rack
 from tests.fixtures.secret_search import SecretSearch
 

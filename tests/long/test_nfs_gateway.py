@@ -11,7 +11,7 @@ import pytest
 
 from calamari_demo.salt_conf import REPOSITORY
 from tests.fixtures.ceph import NewPath
-from tests.fixtures.grown import Grown, declare
+from tests.fixtures.deployed import Deployed, declare
 from tests.fixtures.rack import own_rack
 
 pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(1200)]
@@ -32,8 +32,8 @@ s3_client("http://10.88.0.1:80", "a", "b").put_object(Bucket="photos", Key="z", 
 
 
 @pytest.fixture(scope="module")
-def lab(new_path: NewPath) -> Iterator[Grown]:
-    """Not `grown`, which tests wait for until it is healthy: one OSD never is."""
+def lab(new_path: NewPath) -> Iterator[Deployed]:
+    """Not `deployed`, which tests wait for until it is healthy: one OSD never is."""
     with own_rack(new_path("nfs"), hosts=1) as managed:
         made = declare(
             managed,
@@ -53,7 +53,7 @@ def lab(new_path: NewPath) -> Iterator[Grown]:
         yield made
 
 
-def export(lab: Grown, pseudo_path: str, **body: Any) -> tuple[str, str]:
+def export(lab: Deployed, pseudo_path: str, **body: Any) -> tuple[str, str]:
     """The export's path in the API, and libnfs' URL of the file `a` by its mount command."""
     body["pseudo_path"] = pseudo_path
     lab.wait_for_request(lab.admin.post(lab.path("nfs_export"), body))
@@ -64,11 +64,11 @@ def export(lab: Grown, pseudo_path: str, **body: Any) -> tuple[str, str]:
     return lab.path(f"nfs_export/{row['id']}"), url
 
 
-def succeeds(lab: Grown, *words: str) -> bool:
+def succeeds(lab: Deployed, *words: str) -> bool:
     return not lab.hosts["n1"].run(*words, check=False).returncode
 
 
-def test_a_directory_is_served_without_an_orchestrator(lab: Grown) -> None:
+def test_a_directory_is_served_without_an_orchestrator(lab: Deployed) -> None:
     assert lab.get("nfs_export") == []
     (cluster,) = lab.get("nfs_cluster")
     assert [(it["host"], it["port"]) for it in cluster["gateways"]] == [("n1", PORT)]
@@ -79,7 +79,7 @@ def test_a_directory_is_served_without_an_orchestrator(lab: Grown) -> None:
     lab.until(lambda: not succeeds(lab, "nfs-cat", url))
 
 
-def test_a_bucket_is_served_with_calamari_as_the_orchestrator(lab: Grown) -> None:
+def test_a_bucket_is_served_with_calamari_as_the_orchestrator(lab: Deployed) -> None:
     lab.change(mgr={"count": 1, "module": True})
     lab.until(lambda: succeeds(lab, "ceph", "nfs", "cluster", "ls"))
     bucket = {"name": "photos", "owner": "anna"}

@@ -16,7 +16,7 @@ import pytest
 
 from calamari_demo import ports, processes
 from calamari_demo.rack.__main__ import MARKER
-from tests.fixtures.house import BAND
+from tests.fixtures.sandbox import BAND
 from tests.integration.test_demo import Demo
 
 from .test_tutorial_storage import commands_of

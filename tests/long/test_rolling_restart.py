@@ -8,14 +8,14 @@ import pytest
 
 from tests.fixtures.bursts import is_clean
 from tests.fixtures.ceph import NewPath
-from tests.fixtures.grown import Grown, declare
+from tests.fixtures.deployed import Deployed, declare
 from tests.fixtures.rack import own_rack
 from tests.fixtures.writing_client import writing
 
 pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(3600)]
 
 
-def restart_all(lab: Grown, limit: int) -> float:
+def restart_all(lab: Deployed, limit: int) -> float:
     """Seconds until every OSD is up again."""
 
     def up_from() -> dict[int, int]:

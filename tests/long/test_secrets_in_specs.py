@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.fixtures.grown import Grown
+from tests.fixtures.deployed import Deployed
 from tests.fixtures.rack import own_rack
 from tests.fixtures.secret_search import SecretSearch
 
@@ -17,7 +17,7 @@ def test_a_password_is_set_by_the_bootstrap_and_repaired_after_a_restart(new_pat
     with own_rack(new_path("own"), hosts=1) as managed:
         made = managed.admin.put("cluster_spec/lab", {"document": DOCUMENT})
         assert made.status_code == 201, made.text
-        lab = Grown(managed)
+        lab = Deployed(managed)
         lab.until(lambda: all(step["done"] for step in lab.declared()["plan"]))
         assert lab.says(f"config get mon {OPTION}").strip() == MARK
 

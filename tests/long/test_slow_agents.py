@@ -10,7 +10,7 @@ from calamari_demo import ports
 from calamari_sim.control import Shape
 from calamari_sim.stack import SimulatedStack
 from tests.fixtures.ceph import NewPath
-from tests.fixtures.house import BAND
+from tests.fixtures.sandbox import BAND
 from tests.sim.crowd import SETTINGS, Crowd, wait_for
 
 pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(1200)]

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 import pytest
 
 from tests.fixtures.ceph import NewPath
-from tests.fixtures.grown import declare
+from tests.fixtures.deployed import declare
 from tests.fixtures.rack import Managed, own_rack
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(3600)]

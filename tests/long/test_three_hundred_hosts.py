@@ -13,7 +13,7 @@ from bench.report import Report
 from calamari_demo import ports
 from calamari_sim.stack import SimulatedStack
 from tests.fixtures.ceph import NewPath
-from tests.fixtures.house import BAND
+from tests.fixtures.sandbox import BAND
 from tests.sim.crowd import SETTINGS, Crowd, wait_for
 from tests.sim.troubles import endured
 

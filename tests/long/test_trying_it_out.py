@@ -15,7 +15,7 @@ import pytest
 from calamari_demo import ports, processes
 from calamari_demo.api_client import ApiClient
 from calamari_demo.rack import unmet_prerequisite
-from tests.fixtures.house import BAND
+from tests.fixtures.sandbox import BAND
 
 pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(900)]
 

@@ -11,7 +11,7 @@ import pytest
 from calamari_demo import processes
 from calamari_demo.rack.initial_cluster import LAB
 from calamari_demo.salt_conf import REPOSITORY
-from tests.fixtures.grown import Grown
+from tests.fixtures.deployed import Deployed
 from tests.fixtures.rack import own_rack
 
 pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(900)]
@@ -35,7 +35,7 @@ def test_clients_use_block_file_and_object_storage_with_what_calamari_hands_out(
     with own_rack(new_path("own")) as managed:
         rack, began = managed.rack, time.monotonic()
         managed.server.ctl("apply", "-f", str(LAB))
-        lab = Grown(managed)
+        lab = Deployed(managed)
         lab.wait_until(lambda: lab.declared()["state"] == "Ready", lab.declared, 600)
         ready = time.monotonic() - began
 

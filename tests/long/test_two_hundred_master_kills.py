@@ -132,4 +132,4 @@ def test_the_gateway_answers_after_each_kill(salt: SaltCluster, new_path: NewPat
         process.wait(30)
         pytest.fail(f"Seed {seed}: {error}\n{gateway.log()[-12000:]}")
     assert gateway.stop() == 0
-    assert "cthulhu.watchdog" not in gateway.log()
+    assert "cthulhu.base.watchdog" not in gateway.log()

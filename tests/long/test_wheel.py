@@ -12,7 +12,7 @@ from calamari_demo import ports, processes
 from calamari_demo.api_client import ApiClient
 from calamari_demo.salt_conf import REPOSITORY
 from tests.fixtures.ceph import NewPath
-from tests.fixtures.house import BAND
+from tests.fixtures.sandbox import BAND
 
 pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(1800)]
 

@@ -15,8 +15,8 @@ from calamari_diamond import cluster, config, images
 from calamari_diamond.totals import Totals
 from calamari_sim.perf_sockets import Daemon, PerfSocket
 from cthulhu.metrics.sender import Sender
-from cthulhu.own_metrics import PREFIX, OwnMetrics
 from cthulhu.rpc_server.call_times import CallTimes
+from cthulhu.service.own_metrics import PREFIX, OwnMetrics
 from cthulhu.wire import HubStatus
 from tests.unit.cthulhu.rpc_calls import Service
 from tests.unit.cthulhu.three_osds import a_map

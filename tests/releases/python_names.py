@@ -70,7 +70,7 @@ def _names(tree: Path) -> Iterator[str]:
         module = importlib.import_module(name)
         own = [key for key, value in vars(module).items() if _module_of(value) == name]
         yield from (f"{name}.{key}" for key in getattr(module, "__all__", own) if key[0] != "_")
-    for page in tree.glob("docs/*.md"):
+    for page in tree.glob("docs/**/*.md"):
         for module, names in _IMPORT.findall(page.read_text()):
             # A tutorial also imports what its reader is to write
             if module.startswith(OURS) and importlib.util.find_spec(module):

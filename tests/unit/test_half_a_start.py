@@ -9,14 +9,14 @@ from pathlib import Path
 import pytest
 
 from calamari_demo import processes
-from tests.fixtures.house import CannotStart, House
+from tests.fixtures.sandbox import CannotStart, Sandbox
 
 SLEEPER = [sys.executable, "-I", "-S", "-c", "import time; time.sleep(600)"]
 
 
 @pytest.fixture
-def house(tmp_path: Path) -> Iterator[House]:
-    yield House(tmp_path, base_port=0)
+def sandbox(tmp_path: Path) -> Iterator[Sandbox]:
+    yield Sandbox(tmp_path, base_port=0)
     processes.sweep(tmp_path)
 
 
@@ -32,19 +32,19 @@ def never_answers(home: Path) -> None:
     pytest.fail("no answer")
 
 
-def test_it_leaves_nothing_in_the_way_of_the_next_try(house: House) -> None:
-    other = house.start("ceph", daemon)
+def test_it_leaves_nothing_in_the_way_of_the_next_try(sandbox: Sandbox) -> None:
+    other = sandbox.start("ceph", daemon)
     with pytest.raises(pytest.fail.Exception):
-        house.start("salt", never_answers)
-    assert [process.pid for process in processes.find(house.directory)] == [other]
-    assert not (house.directory / "salt").exists()
-    assert processes.is_alive(house.start("salt", daemon))
+        sandbox.start("salt", never_answers)
+    assert [process.pid for process in processes.find(sandbox.directory)] == [other]
+    assert not (sandbox.directory / "salt").exists()
+    assert processes.is_alive(sandbox.start("salt", daemon))
 
 
-def test_after_two_nobody_waits_for_a_third(house: House) -> None:
+def test_after_two_nobody_waits_for_a_third(sandbox: Sandbox) -> None:
     for _ in range(2):
         with pytest.raises(pytest.fail.Exception):
-            house.start("salt", never_answers)
+            sandbox.start("salt", never_answers)
     with pytest.raises(CannotStart, match="salt did not start: no answer; then: no answer"):
-        house.start("salt", daemon)
-    assert processes.is_alive(house.start("ceph", daemon))
+        sandbox.start("salt", daemon)
+    assert processes.is_alive(sandbox.start("ceph", daemon))

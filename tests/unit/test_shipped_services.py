@@ -14,7 +14,7 @@ import salt.config
 
 from calamari_demo import supervisor
 from calamari_rest.faces import all_endpoints
-from cthulhu import watchdog
+from cthulhu.base import watchdog
 
 REPOSITORY = Path(__file__).resolve().parents[2]
 UNITS = REPOSITORY / "conf/systemd"

@@ -1,4 +1,4 @@
-"""The two files of docs/adding-a-resource.md work as they stand there."""
+"""The two files of docs/dev/adding-a-resource.md work as they stand there."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from cthulhu.rpc import discovery
 from .cthulhu.maps_only import Maps
 from .cthulhu.world import FSID
 
-PAGE = Path(__file__).parents[2] / "docs" / "adding-a-resource.md"
+PAGE = Path(__file__).parents[2] / "docs" / "dev" / "adding-a-resource.md"
 DUMP = {
     "pg_stats": [
         {

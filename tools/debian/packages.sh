@@ -16,7 +16,7 @@ trap 'rm -rf --one-file-system -- "$scratch"' EXIT
 
 copy_sources() {
   mkdir -p "$root"/{opt/calamari,out}
-  { git ls-files -- . ':!tests' ':!bench' ':!webapp/ui' ':!.*'; echo webapp/ui/dist; } |
+  { git ls-files -- . ':!tests' ':!bench' ':!demo' ':!webapp/ui' ':!.*'; echo webapp/ui/dist; } |
     tar -c --mode=go=u,go-w -T - | tar -x --no-same-owner -C "$root/opt/calamari"
 }
 

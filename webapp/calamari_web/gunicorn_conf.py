@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from calamari_rest.metrics.web_counters import counters
 from calamari_web.configuration import load_config
-from cthulhu.active_file import ActiveFile
+from cthulhu.base.active_file import ActiveFile
 
 if TYPE_CHECKING:
     from gunicorn.arbiter import Arbiter

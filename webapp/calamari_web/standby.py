@@ -8,7 +8,7 @@ from django.http import HttpRequest
 from django.http.response import HttpResponseBase
 
 from calamari_rest.problems import problem_response
-from cthulhu.active_file import ActiveFile
+from cthulhu.base.active_file import ActiveFile
 
 from .middleware import GetResponse
 

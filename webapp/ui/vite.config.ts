@@ -32,7 +32,7 @@ export default defineConfig(({ mode }) => {
     resolve: { alias: { "@": fileURLToPath(new URL("./src", import.meta.url)) } },
     server: { host: "127.0.0.1", proxy: { "/api": { target: server, changeOrigin: false } } },
     build: {
-      // Somewhere else, so that several people can build and serve side by side (docs/adding-a-page.md).
+      // Somewhere else, so that several people can build and serve side by side (docs/dev/adding-a-page.md).
       outDir: process.env.CALAMARI_UI ?? "dist",
       emptyOutDir: !login,
       rolldownOptions: { input: login ? "login.html" : "index.html" },

@@ -10,7 +10,7 @@ from typing import Annotated, Any
 
 import msgspec
 
-from ..clock import from_epoch, iso
+from ..base.clock import from_epoch, iso
 from ..events.stream import Stream
 from ..formats import Time
 
@@ -75,7 +75,7 @@ class _WireLog(msgspec.Struct):
 
 
 class ClusterLog:
-    """Caches the latest lines of one cluster's log (docs/agent.md)."""
+    """Caches the latest lines of one cluster's log (docs/dev/agent.md)."""
 
     def __init__(self, fsid: str, stream: Stream) -> None:
         self._fsid = fsid

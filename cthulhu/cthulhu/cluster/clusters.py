@@ -8,9 +8,9 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-from ..clock import now
+from ..base.clock import now
+from ..base.hooks import Hooks
 from ..errors import NotFound
-from ..hooks import Hooks
 from ..persistence import clusters as table
 from ..persistence import health as health_table
 from ..persistence.store import Store

@@ -10,7 +10,7 @@ from typing import Any, TypeVar, cast
 
 import msgspec
 
-from ..yielding import CHECK_EVERY, Pause
+from ..base.yielding import CHECK_EVERY, Pause
 
 S = TypeVar("S", bound=msgspec.Struct)
 
@@ -39,7 +39,7 @@ def unpack(data: bytes, pause: Pause) -> bytes:
 
 
 def spliced(old: bytes, change: dict[str, Any], pause: Pause) -> bytes:
-    """`old` with an agent's delta applied (docs/agent.md).
+    """`old` with an agent's delta applied (docs/dev/agent.md).
 
     Raises ValueError if the delta has another base; KeyError, TypeError, zlib.error.
     """

@@ -1,6 +1,6 @@
 """The registry that answers "who uses this", for pages and for the guards of deletions.
 
-An object's dependents mostly belong to features above its own, so `cthulhu.used_by` registers the
+An object's dependents mostly belong to features above its own, so `cthulhu.storage.used_by` registers the
 finders here, where every feature can ask them.
 """
 

@@ -10,7 +10,7 @@ from typing import Any
 import gevent
 from gevent.event import AsyncResult
 
-from ..backoff import backoff
+from ..base.backoff import backoff
 from ..errors import GatewayError, GatewayUnavailable
 from ..remote.jobs import FunctionMissing, JobFailed, Jobs, NoAnswer
 from .sync_objects import SyncType, Version

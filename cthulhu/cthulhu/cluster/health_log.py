@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from ..clock import now
+from ..base.clock import now
 from ..persistence import health as table
 from ..persistence.health import ActiveCheck, MuteNote
 from ..persistence.store import Store

@@ -1,4 +1,4 @@
-"""The `ceph/server` event of a minion, typed and checked (docs/agent.md)."""
+"""The `ceph/server` event of a minion, typed and checked (docs/dev/agent.md)."""
 
 from __future__ import annotations
 

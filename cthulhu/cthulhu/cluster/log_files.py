@@ -5,8 +5,8 @@ from __future__ import annotations
 import logging
 import re
 
+from ..base.yielding import yielding
 from ..errors import AgentFailed, GatewayUnavailable, NoReply
-from ..yielding import yielding
 from .cluster_log import LogEntryRow, level_of, row_of
 from .deployment_tool import CEPHADM, deployment_tool
 from .view import ClusterView

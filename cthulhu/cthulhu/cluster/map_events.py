@@ -10,9 +10,9 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Any
 
+from ..base.yielding import Pause, no_yield, yielding
 from ..events.event import Severity
 from ..events.eventer import Eventer
-from ..yielding import Pause, no_yield, yielding
 from .maps import Health, MonStatus
 from .osd_map import Osd, OsdMap
 from .sync_objects import SyncObject, SyncType

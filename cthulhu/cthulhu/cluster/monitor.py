@@ -12,14 +12,14 @@ import gevent
 from gevent.event import Event
 from gevent.lock import Semaphore
 
-from ..clock import from_epoch
+from ..base.clock import from_epoch
+from ..base.yielding import Pause, Yielder, no_yield
 from ..config import Config
 from ..events.eventer import Eventer
 from ..events.stream import Stream
 from ..persistence import clusters as table
 from ..persistence.store import Store
 from ..remote.jobs import JobFailed, Jobs, NoAnswer
-from ..yielding import Pause, Yielder, no_yield
 from .client_io import ClientIo
 from .cluster_log import ClusterLog
 from .contacts import Contacts
@@ -160,7 +160,7 @@ class ClusterMonitor:
     # Heartbeats and maps
 
     def on_heartbeat(self, minion_id: str, payload: dict[str, Any]) -> None:
-        """A `ceph/cluster/<fsid>` event (docs/agent.md)."""
+        """A `ceph/cluster/<fsid>` event (docs/dev/agent.md)."""
         now = time.time()
         contact = self._contacts.observe(minion_id, payload, now)
         before, self._confirmed = self._confirmed, now

@@ -15,8 +15,8 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar, overload
 
 import msgspec
 
+from ..base.yielding import Yielder, yielding
 from ..errors import AgentFailed, ClusterUnavailable, NotFound, NotReady
-from ..yielding import Yielder, yielding
 from .osd_map import Pool
 from .query_cache import Cached, QueryCache
 from .sync_objects import SyncType

@@ -1,4 +1,4 @@
-"""QueryCache: the results of live queries by key (docs/adding-a-resource.md)."""
+"""QueryCache: the results of live queries by key (docs/dev/adding-a-resource.md)."""
 
 from __future__ import annotations
 

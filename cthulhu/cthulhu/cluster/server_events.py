@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable
 
-from ..clock import iso
+from ..base.clock import iso
 from ..events.event import Severity
 from ..events.eventer import Eventer
 from .heartbeat import AgentProblem

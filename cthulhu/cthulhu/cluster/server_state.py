@@ -8,7 +8,7 @@ from typing import Annotated, Any
 
 import msgspec
 
-from ..clock import iso
+from ..base.clock import iso
 from ..formats import Time, one_of
 from ..persistence.servers import StoredServer
 from .heartbeat import DEFAULT_PERIOD, AgentProblem, ServiceKey

@@ -10,14 +10,14 @@ from typing import Any, NamedTuple
 
 import msgspec
 
-from ..clock import from_epoch, now
+from ..base.clock import from_epoch, now
+from ..base.yielding import Pause, no_yield, yielding
 from ..config import Config
 from ..errors import NotFound
 from ..events.eventer import Eventer
 from ..events.stream import Stream
 from ..persistence import servers as table
 from ..persistence.store import Store
-from ..yielding import Pause, no_yield, yielding
 from .heartbeat import BadHeartbeat, ServerHeartbeat, ServiceKey, parse, parse_mon_status
 from .inventory import MAPPED, Inventory
 from .maps import MdsMap, MonMap, MonStatus
@@ -163,7 +163,7 @@ class ServerMonitor:
         self.generation += 1
 
     def on_heartbeat(self, minion_id: str, payload: dict[str, Any]) -> None:
-        """A `ceph/server` event (docs/agent.md). A bad one is logged and ignored."""
+        """A `ceph/server` event (docs/dev/agent.md). A bad one is logged and ignored."""
         try:
             heartbeat = parse(minion_id, payload)
         except BadHeartbeat as error:

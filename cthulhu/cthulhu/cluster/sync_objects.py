@@ -11,8 +11,8 @@ import msgspec
 
 from calamari_agent.secret_rule import hidden_config
 
+from ..base.yielding import Pause, no_yield
 from ..errors import NotReady
-from ..yielding import Pause, no_yield
 from .decoding import Parts, assemble, parts_of, spliced, unpack
 from .maps import Config, Health, MdsMap, MonMap, MonStatus, PgSummary
 from .osd_map import OsdMap
@@ -83,7 +83,7 @@ class SyncObject:
         former: SyncObject | None = None,
     ) -> SyncObject:
         """From an agent's `{"version", "encoding", "data"}`, or from a delta to `former`
-        (docs/agent.md). Raises BadSyncObject."""
+        (docs/dev/agent.md). Raises BadSyncObject."""
         try:
             kind = SyncType(sync_type)
             version = payload["version"]

@@ -6,7 +6,7 @@ import json
 from collections.abc import Callable
 from contextlib import suppress
 
-from ..clock import iso, now
+from ..base.clock import iso, now
 from ..errors import CalamariError, Conflict
 from ..events.eventer import Eventer, Severity
 from ..orchestrator import versions

@@ -15,8 +15,8 @@ from ..orchestrator.daemon_types import TYPES
 from ..orchestrator.specs import HostSpec, PlacementSpec, ServiceSpec
 from ..orchestrator.specs.errors import SpecInvalid
 from ..orchestrator.specs.hosts import check_location
-from ..orchestrator.specs.making import Record, named
 from ..orchestrator.specs.options import option_value
+from ..orchestrator.specs.record import Record, named
 from ..orchestrator.specs.service import fields_of, type_in
 from ..orchestrator.steps.settings import as_text
 from .empty_values import refuse_empty_values

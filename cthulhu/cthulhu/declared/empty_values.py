@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from ..orchestrator.specs.errors import SpecInvalid
-from ..orchestrator.specs.making import named
+from ..orchestrator.specs.record import named
 
 _DANGERS = {
     r"storage\.nfs_exports\.clients": "a new export admits everybody",

@@ -12,10 +12,10 @@ import gevent
 import msgspec
 from gevent.lock import RLock
 
-from ..clock import now
+from ..base.clock import now
+from ..base.hooks import Hooks
 from ..errors import CalamariError, ClusterUnavailable, Conflict, Invalid, NotFound
 from ..events.eventer import Eventer, Severity
-from ..hooks import Hooks
 from ..mgr import installing
 from ..orchestrator.actions import clusters, hosts, options, upgrades
 from ..orchestrator.actions.services import with_secrets
@@ -23,7 +23,7 @@ from ..orchestrator.engine import Engine
 from ..orchestrator.share import Share
 from ..orchestrator.snapshot import ClusterSnapshot
 from ..orchestrator.specs.files import read_document
-from ..orchestrator.specs.making import named
+from ..orchestrator.specs.record import named
 from ..orchestrator.steps import bootstrap, deletion, settings, without_maps
 from ..orchestrator.unmanaged_hosts import with_unmanaged
 from ..persistence import orchestrator as table

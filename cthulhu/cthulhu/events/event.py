@@ -7,7 +7,7 @@ from typing import Annotated
 
 import msgspec
 
-from ..clock import iso
+from ..base.clock import iso
 from ..errors import Invalid
 from ..formats import Time, one_of
 from ..persistence.events import NewEvent

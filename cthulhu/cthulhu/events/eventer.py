@@ -13,7 +13,7 @@ from django.db import Error as DatabaseError
 from django.db import InterfaceError, OperationalError
 from gevent.event import Event
 
-from ..clock import now
+from ..base.clock import now
 from ..persistence import events as table
 from ..persistence.events import NewEvent
 from ..persistence.store import Store

@@ -8,7 +8,7 @@ from typing import Any
 
 import msgspec
 
-from ..yielding import BIG, Yielder
+from ..base.yielding import BIG, Yielder
 
 
 def encode(value: Any) -> bytes:

@@ -8,8 +8,8 @@ from functools import partial
 from itertools import islice
 from typing import Any, Protocol, runtime_checkable
 
+from ..base.yielding import BIG, Yielder, yield_now, yielding
 from ..errors import Invalid
-from ..yielding import BIG, Yielder, yield_now, yielding
 from .parameters import Cursor, Filter, Listing, Order, Path, finite, integer
 from .row_types import FieldType, UnknownField, field_of, project, tree_of
 

@@ -10,7 +10,7 @@ import gevent
 from gevent import socket
 from gevent.event import Event
 
-from ..backoff import backoff
+from ..base.backoff import backoff
 
 log = logging.getLogger(__name__)
 

@@ -15,7 +15,8 @@ import msgspec
 from django.db import Error as DatabaseError
 from gevent.event import AsyncResult
 
-from ..clock import now
+from ..base.clock import now
+from ..base.redaction import redacted
 from ..errors import CalamariError, DatabaseUnavailable
 from ..events.eventer import Eventer, Severity
 from ..orchestrator.actions.services import check_types
@@ -30,11 +31,10 @@ from ..orchestrator.interface import (
 )
 from ..orchestrator.interface.completion import raise_if_exception
 from ..orchestrator.specs import HostSpec, ServiceSpec
-from ..orchestrator.specs.making import plain
+from ..orchestrator.specs.record import plain
 from ..orchestrator.times import to_text
 from ..persistence import audit
 from ..persistence.store import Store
-from ..redaction import redacted
 
 TIMEOUT = 1.3
 """Seconds; the module waits a little longer."""

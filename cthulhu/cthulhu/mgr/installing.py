@@ -11,7 +11,7 @@ import msgspec
 
 from calamari_agent.managing.mgr_module import BACKEND, NAME
 
-from ..clock import from_epoch, iso
+from ..base.clock import from_epoch, iso
 from ..errors import Conflict
 from ..formats import Time, one_of
 from ..orchestrator.actions.lookup import MANAGE, NotManaged

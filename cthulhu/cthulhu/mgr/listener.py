@@ -1,4 +1,4 @@
-"""HTTPS for the mgr module: `POST /v1/<fsid>/<name>` with a token (docs/wire.md)."""
+"""HTTPS for the mgr module: `POST /v1/<fsid>/<name>` with a token (docs/dev/wire.md)."""
 
 from __future__ import annotations
 

@@ -17,10 +17,10 @@ from gevent.lock import Semaphore
 
 from calamari_agent.managing import digest, sealing
 
+from ..base.hooks import Hooks
 from ..config import Config
 from ..errors import GatewayError, GatewayUnavailable, NotFound
 from ..events.eventer import Eventer
-from ..hooks import Hooks
 from ..orchestrator.calamari import CalamariOrchestrator
 from ..orchestrator.engine import Engine
 from ..orchestrator.interface import OrchestratorError

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from .. import __version__
-from ..clock import iso
+from ..base.clock import iso
 from ..cluster.server_state import ServerState
 from ..config import Config
 from ..orchestrator.engine import Engine

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
-from ..clock import now
+from ..base.clock import now
 from ..requests.plan import Plan
 from ..requests.user_request import State, UserRequest
 

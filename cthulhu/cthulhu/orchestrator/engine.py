@@ -15,15 +15,13 @@ from typing import Any
 import gevent
 
 from ..aliases import ON_SUCCESS
+from ..base.hooks import Hooks, Listeners
 from ..cluster.clusters import Clusters
 from ..cluster.monitor import ClusterMonitor
 from ..cluster.quorum import quorum_of
 from ..cluster.sync_objects import SyncType
 from ..errors import CalamariError, NotFound
 from ..events.stream import Stream
-from ..flags.keeper import FlagKeeper
-from ..flags.scopes import ScopedFlag
-from ..hooks import Hooks, Listeners
 from ..persistence import orchestrator as table
 from ..persistence import requests as journal
 from ..persistence.orchestrator import (
@@ -34,6 +32,8 @@ from ..persistence.orchestrator import (
     OsdRemoval,
 )
 from ..persistence.store import Store
+from ..rados.flags.keeper import FlagKeeper
+from ..rados.flags.scopes import ScopedFlag
 from ..requests.caller import Caller
 from ..requests.collection import RequestCollection
 from ..requests.user_request import State, UserRequest
@@ -42,10 +42,10 @@ from .disruptions import GRACE, Disruptions, interrupted_by
 from .endpoints import endpoints_of
 from .host_runner import KIND, HostRunner
 from .hosts import HostInventory
+from .package_versions import Sources
 from .reconciler import Reconciler
 from .safety_checks import Reading
 from .snapshot import AppliedSpec, ClusterSnapshot, HostState, MonState
-from .sources import Sources
 from .specs import ServiceSpec
 from .steps.maintenance import REASON
 from .steps.step import UPGRADE

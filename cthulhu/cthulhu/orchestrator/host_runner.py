@@ -11,7 +11,7 @@ import gevent
 import msgspec
 from gevent.lock import Semaphore
 
-from ..clock import now
+from ..base.clock import now
 from ..errors import GatewayError, GatewayUnavailable
 from ..remote.jobs import JobFailed, NoAnswer
 from ..requests import driver

@@ -11,9 +11,9 @@ import gevent
 import msgspec
 from gevent.event import Event
 
+from ..base.hooks import Listeners
 from ..cluster.servers import ServerMonitor
 from ..errors import GatewayError, GatewayUnavailable, NotFound
-from ..hooks import Listeners
 from ..persistence import orchestrator as table
 from ..persistence.orchestrator import DesiredHost, HostReportRow
 from ..persistence.store import Store

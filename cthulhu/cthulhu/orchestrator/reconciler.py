@@ -19,10 +19,10 @@ import gevent
 from gevent.event import Event
 from gevent.lock import RLock
 
-from ..backoff import backoff
+from ..base.backoff import backoff
+from ..base.yielding import Pause, Yielder, no_yield
 from ..requests.caller import Caller
 from ..requests.user_request import State, UserRequest
-from ..yielding import Pause, Yielder, no_yield
 from .admission import Admission
 from .disruptions import interrupted_by, is_rolling
 from .host_runner import KIND

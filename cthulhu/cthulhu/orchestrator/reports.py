@@ -1,4 +1,4 @@
-"""A managed host's report: the `ceph/host` event (docs/agent.md)."""
+"""A managed host's report: the `ceph/host` event (docs/dev/agent.md)."""
 
 from __future__ import annotations
 

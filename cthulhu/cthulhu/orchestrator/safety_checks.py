@@ -11,7 +11,7 @@ from gevent.event import Event
 
 from ..cluster.view import ClusterView
 from ..errors import CalamariError
-from ..osds.safety import SafeToDestroyRow, safe_to_destroy
+from ..rados.osds.safety import SafeToDestroyRow, safe_to_destroy
 from . import live_state
 from .live_state import PENDING, LiveState
 from .snapshot import ClusterSnapshot

@@ -8,8 +8,8 @@ from functools import cached_property
 
 from ..cluster.maps import Health, MdsMap, PgSummary
 from ..cluster.osd_map import Osd, OsdMap
-from ..osds.safety import SafeToDestroyRow
 from ..persistence.orchestrator import DesiredCluster, DesiredHost, DesiredService, OsdRemoval
+from ..rados.osds.safety import SafeToDestroyRow
 from .live_state import LiveState
 from .reports import DaemonReport, HostReport
 from .specs import ServiceSpec

@@ -8,9 +8,9 @@ from typing import Annotated
 
 import msgspec
 
-from ..clock import iso
+from ..base.clock import iso
+from ..base.hooks import Hooks
 from ..formats import Time, Uuid, one_of
-from ..hooks import Hooks
 from ..persistence import requests as journal
 from ..persistence.models import UserRequestRecord
 from ..persistence.store import Store

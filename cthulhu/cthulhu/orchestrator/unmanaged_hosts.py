@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ..clock import now
+from ..base.clock import now
 from ..cluster.server_state import ServerState
 from ..cluster.servers import ServerMonitor
 from ..persistence.orchestrator import DesiredHost

@@ -13,7 +13,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from ..clock import from_epoch, iso
+from ..base.clock import from_epoch, iso
 from .steps.step import Wait
 
 ANNOTATION = "waits"

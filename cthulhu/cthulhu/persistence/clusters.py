@@ -8,7 +8,7 @@ from datetime import datetime, timedelta
 
 from django.db import transaction
 
-from ..clock import now
+from ..base.clock import now
 from .models import ClusterRecord, SyncObjectRecord
 
 

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 from django.conf import settings
 from django.db import models
 
-from ..redaction import ENCRYPTED, with_secrets_replaced
+from ..base.redaction import ENCRYPTED, with_secrets_replaced
 
 if TYPE_CHECKING:
     from cryptography.fernet import Fernet

@@ -9,7 +9,7 @@ from typing import Any
 
 from django.db.models import Count, F, Func, IntegerField, Q, QuerySet
 
-from ..clock import now
+from ..base.clock import now
 from ..listing.parameters import Listing
 from .listing import Column, Page, Table, matching, query_table
 from .models import EventRecord

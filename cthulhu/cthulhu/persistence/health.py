@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 
 from django.db import transaction
 
-from ..clock import now
+from ..base.clock import now
 from ..listing.parameters import Listing
 from .listing import Column, Page, Table, query_table
 from .models import HealthCheckRecord, HealthMuteRecord

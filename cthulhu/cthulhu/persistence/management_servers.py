@@ -11,7 +11,7 @@ from django.db import transaction
 from django.db.models.functions import Now
 
 from .. import __version__
-from ..clock import iso
+from ..base.clock import iso
 from ..formats import Time, one_of
 from . import lease
 from .models import ManagementServerRecord, MinionKeyRecord

@@ -9,7 +9,7 @@ from typing import Any
 from django.db import IntegrityError, transaction
 from django.db.models import Q
 
-from ..clock import now
+from ..base.clock import now
 from ..listing.parameters import Listing
 from .listing import Column, Page, Table, query_table
 from .models import UserRequestRecord

@@ -1,1 +1,1 @@
-"""The client of salt-gateway (docs/wire.md)."""
+"""The client of salt-gateway (docs/dev/wire.md)."""

@@ -1,4 +1,4 @@
-"""Gateway: cthulhu's connection to salt-gateway (docs/wire.md)."""
+"""Gateway: cthulhu's connection to salt-gateway (docs/dev/wire.md)."""
 
 from __future__ import annotations
 
@@ -16,9 +16,9 @@ from gevent import socket
 from gevent.event import AsyncResult, Event
 from gevent.lock import Semaphore
 
+from ..base.hooks import Listeners
+from ..base.yielding import Yielder
 from ..errors import GatewayError, GatewayUnavailable
-from ..hooks import Listeners
-from ..yielding import Yielder
 from .sealed_arguments import sealed
 
 log = logging.getLogger(__name__)

@@ -7,8 +7,8 @@ from typing import Any
 
 from calamari_agent.managing.sealing import seal_argument
 
+from ..base.redaction import ENCRYPTED, OTHER_KEY, secrets_in
 from ..errors import GatewayError
-from ..redaction import ENCRYPTED, OTHER_KEY, secrets_in
 
 UNSEALING = (
     "ceph.rados_commands",

@@ -8,7 +8,7 @@ from urllib.parse import quote
 
 import msgspec
 
-from ..redaction import redacted
+from ..base.redaction import redacted
 
 MAX_KEPT = 64 * 1024
 """Maximum bytes of a stored body; a CRUSH map's text can be megabytes."""

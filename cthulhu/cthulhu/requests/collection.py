@@ -13,12 +13,12 @@ import msgspec
 from django.db import Error as DatabaseError
 from gevent.lock import Semaphore
 
-from ..clock import now
+from ..base.clock import now
+from ..base.hooks import Listeners
 from ..cluster.monitor import ClusterMonitor
 from ..errors import Conflict, NotFound
 from ..events.eventer import Eventer, Severity
 from ..events.stream import Stream
-from ..hooks import Listeners
 from ..listing.parameters import Listing
 from ..persistence import requests as journal
 from ..persistence.listing import Page

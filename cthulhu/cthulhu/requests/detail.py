@@ -9,8 +9,8 @@ import msgspec
 
 from calamari_agent.secret_rule import is_secret
 
+from ..base.redaction import HIDDEN, redacted
 from ..persistence.models import UserRequestRecord
-from ..redaction import HIDDEN, redacted
 from . import salt_runner
 from .caller import RequestCall
 from .kind import AsyncCommand

@@ -14,7 +14,7 @@ from typing import Any
 import gevent
 from gevent.lock import Semaphore
 
-from ..clock import now
+from ..base.clock import now
 from ..errors import GatewayError, GatewayUnavailable
 from ..remote.jobs import FunctionMissing, JobFailed, NoAnswer
 from . import driver

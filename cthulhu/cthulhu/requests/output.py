@@ -10,11 +10,11 @@ import msgspec
 from calamari_agent.program_output import crypted, whole_characters
 from calamari_agent.secret_rule import scope_of_output
 
+from ..base.redaction import ENCRYPTED, OTHER_KEY
 from ..errors import Conflict, GatewayError, GatewayUnavailable, NoReply
 from ..formats import Uuid
 from ..persistence.encryption import decrypted
 from ..persistence.models import UserRequestRecord
-from ..redaction import ENCRYPTED, OTHER_KEY
 from ..remote.jobs import JobFailed, Jobs, NoAnswer
 from .user_request import TRANSITIONS, State
 

@@ -7,7 +7,7 @@ from typing import Annotated, Any
 
 import msgspec
 
-from ..clock import iso, now
+from ..base.clock import iso, now
 from ..formats import Time, Uuid, one_of
 from ..persistence.models import UserRequestRecord
 from .plan import Plan

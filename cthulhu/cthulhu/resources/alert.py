@@ -6,18 +6,18 @@ from typing import Annotated
 
 import msgspec
 
-from cthulhu.alerts.measures import SCOPES
-from cthulhu.alerts.messages import measure_of, name_of
-from cthulhu.alerts.mutes import AlertMuteRow, id_of, row_of
-from cthulhu.clock import iso, now
+from cthulhu.base.clock import iso, now
+from cthulhu.base.yielding import yielding
 from cthulhu.cluster.view import ClusterView
 from cthulhu.events.event import Severity
 from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
+from cthulhu.monitoring.alerts.measures import SCOPES
+from cthulhu.monitoring.alerts.messages import measure_of, name_of
+from cthulhu.monitoring.alerts.mutes import AlertMuteRow, id_of, row_of
 from cthulhu.persistence.alerts import Alert, Mute, Rule
 from cthulhu.resource import Query
-from cthulhu.resource_bases import ListedResource
-from cthulhu.yielding import yielding
+from cthulhu.resources.shared.bases import ListedResource
 
 
 class AlertRow(msgspec.Struct):

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from cthulhu.alerts.mutes import AlertMuteRow, row_of
 from cthulhu.manager import Manager
+from cthulhu.monitoring.alerts.mutes import AlertMuteRow, row_of
 from cthulhu.persistence.alerts import Mute
 from cthulhu.resource import Caller, Query, Result
-from cthulhu.resource_bases import ListedResource
+from cthulhu.resources.shared.bases import ListedResource
 
 
 class AlertMuteResource(ListedResource):

@@ -6,12 +6,12 @@ from typing import Annotated, Any
 
 import msgspec
 
-from cthulhu.alerts.measures import SCOPES
-from cthulhu.alerts.messages import measure_of
-from cthulhu.alerts.mutes import AlertMuteRow, row_of
 from cthulhu.events.event import Severity
 from cthulhu.formats import one_of
 from cthulhu.manager import Manager
+from cthulhu.monitoring.alerts.measures import SCOPES
+from cthulhu.monitoring.alerts.messages import measure_of
+from cthulhu.monitoring.alerts.mutes import AlertMuteRow, row_of
 from cthulhu.persistence.alerts import Rule
 from cthulhu.resource import Caller, Query, Result, ServiceResource
 

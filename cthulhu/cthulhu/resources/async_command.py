@@ -7,11 +7,11 @@ from typing import Any
 
 from cthulhu.errors import Invalid
 from cthulhu.manager import Manager
-from cthulhu.programs import checked, parse
+from cthulhu.rados.command_lines import checked, parse
 from cthulhu.requests.kind import AsyncCommand
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Caller, Result
-from cthulhu.resource_bases import PostOnlyResource
+from cthulhu.resources.shared.bases import PostOnlyResource
 from cthulhu.wire import RequestAccepted
 
 TIMEOUT = 3600

@@ -6,10 +6,10 @@ from collections.abc import Sequence
 from typing import Any
 
 from cthulhu.cluster.view import ClusterView
-from cthulhu.confirmation import Deletion as Deletion
 from cthulhu.resource import Fetched, FetchedResource, Query
-from cthulhu.s3 import bucket_changes, buckets
-from cthulhu.s3.buckets import BucketRow as BucketRow
+from cthulhu.storage.confirmation import Deletion as Deletion
+from cthulhu.storage.s3 import bucket_changes, buckets
+from cthulhu.storage.s3.buckets import BucketRow as BucketRow
 
 
 class BucketResource(FetchedResource):

@@ -11,7 +11,7 @@ from cthulhu.cluster.osd_map import Pool
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Conflict, Invalid
-from cthulhu.pools.tiers import (
+from cthulhu.rados.pools.tiers import (
     DEFAULTS,
     MODES,
     SETTINGS,

@@ -6,14 +6,14 @@ from typing import Any
 
 import msgspec
 
-from cthulhu.cephx import users
-from cthulhu.cephx.protection import require_unprotected
 from cthulhu.cluster.command_output import typed
 from cthulhu.manager import Manager
 from cthulhu.resource import Caller, Result
-from cthulhu.resource_bases import PostOnlyResource, body_as
+from cthulhu.resources.shared.bases import PostOnlyResource, body_as
 from cthulhu.rpc.cephx_keys import CephxKey as CephxKey
 from cthulhu.rpc.cephx_keys import SealedKey
+from cthulhu.storage.cephx import users
+from cthulhu.storage.cephx.protection import require_unprotected
 
 
 class _Asked(msgspec.Struct):

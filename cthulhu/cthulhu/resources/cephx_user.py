@@ -9,13 +9,13 @@ from datetime import UTC, datetime
 import gevent
 import msgspec
 
-from cthulhu.cephx import caps, changes, sessions, users
-from cthulhu.cephx.protection import protection_of
-from cthulhu.clock import iso
+from cthulhu.base.clock import iso
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
 from cthulhu.formats import Time
 from cthulhu.resource import Fetched, FetchedResource, Query
+from cthulhu.storage.cephx import caps, changes, sessions, users
+from cthulhu.storage.cephx.protection import protection_of
 
 
 class CephxSession(msgspec.Struct):

@@ -10,9 +10,9 @@ import msgspec
 from cthulhu.cluster.command_output import typed
 from cthulhu.errors import Invalid
 from cthulhu.manager import Manager
-from cthulhu.programs import Program, checked, parse
+from cthulhu.rados.command_lines import Program, checked, parse
 from cthulhu.resource import Caller, Result
-from cthulhu.resource_bases import PostOnlyResource
+from cthulhu.resources.shared.bases import PostOnlyResource
 
 TIMEOUT = 60
 MAX_TIMEOUT = 300

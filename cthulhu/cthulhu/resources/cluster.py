@@ -6,16 +6,16 @@ from typing import Annotated, Any
 
 import msgspec
 
-from cthulhu.clock import iso
+from cthulhu.base.clock import iso
 from cthulhu.cluster.maps import Health
 from cthulhu.cluster.monitor import ClusterMonitor
 from cthulhu.cluster.releases import note_on
 from cthulhu.cluster.sync_objects import SyncType
-from cthulhu.ctl_commands import TypedResource
 from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions.clusters import bootstrap, forget
 from cthulhu.resource import Caller, Query, Result
+from cthulhu.resources.shared.ctl_commands import TypedResource
 from cthulhu.wire import RequestAccepted
 
 

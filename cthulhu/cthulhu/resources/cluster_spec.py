@@ -10,8 +10,8 @@ from typing import Any
 import msgspec
 import yaml
 
-from cthulhu.clock import iso
-from cthulhu.ctl_commands import TypedResource
+from cthulhu.base.clock import iso
+from cthulhu.base.redaction import redacted
 from cthulhu.declared import adoption, deleting
 from cthulhu.declared.conditions import PARTS, STORAGE_READY, ConditionRow
 from cthulhu.declared.controller import SpecController
@@ -23,8 +23,8 @@ from cthulhu.manager import Manager
 from cthulhu.orchestrator.pending_changes import PlannedRow, progress, stored_plan
 from cthulhu.orchestrator.steps import deletion
 from cthulhu.persistence.orchestrator import Declaration
-from cthulhu.redaction import redacted
 from cthulhu.resource import Caller, Query, Result
+from cthulhu.resources.shared.ctl_commands import TypedResource
 
 
 class ClusterSpecRow(msgspec.Struct):

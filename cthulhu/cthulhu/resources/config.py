@@ -9,7 +9,7 @@ import msgspec
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotReady
-from cthulhu.resource_bases import NamedResource
+from cthulhu.resources.shared.bases import NamedResource
 
 
 class ConfigRow(msgspec.Struct):

@@ -11,21 +11,15 @@ import msgspec
 from calamari_agent.secret_rule import digest_of
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
-from cthulhu.configuration.library import LIBRARY
-from cthulhu.configuration.mclock import check_mclock
-from cthulhu.configuration.options import (
-    Option,
-    is_secret,
-    services_of,
-    target_of,
-    text_of,
-)
 from cthulhu.errors import CalamariError, Invalid
 from cthulhu.persistence.encryption import keyed_digest
+from cthulhu.rados.configuration.library import LIBRARY
+from cthulhu.rados.configuration.mclock import check_mclock
+from cthulhu.rados.configuration.options import Option, is_secret, services_of, target_of, text_of
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Query
-from cthulhu.resource_bases import NamedResource
+from cthulhu.resources.shared.bases import NamedResource
 
 MAX_MATCHES = 100
 

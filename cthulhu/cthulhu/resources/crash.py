@@ -8,14 +8,14 @@ from typing import Any
 
 import msgspec
 
-from cthulhu.clock import iso
+from cthulhu.base.clock import iso
 from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.formats import Time
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
-from cthulhu.resource_bases import NamedResource
+from cthulhu.resources.shared.bases import NamedResource
 
 COMMANDS = ("archive",)
 

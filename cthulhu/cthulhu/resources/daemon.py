@@ -6,8 +6,8 @@ from typing import Annotated, Any
 
 import msgspec
 
-from cthulhu.clock import from_epoch, iso
-from cthulhu.ctl_commands import TypedResource
+from cthulhu.base.clock import from_epoch, iso
+from cthulhu.base.yielding import Yielder, yielding
 from cthulhu.errors import CommandNotValid, MethodNotAllowed, NotFound
 from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
@@ -19,9 +19,9 @@ from cthulhu.orchestrator.snapshot import HostState, service_of
 from cthulhu.orchestrator.steps.step import VERB_HEADLINES
 from cthulhu.orchestrator.stops import StopRow, StopsByDaemon, stop_row
 from cthulhu.resource import Caller, Query, Result
-from cthulhu.resource_bases import UnmanagedRows
+from cthulhu.resources.shared.bases import UnmanagedRows
+from cthulhu.resources.shared.ctl_commands import TypedResource
 from cthulhu.wire import RequestAccepted
-from cthulhu.yielding import Yielder, yielding
 
 
 class DaemonRow(msgspec.Struct):

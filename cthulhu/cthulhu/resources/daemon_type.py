@@ -11,7 +11,7 @@ from cthulhu.manager import Manager
 from cthulhu.orchestrator.daemon_types import TYPES, DaemonType
 from cthulhu.orchestrator.specs import kind_of_field
 from cthulhu.resource import Query
-from cthulhu.resource_bases import ListedResource
+from cthulhu.resources.shared.bases import ListedResource
 
 
 class TypeOptionRow(msgspec.Struct):

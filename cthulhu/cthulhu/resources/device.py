@@ -11,9 +11,9 @@ from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
 from cthulhu.formats import Time
-from cthulhu.osds.smart import DeviceHealthRow, last_reading
+from cthulhu.rados.osds.smart import DeviceHealthRow, last_reading
 from cthulhu.resource import Query
-from cthulhu.resource_bases import NamedResource, ceph_time
+from cthulhu.resources.shared.bases import NamedResource, ceph_time
 
 
 class PlaceRow(msgspec.Struct):

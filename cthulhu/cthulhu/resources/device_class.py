@@ -14,7 +14,7 @@ from cthulhu.requests.crush_expectations import DeviceClassIs
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.query_expectations import DeviceClassExists
-from cthulhu.resource_bases import NamedResource
+from cthulhu.resources.shared.bases import NamedResource
 
 
 class DeviceClassRow(msgspec.Struct):

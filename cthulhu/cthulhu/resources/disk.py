@@ -7,7 +7,6 @@ from typing import Annotated, Any
 
 import msgspec
 
-from cthulhu.ctl_commands import TypedResource
 from cthulhu.errors import CommandNotValid, MethodNotAllowed, NotFound
 from cthulhu.formats import one_of
 from cthulhu.manager import Manager
@@ -19,6 +18,7 @@ from cthulhu.orchestrator.drives.disk import kind_of, size_of
 from cthulhu.orchestrator.reports import identity_of, is_among
 from cthulhu.orchestrator.snapshot import ClusterSnapshot, HostState
 from cthulhu.resource import Caller, Query, Result
+from cthulhu.resources.shared.ctl_commands import TypedResource
 from cthulhu.wire import RequestAccepted
 
 KINDS = (

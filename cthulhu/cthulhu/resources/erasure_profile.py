@@ -11,12 +11,18 @@ from cthulhu.cluster.osd_map import OsdMap
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Conflict, Invalid
-from cthulhu.pools.erasure import FIELDS, ceph_name, check_parameters, default_plugin, plugin_for
-from cthulhu.pools.validation import is_name
+from cthulhu.rados.pools.erasure import (
+    FIELDS,
+    ceph_name,
+    check_parameters,
+    default_plugin,
+    plugin_for,
+)
+from cthulhu.rados.pools.validation import is_name
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan, Warned
 from cthulhu.requests.pool_expectations import ProfileIs
-from cthulhu.resource_bases import NamedResource
+from cthulhu.resources.shared.bases import NamedResource
 
 
 class ErasureProfileRow(msgspec.Struct):

@@ -7,7 +7,7 @@ from typing import Any
 
 import msgspec
 
-from cthulhu.clock import from_epoch, iso, now
+from cthulhu.base.clock import from_epoch, iso, now
 from cthulhu.errors import Invalid, NotFound
 from cthulhu.events.event import Severity, severity_of
 from cthulhu.formats import Time

@@ -8,18 +8,18 @@ from typing import Annotated, Any
 
 import msgspec
 
-from cthulhu.clock import iso, now
+from cthulhu.base.clock import iso, now
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Invalid, MethodNotAllowed
-from cthulhu.flags.scopes import ScopedFlag, flags_in, validated_flag
 from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
 from cthulhu.persistence.flags import FlagHold
 from cthulhu.persistence.listing import moment
+from cthulhu.rados.flags.scopes import ScopedFlag, flags_in, validated_flag
 from cthulhu.requests.detail import command_lines
 from cthulhu.resource import Caller, Query, Result
-from cthulhu.resource_bases import ListedResource
+from cthulhu.resources.shared.bases import ListedResource
 from cthulhu.wire import RequestAccepted
 
 MAX_EXPIRY = 10 * 365 * 86400

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import msgspec
 
-from cthulhu.clock import from_epoch, iso
+from cthulhu.base.clock import from_epoch, iso
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.formats import Time

@@ -8,18 +8,18 @@ from typing import Any
 
 import msgspec
 
-from cthulhu.clock import iso
+from cthulhu.base.clock import iso
 from cthulhu.cluster.maps import HealthCheck, HealthMute
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Conflict, Invalid, NotFound, NotReady
 from cthulhu.formats import Time
-from cthulhu.health.affected import Affected, affected
-from cthulhu.health.explanations import documentation, explain
+from cthulhu.monitoring.health.affected import Affected, affected
+from cthulhu.monitoring.health.explanations import documentation, explain
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import ClusterResource, Query
-from cthulhu.resource_bases import ceph_time
+from cthulhu.resources.shared.bases import ceph_time
 
 _CODE = re.compile(r"[A-Z][A-Z0-9_]{0,63}")
 MAX_TTL = 10 * 365 * 86400

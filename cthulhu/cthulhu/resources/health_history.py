@@ -6,7 +6,7 @@ from typing import Any
 
 import msgspec
 
-from cthulhu.clock import iso
+from cthulhu.base.clock import iso
 from cthulhu.errors import NotFound
 from cthulhu.formats import Time
 from cthulhu.listing.parameters import between, parse

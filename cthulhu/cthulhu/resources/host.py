@@ -6,8 +6,7 @@ from typing import Annotated, Any
 
 import msgspec
 
-from cthulhu.clock import iso
-from cthulhu.ctl_commands import TypedResource
+from cthulhu.base.clock import iso
 from cthulhu.errors import CommandNotValid, NotFound
 from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
@@ -19,6 +18,7 @@ from cthulhu.orchestrator.steps.access import why_unavailable
 from cthulhu.orchestrator.waits import Waiting
 from cthulhu.persistence.orchestrator import DesiredHost
 from cthulhu.resource import Caller, Query, Result
+from cthulhu.resources.shared.ctl_commands import TypedResource
 
 
 class HostRow(msgspec.Struct):

@@ -10,12 +10,12 @@ import msgspec
 
 from cthulhu.cluster.heartbeat import AgentProblem
 from cthulhu.cluster.servers import ServerMonitor
-from cthulhu.doctor import Doctor, examine_key
 from cthulhu.errors import Conflict, GatewayError, Invalid, NotFound
 from cthulhu.events.eventer import Severity
 from cthulhu.formats import one_of
 from cthulhu.manager import Manager
 from cthulhu.resource import Caller, Query, Result, ServiceResource
+from cthulhu.resources.shared.doctor import Doctor, examine_key
 
 STATUSES = ("accepted", "rejected")
 """What a pending key (`pre`) can become."""

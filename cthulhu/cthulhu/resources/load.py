@@ -5,9 +5,9 @@ from __future__ import annotations
 from cthulhu.errors import NotFound
 from cthulhu.manager import Manager
 from cthulhu.resource import Query, ServiceResource
-from cthulhu.usage.load.rows import SOURCES
-from cthulhu.usage.load.rows import LoadRow as LoadRow
-from cthulhu.usage.scopes import visible
+from cthulhu.storage.usage.load.rows import SOURCES
+from cthulhu.storage.usage.load.rows import LoadRow as LoadRow
+from cthulhu.storage.usage.scopes import visible
 
 
 class LoadResource(ServiceResource):

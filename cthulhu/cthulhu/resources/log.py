@@ -7,9 +7,9 @@ from typing import Any
 from cthulhu.cluster.log_range import query_lines
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound, NotReady
-from cthulhu.host_logs import Lines
 from cthulhu.manager import Manager
 from cthulhu.resource import LastKnown, Query, ServiceResource
+from cthulhu.resources.shared.host_logs import Lines
 
 
 class LogResource(ServiceResource):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from cthulhu.manager import Manager
 from cthulhu.persistence.management_servers import ManagementServerRow
 from cthulhu.resource import Query
-from cthulhu.resource_bases import ListedResource
+from cthulhu.resources.shared.bases import ListedResource
 
 
 class ManagementServerResource(ListedResource):

@@ -8,7 +8,7 @@ import msgspec
 
 from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.view import ClusterView
-from cthulhu.resource_bases import NamedResource
+from cthulhu.resources.shared.bases import NamedResource
 
 
 class MgrRow(msgspec.Struct):

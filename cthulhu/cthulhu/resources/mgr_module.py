@@ -9,12 +9,12 @@ import msgspec
 
 from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.view import ClusterView
-from cthulhu.configuration.options import is_secret, text_of
 from cthulhu.errors import Conflict, Invalid, NotFound
+from cthulhu.rados.configuration.options import is_secret, text_of
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.query_expectations import ModuleIs
-from cthulhu.resource_bases import NamedResource
+from cthulhu.resources.shared.bases import NamedResource
 
 QUERIES: list[tuple[str, dict[str, Any]]] = [("mgr module ls", {}), ("mgr dump", {})]
 

@@ -13,7 +13,7 @@ from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
 from cthulhu.resource import Query
-from cthulhu.resource_bases import NamedResource
+from cthulhu.resources.shared.bases import NamedResource
 
 
 class MonRow(msgspec.Struct):

@@ -10,8 +10,8 @@ import msgspec
 from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import CalamariError
-from cthulhu.osds.counters import counters_of
-from cthulhu.resource_bases import NamedResource
+from cthulhu.rados.osds.counters import counters_of
+from cthulhu.resources.shared.bases import NamedResource
 
 TIMEOUT = 5.0
 """Seconds for a monitor's host to return its counters."""

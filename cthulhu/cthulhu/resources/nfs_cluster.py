@@ -6,10 +6,10 @@ from collections.abc import Sequence
 
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
-from cthulhu.nfs import inventory
-from cthulhu.nfs.rows import NfsClusterRow as NfsClusterRow
-from cthulhu.nfs.rows import cluster_rows
 from cthulhu.resource import Fetched, FetchedResource, Query
+from cthulhu.storage.nfs import inventory
+from cthulhu.storage.nfs.rows import NfsClusterRow as NfsClusterRow
+from cthulhu.storage.nfs.rows import cluster_rows
 
 
 class NfsClusterResource(FetchedResource):

@@ -7,10 +7,10 @@ from collections.abc import Sequence
 from msgspec.structs import replace
 
 from cthulhu.cluster.view import ClusterView
-from cthulhu.nfs import exports, inventory
-from cthulhu.nfs.rows import NfsExportRow as NfsExportRow
-from cthulhu.nfs.rows import export_rows
 from cthulhu.resource import Fetched, FetchedResource, Query
+from cthulhu.storage.nfs import exports, inventory
+from cthulhu.storage.nfs.rows import NfsExportRow as NfsExportRow
+from cthulhu.storage.nfs.rows import export_rows
 
 
 class NfsExportResource(FetchedResource):

@@ -6,12 +6,12 @@ from typing import Annotated, Any
 
 import msgspec
 
-from cthulhu.clock import iso
+from cthulhu.base.clock import iso
 from cthulhu.errors import MethodNotAllowed
 from cthulhu.events.event import Severity
 from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
-from cthulhu.notifications.kinds import SECRET_CHANGES
+from cthulhu.monitoring.notifications.kinds import SECRET_CHANGES
 from cthulhu.persistence.notifications import Target
 from cthulhu.resource import Caller, Query, Result, ServiceResource
 

@@ -6,8 +6,7 @@ from typing import Any
 
 import msgspec
 
-from cthulhu.clock import iso
-from cthulhu.ctl_commands import TypedResource
+from cthulhu.base.clock import iso
 from cthulhu.errors import CommandNotValid, NotFound
 from cthulhu.formats import Time, Uuid
 from cthulhu.manager import Manager
@@ -18,6 +17,7 @@ from cthulhu.orchestrator.snapshot import ClusterSnapshot
 from cthulhu.orchestrator.steps.interruptions import limit_of
 from cthulhu.persistence.orchestrator import DesiredCluster
 from cthulhu.resource import Caller, Query, Result
+from cthulhu.resources.shared.ctl_commands import TypedResource
 
 
 class WaitRow(msgspec.Struct):

@@ -6,10 +6,10 @@ from collections.abc import Sequence
 
 import msgspec
 
+from cthulhu.base.yielding import Yielder, yielding
 from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import ClusterResource
-from cthulhu.yielding import Yielder, yielding
 
 
 class OsdDfRow(msgspec.Struct, gc=False):

@@ -7,11 +7,11 @@ from collections.abc import Sequence
 
 import msgspec
 
+from cthulhu.base.yielding import yielding
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
 from cthulhu.resource import ClusterResource
-from cthulhu.yielding import yielding
 
 
 class OsdPgStateRow(msgspec.Struct):

@@ -6,8 +6,7 @@ from typing import Annotated, Any
 
 import msgspec
 
-from cthulhu.clock import iso
-from cthulhu.ctl_commands import TypedResource
+from cthulhu.base.clock import iso
 from cthulhu.errors import MethodNotAllowed, NotFound
 from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
@@ -18,6 +17,7 @@ from cthulhu.orchestrator.steps.removals import Phase, phase_of
 from cthulhu.orchestrator.steps.replacements import old_disk
 from cthulhu.persistence.orchestrator import OsdRemoval
 from cthulhu.resource import Caller, Query, Result
+from cthulhu.resources.shared.ctl_commands import TypedResource
 
 PHASES = [str(phase) for phase in Phase]
 

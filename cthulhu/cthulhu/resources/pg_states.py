@@ -7,12 +7,12 @@ from itertools import groupby
 
 import msgspec
 
+from cthulhu.base.yielding import Yielder
 from cthulhu.cluster.osd_map import Pool
 from cthulhu.cluster.placement_groups import GroupList, PgBrief, PlacementGroups, PoolGroups
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import Fetched, FetchedResource, Query
-from cthulhu.yielding import Yielder
 
 UNKNOWN = "unknown"
 """Ceph's state for a PG that no OSD has reported."""

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import msgspec
 
-from cthulhu.clock import iso
+from cthulhu.base.clock import iso
 from cthulhu.formats import Time
 from cthulhu.manager import Manager
-from cthulhu.plugins.monitor import Plugin
+from cthulhu.monitoring.plugins.monitor import Plugin
 from cthulhu.resource import Query
-from cthulhu.resource_bases import ListedResource
+from cthulhu.resources.shared.bases import ListedResource
 
 
 class PluginRow(msgspec.Struct):

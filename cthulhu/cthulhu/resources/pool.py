@@ -13,14 +13,14 @@ from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound, NotReady
 from cthulhu.formats import one_of
-from cthulhu.pools.changes import COMMANDS, PoolRequestFactory
-from cthulhu.pools.settings import number
-from cthulhu.pools.sizes import default_rule, min_size
+from cthulhu.rados.pools.changes import COMMANDS, PoolRequestFactory
+from cthulhu.rados.pools.settings import number
+from cthulhu.rados.pools.sizes import default_rule, min_size
 from cthulhu.resource import ClusterResource, Query
-from cthulhu.usage.pool_contents import PoolContents as PoolContents
-from cthulhu.usage.pool_contents import contents_of
-from cthulhu.used_by.reply import UsedBy as UsedBy
-from cthulhu.used_by.reply import used_by
+from cthulhu.storage.usage.pool_contents import PoolContents as PoolContents
+from cthulhu.storage.usage.pool_contents import contents_of
+from cthulhu.storage.used_by.reply import UsedBy as UsedBy
+from cthulhu.storage.used_by.reply import used_by
 
 
 class PoolRow(msgspec.Struct):

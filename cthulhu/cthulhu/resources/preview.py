@@ -11,10 +11,10 @@ import msgspec
 from cthulhu.cluster.command_output import typed
 from cthulhu.errors import NotFound
 from cthulhu.manager import Manager
-from cthulhu.osds.preview import Preview, Sums, build_preview, changes_of, moves_pools
+from cthulhu.rados.osds.preview import Preview, Sums, build_preview, changes_of, moves_pools
 from cthulhu.requests.plan import Command, Warned
 from cthulhu.resource import Caller, ClusterResource, Result, plan_call
-from cthulhu.resource_bases import PostOnlyResource
+from cthulhu.resources.shared.bases import PostOnlyResource
 
 TIMEOUT = 45.0
 REMOVALS = frozenset({"destroy", "purge"})

@@ -9,9 +9,9 @@ from cthulhu.listing.parameters import parse
 from cthulhu.listing.rows import query_rows
 from cthulhu.manager import Manager
 from cthulhu.resource import LastKnown, Query, ServiceResource
-from cthulhu.usage.rows import KINDS
-from cthulhu.usage.rows import QuotaRow as QuotaRow
-from cthulhu.usage.scopes import visible
+from cthulhu.storage.usage.rows import KINDS
+from cthulhu.storage.usage.rows import QuotaRow as QuotaRow
+from cthulhu.storage.usage.scopes import visible
 
 
 class QuotaResource(ServiceResource):

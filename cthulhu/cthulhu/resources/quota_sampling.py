@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from cthulhu.manager import Manager
 from cthulhu.resource import Query
-from cthulhu.resource_bases import ListedResource
-from cthulhu.usage.rows import KINDS
-from cthulhu.usage.rows import QuotaSamplingRow as QuotaSamplingRow
-from cthulhu.usage.scopes import visible
+from cthulhu.resources.shared.bases import ListedResource
+from cthulhu.storage.usage.rows import KINDS
+from cthulhu.storage.usage.rows import QuotaSamplingRow as QuotaSamplingRow
+from cthulhu.storage.usage.scopes import visible
 
 
 class QuotaSamplingResource(ListedResource):

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from cthulhu.rbd.inventory import Inventory
-from cthulhu.rbd.rows import RbdCloneTreeRow
-from cthulhu.rbd_resource import RbdResource
 from cthulhu.resource import Query
+from cthulhu.resources.shared.rbd import RbdResource
+from cthulhu.storage.rbd.inventory import Inventory
+from cthulhu.storage.rbd.rows import RbdCloneTreeRow
 
 
 class RbdCloneTreeResource(RbdResource):

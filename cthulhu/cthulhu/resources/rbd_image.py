@@ -10,23 +10,23 @@ import msgspec
 from gevent.lock import Semaphore
 
 from calamari_agent.rbd import commands as agent
-from cthulhu.cephx.sessions import users_by_address
-from cthulhu.clock import now
+from cthulhu.base.clock import now
+from cthulhu.base.yielding import yielding
 from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Conflict
-from cthulhu.rbd import changes, mirror_trash, mirroring
-from cthulhu.rbd.creation import plan_creation
-from cthulhu.rbd.inventory import Inventory
-from cthulhu.rbd.mirror_loss import RbdMirrorLoss as RbdMirrorLoss
-from cthulhu.rbd.mirror_loss import loss_of
-from cthulhu.rbd.rows import RbdImageRow
-from cthulhu.rbd.specs import parse_image
-from cthulhu.rbd.targets import Target
-from cthulhu.rbd_resource import RbdRequestFactory, RbdResource
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Query, integer_of
-from cthulhu.yielding import yielding
+from cthulhu.resources.shared.rbd import RbdRequestFactory, RbdResource
+from cthulhu.storage.cephx.sessions import users_by_address
+from cthulhu.storage.rbd import changes, mirror_trash, mirroring
+from cthulhu.storage.rbd.creation import plan_creation
+from cthulhu.storage.rbd.inventory import Inventory
+from cthulhu.storage.rbd.mirror_loss import RbdMirrorLoss as RbdMirrorLoss
+from cthulhu.storage.rbd.mirror_loss import loss_of
+from cthulhu.storage.rbd.rows import RbdImageRow
+from cthulhu.storage.rbd.specs import parse_image
+from cthulhu.storage.rbd.targets import Target
 
 COMMANDS = {
     "remove": mirror_trash.remove,

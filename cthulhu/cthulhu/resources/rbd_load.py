@@ -10,8 +10,8 @@ from calamari_agent.rbd_load import RATES
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.formats import one_of
-from cthulhu.rbd.load import latency, measure
 from cthulhu.resource import ClusterResource
+from cthulhu.storage.rbd.load import latency, measure
 
 
 class RbdImageLoad(msgspec.Struct):

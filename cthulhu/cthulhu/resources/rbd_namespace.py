@@ -9,16 +9,16 @@ from typing import Any
 from calamari_agent.rbd.program import place_args
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Conflict, Invalid, NotFound
-from cthulhu.rbd import cache, validation
-from cthulhu.rbd.inventory import Inventory
-from cthulhu.rbd.kinds import ImageChange
-from cthulhu.rbd.rows import RbdNamespaceRow
-from cthulhu.rbd.specs import Spec, parse_namespace
-from cthulhu.rbd.targets import pool_command, pool_named, require_writable
-from cthulhu.rbd_resource import RbdResource
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Query
+from cthulhu.resources.shared.rbd import RbdResource
+from cthulhu.storage.rbd import cache, validation
+from cthulhu.storage.rbd.inventory import Inventory
+from cthulhu.storage.rbd.kinds import ImageChange
+from cthulhu.storage.rbd.rows import RbdNamespaceRow
+from cthulhu.storage.rbd.specs import Spec, parse_namespace
+from cthulhu.storage.rbd.targets import pool_command, pool_named, require_writable
 
 MODES = ("disabled", "image", "pool")
 

@@ -8,17 +8,17 @@ from typing import Annotated, Any
 
 import msgspec
 
-from cthulhu.clock import iso, now
+from cthulhu.base.clock import iso, now
 from cthulhu.errors import CalamariError
 from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
 from cthulhu.persistence.rbd_schedules import RbdScheduleProblem, Run, Schedule
-from cthulhu.rbd import cache
-from cthulhu.rbd.inventory import Inventory
-from cthulhu.rbd.reports import Image
-from cthulhu.rbd.schedule_owners import warning_of
-from cthulhu.rbd.specs import Spec
 from cthulhu.resource import Caller, Query, Result, ServiceResource
+from cthulhu.storage.rbd import cache
+from cthulhu.storage.rbd.inventory import Inventory
+from cthulhu.storage.rbd.reports import Image
+from cthulhu.storage.rbd.schedule_owners import warning_of
+from cthulhu.storage.rbd.specs import Spec
 
 
 class RbdScheduleRow(msgspec.Struct):

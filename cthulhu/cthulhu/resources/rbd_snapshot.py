@@ -6,15 +6,15 @@ from collections.abc import Sequence
 from typing import Any
 
 from cthulhu.errors import NotFound
-from cthulhu.rbd import snapshots
-from cthulhu.rbd.inventory import Inventory
-from cthulhu.rbd.reports import Snapshot
-from cthulhu.rbd.rows import RbdSnapshotRow
-from cthulhu.rbd.specs import parse_image, parse_snapshot
-from cthulhu.rbd.targets import Target
-from cthulhu.rbd_resource import RbdRequestFactory, RbdResource
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Query
+from cthulhu.resources.shared.rbd import RbdRequestFactory, RbdResource
+from cthulhu.storage.rbd import snapshots
+from cthulhu.storage.rbd.inventory import Inventory
+from cthulhu.storage.rbd.reports import Snapshot
+from cthulhu.storage.rbd.rows import RbdSnapshotRow
+from cthulhu.storage.rbd.specs import parse_image, parse_snapshot
+from cthulhu.storage.rbd.targets import Target
 
 COMMANDS = ("rollback",)
 

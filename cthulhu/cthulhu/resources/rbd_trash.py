@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from cthulhu.rbd import mirror_trash, trash
-from cthulhu.rbd.inventory import Inventory
-from cthulhu.rbd.rows import RbdTrashRow
-from cthulhu.rbd.specs import parse_image
-from cthulhu.rbd.targets import Target
-from cthulhu.rbd_resource import RbdRequestFactory, RbdResource
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Query
+from cthulhu.resources.shared.rbd import RbdRequestFactory, RbdResource
+from cthulhu.storage.rbd import mirror_trash, trash
+from cthulhu.storage.rbd.inventory import Inventory
+from cthulhu.storage.rbd.rows import RbdTrashRow
+from cthulhu.storage.rbd.specs import parse_image
+from cthulhu.storage.rbd.targets import Target
 
 COMMANDS = {"restore": mirror_trash.restore, "purge": trash.purge}
 

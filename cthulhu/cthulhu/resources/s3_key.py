@@ -10,11 +10,11 @@ from cthulhu.cluster.command_output import typed
 from cthulhu.errors import NotFound
 from cthulhu.manager import Manager
 from cthulhu.resource import Caller, Result
-from cthulhu.resource_bases import PostOnlyResource, body_as
+from cthulhu.resources.shared.bases import PostOnlyResource, body_as
 from cthulhu.rpc.s3_keys import S3Key as S3Key
 from cthulhu.rpc.s3_keys import SealedS3Key
-from cthulhu.s3 import gateways, users
-from cthulhu.s3.user_changes import unprotected
+from cthulhu.storage.s3 import gateways, users
+from cthulhu.storage.s3.user_changes import unprotected
 
 
 class _Asked(msgspec.Struct):

@@ -6,8 +6,8 @@ from collections.abc import Sequence
 
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import Fetched, FetchedResource, Query
-from cthulhu.s3 import user_changes, users
-from cthulhu.s3.users import S3UserRow as S3UserRow
+from cthulhu.storage.s3 import user_changes, users
+from cthulhu.storage.s3.users import S3UserRow as S3UserRow
 
 
 class S3UserResource(FetchedResource):

@@ -6,21 +6,21 @@ from collections.abc import Callable, Sequence
 from typing import Annotated, Any
 from weakref import WeakKeyDictionary
 
-from cthulhu import host_logs
 from cthulhu.cluster.osd_map import OsdMap
 from cthulhu.cluster.queries import call_minion
 from cthulhu.cluster.server_state import HostRow, ServerState
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
-from cthulhu.doctor import Doctor, examine_server
 from cthulhu.errors import AgentFailed, CommandNotValid, Invalid, NoReply, NotFound
 from cthulhu.formats import SOMETIMES
-from cthulhu.host_logs import Lines
 from cthulhu.manager import Manager
-from cthulhu.plugins.monitor import PluginResultRow
+from cthulhu.monitoring.plugins.monitor import PluginResultRow
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.salt_runner import KIND as SALT_KIND
 from cthulhu.resource import Caller, Query, Result, ServiceResource
+from cthulhu.resources.shared import host_logs
+from cthulhu.resources.shared.doctor import Doctor, examine_server
+from cthulhu.resources.shared.host_logs import Lines
 from cthulhu.wire import RequestAccepted
 
 GRAINS_TIMEOUT = 15.0

@@ -7,18 +7,18 @@ from typing import Annotated, Any
 import msgspec
 import yaml
 
-from cthulhu.clock import iso
-from cthulhu.ctl_commands import TypedResource
+from cthulhu.base.clock import iso
+from cthulhu.base.redaction import redacted
+from cthulhu.base.yielding import Yielder
 from cthulhu.errors import Invalid, MethodNotAllowed
 from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import daemons, services, specs
 from cthulhu.orchestrator.snapshot import ClusterSnapshot
 from cthulhu.orchestrator.specs import DriveGroupSpec
-from cthulhu.redaction import redacted
 from cthulhu.resource import Caller, Query, Result
-from cthulhu.resource_bases import ListedResource, UnmanagedRows
-from cthulhu.yielding import Yielder
+from cthulhu.resources.shared.bases import ListedResource, UnmanagedRows
+from cthulhu.resources.shared.ctl_commands import TypedResource
 
 MAX_REASONS = 10
 

@@ -10,7 +10,7 @@ from cthulhu.formats import one_of
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import specs
 from cthulhu.resource import Caller, Result
-from cthulhu.resource_bases import PostOnlyResource
+from cthulhu.resources.shared.bases import PostOnlyResource
 
 
 class AppliedSpecRow(msgspec.Struct):

@@ -9,7 +9,7 @@ from cthulhu.orchestrator.actions import specs
 from cthulhu.orchestrator.actions.services import check_types, checked
 from cthulhu.orchestrator.preview import ServicePlanRow, drained, preview
 from cthulhu.resource import Caller, Result
-from cthulhu.resource_bases import PostOnlyResource
+from cthulhu.resources.shared.bases import PostOnlyResource
 
 __all__ = ["RESOURCE", "ServicePlanRow"]
 

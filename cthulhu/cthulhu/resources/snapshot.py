@@ -13,7 +13,7 @@ from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Conflict, Invalid, NotFound
 from cthulhu.formats import Time
-from cthulhu.pools.validation import is_name
+from cthulhu.rados.pools.validation import is_name
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.pool_expectations import SnapshotIs

@@ -6,19 +6,19 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import Any
 
+from cthulhu.base.yielding import yielding
 from cthulhu.cluster import full_read
 from cthulhu.cluster.view import ClusterView
-from cthulhu.confirmation import Deletion as Deletion
 from cthulhu.errors import Invalid
 from cthulhu.listing.parameters import parse
 from cthulhu.listing.rows import RowList, query_rows
 from cthulhu.resource import Fetched, FetchedResource, Query
-from cthulhu.subvolumes import access, changes, deletion, inventory
-from cthulhu.subvolumes.access import SubvolumeMount as SubvolumeMount
-from cthulhu.subvolumes.access import SubvolumeUser as SubvolumeUser
-from cthulhu.subvolumes.names import place_of
-from cthulhu.subvolumes.rows import SubvolumeRow as SubvolumeRow
-from cthulhu.yielding import yielding
+from cthulhu.storage.confirmation import Deletion as Deletion
+from cthulhu.storage.subvolumes import access, changes, deletion, inventory
+from cthulhu.storage.subvolumes.access import SubvolumeMount as SubvolumeMount
+from cthulhu.storage.subvolumes.access import SubvolumeUser as SubvolumeUser
+from cthulhu.storage.subvolumes.names import place_of
+from cthulhu.storage.subvolumes.rows import SubvolumeRow as SubvolumeRow
 
 MAX_MEASURED = 200
 _DETAILS: dict[str, Callable[[ClusterView, str], Any]] = {

@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
 from cthulhu.resource import Fetched, FetchedResource, Query
-from cthulhu.subvolumes import groups, inventory
-from cthulhu.subvolumes.groups import SubvolumeGroupRow as SubvolumeGroupRow
+from cthulhu.storage.subvolumes import groups, inventory
+from cthulhu.storage.subvolumes.groups import SubvolumeGroupRow as SubvolumeGroupRow
 
 
 class SubvolumeGroupResource(FetchedResource):

@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Invalid
 from cthulhu.resource import Fetched, FetchedResource, Query
-from cthulhu.subvolumes import inventory, snapshots
-from cthulhu.subvolumes.snapshots import SubvolumeSnapshotRow as SubvolumeSnapshotRow
+from cthulhu.storage.subvolumes import inventory, snapshots
+from cthulhu.storage.subvolumes.snapshots import SubvolumeSnapshotRow as SubvolumeSnapshotRow
 
 MAX_AGE = 3.0
 MAX_SUBVOLUMES = 20

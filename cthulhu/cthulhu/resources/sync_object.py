@@ -7,8 +7,8 @@ from typing import Any
 
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
-from cthulhu.health.legacy_report import with_legacy_fields
-from cthulhu.resource_bases import NamedResource
+from cthulhu.monitoring.health.legacy_report import with_legacy_fields
+from cthulhu.resources.shared.bases import NamedResource
 
 
 class SyncObjectResource(NamedResource):

@@ -6,9 +6,9 @@ from collections.abc import Sequence
 
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import Query
-from cthulhu.resource_bases import NamedResource
-from cthulhu.used_by.reply import UsedBy as UsedBy
-from cthulhu.used_by.reply import used_by
+from cthulhu.resources.shared.bases import NamedResource
+from cthulhu.storage.used_by.reply import UsedBy as UsedBy
+from cthulhu.storage.used_by.reply import used_by
 
 
 class UsedByResource(NamedResource):

@@ -1,1 +1,1 @@
-"""cthulhu's RPC client, and resource discovery (docs/wire.md)."""
+"""cthulhu's RPC client, and resource discovery (docs/dev/wire.md)."""

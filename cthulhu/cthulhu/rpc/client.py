@@ -1,4 +1,4 @@
-"""The client of cthulhu's RPC: HTTP/1.1 over a unix socket (docs/wire.md).
+"""The client of cthulhu's RPC: HTTP/1.1 over a unix socket (docs/dev/wire.md).
 
 It blocks only in socket calls, so with gevent one process can make many calls concurrently.
 """

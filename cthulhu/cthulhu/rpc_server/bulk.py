@@ -11,10 +11,10 @@ from typing import Any
 
 import msgspec
 
+from ..base.yielding import Yielder
 from ..errors import Invalid
 from ..resource import Caller
 from ..wire import MAX_BULK, BulkCall, BulkResult, BulkSummary
-from ..yielding import Yielder
 from .cluster_calls import Answer, problem_of
 
 MAX_KEY = 255

@@ -14,6 +14,7 @@ import msgspec
 from django.db import Error as DatabaseError
 from gevent.lock import Semaphore
 
+from ..base.yielding import Yielder
 from ..cluster.monitor import ClusterMonitor
 from ..cluster.query_cache import Cached
 from ..errors import CalamariError, DatabaseUnavailable, MethodNotAllowed, NotFound, StateUnknown
@@ -27,7 +28,6 @@ from ..requests.dry_run import dry_run_of
 from ..requests.plan import Plan
 from ..resource import Caller, ClusterResource, Fetched, FetchedResource, Query, plan_call
 from ..wire import AGE, DETAILS, STALE, VERSION, Problem, RequestAccepted
-from ..yielding import Yielder
 
 log = logging.getLogger(__name__)
 

@@ -12,7 +12,7 @@ from typing import Any
 import gevent
 from gevent import monkey
 
-from ..clock import from_epoch, iso
+from ..base.clock import from_epoch, iso
 from ..wire import HubStatus
 
 log = logging.getLogger(__name__)

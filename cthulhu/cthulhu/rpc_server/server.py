@@ -1,4 +1,4 @@
-"""The RPC server: HTTP over a unix socket (docs/wire.md)."""
+"""The RPC server: HTTP over a unix socket (docs/dev/wire.md)."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from gevent import socket
 from gevent.pywsgi import WSGIHandler, WSGIServer
 
 from .. import __version__
-from ..clock import iso, now
+from ..base.clock import iso, now
 from ..config import Config
 from ..errors import GatewayError, GatewayUnavailable, Invalid, NotFound, TooLarge
 from ..manager import Manager

@@ -19,7 +19,7 @@ from typing import Final
 import gevent
 from django.db import Error as DatabaseError
 
-from ..active_file import ActiveFile, uptime
+from ..base.active_file import ActiveFile, uptime
 from ..config import Config
 from ..persistence import lease as table
 from ..persistence.store import Store

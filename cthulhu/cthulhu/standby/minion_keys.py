@@ -9,8 +9,8 @@ import gevent
 from django.db import Error as DatabaseError
 from gevent.lock import Semaphore
 
+from ..base.hooks import Hooks
 from ..errors import GatewayError, GatewayUnavailable
-from ..hooks import Hooks
 from ..persistence import management_servers as table
 from ..persistence.store import Store
 from ..remote.gateway import Gateway

@@ -6,7 +6,7 @@ from typing import Final
 
 import gevent
 
-from ..active_file import ActiveFile
+from ..base.active_file import ActiveFile
 from ..errors import GatewayError, GatewayUnavailable
 from ..remote.gateway import Gateway
 

@@ -12,10 +12,10 @@ import gevent
 from django.db import Error as DatabaseError
 
 from .. import __version__
-from ..clock import iso, now
+from ..base.clock import iso, now
+from ..base.hooks import Hooks
 from ..config import Config, Standby
 from ..events.eventer import Eventer, Severity
-from ..hooks import Hooks
 from ..persistence import management_servers as table
 from ..persistence.management_servers import ManagementServerRow
 from ..persistence.store import Store

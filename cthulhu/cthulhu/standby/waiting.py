@@ -11,7 +11,7 @@ import gevent
 from django.db import Error as DatabaseError
 from gevent.event import Event
 
-from ..active_file import ActiveFile
+from ..base.active_file import ActiveFile
 from ..config import Config, Standby
 from ..errors import GatewayError, GatewayUnavailable
 from ..persistence import lease as lease_table

@@ -16,8 +16,8 @@ from calamari_agent.secret_rule import (
     scope_of_output,
     without_typed,
 )
+from cthulhu.base.redaction import redacted, redacted_call, with_secrets_replaced
 from cthulhu.persistence.encryption import decrypted, encrypted
-from cthulhu.redaction import redacted, redacted_call, with_secrets_replaced
 
 BATCH = 500
 

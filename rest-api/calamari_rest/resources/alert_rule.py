@@ -5,7 +5,7 @@ from rest_framework import serializers
 from calamari_rest.faces import FSID, ResourceFace, Scope
 from calamari_rest.fields import ALERT_SEVERITIES
 from calamari_rest.inputs import FiniteNumber, InputSerializer, WholeNumber
-from cthulhu.alerts.measures import SCOPES
+from cthulhu.monitoring.alerts.measures import SCOPES
 from cthulhu.resources.alert_rule import AlertRuleRow
 
 CONDITIONS = ("above", "below")

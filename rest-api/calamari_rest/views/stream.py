@@ -20,7 +20,7 @@ EVENT_STREAM = "text/event-stream; charset=UTF-8"
 
 
 class StreamView(CalamariView):
-    """Live changes as server-sent events; docs/wire.md describes the messages. A custom role gets
+    """Live changes as server-sent events; docs/dev/wire.md describes the messages. A custom role gets
     only those about resources that it may read, and a caller with some clusters only those about
     them."""
 

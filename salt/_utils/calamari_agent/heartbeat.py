@@ -1,4 +1,4 @@
-"""The payloads of `ceph/server` and `ceph/cluster/<fsid>` (docs/agent.md)."""
+"""The payloads of `ceph/server` and `ceph/cluster/<fsid>` (docs/dev/agent.md)."""
 
 from __future__ import annotations
 

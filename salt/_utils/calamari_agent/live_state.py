@@ -1,4 +1,4 @@
-"""What the admission check needs to know of a cluster, read at one go (docs/agent.md)."""
+"""What the admission check needs to know of a cluster, read at one go (docs/dev/agent.md)."""
 
 from __future__ import annotations
 

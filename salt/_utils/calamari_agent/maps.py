@@ -1,4 +1,4 @@
-"""The cluster objects that the server mirrors (docs/agent.md) and their versions.
+"""The cluster objects that the server mirrors (docs/dev/agent.md) and their versions.
 
 Maps count up (`osd_map` 57); `health`, `pg_summary` and `config` have no number, so the MD5 of
 their canonical JSON is the version. Big parts of an OSD map (11 MB at 10,000 OSDs) are never

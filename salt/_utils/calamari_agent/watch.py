@@ -1,4 +1,4 @@
-"""Following clusters from the host of one of their monitors (docs/agent.md).
+"""Following clusters from the host of one of their monitors (docs/dev/agent.md).
 
 A `ClusterWatch` is a thread with one librados connection. The cluster log wakes it; it waits for
 the burst to end, polls (`Reporter`), and puts the changes into the outbox. The `Supervisor` owns

@@ -16,7 +16,7 @@ from calamari_agent.settings import Settings
 from calamari_sim.perf_sockets import Daemon, PerfSocket
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NoReply
-from cthulhu.osds.counters import counters_of
+from cthulhu.rados.osds.counters import counters_of
 
 RECORDED = Path(__file__).resolve().parents[2] / "fixtures" / "recorded" / "osd_16.2.15.json"
 FSID = "1c8a4a2c-9f2f-4f2e-8f5e-2f1f6c3b7a10"

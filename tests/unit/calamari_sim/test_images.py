@@ -10,8 +10,8 @@ import pytest
 from calamari_agent.rbd.commands import COMMANDS
 from calamari_sim import commands, images
 from calamari_sim.cluster import SimulatedCluster
-from cthulhu.rbd.inventory import Inventory
-from cthulhu.rbd.reports import Changes, Image
+from cthulhu.storage.rbd.inventory import Inventory
+from cthulhu.storage.rbd.reports import Changes, Image
 
 
 def test_each_pool_has_a_template_with_two_clones() -> None:

@@ -10,7 +10,7 @@ import pytest
 from cthulhu.orchestrator.specs import HostSpec
 from cthulhu.persistence import yielding_sqlite
 from cthulhu.persistence.store import Store
-from cthulhu.used_by import finders
+from cthulhu.storage.used_by import finders
 
 from .fake_hosts import FakeHosts
 from .rpc_calls import Service

@@ -14,8 +14,8 @@ from calamari_agent.problems import CommandError
 from calamari_agent.rbd import commands, program
 from calamari_agent.rbd.mirror_copies import COPIES
 from calamari_agent.rbd.scheduled import TRY, attempt
-from cthulhu.rbd import schedule_input, schedule_runs, schedules
 from cthulhu.resources import rbd_schedule
+from cthulhu.storage.rbd import schedule_input, schedule_runs, schedules
 
 from .rpc_calls import Service
 from .world import FSID, osd_map

@@ -1,4 +1,4 @@
-"""A scripted salt-gateway (docs/wire.md), and cthulhu as a real process."""
+"""A scripted salt-gateway (docs/dev/wire.md), and cthulhu as a real process."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A minion and the way to it, simulated: what docs/wire.md and docs/agent.md promise, and faults.
+"""A minion and the way to it, simulated: what docs/dev/wire.md and docs/dev/agent.md promise, and faults.
 
 The parts under test are real: RequestCollection, Runner, Jobs, ClusterMonitor, SyncObjects. Only
 what lies beyond the gateway's socket, and the database, are simulated, because their faults must
@@ -17,7 +17,7 @@ from typing import Any, cast
 
 import gevent
 
-from cthulhu.clock import now
+from cthulhu.base.clock import now
 from cthulhu.cluster.monitor import ClusterMonitor
 from cthulhu.cluster.servers import ServerMonitor
 from cthulhu.config import Config
@@ -30,7 +30,7 @@ from cthulhu.persistence import clusters, health
 from cthulhu.persistence import requests as journal
 from cthulhu.persistence.models import UserRequestRecord
 from cthulhu.persistence.store import Store
-from cthulhu.pools import kinds as pool_kinds
+from cthulhu.rados.pools import kinds as pool_kinds
 from cthulhu.remote.gateway import Gateway
 from cthulhu.remote.jobs import Jobs
 from cthulhu.requests.collection import RequestCollection

@@ -3,7 +3,7 @@
 import subprocess
 from pathlib import Path
 
-from cthulhu import active_file
+from cthulhu.base import active_file
 
 SCRIPT = Path(__file__).parents[3] / "conf/keepalived/is-active.sh"
 

@@ -13,8 +13,8 @@ from typing import Any, cast
 import gevent
 import pytest
 
-from cthulhu import agents
-from cthulhu.agents import SOURCE, AgentKeeper, shipped_version
+from cthulhu.provisioning import agents
+from cthulhu.provisioning.agents import SOURCE, AgentKeeper, shipped_version
 from cthulhu.remote.jobs import FunctionMissing, Jobs, NoAnswer
 
 from .world import Clock, World

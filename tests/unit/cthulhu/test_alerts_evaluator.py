@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime, timedelta
 
-from cthulhu.alerts.evaluator import Evaluator, Verdict
+from cthulhu.monitoring.alerts.evaluator import Evaluator, Verdict
 from cthulhu.persistence.alerts import Alert, Rule
 
 from .world import FSID, OTHER_FSID

@@ -10,9 +10,9 @@ import msgspec
 import pytest
 import whisper
 
-from cthulhu.alerts import mutes, watch
-from cthulhu.clock import now
+from cthulhu.base.clock import now
 from cthulhu.errors import Conflict, Invalid
+from cthulhu.monitoring.alerts import mutes, watch
 
 from .rpc_calls import Service, messages
 from .world import FSID, osd_map

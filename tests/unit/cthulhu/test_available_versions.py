@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from cthulhu.errors import Conflict
 from cthulhu.mgr.calls import Calls
-from cthulhu.orchestrator import sources
+from cthulhu.orchestrator import package_versions
 from cthulhu.orchestrator.interface import OrchestratorError
 from cthulhu.resource import Caller
 from cthulhu.resources import cluster_spec
@@ -61,7 +61,7 @@ def test_so_is_one_that_does_not_answer_until_it_does(
     offering: FakeHosts, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     gateway, held = offering.manager.gateway, []
-    monkeypatch.setattr(sources, "WAIT_TIMEOUT", 0.05)
+    monkeypatch.setattr(package_versions, "WAIT_TIMEOUT", 0.05)
     monkeypatch.setattr(gateway, "publish", lambda *call, **_: held.append(call))
     for _ in range(2):
         assert {(host.versions, host.age) for host in versions(offering).hosts} == {(None, None)}
@@ -69,7 +69,7 @@ def test_so_is_one_that_does_not_answer_until_it_does(
     for call in held:
         offering._publish(*call)
     gevent.sleep(0)
-    monkeypatch.setattr(sources, "WAIT_TIMEOUT", 20)
+    monkeypatch.setattr(package_versions, "WAIT_TIMEOUT", 20)
     assert versions(offering).available == ["17.2.9"]
 
 
@@ -78,8 +78,8 @@ def test_hosts_are_asked_again_only_when_their_answer_is_old(
 ) -> None:
     first, second = versions(offering).hosts[0], versions(offering).hosts[0]
     assert (asked(offering), first.checked_at) == (3, second.checked_at)
-    assert 0 <= second.age < sources.MAX_AGE
-    monkeypatch.setattr(sources, "MAX_AGE", 0)
+    assert 0 <= second.age < package_versions.MAX_AGE
+    monkeypatch.setattr(package_versions, "MAX_AGE", 0)
     offering.offers["n1"] = []
     assert versions(offering).hosts[0].versions == []
 

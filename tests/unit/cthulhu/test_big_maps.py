@@ -12,13 +12,13 @@ import gevent
 import msgspec
 import pytest
 
+from cthulhu.base.yielding import yield_now
 from cthulhu.cluster.decoding import unpack
 from cthulhu.cluster.monitor import ClusterMonitor
 from cthulhu.cluster.osd_map import OsdMap
 from cthulhu.cluster.sync_objects import BadSyncObject, SyncObject, SyncType
 from cthulhu.config import Config
 from cthulhu.remote.jobs import Jobs
-from cthulhu.yielding import yield_now
 
 from .world import FSID, World, config, osd_map
 

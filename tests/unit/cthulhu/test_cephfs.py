@@ -9,9 +9,9 @@ import pytest
 
 from calamari_agent.cephfs.removal import is_only_for
 from calamari_agent.cephfs.sessions import session_of
-from cthulhu.cephfs import clients, paths, ranks
-from cthulhu.cephfs.schedule_units import Letters, spec_of
 from cthulhu.cluster.maps import RankMap
+from cthulhu.storage.cephfs import clients, paths, ranks
+from cthulhu.storage.cephfs.schedule_units import Letters, spec_of
 
 OLD, NEW = Letters.of("16.2.15"), Letters.of("20.2.4")
 

@@ -8,13 +8,13 @@ import pytest
 
 from calamari_agent import cephx as agent
 from calamari_demo.keyring import new_secret
-from cthulhu.cephx import sessions
-from cthulhu.cephx.changes import CephxUserRequestFactory
-from cthulhu.cephx.protection import protection_of
+from cthulhu.base.redaction import redacted
 from cthulhu.cluster.query_cache import QueryCache
 from cthulhu.errors import CalamariError, NoReply
-from cthulhu.redaction import redacted
-from cthulhu.used_by import finders
+from cthulhu.storage.cephx import sessions
+from cthulhu.storage.cephx.changes import CephxUserRequestFactory
+from cthulhu.storage.cephx.protection import protection_of
+from cthulhu.storage.used_by import finders
 
 USER = agent.without_keys({"entity": "client.a", "key": new_secret(), "caps": {"mon": "allow r"}})
 

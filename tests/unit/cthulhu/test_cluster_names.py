@@ -5,8 +5,8 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-from cthulhu.flags.scopes import ScopedFlag
 from cthulhu.persistence import clusters
+from cthulhu.rados.flags.scopes import ScopedFlag
 from tests.unit.orchestrator.model import FSID
 
 from .fake_hosts import FakeHosts, wait_for

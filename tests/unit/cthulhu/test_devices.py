@@ -12,7 +12,7 @@ import pytest
 
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
-from cthulhu.osds.smart import AttributeRow, last_reading
+from cthulhu.rados.osds.smart import AttributeRow, last_reading
 from cthulhu.resources.device import RESOURCE
 
 ATA = {

@@ -10,11 +10,12 @@ from types import SimpleNamespace
 import gevent
 import pytest
 
-from cthulhu import diamond, doctor
-from cthulhu.diamond import DiamondKeeper
 from cthulhu.orchestrator.hosts import HostInventory
 from cthulhu.persistence.orchestrator import DesiredHost
+from cthulhu.provisioning import diamond
+from cthulhu.provisioning.diamond import DiamondKeeper
 from cthulhu.remote.jobs import NoAnswer
+from cthulhu.resources.shared import doctor
 
 from .world import FSID, Clock, config
 

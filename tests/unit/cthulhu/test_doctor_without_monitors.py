@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from types import SimpleNamespace
 
-from cthulhu import doctor
+from cthulhu.resources.shared import doctor
 
 from .world import service
 

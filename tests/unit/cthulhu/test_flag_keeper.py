@@ -8,14 +8,14 @@ from typing import Any, cast
 
 import pytest
 
-from cthulhu.clock import now
+from cthulhu.base.clock import now
 from cthulhu.cluster.monitor import ClusterMonitor
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.errors import Invalid, NotFound
-from cthulhu.flags import keeper as module
-from cthulhu.flags.keeper import FlagKeeper
-from cthulhu.flags.scopes import ScopedFlag, flags_in, validated_flag
 from cthulhu.persistence import flags as table
+from cthulhu.rados.flags import keeper as module
+from cthulhu.rados.flags.keeper import FlagKeeper
+from cthulhu.rados.flags.scopes import ScopedFlag, flags_in, validated_flag
 from cthulhu.requests.collection import RequestCollection
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Caller

@@ -8,10 +8,10 @@ import gevent
 import pytest
 
 from cthulhu.errors import ClusterUnavailable, Conflict
-from cthulhu.flags.scopes import ScopedFlag
 from cthulhu.orchestrator.reconciler import decide
 from cthulhu.persistence import orchestrator as table
 from cthulhu.persistence.orchestrator import DesiredModule
+from cthulhu.rados.flags.scopes import ScopedFlag
 from cthulhu.resource import Caller
 from tests.unit.orchestrator.model import FSID
 

@@ -17,12 +17,12 @@ import pytest
 from gevent import socket
 from gevent.event import Event
 
+from cthulhu.base.yielding import BUDGET
 from cthulhu.errors import GatewayError, GatewayUnavailable
 from cthulhu.persistence.store import Store
-from cthulhu.progress import report_forever
 from cthulhu.remote import gateway as module
 from cthulhu.remote.gateway import Gateway
-from cthulhu.yielding import BUDGET
+from cthulhu.service.watchdog_feed import report_forever
 
 
 class Peer:

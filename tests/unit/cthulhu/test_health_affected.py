@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from cthulhu.health.affected import affected
-from cthulhu.health.explanations import documentation, explain
+from cthulhu.monitoring.health.affected import affected
+from cthulhu.monitoring.health.explanations import documentation, explain
 
 
 def objects(summary: str, *details: str) -> set[tuple[str, str]]:

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from cthulhu.health.explanations import _EXPLANATIONS, documentation, explain
+from cthulhu.monitoring.health.explanations import _EXPLANATIONS, documentation, explain
 
 CATALOGUES = Path(__file__).resolve().parents[3] / "webapp" / "ui" / "src" / "i18n"
 

@@ -6,7 +6,7 @@ import gevent
 import msgspec
 import pytest
 
-from cthulhu import yielding
+from cthulhu.base import yielding
 from cthulhu.listing.encoding import encode, etag_of
 
 

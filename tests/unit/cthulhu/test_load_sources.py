@@ -6,9 +6,9 @@ import gevent
 import pytest
 
 from cthulhu.errors import NoReply
-from cthulhu.usage.load import watch
-from cthulhu.usage.load.rows import Reading, consumer
-from cthulhu.usage.load.source import Counters, Source
+from cthulhu.storage.usage.load import watch
+from cthulhu.storage.usage.load.rows import Reading, consumer
+from cthulhu.storage.usage.load.source import Counters, Source
 
 from .world import ClusterState
 

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 import whisper
 
-from cthulhu.metrics.archiver import DAY, Archiver, Present
 from cthulhu.metrics.names import component
+from cthulhu.monitoring.archiving.archiver import DAY, Archiver, Present
 
 from .rpc_calls import Service
 from .world import FSID as FSID_OF_WORLD

@@ -12,7 +12,7 @@ import gevent
 import pytest
 
 from cthulhu.errors import NoReply
-from cthulhu.rbd import mirror_copies, mirror_watch
+from cthulhu.storage.rbd import mirror_copies, mirror_watch
 
 from .rpc_calls import messages
 from .world import FSID, osd_map

@@ -80,11 +80,12 @@ def test_it_forgets_a_cluster_before_the_features_that_it_depends_on(core):
 @pytest.mark.parametrize(
     "path",
     ["breathing.Breath", "breathing.breathing", "cluster.asking.Asker", "requests.asked.RequestCall",
-     "requests.asked_expectations.ModuleIs", "requests.kinds.AsyncCommand", "rpc.wire.RequestAccepted"],
+     "requests.asked_expectations.ModuleIs", "requests.kinds.AsyncCommand", "rpc.wire.RequestAccepted",
+     "clock.now", "rbd.targets.Target", "usage.load.rows.LoadRow", "resource_bases.NamedResource"],
 )  # fmt: skip
 def test_a_resource_outside_the_tree_finds_what_has_moved(path):
     module, _, name = f"cthulhu.{path}".rpartition(".")
-    today = importlib.import_module(aliases.MODULES[module])
+    today = importlib.import_module(aliases._moved(module))
     assert getattr(importlib.import_module(module), name) is getattr(
         today, aliases.NAMES.get(name, name)
     )

@@ -14,8 +14,8 @@ import pytest
 
 from cthulhu.errors import NotDelivered
 from cthulhu.events.event import Severity
-from cthulhu.notifications.chat import BODIES, format_of
-from cthulhu.notifications.message import Message
+from cthulhu.monitoring.notifications.chat import BODIES, format_of
+from cthulhu.monitoring.notifications.message import Message
 from tests.fixtures.receivers import WebServer, listening
 
 from .rpc_calls import Service

@@ -11,8 +11,8 @@ from typing import Any
 import msgspec
 import pytest
 
+from cthulhu.base.redaction import redacted
 from cthulhu.errors import Conflict, Invalid, NotDelivered, NotFound
-from cthulhu.redaction import redacted
 from tests.fixtures.receivers import MailServer, WebServer, listening
 
 from .rpc_calls import Service

@@ -10,10 +10,10 @@ import msgspec
 import pytest
 
 from cthulhu.events.event import Severity
-from cthulhu.notifications import worker as module
-from cthulhu.notifications.incidents import MAX_DELAY, PEERING, QUIET
-from cthulhu.notifications.notifier import Notifier
-from cthulhu.notifications.worker import BACKOFF, DeliveryWorker
+from cthulhu.monitoring.notifications import worker as module
+from cthulhu.monitoring.notifications.incidents import MAX_DELAY, PEERING, QUIET
+from cthulhu.monitoring.notifications.notifier import Notifier
+from cthulhu.monitoring.notifications.worker import BACKOFF, DeliveryWorker
 from cthulhu.persistence import events as events_table
 from cthulhu.persistence import notifications as table
 from cthulhu.persistence.events import NewEvent

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
+from cthulhu.base.old_config import OBSOLETE, RENAMED
 from cthulhu.config import Config, ConfigError
-from cthulhu.old_config import OBSOLETE, RENAMED
 
 OLD = """
 [cthulhu]

@@ -9,7 +9,7 @@ import pytest
 
 from cthulhu.cluster.osd_map import OsdMap
 from cthulhu.errors import Invalid
-from cthulhu.osds.preview import Changes, Fullest, Sums, build_preview, changes_of
+from cthulhu.rados.osds.preview import Changes, Fullest, Sums, build_preview, changes_of
 
 from .world import as_osd_map, osd_map
 

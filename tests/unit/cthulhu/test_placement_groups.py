@@ -23,7 +23,7 @@ SIZES = {1: 10_000, 3: 100, 4: 200, 9: 9_000}
 
 
 class Agent:
-    """`ceph.pg_brief` as docs/agent.md promises it, with a note of what it was asked for."""
+    """`ceph.pg_brief` as docs/dev/agent.md promises it, with a note of what it was asked for."""
 
     def __init__(self) -> None:
         self.asked: list[list[int]] = []

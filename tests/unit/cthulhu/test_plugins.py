@@ -8,8 +8,8 @@ from typing import Any
 import gevent
 import pytest
 
-from cthulhu.plugins.discovery import find, function_of
-from cthulhu.plugins.monitor import PluginMonitor
+from cthulhu.monitoring.plugins.discovery import find, function_of
+from cthulhu.monitoring.plugins.monitor import PluginMonitor
 from cthulhu.remote.jobs import NoAnswer
 
 GOOD = """

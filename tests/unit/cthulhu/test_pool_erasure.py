@@ -9,8 +9,8 @@ import pytest
 from cthulhu.cluster.osd_map import OsdMap
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.errors import Conflict, Invalid
-from cthulhu.pools.changes import PoolRequestFactory
-from cthulhu.pools.erasure import check_parameters
+from cthulhu.rados.pools.changes import PoolRequestFactory
+from cthulhu.rados.pools.erasure import check_parameters
 from cthulhu.requests.expectations import all_hold
 from cthulhu.resources.erasure_profile import RESOURCE, ErasureProfileRequestFactory
 

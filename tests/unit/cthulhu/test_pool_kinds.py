@@ -11,7 +11,7 @@ import pytest
 
 from cthulhu.cluster.placement_groups import FIELDS
 from cthulhu.cluster.sync_objects import SyncType
-from cthulhu.pools.kinds import EXPLAIN_AFTER, PgCreating, PgMerging, PoolCreating
+from cthulhu.rados.pools.kinds import EXPLAIN_AFTER, PgCreating, PgMerging, PoolCreating
 from cthulhu.requests.kind import Done, Failed, Kind, Waiting
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.pool_expectations import PoolExists, PoolIs
@@ -80,7 +80,7 @@ def test_the_progress_of_growing_is_reported(
     assert verdict(PgCreating(), to(64), states, **pool) == told
 
 
-def test_growing_is_done_when_all_is_there() -> None:
+def test_deployment_is_done_when_all_is_there() -> None:
     assert verdict(PgCreating(), to(64), {"active": 64}, **growing(64)) == Done()
 
 

@@ -9,7 +9,7 @@ import pytest
 
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.errors import CommandNotValid, Invalid
-from cthulhu.programs import checked, parse
+from cthulhu.rados.command_lines import checked, parse
 
 from .maps_only import Maps
 

@@ -10,10 +10,10 @@ import pytest
 
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import CalamariError, NoReply
-from cthulhu.usage import sampling
-from cthulhu.usage.forecast import DAY
-from cthulhu.usage.samples import Sample
-from cthulhu.usage.sampling import Listing
+from cthulhu.storage.usage import sampling
+from cthulhu.storage.usage.forecast import DAY
+from cthulhu.storage.usage.samples import Sample
+from cthulhu.storage.usage.sampling import Listing
 
 from .rpc_calls import Service, messages
 from .world import FSID, osd_map
@@ -90,7 +90,7 @@ def test_an_alert_ends_with_the_quota_or_the_bucket(calls: Service, lists: Lists
 def test_growth_survives_a_restart_and_its_end_clears_the_alert(
     calls: Service, lists: Lists, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("cthulhu.usage.quotas.SAVE_EVERY", 0)
+    monkeypatch.setattr("cthulhu.storage.usage.quotas.SAVE_EVERY", 0)
     assert lists(bucket(100, age=2 * DAY)) == lists(bucket(300, age=DAY)) == set()
     calls.manager.quotas.restore()
     assert lists(bucket(500)) == {"Days"}

@@ -6,9 +6,9 @@ from collections.abc import Iterable
 
 import pytest
 
-from cthulhu.usage.forecast import DAY, KEPT, MOST_POINTS
-from cthulhu.usage.rows import QuotaRow
-from cthulhu.usage.samples import Sample, row_of
+from cthulhu.storage.usage.forecast import DAY, KEPT, MOST_POINTS
+from cthulhu.storage.usage.rows import QuotaRow
+from cthulhu.storage.usage.samples import Sample, row_of
 
 START = 1_800_000_000
 

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from cthulhu.errors import CalamariError, CommandRefused
-from cthulhu.rbd import load
+from cthulhu.storage.rbd import load
 
 
 class View:

@@ -6,8 +6,8 @@ import gevent
 import pytest
 
 from cthulhu.errors import CalamariError, Conflict
-from cthulhu.rbd import schedule_runs, schedules
 from cthulhu.requests import driver
+from cthulhu.storage.rbd import schedule_runs, schedules
 
 from .fake_hosts import wait_for
 from .scheduled_images import Scheduled, times

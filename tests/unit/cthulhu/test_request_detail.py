@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from cthulhu.redaction import HIDDEN
+from cthulhu.base.redaction import HIDDEN
 from cthulhu.requests.caller import MAX_KEPT, call_of
 from cthulhu.requests.detail import command_lines, failure_message
 from cthulhu.requests.plan import Command, Plan

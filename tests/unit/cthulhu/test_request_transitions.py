@@ -11,7 +11,7 @@ import msgspec
 import pytest
 from django.db import OperationalError
 
-from cthulhu.clock import now
+from cthulhu.base.clock import now
 from cthulhu.cluster import fetching
 from cthulhu.orchestrator.host_runner import HostNote, PreliminaryCall
 from cthulhu.persistence.models import UserRequestRecord

@@ -8,7 +8,7 @@ import pytest
 
 from calamari_agent.s3.s3_xml import from_xml, to_xml
 from cthulhu.errors import Invalid
-from cthulhu.s3.documents import lifecycle_of, policy_of, same_lifecycle
+from cthulhu.storage.s3.documents import lifecycle_of, policy_of, same_lifecycle
 
 RULE = {"Status": "Enabled", "Expiration": {"Days": 1}}
 

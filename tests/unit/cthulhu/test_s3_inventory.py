@@ -16,8 +16,8 @@ from calamari_agent.s3.packing import packed
 from cthulhu.cluster import full_read
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import CommandRefused
-from cthulhu.s3 import buckets, inventory
-from cthulhu.s3.gateways import S3Unavailable
+from cthulhu.storage.s3 import buckets, inventory
+from cthulhu.storage.s3.gateways import S3Unavailable
 
 LAST_FIVE = {"sort": ["-name"], "limit": ["5"]}
 FRESH = {"fresh": ["True"]}

@@ -8,10 +8,10 @@ import pytest
 
 from calamari_agent.s3.policies import is_public
 from cthulhu.errors import Invalid
-from cthulhu.s3 import policy_changes
-from cthulhu.s3.bucket_changes import BucketRequestFactory
-from cthulhu.s3.buckets import BucketRow
-from cthulhu.s3.user_changes import S3UserRequestFactory
+from cthulhu.storage.s3 import policy_changes
+from cthulhu.storage.s3.bucket_changes import BucketRequestFactory
+from cthulhu.storage.s3.buckets import BucketRow
+from cthulhu.storage.s3.user_changes import S3UserRequestFactory
 
 ANN = "arn:aws:iam:::user/ann"
 OPEN = {"Effect": "Allow", "Principal": "*", "Action": "s3:Get*", "Resource": "arn:aws:s3:::site/*"}

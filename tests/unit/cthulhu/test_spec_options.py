@@ -6,8 +6,8 @@ import errno
 
 import pytest
 
-from cthulhu.configuration.library import LIBRARY
 from cthulhu.errors import Invalid
+from cthulhu.rados.configuration.library import LIBRARY
 
 from .lab import HEAD, MDS, declare, plan, put, versions
 

@@ -12,7 +12,7 @@ from cthulhu.declared.storage.kinds import Found
 from cthulhu.declared.storage.plan import plan_storage
 from cthulhu.declared.storage.survey import Difference
 from cthulhu.errors import Invalid
-from cthulhu.nfs.inventory import NfsRule
+from cthulhu.storage.nfs.inventory import NfsRule
 
 from .lab import HEAD, versions
 from .test_confirming_plans import apply  # noqa: F401

@@ -9,11 +9,11 @@ import gevent
 import msgspec
 import pytest
 
-from cthulhu.cephfs import schedule_room, schedule_watch, schedules
-from cthulhu.clock import now
+from cthulhu.base.clock import now
+from cthulhu.base.hooks import Hooks
 from cthulhu.cluster.maps import MdsMap
 from cthulhu.errors import NoReply
-from cthulhu.hooks import Hooks
+from cthulhu.storage.cephfs import schedule_room, schedule_watch, schedules
 
 
 def ago(hours):

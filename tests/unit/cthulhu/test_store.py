@@ -8,7 +8,7 @@ from typing import NoReturn
 import gevent
 import pytest
 
-from cthulhu.clock import now
+from cthulhu.base.clock import now
 from cthulhu.persistence import events as table
 from cthulhu.persistence.events import NewEvent
 from cthulhu.persistence.store import Store

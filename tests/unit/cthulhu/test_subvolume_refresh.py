@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from cthulhu.subvolumes import inventory
+from cthulhu.storage.subvolumes import inventory
 
 NAMES = [f"v{number:04}" for number in range(600)]
 

@@ -35,7 +35,9 @@ def running(script: str, environment: dict[str, str]) -> Iterator[subprocess.Pop
 
 
 def test_with_a_unit_of_an_earlier_release_a_hang_is_only_logged() -> None:
-    script = f"import cthulhu.watchdog; cthulhu.watchdog.TIMEOUT = 0.1{START}time.sleep(60)"
+    script = (
+        f"import cthulhu.base.watchdog; cthulhu.base.watchdog.TIMEOUT = 0.1{START}time.sleep(60)"
+    )
     with running(script, {}) as process:
         assert process.stderr
         assert process.stderr.readline().endswith(" s: work\n")

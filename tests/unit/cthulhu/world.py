@@ -100,7 +100,7 @@ def service(
 
 
 def heartbeat(fqdn: str, *services: dict[str, Any], **facts: Any) -> dict[str, Any]:
-    """`ceph/server` of docs/agent.md."""
+    """`ceph/server` of docs/dev/agent.md."""
     facts.pop("minion_id", None)
     return {
         "fqdn": fqdn,

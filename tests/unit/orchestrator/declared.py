@@ -6,7 +6,7 @@ from typing import Any
 
 import msgspec
 
-from cthulhu.clock import now
+from cthulhu.base.clock import now
 from cthulhu.declared import validation
 from cthulhu.declared.desired_state import desired_snapshot
 from cthulhu.declared.document import Document

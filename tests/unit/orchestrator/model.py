@@ -14,7 +14,7 @@ import msgspec
 from msgspec.structs import replace
 
 from calamari_agent.managing import digest
-from cthulhu.clock import now
+from cthulhu.base.clock import now
 from cthulhu.cluster.maps import MdsInfo, MdsMap
 from cthulhu.cluster.osd_map import Osd, OsdMap, OsdMetadata, Tree, TreeNode
 from cthulhu.orchestrator.drives import Device, OsdOnDisk
@@ -36,8 +36,8 @@ from cthulhu.orchestrator.snapshot import (
 )
 from cthulhu.orchestrator.specs import ServiceSpec
 from cthulhu.orchestrator.steps.step import Finished, Step, Wait
-from cthulhu.osds.safety import SafeToDestroyRow
 from cthulhu.persistence.orchestrator import DesiredCluster, DesiredHost, DesiredService, OsdRemoval
+from cthulhu.rados.osds.safety import SafeToDestroyRow
 
 FSID = "5c3aa5c4-d5d4-4d0a-b8a0-b2a6f3a5d001"
 GIB = 1 << 30

@@ -10,7 +10,7 @@ from cthulhu.orchestrator.reconciler import decide
 from cthulhu.orchestrator.snapshot import ModuleState
 
 from .model import Model, empty_disk
-from .test_growing import daemons, with_specs
+from .test_deployment import daemons, with_specs
 
 WEB = {"service_type": "rgw", "service_id": "web", "placement": {"hosts": ["n1", "n2"]}}
 

@@ -9,7 +9,7 @@ import yaml
 
 from cthulhu.declared.document import Cluster, Monitors
 from cthulhu.errors import Invalid
-from tests.fixtures.grown import tutorial
+from tests.fixtures.deployed import tutorial
 
 from .declared import declared_model
 

@@ -7,9 +7,9 @@ import shlex
 import pytest
 
 from calamari_ctl.main import _parser
-from cthulhu.ctl_commands import lines_for
 from cthulhu.orchestrator.daemon_types import TYPES
 from cthulhu.orchestrator.specs import kind_of_field, read_specs
+from cthulhu.resources.shared.ctl_commands import lines_for
 
 MDS = {"service_type": "mds", "service_id": "home", "placement": {"count": 2}}
 CALLS = [

@@ -9,7 +9,7 @@ import pytest
 from cthulhu.errors import Invalid
 from cthulhu.orchestrator.pending_changes import pending_changes, progress
 from cthulhu.orchestrator.reconciler import decide
-from tests.fixtures.grown import tutorial
+from tests.fixtures.deployed import tutorial
 
 from .declared import declared_model, shape
 from .model import Model

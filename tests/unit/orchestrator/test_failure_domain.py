@@ -91,7 +91,7 @@ def test_an_option_that_names_no_type_is_pointed_out() -> None:
     assert "is not the number of a CRUSH bucket type" in model.waits[0].why
 
 
-def test_growing_with_the_option_at_0_is_pointed_out_until_it_is_taken_out() -> None:
+def test_deployment_with_the_option_at_0_is_pointed_out_until_it_is_taken_out() -> None:
     model = CrushModel(hosts=1)
     declare(model, 0)
     model.settle()

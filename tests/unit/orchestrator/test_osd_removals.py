@@ -8,17 +8,17 @@ from cthulhu.orchestrator.reconciler import decide
 from cthulhu.orchestrator.steps.removals import phase_of, to_check
 
 from .model import Model, empty_disk
-from .test_growing import daemons, with_specs
+from .test_deployment import daemons, with_specs
 
 
-def grown() -> Model:
+def deployed() -> Model:
     model = with_specs(Model().bootstrapped())
     model.settle()
     return model
 
 
 def test_an_osd_is_drained_first() -> None:
-    model = grown()
+    model = deployed()
     model.safe = False
     removal = model.remove_osd(1)
     assert model.settle() == ["Marking ceph-osd.1 out"]
@@ -27,7 +27,7 @@ def test_an_osd_is_drained_first() -> None:
 
 
 def test_a_removed_osd_leaves_nothing_and_its_disk_stays_empty() -> None:
-    model = grown()
+    model = deployed()
     removal = model.remove_osd(1, zap=True)
     host = model.hosts[removal.host]
     host.desired.kept_empty = [removal.disk]
@@ -39,7 +39,7 @@ def test_a_removed_osd_leaves_nothing_and_its_disk_stays_empty() -> None:
 
 
 def test_a_disk_is_replaced_and_the_osd_keeps_its_id() -> None:
-    model = grown()
+    model = deployed()
     removal = model.remove_osd(2, replace=True)
     host = model.hosts[removal.host]
     model.settle()
@@ -54,7 +54,7 @@ def test_a_disk_is_replaced_and_the_osd_keeps_its_id() -> None:
 
 
 def test_the_new_osd_is_left_alone_while_the_map_still_shows_the_old_one_destroyed() -> None:
-    model = grown()
+    model = deployed()
     removal = model.remove_osd(2, replace=True)
     model.settle()
     outdated = model.osd_map()
@@ -68,7 +68,7 @@ def test_the_new_osd_is_left_alone_while_the_map_still_shows_the_old_one_destroy
 
 
 def test_a_failed_preparation_does_not_lose_the_id() -> None:
-    model = grown()
+    model = deployed()
     removal = model.remove_osd(2, replace=True)
     model.settle()
     model.hosts[removal.host].disks = [empty_disk("/dev/sdx")]
@@ -81,7 +81,7 @@ def test_a_failed_preparation_does_not_lose_the_id() -> None:
 
 
 def test_among_several_new_disks_somebody_has_to_choose() -> None:
-    model = grown()
+    model = deployed()
     removal = model.remove_osd(2, replace=True)
     model.services["osd.all"].spec["unmanaged"] = True
     model.settle()
@@ -96,7 +96,7 @@ def test_among_several_new_disks_somebody_has_to_choose() -> None:
 
 
 def test_a_host_enters_and_exits_maintenance() -> None:
-    model = grown()
+    model = deployed()
     host = model.hosts["n1"]
     names = sorted(host.daemons)
     host.desired.maintenance = True
@@ -112,7 +112,7 @@ def test_a_host_enters_and_exits_maintenance() -> None:
 
 
 def test_a_dead_host_is_removed_with_its_daemons() -> None:
-    model = grown()
+    model = deployed()
     host = model.hosts["n3"]
     host.online, host.desired.deleting = False, True
     for name in list(host.daemons):
@@ -125,7 +125,7 @@ def test_a_dead_host_is_removed_with_its_daemons() -> None:
 
 
 def test_a_replacement_ends_only_when_the_host_lists_its_new_disk_as_used() -> None:
-    model = grown()
+    model = deployed()
     removal = model.remove_osd(2, replace=True)
     model.settle()
     host = model.hosts[removal.host]
@@ -138,14 +138,14 @@ def test_a_replacement_ends_only_when_the_host_lists_its_new_disk_as_used() -> N
 
 
 def test_a_replacement_tells_what_is_wrong_with_the_chosen_disk() -> None:
-    model = grown()
+    model = deployed()
     model.remove_osd(2, replace=True).new_disk = "/dev/sdx"
     model.settle()
     assert model.waits[0].why.endswith("the chosen /dev/sdx is missing")
 
 
 def test_the_manager_is_asked_until_the_osd_is_destroyed() -> None:
-    model = grown()
+    model = deployed()
     removal = model.remove_osd(2)
     model.fails = lambda step: "refused" if step.key.startswith("purge") else None
     model.settle()

@@ -8,7 +8,7 @@ import msgspec
 import pytest
 from msgspec.structs import replace
 
-from cthulhu.clock import now
+from cthulhu.base.clock import now
 from cthulhu.orchestrator.drives import Device
 from cthulhu.orchestrator.drives.devices import Content, OsdPart
 from cthulhu.orchestrator.drives.layout import FastPlace, OsdLayout

@@ -10,7 +10,7 @@ from cthulhu.orchestrator.drives import Device, OsdOnDisk
 from cthulhu.orchestrator.reconciler import decide
 
 from .model import FSID, Model, empty_disk
-from .test_growing import with_specs
+from .test_deployment import with_specs
 
 pytestmark = pytest.mark.thorough
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from cthulhu.base.redaction import redacted
 from cthulhu.orchestrator.actions.services import with_secrets
-from cthulhu.redaction import redacted
 
 
 def test_a_hidden_secret_that_is_sent_back_stays_as_it_is() -> None:

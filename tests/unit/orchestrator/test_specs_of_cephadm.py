@@ -6,11 +6,11 @@ from typing import Any
 
 import pytest
 
+from cthulhu.base.redaction import redacted
 from cthulhu.errors import Invalid
 from cthulhu.orchestrator.actions.services import checked
 from cthulhu.orchestrator.daemon_types import options_of
 from cthulhu.orchestrator.specs import read_specs
-from cthulhu.redaction import redacted
 
 
 @pytest.mark.parametrize("kind", ["mon", "mgr", "crash", "node-exporter"])

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from cthulhu.clock import now
+from cthulhu.base.clock import now
 from cthulhu.orchestrator.pending_changes import pending_changes, progress, stored_plan
 from cthulhu.persistence.orchestrator import Declaration
 

@@ -7,16 +7,16 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
-from ...cephfs import filesystems
-from ...cephx import caps
-from ...cephx import users as cephx_users
-from ...cephx.protection import protection_of
 from ...cluster.view import ClusterView
 from ...errors import CalamariError, Invalid
-from ...nfs import exports
-from ...s3 import buckets, users
-from ...subvolumes import access, inventory
-from ...subvolumes.names import NO_GROUP
+from ...storage.cephfs import filesystems
+from ...storage.cephx import caps
+from ...storage.cephx import users as cephx_users
+from ...storage.cephx.protection import protection_of
+from ...storage.nfs import exports
+from ...storage.s3 import buckets, users
+from ...storage.subvolumes import access, inventory
+from ...storage.subvolumes.names import NO_GROUP
 from .entry import POOL
 from .kinds import KINDS, Found
 from .spec import MAX_ENTRIES, entries_of

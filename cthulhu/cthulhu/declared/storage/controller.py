@@ -20,7 +20,7 @@ import gevent
 import msgspec
 from gevent.event import Event
 
-from ...backoff import backoff
+from ...base.backoff import backoff
 from ...cluster.view import ClusterView
 from ...errors import CalamariError
 from ...events.eventer import Eventer, Severity

@@ -8,25 +8,25 @@ from typing import Any, ClassVar
 
 import msgspec
 
-from ...cephfs import filesystems
-from ...cephx import caps
-from ...cephx import users as cephx_users
-from ...cephx.changes import CephxUserRequestFactory
 from ...cluster import pool_attributes
 from ...cluster.view import ClusterView
-from ...nfs import exports, exposure
-from ...nfs import inventory as nfs
-from ...nfs import values as nfs_values
-from ...nfs.changes import access_in, rules_around
 from ...orchestrator.pending_changes import DELETES, INTERRUPTS, REDUCES
-from ...pools.changes import PoolRequestFactory
+from ...rados.pools.changes import PoolRequestFactory
 from ...requests.factory import RequestFactory
 from ...requests.plan import Plan
-from ...s3 import buckets, documents, gateways, users
-from ...s3.bucket_changes import BucketRequestFactory
-from ...s3.user_changes import S3UserRequestFactory
-from ...subvolumes import access, groups, inventory
-from ...subvolumes.changes import SubvolumeRequestFactory
+from ...storage.cephfs import filesystems
+from ...storage.cephx import caps
+from ...storage.cephx import users as cephx_users
+from ...storage.cephx.changes import CephxUserRequestFactory
+from ...storage.nfs import exports, exposure
+from ...storage.nfs import inventory as nfs
+from ...storage.nfs import values as nfs_values
+from ...storage.nfs.changes import access_in, rules_around
+from ...storage.s3 import buckets, documents, gateways, users
+from ...storage.s3.bucket_changes import BucketRequestFactory
+from ...storage.s3.user_changes import S3UserRequestFactory
+from ...storage.subvolumes import access, groups, inventory
+from ...storage.subvolumes.changes import SubvolumeRequestFactory
 from . import entry as names
 from .entry import Entry
 

@@ -11,17 +11,17 @@ import msgspec
 
 from calamari_client import sizes
 
-from ...cephx import caps, templates
-from ...cephx.protection import protection_of
-from ...nfs import values as nfs_values
-from ...nfs.inventory import Access
+from ...base.redaction import CEPHX_KEY, names_a_secret
 from ...orchestrator.specs.errors import SpecInvalid
-from ...orchestrator.specs.making import Record, named
-from ...redaction import CEPHX_KEY, names_a_secret
-from ...s3 import documents
-from ...s3.bucket_changes import id_of_new
-from ...s3.user_changes import checked_uid
-from ...subvolumes.names import NO_GROUP
+from ...orchestrator.specs.record import Record, named
+from ...storage.cephx import caps, templates
+from ...storage.cephx.protection import protection_of
+from ...storage.nfs import values as nfs_values
+from ...storage.nfs.inventory import Access
+from ...storage.s3 import documents
+from ...storage.s3.bucket_changes import id_of_new
+from ...storage.s3.user_changes import checked_uid
+from ...storage.subvolumes.names import NO_GROUP
 from ..fields import inside, require
 from .entry import (
     ACCESS,

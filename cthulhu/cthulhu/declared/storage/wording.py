@@ -8,9 +8,9 @@ from typing import Any
 
 from calamari_client import sizes
 
-from ...cephx import caps
 from ...errors import Invalid
-from ...s3 import documents
+from ...storage.cephx import caps
+from ...storage.s3 import documents
 
 
 def change_of(name: str, held: Any, wanted: Any) -> str:

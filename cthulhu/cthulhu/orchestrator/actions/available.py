@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import msgspec
 
-from ...clock import iso, now
+from ...base.clock import iso, now
 from ...errors import Conflict, Invalid
 from ...formats import Time
 from ..engine import Engine
+from ..package_versions import Offer
 from ..snapshot import ClusterSnapshot
-from ..sources import Offer
 from ..versions import numbers, running
 from .upgrades import check_version
 

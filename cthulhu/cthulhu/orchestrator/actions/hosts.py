@@ -6,7 +6,7 @@ from collections.abc import Container, Iterator
 from contextlib import ExitStack, contextmanager
 from typing import Any
 
-from ...clock import now
+from ...base.clock import now
 from ...cluster.server_state import ServerState
 from ...errors import Conflict, GatewayError, GatewayUnavailable, Invalid, NoReply
 from ...persistence.orchestrator import DesiredHost

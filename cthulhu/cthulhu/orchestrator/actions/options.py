@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from ...configuration.library import LIBRARY, UnknownOption
 from ...errors import CalamariError, Invalid
+from ...rados.configuration.library import LIBRARY, UnknownOption
 from ..engine import Engine
 from ..snapshot import ClusterSnapshot
 from ..specs import ServiceSpec

@@ -10,10 +10,10 @@ from typing import Any
 import gevent
 import msgspec
 
-from ...clock import now
+from ...base.clock import now
 from ...errors import Conflict, Invalid, NotFound
-from ...osds.changes import plan_marking
 from ...persistence.orchestrator import OsdRemoval
+from ...rados.osds.changes import plan_marking
 from ...requests.caller import Caller
 from ..drives import Device, NewOsd
 from ..drives.layout import OsdLayout

@@ -10,10 +10,10 @@ from typing import Any
 
 import msgspec
 
-from ...clock import now
+from ...base.clock import now
+from ...base.redaction import HIDDEN
 from ...errors import Conflict, Invalid, NotFound
 from ...persistence.orchestrator import DesiredService
-from ...redaction import HIDDEN
 from ...requests.caller import Caller
 from ..daemon_types import TYPES, CephDaemonType, DaemonType, cannot_run, type_of
 from ..engine import Engine

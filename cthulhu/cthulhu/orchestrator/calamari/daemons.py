@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 
-from ...clock import from_epoch
+from ...base.clock import from_epoch
 from ...persistence.orchestrator import DaemonAction
 from ..actions import daemons
 from ..interface import (

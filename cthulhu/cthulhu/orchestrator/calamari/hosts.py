@@ -8,7 +8,7 @@ from typing import Any
 import gevent
 import msgspec
 
-from ...clock import from_epoch
+from ...base.clock import from_epoch
 from ...errors import CalamariError
 from ...remote.jobs import JobFailed, NoAnswer
 from ..actions import hosts, specs

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from ...clock import from_epoch
+from ...base.clock import from_epoch
 from ..actions import services
 from ..actions.specs import apply, plan
 from ..interface import Completion, OrchestratorEvent, ServiceDescription

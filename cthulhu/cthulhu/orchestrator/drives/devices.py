@@ -34,7 +34,7 @@ class OsdPart(msgspec.Struct, frozen=True):
 
 
 class Content(msgspec.Struct, frozen=True):
-    """Something on a disk, or on the partition or volume `path` of it (docs/agent.md has the kinds)."""
+    """Something on a disk, or on the partition or volume `path` of it (docs/dev/agent.md has the kinds)."""
 
     kind: str
     path: str

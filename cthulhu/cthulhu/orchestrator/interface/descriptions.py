@@ -8,7 +8,7 @@ from enum import IntEnum
 from typing import Any, ClassVar, Literal, Self
 
 from ..specs import ServiceSpec
-from ..specs.making import Record
+from ..specs.record import Record
 from ..times import aware, to_text
 from .errors import OrchestratorValidationError
 

@@ -7,8 +7,8 @@ from collections.abc import Mapping
 from typing import Any, ClassVar, Literal
 
 from .errors import SpecInvalid
-from .making import Record
 from .placement import AtLeastOne, PlacementSpec
+from .record import Record
 from .service import ServiceSpec
 from .sizes import parse_range, parse_size
 

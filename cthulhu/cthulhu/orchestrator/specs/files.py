@@ -11,7 +11,7 @@ import yaml
 
 from .errors import SpecInvalid
 from .hosts import HostSpec
-from .making import named
+from .record import named
 from .service import ServiceSpec
 
 AnySpec = HostSpec | ServiceSpec

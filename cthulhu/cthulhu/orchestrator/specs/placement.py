@@ -12,8 +12,8 @@ import msgspec
 
 from .errors import SpecInvalid
 from .hosts import HostSpec, check_hostname
-from .making import Record, named
 from .patterns import check_regex
+from .record import Record, named
 
 AtLeastOne = Annotated[int, msgspec.Meta(ge=1)]
 REGEX = "regex:"

@@ -10,9 +10,9 @@ from typing import Any, ClassVar, Self, get_args, get_origin, get_type_hints
 import msgspec
 
 from .errors import SpecInvalid
-from .making import Record, named, plain
 from .options import option_value
 from .placement import PlacementSpec
+from .record import Record, named, plain
 
 _TOP = ("service_type", "service_id", "placement", "unmanaged", "networks")
 """What Ceph writes beside `spec`, not into it."""

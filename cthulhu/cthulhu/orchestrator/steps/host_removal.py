@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ...osds.commands import plan_removal
+from ...rados.osds.commands import plan_removal
 from ..snapshot import ClusterSnapshot, HostState
 from .monitors import gone
 from .step import Finding, Finished, Wait, by_monitors, on_host

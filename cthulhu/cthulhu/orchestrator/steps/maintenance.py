@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from ...cluster.osd_map import OsdMap
-from ...flags.scopes import ScopedFlag
+from ...rados.flags.scopes import ScopedFlag
 from ..reports import ACTIVE
 from ..snapshot import ClusterSnapshot, HostState
 from .step import Finding, Finished, Step, Wait, on_daemon

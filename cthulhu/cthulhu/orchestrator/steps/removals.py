@@ -14,9 +14,9 @@ from collections.abc import Iterator
 from dataclasses import replace
 from enum import StrEnum
 
-from ...osds.changes import plan_marking
-from ...osds.commands import plan_removal
 from ...persistence.orchestrator import OsdRemoval
+from ...rados.osds.changes import plan_marking
+from ...rados.osds.commands import plan_removal
 from ..drives import Device
 from ..reports import ACTIVE, DaemonReport
 from ..snapshot import ClusterSnapshot, HostState

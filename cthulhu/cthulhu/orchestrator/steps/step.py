@@ -9,8 +9,8 @@ from typing import Any
 import msgspec
 
 from ...aliases import ON_SUCCESS
-from ...flags.scopes import ScopedFlag
 from ...persistence.orchestrator import DaemonAction, DesiredHost, DesiredService, OsdRemoval
+from ...rados.flags.scopes import ScopedFlag
 from ...requests.plan import Plan
 from ..host_runner import KIND, HostNote, PreliminaryCall
 from ..snapshot import ClusterSnapshot, HostState

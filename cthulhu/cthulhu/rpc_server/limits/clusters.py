@@ -6,9 +6,9 @@ from contextlib import suppress
 from itertools import pairwise
 from typing import Any
 
-from ...alerts.mutes import key_of
 from ...errors import ClusterLimited, Conflict, Invalid, NotFound
-from ...programs import parse
+from ...monitoring.alerts.mutes import key_of
+from ...rados.command_lines import parse
 from ...resource import ONLY_CLUSTERS, Query
 from .base import Change, Everything, Limit
 

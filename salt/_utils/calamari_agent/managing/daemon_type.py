@@ -1,4 +1,4 @@
-"""Base classes of daemon types (docs/adding-a-daemon-type.md).
+"""Base classes of daemon types (docs/dev/adding-a-daemon-type.md).
 
 The server reads the same declarations, so types must not import anything that only hosts have.
 """

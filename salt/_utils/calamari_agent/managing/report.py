@@ -1,4 +1,4 @@
-"""`ceph_daemon.report`: a host's facts, daemons and disks (docs/agent.md)."""
+"""`ceph_daemon.report`: a host's facts, daemons and disks (docs/dev/agent.md)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The agent's commands for images (docs/agent.md).
+"""The agent's commands for images (docs/dev/agent.md).
 
 Each checks, right before it changes anything, that the name still belongs to the image with the
 given id. Each may run again after it was killed at any point.

@@ -1,4 +1,4 @@
-"""The changes of a snapshot schedule, of which one request has many (docs/agent.md)."""
+"""The changes of a snapshot schedule, of which one request has many (docs/dev/agent.md)."""
 
 from __future__ import annotations
 

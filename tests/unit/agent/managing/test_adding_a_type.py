@@ -1,4 +1,4 @@
-"""The file of docs/adding-a-daemon-type.md works as it stands there."""
+"""The file of docs/dev/adding-a-daemon-type.md works as it stands there."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from calamari_agent.managing import lifecycle, types
 from calamari_agent.managing.host import Host
 from calamari_agent.managing.site import Daemon, Site, recall
 
-PAGE = Path(__file__).parents[4] / "docs" / "adding-a-daemon-type.md"
+PAGE = Path(__file__).parents[4] / "docs" / "dev" / "adding-a-daemon-type.md"
 FSID = "0f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a69"
 PROGRAM = """\
 #!/usr/bin/python3

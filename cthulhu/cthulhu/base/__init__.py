@@ -1,0 +1,1 @@
+"""Helpers that know nothing of Ceph, and that every layer may import."""

@@ -1,0 +1,1 @@
+"""Health checks, alerts, notifications, plugins and the archiving of metrics."""

@@ -1,0 +1,56 @@
+"""What alert rules can watch: metrics, quotas, the orchestrator's waits, and mirrored images."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Final, NamedTuple
+
+from ...metrics.measures import MEASURES, Measure
+
+NEVER: Final = 3650.0
+"""Days until a quota is full that does not grow."""
+
+
+@dataclass(frozen=True)
+class QuotaMeasure:
+    """Its values come from samples (`usage.quotas`, `orchestrator.waits`, `rbd.mirror_watch`), not
+    from the metrics store."""
+
+    scope: str
+    name: str
+    unit: str
+    title: str
+    most: float | None
+
+
+class Sampled(NamedTuple):
+    """The values of a measure in one cluster."""
+
+    objects: Sequence[str]
+    """All that have the measure, or may have it."""
+    values: Mapping[str, float]
+    """Without those that are stale or unknown."""
+    times: Mapping[str, datetime]
+    """When each value was measured."""
+    is_complete: bool = True
+    """An object that is not among them is gone."""
+    reasons: Mapping[str, str] = {}
+    """What the event of an alert says about its object."""
+
+
+QUOTA_NOUNS: Final = {"subvolume": "subvolume", "bucket": "bucket", "s3_user": "S3 user"}
+"""By scope."""
+_OF_QUOTAS = (
+    *(QuotaMeasure(it, "quota_fill", "ratio", "Quota used", 1.0) for it in QUOTA_NOUNS),
+    *(QuotaMeasure(it, "days_until_full", "days", "Full in", NEVER) for it in QUOTA_NOUNS),
+    QuotaMeasure("bucket", "objects_per_shard", "objects", "Each index shard has", None),
+)
+STALLED: Final = QuotaMeasure("wait", "stalled", "minutes", "No progress for", None)
+MIRROR_OVERDUE: Final = QuotaMeasure("rbd_image", "mirror_overdue", "minutes", "Overdue by", None)
+MEASURE: Final[Mapping[tuple[str, str], Measure | QuotaMeasure]] = {
+    **{(str(it.scope), it.name): it for it in MEASURES},
+    **{(it.scope, it.name): it for it in (*_OF_QUOTAS, STALLED, MIRROR_OVERDUE)},
+}
+SCOPES: Final = tuple(dict.fromkeys(scope for scope, _ in MEASURE))

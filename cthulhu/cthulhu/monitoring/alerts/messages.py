@@ -1,0 +1,81 @@
+"""The texts of alert events."""
+
+from __future__ import annotations
+
+from ...cluster.sync_objects import SyncType
+from ...cluster.view import ClusterView
+from ...metrics.measures import Measure, Scope
+from ...persistence.alerts import Alert, Rule
+from .measures import MEASURE, MIRROR_OVERDUE, NEVER, QUOTA_NOUNS, STALLED, QuotaMeasure
+
+
+def measure_of(rule: Rule) -> Measure | QuotaMeasure:
+    return MEASURE[rule.scope, rule.measure]
+
+
+def name_of(scope: str, identifier: str, view: ClusterView) -> str:
+    """`osd.3`, the name of a pool or cluster, the FQDN of a host, else the id."""
+    if scope == Scope.OSD:
+        return f"osd.{identifier}"
+    if scope == Scope.POOL:
+        held = view.sync_objects.peek(SyncType.OSD_MAP)
+        pool = held.data.pool_by_id.get(int(identifier)) if held else None
+        return pool.name if pool else identifier
+    return view.name if scope == Scope.CLUSTER else identifier
+
+
+def phrase(scope: str, identifier: str, view: ClusterView) -> str:
+    """The name as event messages write it."""
+    if scope == Scope.OSD:
+        return f"OSD {view.name}.{identifier}"
+    name = name_of(scope, identifier, view)
+    if scope == STALLED.scope:
+        return f"the wait of {name}"
+    if scope == MIRROR_OVERDUE.scope:
+        return f"image '{name}'"
+    return f"host {name}" if scope == Scope.HOST else f"{QUOTA_NOUNS.get(scope, scope)} '{name}'"
+
+
+def began(rule: Rule, alert: Alert, name: str) -> str:
+    measure = measure_of(rule)
+    limit = f"{rule.condition} {quantity(rule.threshold, measure.unit)}"
+    value = quantity(alert.value, measure.unit)
+    return f"{rule.name}: {name}, {measure.title.lower()} {value} ({limit})"
+
+
+def ended(rule: Rule, alert: Alert, name: str) -> str:
+    measure = measure_of(rule)
+    value = quantity(alert.value, measure.unit)
+    return f"Resolved: {rule.name}: {name}, {measure.title.lower()} {value}"
+
+
+def gone(rule: Rule, alert: Alert, name: str) -> str:
+    if rule.scope == STALLED.scope:
+        return f"Resolved: {rule.name}: {name} has ended"
+    if rule.scope == MIRROR_OVERDUE.scope:
+        return f"Resolved: {rule.name}: {name} no longer exists or is not mirrored"
+    more = " or has no quota" if rule.measure in ("quota_fill", "days_until_full") else ""
+    return f"Resolved: {rule.name}: {name} no longer exists{more}"
+
+
+def quantity(value: float, unit: str) -> str:
+    """`83 %`, `120 ms`, `1.5 GiB/s`, `42 ops/s`."""
+    if unit == "ratio":
+        return f"{value * 100:.3g} %"
+    if unit == "days" and value >= NEVER:
+        return "10 years or more"
+    if unit == "percent":
+        return f"{value:.3g} %"
+    if unit == "seconds":
+        return f"{value * 1000:.3g} ms" if value < 1 else f"{value:.3g} s"
+    if unit.startswith("bytes"):
+        return f"{_binary(value)}{unit.removeprefix('bytes')}"
+    return f"{value:.6g} {unit}"
+
+
+def _binary(value: float) -> str:
+    for prefix in ("", "Ki", "Mi", "Gi", "Ti"):
+        if abs(value) < 1024:
+            return f"{value:.3g} {prefix}B"
+        value /= 1024
+    return f"{value:.4g} PiB"

@@ -1,0 +1,1 @@
+"""Archives the metrics of objects that no longer exist."""

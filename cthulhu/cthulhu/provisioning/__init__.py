@@ -1,0 +1,1 @@
+"""Installs and updates the agent and Diamond on the hosts."""

@@ -1,0 +1,1 @@
+"""Pools, OSDs, flags, options and command lines of a cluster."""

@@ -1,0 +1,34 @@
+"""Recovery limits that the monitors accept, but OSDs under mClock silently remove."""
+
+from __future__ import annotations
+
+from ...cluster.view import ClusterView
+from ...errors import Conflict
+
+LIMITS = ("osd_max_backfills", "osd_recovery_max_active_hdd", "osd_recovery_max_active_ssd")
+OVERRIDE = "osd_mclock_override_recovery_settings"
+
+
+def check_mclock(view: ClusterView, name: str, section: str) -> None:
+    """Raises Conflict. One running OSD stands for its whole section."""
+    if name not in LIMITS or not view.osd_map.is_at_least("quincy"):
+        return
+    running = (f"osd.{osd.id}" for osd in view.osd_map.osds if osd.up)
+    who = next((osd for osd in running if section in ("global", "osd", osd)), None)
+    if who is None:
+        return
+    # Read the database too: an OSD reports a new value to the mgr only seconds later.
+    shown, stored = view.ask(
+        [
+            ("config show-with-defaults", {"who": who, "__target__": ["mgr"]}),
+            ("config get", {"who": who}),
+        ]
+    )
+    used = {entry["name"]: entry.get("value") for entry in shown}
+    allowed = stored.get(OVERRIDE, {}).get("value", used.get(OVERRIDE))
+    if used.get("osd_op_queue") == "mclock_scheduler" and allowed == "false":
+        raise Conflict(
+            f"{who} uses the mClock scheduler, and would remove {name} again. Choose another"
+            f" osd_mclock_profile, or first set {OVERRIDE} to true",
+            field="name",
+        )

@@ -1,0 +1,207 @@
+"""Data movement preview: translates commands for the agent, and interprets its result."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from typing import Any
+
+import msgspec
+
+from ...base.clock import iso, now
+from ...base.yielding import yielding
+from ...cluster.osd_map import OsdMap
+from ...errors import Invalid
+from ...formats import Time
+from ...requests.plan import Command, Warned
+
+NO_MOVEMENT = frozenset(
+    {
+        *("config rm", "config set", "osd destroy", "osd down", "osd lost", "osd primary-affinity"),
+        *("osd crush rename-bucket", "osd scrub", "osd deep-scrub", "osd repair"),
+    }
+)
+"""Commands that remap no placement group."""
+MOVING_POOL_SETTINGS = frozenset({"size", "crush_rule", "pg_num", "pgp_num", "hashpspool"})
+"""Pool settings that move an unpredictable amount of data."""
+
+
+class Changes(msgspec.Struct, omit_defaults=True):
+    """Changes to the agent's copy of the OSD map: the argument of `ceph.preview`."""
+
+    weights: list[tuple[int, float]] = []
+    crush_weights: list[tuple[int, float]] = []
+    moves: list[tuple[str, str, str]] = []
+    removed: list[str] = []
+    classes: list[tuple[int, str]] = []
+
+
+def changes_of(osd_map: OsdMap, commands: Iterable[Command]) -> Changes:
+    """Raises Invalid for a command whose effect cannot be predicted."""
+    found = Changes()
+    for prefix, arguments in commands:
+        if prefix.startswith("osd pool "):
+            continue  # see `moves_pools`
+        match prefix:
+            case "osd out" | "osd in":
+                weight = float(prefix == "osd in")
+                found.weights += [(int(osd_id), weight) for osd_id in arguments["ids"]]
+            case "osd reweight":
+                found.weights.append((arguments["id"], arguments["weight"]))
+            case "osd crush reweight":
+                osd_id = int(arguments["name"].removeprefix("osd."))
+                found.crush_weights.append((osd_id, arguments["weight"]))
+            case "osd crush reweight-subtree":
+                bucket_id = osd_map.crush.id_by_name[arguments["name"]]
+                found.crush_weights += [
+                    (osd_id, arguments["weight"])
+                    for osd_id, paths in osd_map.ancestry.items()
+                    if any(bucket_id in path for path in paths)
+                ]
+            case "osd crush move":
+                found.moves.append((arguments["name"], *_location(arguments["args"])))
+            case "osd crush set":
+                found.moves.append((f"osd.{arguments['id']}", *_location(arguments["args"])))
+                found.crush_weights.append((arguments["id"], arguments["weight"]))
+            case "osd crush rm-device-class" | "osd crush set-device-class":
+                name = arguments.get("class", "")
+                found.classes += [(int(osd_id), name) for osd_id in arguments["ids"]]
+            case "osd purge":
+                found.weights.append((arguments["id"], 0.0))
+                if arguments["id"] in osd_map.ancestry:
+                    found.removed.append(f"osd.{arguments['id']}")
+            case _ if prefix not in NO_MOVEMENT:
+                raise Invalid(
+                    f"The data movement of `{prefix}` cannot be predicted", field="changes"
+                )
+    return found
+
+
+def moves_pools(commands: Iterable[Command]) -> bool:
+    return any(arguments.get("var") in MOVING_POOL_SETTINGS for _, arguments in commands)
+
+
+def _location(args: Sequence[str]) -> tuple[str, str]:
+    kind, _, name = args[0].partition("=")
+    return kind, name
+
+
+class _PoolSums(msgspec.Struct):
+    id: int
+    remapped: int
+    bytes: int
+    undersized: int
+    below_min_size: int
+
+
+class Sums(msgspec.Struct):
+    """The agent's result; each OSD is (id, size, used before, used after), in bytes."""
+
+    pgs: int = 0
+    staying: int = 0
+    pools: list[_PoolSums] = []
+    osds: list[tuple[int, int, int, int]] = []
+
+
+class PoolMoves(msgspec.Struct):
+    """The data movement in one pool."""
+
+    id: int
+    name: str
+    pgs_remapped: int
+    bytes_to_move: int
+    pgs_undersized: int
+    pgs_below_min_size: int
+
+
+class Fullest(msgspec.Struct):
+    """The OSD that will be the fullest."""
+
+    osd: int
+    percent_before: float
+    percent_after: float
+
+
+class Preview(msgspec.Struct):
+    """The predicted data movement of a change."""
+
+    when: Time
+    """Time of the maps and statistics used"""
+    pgs_total: int
+    pgs_remapped: int
+    """Placement groups that are mapped to other OSDs"""
+    bytes_to_move: int
+    """Bytes to backfill, over all replicas; estimated from each pool's average PG size"""
+    at_most: bool
+    """`bytes_to_move` is an upper bound: an OSD that is marked in may still hold some replicas"""
+    pgs_undersized: int
+    """Remapped PGs that lose a replica because CRUSH finds no other OSD"""
+    pgs_below_min_size: int
+    """Remapped PGs that fall below min_size and stop serving I/O"""
+    pgs_staying: int
+    """PGs that keep a replica on an OSD that it should leave, because CRUSH finds no other"""
+    fullest_after: Fullest | None
+    """The OSD that will be the fullest"""
+    nearfull_after: list[int]
+    """OSDs that get fuller and end above nearfull_ratio"""
+    too_full_after: list[int]
+    """OSDs that would exceed backfillfull_ratio: backfill stops, and the change cannot complete"""
+    pools: list[PoolMoves]
+    """Pools in which data moves"""
+    uncounted: bool
+    """A pool's size, rule or pg_num changes too, which moves an unpredictable amount of data"""
+    warnings: list[Warned]
+    """Risky settings that Ceph accepts without a warning"""
+
+
+def build_preview(
+    osd_map: OsdMap,
+    changes: Changes,
+    sums: Sums,
+    uncounted: bool = False,
+    warnings: Sequence[Warned] = (),
+) -> Preview:
+    """Compare the agent's result with the cluster's full ratios."""
+    out = {osd.id for osd in osd_map.osds if not osd.in_}
+    back = {osd_id for osd_id, weight in changes.weights if weight > 0 and osd_id in out}
+    names = {pool.id: pool.name for pool in osd_map.pools}
+    pools = [
+        PoolMoves(
+            id=pool.id,
+            name=names.get(pool.id, ""),
+            pgs_remapped=pool.remapped,
+            bytes_to_move=pool.bytes,
+            pgs_undersized=pool.undersized,
+            pgs_below_min_size=pool.below_min_size,
+        )
+        for pool in sums.pools
+    ]
+    fullest: tuple[float, int, float] | None = None
+    nearfull, too_full = [], []
+    for osd_id, size, before, after in yielding(sums.osds):
+        ratio = after / size
+        fullest = max(fullest or (-1.0, 0, 0.0), (ratio, osd_id, before / size))
+        if after > before and ratio >= osd_map.backfillfull_ratio:
+            too_full.append(osd_id)
+        elif after > before and ratio >= osd_map.nearfull_ratio:
+            nearfull.append(osd_id)
+
+    def total(name: str) -> Any:
+        return sum(getattr(pool, name) for pool in pools)
+
+    return Preview(
+        when=iso(now()) or "",
+        pgs_total=sums.pgs,
+        pgs_remapped=total("pgs_remapped"),
+        bytes_to_move=total("bytes_to_move"),
+        at_most=any(osd_id in back and after > before for osd_id, _, before, after in sums.osds),
+        pgs_undersized=total("pgs_undersized"),
+        pgs_below_min_size=total("pgs_below_min_size"),
+        pgs_staying=sums.staying,
+        fullest_after=fullest
+        and Fullest(fullest[1], round(fullest[2] * 100, 1), round(fullest[0] * 100, 1)),
+        nearfull_after=nearfull,
+        too_full_after=too_full,
+        pools=pools,
+        uncounted=uncounted,
+        warnings=list(warnings),
+    )

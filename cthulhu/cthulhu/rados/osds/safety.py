@@ -1,0 +1,106 @@
+"""The mgr's safety checks: `osd safe-to-destroy` and `osd ok-to-stop`."""
+
+from __future__ import annotations
+
+import errno
+from typing import TYPE_CHECKING
+
+import msgspec
+
+from ...cluster.command_output import typed
+from ...errors import CommandRefused
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from ...cluster.view import ClusterView
+
+REFUSALS = (errno.EBUSY, errno.EAGAIN)
+"""How the mgr says no: the OSD holds data, or its statistics are missing."""
+MGR = ["mgr"]
+
+
+class SafeToDestroyRow(msgspec.Struct):
+    """Whether these OSDs can be destroyed without reducing data durability."""
+
+    osds: list[int]
+    """The OSDs checked"""
+    safe: bool
+    reason: str | None
+    """The mgr's reason, if not"""
+    safe_to_destroy: list[int] = []
+    """OSDs that are safe to destroy"""
+    active: list[int] = []
+    """OSDs that placement groups are mapped to"""
+    missing_stats: list[int] = []
+    """OSDs that have not reported statistics"""
+    stored_pgs: list[int] = []
+    """OSDs that still store placement groups"""
+
+
+class OkToStopRow(msgspec.Struct):
+    """Whether all data stays available while these OSDs are stopped."""
+
+    osds: list[int]
+    """The OSDs checked"""
+    ok_to_stop: bool
+    reason: str | None
+    """The mgr's reason, if not"""
+    num_ok_pgs: int | None = None
+    num_not_ok_pgs: int | None = None
+    unknown_pgs: list[str] = []
+    """PGs whose state is not known"""
+    bad_no_pool_pgs: list[str] = []
+    """PGs of a pool that is not known"""
+    bad_already_inactive: list[str] = []
+    """PGs that are already inactive"""
+    bad_become_inactive: list[str] = []
+    """PGs that would become inactive"""
+    ok_become_degraded: list[str] = []
+    """PGs that would become degraded"""
+    ok_become_more_degraded: list[str] = []
+    """PGs that would become more degraded"""
+
+
+def safe_to_destroy(view: ClusterView, osd_ids: Sequence[int]) -> SafeToDestroyRow:
+    arguments = {"ids": [str(osd_id) for osd_id in osd_ids], "__target__": MGR}
+    prefix = "osd safe-to-destroy"
+    reason = None
+    try:
+        # The lists come only in JSON, the reason only in plain format.
+        (lists, _) = view.ask([(prefix, arguments), (prefix, {**arguments, "format": "plain"})])
+    except CommandRefused as refused:
+        if refused.errno not in REFUSALS:
+            raise
+        # While the state of a PG is unknown, the mgr refuses the JSON too
+        lists, reason = refused.results[0] if refused.results else {}, refused.detail
+    fields = {**lists, "osds": list(osd_ids), "safe": reason is None, "reason": reason}
+    return typed(fields, SafeToDestroyRow)
+
+
+def ok_to_stop(view: ClusterView, osd_ids: Sequence[int]) -> OkToStopRow:
+    """Before Ceph 16 the command returns only text."""
+    reason = None
+    try:
+        (answer,) = view.ask(
+            [("osd ok-to-stop", {"ids": [str(osd_id) for osd_id in osd_ids], "__target__": MGR})]
+        )
+    except CommandRefused as refused:
+        if refused.errno not in REFUSALS:
+            raise
+        answer, reason = refused.output, refused.detail
+    fields = answer if isinstance(answer, dict) else {}
+    fields |= {"osds": list(osd_ids), "ok_to_stop": reason is None, "reason": reason}
+    return typed(fields, OkToStopRow)
+
+
+def reason_not_to_destroy(view: ClusterView, osd_id: int) -> str | None:
+    """The mgr's reason, or None if it is safe."""
+    arguments = {"ids": [str(osd_id)], "format": "plain", "__target__": MGR}
+    try:
+        view.ask([("osd safe-to-destroy", arguments)])
+    except CommandRefused as refused:
+        if refused.errno in REFUSALS:
+            return refused.detail
+        raise
+    return None

@@ -1,0 +1,148 @@
+"""SMART data: the smartctl readings that the mgr stores."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from datetime import UTC, datetime
+from typing import Any
+
+import msgspec
+
+from ...base.clock import iso
+from ...cluster.command_output import typed
+from ...formats import Time
+
+STAMP = "%Y%m%d-%H%M%S"
+"""The mgr's key of a reading, in UTC."""
+
+
+class AttributeRow(msgspec.Struct):
+    """A SMART attribute."""
+
+    name: str
+    value: str
+    rating: int | None = None
+    """Normalized value of ATA disks; lower is worse"""
+    worst: int | None = None
+    """The lowest rating ever"""
+    threshold: int | None = None
+    """Below it the disk is failing"""
+    failed: str | None = None
+    """now or past: the rating is, or was, below the threshold"""
+
+
+class DeviceHealthRow(msgspec.Struct):
+    """A disk's latest SMART data."""
+
+    read_at: Time | None = None
+    """null: not read yet"""
+    passed: bool | None = None
+    """The disk's overall self-assessment"""
+    model: str | None = None
+    serial: str | None = None
+    firmware: str | None = None
+    temperature: float | None = None
+    """°C"""
+    power_on_hours: int | None = None
+    error: str | None = None
+    """Why it could not be read"""
+    attributes: list[AttributeRow] = []
+
+
+class _Raw(msgspec.Struct):
+    string: str = ""
+
+
+class _Attribute(msgspec.Struct):
+    name: str
+    value: int | None = None
+    worst: int | None = None
+    thresh: int | None = None
+    when_failed: str = ""
+    raw: _Raw = msgspec.field(default_factory=_Raw)
+
+
+class _Table(msgspec.Struct):
+    table: list[_Attribute] = []
+
+
+class _Status(msgspec.Struct):
+    passed: bool | None = None
+
+
+class _Temperature(msgspec.Struct):
+    current: float | None = None
+
+
+class _PowerOn(msgspec.Struct):
+    hours: int | None = None
+
+
+class _Reading(msgspec.Struct):
+    """`smartctl -x --json`, or its error. ATA, NVMe and SCSI disks fill different fields."""
+
+    smart_status: _Status = msgspec.field(default_factory=_Status)
+    temperature: _Temperature = msgspec.field(default_factory=_Temperature)
+    power_on_time: _PowerOn = msgspec.field(default_factory=_PowerOn)
+    ata_smart_attributes: _Table = msgspec.field(default_factory=_Table)
+    nvme_smart_health_information_log: dict[str, Any] = {}
+    scsi_grown_defect_list: int | None = None
+    scsi_error_counter_log: dict[str, Any] = {}
+    model_name: str | None = None
+    serial_number: str | None = None
+    firmware_version: str | None = None
+    error: str | None = None
+    smartctl_output: Any = None
+
+
+def last_reading(answer: Any) -> DeviceHealthRow:
+    """Parse the reply to `device get-health-metrics`. Raises AgentFailed."""
+    readings = typed(answer or {}, dict[str, Any])
+    if not readings:
+        return DeviceHealthRow()
+    stamp = max(readings)
+    reading = typed(readings[stamp], _Reading)
+    error = reading.error
+    if error and isinstance(reading.smartctl_output, str) and reading.smartctl_output.strip():
+        error = f"{error}: {reading.smartctl_output.strip()}"
+    return DeviceHealthRow(
+        read_at=_when(stamp),
+        passed=reading.smart_status.passed,
+        model=reading.model_name,
+        serial=reading.serial_number,
+        firmware=reading.firmware_version,
+        temperature=reading.temperature.current,
+        power_on_hours=reading.power_on_time.hours,
+        error=error,
+        attributes=[*map(_rated, reading.ata_smart_attributes.table), *_plain(reading)],
+    )
+
+
+def _rated(one: _Attribute) -> AttributeRow:
+    return AttributeRow(
+        one.name, one.raw.string, one.value, one.worst, one.thresh, one.when_failed or None
+    )
+
+
+def _plain(reading: _Reading) -> Iterable[AttributeRow]:
+    yield from _flat(reading.nvme_smart_health_information_log)
+    if reading.scsi_grown_defect_list is not None:
+        yield AttributeRow("grown_defect_list", str(reading.scsi_grown_defect_list))
+    yield from _flat(reading.scsi_error_counter_log)
+
+
+def _flat(values: Mapping[str, Any], above: str = "") -> Iterable[AttributeRow]:
+    """`{"read": {"total_errors_corrected": 3}}` has the attribute `read.total_errors_corrected`."""
+    for name, value in values.items():
+        if isinstance(value, Mapping):
+            yield from _flat(value, f"{above}{name}.")
+        else:
+            shown = ", ".join(map(str, value)) if isinstance(value, list) else str(value)
+            yield AttributeRow(f"{above}{name}", shown)
+
+
+def _when(stamp: str) -> str | None:
+    try:
+        return iso(datetime.strptime(stamp, STAMP).replace(tzinfo=UTC))
+    except ValueError:
+        return None

@@ -1,0 +1,46 @@
+"""Log files of a host and the journals of cephadm's daemons, read by its agent."""
+
+from __future__ import annotations
+
+import msgspec
+
+from cthulhu.cluster.log_queries import line_count
+from cthulhu.cluster.queries import call_minion
+from cthulhu.errors import AgentFailed, NoReply, NotFound
+from cthulhu.manager import Manager
+
+TIMEOUT = 10.0
+
+
+class Lines(msgspec.Struct):
+    """The end of a log."""
+
+    lines: str
+    """Lines, separated by newlines"""
+
+
+def list_logs(manager: Manager, fqdn: str) -> list[str]:
+    """Paths under the host's log directory, sorted. Raises NotFound, NoReply, AgentFailed."""
+    found = _call_agent(manager, fqdn, "log_tail.list_logs")
+    if found is None:
+        return []
+    if not isinstance(found, list):
+        raise AgentFailed(f"{fqdn} returned {found!r:.200}")
+    return [str(path) for path in found]
+
+
+def tail(manager: Manager, fqdn: str, path: str, query: dict[str, list[str]]) -> Lines:
+    """The last `?lines=40` of one of these files."""
+    found = _call_agent(manager, fqdn, "log_tail.tail", path, line_count(query))
+    if found is None:
+        raise NotFound(f"There is no log {path} on {fqdn}")
+    if not isinstance(found, dict) or "lines" not in found:
+        raise AgentFailed(f"{fqdn} returned {found!r:.200}")
+    return Lines(str(found["lines"]))
+
+
+def _call_agent(manager: Manager, fqdn: str, function: str, *arguments: object) -> object:
+    minion_id = manager.servers.get(fqdn).minion_id
+    if minion_id is None:
+        raise NoReply(f"No agent runs on {fqdn}")
+    return call_minion(manager.jobs, minion_id, function, list(arguments), None, TIMEOUT)

@@ -1,0 +1,1 @@
+"""The cthulhu process: its start, its own metrics and its watchdog."""

@@ -1,0 +1,1 @@
+"""Block, file and object storage, with their cephx users, usage and dependents."""

@@ -1,0 +1,134 @@
+"""Directories with their sizes and quotas, read one at a time."""
+
+from __future__ import annotations
+
+import errno
+from typing import Any
+
+import msgspec
+
+from ...base.clock import from_epoch, iso
+from ...cluster.command_output import typed
+from ...cluster.query_cache import Cached
+from ...cluster.view import ClusterView
+from ...errors import CalamariError, CommandRefused, Conflict, Invalid, NotFound
+from ...formats import Time
+from ...requests.factory import RequestFactory
+from ...requests.plan import Command, Plan, Warned
+from . import paths, ranks
+from .inputs import whole
+from .kinds import FilesystemChange
+
+MAX_AGE = 5.0
+TIMEOUT = 30.0
+BLOCK = 4096
+_ATTRIBUTES = {"quota_bytes": "ceph.quota.max_bytes", "quota_files": "ceph.quota.max_files"}
+
+
+class MissingCap(CalamariError):
+    status, code, title = 409, "missing_cap", "The agent lacks a cap"
+
+
+class FsDirectoryRow(msgspec.Struct):
+    """A directory. The MDS updates its recursive numbers some seconds after a change."""
+
+    id: str
+    """`<file system>/<path>`; the root's is the name of the file system"""
+    filesystem: str
+    path: str
+    subvolume: str | None
+    """Id of the subvolume that it is, or is in"""
+    used_bytes: int
+    """The sizes of all files below it, without snapshots"""
+    files: int
+    """All files below it"""
+    subdirectories: int
+    """Directly in it. If the list of those that have it as `parent` is shorter, it was cut off"""
+    quota_bytes: int
+    """0: none of its own"""
+    quota_files: int
+    """Files and directories; 0: none of its own"""
+    changed_at: Time
+    """The last change of anything below it"""
+    inode: int | None = None
+    """Tells it from a later directory with its path"""
+
+
+class Listing(msgspec.Struct):
+    directory: FsDirectoryRow
+    children: list[FsDirectoryRow]
+
+
+def ask(view: ClusterView, verb: str, **arguments: Any) -> Any:
+    """A command of the agent that may mount the file system. Raises MissingCap and NotFound."""
+    try:
+        return view.asker.ask([(f"calamari cephfs {verb}", arguments)], TIMEOUT, resume=False)[0]
+    except CommandRefused as error:
+        if error.errno == errno.EPERM:
+            raise MissingCap(error.detail) from error
+        if error.errno == errno.ENOENT:
+            raise NotFound(error.detail) from error
+        raise
+
+
+def recent(view: ClusterView, identifier: str) -> Cached[Listing]:
+    """Each file system has a cache, so that one that is down does not hold up the others."""
+    name, path = paths.split(identifier)
+    system = ranks.named(ranks.mirrored(view), name)
+
+    def fetch() -> Listing:
+        ranks.require_serving(system)
+        found = ask(view, "browse", filesystem=name, path=path)
+        children = sorted(found["children"], key=lambda each: str(each["path"]))
+        return Listing(_row(name, found["directory"]), [_row(name, each) for each in children])
+
+    return view.cache(f"directories of {system.id}").get(path, fetch, MAX_AGE)
+
+
+def _row(filesystem: str, facts: dict[str, Any]) -> FsDirectoryRow:
+    more = {
+        "id": paths.id_of(filesystem, facts["path"]),
+        "filesystem": filesystem,
+        "subvolume": paths.subvolume_at(filesystem, facts["path"]),
+        # A client can set any time, and rctime never goes back.
+        "changed_at": iso(from_epoch(min(max(facts["changed"], 0), 2**32))),
+    }
+    return typed(facts | more, FsDirectoryRow)
+
+
+class FsDirectoryRequestFactory(RequestFactory):
+    def update(self, identifier: str, attributes: dict[str, Any]) -> Plan | None:
+        name, path = paths.split(identifier)
+        wanted = {
+            field: whole(attributes, field, 0, 2**63 - 1) or 0
+            for field in _ATTRIBUTES
+            if field in attributes
+        }
+        ranks.require_serving(ranks.named(ranks.mirrored(self.view), name))
+        found = ask(self.view, "browse", filesystem=name, path=path, alone=True)
+        row = _row(name, found["directory"])
+        changes = {field: value for field, value in wanted.items() if value != getattr(row, field)}
+        if not changes:
+            return None
+        if changes.get("quota_bytes", 0) % BLOCK:
+            raise Invalid(f"Must be a multiple of {BLOCK} bytes", field="quota_bytes")
+        if ".snap" in path.split("/"):
+            raise Conflict("A snapshot cannot be changed")
+        used = {"quota_bytes": row.used_bytes, "quota_files": row.files}
+        return Plan(
+            kind=FilesystemChange.name,
+            headline=f"Changing the quotas of {path} in the file system {name}",
+            commands=[_setting(row, *change) for change in changes.items()],
+            warnings=[
+                Warned(field, "It holds more already, so clients cannot write")
+                for field, value in changes.items()
+                if 0 < value < used[field]
+            ],
+        )
+
+
+def _setting(row: FsDirectoryRow, field: str, value: int) -> Command:
+    filesystem, path = row.filesystem, row.path
+    words = ["setfattr", "-n", _ATTRIBUTES[field], "-v", str(value), f"/mnt/{filesystem}{path}"]
+    arguments = {"filesystem": filesystem, "path": path, "quotas": {field: value}}
+    return "calamari cephfs quota", {**arguments, "inode": row.inode, "__words__": words}

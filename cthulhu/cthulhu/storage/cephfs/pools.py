@@ -1,0 +1,108 @@
+"""The pools of file systems: which a new one may take, and which go with a deleted one."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+import msgspec
+
+from calamari_agent.cephfs.removal import is_only_for
+
+from ...cluster.command_output import typed
+from ...cluster.maps import FileSystem, MdsMap
+from ...cluster.osd_map import ERASURE, Pool
+from ...cluster.queries import QUERY_TIMEOUT, Command
+from ...cluster.view import ClusterView
+from ...errors import Conflict, Invalid, NotReady
+
+_SUFFIXES = {"metadata_pool": "meta", "data_pool": "data"}
+
+
+class Space(msgspec.Struct):
+    stored: int = 0
+    objects: int = 0
+    max_avail: int = 0
+
+
+class _Pool(msgspec.Struct):
+    id: int
+    stats: Space
+
+
+class _Df(msgspec.Struct):
+    pools: list[_Pool]
+
+
+def space(view: ClusterView, timeout: float = QUERY_TIMEOUT) -> dict[int, Space]:
+    """By pool id. A new pool is missing for some seconds."""
+    return {pool.id: pool.stats for pool in typed(view.ask([("df", {})], timeout)[0], _Df).pools}
+
+
+def stored(system: FileSystem, by_pool: Mapping[int, Space]) -> int:
+    return sum(by_pool[pool].stored for pool in system.mdsmap.data_pools if pool in by_pool)
+
+
+def name_of(view: ClusterView, pool_id: int) -> str:
+    """The number, while the OSD map is behind the MDS map."""
+    pool = view.osd_map.pool_by_id.get(pool_id)
+    return pool.name if pool else str(pool_id)
+
+
+def ids_of(system: FileSystem) -> list[int]:
+    return [system.mdsmap.metadata_pool, *system.mdsmap.data_pools]
+
+
+def divided(
+    view: ClusterView, mds_map: MdsMap, system: FileSystem
+) -> tuple[list[Pool], list[Pool]]:
+    """Its pools that were made for it and serve nothing else, and its other pools."""
+    shared = {pool for each in mds_map.filesystems if each.id != system.id for pool in ids_of(each)}
+    own: list[Pool] = []
+    others: list[Pool] = []
+    for number in ids_of(system):
+        if not (pool := view.osd_map.pool_by_id.get(number)):
+            raise NotReady(f"The OSD map with pool {number} has not been received yet")
+        alone = is_only_for(system.mdsmap.fs_name, pool.name, pool.application_metadata)
+        (own if alone and number not in shared else others).append(pool)
+    return own, others
+
+
+def for_new(
+    view: ClusterView, mds_map: MdsMap, name: str, attributes: Mapping[str, Any]
+) -> tuple[list[str], list[Command]]:
+    """The names of its metadata and data pool, and the commands that create them.
+
+    Empty pools with the default names are taken: an interrupted creation leaves them.
+    """
+    names: list[str] = []
+    creations: list[Command] = []
+    for field, suffix in _SUFFIXES.items():
+        given = attributes.get(field)
+        wanted = given or f"cephfs.{name}.{suffix}"
+        if wanted in names:
+            raise Invalid("Data and metadata need a pool each", field=field)
+        names.append(wanted)
+        if pool := view.osd_map.pool_by_name.get(wanted):
+            _require_free(view, mds_map, pool, field if given else "name")
+        elif given:
+            raise Invalid(f"There is no pool {given}", field=field)
+        else:
+            creations.append(("osd pool create", {"pool": wanted}))
+    return names, creations
+
+
+def _require_free(view: ClusterView, mds_map: MdsMap, pool: Pool, field: str) -> None:
+    if pool.type == ERASURE:
+        raise Invalid(
+            f"Pool {pool.name} is erasure-coded: the metadata pool and the default data pool "
+            "must be replicated",
+            field=field,
+        )
+    users = [
+        f"file system {it.mdsmap.fs_name}" for it in mds_map.filesystems if pool.id in ids_of(it)
+    ]
+    for user in (*users, *sorted(pool.application_metadata.keys() - {"cephfs"})):
+        raise Conflict(f"Pool {pool.name} is used by {user}", field=field)
+    if objects := space(view).get(pool.id, Space()).objects:
+        raise Conflict(f"Pool {pool.name} is not empty: it has {objects} objects", field=field)

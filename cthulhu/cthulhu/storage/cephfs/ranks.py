@@ -1,0 +1,93 @@
+"""File systems and their ranks, as the MDS map has them."""
+
+from __future__ import annotations
+
+import msgspec
+
+from ...cluster.command_output import typed
+from ...cluster.maps import FileSystem, MdsMap, RankMap
+from ...cluster.sync_objects import SyncType
+from ...cluster.view import ClusterView
+from ...errors import CalamariError, Invalid, NotFound
+
+SERVING = ("active", "stopping")
+STANDBY_REPLAY = "up:standby-replay"
+
+
+class FilesystemUnavailable(CalamariError):
+    status, code, title = 503, "filesystem_unavailable", "File system unavailable"
+
+
+class FsRank(msgspec.Struct):
+    """A rank of a file system."""
+
+    rank: int
+    state: str
+    """active; laggy; failed or damaged, without a daemon; or a step such as replay or stopping"""
+    daemon: str | None
+    """The MDS that holds it"""
+    standby_replay: str | None
+    """The MDS that follows its journal"""
+
+
+def mirrored(view: ClusterView) -> MdsMap:
+    mds_map: MdsMap = view.object(SyncType.MDS_MAP).data
+    return mds_map
+
+
+def live(view: ClusterView) -> MdsMap:
+    """For guards: the mirrored map may be some seconds behind."""
+    return typed(view.asker.ask([("fs dump", {})], resume=False)[0], MdsMap)
+
+
+def by_name(mds_map: MdsMap) -> dict[str, FileSystem]:
+    systems = sorted(mds_map.filesystems, key=lambda system: system.mdsmap.fs_name)
+    return {system.mdsmap.fs_name: system for system in systems}
+
+
+def named(mds_map: MdsMap, name: str, field: str | None = None) -> FileSystem:
+    """Raises NotFound, or Invalid if the name is the value of a `field`."""
+    if system := by_name(mds_map).get(name):
+        return system
+    if field:
+        raise Invalid(f"There is no file system {name}", field=field)
+    raise NotFound.of("filesystem", name)
+
+
+def ranks_of(ranks: RankMap) -> list[FsRank]:
+    holders = {mds.rank: mds for mds in ranks.info.values() if mds.state != STANDBY_REPLAY}
+    followers = {mds.rank: mds.name for mds in ranks.info.values() if mds.state == STANDBY_REPLAY}
+    found = []
+    for rank in sorted({*ranks.in_, *holders}):
+        if mds := holders.get(rank):
+            state = "laggy" if mds.laggy_since else mds.state.removeprefix("up:")
+        else:
+            state = "damaged" if rank in ranks.damaged else "failed"
+        found.append(FsRank(rank, state, mds.name if mds else None, followers.get(rank)))
+    return found
+
+
+def standbys_of(mds_map: MdsMap, system: FileSystem) -> list[str]:
+    """One that prefers another file system still takes over if no other is there."""
+    return sorted(mds.name for mds in mds_map.standbys) if system.mdsmap.joinable else []
+
+
+def never_started(ranks: RankMap) -> bool:
+    return not (ranks.in_ or ranks.stopped or ranks.info)
+
+
+def state_of(ranks: RankMap) -> str:
+    serving = [rank.state in SERVING for rank in ranks_of(ranks)]
+    if serving and serving[0]:
+        return "active" if all(serving) else "degraded"
+    if ranks.damaged:
+        return "damaged"
+    if not ranks.joinable or not ranks.max_mds:
+        return "down"
+    return "starting" if any(not mds.laggy_since for mds in ranks.info.values()) else "no_mds"
+
+
+def require_serving(system: FileSystem) -> None:
+    """A client of a file system without rank 0 would wait for ever."""
+    if state_of(system.mdsmap) not in ("active", "degraded"):
+        raise FilesystemUnavailable(f"No MDS serves the file system {system.mdsmap.fs_name} now")

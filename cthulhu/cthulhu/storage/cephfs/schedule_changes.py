@@ -1,0 +1,262 @@
+"""Plans for snapshot schedules. The agent makes each of them safe to repeat."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime, timedelta
+from typing import Any
+
+from calamari_agent.cephfs import schedules as agent
+
+from ...base.clock import now
+from ...cluster.maps import FileSystem
+from ...errors import Conflict, Invalid, NotFound
+from ...requests.factory import RequestFactory
+from ...requests.plan import Command, Plan, Warned
+from . import directories, paths, ranks, schedule_room, schedules
+from .inputs import whole
+from .kinds import FilesystemChange
+from .schedule_units import KEEP_FIELDS, SECONDS, UNITS, Letters, spec_of
+
+Interval = tuple[str, str]
+"""Ceph's text of it, and its start."""
+
+
+class FsScheduleRequestFactory(RequestFactory):
+    def create(self, attributes: dict[str, Any]) -> Plan:
+        interval = _interval(attributes, now().replace(hour=0, minute=0, second=0, microsecond=0))
+        system, path, snapshots = self._target(attributes)
+        held = schedules.fetch(self.view, system, path)
+        field = "subvolume" if attributes.get("subvolume") else "path"
+        if held.schedules:
+            raise Conflict(f"{path} has a schedule already: change that one", field=field)
+        if not held.can_run:
+            raise Conflict(f"No manager has the module {agent.MODULE}, or it cannot run there")
+        retention = self._retention(held.letters, {}, attributes)
+        if snapshots and retention:
+            raise Conflict(
+                f"{path} has {snapshots} snapshots of an earlier schedule, which this retention "
+                "could delete. Create the schedule without one, then set it with allow_deletion",
+                field=field,
+            )
+        active = attributes.get("active") is not False
+        commands = _setting(system, path, [interval], [], retention, active)
+        name = system.mdsmap.fs_name
+        plan = _plan(f"Creating a snapshot schedule for {path} in {name}", commands)
+        plan.about = ["fs_schedule", paths.id_of(name, path)]
+        self._warn_of_limit(plan, system, path, retention)
+        if not held.enabled:
+            plan.commands.insert(0, ("mgr module enable", {"module": agent.MODULE}))
+            plan.headline += f", and enabling the manager module {agent.MODULE}"
+            plan.warnings += [Warned(field, f"Enabling {agent.MODULE} restarts the manager")]
+        return plan
+
+    def update(self, identifier: str, attributes: dict[str, Any]) -> Plan | None:
+        system, path, held = self._existing(identifier)
+        row, letters = held.row(system.mdsmap.fs_name, path), held.letters
+        before = held.schedules[0].retention
+        retention = self._retention(letters, before, attributes)
+        intervals = _new_intervals(held, row, attributes)
+        active = row.active if attributes.get("active") is None else attributes["active"]
+        if (intervals, retention, active) == (None, before, row.active):
+            return None
+        if attributes.get("allow_deletion") is not True:
+            _require_no_loss(letters, row, retention, intervals)
+        commands = _setting(system, path, intervals, held.schedules, retention, bool(active))
+        plan = _plan(f"Changing the snapshot schedule of {path} in {row.filesystem}", commands)
+        if active:
+            self._warn_of_limit(plan, system, path, retention)
+        return plan
+
+    def delete(self, identifier: str) -> Plan:
+        system, path, held = self._existing(identifier)
+        name = held.row(system.mdsmap.fs_name, path).filesystem
+        words = _words(system, path, "remove")
+        command = "calamari cephfs schedule rm", {**_which(system, path), "__words__": words}
+        return _plan(f"Deleting the snapshot schedule of {path} in {name}", [command])
+
+    def _warn_of_limit(
+        self, plan: Plan, system: FileSystem, path: str, retention: dict[str, int]
+    ) -> None:
+        """Also in the headline, for callers that make no dry run."""
+        room = schedule_room.fetch(self.view, system, path)
+        if problems := room.problems_with({path: agent.spec_of(retention)}):
+            plan.warnings += [Warned("keep_last", each.message) for each in problems[:5]]
+            plan.headline += f" (warning: snapshots stop at Ceph's limit of {room.limit})"
+
+    def _existing(self, identifier: str) -> tuple[FileSystem, str, schedules.Schedules]:
+        name, path = paths.split(identifier)
+        system = ranks.named(ranks.mirrored(self.view), name)
+        return system, path, schedules.fetch(self.view, system, path)
+
+    def _target(self, attributes: dict[str, Any]) -> tuple[FileSystem, str, int]:
+        """With the number of its scheduled snapshots. Ceph would take a path that is not there."""
+        if subvolume := attributes.get("subvolume"):
+            field, (name, *rest) = "subvolume", subvolume.split("/")
+            if "path" in attributes or attributes.get("filesystem", name) != name:
+                raise Invalid("Give either a subvolume, or a file system and a path", field=field)
+            if len(rest) != 2 or {"", ".", ".."} & {*rest} or not subvolume.isprintable():
+                raise Invalid("Must be <file system>/<group or _nogroup>/<name>", field=field)
+            where = {"group": rest[0], "subvolume": rest[1]}
+        else:
+            for required in ("filesystem", "path"):
+                if not attributes.get(required):
+                    raise Invalid("Required, unless a subvolume is given", field=required)
+            field, name = "path", attributes["filesystem"]
+            where = {"path": paths.checked(attributes["path"], field)}
+            if inside := paths.subvolume_at(name, where["path"]):
+                raise Invalid(f"This belongs to a subvolume: give {inside} as that", field=field)
+            if ".snap" in where["path"].split("/"):
+                raise Invalid("This is in a snapshot", field=field)
+        system = ranks.named(ranks.mirrored(self.view), name, field if subvolume else "filesystem")
+        ranks.require_serving(system)
+        try:
+            found = directories.ask(self.view, "schedule target", filesystem=name, **where)
+        except NotFound as error:
+            raise Invalid(error.detail, field=field) from error
+        return system, found["path"], found["snapshots"]
+
+    def _retention(
+        self, letters: Letters, before: dict[str, int], attributes: dict[str, Any]
+    ) -> dict[str, int]:
+        given = [field for field in KEEP_FIELDS if field in attributes]
+        kept = {field: whole(attributes, field, 0, 4096) or 0 for field in given}
+        retention = letters.changed(before, kept)
+        if retention != before:
+            query = "config get", {"who": "mds", "key": "mds_max_snaps_per_dir"}
+            most, total = int(self.view.ask([query])[0]) - 1, sum(retention.values())
+            if total > most:
+                twice = " (this release counts months twice)" if {*"mM"} <= {*retention} else ""
+                raise Invalid(
+                    f"This keeps {total} snapshots{twice}, but Ceph deletes the oldest beyond "
+                    f"{most} (mds_max_snaps_per_dir - 1)",
+                    field=max(kept, key=kept.__getitem__),
+                )
+        return retention
+
+
+def _interval(attributes: dict[str, Any], start: datetime) -> Interval:
+    every, unit = whole(attributes, "every", 1, 1000), attributes.get("unit")
+    if every is None:
+        raise Invalid("Required with a unit", field="every")
+    if unit not in UNITS:
+        raise Invalid(f"Must be one of {', '.join(UNITS)}", field="unit")
+    if every * SECONDS[unit] > 10 * SECONDS["years"]:
+        raise Invalid("Must be at most 10 years", field="every")
+    if attributes.get("start"):
+        start = _moment(attributes["start"])
+    return spec_of(every, unit), _begun(start, every * SECONDS[unit])
+
+
+def _begun(start: datetime, seconds: int) -> str:
+    """Ceph sets no timer for a schedule that starts in the future, so it would never run."""
+    step, ahead = timedelta(seconds=seconds), start - now() + timedelta(minutes=1)
+    return (start - max(0, ahead // step + 1) * step).strftime("%Y-%m-%dT%H:%M:%S")
+
+
+def _moment(text: str) -> datetime:
+    try:
+        moment = datetime.fromisoformat(text)
+        if moment.tzinfo and 1990 <= moment.year < 2200:
+            return moment.astimezone(UTC)
+    except ValueError:
+        pass
+    raise Invalid("Must be a time with a zone, such as 2030-01-31T02:00Z", field="start")
+
+
+def _new_intervals(
+    held: schedules.Schedules, row: schedules.FsScheduleRow, attributes: dict[str, Any]
+) -> list[Interval] | None:
+    """None: they stay as they are."""
+    if not attributes.keys() & {"every", "unit", "start"}:
+        return None
+    if len(held.schedules) > 1 and not attributes.keys() & {"every", "unit"}:
+        moment = _moment(attributes["start"])
+        moved = [
+            (it.schedule, _begun(moment, _seconds(held.letters, it.schedule)))
+            for it in held.schedules
+        ]
+        if len(set(moved)) < len(moved):
+            raise Conflict("Two of its intervals differ only in their start", field="start")
+        return None if moved == [(it.schedule, it.start) for it in held.schedules] else moved
+    first = row.intervals[0]
+    given = {"every": first.every, "unit": first.unit, **attributes}
+    spec, start = _interval(given, datetime.fromisoformat(first.start or ""))
+    step = _seconds(held.letters, spec)
+    for entry in held.schedules:
+        apart = datetime.fromisoformat(start) - datetime.fromisoformat(entry.start or "")
+        if _seconds(held.letters, entry.schedule) == step and not apart.total_seconds() % step:
+            return None if len(held.schedules) == 1 else [(entry.schedule, entry.start or "")]
+    return [(spec, start)]
+
+
+def _seconds(letters: Letters, spec: str) -> int:
+    every, unit = letters.interval(spec)
+    return every * SECONDS[unit]
+
+
+def _require_no_loss(
+    letters: Letters,
+    row: schedules.FsScheduleRow,
+    retention: dict[str, int],
+    intervals: list[Interval] | None,
+) -> None:
+    kept = letters.kept(retention)
+    shortest = min(each.every * SECONDS[each.unit] for each in row.intervals)
+    if any(count < getattr(row, field) for field, count in kept.items()):
+        why = "It would keep fewer snapshots"
+    elif retention and not any(getattr(row, field) for field in kept):
+        why = "It has no retention so far, and so keeps as many snapshots as Ceph allows"
+    elif intervals and _seconds(letters, intervals[0][0]) < shortest:
+        why = "It would make snapshots more often"
+    else:
+        return
+    raise Conflict(f"{why}: older ones may be deleted at its next runs", field="allow_deletion")
+
+
+def _setting(
+    system: FileSystem,
+    path: str,
+    intervals: list[Interval] | None,
+    held: list[schedules.Entry],
+    retention: dict[str, int],
+    active: bool,
+) -> list[Command]:
+    """Not one command for each step: the agent must continue from wherever it was interrupted."""
+    before, old = held[0].retention if held else {}, [(it.schedule, it.start or "") for it in held]
+    new = intervals or old
+    lines = [_words(system, path, "add", *each) for each in new if each not in old]
+    lines += [_words(system, path, "remove", *each) for each in old if each not in new]
+    for verb, spec in (("remove", before), ("add", retention)):
+        if spec and retention != before:
+            lines.append(_words(system, path, f"retention {verb}", agent.spec_of(spec)))
+    paused = []
+    if active and len(new) == len(held) and any(it.active for it in held):
+        paused = [each for each, entry in zip(new, held, strict=True) if not entry.active]
+    lines.append(_words(system, path, "activate" if active else "deactivate"))
+    lines += [_words(system, path, "deactivate", *each) for each in paused]
+    wanted = {"intervals": intervals, "before": before, "retention": retention, "active": active}
+    wanted |= {"paused": paused} if paused else {}
+    return [
+        ("calamari cephfs schedule set", {**_which(system, path), **wanted, "__lines__": lines})
+    ]
+
+
+def _which(system: FileSystem, path: str) -> dict[str, Any]:
+    return {"filesystem": system.mdsmap.fs_name, "fscid": system.id, "path": path}
+
+
+def _words(system: FileSystem, path: str, verb: str, *more: str) -> list[str]:
+    return [
+        "ceph",
+        "fs",
+        "snap-schedule",
+        *verb.split(),
+        path,
+        *more,
+        "--fs",
+        system.mdsmap.fs_name,
+    ]
+
+
+def _plan(headline: str, commands: list[Command]) -> Plan:
+    return Plan(kind=FilesystemChange.name, headline=headline, commands=commands)

@@ -1,0 +1,188 @@
+"""Plans for changes of cephx users. The agent makes each of them safe to repeat."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
+
+from calamari_agent.cephx import words_of
+
+from ...cluster import dependents
+from ...errors import Conflict, Invalid
+from ...requests.factory import RequestFactory
+from ...requests.plan import Opening, Plan, Warned
+from ...requests.query_expectations import AnswerHas
+from . import caps, templates, users
+from .protection import protection_of, require_unprotected
+from .users import User
+
+COMMANDS = ("rotate", "commit_key", "discard_key", "remove")
+
+
+class CapsChanged(Conflict):
+    code, title = "caps_changed", "The caps have changed"
+
+
+class CephxUserRequestFactory(RequestFactory):
+    def create(self, attributes: dict[str, Any]) -> Plan:
+        name = attributes.get("name")
+        if not isinstance(name, str) or not users.NEW_NAME.fullmatch(name):
+            raise Invalid(
+                "Must be client. and up to 128 letters, digits or _ . @ + -, such as client.backup",
+                field="name",
+            )
+        if protection_of(name):
+            raise Invalid(f"The name {name} is reserved for Ceph or Calamari", field="name")
+        wanted = self._caps_of_new(attributes)
+        if users.current(self.view).find(name):
+            raise Conflict(f"{name} exists already", field="name")
+        plan = _plan(
+            f"Creating the cephx user {name}",
+            ("add", name, {"caps": wanted}),
+            ["add", name, *words_of(wanted)],
+            [_has(name, caps=wanted)],
+            about=["cephx_user", name],
+        )
+        return self._with_risks(plan, name, {}, wanted)
+
+    @staticmethod
+    def openings(held: Mapping[str, Any], given: Mapping[str, Any]) -> list[Opening]:
+        name, before = given["name"], held.get("caps", {})
+        return [
+            Opening(f"caps.{service}", name, f"{name} gains {service} '{', '.join(grants)}'")
+            for service, cap in given.get("caps", {}).items()
+            if (grants := caps.gained(before.get(service, ""), cap))
+        ]
+
+    def _with_risks(
+        self, plan: Plan, name: str, before: Mapping[str, str], wanted: Mapping[str, str]
+    ) -> Plan:
+        plan.opens = self.openings({"caps": before}, {"name": name, "caps": wanted})
+        missing = caps.pools_in(wanted["osd"]) - {pool.name for pool in self.view.osd_map.pools}
+        plan.warnings = [Warned("caps.osd", f"There is no pool {it}") for it in sorted(missing)]
+        return plan
+
+    def _caps_of_new(self, attributes: dict[str, Any]) -> dict[str, str]:
+        if ("template" in attributes) == ("caps" in attributes):
+            raise Invalid("Give either a template or caps", field="template")
+        if "template" in attributes:
+            return caps.merged({}, templates.caps_of(self.view, attributes["template"], attributes))
+        for field in sorted(templates.FIELDS & attributes.keys()):
+            raise Invalid("Only templates have this", field=field)
+        return caps.merged({}, attributes["caps"])
+
+    def update(self, name: str, attributes: dict[str, Any]) -> Plan | None:
+        user, given = self._changeable(name), attributes.get("caps", {})
+        # `ceph auth add` can make a user without caps, which `merged` refuses
+        wanted = user.caps if given in ({}, user.caps) else caps.merged(user.caps, given)
+        if wanted == user.caps:
+            return None
+        previous = caps.by_service(attributes.get("previous_caps", user.caps), "previous_caps")
+        if caps.present(previous) != caps.present(user.caps):
+            raise CapsChanged(
+                f"The caps of {name} have changed meanwhile: read them again", field="previous_caps"
+            )
+        plan = _plan(
+            f"Changing the caps of {name}",
+            ("caps", name, {"caps": wanted, "before": user.caps, "key_created": user.key_created}),
+            ["caps", name, *words_of(wanted)],
+            [_has(name, caps=wanted)],
+        )
+        return self._with_risks(plan, name, user.caps, wanted)
+
+    def delete(self, name: str) -> Plan:
+        return self._remove(self._changeable(name), force=False)
+
+    def apply(self, name: str, command: str, arguments: dict[str, Any]) -> Plan | None:
+        user, force = self._changeable(name), arguments.get("force") is True
+        if command == "remove":
+            return self._remove(user, force)
+        if command == "rotate":
+            return self._rotate(user, arguments.get("immediately") is True, force)
+        if user.pending_created is None:
+            return None
+        pending = {"pending_created": user.pending_created}
+        if command == "discard_key":
+            return _plan(
+                f"Discarding the pending key of {name}",
+                ("discard", name, pending),
+                ["clear-pending", name],
+                [_has(name, key_created=user.key_created, pending_created=None)],
+            )
+        self._require_unused(name, force)
+        return _plan(
+            f"Replacing the key of {name} with its pending key",
+            ("commit", name, pending),
+            ["commit-pending", name],
+            [_has(name, key_created=user.pending_created)],
+        )
+
+    def valid_commands(self, names: Iterable[str]) -> dict[str, list[str]]:
+        own = users.recent(self.view).value.own
+        return {name: [] if protection_of(name, own) else list(COMMANDS) for name in names}
+
+    def _remove(self, user: User, force: bool) -> Plan:
+        name = user.entity
+        self._require_unused(name, force)
+        return _plan(
+            f"Deleting the cephx user {name}",
+            ("rm", name, {"key_created": user.key_created}),
+            ["rm", name],
+            [_has(name, present=False)],
+        )
+
+    def _rotate(self, user: User, immediately: bool, force: bool) -> Plan | None:
+        name, old = user.entity, {"key_created": user.key_created}
+        command = ("rotate", name, {**old, "immediately": immediately})
+        if immediately:
+            self._require_unused(name, force)
+            # No single command does this on all releases.
+            proof = [_has(name), _has(name, False, **old)]
+            return _plan(f"Replacing the key of {name}", command, [], proof)
+        if not users.recent(self.view).value.pending_keys:
+            raise Conflict(
+                "This cluster has no pending keys, which need Ceph 18. The key can only be "
+                "replaced immediately: clients then cannot connect until they have the new one",
+                field="immediately",
+            )
+        if user.pending_created is not None:
+            return None
+        return _plan(
+            f"Creating a pending key for {name}",
+            command,
+            ["get-or-create-pending", name],
+            [_has(name), _has(name, False, **old, pending_created=None)],
+        )
+
+    def _changeable(self, name: str) -> User:
+        known = users.current(self.view)
+        require_unprotected(name, known.own)
+        return known.get(name)
+
+    def _require_unused(self, name: str, force: bool) -> None:
+        dependents.require_unused(self.view, "cephx_user", name, name, force)
+
+
+def _plan(
+    headline: str,
+    command: tuple[str, str, Mapping[str, Any]],
+    words: Sequence[str],
+    proof: Sequence[AnswerHas],
+    about: Sequence[str] = (),
+) -> Plan:
+    """`words` follow `ceph auth` in the equivalent command line."""
+    verb, name, arguments = command
+    line = ["ceph", "auth", *words] if words else []
+    return Plan(
+        kind="rados",
+        headline=headline,
+        commands=[(f"calamari cephx {verb}", {"entity": name, **arguments, "__words__": line})],
+        asks=list(proof),
+        about=list(about),
+    )
+
+
+def _has(name: str, present: bool = True, **facts: Any) -> AnswerHas:
+    return AnswerHas(
+        (users.LIST, {"entity": name}), {"users": [{"entity": name, **facts}]}, present
+    )

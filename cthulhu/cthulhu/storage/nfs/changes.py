@@ -1,0 +1,204 @@
+"""Plans for changes of NFS exports. The agent makes each of them safe to repeat."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+import msgspec
+
+from calamari_agent.nfs.rules import OTHERS, squash_word
+
+from ...errors import Conflict, Invalid, NotFound, listed
+from ...requests.factory import RequestFactory
+from ...requests.plan import Opening, Plan, Warned
+from ...requests.query_expectations import AnswerHas
+from ..cephfs import ranks
+from ..subvolumes import inventory as subvolumes
+from ..subvolumes.deletion import overlap
+from . import exposure, inventory, values
+from .inventory import Access, Export, Inventory, NfsRule
+from .kinds import ExportChange
+
+SOURCES = ("filesystem", "subvolume", "bucket")
+BEHIND_PROXY = (
+    "The ingress hides the addresses of clients. If its hosts are admitted, so is everybody who can"
+    " reach the virtual IP address; otherwise nobody can mount through it"
+)
+NEW_USER = (
+    "This export is from before Ceph 19. Ceph gives it another cephx user, and restarts the gateways"
+    " if it has an orchestrator"
+)
+
+
+class NfsExportRequestFactory(RequestFactory):
+    @staticmethod
+    def openings(held: Mapping[str, Any], given: Mapping[str, Any]) -> list[Opening]:
+        return exposure.openings(*rules_around(held, given), held.get("security", ()))
+
+    def create(self, attributes: dict[str, Any]) -> Plan:
+        pseudo_path = values.path(attributes.get("pseudo_path"), "pseudo_path")
+        access = values.access(Access(), attributes)
+        filesystem, path = self._source(attributes)
+        known = inventory.current(self.view)
+        cluster = _cluster(known, attributes.get("nfs_cluster"))
+        _require_free(known, cluster, pseudo_path)
+        export = {
+            "nfs_cluster": cluster,
+            "pseudo_path": pseudo_path,
+            "filesystem": filesystem,
+            "path": path,
+        }
+        wanted = msgspec.structs.asdict(access)
+        words = [
+            *("create", "cephfs" if filesystem else "rgw"),
+            *(f"--cluster-id={cluster}", f"--pseudo-path={pseudo_path}"),
+            *([f"--fsname={filesystem}", f"--path={path}"] if filesystem else [f"--bucket={path}"]),
+            *(["--readonly"] if access.read_only else []),
+            f"--squash={squash_word(wanted)}",
+            *(["--client_addr", *access.clients] if access.clients else []),
+        ]
+        return _plan(
+            f"Creating the NFS export {pseudo_path} of {cluster}",
+            ("create", {"export": export, "access": wanted}),
+            words,
+            asks=[AnswerHas(inventory.LIST, {"exports": [{**export, "access": wanted}]})],
+            about=["nfs_export"],
+            warnings=_warnings(known, cluster, access.rules()),
+            opens=exposure.openings([], access.rules()),
+        )
+
+    def update(self, identifier: str, attributes: dict[str, Any]) -> Plan | None:
+        known = inventory.current(self.view)
+        export = known.get(identifier)
+        if attributes.get("custom_rules") and not export.access.custom:
+            raise Invalid("Only `ceph nfs export apply` makes custom rules", field="custom_rules")
+        access = values.access(export.access, attributes)
+        if access == export.access:
+            return None
+        rules = exposure.rules_after(export.rules, export.access, access)
+        before = msgspec.structs.asdict(export.access)
+        if export.access.custom:
+            _check_custom(export, access, rules, attributes)
+            # This also stops an older agent, which would replace rules that are to be kept
+            before |= {"rules": export.rules} if export.rules else {}
+        warnings = _warnings(known, export.nfs_cluster, rules)
+        if export.lacks_mount_path and (self.view.release or 0) >= 19:
+            warnings.append(Warned("id", NEW_USER))
+        change = {"export": export.identity, "before": before, "access": access}
+        # No `asks`: a stored export does not prove that the gateways have been told.
+        return _plan(
+            f"Changing the NFS export {export.pseudo_path} of {export.nfs_cluster}",
+            ("update", msgspec.to_builtins(change)),
+            [],
+            warnings=warnings,
+            opens=exposure.openings(export.rules, rules, export.security),
+        )
+
+    def delete(self, identifier: str) -> Plan:
+        export = inventory.current(self.view).get(identifier)
+        return _plan(
+            f"Deleting the NFS export {export.pseudo_path} of {export.nfs_cluster}",
+            ("rm", {"export": export.identity}),
+            ["rm", export.nfs_cluster, export.pseudo_path],
+            asks=[AnswerHas(inventory.LIST, {"exports": [export.identity]}, present=False)],
+        )
+
+    def _source(self, attributes: Mapping[str, Any]) -> tuple[str | None, str]:
+        """The file system and the path in it, or None and the bucket."""
+        given = [field for field in SOURCES if attributes.get(field)]
+        if len(given) != 1:
+            field = given[-1] if given else "filesystem"
+            raise Invalid("Give exactly one of filesystem, subvolume and bucket", field=field)
+        field, name = given[0], attributes[given[0]]
+        if attributes.get("path") and field != "filesystem":
+            raise Invalid("Only the export of a file system has a path", field="path")
+        values.plain(name, field)
+        if field == "bucket":
+            if "/" in name:
+                raise Invalid("Ceph cannot look up the bucket of a tenant to export", field=field)
+            if not name[0].isalnum():
+                raise Invalid("Must begin with a letter or digit", field=field)
+            return None, name
+        if field == "filesystem":
+            path = values.path(attributes.get("path") or "/", "path")
+            return self._active(name, field), path
+        filesystem = self._active(name.partition("/")[0], field)
+        try:
+            found = [row.path for row in subvolumes.measured(self.view, [name])]
+        except NotFound:
+            found = []
+        if not found or not found[0]:
+            raise Invalid(f"There is no subvolume {name}, or it is not ready", field=field)
+        return filesystem, values.plain(found[0], field, "Its path")
+
+    def _active(self, name: str, field: str) -> str:
+        """The manager looks the path up, and would block until an MDS answers."""
+        ranks.require_serving(ranks.named(ranks.live(self.view), name, field))
+        return name
+
+
+def _cluster(known: Inventory, given: Any) -> str:
+    if not given and len(known.clusters) == 1:
+        return known.clusters[0]
+    if given in known.clusters:
+        return str(given)
+    if not known.clusters:
+        raise Invalid("There is no NFS cluster: deploy a service of type nfs", field="nfs_cluster")
+    raise Invalid(f"Must be one of {listed(known.clusters, 10)}", field="nfs_cluster")
+
+
+def _require_free(known: Inventory, cluster: str, wanted: str) -> None:
+    """Ganesha cannot put an export into another one, unless that has a directory for it."""
+    if wanted == "/":
+        raise Invalid("Must not be / alone", field="pseudo_path")
+    for taken in (each.pseudo_path for each in known.exports if each.nfs_cluster == cluster):
+        if taken == wanted:
+            raise Conflict(f"{cluster} exports {wanted} already", field="pseudo_path")
+        if overlap(taken, wanted):
+            raise Conflict(f"It would be above or below the export {taken}", field="pseudo_path")
+
+
+def access_in(held: Mapping[str, Any]) -> Access:
+    """Of a row's fields; without any, that of a new export."""
+    return Access(*(held[it] for it in (*values.ACCESS_FIELDS, "custom_rules") if held))
+
+
+def rules_around(
+    held: Mapping[str, Any], given: Mapping[str, Any]
+) -> tuple[list[NfsRule], list[NfsRule]]:
+    """Before and after a change; the arguments are those of `openings`."""
+    before, rules = access_in(held), held.get("rules", [])
+    return rules, exposure.rules_after(rules, before, values.merged(before, given))
+
+
+def _check_custom(
+    export: Export, access: Access, rules: list[NfsRule], given: Mapping[str, Any]
+) -> None:
+    if access.custom and rules == export.rules:
+        raise Conflict(
+            f"No rule of {export.pseudo_path} is known to admit anybody. To replace its rules, give"
+            " read_only, squash and clients, and set custom_rules to false",
+            field="clients",
+        )
+    if not access.custom and (missing := [it for it in values.ACCESS_FIELDS if it not in given]):
+        raise Conflict(
+            f"{export.pseudo_path} has rules that differ between clients. To replace them all, "
+            "give read_only, squash and clients",
+            field=missing[0],
+        )
+
+
+def _warnings(known: Inventory, cluster: str, rules: list[NfsRule]) -> list[Warned]:
+    if known.is_behind_proxy(cluster) and any(rule.clients != [OTHERS] for rule in rules):
+        return [Warned("clients", BEHIND_PROXY)]
+    return []
+
+
+def _plan(
+    headline: str, command: tuple[str, Mapping[str, Any]], words: Sequence[str], **more: Any
+) -> Plan:
+    """`words` follow `ceph nfs export` in the equivalent command line."""
+    line = ["ceph", "nfs", "export", *words] if words else []
+    commands = [(f"calamari nfs {command[0]}", {**command[1], "__words__": line})]
+    return Plan(kind=ExportChange.name, headline=headline, commands=commands, **more)

@@ -1,0 +1,141 @@
+"""The NFS clusters and exports of a cluster, as the agent lists them: without secrets."""
+
+from __future__ import annotations
+
+import errno
+from datetime import datetime
+from typing import Annotated, Any
+
+import msgspec
+
+from calamari_agent.nfs.rules import OTHERS, levels_of
+
+from ...cluster.command_output import typed
+from ...cluster.deployment_tool import deployment_tool
+from ...cluster.query_cache import Cached
+from ...cluster.view import ClusterView
+from ...errors import ClusterUnavailable, CommandRefused, NotFound
+from ...formats import one_of
+from ..cephx.users import MissingCap
+
+LIST = ("calamari nfs ls", dict[str, Any]())
+POOL = ".nfs"
+MAX_AGE = 5.0
+SQUASH = ("none", "root", "root_id", "all")
+
+
+class NfsRule(msgspec.Struct):
+    """What some clients may do with an export."""
+
+    clients: list[str]
+    """Addresses, networks, host names and netgroups. `*`: everybody. Empty: nobody"""
+    access: Annotated[str, one_of("rw", "ro", "none")]
+    """Read and write, read-only, or refused"""
+    squash: Annotated[str, one_of(*SQUASH)]
+    """Who is mapped to the anonymous user"""
+
+
+class Access(msgspec.Struct):
+    read_only: bool = False
+    squash: str = "none"
+    clients: list[str] = []
+    custom: bool = False
+
+    def rules(self) -> list[NfsRule]:
+        return [NfsRule(self.clients or [OTHERS], **levels_of(msgspec.structs.asdict(self)))]
+
+
+class Export(msgspec.Struct):
+    nfs_cluster: str
+    export_id: int
+    pseudo_path: str
+    filesystem: str | None
+    s3_user: str | None
+    path: str
+    """In the file system; or a bucket's name, with `/` for all buckets of `s3_user`."""
+    access: Access
+    rules: list[NfsRule] = []
+    security: list[str] = []
+    lacks_mount_path: bool = False
+
+    def __post_init__(self) -> None:
+        if not self.rules and not self.access.custom:  # from an older agent
+            self.rules = self.access.rules()
+
+    @property
+    def id(self) -> str:
+        return f"{self.nfs_cluster}/{self.export_id}"
+
+    @property
+    def identity(self) -> dict[str, Any]:
+        """What tells it from a later export that gets its id."""
+        names = "nfs_cluster", "export_id", "pseudo_path", "filesystem", "s3_user", "path"
+        return {name: getattr(self, name) for name in names}
+
+
+class Gateway(msgspec.Struct):
+    host: str
+    address: str
+    port: int | None
+    state: str
+    checked: datetime | None
+
+
+class Service(msgspec.Struct):
+    """An NFS cluster as cephadm or Rook runs it."""
+
+    gateways: list[Gateway] = []
+    virtual_ip: str | None = None
+    virtual_port: int | None = None
+    passes_addresses: bool = False
+    """Its ingress is known to let the gateways see the addresses of clients."""
+
+
+class Inventory(msgspec.Struct):
+    clusters: list[str] = []
+    exports: list[Export] = []
+    cephx_users: list[str] = []
+    """Those with which the gateways mount the exported file systems."""
+    credentials: dict[str, str] = {}
+    """By export: its cephx user, or the id of its S3 access key."""
+    services: dict[str, Service] = {}
+
+    def is_behind_proxy(self, cluster: str) -> bool:
+        service = self.services.get(cluster, Service())
+        return bool(service.virtual_ip) and not service.passes_addresses
+
+    def get(self, identifier: str) -> Export:
+        for export in self.exports:
+            if export.id == identifier:
+                return export
+        raise NotFound.of("nfs_export", identifier)
+
+
+def _read(view: ClusterView) -> Inventory:
+    # Calamari knows its own gateways, and `ceph orch` would ask Calamari for them
+    command = LIST[0], {"services": deployment_tool(view.servers, view.fsid) is not None}
+    try:
+        # Without `resume`: a guard must not get the answer to an earlier question.
+        return typed(view.asker.ask([command], resume=False)[0], Inventory)
+    except CommandRefused as error:
+        if error.errno == errno.EPERM:
+            raise MissingCap(error.detail) from error
+        raise ClusterUnavailable(f"The NFS exports cannot be read: {error.detail}") from error
+
+
+def recent(view: ClusterView, max_age: float = MAX_AGE) -> Cached[Inventory]:
+    def has_pool() -> bool:
+        return any(pool.name == POOL for pool in view.osd_map.pools)
+
+    def fetch() -> Inventory:
+        return _read(view) if has_pool() else Inventory()
+
+    return view.cache(LIST[0], has_pool).get(None, fetch, max_age)
+
+
+def current(view: ClusterView) -> Inventory:
+    """For planning a change. Raises ClusterUnavailable instead of returning stale exports."""
+    cached = recent(view, max_age=0)
+    if cached.stale:
+        raise ClusterUnavailable(f"The NFS exports of {view.name} cannot be read now")
+    return cached.value

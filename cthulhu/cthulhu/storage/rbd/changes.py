@@ -1,0 +1,180 @@
+"""Plans that change an existing image. None: there is nothing to do."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from calamari_agent.rbd.commands import FLATTEN, RENAME
+from calamari_agent.rbd.program import place_args
+
+from ...errors import Conflict, InUse, Invalid
+from ...requests.plan import Command, Plan
+from . import validation
+from .creation import require_free
+from .inventory import QOS
+from .kinds import ImageChange
+from .reports import DEFAULT_DEFERMENT, Image
+from .targets import FULL, Target
+
+MAX_DAYS = 3650
+BLOCKLIST_SECONDS = 7 * 86400.0
+"""Ceph's default of an hour would let a frozen client write again over a weekend."""
+
+
+def update(target: Target, attributes: Mapping[str, Any]) -> Plan | None:
+    """The name is changed last: the other commands find the image by it."""
+    attributes = _differences(target.image, attributes)
+    image, commands = target.image, list(_metadata(target, attributes))
+    is_long = shrinks = False
+    if "features" in attributes:
+        commands += (changed := list(_features(target, attributes["features"])))
+        if "journaling" not in attributes["features"] and not attributes.get("force"):
+            _require_no_journal_mirror(target)
+        is_long = bool(changed)
+    if "size" in attributes:
+        size = validation.size(attributes["size"])
+        shrinks, force = size < (image.size or 0), bool(attributes.get("force"))
+        if shrinks:
+            target.require("shrink", "size")
+        if shrinks and not (attributes.get("allow_shrink") or force):
+            lost = f"{target.spec} has {image.size} bytes; the data beyond {size} would be lost"
+            raise Conflict(f"{lost}. Set allow_shrink", field="allow_shrink")
+        if shrinks and not force:
+            target.require_unused()
+        words = f"--size={size}B", *(["--allow-shrink"] if shrinks else [])
+        checks: dict[str, Any] = {"unused": not force, "operation": "shrink"} if shrinks else {}
+        commands.append(target.command("resize", *words, effect={"size": size}, **checks))
+    if "name" in attributes:
+        name = validation.name(attributes["name"])
+        require_free(target.view, target.spec._replace(name=name))
+        place = place_args(target.pool.name, image.namespace, "dest-")
+        _, arguments = target.command("rename", *place, f"--dest={name}", effect={"name": name})
+        commands.append((RENAME, arguments))
+    if not commands:
+        return None
+    names = [name for name in ("name", "size", "features", "qos", "metadata") if name in attributes]
+    headline = f"Changing {', '.join(names)} of image {target.spec}"
+    return target.plan(headline, commands, is_long=is_long or shrinks)
+
+
+def _differences(image: Image, attributes: Mapping[str, Any]) -> dict[str, Any]:
+    """What the row shows is neither checked nor written: `rbd` allows more than Calamari, and a
+    row's metadata may be hidden or cut off."""
+    found = dict(attributes)
+    if isinstance(name := found.get("name"), str) and name != image.name:
+        found["name"] = name.strip()
+    for field in ("name", "size"):
+        if field in found and found[field] == getattr(image, field):
+            del found[field]
+    if "features" in found and set(found["features"]) == set(image.features):
+        del found["features"]
+    for field, prefix in (("metadata", ""), ("qos", QOS)):
+        for key, value in (found.pop(field, None) or {}).items():
+            if value is None or str(value) != image.metadata.get(prefix + key):
+                found.setdefault(field, {})[key] = value
+    return found
+
+
+def _metadata(target: Target, attributes: Mapping[str, Any]) -> Iterator[Command]:
+    keys, present = validation.metadata(attributes), target.image.metadata
+    if attributes.get("qos"):
+        validation.bursts({**present, **keys})
+    for key, value in keys.items():
+        if value is None and key in present:
+            effect = {"metadata": {key: present[key]}}
+            yield target.command("image-meta remove", "--", key, effect=effect, present=False)
+        elif value is not None and value != present.get(key):
+            yield target.command(
+                "image-meta set", "--", key, value, effect={"metadata": {key: value}}
+            )
+
+
+def _features(target: Target, given: list[str]) -> Iterator[Command]:
+    wanted, current = validation.features(given), validation.features(target.image.features)
+    added = [each for each in wanted if each not in current]
+    dropped = [each for each in current if each not in wanted]
+    if fixed := {"layering", "deep-flatten"}.intersection(added) | {"layering"}.intersection(
+        dropped
+    ):
+        raise Invalid(f"{min(fixed)} is chosen when an image is made", field="features")
+    if (added or dropped) and ("object-map" in wanted) != ("fast-diff" in wanted):
+        raise Invalid("object-map and fast-diff go together", field="features")
+    if dropped:
+        yield target.command(
+            "feature disable", *dropped, effect={"features": dropped}, present=False
+        )
+    if added:
+        yield target.command("feature enable", *added, effect={"features": added})
+    if "object-map" in added:
+        yield target.command("object-map rebuild")
+
+
+def _require_no_journal_mirror(target: Target) -> None:
+    """In a pool of the mode `pool`, Ceph disables mirroring together with the journal."""
+    if (mirroring := target.image.mirroring) and mirroring.mode == "journal":
+        raise Conflict(
+            f"{target.spec} is mirrored by its journal. Without the feature journaling, the other "
+            "cluster deletes its copy",
+            field="force",
+        )
+
+
+def remove(target: Target, arguments: Mapping[str, Any]) -> Plan:
+    """To the trash."""
+    force, days = bool(arguments.get("force")), arguments.get("keep_days")
+    if days is not None and (type(days) is not int or not 0 <= days <= MAX_DAYS):
+        raise Invalid(f"Must be from 0 to {MAX_DAYS}", field="keep_days")
+    target.require("remove")
+    if target.pool.flags & FULL:
+        raise Conflict(
+            f"Pool {target.pool.name} is full, so Ceph moves nothing to its trash. Purge images that "
+            "are there, delete snapshots, make room, or delete this image for good with `rbd rm`",
+            field="pool",
+        )
+    if not force:
+        target.require_unused()
+    # `rbd` passes this to `date`. A span depends on neither the host's zone nor its clock
+    seconds = DEFAULT_DEFERMENT if days is None else days * 86400
+    expiry = [f"--expires-at={seconds} seconds"] if seconds else []
+    command = target.command(
+        "trash move", *expiry, effect={"trash": {}}, unused=not force, operation="remove"
+    )
+    headline = f"Moving image {target.spec} to the trash"
+    return target.plan(headline, [command], frees_space=True, operation="remove")
+
+
+def flatten(target: Target, _: Mapping[str, Any]) -> Plan | None:
+    parent = target.image.parent
+    if parent is None or parent.only_snapshots:
+        return None
+    effect = {"parent": {"id": parent.id, "only_snapshots": False}}
+    arguments = target.command("flatten", effect=effect, present=False, operation="flatten")[1]
+    command = FLATTEN, {**arguments, "object_map": "object-map" in target.image.features}
+    return target.plan(
+        f"Flattening image {target.spec}", [command], is_long=True, operation="flatten"
+    )
+
+
+def blocklist(target: Target, arguments: Mapping[str, Any]) -> Plan:
+    """One client instance, never a whole host; then its locks on this image are removed."""
+    address = str(arguments.get("address"))
+    locks = [lock for lock in target.image.locks if lock.address == address]
+    is_watching = any(each.address == address for each in target.watchers())
+    if address.endswith("/0") or not (locks or is_watching):
+        raise Invalid(f"No such client has {target.spec} open or locked", field="address")
+    if is_watching and not arguments.get("force"):
+        alive = f"{address} has answered within the last 30 seconds"
+        raise InUse(f"{alive}. It would lose access to all of its images", field="force")
+    listing = {"blocklistop": "add", "addr": address, "expire": BLOCKLIST_SECONDS}
+    commands: list[Command] = [("osd blocklist", listing)]
+    for lock in locks:
+        effect = {"locks": [{"address": address, "cookie": lock.cookie}]}
+        words = "--rbd-blocklist-on-break-lock=false", "--", lock.cookie, lock.client
+        commands.append(target.command("lock remove", *words, effect=effect, present=False))
+    return Plan(
+        kind=ImageChange.name,
+        headline=f"Blocklisting {address}, a client of image {target.spec}",
+        commands=commands,
+        note={"images": [target.image.id]},
+    )

@@ -1,0 +1,133 @@
+"""Plans that make an image: empty, as a clone, or as a copy."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+from uuid import uuid4
+
+from calamari_agent.rbd import commands as agent
+from calamari_agent.rbd.program import place_args
+
+from ...cluster.osd_map import REPLICATED, Pool
+from ...cluster.view import ClusterView
+from ...errors import Conflict, Invalid, NotFound
+from ...requests.plan import Plan
+from ...requests.query_expectations import AnswerHas
+from . import cache, validation
+from .kinds import ImageChange, LongImageChange
+from .reports import Image
+from .specs import Spec, parse_image, parse_snapshot
+from .targets import Target, look_up, pool_named, reference, require_writable
+
+
+def require_free(view: ClusterView, spec: Spec) -> None:
+    """Raises Conflict."""
+    if look_up(view, spec) is not None:
+        raise Conflict(f"There is an image {spec} already", field="name")
+
+
+def plan_creation(view: ClusterView, attributes: Mapping[str, Any]) -> Plan:
+    pool = pool_named(view, str(attributes.get("pool")), "pool")
+    spec = Spec(
+        pool.name, attributes.get("namespace") or "", validation.name(attributes.get("name"))
+    )
+    sources = [name for name in ("size", "clone_of", "copy_of") if attributes.get(name) is not None]
+    if len(sources) != 1:
+        field = sources[-1] if sources else "size"
+        raise Invalid("Give exactly one of size, clone_of and copy_of", field=field)
+    options = _options(view, attributes)
+    keys = validation.metadata(attributes)
+    validation.bursts(keys)
+    require_writable(view, pool)
+    arguments: dict[str, Any] = {}
+    images: list[str] = []
+    if sources == ["size"]:
+        size = validation.size(attributes["size"])
+        words = ["create", *place_args(pool.name, spec.namespace), f"--size={size}B"]
+        headline = f"Creating image {spec}"
+    else:
+        headline, arguments, source = _from_source(view, sources[0], attributes[sources[0]], spec)
+        images = [source.id]
+        data_pool = view.osd_map.pool_by_id.get(source.data_pool or -1)
+        stays = sources == ["copy_of"] and source.pool == pool.id
+        if data_pool and stays and "data_pool" not in attributes:  # `rbd copy` would drop it
+            require_writable(view, data_pool, "data_pool")
+            options.append(f"--data-pool={data_pool.name}")
+        words = [*arguments["args"], *place_args(pool.name, spec.namespace, "dest-")]
+    _require_namespace(view, pool, spec)
+    require_free(view, spec)
+    token, target = uuid4().hex, reference(pool, spec)
+    named = f"--{'dest' if arguments else 'image'}={spec.name}"
+    arguments |= {
+        "args": [*words, *options],
+        "target": target,
+        "token": token,
+        "metadata": {key: value for key, value in keys.items() if value is not None},
+        "__words__": ["rbd", *words, named, *options],
+    }
+    return Plan(
+        kind=(LongImageChange if sources == ["copy_of"] else ImageChange).name,
+        headline=headline,
+        commands=[(agent.MAKE, arguments)],
+        asks=[AnswerHas((agent.STATE, target), {"metadata": {agent.DONE_BY: token}})],
+        note={"images": images},
+        about=["rbd_image", str(spec)],
+    )
+
+
+def _from_source(
+    view: ClusterView, field: str, text: str, spec: Spec
+) -> tuple[str, dict[str, Any], Image]:
+    """The headline, the agent's arguments, and the source."""
+    is_clone = field == "clone_of"
+    origin = (parse_snapshot if is_clone or "@" in text else parse_image)(text, field)
+    source = Target.find(view, origin, field=field)
+    snapshot = source.snapshot(origin.snapshot, field) if origin.snapshot else None
+    verb = "clone" if is_clone else "copy"
+    source.require(verb, field)
+    if source.image.unfinished_rollback and not snapshot:
+        raise Conflict(f"{source.spec} cannot be read. Its rollback is unfinished", field=field)
+    if is_clone and "layering" not in source.image.features:
+        raise Conflict(f"{source.spec} lacks the feature layering: copy it instead", field=field)
+    # Format 2 needs no protected snapshot, but clients from Ceph 13 on
+    clone_format = ["--rbd-default-clone-format=2"] if snapshot and not snapshot.protected else []
+    more = clone_format if is_clone else []
+    _, arguments = source.command(verb, *more, snapshot=snapshot, operation=verb)
+    return (
+        f"{'Cloning' if is_clone else 'Copying'} {origin} to {spec}",
+        arguments,
+        source.image,
+    )
+
+
+def _options(view: ClusterView, attributes: Mapping[str, Any]) -> list[str]:
+    options = []
+    if attributes.get("features") is not None:
+        features = validation.features(attributes["features"])
+        if not features or (attributes.get("clone_of") and "layering" not in features):
+            raise Invalid("Must include layering", field="features")
+        options += [f"--image-feature={feature}" for feature in features]
+    if attributes.get("object_size") is not None:
+        # A clone or copy would keep the stripe unit of its source
+        size = validation.object_size(attributes["object_size"])
+        options += [f"--object-size={size}B", f"--stripe-unit={size}B", "--stripe-count=1"]
+    if name := attributes.get("data_pool"):
+        pool = next((each for each in view.osd_map.pools if each.name == name), None)
+        if pool is None:
+            raise NotFound(f"There is no pool {name}", field="data_pool")
+        if pool.type != REPLICATED and "ec_overwrites" not in pool.flags:
+            raise Conflict(f"Pool {name} needs allow_ec_overwrites", field="data_pool")
+        if pool.application_metadata.keys() - {"rbd"} and "rbd" not in pool.application_metadata:
+            raise Conflict(f"Pool {name} belongs to another application", field="data_pool")
+        require_writable(view, pool, "data_pool")
+        options.append(f"--data-pool={name}")
+    return options
+
+
+def _require_namespace(view: ClusterView, pool: Pool, spec: Spec) -> None:
+    if spec.namespace:
+        found = cache.listed(view)
+        known = {(each.pool, each.name) for each in found.inventory.namespaces}
+        if (pool.id, spec.namespace) not in known and not found.stale:
+            raise NotFound(f"Pool {pool.name} has no namespace {spec.namespace}", field="namespace")

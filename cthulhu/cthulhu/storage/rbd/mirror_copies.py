@@ -1,0 +1,144 @@
+"""How old the copies of mirrored images are (docs/rbd-mirroring.md). Times are in epoch seconds."""
+
+from __future__ import annotations
+
+import contextlib
+import time
+from collections.abc import Mapping
+from weakref import WeakKeyDictionary
+
+import gevent
+import msgspec
+from msgspec.structs import replace
+
+from calamari_agent.rbd.mirror_copies import COPIES
+
+from ...base.clock import from_epoch
+from ...base.yielding import yielding
+from ...cluster.command_output import typed
+from ...cluster.view import ClusterView
+from ...errors import CalamariError, NoReply
+from .reports import Image
+
+MAX_AGE = 15.0
+"""rbd-mirror reports every 30 seconds."""
+SILENT_AFTER = 120
+TIMEOUT = 25.0
+LIST_WAITS = 4.0
+"""The schedules come from the manager, which must not make the whole list stale if it is slow."""
+
+
+class Copy(msgspec.Struct, frozen=True, gc=False):
+    """Of a primary image: its oldest copy in another cluster. Otherwise: the image itself."""
+
+    pool: int
+    namespace: str
+    id: str
+    name: str
+    global_id: str
+    mode: str
+    primary: bool
+    interval: int | None = None
+    is_scheduled: bool | None = None
+    """None: not known, or it needs no schedule here."""
+    has_peer: bool = True
+    copy_time: int = 0
+    """It has all writes before this time; 0: not known."""
+    replaying_at: int = 0
+    """When rbd-mirror last reported, if it was copying then."""
+    description: str = ""
+    """What it reported otherwise."""
+    since: int = 0
+    """From when its delay counts: the last sign of progress, or else when it was first seen."""
+    seen: int = 0
+
+    @property
+    def key(self) -> str:
+        return f"{self.pool}/{self.namespace}/{self.id}"
+
+    @property
+    def problem(self) -> str | None:
+        if self.is_scheduled is False:
+            return "no_schedule"
+        if not self.has_peer:
+            return "no_peer"
+        return "not_replaying" if self.seen - self.replaying_at > SILENT_AFTER else None
+
+
+class _Answer(msgspec.Struct):
+    images: list[Copy]
+    unread: list[str]
+    """Beginnings of keys."""
+
+
+known = WeakKeyDictionary[ClusterView, dict[str, Copy]]()
+"""The last that was read of each, by key. `MirrorWatch` stores it."""
+
+
+def refresh(view: ClusterView, pools: Mapping[int, str]) -> None:
+    """Bring `known` up to date. Raises as `view.ask`."""
+
+    def fetch() -> None:
+        answer = _ask(view, pools) if pools else _Answer([], [])
+        old, unread = known.get(view, {}), tuple(answer.unread)
+        kept = {key: each for key, each in old.items() if key.startswith(unread)}
+        known[view] = kept | {it.key: _after(old.get(it.key), it) for it in yielding(answer.images)}
+
+    view.cache("rbd mirror copies").get(None, fetch, MAX_AGE)
+
+
+def current(view: ClusterView, pool: str, image: Image) -> Copy | None:
+    """Read for this call; None if it cannot be read."""
+    with contextlib.suppress(CalamariError):
+        for each in _ask(view, {image.pool: pool}, image.id).images:
+            if each.key == image.key:
+                return _after(known.get(view, {}).get(each.key), each)
+    return None
+
+
+def added_to(
+    images: dict[str, Image], view: ClusterView, pools: Mapping[int, str]
+) -> dict[str, Image]:
+    """The images, with what is known about their copies in `mirroring`."""
+    mirrored = [(image, image.mirroring) for image in images.values() if image.mirroring]
+    if not mirrored:
+        return images
+    # What was read earlier only makes a copy look older. The query goes on, for the next list
+    with contextlib.suppress(CalamariError), gevent.Timeout(LIST_WAITS, NoReply("too slow")):
+        refresh(view, pools)
+    copies, result = known.get(view, {}), dict(images)
+    for image, mirroring in yielding(mirrored):
+        copy = copies.get(image.key)
+        if copy and copy.primary == mirroring.primary:
+            told = replace(
+                mirroring, copy_time=iso(copy), interval=copy.interval, problem=copy.problem
+            )
+        else:
+            told = replace(mirroring, copy_time=None, interval=None, problem=None)
+        result[image.key] = replace(image, mirroring=told)
+    return result
+
+
+def iso(copy: Copy) -> str | None:
+    return from_epoch(copy.copy_time).isoformat() if copy.copy_time else None
+
+
+def _ask(view: ClusterView, pools: Mapping[int, str], image_id: str = "") -> _Answer:
+    command = COPIES, {"pools": [*map(list, pools.items())], "id": image_id}
+    return typed(view.asker.ask([command], TIMEOUT, resume=False)[0], _Answer)
+
+
+def _after(old: Copy | None, new: Copy) -> Copy:
+    """rbd-mirror reports the time only while it replays, but it matters most after a
+    failure. A copy in this cluster still has its data then, so its time is kept. That of another
+    cluster is not: it may have been deleted for a resync."""
+    now = int(time.time())
+    if old and (old.global_id, old.primary) != (new.global_id, new.primary):
+        old = None
+    # A time in the future shows that the primary's clock is wrong
+    copy_time = new.copy_time if new.copy_time <= now else 0
+    if old and not new.primary:
+        copy_time = copy_time or old.copy_time
+    progress = new.replaying_at if new.mode == "journal" else copy_time
+    since = progress or (old.since if old else now)
+    return replace(new, copy_time=copy_time, since=since, seen=now)

@@ -1,0 +1,147 @@
+"""Plans that change the mirroring of an image. None: there is nothing to do."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from msgspec.structs import replace
+
+from calamari_agent.rbd.mirror_copies import SCHEDULE
+from calamari_agent.rbd.mirror_schedules import DEFAULT_INTERVAL, noted_interval
+
+from ...errors import Conflict, Invalid
+from ...requests.plan import Command, Plan, Warned
+from . import cache, mirror_copies
+from .mirror_loss import loss_of
+from .reports import RbdMirroring
+from .targets import Target
+
+MODES = ("snapshot", "journal")
+MAX_INTERVAL = 365 * 86400
+
+
+def enable(target: Target, arguments: Mapping[str, Any]) -> Plan | None:
+    """For an image that is mirrored already, it adds a missing schedule or changes the interval."""
+    mode, image = arguments.get("mode") or MODES[0], target.image
+    if mode not in MODES:
+        raise Invalid(f"Must be {' or '.join(MODES)}", field="mode")
+    interval = _interval(arguments.get("interval"), mode)
+    if image.mirroring and image.mirroring.state == "enabled":
+        if image.mirroring.mode != mode:
+            raise Conflict(f"It is mirrored by {image.mirroring.mode} already", field="mode")
+        return _reschedule(target, interval) if mode == "snapshot" else None
+    if (of_namespace := namespace_mode(target)) not in ("image", None):
+        raise Conflict(f"The mirroring of its namespace is `{of_namespace}`: set it to `image`")
+    headline = f"Enabling mirroring of image {target.spec}"
+    return target.plan(headline, enabling(target, mode, interval))
+
+
+def namespace_mode(target: Target) -> str | None:
+    own = target.image.pool, target.image.namespace
+    places = cache.readable(target.view).inventory.namespaces
+    return next((each.mirroring for each in places if (each.pool, each.name) == own), None)
+
+
+def enabling(target: Target, mode: str, interval: int | None = None) -> list[Command]:
+    effect = {"mirroring": {"state": "enabled"}}
+    command = target.command("mirror image enable", mode, effect=effect)
+    return [command, _schedule(target, interval)] if mode == "snapshot" else [command]
+
+
+def _interval(given: Any, mode: str) -> int | None:
+    if given is None:
+        return None
+    if mode != "snapshot":
+        raise Invalid("Only the mode snapshot has an interval", field="interval")
+    if type(given) is not int or given % 60 or not 60 <= given <= MAX_INTERVAL:
+        raise Invalid("Must be whole minutes, from 60 seconds to 365 days", field="interval")
+    return given
+
+
+def _reschedule(target: Target, interval: int | None) -> Plan | None:
+    if _mirroring(target).primary is False:
+        if interval:
+            raise Conflict(f"{target.spec} is not the primary: set it there", field="interval")
+        return None
+    copy = mirror_copies.current(target.view, target.pool.name, target.image)
+    noted = noted_interval({"metadata": target.image.metadata})
+    if copy and copy.is_scheduled and copy.interval == noted and interval in (None, noted):
+        return None
+    headline = f"Scheduling mirror snapshots of image {target.spec}"
+    return target.plan(headline, [_schedule(target, interval)])
+
+
+def _schedule(target: Target, interval: int | None) -> Command:
+    """Without an interval, the agent keeps a schedule that applies to the image."""
+    shown = interval or noted_interval({"metadata": target.image.metadata}) or DEFAULT_INTERVAL
+    words = ["rbd", "mirror", "snapshot", "schedule", "add", *target.args, f"{shown // 60}m"]
+    return SCHEDULE, {"image": target.reference, "interval": interval, "__words__": words}
+
+
+def disable(target: Target, arguments: Mapping[str, Any]) -> Plan | None:
+    """The other cluster deletes its copy."""
+    if target.image.mirroring is None:
+        return None
+    force = ["--force"] if arguments.get("force") else []
+    if not target.image.mirroring.primary and not force:
+        raise Conflict(f"{target.spec} is not the primary: disable it there", field="force")
+    command = target.command("mirror image disable", *force, effect={"mirroring": None})
+    return target.plan(f"Disabling mirroring of image {target.spec}", [command])
+
+
+def promote(target: Target, arguments: Mapping[str, Any]) -> Plan | None:
+    if _mirroring(target).primary:
+        return None
+    force = ["--force"] if arguments.get("force") else []
+    command = target.command(
+        "mirror image promote", *force, effect={"mirroring": {"primary": True}}
+    )
+    # Schedules are not mirrored: without one here, the other cluster would get no more updates
+    schedule = [_schedule(target, None)] if _mirroring(target).mode == "snapshot" else []
+    plan = target.plan(f"Promoting image {target.spec}", [command, *schedule])
+    return _with_loss(plan, target, arguments.get("max_loss")) if force else plan
+
+
+def _with_loss(plan: Plan, target: Target, most: Any) -> Plan:
+    if most is not None and (type(most) is not int or most < 0):
+        raise Invalid("Must be a number of seconds", field="max_loss")
+    loss = loss_of(target)
+    if most is not None and (loss.seconds is None or loss.seconds > most):
+        raise Conflict(loss.message, field="max_loss")
+    headline = f"{plan.headline} by force. {loss.message}"
+    return replace(plan, headline=headline, warnings=[Warned("force", loss.message)])
+
+
+class WithoutMirror(Target):
+    """rbd-mirror keeps a primary open. If a demotion needed `force` for that, real clients would
+    go unnoticed."""
+
+    @property
+    def reference(self) -> dict[str, Any]:
+        return {**super().reference, "without_mirror": True}
+
+
+def demote(target: Target, arguments: Mapping[str, Any]) -> Plan | None:
+    if _mirroring(target).primary is False:
+        return None
+    target = WithoutMirror(target.view, target.pool, target.image)
+    if unused := not arguments.get("force"):
+        target.require_unused()
+    effect = {"mirroring": {"primary": False}}
+    command = target.command("mirror image demote", effect=effect, unused=unused)
+    return target.plan(f"Demoting image {target.spec}", [command])
+
+
+def resync(target: Target, _: Mapping[str, Any]) -> Plan:
+    """rbd-mirror deletes this copy, and fetches the primary again."""
+    if _mirroring(target).primary is not False:
+        raise Conflict(f"Only a demoted copy can be resynced, and {target.spec} may be the primary")
+    # It only sets a flag, so it can be repeated
+    return target.plan(f"Resyncing image {target.spec}", [target.command("mirror image resync")])
+
+
+def _mirroring(target: Target) -> RbdMirroring:
+    if target.image.mirroring is None:
+        raise Conflict(f"{target.spec} is not mirrored")
+    return target.image.mirroring

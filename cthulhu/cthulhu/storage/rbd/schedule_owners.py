@@ -1,0 +1,40 @@
+"""Snapshot schedules and the volumes of Kubernetes and OpenStack."""
+
+from __future__ import annotations
+
+from ...errors import Conflict
+from ...persistence.rbd_schedules import Schedule
+from .inventory import Inventory
+from .owners import owner_of
+from .reports import Image
+from .restrictions import why_owned
+from .schedule_plans import covers
+
+MAX_FOR_CSI = 400
+"""By default Ceph CSI neither snapshots nor clones a volume that has over 450, its own included."""
+TOO_MANY = (
+    f"A volume of Kubernetes may have {MAX_FOR_CSI} snapshots in all, or its VolumeSnapshots "
+    "begin to fail: lower `keep`"
+)
+
+
+def has_too_many(image: Image, count: int) -> bool:
+    owner = owner_of(image) if count > MAX_FOR_CSI else None
+    return owner is not None and owner.kind == "kubernetes"
+
+
+def require_allowed(image: Image, keep: int, include_owned: bool) -> None:
+    """For a new schedule of this one image. Raises Conflict."""
+    if (why := why_owned(image)) and not include_owned:
+        raise Conflict(why, field="include_owned")
+    if has_too_many(image, keep):
+        raise Conflict(TOO_MANY, field="keep")
+
+
+def warning_of(schedule: Schedule, inventory: Inventory) -> str | None:
+    count = sum(covers(schedule, each) for each in inventory.owned)
+    if not count:
+        return None
+    why = f"Kubernetes or OpenStack owns {count} of its images, and cannot delete one that has"
+    skipped = "" if schedule.include_owned else ". They get none unless `include_owned` is set"
+    return f"{why} scheduled snapshots{skipped}"

@@ -1,0 +1,33 @@
+"""Parsing the ids of the API (`calamari_agent.rbd.spec`)."""
+
+from __future__ import annotations
+
+from urllib.parse import unquote
+
+from calamari_agent.rbd.spec import Spec as Spec
+
+from ...errors import NotFound
+
+
+def parse_namespace(text: str) -> Spec:
+    """`pool` is its default namespace. Raises NotFound."""
+    parts = [unquote(part) for part in text.split("/")]
+    if len(parts) > 2 or not all(parts):
+        raise NotFound(f"`{text}` is not a namespace: write pool or pool/namespace")
+    return Spec(*parts)
+
+
+def parse_image(text: str, field: str | None = None) -> Spec:
+    """Raises NotFound."""
+    try:
+        return Spec.of_image(text)
+    except ValueError as error:
+        raise NotFound(str(error), field=field) from None
+
+
+def parse_snapshot(text: str, field: str | None = None) -> Spec:
+    """Raises NotFound."""
+    image, _, snapshot = text.partition("@")
+    if not snapshot:
+        raise NotFound(f"`{text}` is not a snapshot: write pool/image@snapshot", field=field)
+    return parse_image(image, field)._replace(snapshot=unquote(snapshot))

@@ -1,0 +1,241 @@
+"""Plans for creating, changing and deleting buckets."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any
+
+import msgspec
+
+from ...cluster import dependents
+from ...cluster.command_output import typed
+from ...cluster.view import ClusterView
+from ...errors import Conflict, Invalid, NotFound, listed
+from ...requests.factory import RequestFactory
+from ...requests.plan import Command, Opening, Plan, Warned
+from ..confirmation import Deletion, deletion_of, require_confirmed
+from . import buckets, documents, lifecycle_changes, policy_changes, users
+from .buckets import BucketRow
+from .gateways import ask, has_gateway, require_gateway
+from .plans import command, plan, quota_changes, quota_warnings, quota_words
+from .restrictions import S3Restriction, require
+from .user_changes import unprotected
+
+COMMANDS = ("remove",)
+_NAME = re.compile(r"(?!.*(\.\.|\.-|-\.))(?![0-9.]+$)[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]")
+_GATEWAYS_OWN = ("admin", "auth", "swift")
+"""Paths of its other APIs."""
+
+
+class ObjectLocked(Conflict):
+    code, title = "object_lock", "The bucket has object lock"
+
+
+class _Contents(msgspec.Struct):
+    instance: str
+    owner: str
+    object_lock: bool
+    used_bytes: int | None
+    entries: int | None
+    restrictions: list[S3Restriction] = []
+
+
+class BucketRequestFactory(RequestFactory):
+    @staticmethod
+    def openings(held: Mapping[str, Any], given: Mapping[str, Any]) -> list[Opening]:
+        found = policy_changes.openings(held, given["policy"]) if "policy" in given else []
+        if held and (owner := given.get("owner")) not in (None, held.get("owner")):
+            found.append(Opening("owner", str(owner), f"{owner} gets the bucket and its objects"))
+        return found
+
+    def create(self, attributes: dict[str, Any]) -> Plan:
+        owner, lock = attributes.get("owner"), bool(attributes.get("object_lock"))
+        if not isinstance(owner, str):
+            raise Invalid("A bucket needs an owner", field="owner")
+        identifier = id_of_new(attributes.get("name"), owner)
+        tenant, name = buckets.names_of(identifier)
+        new = BucketRow(identifier, name, tenant, owner, versioning=lock, object_lock=lock)
+        attributes = self._with_documents(new, attributes)
+        settings = list(_settings(new, attributes))
+        require_gateway(self.view)
+        user = self._owner(owner)
+        if buckets.inventory(self.view).find(identifier):
+            raise Conflict(f"The bucket {identifier} exists already", field="name")
+        if user.max_buckets and (user.buckets or 0) >= user.max_buckets:
+            most = max(user.max_buckets, 0)
+            raise Conflict(f"{owner} may have {most} buckets: raise its max_buckets", field="owner")
+        line = _aws("create-bucket", new, *["--object-lock-enabled-for-bucket"] * lock)
+        creation = command("bucket create", line, bucket=identifier, owner=owner, object_lock=lock)
+        made = _plan(f"Creating the bucket {identifier}", identifier, [creation, *settings], owner)
+        made.opens, made.warnings = self.openings({}, attributes), list(_warnings(new, attributes))
+        return made
+
+    def update(self, identifier: str, attributes: dict[str, Any]) -> Plan | None:
+        row = buckets.inventory(self.view).get(identifier)
+        if attributes.get("object_lock", row.object_lock) != row.object_lock:
+            raise Conflict("Object lock is chosen when a bucket is created", field="object_lock")
+        attributes = self._with_documents(row, attributes)
+        commands, owner = list(_settings(row, attributes)), attributes.get("owner", row.owner)
+        if owner != row.owner:
+            commands.insert(0, self._change_owner(row, str(owner)))
+        if not commands:
+            return None
+        require(identifier, row.restrictions, "update")
+        made = _plan(f"Changing the bucket {identifier}", identifier, commands, row.owner, owner)
+        made.opens = self.openings(msgspec.structs.asdict(row), attributes)
+        made.warnings = list(_warnings(row, attributes))
+        return made
+
+    def delete(self, identifier: str) -> Plan:
+        return self.apply(identifier, "remove", {})
+
+    def apply(self, identifier: str, verb: str, arguments: dict[str, Any]) -> Plan:
+        found = _contents(self.view, identifier)
+        purge = found.entries != 0
+        if purge and found.object_lock:
+            raise ObjectLocked(
+                f"{identifier} has object lock and is not empty. Calamari never purges such a "
+                "bucket: delete its versions with an S3 client once their locks have ended"
+            )
+        require_confirmed(_deletion(self.view, identifier, found), arguments.get("confirm"))
+        line = ["radosgw-admin", "bucket", "rm", f"--bucket={identifier}"]
+        line += ["--purge-objects"] * purge
+        removal = command(
+            "bucket rm", line, bucket=identifier, instance=found.instance, purge=purge
+        )
+        return _plan(f"Deleting the bucket {identifier}", identifier, [removal], found.owner)
+
+    def valid_commands(self, identifiers: Iterable[str]) -> dict[str, list[str]]:
+        return {identifier: list(COMMANDS) for identifier in identifiers}
+
+    def _with_documents(self, row: BucketRow, attributes: dict[str, Any]) -> dict[str, Any]:
+        """Policy and lifecycle are checked, and left out if the bucket has them already."""
+        found = dict(attributes)
+        if (given := found.pop("policy", row.policy)) != row.policy:
+            policy = documents.policy_of(given)
+            if not documents.same_policy(policy, row.policy):
+                policy_changes.check(row, policy)
+                found["policy"] = policy
+        if (given := found.pop("lifecycle", row.lifecycle)) != row.lifecycle:
+            rules = documents.lifecycle_of(given, row.lifecycle)
+            if not documents.same_lifecycle(rules, row.lifecycle):
+                lifecycle_changes.check(self.view, row, rules)
+                found["lifecycle"] = rules
+        return found
+
+    def _owner(self, uid: str) -> users.S3UserRow:
+        try:
+            user = unprotected(users.inventory(self.view).get(uid), "owner")
+        except NotFound:
+            raise Invalid(f"There is no S3 user {uid}", field="owner") from None
+        require(uid, user.restrictions, "add_bucket", "owner")
+        if user.suspended:
+            raise Conflict(f"{uid} is suspended, and so can get no bucket", field="owner")
+        return user
+
+    def _change_owner(self, row: BucketRow, owner: str) -> Command:
+        require(row.id, row.restrictions, "owner", "owner")
+        if self._owner(owner).tenant != row.tenant:
+            raise Invalid("The new owner must be in the bucket's tenant", field="owner")
+        dependents.require_unused(self.view, "bucket", row.id, row.id, field="owner")
+        line = ["radosgw-admin", "bucket", "chown", f"--bucket={row.id}", f"--uid={owner}"]
+        return command("bucket chown", line, bucket=row.id, instance=row.instance, owner=owner)
+
+
+def id_of_new(name: object, owner: str) -> str:
+    """A bucket is in its owner's tenant, which `name` may repeat."""
+    tenant = users.names_of(owner)[0]
+    given, name = buckets.names_of(name) if isinstance(name, str) else ("", "")
+    if not _NAME.fullmatch(name):
+        raise Invalid(
+            "Must be 3 to 63 lower-case letters, digits, dots and dashes, with a letter or digit "
+            "at both ends and beside each dot, and not like an IP address",
+            field="name",
+        )
+    if name in _GATEWAYS_OWN:
+        raise Invalid(f"The name {name} is reserved for Ceph", field="name")
+    if given not in ("", tenant):
+        raise Invalid(f"{owner} is not in the tenant {given}", field="name")
+    return f"{tenant}/{name}" if tenant else name
+
+
+def deletion(view: ClusterView, identifier: str) -> Deletion:
+    return _deletion(view, identifier, _contents(view, identifier))
+
+
+def _deletion(view: ClusterView, identifier: str, found: _Contents) -> Deletion:
+    clients = dependents.damaged(view, "bucket", identifier).names()
+    return deletion_of(identifier, found.used_bytes, found.entries, clients)
+
+
+def _contents(view: ClusterView, identifier: str) -> _Contents:
+    found = ask(view, "bucket contents", bucket=identifier) if has_gateway(view) else None
+    if found is None:
+        raise NotFound.of("bucket", identifier)
+    contents = typed(found, _Contents)
+    require(identifier, contents.restrictions, "delete")
+    return contents
+
+
+def _warnings(row: BucketRow, attributes: Mapping[str, Any]) -> Iterator[Warned]:
+    yield from quota_warnings(row, attributes)
+    yield from lifecycle_changes.warnings(attributes.get("lifecycle"))
+    if row.acl and attributes.get("owner", row.owner) != row.owner:
+        grantees = listed(sorted({each.grantee for each in row.acl}), 3)
+        yield Warned("owner", f"Ceph resets the bucket's ACL, which grants access to {grantees}")
+
+
+def _settings(row: BucketRow, attributes: Mapping[str, Any]) -> Iterator[Command]:
+    """Those that differ. First come the ones that only the gateway can check."""
+
+    def setting(name: str, value: object, line: list[str], **more: object) -> Command:
+        # A new bucket has no instance yet
+        target = {"bucket": row.id, "instance": row.instance, "owner": row.owner}
+        return command(f"bucket {name}", line, **target, value=value, **more)
+
+    if "policy" in attributes:
+        policy = attributes["policy"]
+        words = ("put-bucket-policy", "--policy", policy) if policy else ("delete-bucket-policy",)
+        yield setting("policy", policy, _aws(words[0], row, *words[1:]), before=row.policy)
+    if "lifecycle" in attributes:
+        rules = attributes["lifecycle"]
+        option = "--lifecycle-configuration", json.dumps(rules)
+        put = _aws("put-bucket-lifecycle-configuration", row, *option)
+        line = put if rules else _aws("delete-bucket-lifecycle", row)
+        yield setting("lifecycle", rules, line, before=row.lifecycle)
+    if (versioning := attributes.get("versioning")) not in (None, row.versioning):
+        if row.object_lock and not versioning:
+            raise Conflict("Object lock needs versioning", field="versioning")
+        status = "Enabled" if versioning else "Suspended"
+        line = _aws("put-bucket-versioning", row, "--versioning-configuration", f"Status={status}")
+        yield setting("versioning", status, line)
+    retention = attributes.get("retention")
+    if "retention" in attributes and retention != msgspec.to_builtins(row.retention):
+        if not row.object_lock:
+            raise Conflict("Only a bucket with object lock has a retention", field="retention")
+        lock = _lock_configuration(retention)
+        option = "--object-lock-configuration", json.dumps(lock)
+        yield setting("lock", lock, _aws("put-object-lock-configuration", row, *option))
+    if limits := quota_changes(row if row.instance else None, attributes):
+        require(row.id, row.restrictions, "quota", next(iter(limits)))
+        yield setting("quota", limits, quota_words("bucket", f"--bucket={row.id}", limits))
+
+
+def _lock_configuration(retention: Mapping[str, Any] | None) -> dict[str, Any]:
+    lock: dict[str, Any] = {"ObjectLockEnabled": "Enabled"}
+    if retention is not None:
+        if not {"mode", "days"} <= retention.keys():
+            raise Invalid("A retention needs mode and days", field="retention")
+        default = {"Mode": retention["mode"].upper(), "Days": retention["days"]}
+        lock["Rule"] = {"DefaultRetention": default}
+    return lock
+
+
+def _aws(verb: str, row: BucketRow, *options: str) -> list[str]:
+    return ["aws", "s3api", verb, "--bucket", row.name, *options]
+
+
+def _plan(headline: str, identifier: str, commands: list[Command], *owners: str | None) -> Plan:
+    return plan(headline, commands, ["bucket", identifier], [each for each in owners if each])

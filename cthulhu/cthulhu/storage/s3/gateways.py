@@ -1,0 +1,64 @@
+"""Whether a cluster has object storage, and queries to its gateway through the agent."""
+
+from __future__ import annotations
+
+import errno
+from typing import Any
+
+from ...cluster.queries import QUERY_TIMEOUT
+from ...cluster.view import ClusterView
+from ...errors import AgentFailed, CalamariError, CommandRefused, Conflict
+from ..cephx.users import MissingCap
+
+IN_USE_MAX_AGE = 300.0
+
+
+class S3Unavailable(CalamariError):
+    """No gateway answers, or the agent cannot use it."""
+
+    status, code, title = 503, "s3_unavailable", "Object storage unavailable"
+
+
+class NoGateway(Conflict):
+    code, title = "no_gateway", "No object storage"
+
+
+def has_gateway(view: ClusterView) -> bool:
+    """Also if it is down: it then leaves the service map, but its pools stay."""
+    return bool(_own_pools(view))
+
+
+def _own_pools(view: ClusterView) -> list[int]:
+    return [it.id for it in view.osd_map.pools if it.name.endswith((".rgw.root", ".rgw.meta"))]
+
+
+def require_gateway(view: ClusterView) -> None:
+    if not has_gateway(view):
+        raise NoGateway(f"{view.name} has no S3 gateway: deploy a service of the type rgw first")
+
+
+def is_in_use(view: ClusterView) -> bool:
+    """Whether the agent's RGW user exists. Unlike every other query, this does not create it."""
+    if not has_gateway(view):
+        return False
+    # The user is deleted with these pools, and an outdated "yes" would create it again
+    cache = view.cache("s3 in use", lambda: _own_pools(view))
+    return bool(cache.get(None, lambda: ask(view, "in-use"), IN_USE_MAX_AGE).value)
+
+
+def ask(view: ClusterView, words: str, timeout: float = QUERY_TIMEOUT, **arguments: Any) -> Any:
+    """Raises S3Unavailable, MissingCap, and what `view.ask` raises."""
+    try:
+        # A resumed job may have read before the change that the caller has just made
+        return view.asker.ask([(f"calamari s3 {words}", arguments)], timeout, resume=False)[0]
+    except CommandRefused as error:
+        if error.errno == errno.EPERM:
+            raise MissingCap(error.detail) from error
+        if error.errno == errno.EINVAL and words.endswith(" ls"):
+            raise AgentFailed(
+                f"The agent cannot list object storage ({error.detail}): it may be older than "
+                "this server (saltutil.sync_all updates it)"
+            ) from error
+        if error.status == 503:
+            raise S3Unavailable(error.detail) from error
+        raise

@@ -1,0 +1,180 @@
+"""Who may mount a subvolume, and with which commands."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+import msgspec
+
+from calamari_agent.subvolumes.commands import PREFIX
+
+from ...cluster.command_output import typed
+from ...cluster.view import ClusterView
+from ...errors import CalamariError, Conflict, Invalid, listed
+from ...requests.plan import Opening, Plan, Warned
+from ..cephfs import clients, eviction, ranks
+from ..cephx.protection import require_unprotected
+from ..cephx.users import NEW_NAME
+from . import inventory
+from .kinds import answers, line, plan
+from .names import Place, place_of
+from .rows import SubvolumeRow
+
+PER_JOB = 200
+
+
+class ForeignUser(Conflict):
+    code, title = "foreign_user", "The cephx user is not this subvolume's"
+
+
+class SubvolumeUser(msgspec.Struct):
+    """A cephx user that was authorized for a subvolume."""
+
+    user: str
+    """Such as client.web"""
+    access: str
+    """`rw` or `r`"""
+
+
+class SubvolumeMount(msgspec.Struct):
+    """Shell commands that mount a subvolume. They hold no secret: they need the ceph.conf and the
+    keyring from `cephx_key` in /etc/ceph."""
+
+    user: str
+    """The cephx user that they are for"""
+    access: str
+    """`rw` or `r`"""
+    mount_point: str
+    """A directory that must exist"""
+    fuse: str
+    """With ceph-fuse"""
+    kernel: str
+    """With the kernel's client and mount.ceph"""
+
+
+def authorized(view: ClusterView, identifier: str) -> dict[str, str]:
+    """`rw` or `r` by user, read now. Raises NotFound."""
+    return _authorized(view, inventory.one(view, identifier))
+
+
+def authorized_for(view: ClusterView, rows: Iterable[SubvolumeRow]) -> dict[str, dict[str, str]]:
+    """The same by subvolume, in few jobs."""
+    ids, found = [row.id for row in rows if row.path], list[Any]()
+    for start in range(0, len(ids), PER_JOB):
+        commands = [(f"{PREFIX} authorized", {"id": it}) for it in ids[start : start + PER_JOB]]
+        found += view.asker.ask(commands, resume=False)
+    return dict(zip(ids, typed(found, list[dict[str, str]]), strict=True))
+
+
+def _authorized(view: ClusterView, row: SubvolumeRow) -> dict[str, str]:
+    if row.path is None:
+        return {}
+    return typed(inventory.ask(view, "authorized", id=row.id), dict[str, str])
+
+
+def mounts(view: ClusterView, identifier: str) -> list[SubvolumeMount]:
+    row = inventory.one(view, identifier)
+    return [_mount(row, *each) for each in sorted(_authorized(view, row).items())]
+
+
+def _mount(row: SubvolumeRow, user: str, access: str) -> SubvolumeMount:
+    name, point, path = user.removeprefix("client."), f"/mnt/{row.name}", row.path or ""
+    fuse = ["ceph-fuse", f"--name={user}", f"--client_fs={row.filesystem}", "-r", path]
+    # Every kernel knows this form; mount.ceph takes the monitors from ceph.conf
+    options = f"name={name},mds_namespace={row.filesystem}"
+    if access == "r":
+        fuse, options = [*fuse, "-o", "ro"], f"{options},ro"
+    kernel = ["mount", "-t", "ceph", f":{path}", point, "-o", options]
+    return SubvolumeMount(user, access, point, shlex.join([*fuse, point]), shlex.join(kernel))
+
+
+def plan_authorize(
+    view: ClusterView, row: SubvolumeRow, arguments: Mapping[str, Any]
+) -> Plan | None:
+    place, user, access = place_of(row.id), _user(arguments), arguments.get("access", "rw")
+    if access not in ("rw", "r"):
+        raise Invalid("Must be rw or r", field="access")
+    if (held := _authorized(view, row).get(user)) == access:
+        return None
+    _require_ours(view, place, user)
+    options = {"access_level": access, "tenant_id": f"calamari:{place}"}
+    planned = plan(
+        f"Letting {user} {'read' if access == 'r' else 'read and write'} the subvolume {place}",
+        "authorize",
+        place,
+        {"path": row.path, "user": user, "access": access},
+        line("subvolume authorize", place, user.removeprefix("client."), **options),
+        [answers("authorized", place, {user: access})],
+    )
+    planned.opens = openings({"access": held}, {"user": user, "access": access})
+    return planned
+
+
+def openings(held: Mapping[str, Any], given: Mapping[str, Any]) -> list[Opening]:
+    user, access = given.get("user"), given.get("access", "rw")
+    if not user or held.get("access") in ("rw", access):
+        return []
+    may = "read" if access == "r" else "read and write"
+    return [Opening("access", user, f"{user} may {may} the subvolume")]
+
+
+def plan_deauthorize(
+    view: ClusterView, row: SubvolumeRow, arguments: Mapping[str, Any]
+) -> Plan | None:
+    place, user = place_of(row.id), _user(arguments)
+    if user not in _authorized(view, row):
+        return None
+    _require_ours(view, place, user)
+    planned = plan(
+        f"Revoking the access of {user} to the subvolume {place}",
+        "deauthorize",
+        place,
+        {"path": row.path, "user": user},
+        line("subvolume deauthorize", place, user.removeprefix("client.")),
+        [answers("authorized", place, {user: access}, False) for access in ("rw", "r")],
+    )
+    mounted = _mounted_as(view, place, user)
+    names = listed([each.label for each in mounted or ()], 5)
+    if arguments.get("evict") is not True:
+        if mounted != []:
+            who = names or "not known, because an MDS does not answer"
+            left = f"Clients that keep their access until they unmount or are evicted: {who}"
+            planned.warnings = [Warned("evict", left)]
+            planned.headline += f" (still mounted by {names})" if names else ""
+    elif mounted is None:
+        why = f"The clients of {user} are not known: an MDS does not answer"
+        raise ranks.FilesystemUnavailable(why, field="evict")
+    elif mounted:
+        # Afterwards, so that they cannot mount again. That the user is gone does not prove it.
+        planned.commands += map(eviction.command_for, mounted)
+        planned.asks = []
+        planned.headline += f", and evicting {names}"
+        planned.warnings = [Warned("evict", f"What is not written yet is lost for {names}")]
+    return planned
+
+
+def _mounted_as(view: ClusterView, place: Place, user: str) -> list[clients.FsClientRow] | None:
+    """None: not known, which must not keep anybody from revoking access."""
+    try:
+        rows = clients.fetch(view).of(place.filesystem)
+    except CalamariError:
+        return None
+    return None if rows is None else [row for row in rows if row.user == user]
+
+
+def _user(arguments: Mapping[str, Any]) -> str:
+    user = arguments.get("user")
+    if not isinstance(user, str) or not NEW_NAME.fullmatch(user):
+        raise Invalid(
+            "Must be client. and up to 128 letters, digits or _ . @ + -, such as client.web",
+            field="user",
+        )
+    require_unprotected(user, field="user")
+    return user
+
+
+def _require_ours(view: ClusterView, place: Place, user: str) -> None:
+    if objection := inventory.ask(view, "objection", id=str(place), user=user):
+        raise ForeignUser(str(objection), field="user")

@@ -1,0 +1,58 @@
+"""What deleting a subvolume would destroy, and the plan for it."""
+
+from __future__ import annotations
+
+from calamari_agent.subvolumes.changing import CLONING
+
+from ...cluster import dependents
+from ...cluster.command_output import typed
+from ...cluster.view import ClusterView
+from ...errors import Conflict, NotFound
+from ...requests.plan import Plan
+from ..confirmation import Deletion, deletion_of, require_confirmed
+from . import inventory
+from .kinds import answers, line, plan
+from .names import Place
+from .rows import Details
+
+
+def deletion(view: ClusterView, place: Place) -> Deletion:
+    return _deletion(view, place, _contents(view, place))
+
+
+def plan_removal(view: ClusterView, place: Place, confirm: object) -> Plan:
+    found = _contents(view, place)
+    if found.state in CLONING:
+        raise Conflict(f"{place} is being cloned: wait for that, or cancel the clone")
+    loss = _deletion(view, place, found)
+    require_confirmed(loss, confirm)
+    identity = {"path": found.path, "state": found.state}
+    return plan(
+        f"Deleting the subvolume {place}",
+        "remove",
+        place,
+        {**identity, "snapshots": found.snapshots, "only_if_empty": loss.confirm is None},
+        line("subvolume rm", place, force=found.path is None),
+        [answers("contents", place, None)],
+    )
+
+
+def _contents(view: ClusterView, place: Place) -> Details:
+    answer = inventory.ask(view, "contents", id=str(place))
+    if answer is None:
+        raise NotFound.of("subvolume", place)
+    return typed(answer, Details)
+
+
+def _deletion(view: ClusterView, place: Place, found: Details) -> Deletion:
+    count = len(found.snapshots)
+    name = f"{place} and {count} snapshot{'' if count == 1 else 's'}" if count else str(place)
+    entries = count if count or found.never_written else None
+    clients = dependents.damaged(view, "subvolume", str(place)).names()
+    return deletion_of(name, found.used_bytes, entries, clients)
+
+
+def overlap(one: str, other: str) -> bool:
+    """Whether one of these paths is the other, or inside it."""
+    one, other = one.rstrip("/") + "/", other.rstrip("/") + "/"
+    return one.startswith(other) or other.startswith(one)

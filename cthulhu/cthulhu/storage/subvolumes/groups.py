@@ -1,0 +1,104 @@
+"""Subvolume groups: their rows, and plans that create and delete them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+import msgspec
+
+from calamari_agent.subvolumes.commands import PREFIX
+from calamari_agent.subvolumes.place import not_serving
+
+from ...cluster import dependents
+from ...cluster.command_output import typed
+from ...cluster.view import ClusterView
+from ...errors import Conflict, Invalid, NotFound
+from ...requests.factory import RequestFactory
+from ...requests.plan import Plan
+from ...requests.query_expectations import AnswerHas
+from . import inventory
+from .kinds import plan
+from .names import NO_GROUP, Place, new_name, parts_of
+
+COMMANDS = ("remove",)
+
+
+class SubvolumeGroupRow(msgspec.Struct):
+    """A directory of subvolumes."""
+
+    id: str
+    """`<file system>/<name>`"""
+    filesystem: str
+    """Name of its file system"""
+    name: str
+    """Unique in its file system"""
+    subvolumes: int
+    """How many it has"""
+
+
+def rows_of(listed: inventory.Listed) -> list[SubvolumeGroupRow]:
+    places = {Place.of(identifier): count for identifier, count in sorted(listed.groups.items())}
+    return [
+        SubvolumeGroupRow(str(place), place.filesystem, place.group, count)
+        for place, count in places.items()
+        if place.group != NO_GROUP
+    ]
+
+
+def current(view: ClusterView) -> list[SubvolumeGroupRow]:
+    return rows_of(inventory.complete(view))
+
+
+def of_filesystem(view: ClusterView, filesystem: Any) -> Mapping[str, list[str]]:
+    """The names of the subvolumes by group, read now. Raises Invalid and Unreadable."""
+    names = typed(inventory.ask(view, "ls"), inventory.Names)
+    if not isinstance(filesystem, str) or filesystem not in names:
+        raise Invalid(f"There is no file system {filesystem}", field="filesystem")
+    groups = names[filesystem]
+    if groups is None:
+        raise inventory.Unreadable(not_serving(filesystem))
+    return groups
+
+
+class SubvolumeGroupRequestFactory(RequestFactory):
+    def create(self, attributes: dict[str, Any]) -> Plan:
+        place = Place(attributes.get("filesystem", ""), new_name(attributes))
+        if place.group in of_filesystem(self.view, place.filesystem):
+            raise Conflict(f"{place} exists already", field="name")
+        return _plan("Creating", "create_group", "create", place)
+
+    def delete(self, identifier: str) -> Plan:
+        return self.apply(identifier, "remove", {})
+
+    def valid_commands(self, identifiers: Iterable[str]) -> dict[str, list[str]]:
+        return {identifier: list(COMMANDS) for identifier in identifiers}
+
+    def apply(self, identifier: str, command: str, arguments: dict[str, Any]) -> Plan:
+        place = Place(*parts_of("subvolume_group", identifier))
+        try:
+            members = of_filesystem(self.view, place.filesystem).get(place.group)
+        except Invalid:
+            members = None
+        if members is None or place.group == NO_GROUP:
+            raise NotFound.of("subvolume_group", identifier)
+        if members:
+            raise Conflict(f"{place} is not empty: delete its subvolumes first")
+        force = arguments.get("force") is True
+        dependents.require_unused(self.view, "subvolume_group", identifier, identifier, force)
+        return _plan("Deleting", "remove_group", "rm", place)
+
+
+def _plan(doing: str, verb: str, word: str, place: Place) -> Plan:
+    def lists(group: str, present: bool) -> AnswerHas:
+        return AnswerHas((f"{PREFIX} ls", {}), {place.filesystem: {group: []}}, present)
+
+    return plan(
+        f"{doing} the subvolume group {place}",
+        verb,
+        place,
+        {},
+        ["ceph", "fs", "subvolumegroup", word, place.filesystem, place.group],
+        [lists(NO_GROUP, True), lists(place.group, word == "create")],
+        ["subvolume_group", str(place)],
+    )

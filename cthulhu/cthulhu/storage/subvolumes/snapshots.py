@@ -1,0 +1,94 @@
+"""Snapshots of subvolumes: their rows, and plans that create and delete them."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+import msgspec
+
+from calamari_agent.subvolumes.commands import PREFIX
+
+from ...cluster.command_output import typed
+from ...cluster.view import ClusterView
+from ...errors import Conflict, Invalid, NotFound, listed
+from ...requests.factory import RequestFactory
+from ...requests.plan import Plan
+from . import inventory
+from .kinds import answers, line, plan
+from .names import new_name, parts_of, place_of
+
+
+class SubvolumeSnapshotRow(msgspec.Struct):
+    """A snapshot of a subvolume. Of very many, some may have only their name."""
+
+    id: str
+    """`<subvolume's id>/<name>`"""
+    subvolume: str
+    """Id of its subvolume"""
+    name: str
+    """Unique in its subvolume"""
+    created: str | None = None
+    """In the time zone of the manager's host, which Ceph does not name"""
+    has_pending_clones: bool | None = None
+    """It cannot be deleted until they are complete or canceled"""
+    pending_clones: list[str] = []
+    """Their ids, as far as Ceph tells"""
+
+
+def of(view: ClusterView, subvolumes: Sequence[str], **only: str) -> list[SubvolumeSnapshotRow]:
+    """Read now. A subvolume that does not exist has none."""
+    asked = [(f"{PREFIX} snapshots", {"id": str(place_of(each)), **only}) for each in subvolumes]
+    replies = view.asker.ask(asked, resume=False) if asked else []
+    rows = [
+        {**each, "id": f"{subvolume}/{each['name']}", "subvolume": subvolume}
+        for subvolume, found in zip(subvolumes, replies, strict=True)
+        for each in found or ()
+    ]
+    return sorted(typed(rows, list[SubvolumeSnapshotRow]), key=lambda row: row.id)
+
+
+def one(view: ClusterView, identifier: str) -> SubvolumeSnapshotRow:
+    """Read now. Raises NotFound."""
+    *subvolume, name = parts_of("subvolume_snapshot", identifier)
+    for row in of(view, [inventory.one(view, "/".join(subvolume)).id], name=name):
+        return row
+    raise NotFound.of("subvolume_snapshot", identifier)
+
+
+class SubvolumeSnapshotRequestFactory(RequestFactory):
+    def create(self, attributes: dict[str, Any]) -> Plan:
+        name = new_name(attributes)
+        try:
+            row = inventory.one(self.view, str(attributes.get("subvolume")))
+        except NotFound as error:
+            raise Invalid(error.detail, field="subvolume") from None
+        if row.path is None:
+            raise Conflict(f"{row.id} is {row.state}, not complete", field="subvolume")
+        if of(self.view, [row.id], name=name):
+            raise Conflict(f"{row.id}/{name} exists already", field="name")
+        place = place_of(row.id)
+        return plan(
+            f"Creating the snapshot {name} of the subvolume {place}",
+            "create_snapshot",
+            place,
+            {"path": row.path, "name": name},
+            line("subvolume snapshot create", place, name),
+            [answers("contents", place, {"path": row.path, "snapshots": [name]})],
+            ["subvolume_snapshot", f"{place}/{name}"],
+        )
+
+    def delete(self, identifier: str) -> Plan:
+        row = one(self.view, identifier)
+        if row.has_pending_clones:
+            clones = listed(row.pending_clones, 3) or "its clones"
+            raise Conflict(f"{row.id} is being cloned: wait for {clones}, or cancel")
+        place = place_of(row.subvolume)
+        return plan(
+            f"Deleting the snapshot {row.name} of the subvolume {place}",
+            "remove_snapshot",
+            place,
+            {"name": row.name, "created": row.created},
+            line("subvolume snapshot rm", place, row.name),
+            [answers("contents", place, {"snapshots": [row.name]}, False)],
+        )

@@ -1,0 +1,107 @@
+"""The load of RADOS clients, as the OSDs count it."""
+
+from __future__ import annotations
+
+import errno
+import logging
+from typing import Any
+
+import gevent
+import msgspec
+
+from calamari_agent.usage.rados_clients import MODULE
+
+from ....cluster.command_output import typed
+from ....cluster.view import ClusterView
+from ....errors import AgentFailed, CalamariError, CommandRefused
+from ...cephx import sessions
+from .rows import MEASURING, LoadFix, Reading, consumer
+from .source import Source
+
+log = logging.getLogger(__name__)
+
+TIMEOUT = 60.0
+CLEAN_UP_EVERY = 60.0
+CLEAN_UP_TRIES = 24 * 60
+_FINAL = (errno.EACCES, errno.EPERM, errno.EINVAL)
+"""Too few caps, or an older agent: it has added no query, and would refuse to remove one."""
+_PAUSES = {"missing": 60.0, "disabled": 15.0}
+_WITHOUT_FIGURES = {
+    "missing": Reading(
+        "not_available",
+        f"This installation of Ceph lacks the manager module {MODULE}, as Debian's Ceph 16 does",
+    ),
+    "disabled": Reading(
+        "needs_setting", f"Needs the manager module {MODULE}", fix=LoadFix("mgr_module", MODULE)
+    ),
+}
+
+
+class _Measured(msgspec.Struct):
+    module: str
+    clients: dict[str, tuple[float, float, float, float]]
+
+
+class _Result(msgspec.Struct):
+    error: bool
+    error_code: int = 0
+    error_status: str = ""
+    results: list[Any] = []
+
+
+class RadosClients(Source):
+    def __init__(self, view: ClusterView) -> None:
+        super().__init__(view)
+        self._unfinished: set[str] = set()
+        """The minions whose last measurement may have left its query in the manager."""
+
+    def measure(self) -> Reading:
+        if self.view.manager_contact.lost:
+            return Reading("no_answer", "No manager is active")
+        try:
+            found = typed(self._run(self.view.asker.minion(), "rados_clients"), _Measured)
+        except CommandRefused as error:
+            if error.errno == errno.EBUSY:  # one from before our restart
+                return MEASURING
+            raise
+        self.pause = _PAUSES.get(found.module, Source.pause)
+        if found.module in _WITHOUT_FIGURES:
+            return _WITHOUT_FIGURES[found.module]
+        known = {it.name: it for it in sessions.recent(self.view).known} if found.clients else {}
+        consumers = [
+            consumer(
+                "rados_client",
+                name,
+                rates,
+                user=known[name].entity if name in known else None,
+                host=known[name].host or known[name].address if name in known else None,
+            )
+            for name, rates in found.clients.items()
+        ]
+        return Reading("measured", "The ten clients with the most bytes", consumers)
+
+    def close(self) -> None:
+        for _ in range(CLEAN_UP_TRIES):
+            for minion in sorted(self._unfinished):
+                try:
+                    self._run(minion, "rados_clean_up")
+                except CalamariError as error:
+                    log.info("Removing the query of %s on %s: %s", MODULE, minion, error)
+            if not self._unfinished:
+                return
+            gevent.sleep(CLEAN_UP_EVERY)
+
+    def _run(self, minion: str, word: str) -> Any:
+        view = self.view
+        commands = [[f"calamari usage {word}", {"fsid": view.fsid}]]
+        call = "ceph.rados_commands", view.fsid, view.conf_name, commands
+        self._unfinished.add(minion)
+        result = typed(view.call(*call, minion_id=minion, timeout=TIMEOUT, resume=False), _Result)
+        if result.error_code in _FINAL:
+            self._unfinished.discard(minion)
+        if result.error:
+            raise CommandRefused(result.error_code, result.error_status)
+        if not result.results:
+            raise AgentFailed(f"{minion} returned no result")
+        self._unfinished.discard(minion)
+        return result.results[0]

@@ -1,0 +1,111 @@
+"""Takes samples from the lists of subvolumes, buckets and S3 users.
+
+Reading a list lets it refresh some rows within its own budget. Nothing here asks for more.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from datetime import datetime
+
+from ...base.yielding import yielding
+from ...cluster.view import ClusterView
+from ...errors import NotReady
+from ..s3 import buckets, users
+from ..s3.buckets import BucketRow
+from ..s3.gateways import has_gateway, is_in_use
+from ..s3.users import S3UserRow
+from ..subvolumes import inventory as subvolumes
+from ..subvolumes.rows import SubvolumeRow
+from .presence import NO_FILESYSTEM, NO_GATEWAY, S3_NOT_IN_USE, has_filesystem
+from .samples import Sample
+
+
+@dataclass(frozen=True)
+class Listing:
+    samples: Mapping[str, Sample | None]
+    """Of all objects by id; None: not read yet."""
+    unused: str | None = None
+    """Why there is nothing to sample."""
+    problem: str | None = None
+    """Why objects may be missing."""
+    unreadable: int = 0
+    """How many of those without a sample have failed."""
+
+
+def _subvolumes(view: ClusterView) -> Listing:
+    if not has_filesystem(view):
+        return Listing({}, NO_FILESYSTEM)
+    found = subvolumes.listed(view)
+    samples = {row.id: _subvolume(row) for row in yielding(found.rows)}
+    failed = sum(bool(row.error) for row in found.rows)
+    return Listing(samples, problem=found.problem, unreadable=failed)
+
+
+def _subvolume(row: SubvolumeRow) -> Sample | None:
+    if row.measured_at is None or row.error:
+        return None
+    return Sample(_epoch(row.measured_at), row.path, row.used_bytes, row.quota_bytes or None)
+
+
+def _users(view: ClusterView) -> Listing:
+    if without := _without_s3(view):
+        return without
+    rows = users.current(view)
+    samples = {row.id: _user(row) for row in yielding(rows)}
+    return Listing(samples, unreadable=sum(bool(row.error) for row in rows))
+
+
+def _user(row: S3UserRow) -> Sample | None:
+    if row.measured_at is None or row.error:
+        return None
+    at = _epoch(row.measured_at)
+    return Sample(at, None, row.used_bytes, row.quota_bytes, row.objects, row.quota_objects)
+
+
+def _buckets(view: ClusterView) -> Listing:
+    if without := _without_s3(view):
+        return without
+    owners, rows = {row.id: row for row in users.current(view)}, buckets.current(view)
+    samples = {row.id: _bucket(row, owners.get(row.owner or "")) for row in yielding(rows)}
+    return Listing(samples, unreadable=sum(bool(row.error) for row in rows))
+
+
+def _bucket(row: BucketRow, owner: S3UserRow | None) -> Sample | None:
+    if row.measured_at is None or row.error:
+        return None
+    size, count = row.quota_bytes, row.quota_objects
+    if owner and not (size or count):
+        if owner.measured_at is None or owner.error:
+            return None
+        size, count = owner.bucket_quota_bytes, owner.bucket_quota_objects
+    at = _epoch(row.measured_at)
+    return Sample(at, row.instance, row.used_bytes, size, row.objects, count, row.objects_per_shard)
+
+
+def _without_s3(view: ClusterView) -> Listing | None:
+    """An agent that has lost its caps also says "not in use", so that drops no sample."""
+    if not has_gateway(view):
+        return Listing({}, NO_GATEWAY)
+    return None if is_in_use(view) else Listing({}, S3_NOT_IN_USE, problem=S3_NOT_IN_USE)
+
+
+def is_absent(kind: str, view: ClusterView) -> bool:
+    """By the maps alone."""
+    try:
+        return not (has_filesystem if kind == "subvolume" else has_gateway)(view)
+    except NotReady:
+        return False
+
+
+def _epoch(time: str) -> float:
+    return datetime.fromisoformat(time).timestamp()
+
+
+LISTING_OF: Mapping[str, Callable[[ClusterView], Listing]] = {
+    "bucket": _buckets,
+    "s3_user": _users,
+    "subvolume": _subvolumes,
+}
+"""Each raises a CalamariError if nothing is known."""

@@ -1,0 +1,33 @@
+"""cephx users and their sessions as dependents."""
+
+from __future__ import annotations
+
+from ...cluster.dependents import Dependent, Findings, Subject, UnknownDependents
+from ...errors import listed
+from ..cephx import caps, sessions, users
+from .subjects import pool_of
+
+
+def users_of_pool(subject: Subject) -> Findings:
+    """Those whose caps name it. A cap for a pool that is gone does no harm."""
+    try:
+        pool, found = pool_of(subject), users.recent(subject.view)
+    except users.MissingCap:  # an optional one, so every pool need not show how to add it
+        yield UnknownDependents("cephx_user", "The agent may not list cephx users", damaged=False)
+        return
+    for user in found.value.users:
+        if pool.name in caps.pools_in(user.caps.get("osd", "")):
+            name = user.entity
+            yield Dependent("cephx_user", name, "caps", "cephx_user", name, damaged=False)
+    if found.stale:
+        yield UnknownDependents("cephx_user", "The users cannot be read now", damaged=False)
+
+
+def sessions_of_user(subject: Subject) -> Findings:
+    found = (sessions.fetch if subject.fresh else sessions.recent)(subject.view)
+    for session in found.known:
+        if session.entity == subject.id:
+            yield Dependent("session", session.address, "key")
+    if found.silent:
+        monitors = listed([f"mon.{each}" for each in found.silent], 3)
+        yield UnknownDependents("session", f"no answer from {monitors}")

@@ -1,0 +1,89 @@
+"""The registry's answer as the API gives it: short, and only with what the caller may read."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Mapping, Sequence
+
+import msgspec
+
+from ...cluster import full_read
+from ...cluster.dependents import FINDERS, Dependent, Subject, UnknownDependents, find
+from ...cluster.view import ClusterView
+from ...errors import CalamariError, NotFound
+from ..cephfs import ranks
+from ..cephx import users as cephx_users
+from ..rbd import cache as images
+from ..s3 import buckets
+from ..s3 import users as s3_users
+from ..subvolumes import groups
+from ..subvolumes import inventory as subvolumes
+from ..usage.scopes import SCOPE_OF, visible
+from .subjects import pool_of
+
+MOST = 100
+"""Of each kind."""
+
+
+class Forbidden(CalamariError):
+    status, code, title = 403, "permission_denied", "Forbidden"
+
+
+class UsedBy(msgspec.Struct):
+    """What is in an object, and what uses it. Programs that use librados are not recognised."""
+
+    dependents: list[Dependent]
+    """At most 100 of each kind; first those that a deletion would damage"""
+    counts: dict[str, int]
+    """How many there are of each kind"""
+    unknown: list[UnknownDependents]
+    hidden: list[str]
+    """The kinds that were left out because the caller may not read them"""
+    in_use: bool
+    """Deleting it would damage something outside of it, or that is not known. Hidden kinds count"""
+
+
+def used_by(
+    view: ClusterView, kind: str, identifier: str, query: Mapping[str, Sequence[str]]
+) -> UsedBy:
+    if kind in FINDERS and not visible([kind], query):
+        raise Forbidden(f"This needs the permission to read in the scope {SCOPE_OF[kind]}")
+    subject = Subject(view, identifier, full_read.is_asked_for(query))
+    if kind not in FINDERS or not _EXISTS[kind](subject):
+        raise NotFound.of(kind, identifier)
+    kinds = [each for finder in FINDERS[kind] for each in finder.kinds]
+    shown = visible(kinds, query)
+    found = find(subject, [it for it in FINDERS[kind] if it.guards or it.kinds[0] in shown])
+    dependents, counts = [], Counter[str]()
+    order = sorted(found.dependents, key=lambda it: (not it.damaged, kinds.index(it.kind), it.name))
+    for each in order:
+        if each.kind in shown:
+            counts[each.kind] += 1
+            if counts[each.kind] <= MOST:
+                dependents.append(each)
+    return UsedBy(
+        dependents,
+        dict(counts),
+        [each for each in found.unknown if each.kind in shown],
+        [each for each in kinds if each not in shown],
+        any(it.damaged for it in found.dependents) or any(it.damaged for it in found.unknown),
+    )
+
+
+def _has_key(subject: Subject) -> bool:
+    uid, _, key = subject.id.partition("/")
+    return any(it.access_key == key for it in s3_users.inventory(subject.view).get(uid).keys)
+
+
+_EXISTS: Mapping[str, Callable[[Subject], object]] = {
+    "pool": pool_of,
+    "rbd_image": lambda it: it.id in images.readable(it.view, in_background=False).inventory.by_id,
+    "filesystem": lambda it: ranks.named(ranks.mirrored(it.view), it.id),
+    "subvolume_group": lambda it: any(row.id == it.id for row in groups.current(it.view)),
+    "subvolume": lambda it: subvolumes.one(it.view, it.id),
+    "bucket": lambda it: buckets.inventory(it.view).find(it.id),
+    "s3_user": lambda it: s3_users.inventory(it.view).find(it.id),
+    "s3_key": _has_key,
+    "cephx_user": lambda it: cephx_users.recent(it.view).value.find(it.id),
+}
+"""The answer to a mistyped id must not be that nobody uses it."""

@@ -1,0 +1,35 @@
+"""What the id of a subject stands for."""
+
+from __future__ import annotations
+
+from ...cluster.dependents import Subject
+from ...cluster.osd_map import Pool
+from ...errors import NotFound
+
+
+def pool_of(subject: Subject) -> Pool:
+    for pool in subject.view.osd_map.pools:
+        if str(pool.id) == subject.id:
+            return pool
+    raise NotFound.of("pool", subject.id)
+
+
+def filesystem_of(subject: Subject) -> str:
+    """Of a file system, a subvolume group or a subvolume."""
+    return subject.id.partition("/")[0]
+
+
+def contains(subject: Subject, path: str) -> bool:
+    """Whether the path is in the directory of that file system, group or subvolume."""
+    return f"{path}/".startswith(_directory(subject))
+
+
+def is_reached_from(subject: Subject, path: str) -> bool:
+    """Whoever has a directory above a subvolume may use it, too. A group has no data of its own."""
+    is_above = _directory(subject).startswith(path.rstrip("/") + "/")
+    return contains(subject, path) or (is_above and subject.id.count("/") == 2)
+
+
+def _directory(subject: Subject) -> str:
+    below = subject.id.partition("/")[2]
+    return f"/volumes/{below}/" if below else "/"
