@@ -17,6 +17,7 @@ from tests.fixtures.cephx import agent_managing_users
 from tests.fixtures.release import ceph_release
 from tests.fixtures.stack import Calamari
 from tests.integration.changes import wait_until_it_knows_enough
+from tools import reference_tables
 from tools.api_reference import pages
 from tools.api_reference.live import Explorer
 from tools.api_reference.schema import Document
@@ -25,6 +26,8 @@ pytestmark = pytest.mark.slow
 
 REFERENCE = Path(__file__).resolve().parents[2] / "docs" / "reference"
 WRITE = os.environ.get("CALAMARI_WRITE_REFERENCE") == "1"
+OTHER_PAGES = (*reference_tables.PAGES, "commands.md")
+"""They have generators and tests of their own."""
 ATTEMPTS = 1 if WRITE else 2
 """Something may happen in the cluster just while its pages are made."""
 
@@ -32,7 +35,8 @@ ATTEMPTS = 1 if WRITE else 2
 def test_the_reference_says_what_the_api_is(calamari: Calamari) -> None:
     if ceph_release() != 16:
         pytest.skip("the reference shows the replies of Ceph 16")
-    committed = {path.name: path.read_text() for path in REFERENCE.glob("*.md")}
+    paths = [path for path in REFERENCE.glob("*.md") if path.name not in OTHER_PAGES]
+    committed = {path.name: path.read_text() for path in paths}
     for token in calamari.admin.get("auth/token").json():
         calamari.admin.delete(f"auth/token/{token['id']}")  # of other tests
     for _attempt in range(ATTEMPTS):
