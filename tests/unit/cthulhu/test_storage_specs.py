@@ -22,8 +22,10 @@ def storage(**lists):
 
 
 def test_the_examples_are_valid_and_each_object_follows_what_it_needs():
-    page = (REPOSITORY / "docs/declared-storage.md").read_text()
-    texts = re.findall(r"```yaml\n(.*?)```", page, re.DOTALL)
+    page = (REPOSITORY / "docs/declared-clusters.md").read_text()
+    section = page.partition("\n## Storage\n")[2].partition("\n## ")[0]
+    texts = re.findall(r"```yaml\n(.*?)```", section, re.DOTALL)
+    assert texts
     for text in (*texts, (REPOSITORY / "conf/lab.yaml").read_text()):
         entries = Document(yaml.safe_load(text)).storage
         order = list(entries)
