@@ -71,6 +71,8 @@ NAMES = {
 def _moved(fullname: str) -> str | None:
     name = fullname.removeprefix("cthulhu.")
     package, dot, rest = (name, "", "") if name in MODULES else name.partition(".")
+    if fullname == "cthulhu.formats":
+        return "calamari_api.formats"
     if name == fullname or package not in MODULES:
         return None
     return f"cthulhu.{MODULES[package]}{dot}{rest}"

@@ -1,8 +1,7 @@
 """The base classes of resource backends (docs/dev/adding-a-resource.md).
 
-A module in `cthulhu.resources` holds the rows of one resource, its RequestFactory if it has one,
-and `RESOURCE`, an instance of a class below. The module of the same name in
-`calamari_rest.resources` is its endpoint.
+A module in `cthulhu.resources` has `RESOURCE`, an instance of a class below. The module of the same
+name in `calamari_api.resources` declares its rows, inputs and operations.
 """
 
 from __future__ import annotations
@@ -15,12 +14,15 @@ from typing import Any, ClassVar
 
 import msgspec
 
+from calamari_api.catalogue import declarations
+from calamari_api.declaration import VERBS
+
 from .cluster.sync_objects import SyncType
 from .cluster.view import ClusterView
 from .errors import CommandNotValid, Invalid, MethodNotAllowed, NotFound, StateUnknown
 from .manager import Manager
 from .requests.caller import Caller as Caller
-from .requests.factory import RequestFactory
+from .requests.factory import RequestFactory, input_of
 from .requests.plan import Plan
 from .rpc import discovery
 
@@ -57,6 +59,7 @@ class ClusterResource(ABC):
     """The rows also change when the reason for a health mute is recorded."""
     factory: ClassVar[type[RequestFactory] | None] = None
     commands: ClassVar[tuple[str, ...]] = ()
+    """Only for a resource without a declaration."""
     more_commands: ClassVar[tuple[str, ...]] = ()
     """Commands listed in a separate field, because the original's clients show a button for each
     one in `valid_commands`."""
@@ -74,6 +77,11 @@ class ClusterResource(ABC):
     @abstractmethod
     def rows(self, view: ClusterView) -> Sequence[msgspec.Struct] | msgspec.Struct:
         """All rows in the order of their ids (for a singleton: the one object)."""
+
+    def listed_commands(self) -> list[str]:
+        declared = declarations().get(self.name)
+        names = declared.commands if declared else self.commands
+        return [name for name in names if name not in self.more_commands]
 
     def parse_id(self, text: str) -> Any:
         """The id in the URL, in the rows' type. Raises NotFound."""
@@ -162,6 +170,7 @@ class ServiceResource(ABC):
     """A resource that cthulhu itself keeps: servers, events, requests, minion keys, clusters.
 
     `fsid` is set only for URLs under `cluster/<fsid>`. A verb that is not overridden returns 405.
+    `attributes` and `arguments` are as for a RequestFactory.
     """
 
     name: ClassVar[str]
@@ -193,9 +202,7 @@ class ServiceResource(ABC):
         """A sub-resource of one object, such as `server/<fqdn>/doctor`; `name` may have slashes."""
         raise NotFound.of(self.name, f"{identifier}/{name}")
 
-    def create(
-        self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
-    ) -> Result:
+    def create(self, manager: Manager, fsid: str | None, attributes: Any, caller: Caller) -> Result:
         raise MethodNotAllowed(f"{self.name} cannot be created")
 
     def update(
@@ -203,7 +210,7 @@ class ServiceResource(ABC):
         manager: Manager,
         fsid: str | None,
         identifier: str,
-        attributes: dict[str, Any],
+        attributes: Any,
         caller: Caller,
     ) -> Result:
         raise MethodNotAllowed(f"{self.name} cannot be modified")
@@ -213,7 +220,7 @@ class ServiceResource(ABC):
         manager: Manager,
         fsid: str | None,
         identifier: str,
-        attributes: dict[str, Any],
+        attributes: Any,
         caller: Caller,
     ) -> Result:
         """Create or replace the object with this id."""
@@ -228,7 +235,7 @@ class ServiceResource(ABC):
         fsid: str | None,
         method: str,
         rest: Sequence[str],
-        attributes: dict[str, Any],
+        attributes: Any,
     ) -> Sequence[str]:
         """The command lines for a dry run; `rest` is the path below the resource."""
         raise MethodNotAllowed(f"{method} on {self.name} has no equivalent Ceph command")
@@ -244,7 +251,7 @@ class ServiceResource(ABC):
         fsid: str | None,
         identifier: str,
         command: str,
-        arguments: dict[str, Any],
+        arguments: Any,
         caller: Caller,
     ) -> Result:
         raise CommandNotValid(f"{command} not valid on {identifier}")
@@ -280,19 +287,42 @@ def plan_call(
 
     `existing` parses the id of an existing object, or raises NotFound.
     """
+    is_command = method == "POST" and len(rest) == 3 and rest[1] == "command"
+    command = rest[2] if is_command else ""
+    given = input_of(resource.name, method, command, attributes)
+    given = _TEMPORARY(
+        getattr(factory, command, factory.apply)
+        if command
+        else getattr(factory, VERBS.get(method, "delete")),
+        given,
+        resource.name,
+        method,
+        command,
+        attributes,
+    )
     if method == "POST" and not rest:
-        return factory.create(attributes)
+        return factory.create(given)
     if method == "PATCH" and not rest and resource.singleton:
-        return factory.update(None, attributes)
+        return factory.update(None, given)
     if method == "PATCH" and len(rest) == 1:
-        return factory.update(existing(rest[0]), attributes)
+        return factory.update(existing(rest[0]), given)
     if method == "PUT" and len(rest) == 1:
-        return factory.replace(resource.parse_id(rest[0]), attributes)
+        return factory.replace(resource.parse_id(rest[0]), given)
     if method == "DELETE" and len(rest) == 1:
         return factory.delete(existing(rest[0]))
-    if method == "POST" and len(rest) == 3 and rest[1] == "command":
-        identifier, command = existing(rest[0]), rest[2]
+    if is_command:
+        identifier = existing(rest[0])
         if command not in factory.valid_commands([identifier])[identifier]:
             raise CommandNotValid(f"{command} not valid on {identifier}")
-        return factory.apply(identifier, command, attributes)
+        return factory.apply(identifier, command, given)
     raise MethodNotAllowed(f"{method} is not possible on {'/'.join([resource.name, *rest])}")
+
+
+def _TEMPORARY(handler: Any, given: Any, name: str, method: str, command: str, body: Any) -> Any:
+    """Until all backends are converted, those that are annotated with a dictionary get one."""
+    if not any("[str, Any]" in str(it) for it in handler.__annotations__.values()):
+        return given
+    from calamari_api.validation import validated
+
+    operation = declarations()[name].operation(method, command) if name in declarations() else None
+    return validated(operation.input, body, method, True) if operation and operation.input else body

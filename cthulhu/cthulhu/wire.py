@@ -51,12 +51,6 @@ class Problem(msgspec.Struct, kw_only=True, omit_defaults=False):
     errors: dict[str, list[str]] | None = None
 
 
-class RequestAccepted(msgspec.Struct):
-    """The 202 reply to a write: the UserRequest has been committed to the journal."""
-
-    request_id: str
-
-
 class DryRun(msgspec.Struct):
     """The command lines that a call would run; empty if nothing would change."""
 

@@ -6,7 +6,6 @@ summary reports each object's outcome.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from functools import cache
 from typing import Any
 
@@ -33,23 +32,26 @@ class TextId(serializers.RegexField):
         return super().to_internal_value(data)
 
 
+def _id_field(endpoint: ResourceFace) -> serializers.Field[Any, Any, Any, Any]:
+    if endpoint.id_pattern == NUMBER:
+        return WholeNumber(max_value=9_999_999_999)
+    return TextId(rf"\A(?:{endpoint.id_pattern})\Z")
+
+
 @cache
 def bulk_serializer(
     endpoint: ResourceFace, update: type[InputSerializer] | None
 ) -> type[InputSerializer]:
-    """One list element: `id`, plus the fields of `update` for a PATCH."""
-    identifier: serializers.Field[Any, Any, Any, Any]
-    if endpoint.id_pattern == NUMBER:
-        identifier = WholeNumber(max_value=9_999_999_999)
-    else:
-        identifier = TextId(rf"\A(?:{endpoint.id_pattern})\Z")
+    """Describes one list element: `id`, plus the fields of `update` for a PATCH."""
     base = update or InputSerializer
     title = f"{endpoint.title}Bulk{'Update' if update else 'Delete'}"
-    return type(title, (base,), {"id": identifier, "__doc__": base.__doc__ if update else ""})
+    return type(
+        title, (base,), {"id": _id_field(endpoint), "__doc__": base.__doc__ if update else ""}
+    )
 
 
 def validated_objects(
-    request: Request, serializer: type[InputSerializer], context: Mapping[str, Any]
+    request: Request, endpoint: ResourceFace, update: type[InputSerializer] | None, **context: Any
 ) -> list[dict[str, Any]]:
     """Raises ProblemError, or ValidationError keyed by list index."""
     given = request.data
@@ -60,15 +62,20 @@ def validated_objects(
     objects: list[dict[str, Any]] = []
     errors: dict[str, Any] = {}
     places: dict[str, int] = {}
+    with_id = bulk_serializer(endpoint, None)
+    context["request"] = request
     for index, each in enumerate(given):
-        one = serializer(data=each, partial=True, context={"request": request, **context})
-        if not one.is_valid():
-            errors[str(index)] = one.errors
+        parts = [with_id(data=each, context=context)]
+        if update and isinstance(each, dict):
+            fields = {name: value for name, value in each.items() if name != "id"}
+            parts = [
+                with_id(data={name: each[name] for name in each.keys() & {"id"}}, context=context),
+                update(data=fields, partial=True, context=context),
+            ]
+        if invalid := [part for part in parts if not part.is_valid()]:
+            errors[str(index)] = {name: it for part in invalid for name, it in part.errors.items()}
             continue
-        found = dict(one.validated_data)
-        if "id" not in found:
-            errors[str(index)] = {"id": [f"Required during {request.method}"]}
-            continue
+        found = {name: it for part in parts for name, it in part.validated_data.items()}
         first = places.setdefault(str(found["id"]), index)
         if first != index:
             errors[str(index)] = {"id": [f"Duplicate of object {first}"]}

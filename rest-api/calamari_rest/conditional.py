@@ -12,7 +12,7 @@ from rest_framework.request import Request
 
 from cthulhu import wire
 from cthulhu.errors import PreconditionFailed
-from cthulhu.listing.tags import Tag, require_match
+from cthulhu.listing.tags import REST, Tag, require_match
 
 from .etags import covered
 from .models import ApiToken, CustomRole, MetricsBoard
@@ -30,6 +30,12 @@ STORED: dict[str, tuple[Any, str, str]] = {
 }
 """Resource to its model, the column of the id in its URLs, and one more that its tags cover.
 Other views have no tags, so their writes refuse every `If-Match`."""
+_COVERED = {
+    "metrics_board": ("owner", "created", REST),
+    "token": ("user", "created"),
+    "user": ("source", REST),
+}
+"""What their tags cover beside the input fields."""
 
 
 def conditional(view: Any, handler: Handler) -> Handler:
@@ -79,7 +85,7 @@ def _tag(view: Any, data: Any) -> Tag:
         return Tag.of(body)
     inputs = view.input_serializers().values() if hasattr(view, "input_serializers") else ()
     unshown = list(_stored(view).values_list(STORED[view.resource][2]))
-    return Tag.of(body, covered(view.resource, inputs), unshown)
+    return Tag.of(body, covered(inputs, *_COVERED.get(view.resource, ())), unshown)
 
 
 def _require_match(tag: Tag | None, if_match: str, what: str) -> None:

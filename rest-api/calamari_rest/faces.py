@@ -1,12 +1,13 @@
-"""ResourceFace: the endpoint that a module in `calamari_rest.resources` declares as `FACE`.
+"""ResourceFace: the endpoint of a resource, from which URLs, RPC calls and the schema are derived.
 
-URL patterns, methods, RPC calls, headers and the OpenAPI schema are derived from it.
+`face_of` makes it from the resource's declaration. A module in `calamari_rest.resources` is needed
+only for a ViewSet or URLs of its own. A resource outside the source tree builds its `FACE` itself.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, fields
 from functools import cache
 from typing import TYPE_CHECKING, Any
 
@@ -14,21 +15,27 @@ import msgspec
 from django.conf import settings
 from rest_framework.request import Request
 
+from calamari_api.catalogue import declarations
+from calamari_api.declaration import VERBS, Operation, Resource, ResourceBase
+from calamari_api.fields import fields_of
+from calamari_api.formats import FSID as FSID
+from calamari_api.formats import HOST as HOST
+from calamari_api.formats import NUMBER as NUMBER
+from calamari_api.formats import WORD as WORD
+from calamari_api.scopes import Scope as Scope
 from cthulhu.rpc import discovery
 
 from .inputs import InputSerializer, Parameter
 from .listing import Pairs, list_parameters, read_list_query
-from .scopes import Scope as Scope  # endpoints import it from here
+from .serializers import parameter_of, serializer_of
 
 if TYPE_CHECKING:
     # rest_framework.views imports this module, through the permission class in the settings.
     from rest_framework.viewsets import ViewSet
 
-NUMBER = r"[0-9]{1,10}"
-HOST = r"[a-zA-Z0-9_.-]{1,255}"
-WORD = r"[a-zA-Z0-9_-]{1,64}"
-FSID = r"[a-zA-Z0-9-]{1,64}"
 COMMAND = r"[a-zA-Z_]{1,64}"
+_ACTIONS = {"update": "partial_update", "delete": "destroy"}
+"""The ViewSet methods of the verbs that have another name there."""
 
 
 @dataclass(frozen=True)
@@ -46,30 +53,10 @@ class Route:
 
 
 @dataclass(frozen=True, kw_only=True, eq=False)
-class ResourceFace:
-    """The REST endpoint of one resource.
+class ResourceFace(ResourceBase):
+    """It always has `list` (a singleton: `get`); everything else is stated."""
 
-    It always has `list` (a singleton: `get`); everything else is declared.
-    """
-
-    name: str
-    help: str
-    """One sentence for the API's documentation."""
-    scope: Scope | None = None
-    """The scope that a custom role needs a grant for; None: built-in roles only."""
-    combines: tuple[Scope, ...] = ()
-    """Further scopes whose data it has. The backend is told which of them the caller may not read
-    (`wire.HIDDEN_SCOPES`), and leaves those out."""
-    row: Any
-    """The type of an object: the backend's row (see `calamari_rest.rows`)."""
-    listed: Any = None
-    """The type of an element of the list where that is not `row`."""
-    is_global: bool = False
-    in_cluster: bool = False
-    serves_limited: bool = False
-    """Callers that are limited to some clusters may use its routes outside `cluster/<fsid>`. It
-    needs an entry in `cthulhu.rpc_server.limits`."""
-    id_pattern: str = NUMBER
+    declaration: Resource | None = None
     create: type[InputSerializer] | None = None
     update: type[InputSerializer] | None = None
     replace: type[InputSerializer] | None = None
@@ -77,14 +64,7 @@ class ResourceFace:
     delete: bool = False
     deleting: tuple[str, ...] = ()
     """Fields of `update` that, if true, let it delete data: the role must be allowed to DELETE."""
-    read_only_in_cluster: bool = False
-    """The routes below `cluster/<fsid>` are read-only."""
-    listed_globally: bool = False
-    """Outside `cluster/<fsid>` there is only the list."""
     query: tuple[Parameter, ...] = ()
-    singleton: bool = False
-    paginated: bool = False
-    """The list is always paginated; other lists only on request."""
     commands: bool = False
     """Has `command`, `<id>/command` and `<id>/command/<command>`."""
     posts: tuple[str, ...] = ()
@@ -95,30 +75,16 @@ class ResourceFace:
     """Name of a detail to the query parameters that it takes."""
     arguments: Mapping[str, type[InputSerializer]] = field(default_factory=dict)
     """Command to the serializer of its body, for the commands that have one."""
-    below: Mapping[str, str] = field(default_factory=dict)
-    """Parent resources that this one is also nested under, to the name of the parent's id.
-
-    `{"server": "fqdn"}` on a global resource adds the list `server/<fqdn>/event`, filtered by
-    `fqdn`. `{"pool": "pool"}` on a cluster resource adds `cluster/<fsid>/pool/<pool>/pg` with all
-    routes; the parent's id becomes the query parameter, or the new object's field, of that name.
-    """
     replies: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
     """Overrides the documented success replies of a ViewSet action, post or detail: `{"create":
-    {"200": CliReply}}`. Affects only the schema."""
-    timeout: float | None = None
-    """RPC timeout in seconds, if 30 is too short."""
+    {"200": CliReply}}`; None stands for no body. Affects only the schema."""
     more_routes: tuple[Route, ...] = ()
     """Extra routes for the methods of a custom ViewSet."""
     urls: tuple[Route, ...] = ()
     """Replaces all generated routes with these, below `cluster/<fsid>`: `(Route("/pool/stats",
     {"get": "list"}),)`."""
-    format_suffix: bool = False
-    """Also served at `<url>.json`, as the original does for clusters and users."""
     collection_actions: Mapping[str, str] = field(default_factory=dict)
     """Extra methods on the collection, for a custom ViewSet."""
-    bulk: bool = True
-    """Offer PATCH and DELETE on the collection too. False if the ViewSet has a per-object rule that
-    a bulk call would bypass."""
     view: type[ViewSet] | None = None
     """A subclass of `viewsets.ResourceViewSet`."""
 
@@ -157,12 +123,21 @@ class ResourceFace:
     def has_list(self) -> bool:
         return not self.singleton and any(r.actions.get("get") == "list" for r in self.routes())
 
+    @property
+    def superuser_methods(self) -> tuple[str, ...]:
+        operations = self.declaration.operations if self.declaration else {}
+        declared = (
+            it for it, verb in VERBS.items() if verb in operations and operations[verb].superuser
+        )
+        return (*declared, *getattr(self.view, "superuser_methods", ()))
+
     def calls(self) -> Iterator[tuple[str, str, str]]:
         """Method, action and command of each call that does not need a superuser."""
         for route in self.routes():
             for name, action in route.actions.items():
-                if name.upper() not in getattr(self.view, "superuser_methods", ()):
-                    commands = ("", *self.arguments) if action == "apply" else ("",)
+                if name.upper() not in self.superuser_methods:
+                    named = self.declaration.commands if self.declaration else self.arguments
+                    commands = ("", *named) if action == "apply" else ("",)
                     yield from ((name.upper(), action, command) for command in commands)
 
     def routes(self) -> Iterator[Route]:
@@ -209,12 +184,46 @@ class ResourceFace:
             yield Route(rf"{identifier}\.json", single, {"format": "json"})
 
 
+def face_of(resource: Resource, **changes: Any) -> ResourceFace:
+    """`changes` are fields of ResourceFace."""
+    operations, commands = resource.operations, resource.commands
+    inputs = {name: serializer_of(it.input) for name, it in operations.items() if it.input}
+    replies = {
+        _ACTIONS.get(name, name): _replies(it) for name, it in operations.items() if it.replies
+    }
+    update = fields_of(resource.update.input) if resource.update and resource.update.input else ()
+    only = {"post": "create"} if resource.post_only else {"get": "list"}
+    derived = {
+        **{each.name: getattr(resource, each.name) for each in fields(ResourceBase)},
+        **{verb: inputs.get(verb) for verb in ("create", "update", "replace")},
+        "delete": resource.delete is not None,
+        "deleting": tuple(each.name for each in update if each.deletes),
+        "commands": bool(commands) and not resource.own_urls,
+        "posts": tuple(commands) if resource.own_urls else (),
+        "arguments": {name: inputs[name] for name in commands if name in inputs},
+        "query": tuple(map(parameter_of, resource.query)),
+        "details": {name: it.type for name, it in resource.details.items()},
+        "urls": (Route(f"/{resource.name}", only),) * (resource.post_only or resource.list_only),
+        **changes,
+    }
+    derived["replies"] = replies | changes.get("replies", {})
+    derived["detail_query"] = {
+        name: tuple(map(parameter_of, it.query)) for name, it in resource.details.items()
+    } | changes.get("detail_query", {})
+    return ResourceFace(declaration=resource, **derived)
+
+
+def _replies(operation: Operation) -> dict[str, Any]:
+    return {str(status): body for status, body in (operation.replies or {}).items()}
+
+
 @cache
 def all_endpoints() -> tuple[ResourceFace, ...]:
     """Every endpoint in the tree and on `resource_path`. Raises DiscoveryError."""
+    own = discovery.load(discovery.REST, settings.CALAMARI_RESOURCE_PATH)
     endpoints = []
-    loaded = discovery.load(discovery.REST, settings.CALAMARI_RESOURCE_PATH)
-    for name, endpoint in loaded.items():
+    for name in sorted({*own, *declarations()}):
+        endpoint = own[name] if name in own else face_of(declarations()[name])
         if not isinstance(endpoint, ResourceFace) or endpoint.name != name:
             raise discovery.DiscoveryError(
                 f"FACE of the module {name!r} must be a ResourceFace of that name"

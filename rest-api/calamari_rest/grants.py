@@ -8,8 +8,11 @@ from typing import Final
 
 from rest_framework.permissions import SAFE_METHODS
 
+from calamari_api.catalogue import declarations
+from calamari_api.scopes import Permission, Scope
+
 from .faces import all_endpoints
-from .scopes import Grants, Permission, Scope
+from .scopes import Grants
 
 VIEW_SCOPES: Final[Mapping[str, Scope]] = {
     "metrics": Scope.METRICS,
@@ -21,24 +24,12 @@ FOR_EVERYBODY: Final = frozenset(
     {"audit", "preview_commands", "role", "schema", "stream", "token", "user"}
 )
 """Any role may read these, as far as the view allows; no scope grants more."""
-DRY_RUNS: Final = frozenset({"preview_commands", "service_plan"})
-"""A POST to these only reads."""
 DESTRUCTIVE: Final = frozenset(
-    {
-        "destroy",
-        "give_up",
-        "lost",
-        "purge",
-        "remove",
-        "zap",
-        "rollback",
-        "resync",
-        "disable_mirroring",
-        "remove_key",
-        "remove_subuser",
-    }
+    """destroy disable_mirroring give_up lost purge remove remove_key remove_subuser resync rollback
+    zap""".split()  # noqa: SIM905
 )
-"""Commands that remove an object or its data."""
+"""Only for endpoints outside the source tree, which do not declare their operations: commands with
+these names need the permission to delete."""
 
 
 @cache
@@ -74,11 +65,14 @@ def required_permissions(
     method: str, resource: str, action: str, command: str = ""
 ) -> tuple[Permission, ...]:
     """`action` is the ViewSet method that handles the call, `command` the one in its URL."""
-    if method in SAFE_METHODS or resource in DRY_RUNS:
+    if method in SAFE_METHODS or resource == "preview_commands":
         return (Permission.READ,)
+    declared = None if action == "apply" and not command else declarations().get(resource)
+    if operation := declared and declared.operation(method, command):
+        return operation.permissions
     if method == "DELETE" or command in DESTRUCTIVE:
         return (Permission.DELETE,)
-    if action == "replace" or resource == "service_file":
+    if action == "replace":
         return (Permission.CREATE, Permission.UPDATE)
     # A POST to a resource without a list creates nothing: it acts like a command.
     if method == "POST" and action != "apply" and resource not in _without_list():

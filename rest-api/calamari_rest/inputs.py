@@ -8,24 +8,19 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any, ClassVar
 
-from drf_spectacular.utils import extend_schema_field
 from rest_framework import serializers
 from rest_framework.exceptions import ErrorDetail, ValidationError
 from rest_framework.request import Request
 from rest_framework.utils.serializer_helpers import BindingDict
 
-from .rows import texts_of
+from calamari_api.docstrings import texts_of
+from calamari_api.inputs import MAX_INT64
 
-MAX_INTEGER = 2**63 - 1
 
-
+# The fields that one HTTP method accepts. An undeclared field is `Not allowed during POST`, a missing
+# required one `Required during POST` (likewise PATCH and PUT). This is no docstring, because the
+# schema would show it for every input that has none of its own.
 class InputSerializer(serializers.Serializer[Any]):
-    """The fields that one HTTP method accepts.
-
-    An undeclared field is `Not allowed during POST`, a missing required one `Required during POST`
-    (likewise PATCH and PUT). The method comes from the request in the context.
-    """
-
     ignores_unknown = False
     """The original's clients send extra fields to a few calls."""
 
@@ -70,7 +65,7 @@ class WholeNumber(serializers.IntegerField):
 
     def __init__(self, **kwargs: Any) -> None:
         kwargs.setdefault("min_value", 0)
-        kwargs.setdefault("max_value", MAX_INTEGER)
+        kwargs.setdefault("max_value", MAX_INT64)
         super().__init__(**kwargs)
 
     def to_internal_value(self, data: Any) -> int:
@@ -94,26 +89,6 @@ class FiniteNumber(serializers.FloatField):
         return value
 
 
-@extend_schema_field(
-    {
-        "oneOf": [
-            {"type": "string", "minLength": 1},
-            {"type": "array", "items": {"type": "string"}, "minItems": 1},
-        ]
-    }
-)
-class CommandLine(serializers.Field[Any, Any, Any, Any]):
-    """A command as a string or a list of words. cthulhu validates its content."""
-
-    default_error_messages = {"invalid": "Must be a string or a list of strings"}
-
-    def to_internal_value(self, data: Any) -> Any:
-        words = data if isinstance(data, list) else [data]
-        if not words or not all(isinstance(word, str) for word in words):
-            self.fail("invalid")
-        return data
-
-
 @dataclass(frozen=True)
 class Parameter:
     """One query parameter that a resource understands; others are ignored."""
@@ -125,15 +100,6 @@ class Parameter:
     flag: bool = False
     """Only its presence matters. It changes the shape of the reply, so OpenAPI mentions it only in
     the description."""
-
-
-FRESH = Parameter(
-    "fresh",
-    serializers.BooleanField(),
-    "Read all rows from the cluster before answering. If that takes over 50 s, the reply is 503 "
-    "(`still_reading`): repeat the call at once to go on waiting",
-)
-"""Of the lists that `cthulhu.cluster.full_read` serves."""
 
 
 def read_parameters(request: Request, parameters: Iterable[Parameter]) -> list[tuple[str, str]]:
@@ -163,11 +129,3 @@ def read_body(
     serializer = kind(data=request.data, partial=partial, context={"request": request, **context})
     serializer.is_valid(raise_exception=True)
     return dict(serializer.validated_data)
-
-
-class ConfirmedRemoval(InputSerializer):
-    confirm = serializers.CharField(
-        max_length=2048,
-        required=False,
-        help_text="If it has data or clients: `confirm` of its `deletion`, which states both",
-    )

@@ -13,6 +13,8 @@ from drf_spectacular.utils import OpenApiParameter, OpenApiResponse, inline_seri
 from rest_framework import serializers
 from rest_framework.fields import Field
 
+from calamari_api.common import RequestAccepted
+from calamari_api.declaration import Operation
 from cthulhu import wire
 
 from .bulk import bulk_serializer
@@ -37,10 +39,7 @@ class ProblemSerializer(serializers.Serializer[Any]):
     )
 
 
-class RequestAcceptedSerializer(serializers.Serializer[Any]):
-    """The change is saved and will be applied; follow it at `request/<request_id>`."""
-
-    request_id = serializers.UUIDField()
+RequestAcceptedSerializer = type(described(RequestAccepted))
 
 
 class BulkResultSerializer(serializers.Serializer[Any]):
@@ -133,7 +132,7 @@ class EndpointSchema(AutoSchema):
         return self._action if self._is_own and tail.startswith("{") else tail
 
     def get_summary(self) -> str:
-        if self._action == "named_view" or self._tail in self._endpoint.posts or self._is_own:
+        if self._is_named:
             return self._tail.replace("_", " ").capitalize()
         return _TITLES[self._action]
 
@@ -142,15 +141,36 @@ class EndpointSchema(AutoSchema):
         """Whether the action belongs to a custom ViewSet (`more_routes`)."""
         return self._action not in _TITLES
 
+    @property
+    def _is_named(self) -> bool:
+        """Whether the path has the name of a command or detail."""
+        is_command = self._action == "apply" and self._tail != "{command}"
+        return is_command or self._action == "named_view" or self._is_own
+
+    @property
+    def _operation(self) -> Operation | None:
+        declared, command = self._endpoint.declaration, self._tail * (self._action == "apply")
+        return declared.operation(self.method, command) if declared else None
+
     def get_description(self) -> str:  # type: ignore[override]
         return self._endpoint.help
+
+    def get_extensions(self) -> dict[str, Any]:
+        if (operation := self._operation) is None:
+            return {}
+        needs = [f"{self._endpoint.scope}:{each}" for each in operation.permissions]
+        return {
+            "x-calamari-help": operation.help,
+            "x-calamari-needs": ["superuser"] if operation.superuser else needs,
+            "x-calamari-retry": operation.retry.value,
+        }
 
     def get_operation_id(self) -> str:
         scope = ["cluster"] if "{fsid}" in self.path else []
         if "{parent}" in self.path:
             scope = [self.path.split("/")[-3]]
         action = self._action
-        if action == "named_view" or self._tail in self._endpoint.posts or self._is_own:
+        if self._is_named:
             action = self._tail
             if self._is_own and "{id}" not in self.path:
                 action = f"list_{action}"
@@ -220,6 +240,8 @@ class EndpointSchema(AutoSchema):
         return {**success, "default": ProblemSerializer}
 
     def _reply(self, kind: Any) -> Any:
+        if kind is None:
+            return EMPTY
         if isinstance(kind, OpenApiResponse | ResolvedComponent | dict):
             return kind
         field = kind if isinstance(kind, Field) else described(kind)
@@ -250,6 +272,8 @@ class EndpointSchema(AutoSchema):
                 return {"200": serializers.DictField(child=CommandsSerializer())}
             case "command_is_valid":
                 return {"200": CommandValiditySerializer}
+            case "apply" if self._operation:
+                return dict(accepted)
             case "apply" if self._endpoint.posts and self._endpoint.is_global:
                 return {"200": row}
             case "destroy" if self._endpoint.is_global or "201" in self._endpoint.replies.get(
@@ -312,6 +336,17 @@ class AuthenticationScheme(OpenApiAuthenticationExtension):  # type: ignore[no-u
 def drop_suffixed(endpoints: list[tuple[str, str, str, Any]], **_: Any) -> list[Any]:
     """PREPROCESSING_HOOKS: the `.json` forms are for old clients and need no documentation."""
     return [endpoint for endpoint in endpoints if not endpoint[0].endswith((".json", "/"))]
+
+
+def add_commands(endpoints: list[tuple[str, str, str, Any]], **_: Any) -> list[Any]:
+    """PREPROCESSING_HOOKS: one route serves all commands of a resource, but each has its own body."""
+    found = []
+    for path, regex, method, view in endpoints:
+        found.append((path, regex, method, view))
+        if method == "POST" and path.endswith("/{command}") and view.cls.endpoint.declaration:
+            for name in view.cls.endpoint.declaration.commands:
+                found.append((path.replace("{command}", name), regex, method, view))
+    return found
 
 
 def add_problems(result: dict[str, Any], **_: Any) -> dict[str, Any]:

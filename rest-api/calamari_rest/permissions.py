@@ -7,9 +7,10 @@ from typing import TYPE_CHECKING
 from rest_framework.permissions import SAFE_METHODS, BasePermission
 from rest_framework.request import Request
 
+from calamari_api.scopes import Permission, Scope
+
 from .grants import allows, required_permissions, scopes
 from .roles import AnyRole, GrantedRole, Role, role_of_request, role_of_user
-from .scopes import Permission, Scope
 
 if TYPE_CHECKING:
     # rest_framework.views imports this module, through the settings.

@@ -1,22 +1,20 @@
 """Describes cthulhu's rows as Django REST framework serializers.
 
-A row is declared once, in `cthulhu.resources`. The API schema, the list filters and their
+A row is declared once, in `calamari_api.resources`. The API schema, the list filters and their
 documentation are derived from its types and field docstrings. Row data never passes through a
 serializer.
 """
 
 from __future__ import annotations
 
-import ast
-import inspect
-import sys
 from functools import cache
-from itertools import pairwise
 from typing import Any
 
 import msgspec
 from msgspec import inspect as types
 from rest_framework import serializers
+
+from calamari_api.docstrings import texts_of
 
 AnyField = serializers.Field[Any, Any, Any, Any]
 
@@ -99,32 +97,3 @@ def _without_null(kind: types.Type) -> types.Type:
         return kind
     (inner,) = (each for each in kind.types if not isinstance(each, types.NoneType))
     return inner
-
-
-@cache
-def texts_of(row: type[msgspec.Struct]) -> dict[str, str]:
-    """The docstring of each field, by its JSON name."""
-    texts: dict[str, str] = {}
-    for base in reversed(row.__mro__):
-        if issubclass(base, msgspec.Struct) and base is not msgspec.Struct:
-            for member, said in pairwise(_body(base)):
-                match member, said:
-                    case (
-                        ast.AnnAssign(target=ast.Name(id=name)),
-                        ast.Expr(value=ast.Constant(value=str(text))),
-                    ):
-                        texts[name] = " ".join(text.split())
-    names = {member.name: member.encode_name for member in msgspec.structs.fields(row)}
-    return {names[name]: text for name, text in texts.items()}
-
-
-def _body(row: type) -> list[ast.stmt]:
-    for node in _module(row.__module__).body:
-        if isinstance(node, ast.ClassDef) and node.name == row.__name__:
-            return node.body
-    return []
-
-
-@cache
-def _module(name: str) -> ast.Module:
-    return ast.parse(inspect.getsource(sys.modules[name]))

@@ -13,10 +13,10 @@ from urllib.parse import unquote
 from django.http import HttpRequest
 from django.http.response import HttpResponseBase
 
+from calamari_api.formats import PATH as PATH
+
 ENCODED_SLASH = "\uffff"
 """Stands for `%2F` in a decoded path. Unicode reserves it for such internal use."""
-PATH = r"[^\x00]{1,1024}"
-"""An `id_pattern` for such ids."""
 
 GetResponse = Callable[[HttpRequest], HttpResponseBase]
 

@@ -13,6 +13,7 @@ from django.db import DatabaseError, connections
 from rest_framework.exceptions import AuthenticationFailed
 from rest_framework.request import Request
 
+from calamari_api.scopes import Permission
 from cthulhu.wire import StreamMessage
 
 from .auth_cache import auth_stamp
@@ -20,7 +21,7 @@ from .authentication import CalamariAuthentication
 from .grants import allows
 from .limits import Clusters
 from .roles import AnyRole, GrantedRole, Role, clusters_of_request, role_of_request
-from .scopes import Grants, Permission
+from .scopes import Grants
 from .stream import MessageFilter, Permitted, frame
 
 logger = logging.getLogger(__name__)

@@ -47,9 +47,8 @@ def _endpoint_patterns(endpoints: tuple[ResourceFace, ...]) -> Iterator[URLPatte
 
 def _view_of(endpoint: ResourceFace) -> type[ResourceViewSet]:
     base = endpoint.view or ResourceViewSet
-    return type(
-        f"{endpoint.title}ViewSet", (base,), {"endpoint": endpoint, "__doc__": endpoint.help}
-    )
+    members = {"endpoint": endpoint, "superuser_methods": endpoint.superuser_methods}
+    return type(f"{endpoint.title}ViewSet", (base,), {**members, "__doc__": endpoint.help})
 
 
 def _pattern(

@@ -12,11 +12,12 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 from rest_framework.viewsets import ViewSet
 
+from calamari_api.scopes import Permission
 from cthulhu import wire
 from cthulhu.rpc.client import Options, Reply
 
 from .base import CalamariView, json_response
-from .bulk import BULK_TIMEOUT, bulk_serializer, validated_objects
+from .bulk import BULK_TIMEOUT, validated_objects
 from .faces import ResourceFace
 from .inputs import InputSerializer, read_body, read_parameters
 from .listing import Pairs, page_url
@@ -25,7 +26,6 @@ from .permissions import permits
 from .problems import ProblemError
 from .remote import caller_of, rpc
 from .roles import GrantedRole, role_of_request
-from .scopes import Permission
 from .slashes import with_slashes
 
 DEFAULT_PAGE_SIZE = "10"
@@ -142,8 +142,7 @@ class ResourceViewSet(CalamariView, ViewSet):
     def _bulk(
         self, request: Request, fsid: str | None, update: type[InputSerializer] | None
     ) -> HttpResponseBase:
-        serializer = bulk_serializer(self.endpoint, update)
-        objects = validated_objects(request, serializer, {"kwargs": self.kwargs})
+        objects = validated_objects(request, self.endpoint, update, kwargs=self.kwargs)
         options = self._options(request, fsid) | {"timeout": BULK_TIMEOUT}
         reply = rpc().bulk(self.endpoint.name, request.method or "", objects, **options)
         return self.passed(request, reply)

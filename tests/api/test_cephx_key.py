@@ -5,10 +5,10 @@ from __future__ import annotations
 from django.test import Client
 
 from calamari_agent.managing.sealing import seal
+from calamari_api.scopes import Scope
 from calamari_demo.keyring import new_secret
 from calamari_rest.grants import parse_grants
 from calamari_rest.roles import Role, grants_of
-from calamari_rest.scopes import Scope
 from cthulhu.persistence.audit import AuditRecord
 
 from .conftest import CLUSTER, client_of, make_role, make_user

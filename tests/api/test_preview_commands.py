@@ -7,8 +7,8 @@ from typing import Any
 import pytest
 from django.test import Client
 
+from calamari_api.scopes import Permission, Scope
 from calamari_rest.models import AuditRecord
-from calamari_rest.scopes import Permission, Scope
 
 from .conftest import client_of, make_role
 from .fake_cthulhu import FSID, FakeCthulhu

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from calamari_api.scopes import Permission, Scope
 from calamari_ctl import main as ctl
-from calamari_rest.scopes import Permission, Scope
 from cthulhu.base.clock import now
 from cthulhu.persistence import rbd_schedules as table
 

@@ -5,9 +5,10 @@ from __future__ import annotations
 import pytest
 from django.test import Client
 
+from calamari_api.scopes import Permission, Scope
 from calamari_rest.grants import all_permissions
 from calamari_rest.roles import Role
-from calamari_rest.scopes import Permission, Scope, only_reading
+from calamari_rest.scopes import only_reading
 
 from .conftest import CLUSTER, PASSWORD, client_of, make_role, make_user
 from .fake_cthulhu import FakeCthulhu

@@ -9,9 +9,9 @@ import pytest
 from django.contrib.auth.models import Group, User
 from django.test import Client
 
+from calamari_api.scopes import Permission, Scope
 from calamari_rest.grants import all_permissions
 from calamari_rest.roles import Role
-from calamari_rest.scopes import Permission, Scope
 
 from .conftest import CLUSTER, client_of, make_role, make_user
 from .fake_cthulhu import FakeCthulhu

@@ -12,8 +12,9 @@ from django.test import Client
 from django.urls import URLPattern, URLResolver, get_resolver
 from rest_framework.permissions import AllowAny
 
+from calamari_api.scopes import Permission, Scope
 from calamari_rest.grants import FOR_EVERYBODY, all_permissions, required_permissions, scopes
-from calamari_rest.scopes import Grants, Permission, Scope
+from calamari_rest.scopes import Grants
 
 from .conftest import CLUSTER, client_of, make_role
 from .fake_cthulhu import REQUEST_ID, FakeCthulhu

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 import yaml
 
-from calamari_rest.scopes import Permission, Scope
+from calamari_api.scopes import Permission, Scope
 from tests.api.conftest import make_role
 from tests.unit.cthulhu.conftest import there  # noqa: F401
 from tests.unit.cthulhu.fake_hosts import wait_for

@@ -11,11 +11,12 @@ import msgspec
 import pytest
 import rados
 
+from calamari_api.resources.preview import Preview
 from calamari_demo import ports
 from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.cluster_spec import ClusterSpec, PoolSpec
 from calamari_demo.processes import wait_until
-from cthulhu.rados.osds.preview import Changes, Preview, Sums, build_preview, changes_of
+from cthulhu.rados.osds.preview import Changes, Sums, build_preview, changes_of
 from cthulhu.requests.plan import Command
 from tests.fixtures.agent import LoadAgent
 from tests.fixtures.ceph import NewPath

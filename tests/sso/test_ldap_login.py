@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 from django.contrib.auth.models import User
 
+from calamari_api.scopes import Permission, Scope
 from calamari_rest.models import AuditRecord
 from calamari_rest.roles import Role
-from calamari_rest.scopes import Permission, Scope
 from calamari_rest.sso.directory import ask
 from calamari_rest.sso.options import LdapOptions
 from tests.api import conftest as local

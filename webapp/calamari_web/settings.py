@@ -164,7 +164,10 @@ SPECTACULAR_SETTINGS = {
     "SCHEMA_PATH_PREFIX": r"/api/v2",
     "COMPONENT_SPLIT_REQUEST": True,
     "SERVE_INCLUDE_SCHEMA": False,
-    "PREPROCESSING_HOOKS": ["calamari_rest.openapi.drop_suffixed"],
+    "PREPROCESSING_HOOKS": [
+        "calamari_rest.openapi.drop_suffixed",
+        "calamari_rest.openapi.add_commands",
+    ],
     "POSTPROCESSING_HOOKS": [
         "drf_spectacular.hooks.postprocess_schema_enums",
         "calamari_rest.openapi.add_problems",

@@ -13,6 +13,7 @@ from calamari_agent.secret_rule import CEPHX_KEY as CEPHX_KEY
 from calamari_agent.secret_rule import HIDDEN as HIDDEN
 from calamari_agent.secret_rule import IDENTIFIERS, hidden_text, hidden_words, holds_a_secret
 from calamari_agent.secret_rule import names_a_secret as names_a_secret
+from calamari_api.catalogue import secret_names
 
 ENCRYPTED = "(encrypted with secret.key)"
 """Begins a secret in the database (`persistence/encryption.py`)."""
@@ -28,7 +29,7 @@ def redacted(value: Any) -> Any:
         named = any(names_a_secret(str(value.get(key, ""))) for key in ("name", "option", "id"))
         return {
             key: HIDDEN
-            if names_a_secret(str(key)) or (named and key == "value")
+            if names_a_secret(str(key)) or key in secret_names() or (named and key == "value")
             else _words(inner)
             if key in ("command", "args", "extra_entrypoint_args", "extra_container_args")
             else redacted(inner)

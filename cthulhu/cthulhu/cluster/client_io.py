@@ -8,11 +8,9 @@ from collections.abc import Callable, Iterator
 from enum import Enum, auto
 from functools import lru_cache
 from itertools import islice
-from typing import Annotated
 
-import msgspec
+from calamari_api.resources.blocked_io import BlockedIoRow, BlockedPool
 
-from ..formats import one_of
 from .osd_map import OsdMap, Pool
 from .sync_objects import SyncType
 from .view import ClusterView
@@ -20,29 +18,6 @@ from .view import ClusterView
 GRACE = 30.0
 """Seconds for which PGs may be peering or being created before that can count as blocked I/O."""
 UNAVAILABLE = "PG_AVAILABILITY"
-
-
-class BlockedPool(msgspec.Struct):
-    """A pool with blocked I/O."""
-
-    id: int
-    name: str
-    pgs: int
-    """Placement groups that are affected"""
-    pg_num: int
-    """All its placement groups"""
-
-
-class BlockedIoRow(msgspec.Struct):
-    """A cause of blocked client I/O."""
-
-    id: Annotated[str, one_of("paused", "inactive", "unfound", "full", "quota")]
-    """The flag `pause`; inactive PGs; unfound objects; a full OSD; a pool's quota"""
-    reads: bool
-    """Reads are blocked"""
-    writes: bool
-    """Writes are blocked"""
-    pools: list[BlockedPool]
 
 
 class Service(Enum):

@@ -10,9 +10,10 @@ from typing import Annotated, Any
 
 import msgspec
 
+from calamari_api.resources.log_entry import LogEntryRow
+
 from ..base.clock import from_epoch, iso
 from ..events.stream import Stream
-from ..formats import Time
 
 log = logging.getLogger(__name__)
 
@@ -37,27 +38,14 @@ LEVEL_OF_PRIORITY = {
 PRIORITY_OF_LEVEL = {level: priority for priority, level in LEVEL_OF_PRIORITY.items()}
 
 
-class LogEntryRow(msgspec.Struct):
-    """One line of the cluster log."""
-
-    id: str
-    stamp: Time | None
-    who: str
-    """The daemon or client that wrote it"""
-    channel: str
-    """cluster, audit or another"""
-    level: str
-    """debug, info, sec, warn or error"""
-    message: str
-
-    def text(self, address: str) -> str:
-        """In the log file format that the original Calamari served, in UTC: `2014-01-19
-        18:30:29.170000 mon.a 192.0.2.1:6789/0 463 : [INF] text`."""
-        moment = datetime.fromisoformat(self.stamp).astimezone(UTC) if self.stamp else None
-        stamp = moment.strftime("%Y-%m-%d %H:%M:%S.%f") if moment else "- -"
-        number = self.id.rsplit("-", 2)[1]
-        priority = PRIORITY_OF_LEVEL.get(self.level, f"[{self.level.upper()}]")
-        return f"{stamp} {self.who} {address or '-'} {number} : {priority} {self.message}"
+def log_line(row: LogEntryRow, address: str) -> str:
+    """In the log file format that the original Calamari served, in UTC: `2014-01-19
+    18:30:29.170000 mon.a 192.0.2.1:6789/0 463 : [INF] text`."""
+    moment = datetime.fromisoformat(row.stamp).astimezone(UTC) if row.stamp else None
+    stamp = moment.strftime("%Y-%m-%d %H:%M:%S.%f") if moment else "- -"
+    number = row.id.rsplit("-", 2)[1]
+    priority = PRIORITY_OF_LEVEL.get(row.level, f"[{row.level.upper()}]")
+    return f"{stamp} {row.who} {address or '-'} {number} : {priority} {row.message}"
 
 
 class _WireLine(msgspec.Struct):

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-import msgspec
+from calamari_api.resources.crush_rule import CrushRuleRow
 
 from .crush import CrushRule
-from .crush_steps import CHOOSE_MSR, OPCODES, CrushStep, Triple, shown
+from .crush_steps import CHOOSE_MSR, OPCODES, Triple, shown
 from .osd_map import OsdMap
 
 TYPES = {"replicated": 1, "erasure": 3}
@@ -16,24 +16,6 @@ MSR_TYPES = {"replicated": 4, "erasure": 5}
 TYPE_NAMES = {number: name for types in (TYPES, MSR_TYPES) for name, number in types.items()}
 MIN_SIZE, MAX_SIZE = 1, 10
 """Defaults for Quincy and later, where rules have no sizes."""
-
-
-class CrushRuleRow(msgspec.Struct):
-    """A CRUSH rule."""
-
-    id: int
-    name: str
-    ruleset: int
-    """Equal to the id on releases without rule sets"""
-    type: str
-    """replicated or erasure"""
-    min_size: int
-    """1 on releases without rule sizes"""
-    max_size: int
-    """10 on releases without rule sizes"""
-    osd_count: int
-    """OSDs below the buckets that it takes"""
-    steps: list[CrushStep]
 
 
 def type_number(name: str, steps: Iterable[Triple]) -> int:

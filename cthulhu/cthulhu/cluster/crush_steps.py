@@ -11,6 +11,8 @@ from typing import Any
 
 import msgspec
 
+from calamari_api.resources.crush_rule import CrushStep
+
 from .crush import Crush
 
 OPCODES = {
@@ -48,20 +50,6 @@ MAX_INT = 2**31 - 1
 
 Triple = list[int]
 """Opcode, first argument, second argument."""
-
-
-class CrushStep(msgspec.Struct, omit_defaults=True):
-    """One step of a rule. Which fields it has depends on the operation."""
-
-    op: str
-    item: int | None = None
-    """take: id of a bucket or an OSD"""
-    item_name: str | None = None
-    """take: its name; `default~ssd` is limited to a device class"""
-    num: int | None = None
-    """choose: how many; set: the value"""
-    type: str | None = None
-    """choose: the type of bucket"""
 
 
 class BadSteps(Exception):

@@ -7,65 +7,16 @@ finders here, where every feature can ask them.
 from __future__ import annotations
 
 from collections.abc import Callable, Container, Iterator, Sequence
-from typing import Annotated, NamedTuple
+from typing import NamedTuple
 
 import gevent
-import msgspec
+
+from calamari_api.resources.used_by import Dependent, UnknownDependents
 
 from ..errors import CalamariError, InUse, listed
-from ..formats import one_of
 from .view import ClusterView
 
 TIMEOUT = 35.0
-NOUNS = {
-    "rbd_image": "image",
-    "rbd_client": "",
-    "filesystem": "file system",
-    "subvolume": "subvolume",
-    "fs_client": "",
-    "rgw": "S3 gateway",
-    "bucket": "bucket",
-    "nfs_cluster": "NFS cluster",
-    "nfs_export": "NFS export",
-    "cephx_user": "cephx user",
-    "session": "",
-}
-"""The kinds of dependents. The name of a client says what it is."""
-RELATIONS = (
-    *("inside", "data", "metadata", "clone", "migration", "open"),
-    *("mount", "export", "owned", "key", "caps"),
-)
-
-
-class Dependent(msgspec.Struct, frozen=True):
-    """Something that is in the object, or uses it."""
-
-    kind: Annotated[str, one_of(*NOUNS)]
-    name: str
-    """For people"""
-    relation: Annotated[str, one_of(*RELATIONS)]
-    """How it depends on the object"""
-    resource: str | None = None
-    """Where the API has it, or the image that a client has open: `cluster/<fsid>/<resource>`"""
-    id: str | None = None
-    """Its id there"""
-    damaged: bool = True
-    """It is outside the object, and deleting the object would damage it"""
-
-    @property
-    def label(self) -> str:
-        return f"{NOUNS[self.kind]} {self.name}".strip()
-
-
-class UnknownDependents(msgspec.Struct, frozen=True):
-    """There may be more of this kind."""
-
-    kind: str
-    """As that of a dependent"""
-    message: str
-    """Why that is not known"""
-    damaged: bool = True
-    """Deleting the object could damage them"""
 
 
 class Subject(NamedTuple):

@@ -8,6 +8,8 @@ from typing import Annotated, Any, NamedTuple
 
 import msgspec
 
+from calamari_api.resources.server import AgentProblem
+
 from .maps import MonStatus
 
 log = logging.getLogger(__name__)
@@ -31,15 +33,6 @@ class ServiceKey(NamedTuple):
     fsid: str
     type: str
     id: str
-
-
-class AgentProblem(msgspec.Struct, frozen=True):
-    """A problem that prevents the agent on a host from working."""
-
-    code: str
-    message: str
-    fix: str = ""
-    """How to fix it"""
 
 
 class ServiceReport(msgspec.Struct):

@@ -5,9 +5,11 @@ from __future__ import annotations
 import logging
 import re
 
+from calamari_api.resources.log_entry import LogEntryRow
+
 from ..base.yielding import yielding
 from ..errors import AgentFailed, GatewayUnavailable, NoReply
-from .cluster_log import LogEntryRow, level_of, row_of
+from .cluster_log import level_of, row_of
 from .deployment_tool import CEPHADM, deployment_tool
 from .view import ClusterView
 

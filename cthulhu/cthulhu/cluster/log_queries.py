@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from calamari_api.resources.log_entry import LogEntryRow
+
 from ..errors import CalamariError, Invalid
-from .cluster_log import LEVELS, ClusterLog, LogEntryRow, merged, rows_of_reply
+from .cluster_log import LEVELS, ClusterLog, merged, rows_of_reply
 from .log_files import read_files
 from .single_flight import is_unavailable
 from .view import ClusterView

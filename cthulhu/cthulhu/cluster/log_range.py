@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from datetime import datetime
 
+from calamari_api.resources.log_entry import LogEntryRow
+
 from ..errors import Invalid
 from ..persistence.listing import moment
-from .cluster_log import FILE_CHANNELS, ClusterLog, LogEntryRow, merged
+from .cluster_log import FILE_CHANNELS, ClusterLog, merged
 from .log_files import read_files
 from .log_queries import MAX_LINES, last_lines, log_query
 from .view import ClusterView

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from typing import Any
 
+from calamari_api.resources.pool import NOT_SET
+
 from .osd_map import ERASURE, Pool
 
 TYPES = ("replicated", "erasure")
-UNSET = "unset"
-"""The pool has no compression setting of its own, so the OSDs' configuration applies."""
 AUTOSCALE_MODES = ("on", "warn", "off")
-COMPRESSION_MODES = ("none", "passive", "aggressive", "force", UNSET)
-COMPRESSION_ALGORITHMS = ("none", "lz4", "snappy", "zlib", "zstd", UNSET)
+COMPRESSION_MODES = ("none", "passive", "aggressive", "force", NOT_SET)
+COMPRESSION_ALGORITHMS = ("none", "lz4", "snappy", "zlib", "zstd", NOT_SET)
 
 FLAGS = (
     "hashpspool",
@@ -31,8 +31,8 @@ OPTIONS: dict[str, Any] = {
     "target_size_bytes": 0,
     "pg_num_min": 0,
     "pg_num_max": 0,
-    "compression_mode": UNSET,
-    "compression_algorithm": UNSET,
+    "compression_mode": NOT_SET,
+    "compression_algorithm": NOT_SET,
     "compression_required_ratio": 0.0,
 }
 """Options that the mons store only when set, with the value that means "not set"."""

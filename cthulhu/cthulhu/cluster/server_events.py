@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable
 
+from calamari_api.resources.server import AgentProblem
+
 from ..base.clock import iso
 from ..events.event import Severity
 from ..events.eventer import Eventer
-from .heartbeat import AgentProblem
 from .server_state import ServerState
 
 _SERVICE_NAMES = {

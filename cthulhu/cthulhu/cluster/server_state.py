@@ -4,61 +4,20 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import Annotated, Any
+from typing import Any
 
 import msgspec
 
+from calamari_api.resources.server import AgentProblem, AgentRow, HostRow, ServiceRow
+
 from ..base.clock import iso
-from ..formats import Time, one_of
 from ..persistence.servers import StoredServer
-from .heartbeat import DEFAULT_PERIOD, AgentProblem, ServiceKey
+from .heartbeat import DEFAULT_PERIOD, ServiceKey
 from .host_clock import HostClock
 from .maps import MonStatus
 
 CLOCK_MEMORY = 180.0
 """Seconds: several heartbeats, even at one a minute."""
-
-
-class ServiceRow(msgspec.Struct, gc=False):
-    """A daemon on a server."""
-
-    fsid: str
-    """Cluster that it belongs to"""
-    type: str
-    """osd, mon, mds, mgr, ..."""
-    id: str
-    running: bool
-
-
-class AgentRow(msgspec.Struct, gc=False):
-    """The state of the agent on a server."""
-
-    state: Annotated[str, one_of("ok", "error", "late", "unmanaged", "unknown")]
-    """unknown: it has not reported since Calamari started"""
-    minion_id: str | None
-    version: str | None
-    period: float | None
-    """Seconds until the next heartbeat"""
-    problems: list[AgentProblem]
-    manage: bool = False
-    """The host's configuration allows Calamari to deploy daemons there"""
-
-
-class HostRow(msgspec.Struct, gc=False):
-    """A host that runs Ceph daemons or Calamari's agent."""
-
-    fqdn: str
-    hostname: str
-    managed: bool
-    """Calamari's agent runs there"""
-    last_contact: Time | None
-    boot_time: Time | None
-    ceph_version: str | None
-    services: list[ServiceRow]
-    agent: AgentRow
-    clock_ahead: float | None = None
-    """Estimated seconds by which its clock is ahead of the Calamari server's; null if it has not
-    reported since Calamari started"""
 
 
 class StoredService(msgspec.Struct):

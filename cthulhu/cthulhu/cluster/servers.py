@@ -10,6 +10,8 @@ from typing import Any, NamedTuple
 
 import msgspec
 
+from calamari_api.resources.server import HostRow
+
 from ..base.clock import from_epoch, now
 from ..base.yielding import Pause, no_yield, yielding
 from ..config import Config
@@ -24,7 +26,7 @@ from .maps import MdsMap, MonMap, MonStatus
 from .osd_map import OsdMap
 from .placement import Placement, mds_placements, osd_placements
 from .server_events import ServerEvents
-from .server_state import HostRow, ServerState, Service
+from .server_state import ServerState, Service
 
 log = logging.getLogger(__name__)
 

@@ -3,48 +3,25 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import Annotated
 
 import msgspec
 
-from ..formats import Time, one_of
-from ..orchestrator.pending_changes import PlannedRow
+from calamari_api.resources.cluster_spec import (
+    PARTS,
+    STORAGE_READY,
+    ConditionRow,
+    PlannedRow,
+)
+
 from ..orchestrator.scheduler import schedule
 from ..orchestrator.snapshot import ClusterSnapshot
 from ..orchestrator.steps import bootstrap, deletion
 from ..orchestrator.steps.step import UPGRADE, Wait
 from .storage.controller import StorageStatus
 
-PARTS = {"mon": "MonsReady", "mgr": "MgrReady", "osd": "OsdsReady", "": "ServicesReady"}
-STORAGE_READY = "StorageReady"
-TYPES = (
-    "Deleting",
-    "Failure",
-    "Upgrading",
-    "Updating",
-    "Progressing",
-    "Ready",
-    "Ignored",
-    "Connecting",
-    "Connected",
-    *PARTS.values(),
-    STORAGE_READY,
-)
 MAX_REASONS = 5
 Reason = tuple[str, str]
 """A host (or empty) and a message."""
-
-
-class ConditionRow(msgspec.Struct):
-    """A status condition of a cluster."""
-
-    type: Annotated[str, one_of(*TYPES)]
-    holds: bool | None
-    """null: it is not known"""
-    reason: str = ""
-    hosts: list[str] = []
-    """The hosts that the reason is about"""
-    since: Time | None = None
 
 
 def conditions(

@@ -6,20 +6,22 @@ import json
 from collections.abc import Callable
 from contextlib import suppress
 
+from calamari_api.resources.cluster_spec import ConditionRow, PlannedRow
+
 from ..base.clock import iso, now
 from ..errors import CalamariError, Conflict
 from ..events.eventer import Eventer, Severity
 from ..orchestrator import versions
 from ..orchestrator.actions import hosts
 from ..orchestrator.engine import Engine
-from ..orchestrator.pending_changes import PlannedRow, pending_changes
+from ..orchestrator.pending_changes import pending_changes
 from ..orchestrator.snapshot import NO_SCHEDULE, ClusterSnapshot, HostState
 from ..orchestrator.steps import deletion, locations, without_maps
 from ..orchestrator.unmanaged_hosts import with_unmanaged
 from ..persistence.orchestrator import Declaration, DesiredCluster, DesiredHost
 from ..requests.caller import Caller
 from . import desired_state
-from .conditions import ConditionRow, conditions
+from .conditions import conditions
 from .config_drift import ConfigDrift
 from .document import Document
 from .storage.controller import StorageController

@@ -8,8 +8,10 @@ from hashlib import sha256
 
 import msgspec
 
+from calamari_api.resources.cluster_spec import SECOND_CLUSTER, PlannedRow
+
 from ..errors import CalamariError, Conflict, listed
-from ..orchestrator.pending_changes import SECOND_CLUSTER, PlannedRow, pending_changes
+from ..orchestrator.pending_changes import pending_changes
 from ..orchestrator.scheduler import matching, schedule
 from ..orchestrator.snapshot import ClusterSnapshot
 from ..orchestrator.steps import bootstrap

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 from enum import IntEnum
-from typing import Annotated
 
-import msgspec
+from calamari_api.resources.event import EventRow
 
 from ..base.clock import iso
 from ..errors import Invalid
-from ..formats import Time, one_of
 from ..persistence.events import NewEvent
 from ..persistence.models import EventRecord
 
@@ -33,19 +31,6 @@ def severity_of(query: dict[str, list[str]]) -> Severity:
         raise Invalid(
             f"severity must be one of {', '.join(Severity.__members__)}", field="severity"
         ) from None
-
-
-class EventRow(msgspec.Struct):
-    """Something that happened."""
-
-    id: int
-    when: Time | None
-    severity: Annotated[str, one_of("CRITICAL", "ERROR", "WARNING", "RECOVERY", "INFO")]
-    message: str
-    fsid: str | None
-    fqdn: str | None
-    service_type: str | None
-    service_id: str | None
 
 
 def row_of(identifier: int, event: NewEvent | EventRecord) -> EventRow:

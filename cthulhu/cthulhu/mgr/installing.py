@@ -5,15 +5,13 @@ from __future__ import annotations
 import secrets
 import socket
 import time
-from typing import Annotated, Any
-
-import msgspec
+from typing import Any
 
 from calamari_agent.managing.mgr_module import BACKEND, NAME
+from calamari_api.resources.orchestrator import BackendRow
 
 from ..base.clock import from_epoch, iso
 from ..errors import Conflict
-from ..formats import Time, one_of
 from ..orchestrator.actions.lookup import MANAGE, NotManaged
 from ..orchestrator.engine import Engine
 from ..orchestrator.snapshot import ClusterSnapshot
@@ -22,21 +20,6 @@ from ..persistence.orchestrator import DesiredModule
 from .modules import Modules
 
 SILENT_AFTER = 15.0
-
-
-class BackendRow(msgspec.Struct):
-    """Calamari's mgr module, the backend of `ceph orch`."""
-
-    state: Annotated[str, one_of("absent", "installing", "connected", "silent", "removing")]
-    why: str
-    """What it waits for, or what has failed"""
-    mgr: str | None
-    """The manager that called last"""
-    last_contact: Time | None
-    stale: bool
-    """That manager has lost its monitor connection, so its data is old"""
-    waiting_since: Time | None = None
-    """When the wait in `why` began"""
 
 
 def row_of(modules: Modules, snapshot: ClusterSnapshot) -> BackendRow:

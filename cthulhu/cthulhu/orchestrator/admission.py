@@ -15,8 +15,6 @@ from collections import Counter
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 
-import msgspec
-
 from ..errors import listed
 from ..requests.plan import Plan
 from . import live_state
@@ -43,14 +41,6 @@ class Refusal:
 
     def __str__(self) -> str:
         return f"{self.what}. Waiting for {self.waiting_for}" if self.waiting_for else self.what
-
-
-class AdmissionRow(msgspec.Struct):
-    """What the admission check says now. It is run again when the change is submitted."""
-
-    ok_to_stop: bool
-    reason: str
-    """What would be unavailable, and what the check is waiting for; empty if it is ok"""
 
 
 class Admission:

@@ -5,12 +5,17 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from dataclasses import replace
-from typing import Annotated
 
 import msgspec
 
+from calamari_api.resources.cluster_spec import (
+    FORMATS,
+    INTERRUPTS,
+    REDUCES,
+    PlannedRow,
+)
+
 from ..aliases import BOOTSTRAP_HOST, HEADLINES
-from ..formats import one_of
 from ..persistence.orchestrator import Declaration, Upgrade
 from .drives import Device
 from .preview import preview, restarts
@@ -42,31 +47,8 @@ RESTARTS = {
     "osd": "Its PGs are briefly degraded",
     "mds": "CephFS pauses until an MDS has taken over",
 }
-INTERRUPTS, REDUCES, FORMATS = "interrupts_service", "reduces_redundancy", "formats_disk"
-SECOND_CLUSTER, DELETES, OPENS = "second_cluster", "deletes_data", "opens_access"
-RISKS = INTERRUPTS, REDUCES, FORMATS, SECOND_CLUSTER, DELETES, OPENS
 RESTART_RISKS = {"mon": [REDUCES], "osd": [REDUCES], "mgr": [], "crash": []}
 """By daemon type; the restart of any other interrupts its service."""
-
-
-class PlannedRow(msgspec.Struct):
-    """A step of a plan."""
-
-    headline: str
-    impact: Annotated[str, one_of("none", "interrupts", "moves_data", "destroys_data")] = "none"
-    effect: str = ""
-    """Its effect on data and clients"""
-    service: str = ""
-    host: str = ""
-    done: bool = False
-    risks: list[Annotated[str, one_of(*RISKS)]] = []
-    """Why a person should confirm it first; empty if there is no reason"""
-    disks: dict[str, str] = {}
-    """The devices that a new OSD writes to, its data device first: path to identity"""
-    storage: str = ""
-    """The object of `storage` that it creates or changes, such as `bucket photos`"""
-    opens_to: list[str] = []
-    """With the risk opens_access, who gains access: `everybody`, users or networks"""
 
 
 def pending_changes(snapshot: ClusterSnapshot) -> list[PlannedRow]:

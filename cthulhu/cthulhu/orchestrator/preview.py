@@ -5,43 +5,13 @@ from __future__ import annotations
 from collections.abc import Set
 from dataclasses import replace
 
-import msgspec
+from calamari_api.resources.service_plan import PlacedRow, ServicePlanRow, TakenRow
 
 from .scheduler import Places, schedule
 from .snapshot import NO_SCHEDULE, ClusterSnapshot
 from .specs import DriveGroupSpec, ServiceSpec
 from .steps.daemons import is_outdated, why_kept
 from .steps.osds import choice_on, hosts_of
-
-
-class PlacedRow(msgspec.Struct):
-    """A daemon and its host."""
-
-    host: str
-    daemon: str
-    """Its name, as far as it has one yet"""
-
-
-class TakenRow(msgspec.Struct):
-    """A disk that becomes an OSD."""
-
-    host: str
-    disk: str
-    db: str | None
-    """Its DB device, if separate"""
-    wal: str | None
-    """Its WAL device, if separate"""
-
-
-class ServicePlanRow(msgspec.Struct):
-    """What a service would change."""
-
-    service: str
-    adds: list[PlacedRow]
-    removes: list[PlacedRow]
-    osds: list[TakenRow]
-    notes: list[str]
-    """Why an expected change would not happen"""
 
 
 def drained(snapshot: ClusterSnapshot, names: Set[str]) -> ClusterSnapshot:

@@ -9,9 +9,11 @@ from dataclasses import dataclass, field, replace
 import gevent
 from gevent.event import Event
 
+from calamari_api.resources.osd import SafeToDestroyRow
+
 from ..cluster.view import ClusterView
 from ..errors import CalamariError
-from ..rados.osds.safety import SafeToDestroyRow, safe_to_destroy
+from ..rados.osds.safety import safe_to_destroy
 from . import live_state
 from .live_state import PENDING, LiveState
 from .snapshot import ClusterSnapshot

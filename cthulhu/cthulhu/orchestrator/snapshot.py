@@ -6,10 +6,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 
+from calamari_api.resources.osd import SafeToDestroyRow
+
 from ..cluster.maps import Health, MdsMap, PgSummary
 from ..cluster.osd_map import Osd, OsdMap
 from ..persistence.orchestrator import DesiredCluster, DesiredHost, DesiredService, OsdRemoval
-from ..rados.osds.safety import SafeToDestroyRow
 from .live_state import LiveState
 from .reports import DaemonReport, HostReport
 from .specs import ServiceSpec

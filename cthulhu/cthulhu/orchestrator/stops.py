@@ -4,13 +4,11 @@ from __future__ import annotations
 
 import time
 from collections.abc import Iterable
-from typing import Annotated
 
-import msgspec
+from calamari_api.resources.daemon import StopRow
 
 from ..base.clock import iso
 from ..base.hooks import Hooks
-from ..formats import Time, Uuid, one_of
 from ..persistence import requests as journal
 from ..persistence.models import UserRequestRecord
 from ..persistence.store import Store
@@ -29,17 +27,6 @@ OVER = "ran_again"
 Key = tuple[str, str]
 """Host and name of a daemon."""
 StopsByDaemon = dict[Key, UserRequestRecord]
-
-
-class StopRow(msgspec.Struct):
-    """The request that stopped a daemon."""
-
-    user: str
-    """Who asked for it; empty if that was not recorded"""
-    at: Time | None
-    reason: Annotated[str, one_of("request", "maintenance", "removal")]
-    """What the user asked for: this stop, the maintenance of its host, or the OSD's removal"""
-    request: Uuid
 
 
 class Stops:

@@ -4,39 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from datetime import datetime
-from typing import Annotated
 
-import msgspec
 from django.db import transaction
 from django.db.models.functions import Now
 
+from calamari_api.resources.management_server import ManagementServerRow
+
 from .. import __version__
 from ..base.clock import iso
-from ..formats import Time, one_of
 from . import lease
 from .models import ManagementServerRecord, MinionKeyRecord
 
 Keys = Mapping[str, list[str]]
 """Minion id to status and public key."""
-
-
-class ManagementServerRow(msgspec.Struct):
-    """A server that runs Calamari."""
-
-    id: str
-    """Name of the server"""
-    state: Annotated[str, one_of("active", "standby", "no_contact")]
-    """`no_contact`: it has not written to the database for ten seconds"""
-    address: str | None
-    version: str
-    active_since: Time | None
-    last_contact: Time | None
-    problem: str | None
-    """What keeps it from managing hosts"""
-
-    @property
-    def can_take_over(self) -> bool:
-        return self.state == "standby" and self.problem is None
 
 
 def announce(name: str, address: str, problem: str) -> None:

@@ -7,18 +7,10 @@ from typing import Any
 
 import msgspec
 
+from calamari_api.resources.rbd_schedule import RbdScheduleProblem
+
 from .models import RbdScheduleRecord
 from .storable import storable
-
-
-class RbdScheduleProblem(msgspec.Struct):
-    """An image that a run has skipped or failed on."""
-
-    image: str
-    """Its id in `rbd_image`"""
-    message: str
-    failed: bool
-    """false: it was skipped"""
 
 
 class Run(msgspec.Struct):

@@ -8,24 +8,12 @@ from urllib.parse import quote
 
 import msgspec
 
+from calamari_api.resources.request import RequestCall
+
 from ..base.redaction import redacted
 
 MAX_KEPT = 64 * 1024
 """Maximum bytes of a stored body; a CRUSH map's text can be megabytes."""
-
-
-class RequestCall(msgspec.Struct, omit_defaults=True):
-    """The API call that submitted a request, with secrets replaced by `(hidden)`."""
-
-    method: str
-    path: str
-    """Relative to `/api/v2/`"""
-    body: Any
-    """The JSON body; null if there was none or it was too large to store"""
-    complete: bool
-    """Nothing was omitted or redacted, so the call can be repeated"""
-    if_match: str | None = None
-    """Its header `If-Match`; absent if it had none"""
 
 
 @dataclass(frozen=True)

@@ -13,6 +13,8 @@ import msgspec
 from django.db import Error as DatabaseError
 from gevent.lock import Semaphore
 
+from calamari_api.resources.request import OutputRow, RequestListedRow, RequestRow
+
 from ..base.clock import now
 from ..base.hooks import Listeners
 from ..cluster.monitor import ClusterMonitor
@@ -29,16 +31,16 @@ from ..remote.jobs import Jobs
 from . import salt_runner
 from .caller import Caller
 from .cancellable_runner import CancellableRunner
-from .detail import RequestRow, detail_of
+from .detail import detail_of
 from .driver import Driver
 from .identities import with_pools
 from .journalled_runner import may_still_begin
 from .kind import AsyncCommand, Kind, MdsMapModifying, OsdMapModifying
-from .output import OutputRow, output_of
+from .output import output_of
 from .plan import Plan
 from .program_runner import ProgramRunner
 from .runner import Runner
-from .user_request import RequestListedRow, State, UserRequest, cancellation, row_of
+from .user_request import State, UserRequest, cancellation, row_of
 
 log = logging.getLogger(__name__)
 

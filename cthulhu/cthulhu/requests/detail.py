@@ -8,29 +8,20 @@ from typing import Any
 import msgspec
 
 from calamari_agent.secret_rule import is_secret
+from calamari_api.resources.request import RequestCall, RequestListedRow, RequestRow
 
 from ..base.redaction import HIDDEN, redacted
 from ..persistence.models import UserRequestRecord
 from . import salt_runner
-from .caller import RequestCall
 from .kind import AsyncCommand
 from .plan import Command, Plan
-from .user_request import RequestListedRow, row_of
+from .user_request import row_of
 
 MAX_LISTED = 5
 """Commands listed in a failure message."""
 
 BY_NAME = frozenset({"size"})
 """Arguments that follow omitted optional ones, so that `ceph` needs them by name."""
-
-
-class RequestRow(RequestListedRow):
-    """A request, with the API call that submitted it and its commands."""
-
-    call: RequestCall | None
-    """null if Calamari submitted it automatically, or the body was not JSON"""
-    commands: list[str]
-    """Its initial commands, as command lines for a host of the cluster"""
 
 
 def detail_of(record: UserRequestRecord, row: RequestListedRow | None = None) -> RequestRow:

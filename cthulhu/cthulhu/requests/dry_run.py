@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from calamari_api.resources.preview import Warned
+
 from ..wire import DryRun
 from .detail import command_lines
-from .plan import Opening, Plan, Warned
+from .plan import Opening, Plan
 
 
 class PlanPreview(DryRun):

@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
-from typing import Any
+from collections.abc import Callable, Collection, Iterable, Mapping
+from typing import Any, ClassVar
+
+from calamari_api.catalogue import declarations
+from calamari_api.inputs import InvalidInput
+from calamari_api.validation import decoded
 
 from ..cluster.view import ClusterView
-from ..errors import MethodNotAllowed
+from ..errors import Invalid, MethodNotAllowed
 from .plan import Opening, Plan
 
 
@@ -15,7 +19,14 @@ class RequestFactory:
 
     Each verb returns a Plan, or None if there is nothing to do (304), and raises NotFound, Invalid,
     Conflict or CommandNotValid. A verb that is not overridden returns 405.
+
+    `attributes` and `arguments` are the checked body: the Input that the operation declares, or None
+    if it declares none. A resource outside the source tree gets a dictionary.
     """
+
+    commands: ClassVar[Collection[str]] = ()
+    """Those that `valid_commands` allows unless it is overridden: `RESOURCE.commands` of the
+    declaration."""
 
     def __init__(self, view: ClusterView) -> None:
         self.view = view
@@ -27,23 +38,41 @@ class RequestFactory:
         spec is planned before the objects that this one needs exist."""
         return []
 
-    def create(self, attributes: dict[str, Any]) -> Plan | None:
+    def create(self, attributes: Any) -> Plan | None:
         raise MethodNotAllowed("This resource cannot be created")
 
-    def update(self, identifier: Any, attributes: dict[str, Any]) -> Plan | None:
+    def update(self, identifier: Any, attributes: Any) -> Plan | None:
         raise MethodNotAllowed("This resource cannot be modified")
 
-    def replace(self, identifier: Any, attributes: dict[str, Any]) -> Plan | None:
+    def replace(self, identifier: Any, attributes: Any) -> Plan | None:
         """Create or replace the object with this id."""
         raise MethodNotAllowed("This resource cannot be replaced")
 
     def delete(self, identifier: Any) -> Plan | None:
         raise MethodNotAllowed("This resource cannot be deleted")
 
-    def apply(self, identifier: Any, command: str, arguments: dict[str, Any]) -> Plan | None:
-        """The caller has checked `command` against `valid_commands`; `arguments` is the body."""
-        raise MethodNotAllowed("This resource has no commands")
+    def apply(self, identifier: Any, command: str, arguments: Any) -> Plan | None:
+        """Calls the method with the command's name, with `arguments` if the command takes any. The
+        caller has checked `command` against `valid_commands`."""
+        if command not in self.commands:
+            raise MethodNotAllowed("This resource has no commands")
+        method: Callable[..., Plan | None] = getattr(self, command)
+        return method(identifier) if arguments is None else method(identifier, arguments)
 
     def valid_commands(self, identifiers: Iterable[Any]) -> dict[Any, list[str]]:
         """Object id to the commands that can be applied to it now."""
-        return {identifier: [] for identifier in identifiers}
+        return {identifier: list(self.commands) for identifier in identifiers}
+
+
+def input_of(resource: str, method: str, command: str, body: Mapping[str, Any]) -> Any:
+    """What a backend gets for the body of a call. Every entry point passes here. Raises Invalid."""
+    declared = declarations().get(resource)
+    if declared is None:
+        return body
+    operation = declared.operation(method, command)
+    try:
+        return decoded(operation.input, body, method) if operation and operation.input else None
+    except InvalidInput as error:
+        errors = {".".join(path): [message] for path, message, _ in error.problems}
+        field = next(iter(errors))
+        raise Invalid(f"{field}: {errors[field][0]}", field=field, errors=errors) from None

@@ -5,14 +5,12 @@ from __future__ import annotations
 import base64
 from typing import Any
 
-import msgspec
-
 from calamari_agent.program_output import crypted, whole_characters
 from calamari_agent.secret_rule import scope_of_output
+from calamari_api.resources.request import OutputRow
 
 from ..base.redaction import ENCRYPTED, OTHER_KEY
 from ..errors import Conflict, GatewayError, GatewayUnavailable, NoReply
-from ..formats import Uuid
 from ..persistence.encryption import decrypted
 from ..persistence.models import UserRequestRecord
 from ..remote.jobs import JobFailed, Jobs, NoAnswer
@@ -20,29 +18,6 @@ from .user_request import TRANSITIONS, State
 
 MAX_BYTES = 256 * 1024
 TIMEOUT = 15.0
-
-
-class OutputRow(msgspec.Struct):
-    """A part of a program's output. Offsets are in bytes."""
-
-    id: Uuid
-    offset: int
-    """Where `text` starts: after the requested offset if the beginning was discarded"""
-    text: str
-    next: int
-    """The offset of the next part"""
-    total: int
-    """Bytes of output so far"""
-    finished: bool
-    """No more output will follow"""
-    exit_status: int | None
-    """Negative: killed by that signal. null: still running, or unknown"""
-    incomplete: bool
-    """The host is not responding; this is from the last 64 KiB, which Calamari stored"""
-    secret_scope: str | None = None
-    """The command can print a secret, so a role needs `update` in `command` and in this scope"""
-    withheld: bool = False
-    """`text` is empty because the caller's role lacks that"""
 
 
 def output_of(record: UserRequestRecord, jobs: Jobs, offset: int) -> OutputRow:

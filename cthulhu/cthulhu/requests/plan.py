@@ -6,17 +6,11 @@ from typing import Any
 
 import msgspec
 
+from calamari_api.resources.preview import Warned
+
 from ..cluster.queries import Command as Command
 from .expectations import Expectation
 from .query_expectations import QueryExpectation
-
-
-class Warned(msgspec.Struct, frozen=True):
-    """A warning about a value that Ceph accepts but that is risky."""
-
-    field: str
-    message: str
-
 
 EVERYBODY = "everybody"
 

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from enum import StrEnum
-from typing import Annotated, Any
+from typing import Any
 
 import msgspec
 
+from calamari_api.resources.request import Progress, RequestListedRow
+
 from ..base.clock import iso, now
-from ..formats import Time, Uuid, one_of
 from ..persistence.models import UserRequestRecord
 from .plan import Plan
 
@@ -40,45 +41,6 @@ TRANSITIONS: dict[State, frozenset[State]] = {
 
 class IllegalTransition(Exception):
     """A bug: the transition is not in TRANSITIONS."""
-
-
-class Progress(msgspec.Struct):
-    """A request's progress, such as PGs created or objects flushed from a cache."""
-
-    done: int
-    total: int
-
-
-class RequestListedRow(msgspec.Struct):
-    """A change to a cluster, executed asynchronously."""
-
-    id: Uuid
-    state: Annotated[str, one_of("submitted", "complete")]
-    error: bool
-    error_message: str
-    status: str
-    """Human-readable description of the current step"""
-    headline: str
-    requested_at: Time | None
-    completed_at: Time | None
-    phase: Annotated[
-        str, one_of("new", "submitted", "verifying", "unknown", "complete", "failed", "cancelled")
-    ]
-    """The state in more detail"""
-    error_code: str
-    fsid: str | None
-    user: str
-    """The user who submitted it"""
-    submitted_at: Time | None
-    server: str | None
-    """The minion that executes it"""
-    attempt: int
-    progress: Progress | None
-    """Set while it waits for something countable"""
-    object_type: str | None
-    """The resource that it changes, such as `pool`"""
-    object_id: str | None
-    """null if it does not change a single object, or creates one"""
 
 
 class UserRequest:

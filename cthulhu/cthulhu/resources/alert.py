@@ -2,52 +2,17 @@
 
 from __future__ import annotations
 
-from typing import Annotated
-
-import msgspec
-
+from calamari_api.resources.alert import AlertRow
 from cthulhu.base.clock import iso, now
 from cthulhu.base.yielding import yielding
 from cthulhu.cluster.view import ClusterView
 from cthulhu.events.event import Severity
-from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
-from cthulhu.monitoring.alerts.measures import SCOPES
 from cthulhu.monitoring.alerts.messages import measure_of, name_of
-from cthulhu.monitoring.alerts.mutes import AlertMuteRow, id_of, row_of
+from cthulhu.monitoring.alerts.mutes import id_of, row_of
 from cthulhu.persistence.alerts import Alert, Mute, Rule
 from cthulhu.resource import Query
 from cthulhu.resources.shared.bases import ListedResource
-
-
-class AlertRow(msgspec.Struct):
-    """A firing alert."""
-
-    id: str
-    rule: int
-    """Id of its alert_rule"""
-    name: str
-    """Name of the rule"""
-    severity: Annotated[str, one_of("CRITICAL", "ERROR", "WARNING", "INFO")]
-    fsid: str
-    scope: Annotated[str, one_of(*SCOPES)]
-    object: str
-    """Id of the OSD, pool, image, subvolume, bucket or S3 user, FQDN of the host, fsid; of a
-    `wait`, what it is about"""
-    object_name: str
-    """Display name of the object"""
-    unit: str
-    value: float
-    """The latest known value"""
-    threshold: float
-    condition: Annotated[str, one_of("above", "below")]
-    since: Time
-    age: float
-    """Age of the value in seconds; missing data does not resolve an alert"""
-    muted: bool
-    """It causes no events or notifications"""
-    mute: AlertMuteRow | None
-    """The alert's own mute, else its rule's"""
 
 
 class AlertResource(ListedResource):

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
+from calamari_api.resources.alert_mute import AlertMuteRow
 from cthulhu.manager import Manager
-from cthulhu.monitoring.alerts.mutes import AlertMuteRow, row_of
+from cthulhu.monitoring.alerts.mutes import row_of
 from cthulhu.persistence.alerts import Mute
 from cthulhu.resource import Caller, Query, Result
 from cthulhu.resources.shared.bases import ListedResource

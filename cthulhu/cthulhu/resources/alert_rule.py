@@ -2,44 +2,15 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Any
+from typing import Any
 
-import msgspec
-
+from calamari_api.resources.alert_rule import AlertRuleRow
 from cthulhu.events.event import Severity
-from cthulhu.formats import one_of
 from cthulhu.manager import Manager
-from cthulhu.monitoring.alerts.measures import SCOPES
 from cthulhu.monitoring.alerts.messages import measure_of
-from cthulhu.monitoring.alerts.mutes import AlertMuteRow, row_of
+from cthulhu.monitoring.alerts.mutes import row_of
 from cthulhu.persistence.alerts import Rule
 from cthulhu.resource import Caller, Query, Result, ServiceResource
-
-
-class AlertRuleRow(msgspec.Struct):
-    """A threshold on one measure of each object of a scope."""
-
-    id: int
-    name: str
-    enabled: bool
-    scope: Annotated[str, one_of(*SCOPES)]
-    measure: str
-    """A measure of the scope as listed by `metrics`, such as `fill` or `latency` for `osd`. For
-    `subvolume`, `bucket` and `s3_user`: `quota_fill` or `days_until_full`; for `bucket` also
-    `objects_per_shard`. For `rbd_image`: `mirror_overdue`. For `wait`: `stalled`"""
-    unit: str
-    condition: Annotated[str, one_of("above", "below")]
-    threshold: float
-    """In the measure's unit: 0.8 for 80 % of a `ratio`, seconds, bytes"""
-    lasting: int
-    """Seconds that the threshold must be passed before the alert fires"""
-    severity: Annotated[str, one_of("CRITICAL", "ERROR", "WARNING", "INFO")]
-    fsid: str | None
-    """The cluster that it applies to; null: all"""
-    muted: bool
-    """Its alerts cause no events or notifications"""
-    mute: AlertMuteRow | None
-
 
 DEFAULTS: dict[str, Any] = {
     "enabled": True,

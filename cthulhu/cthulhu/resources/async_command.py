@@ -5,6 +5,7 @@ from __future__ import annotations
 import secrets
 from typing import Any
 
+from calamari_api.common import RequestAccepted
 from cthulhu.errors import Invalid
 from cthulhu.manager import Manager
 from cthulhu.rados.command_lines import checked, parse
@@ -12,7 +13,6 @@ from cthulhu.requests.kind import AsyncCommand
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Caller, Result
 from cthulhu.resources.shared.bases import PostOnlyResource
-from cthulhu.wire import RequestAccepted
 
 TIMEOUT = 3600
 MAX_TIMEOUT = 7 * 24 * 3600 - 3600

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from cthulhu.cluster.client_io import BlockedIoRow as BlockedIoRow
+from calamari_api.resources.blocked_io import BlockedIoRow
 from cthulhu.manager import Manager
 from cthulhu.resource import Query
 from cthulhu.resources.shared.bases import ListedResource

@@ -5,11 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from calamari_api.resources.bucket import BucketRow
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import Fetched, FetchedResource, Query
-from cthulhu.storage.confirmation import Deletion as Deletion
 from cthulhu.storage.s3 import bucket_changes, buckets
-from cthulhu.storage.s3.buckets import BucketRow as BucketRow
 
 
 class BucketResource(FetchedResource):

@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-import msgspec
-
+from calamari_api.resources.cache_tier import CacheTierRow
 from cthulhu.cluster.osd_map import Pool
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
@@ -31,35 +30,6 @@ from cthulhu.resource import ClusterResource
 HIT_SETS = ("bloom", "explicit_hash", "explicit_object", "none")
 CREATABLE = frozenset({"pool", "cache_pool", "mode", "overlay", "force", *SETTINGS})
 CHANGEABLE = frozenset({"mode", "overlay", "force", *SETTINGS})
-
-
-class CacheTierRow(msgspec.Struct):
-    """A pool that caches another one."""
-
-    id: int
-    """Id of the cache pool"""
-    pool: str
-    """Name of the base pool"""
-    pool_id: int
-    cache_pool: str
-    """Name of the cache pool"""
-    cache_pool_id: int
-    mode: str
-    """writeback: the cache serves reads and writes; proxy: the base pool does, and cached objects
-    stay cached; readproxy: like proxy, but the cache serves the objects that it has; readonly: may
-    serve stale data; none: off"""
-    overlay: bool
-    """Clients of the base pool are redirected to the cache"""
-    hit_set_type: str
-    """How recent accesses are tracked; none: not at all"""
-    hit_set_period: int
-    """Seconds that one hit set covers"""
-    hit_set_count: int
-    """Number of hit sets kept"""
-    target_max_bytes: int
-    """Size at which the cache evicts; 0: unset, it never does"""
-    target_max_objects: int
-    """Object count at which the cache evicts; 0: unset"""
 
 
 class CacheTierRequestFactory(RequestFactory):

@@ -10,7 +10,6 @@ from cthulhu.cluster.command_output import typed
 from cthulhu.manager import Manager
 from cthulhu.resource import Caller, Result
 from cthulhu.resources.shared.bases import PostOnlyResource, body_as
-from cthulhu.rpc.cephx_keys import CephxKey as CephxKey
 from cthulhu.rpc.cephx_keys import SealedKey
 from cthulhu.storage.cephx import users
 from cthulhu.storage.cephx.protection import require_unprotected

@@ -7,45 +7,14 @@ from collections.abc import Sequence
 from datetime import UTC, datetime
 
 import gevent
-import msgspec
 
+from calamari_api.resources.cephx_user import CephxSession, CephxUserRow
 from cthulhu.base.clock import iso
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
-from cthulhu.formats import Time
 from cthulhu.resource import Fetched, FetchedResource, Query
 from cthulhu.storage.cephx import caps, changes, sessions, users
 from cthulhu.storage.cephx.protection import protection_of
-
-
-class CephxSession(msgspec.Struct):
-    """A client's session with a monitor."""
-
-    address: str
-    """With its nonce, such as 10.0.0.5:0/3141592653"""
-    host: str
-    """The name that the client reports; may be empty"""
-
-
-class CephxUserRow(msgspec.Struct):
-    """A cephx user."""
-
-    id: str
-    """Its name, such as client.backup"""
-    caps: dict[str, str]
-    """By service: mon, mgr, osd, mds"""
-    protected: str | None
-    """admin, bootstrap, calamari or daemon: neither changed nor its key shown; null: not"""
-    key_created: Time | None
-    """When its key was created"""
-    pending_key_created: Time | None
-    """null: it has no pending key"""
-    supports_pending_key: bool
-    """The cluster can keep the old key valid until the new one is first used"""
-    in_use: bool | None
-    """Somebody is connected as this user; null: not known, because a monitor did not answer"""
-    sessions: list[CephxSession]
-    """Those that are known"""
 
 
 class CephxUserResource(FetchedResource):

@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-import msgspec
-
+from calamari_api.resources.cli import CliReply
 from cthulhu.cluster.command_output import typed
 from cthulhu.errors import Invalid
 from cthulhu.manager import Manager
@@ -18,17 +17,6 @@ TIMEOUT = 60
 MAX_TIMEOUT = 300
 GRACE = 15.0
 """Seconds that the reply may take beyond the command's timeout."""
-
-
-class CliReply(msgspec.Struct):
-    """The output and exit status of a command."""
-
-    out: str
-    """Standard output"""
-    err: str
-    """Standard error"""
-    status: int
-    """Exit status; 110 after a timeout"""
 
 
 class _Sealed(CliReply, omit_defaults=True):

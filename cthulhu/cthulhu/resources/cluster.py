@@ -2,53 +2,19 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Any
+from typing import Any
 
-import msgspec
-
+from calamari_api.common import RequestAccepted
+from calamari_api.resources.cluster import ClusterRow
 from cthulhu.base.clock import iso
 from cthulhu.cluster.maps import Health
 from cthulhu.cluster.monitor import ClusterMonitor
 from cthulhu.cluster.releases import note_on
 from cthulhu.cluster.sync_objects import SyncType
-from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions.clusters import bootstrap, forget
 from cthulhu.resource import Caller, Query, Result
 from cthulhu.resources.shared.ctl_commands import TypedResource
-from cthulhu.wire import RequestAccepted
-
-
-class ClusterRow(msgspec.Struct):
-    """A Ceph cluster, and how current Calamari's data about it is."""
-
-    id: str
-    """FSID"""
-    name: str
-    """What its hosts call it, as in `ceph --cluster`: mostly `ceph`"""
-    display_name: str
-    """The name in pages, requests and events: that of its cluster spec, else `name`"""
-    update_time: Time | None
-    """When a monitor last confirmed the cluster's state"""
-    age: float | None
-    """Seconds since then"""
-    stale: bool
-    """The data may be out of date"""
-    health: Annotated[str, one_of("HEALTH_OK", "HEALTH_WARN", "HEALTH_ERR")] | None
-    error: str | None
-    """Why the data is not being updated"""
-    orchestrated: bool
-    """Calamari manages its daemons"""
-    client_io: Annotated[str, one_of("ok", "blocked", "unknown")]
-    """Whether clients can read and write; `blocked_io` has the causes and the pools"""
-    pg_summary_stale: bool
-    """No manager answers: PG states, usage and throughput are the last known, also in `status`"""
-    pg_summary_age: float | None
-    """While that is so: seconds since a manager last answered, if one ever has"""
-    release: int | None
-    """The release of Ceph that all its monitors have reached, such as 20"""
-    release_note: str | None
-    """Says so if that release is newer than those that Calamari knows"""
 
 
 class ClusterListResource(TypedResource):

@@ -7,64 +7,27 @@ from collections.abc import Sequence
 from difflib import unified_diff
 from typing import Any
 
-import msgspec
 import yaml
 
+from calamari_api.resources.cluster_spec import (
+    PARTS,
+    STORAGE_READY,
+    ClusterDraftRow,
+    ClusterSpecRow,
+)
 from cthulhu.base.clock import iso
 from cthulhu.base.redaction import redacted
 from cthulhu.declared import adoption, deleting
-from cthulhu.declared.conditions import PARTS, STORAGE_READY, ConditionRow
 from cthulhu.declared.controller import SpecController
 from cthulhu.declared.plan import Rights
 from cthulhu.declared.registry import Draft
 from cthulhu.errors import CommandNotValid, Conflict
-from cthulhu.formats import Time
 from cthulhu.manager import Manager
-from cthulhu.orchestrator.pending_changes import PlannedRow, progress, stored_plan
+from cthulhu.orchestrator.pending_changes import progress, stored_plan
 from cthulhu.orchestrator.steps import deletion
 from cthulhu.persistence.orchestrator import Declaration
 from cthulhu.resource import Caller, Query, Result
 from cthulhu.resources.shared.ctl_commands import TypedResource
-
-
-class ClusterSpecRow(msgspec.Struct):
-    """A declared cluster."""
-
-    id: str
-    """Its name"""
-    fsid: str
-    version: int
-    changed_at: Time
-    changed_by: str
-    document: dict[str, Any]
-    """The cluster spec. Secrets are redacted; submitting `(hidden)` keeps the stored value"""
-    text: str
-    """The same in YAML"""
-    state: str
-    """The first of the conditions that holds, or `NotReady`"""
-    conditions: list[ConditionRow]
-    plan: list[PlannedRow]
-    """The steps of this version, followed by those that have come up since"""
-    drift: list[str]
-    """Differences from the cluster spec"""
-
-
-class ClusterDraftRow(msgspec.Struct):
-    """A version of a cluster spec."""
-
-    version: int
-    changed_at: Time
-    changed_by: str
-    text: str
-    difference: str
-    """From the version before, as a unified diff"""
-    plan: list[PlannedRow]
-    notes: list[str]
-    """What the plan leaves out or could not check; what an adopted cluster's spec cannot express"""
-    plan_id: str | None = None
-    """Pass it on to apply exactly this plan, or nothing; null for a stored version"""
-    removes: list[str] = []
-    """The services, hosts and options that a planned version leaves out"""
 
 
 class ClusterSpecResource(TypedResource):

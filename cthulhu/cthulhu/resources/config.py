@@ -4,19 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-import msgspec
-
+from calamari_api.resources.config import ConfigRow
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotReady
 from cthulhu.resources.shared.bases import NamedResource
-
-
-class ConfigRow(msgspec.Struct):
-    """One option, with its value as Ceph prints it."""
-
-    key: str
-    value: str
 
 
 class ConfigResource(NamedResource):

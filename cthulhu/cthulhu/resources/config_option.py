@@ -6,9 +6,8 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 from uuid import uuid4
 
-import msgspec
-
 from calamari_agent.secret_rule import digest_of
+from calamari_api.resources.config_option import ConfigOptionRow
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import CalamariError, Invalid
@@ -22,42 +21,6 @@ from cthulhu.resource import Query
 from cthulhu.resources.shared.bases import NamedResource
 
 MAX_MATCHES = 100
-
-
-class ConfigOptionRow(msgspec.Struct):
-    """A configuration option and its value. Values are strings as Ceph prints them."""
-
-    id: str
-    """`<who>:<name>`, with ~ for each slash"""
-    name: str
-    section: str | None
-    """Section: global, osd, osd.3, ...; null: the option is not set"""
-    mask: str
-    """Limits the section: class:hdd, host:node1"""
-    value: str | None
-    """null: it is secret, and never shown"""
-    secret: bool
-    source: str
-    """database or default; for a daemon: mon, file, override or default"""
-    default: str | None
-    type: str | None
-    level: str | None
-    """basic, advanced or dev"""
-    description: str | None
-    can_update_at_runtime: bool | None
-    needs_restart: bool | None
-    """A new value takes effect only when the daemon restarts"""
-    enum_values: list[str]
-    """Allowed values; empty: not an enumeration"""
-    min: str | None
-    max: str | None
-    services: list[str]
-    """Daemon types that use it: osd, mon, common, ..."""
-    see_also: list[str]
-    """Related options"""
-    long_description: str | None
-    settable: bool | None
-    """false: it can only be set in ceph.conf"""
 
 
 class ConfigOptionRequestFactory(RequestFactory):

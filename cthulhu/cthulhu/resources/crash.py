@@ -3,53 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from datetime import UTC, datetime
 from typing import Any
 
-import msgspec
-
-from cthulhu.base.clock import iso
+from calamari_api.resources.crash import CrashReportRow, CrashRow
 from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
-from cthulhu.formats import Time
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.resources.shared.bases import NamedResource
 
 COMMANDS = ("archive",)
-
-
-class CrashRow(msgspec.Struct):
-    """A crash of a daemon or mgr module."""
-
-    id: str
-    timestamp: Time
-    """When it crashed"""
-    archived: Time | None = None
-    """null: not archived; it raises a health warning for two weeks"""
-    entity_name: str = ""
-    """The daemon, such as osd.3"""
-    process_name: str = ""
-    mgr_module: str | None = None
-    """The mgr module that crashed, if any"""
-    utsname_hostname: str = ""
-    """Its host"""
-    ceph_version: str = ""
-
-    def __post_init__(self) -> None:
-        self.timestamp = _in_utc(self.timestamp)
-        self.archived = _in_utc(self.archived) if self.archived else None
-
-
-class CrashReportRow(CrashRow):
-    """A full crash report."""
-
-    assert_msg: str | None = None
-    """The failed assertion, if any"""
-    backtrace: list[str] = []
-    stack_sig: str | None = None
-    """Equal for crashes with the same backtrace"""
 
 
 class CrashRequestFactory(RequestFactory):
@@ -91,11 +55,6 @@ def report_of(view: ClusterView, crash_id: str) -> CrashReportRow:
 
 def _with_id(crash: dict[str, Any]) -> dict[str, Any]:
     return {**crash, "id": crash["crash_id"]}
-
-
-def _in_utc(text: str) -> str:
-    """ISO 8601; Ceph sometimes omits the UTC marker."""
-    return iso(datetime.fromisoformat(text).replace(tzinfo=UTC))
 
 
 RESOURCE = CrashResource()

@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Any
 
-import msgspec
-
+from calamari_api.resources.crush_node import CrushItemRow, CrushNodeRow
 from cthulhu.cluster.crush import ONE, SHADOW, Crush, CrushBucket
 from cthulhu.cluster.crush_moves import (
     bucket_named,
@@ -32,28 +31,6 @@ from cthulhu.requests.query_expectations import OptionIs, QueryExpectation
 from cthulhu.resource import ClusterResource
 
 COMMANDS = ("move", "rename", "reweight")
-
-
-class CrushItemRow(msgspec.Struct, gc=False):
-    id: int
-    """OSDs have ids from 0, buckets below 0"""
-    weight: float
-    pos: int
-
-
-class CrushNodeRow(msgspec.Struct, gc=False):
-    """A CRUSH bucket and its items."""
-
-    bucket_type: str
-    """Name of its crush_type"""
-    hash: str
-    name: str
-    weight: float
-    """By convention 1.0 for 1 TiB"""
-    alg: str
-    items: list[CrushItemRow]
-    """OSDs and buckets in it"""
-    id: int
 
 
 class CrushNodeRequestFactory(RequestFactory):

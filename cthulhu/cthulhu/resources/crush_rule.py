@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from calamari_api.resources.crush_rule import CrushRuleRow
 from cthulhu.cluster.crush import SHADOW, CrushRule
-from cthulhu.cluster.crush_rules import CrushRuleRow, rule_row, type_number
+from cthulhu.cluster.crush_rules import rule_row, type_number
 from cthulhu.cluster.crush_steps import BadSteps, Triple, parse, stored
 from cthulhu.cluster.osd_map import OsdMap
 from cthulhu.cluster.sync_objects import SyncType

@@ -4,20 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-import msgspec
-
-from cthulhu.cluster.crush_rules import CrushRuleRow, rule_row
+from calamari_api.resources.crush_rule import CrushRuleRow
+from calamari_api.resources.crush_rule_set import CrushRuleSetRow
+from cthulhu.cluster.crush_rules import rule_row
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import ClusterResource
-
-
-class CrushRuleSetRow(msgspec.Struct):
-    """A CRUSH ruleset."""
-
-    id: int
-    """Since Luminous the id of its only rule"""
-    rules: list[CrushRuleRow]
 
 
 class CrushRuleSetResource(ClusterResource):

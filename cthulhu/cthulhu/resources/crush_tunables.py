@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-import msgspec
-
+from calamari_api.resources.crush_tunables import CrushTunablesRow
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Invalid
@@ -21,27 +20,6 @@ _PROFILE_MARKERS: dict[str, dict[str, int | str]] = {
     "legacy": {"legacy_tunables": 1},
 }
 """Profiles that the map reports under another name, and the values that identify them."""
-
-
-class CrushTunablesRow(msgspec.Struct):
-    """The CRUSH tunables and their profile."""
-
-    profile: str
-    """`unknown` if the values match no profile"""
-    optimal_tunables: bool
-    """The values are this release's optimal profile"""
-    legacy_tunables: bool
-    minimum_required_version: str
-    """Oldest release that clients may run"""
-    choose_local_tries: int
-    choose_local_fallback_tries: int
-    choose_total_tries: int
-    chooseleaf_descend_once: int
-    chooseleaf_vary_r: int
-    chooseleaf_stable: int
-    straw_calc_version: int
-    allowed_bucket_algs: int
-    """Bit 1 << algorithm for each"""
 
 
 VALUES = CrushTunablesRow.__struct_fields__[4:]

@@ -4,19 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-import msgspec
-
+from calamari_api.resources.crush_type import CrushTypeRow
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import ClusterResource
-
-
-class CrushTypeRow(msgspec.Struct):
-    """A type of CRUSH bucket."""
-
-    id: int
-    """0 is an OSD; higher numbers are higher in the hierarchy"""
-    name: str
 
 
 class CrushTypeResource(ClusterResource):

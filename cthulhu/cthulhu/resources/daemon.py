@@ -2,52 +2,23 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Any
+from typing import Any
 
-import msgspec
-
+from calamari_api.common import RequestAccepted
+from calamari_api.resources.daemon import AdmissionRow, DaemonRow
 from cthulhu.base.clock import from_epoch, iso
 from cthulhu.base.yielding import Yielder, yielding
 from cthulhu.errors import CommandNotValid, MethodNotAllowed, NotFound
-from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import daemons
 from cthulhu.orchestrator.actions.lookup import find_daemon
-from cthulhu.orchestrator.admission import AdmissionRow as AdmissionRow
 from cthulhu.orchestrator.reports import DaemonReport
 from cthulhu.orchestrator.snapshot import HostState, service_of
 from cthulhu.orchestrator.steps.step import VERB_HEADLINES
-from cthulhu.orchestrator.stops import StopRow, StopsByDaemon, stop_row
+from cthulhu.orchestrator.stops import StopsByDaemon, stop_row
 from cthulhu.resource import Caller, Query, Result
 from cthulhu.resources.shared.bases import UnmanagedRows
 from cthulhu.resources.shared.ctl_commands import TypedResource
-from cthulhu.wire import RequestAccepted
-
-
-class DaemonRow(msgspec.Struct):
-    """A daemon, whether or not it runs."""
-
-    id: str
-    """Type and name, such as `mds.cephfs.n2`"""
-    type: str
-    daemon_id: str
-    host: str
-    service: str | None
-    """The service that it belongs to; null: Calamari did not deploy it"""
-    state: Annotated[str, one_of("running", "starting", "stopped", "error", "unknown")]
-    """unknown: its host does not report"""
-    why: str
-    """The last log lines of a failed daemon"""
-    since: Time | None
-    """When it was started"""
-    version: str | None
-    memory: int | None
-    """Bytes"""
-    ports: list[int]
-    commands: list[str]
-    """The commands that are valid now"""
-    stopped: StopRow | None
-    """Who stopped it through Calamari; null once it has run again"""
 
 
 class DaemonResource(TypedResource):

@@ -2,36 +2,12 @@
 
 from __future__ import annotations
 
-from typing import Annotated
-
-import msgspec
-
-from cthulhu.formats import one_of
+from calamari_api.resources.daemon_type import DaemonTypeRow, TypeOptionRow
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.daemon_types import TYPES, DaemonType
 from cthulhu.orchestrator.specs import kind_of_field
 from cthulhu.resource import Query
 from cthulhu.resources.shared.bases import ListedResource
-
-
-class TypeOptionRow(msgspec.Struct):
-    """An option in the service spec of this daemon type."""
-
-    name: str
-    kind: Annotated[str, one_of("text", "integer", "switch", "words")]
-    help: str
-
-
-class DaemonTypeRow(msgspec.Struct):
-    """A type of daemon."""
-
-    id: str
-    """As in the names of services and daemons, such as `rbd-mirror`"""
-    needs_service_id: bool
-    """Its services need an id, and there can be several"""
-    default_count: int | None
-    """Number of daemons if the placement gives none; null: one per host"""
-    options: list[TypeOptionRow]
 
 
 class DaemonTypeResource(ListedResource):

@@ -7,42 +7,13 @@ from typing import Any
 
 import msgspec
 
+from calamari_api.resources.device import DeviceHealthRow, DeviceRow, PlaceRow
 from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
-from cthulhu.formats import Time
-from cthulhu.rados.osds.smart import DeviceHealthRow, last_reading
+from cthulhu.rados.osds.smart import last_reading
 from cthulhu.resource import Query
 from cthulhu.resources.shared.bases import NamedResource, ceph_time
-
-
-class PlaceRow(msgspec.Struct):
-    """Where a disk is attached."""
-
-    host: str
-    """Host name as Ceph reports it"""
-    dev: str
-    """Device name, such as sda"""
-
-
-class DeviceRow(msgspec.Struct):
-    """A disk that daemons of the cluster use."""
-
-    id: str
-    """Vendor, model and serial number"""
-    location: list[PlaceRow]
-    daemons: list[str]
-    """Daemons that use it: osd.3, mon.a, ..."""
-    servers: list[str]
-    """FQDNs of the hosts of these daemons"""
-    wear: float | None
-    """Wear level, 0 to 1; null: not reported"""
-    fails_after: Time | None
-    """Earliest predicted time of failure"""
-    fails_before: Time | None
-    """Latest predicted time of failure"""
-    foretold_at: Time | None
-    """When the prediction was made; null: there is none"""
 
 
 class _Device(msgspec.Struct):

@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-import msgspec
-
+from calamari_api.resources.device_class import DeviceClassRow
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Conflict
@@ -15,18 +14,6 @@ from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.query_expectations import DeviceClassExists
 from cthulhu.resources.shared.bases import NamedResource
-
-
-class DeviceClassRow(msgspec.Struct):
-    """A device class, the OSDs that have it, and the CRUSH rules that are limited to it."""
-
-    id: str
-    """The name"""
-    name: str
-    osds: list[int]
-    """Ids of the OSDs that have it"""
-    crush_rules: list[int]
-    """Ids of the CRUSH rules that are limited to it"""
 
 
 def class_names(view: ClusterView) -> list[str]:

@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Annotated, Any
+from typing import Any
 
-import msgspec
-
+from calamari_api.common import RequestAccepted
+from calamari_api.resources.disk import DiskContent, DiskRow
 from cthulhu.errors import CommandNotValid, MethodNotAllowed, NotFound
-from cthulhu.formats import one_of
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import disks, osds
 from cthulhu.orchestrator.actions.disks import OsdMaps, id_of
@@ -19,64 +18,6 @@ from cthulhu.orchestrator.reports import identity_of, is_among
 from cthulhu.orchestrator.snapshot import ClusterSnapshot, HostState
 from cthulhu.resource import Caller, Query, Result
 from cthulhu.resources.shared.ctl_commands import TypedResource
-from cthulhu.wire import RequestAccepted
-
-KINDS = (
-    "osd", "osd_group", "mounted", "file_system", "swap", "raid", "luks", "lvm", "volume",
-    "partition_table", "partition", "mapping", "unreadable", "unknown",
-)  # fmt: skip
-
-
-class DiskContent(msgspec.Struct):
-    """Something that a disk holds."""
-
-    kind: Annotated[str, one_of(*KINDS)]
-    """`osd_group`: an empty volume group for OSDs; `lvm`: any other; `mapping`: device mapper"""
-    path: str
-    """The disk, or its partition or volume"""
-    text: str
-    """A description"""
-    osd: int | None = None
-    osd_uuid: str | None = None
-    cluster: str | None = None
-    """fsid of the OSD's cluster"""
-    role: str | None = None
-    """What it is to the OSD: `block`, `db` or `wal`; of FileStore, `data` or `journal`"""
-    encrypted: bool = False
-    in_map: bool | None = None
-    """Whether the OSD is still in its cluster's map; null: no OSD, or the map is unknown"""
-
-
-class DiskRow(msgspec.Struct):
-    """A disk of a host."""
-
-    id: str
-    """Host and name, such as `n1:sdb`"""
-    host: str
-    path: str
-    device_id: str
-    """Vendor, model and serial number, as Ceph calls the device; empty where it has none"""
-    vendor: str
-    model: str
-    type: Annotated[str, one_of("hdd", "ssd", "unknown")]
-    size: int
-    """Bytes"""
-    available: bool
-    """It can become an OSD"""
-    rejected_reasons: list[str]
-    """Why not"""
-    osd: int | None
-    """The OSD whose data it holds; of several, the first"""
-    cluster: str | None
-    """fsid of the cluster that this OSD belongs to"""
-    kept_empty: bool
-    """No service takes it, though it is available: its OSD was removed without replacement"""
-    identity: str
-    """Identifies the disk when its path changes; without a serial number, only until a reboot"""
-    names: list[str]
-    """Its other paths, such as those below /dev/disk/by-id/"""
-    holds: list[DiskContent]
-    """Everything on the disk"""
 
 
 class DiskResource(TypedResource):

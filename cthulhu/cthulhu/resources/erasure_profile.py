@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-import msgspec
-
+from calamari_api.resources.erasure_profile import ErasureProfileRow
+from calamari_api.resources.preview import Warned
 from cthulhu.cluster.osd_map import OsdMap
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
@@ -20,41 +20,9 @@ from cthulhu.rados.pools.erasure import (
 )
 from cthulhu.rados.pools.validation import is_name
 from cthulhu.requests.factory import RequestFactory
-from cthulhu.requests.plan import Plan, Warned
+from cthulhu.requests.plan import Plan
 from cthulhu.requests.pool_expectations import ProfileIs
 from cthulhu.resources.shared.bases import NamedResource
-
-
-class ErasureProfileRow(msgspec.Struct):
-    """An erasure-code profile. Parameters that its plugin lacks are null."""
-
-    id: str
-    """The name"""
-    name: str
-    plugin: str
-    technique: str | None
-    k: int | None
-    """Data chunks, at least 2"""
-    m: int | None
-    """Coding chunks: the number that may be lost"""
-    l: int | None  # noqa: E741 (Ceph's name)
-    """lrc: chunks in a locality group; k + m is a multiple of it"""
-    c: int | None
-    """shec: durability estimator, at most m"""
-    d: int | None
-    """clay: chunks read for a repair, from k to k + m - 1"""
-    w: int | None
-    """jerasure, shec: word size in bits"""
-    crush_root: str | None
-    """CRUSH bucket below which chunks are placed; default: `default`"""
-    crush_failure_domain: str | None
-    """CRUSH type across which chunks are spread; default: `host`"""
-    crush_device_class: str | None
-    """Only OSDs of this class"""
-    pools: list[str]
-    """Pools that use it"""
-    parameters: dict[str, str]
-    """All parameters, as Ceph stores them"""
 
 
 class ErasureProfileRequestFactory(RequestFactory):

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
+from calamari_api.resources.event import EventRow
 from cthulhu.errors import NotFound
-from cthulhu.events.event import EventRow, row_of, severity_of
+from cthulhu.events.event import row_of, severity_of
 from cthulhu.listing.parameters import between, parse
 from cthulhu.manager import Manager
 from cthulhu.persistence import events as table

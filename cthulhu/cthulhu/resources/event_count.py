@@ -5,12 +5,10 @@ from __future__ import annotations
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-import msgspec
-
+from calamari_api.resources.event_count import EventCountRow, EventCountSlot
 from cthulhu.base.clock import from_epoch, iso, now
 from cthulhu.errors import Invalid, NotFound
 from cthulhu.events.event import Severity, severity_of
-from cthulhu.formats import Time
 from cthulhu.listing.parameters import parse
 from cthulhu.manager import Manager
 from cthulhu.persistence import events as table
@@ -24,30 +22,6 @@ DAY = timedelta(days=1)
 _FIRST = datetime.min.replace(tzinfo=UTC)
 _NAMES = tuple(Severity.__members__)
 _FILTERS = ("service_type", "service_id")
-
-
-class EventCountSlot(msgspec.Struct, rename={"from_": "from"}):
-    """Event counts in one time slot."""
-
-    from_: Time
-    until: Time
-    """End of the slot, exclusive"""
-    total: int
-    severities: dict[str, int]
-    """Counts by severity"""
-
-
-class EventCountRow(msgspec.Struct):
-    """Event counts in a time range."""
-
-    since: Time
-    until: Time
-    width: int
-    """Seconds per slot"""
-    total: int
-    """Events in all slots together"""
-    slots: list[EventCountSlot]
-    """Non-empty slots, oldest first; they start at multiples of `width`"""
 
 
 class EventCountResource(ServiceResource):

@@ -7,13 +7,12 @@ from collections.abc import Sequence
 
 import gevent
 
+from calamari_api.resources.filesystem import FilesystemDeletion, FilesystemRow
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import CalamariError, NotFound
 from cthulhu.resource import Fetched, FetchedResource, Query
 from cthulhu.storage.cephfs import clients, filesystems, pools, ranks, removal
-from cthulhu.storage.cephfs.filesystems import FilesystemRow as FilesystemRow
-from cthulhu.storage.cephfs.removal import FilesystemDeletion as FilesystemDeletion
 
 
 class FilesystemResource(FetchedResource):

@@ -4,15 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime, timedelta
-from typing import Annotated, Any
+from typing import Any
 
-import msgspec
-
+from calamari_api.common import RequestAccepted
+from calamari_api.resources.flag import FlagRow
 from cthulhu.base.clock import iso, now
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Invalid, MethodNotAllowed
-from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
 from cthulhu.persistence.flags import FlagHold
 from cthulhu.persistence.listing import moment
@@ -20,29 +19,8 @@ from cthulhu.rados.flags.scopes import ScopedFlag, flags_in, validated_flag
 from cthulhu.requests.detail import command_lines
 from cthulhu.resource import Caller, Query, Result
 from cthulhu.resources.shared.bases import ListedResource
-from cthulhu.wire import RequestAccepted
 
 MAX_EXPIRY = 10 * 365 * 86400
-
-
-class FlagRow(msgspec.Struct):
-    """A flag that is set, or about to be."""
-
-    id: str
-    """noout, noout.host.node1, noup.osd.3"""
-    flag: str
-    scope: Annotated[str, one_of("cluster", "host", "bucket", "class", "osd")]
-    """What it applies to: the cluster, a host, another CRUSH bucket, a device class or an OSD"""
-    target: str | None
-    """Name of the bucket or class, id of the OSD"""
-    set_by: str | None
-    """null: not set through Calamari"""
-    reason: str | None
-    expires_at: Time | None
-    """When Calamari unsets it"""
-    since: Time | None
-    state: Annotated[str, one_of("set", "setting", "unsetting")]
-    """setting, unsetting: the request is still running"""
 
 
 class FlagResource(ListedResource):

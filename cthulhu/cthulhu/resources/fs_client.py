@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from calamari_api.resources.fs_client import FsClientRow
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import Fetched, FetchedResource, Query
 from cthulhu.storage.cephfs import clients, eviction
-from cthulhu.storage.cephfs.clients import FsClientRow as FsClientRow
 
 
 class FsClientResource(FetchedResource):

@@ -5,10 +5,10 @@ from __future__ import annotations
 import time
 from collections.abc import Sequence
 
+from calamari_api.resources.fs_directory import FsDirectoryRow
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import Fetched, FetchedResource, Query
 from cthulhu.storage.cephfs import directories, ranks
-from cthulhu.storage.cephfs.directories import FsDirectoryRow as FsDirectoryRow
 
 
 class FsDirectoryResource(FetchedResource):

@@ -5,11 +5,11 @@ from __future__ import annotations
 import time
 from collections.abc import Sequence
 
+from calamari_api.resources.fs_schedule import FsScheduleRow
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import Fetched, FetchedResource, Query
 from cthulhu.storage.cephfs import paths, ranks, schedule_room, schedules
 from cthulhu.storage.cephfs.schedule_changes import FsScheduleRequestFactory
-from cthulhu.storage.cephfs.schedules import FsScheduleRow as FsScheduleRow
 
 
 class FsScheduleResource(FetchedResource):

@@ -2,32 +2,11 @@
 
 from __future__ import annotations
 
-import msgspec
-
+from calamari_api.resources.health import HealthRow
 from cthulhu.base.clock import from_epoch, iso
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
-from cthulhu.formats import Time
 from cthulhu.resource import ClusterResource
-
-
-class HealthRow(msgspec.Struct):
-    """The cluster's health status and the checks behind it."""
-
-    status: str
-    """HEALTH_OK, HEALTH_WARN or HEALTH_ERR"""
-    errors: int
-    """Checks of severity HEALTH_ERR, without muted ones"""
-    warnings: int
-    """Checks of severity HEALTH_WARN, without muted ones"""
-    muted: int
-    """Checks that are raised but muted"""
-    checks: list[str]
-    """Codes of the checks that are not muted, errors first"""
-    since: Time | None
-    """When the oldest of these checks was first seen"""
-    reported_at: Time | None
-    """When this report arrived; X-Calamari-Age says when it was last confirmed"""
 
 
 class HealthResource(ClusterResource):

@@ -6,15 +6,13 @@ import re
 from collections.abc import Iterable, Sequence
 from typing import Any
 
-import msgspec
-
+from calamari_api.resources.health_check import ExplanationRow, HealthCheckRow, MuteRow
 from cthulhu.base.clock import iso
 from cthulhu.cluster.maps import HealthCheck, HealthMute
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Conflict, Invalid, NotFound, NotReady
-from cthulhu.formats import Time
-from cthulhu.monitoring.health.affected import Affected, affected
+from cthulhu.monitoring.health.affected import affected
 from cthulhu.monitoring.health.explanations import documentation, explain
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
@@ -23,57 +21,6 @@ from cthulhu.resources.shared.bases import ceph_time
 
 _CODE = re.compile(r"[A-Z][A-Z0-9_]{0,63}")
 MAX_TTL = 10 * 365 * 86400
-
-
-class MuteRow(msgspec.Struct):
-    """The mute of a health check."""
-
-    until: Time | None
-    """null: until it is unmuted"""
-    sticky: bool
-    """The mute stays when the check clears or gets worse"""
-    user: str | None
-    """Who muted it; null when that was not done through Calamari"""
-    reason: str | None
-    since: Time | None
-
-
-class HealthCheckRow(msgspec.Struct):
-    """A health check that is raised or muted."""
-
-    id: str
-    """Ceph's code of the check, such as OSD_DOWN"""
-    active: bool
-    """false: it is muted, but not raised now"""
-    severity: str | None
-    """HEALTH_WARN or HEALTH_ERR"""
-    summary: str
-    count: int
-    detail: list[str]
-    """Ceph's messages, at most 50"""
-    objects: list[Affected]
-    """The objects that the messages name"""
-    muted: bool
-    mute: MuteRow | None
-    since: Time | None
-    """When Calamari first saw it"""
-    meaning: str | None
-    """What it means"""
-    advice: str | None
-    """What to do about it"""
-    documentation: str
-    """URL in Ceph's documentation"""
-
-
-class ExplanationRow(msgspec.Struct):
-    """The explanation of a health check, raised or not."""
-
-    meaning: str
-    """What it means"""
-    advice: str
-    """What to do about it"""
-    documentation: str
-    """URL in Ceph's documentation"""
 
 
 class HealthCheckRequestFactory(RequestFactory):

@@ -4,32 +4,14 @@ from __future__ import annotations
 
 from typing import Any
 
-import msgspec
-
+from calamari_api.resources.health_history import HealthHistoryRow
 from cthulhu.base.clock import iso
 from cthulhu.errors import NotFound
-from cthulhu.formats import Time
 from cthulhu.listing.parameters import between, parse
 from cthulhu.manager import Manager
 from cthulhu.persistence import health as table
 from cthulhu.persistence.models import HealthCheckRecord
 from cthulhu.resource import Query, ServiceResource
-
-
-class HealthHistoryRow(msgspec.Struct):
-    """One period in which a health check was raised."""
-
-    id: int
-    code: str
-    """Ceph's code of the check, such as OSD_DOWN"""
-    severity: str
-    """HEALTH_WARN or HEALTH_ERR"""
-    message: str
-    """Its last summary"""
-    since: Time | None = msgspec.field(name="from")
-    """When Calamari first saw it"""
-    until: Time | None = msgspec.field(name="to")
-    """null: it is still raised"""
 
 
 class HealthHistoryResource(ServiceResource):

@@ -2,58 +2,21 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Any
+from typing import Any
 
-import msgspec
-
+from calamari_api.resources.daemon import AdmissionRow
+from calamari_api.resources.host import HostRow
 from cthulhu.base.clock import iso
 from cthulhu.errors import CommandNotValid, NotFound
-from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import hosts
 from cthulhu.orchestrator.actions.lookup import added_host
-from cthulhu.orchestrator.admission import AdmissionRow as AdmissionRow
 from cthulhu.orchestrator.snapshot import NO_SCHEDULE
 from cthulhu.orchestrator.steps.access import why_unavailable
 from cthulhu.orchestrator.waits import Waiting
 from cthulhu.persistence.orchestrator import DesiredHost
 from cthulhu.resource import Caller, Query, Result
 from cthulhu.resources.shared.ctl_commands import TypedResource
-
-
-class HostRow(msgspec.Struct):
-    """A host that may run daemons."""
-
-    name: str
-    """Its host name"""
-    fqdn: str
-    """Its `server`"""
-    addr: str
-    """Where its daemons listen, unless a placement says something else"""
-    labels: list[str]
-    """Labels for placements. With `_no_schedule` it gets no new daemons"""
-    location: dict[str, str]
-    """Its CRUSH location, such as `{"rack": "r1"}`"""
-    clusters: list[str]
-    """fsids of the clusters that may have daemons here"""
-    status: Annotated[
-        str, one_of("ok", "offline", "unmanaged", "maintenance", "draining", "leaving")
-    ]
-    """unmanaged: its own configuration does not let Calamari run daemons there"""
-    why: str
-    """What is wrong and how to fix it; empty if nothing is"""
-    waiting_since: Time | None
-    """Since when a step on it waits; null: none does"""
-    daemons: list[str]
-    """Of all clusters, such as `osd.3`"""
-    ceph_version: str | None
-    """Of the installed packages"""
-    runs_units_by: str | None
-    """systemd, or Calamari's own supervisor"""
-    facts: dict[str, Any]
-    """CPUs, memory, kernel and other facts"""
-    added_at: Time | None
-    added_by: str
 
 
 class HostResource(TypedResource):

@@ -4,18 +4,16 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Sequence
-from typing import Annotated, Any
+from typing import Any
 
-import msgspec
-
-from cthulhu.cluster.heartbeat import AgentProblem
+from calamari_api.resources.key import KeyAgentRow, KeyRow
+from calamari_api.resources.server import AgentProblem, Doctor
 from cthulhu.cluster.servers import ServerMonitor
 from cthulhu.errors import Conflict, GatewayError, Invalid, NotFound
 from cthulhu.events.eventer import Severity
-from cthulhu.formats import one_of
 from cthulhu.manager import Manager
 from cthulhu.resource import Caller, Query, Result, ServiceResource
-from cthulhu.resources.shared.doctor import Doctor, examine_key
+from cthulhu.resources.shared.doctor import examine_key
 
 STATUSES = ("accepted", "rejected")
 """What a pending key (`pre`) can become."""
@@ -46,26 +44,6 @@ _NOT_ACCEPTED = {
         "If the host was reinstalled, delete the key here; otherwise find out who uses its id",
     ),
 }
-
-
-class KeyAgentRow(msgspec.Struct):
-    """The state of the agent behind a minion key."""
-
-    state: Annotated[str, one_of("ok", "error", "late", "unknown", "silent", "not_accepted")]
-    server: str | None
-    """FQDN of the host"""
-    problems: list[AgentProblem]
-
-
-class KeyRow(msgspec.Struct):
-    """The key of a Salt minion."""
-
-    id: str
-    """Minion id"""
-    status: Annotated[str, one_of("pre", "accepted", "rejected", "denied")]
-    fingerprint: str | None
-    """Compare it with the one on the host"""
-    agent: KeyAgentRow
 
 
 class KeyResource(ServiceResource):

@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
+from calamari_api.resources.load import SOURCES, LoadRow
 from cthulhu.errors import NotFound
 from cthulhu.manager import Manager
 from cthulhu.resource import Query, ServiceResource
-from cthulhu.storage.usage.load.rows import SOURCES
-from cthulhu.storage.usage.load.rows import LoadRow as LoadRow
 from cthulhu.storage.usage.scopes import visible
 
 

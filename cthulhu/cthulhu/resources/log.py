@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from typing import Any
 
+from calamari_api.resources.log import Lines
+from cthulhu.cluster.cluster_log import log_line
 from cthulhu.cluster.log_range import query_lines
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound, NotReady
 from cthulhu.manager import Manager
 from cthulhu.resource import LastKnown, Query, ServiceResource
-from cthulhu.resources.shared.host_logs import Lines
 
 
 class LogResource(ServiceResource):
@@ -21,7 +22,7 @@ class LogResource(ServiceResource):
             raise NotFound("log is below a cluster only")
         cluster = manager.cluster(fsid)
         rows, confirmed = query_lines(cluster.view, cluster.log, query)
-        text = Lines("\n".join(row.text(address_of(cluster.view, row.who)) for row in rows))
+        text = Lines("\n".join(log_line(row, address_of(cluster.view, row.who)) for row in rows))
         return text if confirmed else LastKnown(text)
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> Any:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from cthulhu.cluster.cluster_log import LogEntryRow
+from calamari_api.resources.log_entry import LogEntryRow
 from cthulhu.cluster.log_queries import MAX_LINES
 from cthulhu.cluster.log_range import query_lines
 from cthulhu.errors import NotFound

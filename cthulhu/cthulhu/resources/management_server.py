@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from calamari_api.resources.management_server import ManagementServerRow
 from cthulhu.manager import Manager
-from cthulhu.persistence.management_servers import ManagementServerRow
 from cthulhu.resource import Query
 from cthulhu.resources.shared.bases import ListedResource
 

@@ -6,27 +6,10 @@ from collections.abc import Sequence
 
 import msgspec
 
+from calamari_api.resources.mgr import MgrRow
 from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resources.shared.bases import NamedResource
-
-
-class MgrRow(msgspec.Struct):
-    """A manager."""
-
-    name: str
-    active: bool
-    """false: a standby"""
-    available: bool
-    """Active, and serves commands"""
-    server: str | None
-    """FQDN of the host"""
-    addr: str | None
-    """null for a standby"""
-    version: str | None
-    """Ceph version, such as 16.2.15"""
-    hostname: str | None
-    """The host name that it reports"""
 
 
 class _Standby(msgspec.Struct):

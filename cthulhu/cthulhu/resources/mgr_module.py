@@ -7,6 +7,7 @@ from typing import Any
 
 import msgspec
 
+from calamari_api.resources.mgr_module import MgrModuleRow, ModuleOptionRow
 from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Conflict, Invalid, NotFound
@@ -17,41 +18,6 @@ from cthulhu.requests.query_expectations import ModuleIs
 from cthulhu.resources.shared.bases import NamedResource
 
 QUERIES: list[tuple[str, dict[str, Any]]] = [("mgr module ls", {}), ("mgr dump", {})]
-
-
-class ModuleOptionRow(msgspec.Struct):
-    """An option of a module."""
-
-    id: str
-    """Name in the configuration database (`config_option`), where it is set"""
-    name: str
-    """As the module calls it"""
-    type: str
-    level: str
-    """basic, advanced or dev"""
-    description: str
-    default: str
-    value: str | None
-    """null: it is secret, and never shown"""
-    is_set: bool
-    """false: the value is the default"""
-    enum_values: list[str]
-    """Allowed values; empty: not an enumeration"""
-
-
-class MgrModuleRow(msgspec.Struct):
-    """A mgr module."""
-
-    id: str
-    """The name"""
-    enabled: bool
-    always_on: bool
-    """This release of Ceph always runs it: it cannot be disabled"""
-    can_run: bool | None
-    """null: no manager has reported it yet"""
-    error: str | None
-    """Why it cannot run"""
-    options: list[ModuleOptionRow]
 
 
 class _Option(msgspec.Struct):

@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-import msgspec
-
+from calamari_api.resources.mon import MonRow
 from cthulhu.cluster.maps import MonMap
 from cthulhu.cluster.quorum import Quorum, quorum_of
 from cthulhu.cluster.sync_objects import SyncType
@@ -14,18 +13,6 @@ from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
 from cthulhu.resource import Query
 from cthulhu.resources.shared.bases import NamedResource
-
-
-class MonRow(msgspec.Struct):
-    """A monitor."""
-
-    name: str
-    rank: int
-    in_quorum: bool
-    leader: bool
-    server: str | None
-    """FQDN of the host"""
-    addr: str
 
 
 class MonResource(NamedResource):

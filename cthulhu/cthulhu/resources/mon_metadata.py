@@ -7,6 +7,7 @@ from collections.abc import Sequence
 import gevent
 import msgspec
 
+from calamari_api.resources.mon_metadata import MonMetadataRow
 from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import CalamariError
@@ -15,31 +16,6 @@ from cthulhu.resources.shared.bases import NamedResource
 
 TIMEOUT = 5.0
 """Seconds for a monitor's host to return its counters."""
-
-
-class MonMetadataRow(msgspec.Struct):
-    """A monitor's metadata. Unreported values are null."""
-
-    name: str
-    version: str | None
-    """Ceph version, such as 16.2.15"""
-    addrs: str | None
-    """All of its addresses"""
-    hostname: str | None
-    """The host name that it reports"""
-    os: str | None
-    kernel: str | None
-    cpu: str | None
-    memory: int | None
-    """Memory of its host, in bytes"""
-    skew: float | None
-    """Clock skew from the leader, in seconds; null: out of quorum, or the only monitor"""
-    latency: float | None
-    """Round-trip time from the leader during the clock check, in seconds"""
-    clock: str | None
-    """HEALTH_OK or HEALTH_WARN"""
-    sessions: int | None
-    """Daemons and clients that are connected to it; null: no agent runs on its host"""
 
 
 class _Metadata(msgspec.Struct):

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from calamari_api.resources.nfs_cluster import NfsClusterRow
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
 from cthulhu.resource import Fetched, FetchedResource, Query
 from cthulhu.storage.nfs import inventory
-from cthulhu.storage.nfs.rows import NfsClusterRow as NfsClusterRow
 from cthulhu.storage.nfs.rows import cluster_rows
 
 

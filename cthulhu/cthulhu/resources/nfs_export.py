@@ -6,10 +6,10 @@ from collections.abc import Sequence
 
 from msgspec.structs import replace
 
+from calamari_api.resources.nfs_export import NfsExportRow
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import Fetched, FetchedResource, Query
 from cthulhu.storage.nfs import exports, inventory
-from cthulhu.storage.nfs.rows import NfsExportRow as NfsExportRow
 from cthulhu.storage.nfs.rows import export_rows
 
 

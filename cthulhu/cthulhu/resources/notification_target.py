@@ -2,55 +2,16 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Any
+from typing import Any
 
-import msgspec
-
+from calamari_api.resources.notification_target import NotificationTargetRow
 from cthulhu.base.clock import iso
 from cthulhu.errors import MethodNotAllowed
 from cthulhu.events.event import Severity
-from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
 from cthulhu.monitoring.notifications.kinds import SECRET_CHANGES
 from cthulhu.persistence.notifications import Target
 from cthulhu.resource import Caller, Query, Result, ServiceResource
-
-
-class NotificationTargetRow(msgspec.Struct):
-    """A mail or webhook target for events, and its delivery status."""
-
-    id: int
-    name: str
-    kind: Annotated[str, one_of("email", "webhook")]
-    enabled: bool
-    severity: Annotated[str, one_of("CRITICAL", "ERROR", "WARNING", "INFO")]
-    """Lowest severity that is sent; recoveries of such events are sent too"""
-    lasting: int
-    """Seconds that a problem, or its recovery, must last before it is sent"""
-    clusters: list[str]
-    """fsids; empty: all. Host events belong to no cluster and are always sent"""
-    host: str | None
-    """email: the SMTP server"""
-    port: int | None
-    security: Annotated[str, one_of("starttls", "tls", "none")] | None
-    username: str | None
-    sender: str | None
-    recipients: list[str]
-    address: str | None
-    """webhook: the URL without its secret path"""
-    format: Annotated[str, one_of("json", "teams", "google_chat", "discord")] | None
-    """webhook: the body's format; `json` is Calamari's, the others are those of chat services"""
-    calamari_url: str | None
-    """Calamari's URL for links in messages"""
-    has_secret: bool
-    """An SMTP password or a webhook signing secret is set"""
-    last_sent: Time | None
-    """Time of the last successful delivery"""
-    failing_since: Time | None
-    """null: deliveries work"""
-    error: str | None
-    """The last delivery error"""
-    next_attempt: Time | None
 
 
 class NotificationTargetResource(ServiceResource):

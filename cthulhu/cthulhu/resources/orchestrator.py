@@ -4,61 +4,22 @@ from __future__ import annotations
 
 from typing import Any
 
-import msgspec
-
+from calamari_api.resources.orchestrator import (
+    CephVersionsRow,
+    OrchestratorRow,
+    WaitRow,
+    WorkRow,
+)
 from cthulhu.base.clock import iso
 from cthulhu.errors import CommandNotValid, NotFound
-from cthulhu.formats import Time, Uuid
 from cthulhu.manager import Manager
 from cthulhu.mgr import installing
 from cthulhu.orchestrator.actions import available, clusters, daemons, upgrades
-from cthulhu.orchestrator.actions.available import CephVersionsRow as CephVersionsRow
 from cthulhu.orchestrator.snapshot import ClusterSnapshot
 from cthulhu.orchestrator.steps.interruptions import limit_of
 from cthulhu.persistence.orchestrator import DesiredCluster
 from cthulhu.resource import Caller, Query, Result
 from cthulhu.resources.shared.ctl_commands import TypedResource
-
-
-class WaitRow(msgspec.Struct):
-    """A difference from the desired state, and what it is waiting for."""
-
-    about: str
-    """A service, host or daemon; empty: everything"""
-    why: str
-    since: Time
-    """When `about` began to wait"""
-    progressed_at: Time
-    """When a step of `about` last succeeded, or PGs that it waits for recovered; else `since`"""
-    queued: bool
-    """It only waits for its turn on a host"""
-
-
-class WorkRow(msgspec.Struct):
-    """A request that is in progress."""
-
-    request: Uuid
-    headline: str
-    status: str
-    since: Time
-
-
-class OrchestratorRow(msgspec.Struct):
-    """A cluster whose daemons Calamari runs."""
-
-    id: str
-    """fsid"""
-    name: str
-    paused: bool
-    """No new step starts; running steps finish"""
-    max_parallel_osds: int
-    """The most OSDs of one failure domain that upgrades and rolling restarts restart together"""
-    hosts: int
-    hosts_offline: int
-    waiting: list[WaitRow]
-    working: list[WorkRow]
-    upgrade: upgrades.UpgradeRow | None
-    mgr_module: installing.BackendRow
 
 
 class OrchestratorResource(TypedResource):

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Any
 
+from calamari_api.resources.osd import CountersRow, OkToStopRow, OsdRow, SafeToDestroyRow
 from cthulhu.base.yielding import BIG, yield_now, yielding
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
 from cthulhu.rados.osds import changes, commands, safety
 from cthulhu.rados.osds.commands import MORE, SCRUBS
-from cthulhu.rados.osds.counters import CountersRow, counters_of
-from cthulhu.rados.osds.rows import OsdRow, row_of
-from cthulhu.rados.osds.safety import OkToStopRow, SafeToDestroyRow
+from cthulhu.rados.osds.counters import counters_of
+from cthulhu.rados.osds.rows import row_of
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import ClusterResource, Query, integer_of

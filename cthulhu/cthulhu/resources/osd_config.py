@@ -6,6 +6,7 @@ from typing import Any
 
 import msgspec
 
+from calamari_api.resources.osd_config import OsdConfigRow
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import CommandNotValid
@@ -19,29 +20,6 @@ class OsdConfigInvalid(CommandNotValid):
     """The original answers 403, not 400, to a body that is not a set of flags."""
 
     code, title = "invalid", "Invalid input"
-
-
-class OsdConfigRow(msgspec.Struct):
-    """Each flag of the OSD map, set or not."""
-
-    pause: bool
-    """Client reads and writes are paused"""
-    noup: bool
-    """OSDs are not marked up"""
-    nodown: bool
-    """OSDs are not marked down"""
-    noout: bool
-    """OSDs that are down are not marked out"""
-    noin: bool
-    """OSDs are not marked in"""
-    nobackfill: bool
-    """No backfill"""
-    norecover: bool
-    """No recovery"""
-    noscrub: bool
-    """No scrubbing"""
-    nodeep_scrub: bool = msgspec.field(name="nodeep-scrub")
-    """No deep scrubbing"""
 
 
 FLAGS = tuple(field.encode_name for field in msgspec.structs.fields(OsdConfigRow))

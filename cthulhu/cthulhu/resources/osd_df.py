@@ -6,41 +6,11 @@ from collections.abc import Sequence
 
 import msgspec
 
+from calamari_api.resources.osd_df import OsdDfRow
 from cthulhu.base.yielding import Yielder, yielding
 from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import ClusterResource
-
-
-class OsdDfRow(msgspec.Struct, gc=False):
-    """How full an OSD is."""
-
-    id: int
-    name: str
-    device_class: str | None
-    crush_weight: float
-    reweight: float
-    """Override weight, 0 to 1"""
-    size: int
-    """Bytes"""
-    used: int
-    """Bytes"""
-    used_data: int
-    """Bytes"""
-    used_omap: int
-    """Bytes"""
-    used_meta: int
-    """Bytes"""
-    avail: int
-    """Bytes"""
-    utilization: float
-    """Percent"""
-    var: float
-    """Utilization divided by the average"""
-    pgs: int
-    """Placement groups on it"""
-    status: str | None
-    """up or down"""
 
 
 class _Node(msgspec.Struct, gc=False):

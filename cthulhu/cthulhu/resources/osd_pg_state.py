@@ -5,26 +5,12 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Sequence
 
-import msgspec
-
+from calamari_api.resources.osd_pg_state import OsdPgStateRow
 from cthulhu.base.yielding import yielding
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
 from cthulhu.resource import ClusterResource
-
-
-class OsdPgStateRow(msgspec.Struct):
-    """A PG state, and the OSDs that serve placement groups in it."""
-
-    id: str
-    """One state, such as degraded"""
-    pgs: int
-    """Placement groups in this state"""
-    osd_count: int
-    """OSDs that serve some of them"""
-    osds: list[int]
-    """Ids of these OSDs"""
 
 
 class OsdPgStateResource(ClusterResource):

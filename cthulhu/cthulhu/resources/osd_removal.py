@@ -2,55 +2,20 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Any
+from typing import Any
 
-import msgspec
-
+from calamari_api.resources.osd_removal import OsdRemovalRow, Phase
 from cthulhu.base.clock import iso
 from cthulhu.errors import MethodNotAllowed, NotFound
-from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import osds
 from cthulhu.orchestrator.snapshot import ClusterSnapshot
 from cthulhu.orchestrator.steps.osd_disks import layout_of, new_disks
-from cthulhu.orchestrator.steps.removals import Phase, phase_of
+from cthulhu.orchestrator.steps.removals import phase_of
 from cthulhu.orchestrator.steps.replacements import old_disk
 from cthulhu.persistence.orchestrator import OsdRemoval
 from cthulhu.resource import Caller, Query, Result
 from cthulhu.resources.shared.ctl_commands import TypedResource
-
-PHASES = [str(phase) for phase in Phase]
-
-
-class OsdRemovalRow(msgspec.Struct):
-    """An OSD that is being removed or replaced."""
-
-    osd: int
-    host: str
-    disk: str
-    """The disk that it is or was on, by its name now; empty: not known"""
-    replace: bool
-    """It keeps its id and CRUSH position, and is recreated on a new disk"""
-    zap: bool
-    """The disk is wiped"""
-    force: bool
-    """The removal does not wait until the OSD is safe to destroy"""
-    phase: Annotated[str, one_of(*PHASES)]
-    status: str
-    """What the removal is waiting for"""
-    waiting_since: Time | None
-    """When that wait began; null: nothing is waited for"""
-    pgs: int | None
-    """Placement groups that are still on it, while it is draining"""
-    new_disk: str
-    """The disk that was chosen for it; empty: the one that is new in its host"""
-    new_disks: list[str]
-    """Empty disks added since the removal began; without any, the spare that it takes"""
-    started_at: Time | None
-    user: str
-    """Who asked for it"""
-    encrypted: bool
-    """Its replacement is encrypted"""
 
 
 class OsdRemovalResource(TypedResource):

@@ -6,16 +6,16 @@ import functools
 import logging
 import re
 from collections.abc import Callable, Iterable, Sequence
-from typing import Annotated, Any
+from typing import Any
 
 import msgspec
 
+from calamari_api.resources.pg import PgDetail, PgListedRow, PgRow
 from cthulhu.cluster.osd_map import Pool
 from cthulhu.cluster.placement_groups import GroupList, PgBrief
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import AgentFailed, CommandRefused, NoReply, NotFound
-from cthulhu.formats import SOMETIMES
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Fetched, FetchedResource, Query, integer_of
@@ -29,47 +29,6 @@ STUCK = ("inactive", "unclean", "stale", "undersized", "degraded")
 STATS = ("last_scrub", "last_deep_scrub", "objects", "bytes")
 """Fields that are fetched only on demand."""
 Filter = Callable[[PgBrief], bool]
-
-
-class PgRow(msgspec.Struct, gc=False):
-    """A placement group."""
-
-    id: str
-    """Pool id and number, such as 1.2f"""
-    pool: str
-    """Name of the pool"""
-    state: str
-    """States joined by +, such as active+clean"""
-    up: tuple[int, ...]
-    """OSDs that CRUSH chose; 2147483647 stands for none"""
-    acting: tuple[int, ...]
-    """OSDs that serve it now; 2147483647 stands for none"""
-    up_primary: int
-    """-1: none"""
-    acting_primary: int
-    """-1: none"""
-
-
-class PgListedRow(PgRow, gc=False):
-    """A placement group; with `stats`, also its scrub times and size."""
-
-    last_scrub: Annotated[str | None, SOMETIMES] = None
-    """Time of the last scrub; only with `stats`"""
-    last_deep_scrub: Annotated[str | None, SOMETIMES] = None
-    """Time of the last deep scrub; only with `stats`"""
-    objects: Annotated[int | None, SOMETIMES] = None
-    """Objects that it holds; only with `stats`"""
-    bytes: Annotated[int | None, SOMETIMES] = None
-    """Their size; only with `stats`"""
-
-
-class PgDetail(PgRow, gc=False):
-    """A placement group with the result of `pg query`."""
-
-    query: dict[str, Any] | None = None
-    """The output of `ceph pg <id> query`"""
-    query_error: str | None = None
-    """Why the query failed, such as an unresponsive primary"""
 
 
 class PgRequestFactory(RequestFactory):

@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 
-import msgspec
-
+from calamari_api.resources.pg_states import PgStatesRow, Runs
 from cthulhu.base.yielding import Yielder
 from cthulhu.cluster.osd_map import Pool
 from cthulhu.cluster.placement_groups import GroupList, PgBrief, PlacementGroups, PoolGroups
@@ -16,23 +15,6 @@ from cthulhu.resource import Fetched, FetchedResource, Query
 
 UNKNOWN = "unknown"
 """Ceph's state for a PG that no OSD has reported."""
-Runs = list[tuple[int, int]]
-
-
-class PgStatesRow(msgspec.Struct):
-    """The states of a pool's placement groups."""
-
-    id: int
-    """Id of the pool"""
-    name: str
-    """Name of the pool"""
-    pg_num: int
-    """Number of placement groups"""
-    states: list[str]
-    """States that occur, such as active+clean; unknown: not reported yet"""
-    runs: Runs
-    """Run-length encoding from PG 0 on: pairs of an index into `states` and a count. The counts add
-    up to `pg_num`"""
 
 
 class PgStatesResource(FetchedResource):

@@ -2,28 +2,12 @@
 
 from __future__ import annotations
 
-import msgspec
-
+from calamari_api.resources.plugin import PluginRow
 from cthulhu.base.clock import iso
-from cthulhu.formats import Time
 from cthulhu.manager import Manager
 from cthulhu.monitoring.plugins.monitor import Plugin
 from cthulhu.resource import Query
 from cthulhu.resources.shared.bases import ListedResource
-
-
-class PluginRow(msgspec.Struct):
-    """A plugin that checks hosts."""
-
-    id: str
-    """Name of the plugin"""
-    period: float | None
-    """Seconds between two checks"""
-    hosts: int
-    """Number of hosts that have answered"""
-    last_run: Time | None
-    error: str | None
-    """Why it does not work"""
 
 
 class PluginResource(ListedResource):

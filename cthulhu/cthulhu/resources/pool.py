@@ -3,89 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Annotated
 
-import msgspec
-
+from calamari_api.resources.pool import PoolContents, PoolRow
+from calamari_api.resources.used_by import UsedBy
 from cthulhu.cluster.osd_map import OsdMap, Pool
-from cthulhu.cluster.pool_attributes import OPTIONS, PERMANENT, UNSET, current, type_of
+from cthulhu.cluster.pool_attributes import OPTIONS, PERMANENT, current, type_of
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound, NotReady
-from cthulhu.formats import one_of
 from cthulhu.rados.pools.changes import COMMANDS, PoolRequestFactory
 from cthulhu.rados.pools.settings import number
 from cthulhu.rados.pools.sizes import default_rule, min_size
 from cthulhu.resource import ClusterResource, Query
-from cthulhu.storage.usage.pool_contents import PoolContents as PoolContents
 from cthulhu.storage.usage.pool_contents import contents_of
-from cthulhu.storage.used_by.reply import UsedBy as UsedBy
 from cthulhu.storage.used_by.reply import used_by
-
-
-class PoolRow(msgspec.Struct):
-    """A pool."""
-
-    id: int | None
-    name: str | None
-    type: Annotated[str, one_of("replicated", "erasure")]
-    size: int
-    """Number of replicas (replicated) or chunks (erasure)"""
-    min_size: int
-    """Fewest replicas or chunks with which I/O continues"""
-    pg_num: int | None
-    pgp_num: int | None
-    crush_ruleset: int
-    """Id of the CRUSH rule"""
-    crush_rule: str | None
-    """Name of the CRUSH rule, which may be limited to a device class"""
-    crash_replay_interval: int
-    """Seconds; 0 since Luminous"""
-    hashpspool: bool
-    """Hash the pool's id into the placement of its objects"""
-    full: bool | None
-    quota_max_objects: int
-    """0: no quota"""
-    quota_max_bytes: int
-    """0: no quota"""
-    erasure_code_profile: str | None
-    pg_autoscale_mode: str | None
-    """on, warn or off; null before Nautilus"""
-    target_size_ratio: float = 0.0
-    """Share of the cluster that the pool is expected to take, for the autoscaler; 0: unknown"""
-    target_size_bytes: int = 0
-    """Size that the pool is expected to reach, for the autoscaler; 0: unknown"""
-    pg_num_min: int = 0
-    """Fewest PGs the autoscaler chooses; 0: unset"""
-    pg_num_max: int = 0
-    """Most PGs the autoscaler chooses; 0: unset"""
-    applications: list[str] = []
-    """What uses the pool, such as rbd, cephfs or rgw"""
-    compression_mode: str = UNSET
-    """`unset`: as the OSDs are configured"""
-    compression_algorithm: str = UNSET
-    """`unset`: as the OSDs are configured"""
-    compression_required_ratio: float = 0.0
-    """Compressed size to original size above which chunks are stored as they are; 0: unset"""
-    allow_ec_overwrites: bool = False
-    """Allow overwrites in an erasure-coded pool (RBD and CephFS need them); cannot be undone"""
-    allow_ec_optimizations: bool = False
-    """Faster small reads and writes, and less padding, in an erasure-coded pool; needs Ceph 20,
-    and cannot be undone"""
-    fast_read: bool = False
-    """An erasure-coded pool reads all shards at once and takes the first that suffice"""
-    bulk: bool = False
-    """Expected to be big: the autoscaler starts with many placement groups"""
-    nodelete: bool = False
-    """The pool cannot be deleted"""
-    nopgchange: bool = False
-    """pg_num and pgp_num cannot be changed"""
-    nosizechange: bool = False
-    """size and min_size cannot be changed"""
-    noscrub: bool = False
-    """No scrubbing of this pool"""
-    nodeep_scrub: bool = msgspec.field(name="nodeep-scrub", default=False)
-    """No deep scrubbing of this pool"""
 
 
 class PoolResource(ClusterResource):

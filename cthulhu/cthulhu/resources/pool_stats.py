@@ -7,33 +7,11 @@ from typing import Any
 
 import msgspec
 
+from calamari_api.resources.pool_stats import PoolStatsRow
 from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import ClusterResource
-
-
-class PoolStatsRow(msgspec.Struct):
-    """A pool's usage and I/O counters, as in librados."""
-
-    id: int
-    name: str
-    num_objects: int
-    num_object_clones: int
-    num_object_copies: int
-    num_objects_missing_on_primary: int
-    num_objects_unfound: int
-    num_objects_degraded: int
-    num_bytes: int
-    num_kb: int
-    num_rd: int
-    """Read operations"""
-    num_rd_kb: int
-    """KiB read"""
-    num_wr: int
-    """Write operations"""
-    num_wr_kb: int
-    """KiB written"""
 
 
 class _Pool(msgspec.Struct):

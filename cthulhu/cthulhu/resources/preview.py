@@ -8,11 +8,12 @@ from typing import Any, cast
 
 import msgspec
 
+from calamari_api.resources.preview import Preview, Warned
 from cthulhu.cluster.command_output import typed
 from cthulhu.errors import NotFound
 from cthulhu.manager import Manager
-from cthulhu.rados.osds.preview import Preview, Sums, build_preview, changes_of, moves_pools
-from cthulhu.requests.plan import Command, Warned
+from cthulhu.rados.osds.preview import Sums, build_preview, changes_of, moves_pools
+from cthulhu.requests.plan import Command
 from cthulhu.resource import Caller, ClusterResource, Result, plan_call
 from cthulhu.resources.shared.bases import PostOnlyResource
 

@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from typing import Any
 
+from calamari_api.resources.quota import KINDS, QuotaRow
 from cthulhu.errors import NotFound
 from cthulhu.listing.parameters import parse
 from cthulhu.listing.rows import query_rows
 from cthulhu.manager import Manager
 from cthulhu.resource import LastKnown, Query, ServiceResource
-from cthulhu.storage.usage.rows import KINDS
-from cthulhu.storage.usage.rows import QuotaRow as QuotaRow
 from cthulhu.storage.usage.scopes import visible
 
 

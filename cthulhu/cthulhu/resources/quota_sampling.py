@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
+from calamari_api.resources.quota import KINDS
+from calamari_api.resources.quota_sampling import QuotaSamplingRow
 from cthulhu.manager import Manager
 from cthulhu.resource import Query
 from cthulhu.resources.shared.bases import ListedResource
-from cthulhu.storage.usage.rows import KINDS
-from cthulhu.storage.usage.rows import QuotaSamplingRow as QuotaSamplingRow
 from cthulhu.storage.usage.scopes import visible
 
 

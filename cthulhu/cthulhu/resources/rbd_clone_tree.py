@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from calamari_api.resources.rbd_clone_tree import RbdCloneTreeRow
 from cthulhu.resource import Query
 from cthulhu.resources.shared.rbd import RbdResource
 from cthulhu.storage.rbd.inventory import Inventory
-from cthulhu.storage.rbd.rows import RbdCloneTreeRow
 
 
 class RbdCloneTreeResource(RbdResource):

@@ -6,25 +6,29 @@ from collections.abc import Callable, Sequence
 from datetime import timedelta
 from typing import Any
 
-import msgspec
 from gevent.lock import Semaphore
 
 from calamari_agent.rbd import commands as agent
+from calamari_api.resources.rbd_image import (
+    RbdClient,
+    RbdImageRow,
+    RbdMirrorSite,
+    RbdUsage,
+)
 from cthulhu.base.clock import now
 from cthulhu.base.yielding import yielding
 from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Conflict
+from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Query, integer_of
-from cthulhu.resources.shared.rbd import RbdRequestFactory, RbdResource
+from cthulhu.resources.shared.rbd import RbdResource
 from cthulhu.storage.cephx.sessions import users_by_address
 from cthulhu.storage.rbd import changes, mirror_trash, mirroring
 from cthulhu.storage.rbd.creation import plan_creation
 from cthulhu.storage.rbd.inventory import Inventory
-from cthulhu.storage.rbd.mirror_loss import RbdMirrorLoss as RbdMirrorLoss
 from cthulhu.storage.rbd.mirror_loss import loss_of
-from cthulhu.storage.rbd.rows import RbdImageRow
 from cthulhu.storage.rbd.specs import parse_image
 from cthulhu.storage.rbd.targets import Target
 
@@ -45,46 +49,7 @@ MAX_MEASURING = 4
 _measuring = Semaphore(MAX_MEASURING)
 
 
-class RbdClient(msgspec.Struct):
-    """A client that has an image open or locked."""
-
-    address: str
-    """With its nonce, such as 10.0.0.5:0/3039273873"""
-    client: str
-    """The instance, such as client.4155"""
-    user: str | None
-    """Its cephx user; null if no monitor that answered has its session"""
-    watching: bool
-    """It has the image open, and has answered within 30 seconds"""
-    locked: bool
-    """It holds a lock. Without `watching`, it is dead or took the lock with `rbd lock add`"""
-    rbd_mirror: bool
-    """It is an rbd-mirror daemon, which does not prevent a demotion"""
-
-
-class RbdUsage(msgspec.Struct):
-    """One line of `rbd du`."""
-
-    snapshot: str | None = None
-    """null for the image itself"""
-    provisioned_size: int = 0
-    used_size: int = 0
-    """Bytes that were written since the snapshot before it"""
-
-
-class RbdMirrorSite(msgspec.Struct):
-    """What an rbd-mirror daemon says about an image."""
-
-    site_name: str = ""
-    """Empty for this cluster"""
-    state: str = ""
-    """Such as `up+replaying`"""
-    description: str = ""
-    last_update: str = ""
-    """In the host's time zone"""
-
-
-class RbdImageRequestFactory(RbdRequestFactory):
+class RbdImageRequestFactory(RequestFactory):
     commands = tuple(COMMANDS)
 
     def create(self, attributes: dict[str, Any]) -> Plan | None:

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from calamari_agent.rbd.program import place_args
+from calamari_api.resources.rbd_namespace import RbdNamespaceRow
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Conflict, Invalid, NotFound
 from cthulhu.requests.factory import RequestFactory
@@ -16,7 +17,6 @@ from cthulhu.resources.shared.rbd import RbdResource
 from cthulhu.storage.rbd import cache, validation
 from cthulhu.storage.rbd.inventory import Inventory
 from cthulhu.storage.rbd.kinds import ImageChange
-from cthulhu.storage.rbd.rows import RbdNamespaceRow
 from cthulhu.storage.rbd.specs import Spec, parse_namespace
 from cthulhu.storage.rbd.targets import pool_command, pool_named, require_writable
 

@@ -4,67 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from contextlib import suppress
-from typing import Annotated, Any
+from typing import Any
 
-import msgspec
-
+from calamari_api.resources.rbd_schedule import RbdScheduleRow
 from cthulhu.base.clock import iso, now
 from cthulhu.errors import CalamariError
-from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
-from cthulhu.persistence.rbd_schedules import RbdScheduleProblem, Run, Schedule
+from cthulhu.persistence.rbd_schedules import Run, Schedule
 from cthulhu.resource import Caller, Query, Result, ServiceResource
 from cthulhu.storage.rbd import cache
 from cthulhu.storage.rbd.inventory import Inventory
 from cthulhu.storage.rbd.reports import Image
 from cthulhu.storage.rbd.schedule_owners import warning_of
 from cthulhu.storage.rbd.specs import Spec
-
-
-class RbdScheduleRow(msgspec.Struct):
-    """A snapshot schedule for one image, or for all images of a pool or namespace."""
-
-    id: str
-    pool: str
-    """Name of the pool"""
-    namespace: str | None
-    """Empty for the default namespace; null: all namespaces"""
-    image: str | None
-    """Id in `rbd_image`, which follows a rename; null: all images"""
-    image_id: str | None
-    """Ceph's id of that image"""
-    interval: int
-    """Seconds between two runs, from 300 to 366 days"""
-    start: Time
-    """It runs at this time plus any number of intervals"""
-    keep: int
-    """How many of its snapshots each image keeps, from 1 to 500. Older ones are deleted unless
-    they are protected or have clones"""
-    enabled: bool
-    """false: paused"""
-    include_owned: bool
-    """It also covers the volumes of Kubernetes and OpenStack, which cannot delete a volume while
-    it has scheduled snapshots"""
-    warning: str | None
-    """How it affects such volumes; null: the last list of images had none"""
-    snapshot_prefix: str
-    """The name of each snapshot is this and the time in UTC, such as 20300131T020000Z"""
-    created_by: str
-    state: Annotated[str, one_of("new", "running", "ok", "failed")]
-    """`ok` and `failed` describe the last run"""
-    next_run: Time | None
-    """In the past while a run is due or running; null while paused"""
-    last_run: Time | None
-    """When the last run that has ended began"""
-    created: int
-    """Snapshots that it made"""
-    deleted: int
-    """Snapshots that it deleted"""
-    error: str | None
-    """Why it failed"""
-    problems: list[RbdScheduleProblem]
-    """The first 20 images that it failed on or skipped"""
-    problem_count: int
 
 
 class RbdScheduleResource(ServiceResource):

@@ -5,21 +5,22 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from calamari_api.resources.rbd_snapshot import RbdSnapshotRow
 from cthulhu.errors import NotFound
+from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Query
-from cthulhu.resources.shared.rbd import RbdRequestFactory, RbdResource
+from cthulhu.resources.shared.rbd import RbdResource
 from cthulhu.storage.rbd import snapshots
 from cthulhu.storage.rbd.inventory import Inventory
 from cthulhu.storage.rbd.reports import Snapshot
-from cthulhu.storage.rbd.rows import RbdSnapshotRow
 from cthulhu.storage.rbd.specs import parse_image, parse_snapshot
 from cthulhu.storage.rbd.targets import Target
 
 COMMANDS = ("rollback",)
 
 
-class RbdSnapshotRequestFactory(RbdRequestFactory):
+class RbdSnapshotRequestFactory(RequestFactory):
     commands = COMMANDS
 
     def create(self, attributes: dict[str, Any]) -> Plan | None:

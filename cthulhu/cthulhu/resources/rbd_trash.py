@@ -5,19 +5,20 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from calamari_api.resources.rbd_trash import RbdTrashRow
+from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Query
-from cthulhu.resources.shared.rbd import RbdRequestFactory, RbdResource
+from cthulhu.resources.shared.rbd import RbdResource
 from cthulhu.storage.rbd import mirror_trash, trash
 from cthulhu.storage.rbd.inventory import Inventory
-from cthulhu.storage.rbd.rows import RbdTrashRow
 from cthulhu.storage.rbd.specs import parse_image
 from cthulhu.storage.rbd.targets import Target
 
 COMMANDS = {"restore": mirror_trash.restore, "purge": trash.purge}
 
 
-class RbdTrashRequestFactory(RbdRequestFactory):
+class RbdTrashRequestFactory(RequestFactory):
     commands = tuple(COMMANDS)
 
     def delete(self, identifier: str) -> Plan | None:

@@ -4,12 +4,11 @@ from __future__ import annotations
 
 from typing import Any
 
+from calamari_api.resources.request import OutputRow, RequestListedRow, RequestRow
 from cthulhu.errors import Invalid, NotFound
 from cthulhu.listing.parameters import between, parse
 from cthulhu.manager import Manager
-from cthulhu.requests.detail import RequestRow
-from cthulhu.requests.output import OutputRow
-from cthulhu.requests.user_request import RequestListedRow, row_of
+from cthulhu.requests.user_request import row_of
 from cthulhu.resource import ONLY_CLUSTERS, Caller, Query, Result, ServiceResource
 
 

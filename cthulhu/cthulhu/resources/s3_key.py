@@ -11,7 +11,6 @@ from cthulhu.errors import NotFound
 from cthulhu.manager import Manager
 from cthulhu.resource import Caller, Result
 from cthulhu.resources.shared.bases import PostOnlyResource, body_as
-from cthulhu.rpc.s3_keys import S3Key as S3Key
 from cthulhu.rpc.s3_keys import SealedS3Key
 from cthulhu.storage.s3 import gateways, users
 from cthulhu.storage.s3.user_changes import unprotected

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from calamari_api.resources.s3_user import S3UserRow
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import Fetched, FetchedResource, Query
 from cthulhu.storage.s3 import user_changes, users
-from cthulhu.storage.s3.users import S3UserRow as S3UserRow
 
 
 class S3UserResource(FetchedResource):

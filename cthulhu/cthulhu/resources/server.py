@@ -3,42 +3,28 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import Annotated, Any
+from typing import Any
 from weakref import WeakKeyDictionary
 
+from calamari_api.common import RequestAccepted
+from calamari_api.resources.log import Lines
+from calamari_api.resources.server import Doctor, HostRow, PluginResultRow, ServerRow
 from cthulhu.cluster.osd_map import OsdMap
 from cthulhu.cluster.queries import call_minion
-from cthulhu.cluster.server_state import HostRow, ServerState
+from cthulhu.cluster.server_state import ServerState
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import AgentFailed, CommandNotValid, Invalid, NoReply, NotFound
-from cthulhu.formats import SOMETIMES
 from cthulhu.manager import Manager
-from cthulhu.monitoring.plugins.monitor import PluginResultRow
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.salt_runner import KIND as SALT_KIND
 from cthulhu.resource import Caller, Query, Result, ServiceResource
 from cthulhu.resources.shared import host_logs
-from cthulhu.resources.shared.doctor import Doctor, examine_server
-from cthulhu.resources.shared.host_logs import Lines
-from cthulhu.wire import RequestAccepted
+from cthulhu.resources.shared.doctor import examine_server
 
 GRAINS_TIMEOUT = 15.0
 Addresses = tuple[str | None, str | None, str | None, str | None]
 """Front and back address, front and back interface."""
-
-
-class ServerRow(HostRow, kw_only=True):
-    """A host that runs Ceph's daemons."""
-
-    frontend_addr: Annotated[str | None, SOMETIMES]
-    """Below a cluster only"""
-    backend_addr: Annotated[str | None, SOMETIMES]
-    """Below a cluster only"""
-    frontend_iface: Annotated[str | None, SOMETIMES]
-    """Below a cluster only"""
-    backend_iface: Annotated[str | None, SOMETIMES]
-    """Below a cluster only"""
 
 
 class ServerResource(ServiceResource):

@@ -2,16 +2,15 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Any
+from typing import Any
 
-import msgspec
 import yaml
 
+from calamari_api.resources.service import DaemonServiceRow
 from cthulhu.base.clock import iso
 from cthulhu.base.redaction import redacted
 from cthulhu.base.yielding import Yielder
 from cthulhu.errors import Invalid, MethodNotAllowed
-from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import daemons, services, specs
 from cthulhu.orchestrator.snapshot import ClusterSnapshot
@@ -21,37 +20,6 @@ from cthulhu.resources.shared.bases import ListedResource, UnmanagedRows
 from cthulhu.resources.shared.ctl_commands import TypedResource
 
 MAX_REASONS = 10
-
-
-class DaemonServiceRow(msgspec.Struct):
-    """A service: daemons of one kind for one purpose."""
-
-    id: str
-    """Type and name, such as `mds.cephfs`"""
-    type: str
-    service_id: str | None
-    placement: str
-    """Its placement, in the short form of `ceph orch`"""
-    unmanaged: bool
-    """Its daemons are not deployed or removed automatically"""
-    running: int
-    """Daemons on a host that does not report do not count"""
-    size: int | None
-    """The desired number of daemons; null: one for each matching disk"""
-    daemons: list[str]
-    status: Annotated[str, one_of("ok", "changing", "waiting", "leaving")]
-    why: str
-    """What is waited for, or has failed"""
-    waiting_since: Time | None
-    """When that wait began; null: nothing is waited for"""
-    spec: dict[str, Any]
-    """As in `ceph orch`. Secrets are redacted; submitting `(hidden)` keeps the stored value"""
-    text: str
-    """The same in YAML"""
-    created_at: Time | None
-    """null: no spec is stored; the row stands for daemons that Calamari has not deployed"""
-    changed_at: Time | None
-    changed_by: str
 
 
 class ServiceSpecResource(ListedResource, TypedResource):

@@ -2,23 +2,13 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Any
+from typing import Any
 
-import msgspec
-
-from cthulhu.formats import one_of
+from calamari_api.resources.service_file import AppliedSpecRow
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import specs
 from cthulhu.resource import Caller, Result
 from cthulhu.resources.shared.bases import PostOnlyResource
-
-
-class AppliedSpecRow(msgspec.Struct):
-    """What has become of one spec."""
-
-    kind: Annotated[str, one_of("host", "service")]
-    name: str
-    outcome: Annotated[str, one_of("added", "updated", "unchanged", "skipped")]
 
 
 class ServiceFileResource(PostOnlyResource):

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from typing import Any
 
+from calamari_api.resources.service_plan import ServicePlanRow
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import specs
 from cthulhu.orchestrator.actions.services import check_types, checked
-from cthulhu.orchestrator.preview import ServicePlanRow, drained, preview
+from cthulhu.orchestrator.preview import drained, preview
 from cthulhu.resource import Caller, Result
 from cthulhu.resources.shared.bases import PostOnlyResource
 

@@ -6,13 +6,11 @@ import re
 from collections.abc import Sequence
 from typing import Any
 
-import msgspec
-
+from calamari_api.resources.snapshot import SnapshotRow
 from cthulhu.cluster.osd_map import Pool, PoolSnap
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Conflict, Invalid, NotFound
-from cthulhu.formats import Time
 from cthulhu.rados.pools.validation import is_name
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
@@ -21,20 +19,6 @@ from cthulhu.resource import ClusterResource, Query
 
 SELF_MANAGED = ("rbd", "cephfs")
 """Applications that use self-managed snapshots, which exclude pool snapshots."""
-
-
-class SnapshotRow(msgspec.Struct):
-    """A snapshot of a pool."""
-
-    id: str
-    """Pool and snapshot, such as 3.1"""
-    pool: int
-    """Id of the pool"""
-    pool_name: str
-    snapshot: int
-    """Number of the snapshot in its pool"""
-    name: str
-    created_at: Time
 
 
 class SnapshotRequestFactory(RequestFactory):

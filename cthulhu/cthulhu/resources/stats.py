@@ -4,20 +4,10 @@ from __future__ import annotations
 
 import msgspec
 
+from calamari_api.resources.stats import StatsRow
 from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import ClusterResource
-
-
-class StatsRow(msgspec.Struct):
-    """How full the cluster is."""
-
-    kb: int
-    """KiB of raw space"""
-    kb_used: int
-    kb_avail: int
-    num_objects: int
-    """Objects in all pools, not counting replicas"""
 
 
 class _Total(msgspec.Struct):

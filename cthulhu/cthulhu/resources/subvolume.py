@@ -6,6 +6,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import Any
 
+from calamari_api.resources.subvolume import SubvolumeRow, SubvolumeUser
 from cthulhu.base.yielding import yielding
 from cthulhu.cluster import full_read
 from cthulhu.cluster.view import ClusterView
@@ -13,12 +14,8 @@ from cthulhu.errors import Invalid
 from cthulhu.listing.parameters import parse
 from cthulhu.listing.rows import RowList, query_rows
 from cthulhu.resource import Fetched, FetchedResource, Query
-from cthulhu.storage.confirmation import Deletion as Deletion
 from cthulhu.storage.subvolumes import access, changes, deletion, inventory
-from cthulhu.storage.subvolumes.access import SubvolumeMount as SubvolumeMount
-from cthulhu.storage.subvolumes.access import SubvolumeUser as SubvolumeUser
 from cthulhu.storage.subvolumes.names import place_of
-from cthulhu.storage.subvolumes.rows import SubvolumeRow as SubvolumeRow
 
 MAX_MEASURED = 200
 _DETAILS: dict[str, Callable[[ClusterView, str], Any]] = {

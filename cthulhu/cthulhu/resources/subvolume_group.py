@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from calamari_api.resources.subvolume_group import SubvolumeGroupRow
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
 from cthulhu.resource import Fetched, FetchedResource, Query
 from cthulhu.storage.subvolumes import groups, inventory
-from cthulhu.storage.subvolumes.groups import SubvolumeGroupRow as SubvolumeGroupRow
 
 
 class SubvolumeGroupResource(FetchedResource):

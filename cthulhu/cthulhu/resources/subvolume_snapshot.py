@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from calamari_api.resources.subvolume_snapshot import SubvolumeSnapshotRow
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Invalid
 from cthulhu.resource import Fetched, FetchedResource, Query
 from cthulhu.storage.subvolumes import inventory, snapshots
-from cthulhu.storage.subvolumes.snapshots import SubvolumeSnapshotRow as SubvolumeSnapshotRow
 
 MAX_AGE = 3.0
 MAX_SUBVOLUMES = 20

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from calamari_api.resources.used_by import UsedBy
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import Query
 from cthulhu.resources.shared.bases import NamedResource
-from cthulhu.storage.used_by.reply import UsedBy as UsedBy
 from cthulhu.storage.used_by.reply import used_by
 
 

@@ -1,9 +1,10 @@
 """Finds the resources, for both sides of the RPC.
 
-A resource is two modules of the same name: its backend in `cthulhu.resources` and its endpoint in
-`calamari_rest.resources`. Directories in `[calamari] resource_path` add
-`cthulhu_resources/<name>.py` and `rest_resources/<name>.py`. Each process imports only its own side
-and checks the other by file name. A duplicate or unpaired module prevents the start.
+A resource is its declaration in `calamari_api.resources` and its backend, the module of the same
+name in `cthulhu.resources`; `calamari_rest.resources` has the endpoints that differ from the derived
+one. Directories in `[calamari] resource_path` add `cthulhu_resources/<name>.py` and
+`rest_resources/<name>.py`. Each process imports only its own side and checks the other by file name.
+A duplicate or unpaired module prevents the start.
 """
 
 from __future__ import annotations
@@ -15,6 +16,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from types import ModuleType
+
+from calamari_api.catalogue import declarations
 
 
 class DiscoveryError(Exception):
@@ -38,14 +41,16 @@ REST = Side("calamari_rest.resources", "rest_resources", "FACE")
 def find(side: Side, resource_path: Sequence[Path] = ()) -> dict[str, Path]:
     """Resource name to its file. Names that begin with `_` are not resources."""
     found: dict[str, Path] = {}
-    for directory in (_package_directory(side.package), *(p / side.folder for p in resource_path)):
+    own = _package_directory(side.package)
+    for directory in (own, *(p / side.folder for p in resource_path)):
         for file in sorted(directory.glob("*.py")):
             name = file.stem
             if name.startswith("_"):
                 continue
-            if name in found:
+            if name in found or (directory != own and name in declarations()):
+                first = found.get(name, f"calamari_api.resources.{name}")
                 raise DiscoveryError(
-                    f"The resource {name!r} is defined twice: in {found[name]} and in {file}"
+                    f"The resource {name!r} is defined twice: in {first} and in {file}"
                 )
             found[name] = file
     return found
@@ -53,10 +58,10 @@ def find(side: Side, resource_path: Sequence[Path] = ()) -> dict[str, Path]:
 
 def require_pairs(resource_path: Sequence[Path] = ()) -> None:
     """Raises DiscoveryError unless every backend has an endpoint and vice versa."""
-    service, rest = find(SERVICE, resource_path), find(REST, resource_path)
+    service, rest = {*find(SERVICE, resource_path)}, {*find(REST, resource_path), *declarations()}
     unpaired = [
         f"the resource {name!r} has no module in {side.package} or <resource_path>/{side.folder}"
-        for side, missing in ((REST, service.keys() - rest), (SERVICE, rest.keys() - service))
+        for side, missing in ((REST, service - rest), (SERVICE, rest - service))
         for name in sorted(missing)
     ]
     if unpaired:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Unpack
 
-import msgspec
+from calamari_api.resources.s3_key import S3Key
 
 from .client import Options, RpcClient
 from .sealed import Sealed, fetch_sealed
@@ -18,32 +18,11 @@ class SealedS3Key(Sealed):
     endpoints: list[str]
 
 
-class S3Key(msgspec.Struct):
-    """What an S3 client needs."""
-
-    user: str
-    """Id of the S3 user"""
-    access_key: str
-    """The public half"""
-    secret_key: str
-    """The secret"""
-    endpoint: str
-    """URL of a gateway that has just answered"""
-    endpoints: list[str]
-    """URLs of all gateways"""
-    region: str
-    """For clients that need one"""
-    aws: str
-    """For ~/.aws/config"""
-    s3cmd: str
-    """For ~/.s3cfg"""
-
-
 def fetch_key(
     client: RpcClient, user: str, access_key: str | None = None, **options: Unpack[Options]
 ) -> S3Key:
     """By default the user's first own key. Raises what `client.create` raises."""
-    body = {"user": user, "access_key": access_key}
+    body = {"user": user} | ({"access_key": access_key} if access_key else {})
     found, opened = fetch_sealed(client, "s3_key", body, SealedS3Key, **options)
     key, secret, endpoint = found.access_key, opened["secret_key"], found.endpoints[0]
     scheme, _, host = endpoint.partition("://")

@@ -14,6 +14,8 @@ import msgspec
 from django.db import Error as DatabaseError
 from gevent.lock import Semaphore
 
+from calamari_api.common import RequestAccepted
+
 from ..base.yielding import Yielder
 from ..cluster.monitor import ClusterMonitor
 from ..cluster.query_cache import Cached
@@ -27,7 +29,7 @@ from ..requests.caller import call_of
 from ..requests.dry_run import dry_run_of
 from ..requests.plan import Plan
 from ..resource import Caller, ClusterResource, Fetched, FetchedResource, Query, plan_call
-from ..wire import AGE, DETAILS, STALE, VERSION, Problem, RequestAccepted
+from ..wire import AGE, DETAILS, STALE, VERSION, Problem
 
 log = logging.getLogger(__name__)
 
@@ -119,7 +121,7 @@ class ClusterCalls:
     ) -> Answer:
         cluster = self._manager.cluster(fsid)
         if rest == ["command"]:
-            return Answer.of(list(resource.commands))
+            return Answer.of(resource.listed_commands())
         if not rest and "defaults" in query:
             return self._reply(cluster, resource, resource.template(cluster.view))
         if len(rest) == 2 and rest[1] == "command":

@@ -6,13 +6,16 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import Any
 
+from calamari_api.declaration import VERBS
+
 from ..errors import MethodNotAllowed, StateUnknown
 from ..listing.parameters import parse
 from ..listing.rows import query_rows
 from ..listing.tags import Tag
 from ..manager import Manager
 from ..requests.caller import call_of
-from ..resource import Caller, LastKnown, Query, Result, ServiceResource
+from ..requests.factory import input_of
+from ..resource import _TEMPORARY, Caller, LastKnown, Query, Result, ServiceResource
 from ..wire import STALE, BulkCall, DryRun
 from .cluster_calls import Answer, freshness
 from .limits import limit_of
@@ -105,27 +108,34 @@ class ServiceCalls:
         """`check` raises to refuse the call. It sees no object that is hidden from the caller."""
         self._freshness(fsid)
         manager = self._manager
+        command = rest[2] if len(rest) == 3 else ""
         if limit := limit_of(manager, resource, fsid, caller.clusters):
-            command = rest[2] if len(rest) == 3 else ""
             limit.check_change(Change(method, rest[0] if rest else None, command, attributes))
+        given = input_of(resource.name, method, command, attributes)
+        handler = (
+            resource.commands_for
+            if caller.dry_run
+            else getattr(resource, "apply" if command else VERBS.get(method, "delete"))
+        )
+        given = _TEMPORARY(handler, given, resource.name, method, command, attributes)
         check()
         if caller.dry_run:
-            commands = resource.commands_for(manager, fsid, method, rest, attributes)
+            commands = resource.commands_for(manager, fsid, method, rest, given)
             return Answer.of(DryRun(list(commands)))
         # Their commands have URLs without "command": `server/<fqdn>/debug_job`.
         parts = [resource.name, *(part for part in rest if part != "command")]
         scope = [] if fsid is None else ["cluster", fsid]
         caller = replace(caller, call=call_of(method, [*scope, *parts], attributes))
         if method == "POST" and not rest:
-            return _reply(resource.create(manager, fsid, attributes, caller))
+            return _reply(resource.create(manager, fsid, given, caller))
         if method == "PATCH" and len(rest) == 1:
-            return _reply(resource.update(manager, fsid, rest[0], attributes, caller))
+            return _reply(resource.update(manager, fsid, rest[0], given, caller))
         if method == "PUT" and len(rest) == 1:
-            return _reply(resource.replace(manager, fsid, rest[0], attributes, caller))
+            return _reply(resource.replace(manager, fsid, rest[0], given, caller))
         if method == "DELETE" and len(rest) == 1:
             return _reply(resource.delete(manager, fsid, rest[0], caller))
         if method == "POST" and len(rest) == 3 and rest[1] == "command":
-            return _reply(resource.apply(manager, fsid, rest[0], rest[2], attributes, caller))
+            return _reply(resource.apply(manager, fsid, rest[0], rest[2], given, caller))
         raise MethodNotAllowed(f"{method} is not possible on {'/'.join([resource.name, *rest])}")
 
     def before_bulk(

@@ -11,13 +11,14 @@ from typing import Final
 import gevent
 from django.db import Error as DatabaseError
 
+from calamari_api.resources.management_server import ManagementServerRow
+
 from .. import __version__
 from ..base.clock import iso, now
 from ..base.hooks import Hooks
 from ..config import Config, Standby
 from ..events.eventer import Eventer, Severity
 from ..persistence import management_servers as table
-from ..persistence.management_servers import ManagementServerRow
 from ..persistence.store import Store
 from ..remote.gateway import Gateway
 from .lease import Lease

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-import msgspec
+from calamari_api.common import Deletion
 
 from ..errors import Conflict, listed
 
@@ -13,19 +13,6 @@ _UNITS = ("bytes", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB")
 
 class ConfirmationRequired(Conflict):
     code, title = "confirmation_required", "Confirmation required"
-
-
-class Deletion(msgspec.Struct):
-    """What deleting an object would destroy, read from the cluster for this call."""
-
-    used_bytes: int | None
-    """null: not known"""
-    entries: int | None
-    """Files, snapshots or objects; null: not known"""
-    clients: list[str] | None
-    """Mounts, NFS exports and others that use it; null: not known"""
-    confirm: str | None
-    """What `remove` needs as `confirm`; null: it is empty and unused, and DELETE works"""
 
 
 def deletion_of(

@@ -1,1 +1,1 @@
-"""One module per resource, with its endpoint. Found by `cthulhu.rpc.discovery`."""
+"""The resources that have a ViewSet or URLs of their own. Found by `cthulhu.rpc.discovery`."""

@@ -10,33 +10,20 @@ from rest_framework.request import Request
 from calamari_agent import cephx_hiding
 from calamari_agent.managing.sealing import OneTimeKey
 from calamari_agent.secret_rule import hidden_text, scope_of_output
+from calamari_api.resources.cli import RESOURCE
 from calamari_rest.base import json_response
-from calamari_rest.faces import ResourceFace, Route, Scope
-from calamari_rest.inputs import CommandLine, InputSerializer, WholeNumber
+from calamari_rest.faces import Scope, face_of
 from calamari_rest.permissions import may_update
 from calamari_rest.remote import rpc
 from calamari_rest.roles import role_of_request
 from calamari_rest.viewsets import ResourceViewSet
-from cthulhu.resources.cli import CliReply
-
-
-class CliCommand(InputSerializer):
-    command = CommandLine(
-        help_text='A string or a list of words: "osd tree", ["rbd", "ls", "data"]. Without a '
-        "leading ceph, rbd or radosgw-admin, ceph is assumed. No shell is involved. Arguments "
-        "that read or write host files, change the cephx user or use admin sockets are refused "
-        "with 403"
-    )
-    timeout = WholeNumber(
-        min_value=1, max_value=300, required=False, help_text="Timeout in seconds; 60 by default"
-    )
 
 
 class CliViewSet(ResourceViewSet):
     def create(self, request: Request, fsid: str | None = None, **kwargs: Any) -> HttpResponseBase:
         """Output that can contain a secret travels sealed. Making a key pair takes a tenth of a
         second, so other commands get none."""
-        role, body = role_of_request(request), self.validated(request, CliCommand)
+        role, body = role_of_request(request), self.validated(request, self.endpoint.create)
         scope = _secret_scope(body["command"])
         if scope is None:
             return super().create(request, fsid, **kwargs)
@@ -65,16 +52,4 @@ def _secret_scope(command: str | list[str]) -> str | None:
     return scope_of_output("ceph", [tool, *words])
 
 
-FACE = ResourceFace(
-    name="cli",
-    scope=Scope.COMMAND,
-    help="Run a ceph, rbd or radosgw-admin command and wait for its result. Use async_command for "
-    "commands that take longer than five minutes.",
-    row=CliReply,
-    in_cluster=True,
-    create=CliCommand,
-    urls=(Route("/cli", {"post": "create"}),),
-    replies={"create": {"200": CliReply}},
-    timeout=330,
-    view=CliViewSet,
-)
+FACE = face_of(RESOURCE, view=CliViewSet)

@@ -9,9 +9,10 @@ from rest_framework.exceptions import ParseError
 from rest_framework.parsers import BaseParser
 from rest_framework.request import Request
 
-from calamari_rest.faces import ResourceFace, Scope
+from calamari_api.resources.crush_map import RESOURCE
+from calamari_rest.faces import face_of
 from calamari_rest.inputs import Parameter, WholeNumber, read_parameters
-from calamari_rest.openapi import EndpointSchema, RequestAcceptedSerializer
+from calamari_rest.openapi import EndpointSchema
 from calamari_rest.remote import caller_of, rpc
 from calamari_rest.viewsets import ResourceViewSet
 from cthulhu.rpc.client import Reply
@@ -41,13 +42,6 @@ class PlainTextParser(BaseParser):
             raise ParseError(f"The body is not UTF-8: {error.reason}") from error
 
 
-class CrushText(serializers.CharField):
-    """The decompiled map."""
-
-    def __init__(self, **kwargs: Any) -> None:
-        super().__init__(trim_whitespace=False, **kwargs)
-
-
 class CrushMapSchema(EndpointSchema):
     """The body is text; the version is a query parameter."""
 
@@ -68,7 +62,7 @@ class CrushMapViewSet(ResourceViewSet):
     schema = CrushMapSchema()
 
     def create(self, request: Request, fsid: str | None = None, **kwargs: Any) -> HttpResponseBase:
-        text = CrushText().run_validation(_text(request.data))
+        text = serializers.CharField(trim_whitespace=False).run_validation(_text(request.data))
         body: dict[str, Any] = {"text": text}
         for name, value in read_parameters(request, (PRIOR_VERSION,)):
             body[name] = int(value)
@@ -83,16 +77,4 @@ def _text(data: Any) -> str:
     return data if isinstance(data, str) else ""
 
 
-FACE = ResourceFace(
-    name="crush_map",
-    scope=Scope.CRUSH,
-    help="The CRUSH map as `crushtool -d` decompiles it. POST replaces the map with the body "
-    "(text/plain); compile errors return 400. Weights that are unchanged in the text keep their "
-    "exact value, although the text rounds them.",
-    row=CrushText,
-    in_cluster=True,
-    singleton=True,
-    collection_actions={"post": "create"},
-    replies={"create": {"200": RequestAcceptedSerializer}},
-    view=CrushMapViewSet,
-)
+FACE = face_of(RESOURCE, create=None, collection_actions={"post": "create"}, view=CrushMapViewSet)

@@ -1,36 +1,15 @@
 from __future__ import annotations
 
-from typing import Any
-
 import msgspec
 from django.http import HttpResponse
 from django.http.response import HttpResponseBase
-from rest_framework import serializers
 from rest_framework.request import Request
 
-from calamari_rest.faces import HOST, ResourceFace, Route, Scope
-from calamari_rest.inputs import InputSerializer
-from calamari_rest.openapi import EMPTY
+from calamari_api.resources.key import RESOURCE
+from calamari_rest.faces import HOST, Route, face_of
 from calamari_rest.viewsets import ResourceViewSet
 from cthulhu import wire
-from cthulhu.resources.key import Doctor, KeyRow
 from cthulhu.rpc.client import Reply, RpcError
-
-TARGETS = ("accepted", "rejected")
-
-
-class KeyUpdate(InputSerializer):
-    status = serializers.ChoiceField(TARGETS)
-    fingerprint = serializers.CharField(
-        max_length=200,
-        required=False,
-        help_text="Refuse unless the minion key has this fingerprint",
-    )
-
-    def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
-        if "status" not in attrs:
-            raise serializers.ValidationError({"status": ["Required during PATCH"]}, "required")
-        return attrs
 
 
 class KeyViewSet(ResourceViewSet):
@@ -49,17 +28,8 @@ class KeyViewSet(ResourceViewSet):
         return super().passed(request, reply)
 
 
-FACE = ResourceFace(
-    name="key",
-    scope=Scope.KEY,
-    help="Salt minion keys. A host can report once its minion key is accepted.",
-    row=KeyRow,
-    is_global=True,
-    serves_limited=True,
-    id_pattern=HOST,
-    details={"doctor": Doctor},
-    update=KeyUpdate,
-    delete=True,
+FACE = face_of(
+    RESOURCE,
     # Old clients ask for one with a trailing slash.
     more_routes=(
         Route(
@@ -67,6 +37,6 @@ FACE = ResourceFace(
             {"get": "retrieve", "patch": "partial_update", "delete": "destroy"},
         ),
     ),
-    replies={it: {"204": EMPTY} for it in ("partial_update", "bulk_update", "bulk_destroy")},
+    replies={it: {"204": None} for it in ("bulk_update", "bulk_destroy")},
     view=KeyViewSet,
 )

@@ -1,14 +1,10 @@
 from __future__ import annotations
 
-from calamari_rest.faces import NUMBER, ResourceFace, Route, Scope
-from cthulhu.resources.pool_stats import PoolStatsRow
+from calamari_api.resources.pool_stats import RESOURCE
+from calamari_rest.faces import NUMBER, Route, face_of
 
-FACE = ResourceFace(
-    name="pool_stats",
-    scope=Scope.POOL,
-    help="Usage and I/O counters of each pool, as librados reports them.",
-    row=PoolStatsRow,
-    in_cluster=True,
+FACE = face_of(
+    RESOURCE,
     urls=(
         Route("/pool/stats", {"get": "list"}),
         Route(rf"/pool/(?P<id>{NUMBER})/stats", {"get": "retrieve"}),

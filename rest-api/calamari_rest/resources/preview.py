@@ -5,57 +5,15 @@ from typing import Any
 
 import msgspec
 from django.http.response import HttpResponseBase
-from rest_framework import serializers
 from rest_framework.exceptions import ValidationError
 from rest_framework.request import Request
 
-from calamari_rest.faces import ResourceFace, Route, Scope, all_endpoints
+from calamari_api.resources.preview import RESOURCE
+from calamari_rest.faces import all_endpoints, face_of
 from calamari_rest.inputs import InputSerializer
 from calamari_rest.metrics.recovery import estimate
 from calamari_rest.viewsets import ResourceViewSet
-from cthulhu.formats import Time
-from cthulhu.resources.preview import Preview
 from cthulhu.rpc.client import Reply
-
-_COMMAND = r"(?:/command/[a-z_]{1,64})?"
-PATH = rf"\A(?:(?:osd|crush_node)/-?[0-9]{{1,10}}{_COMMAND}|pool(?:/[0-9]{{1,10}})?)\Z"
-"""The API calls whose data movement can be predicted, or that have warnings."""
-MAX_ITEMS = 1000
-
-
-class Estimate(msgspec.Struct):
-    """Estimated duration of the data movement."""
-
-    seconds: int
-    bytes_per_second: int
-    """Mean rate of the latest recovery"""
-    measured_at: Time
-    """When that recovery was last observed"""
-
-
-class PreviewRow(Preview, kw_only=True):
-    """The combined impact of the changes."""
-
-    estimate: Estimate | None
-    """Duration at the rate of the latest recovery; null if no data moves, or if there was too
-    little recent recovery for an estimate"""
-
-
-class ChangeInput(InputSerializer):
-    method = serializers.ChoiceField(("PATCH", "POST"))
-    path = serializers.RegexField(
-        PATH, help_text="Below the cluster, such as osd/3, osd/3/command/purge or pool"
-    )
-    body = serializers.JSONField(required=False, help_text="Body of that call")
-
-
-class PreviewInput(InputSerializer):
-    changes = ChangeInput(  # type: ignore[call-arg]
-        many=True,
-        allow_empty=False,
-        max_length=MAX_ITEMS,
-        help_text="The API calls to simulate; their impact is computed together",
-    )
 
 
 class PreviewViewSet(ResourceViewSet):
@@ -102,18 +60,4 @@ def _serializer_of(change: dict[str, Any]) -> type[InputSerializer] | None:
     return endpoint.arguments.get(command[-1], InputSerializer) if command else None
 
 
-FACE = ResourceFace(
-    name="preview",
-    scope=Scope.OSD,
-    help="Previews the data movement that changes to OSDs and CRUSH buckets would cause. The "
-    "changes are given as API calls and simulated on a copy of the OSD map; nothing is changed. "
-    "For new or updated pools, `warnings` lists risky settings. Returns 400 for a change that "
-    "cannot be simulated, such as a new bucket type.",
-    row=PreviewRow,
-    in_cluster=True,
-    create=PreviewInput,
-    urls=(Route("/preview", {"post": "create"}),),
-    replies={"create": {"200": PreviewRow}},
-    timeout=60,
-    view=PreviewViewSet,
-)
+FACE = face_of(RESOURCE, view=PreviewViewSet)

@@ -2,18 +2,14 @@ from __future__ import annotations
 
 import msgspec
 from django.http.response import HttpResponseBase
-from rest_framework import serializers
 from rest_framework.request import Request
 
-from calamari_rest.faces import FSID, ResourceFace, Scope
-from calamari_rest.inputs import Parameter, WholeNumber
+from calamari_api.resources.request import RESOURCE
+from calamari_rest.faces import Scope, face_of
 from calamari_rest.permissions import may_update
 from calamari_rest.roles import role_of_request
 from calamari_rest.viewsets import ResourceViewSet
-from cthulhu.resources.request import OutputRow, RequestListedRow, RequestRow
 from cthulhu.rpc.client import Reply
-
-STATES = ("submitted", "complete")
 
 
 class RequestViewSet(ResourceViewSet):
@@ -28,34 +24,4 @@ class RequestViewSet(ResourceViewSet):
         return super().passed(request, reply)
 
 
-FACE = ResourceFace(
-    name="request",
-    scope=Scope.TASK,
-    help="Requests (asynchronous operations), newest first.",
-    row=RequestRow,
-    listed=RequestListedRow,
-    is_global=True,
-    serves_limited=True,
-    in_cluster=True,
-    id_pattern=FSID,
-    paginated=True,
-    view=RequestViewSet,
-    posts=("cancel",),
-    details={"output": OutputRow},
-    detail_query={
-        "output": (
-            Parameter(
-                "offset",
-                WholeNumber(max_value=10**15 - 1),
-                "Return the output from this byte offset",
-            ),
-        )
-    },
-    query=(
-        Parameter("state", serializers.ChoiceField(STATES), "Only requests in this state"),
-        Parameter(
-            "since", serializers.DateTimeField(), "Submitted at or after this time (ISO 8601)"
-        ),
-        Parameter("until", serializers.DateTimeField(), "Submitted before this time (ISO 8601)"),
-    ),
-)
+FACE = face_of(RESOURCE, view=RequestViewSet)

@@ -4,29 +4,13 @@ import re
 from typing import Any
 
 from django.http.response import HttpResponseBase
-from rest_framework import serializers
 from rest_framework.request import Request
 
-from calamari_rest.faces import ResourceFace, Scope
-from calamari_rest.inputs import InputSerializer, Parameter, WholeNumber
+from calamari_api.resources.snapshot import RESOURCE
+from calamari_rest.faces import face_of
 from calamari_rest.problems import ProblemError
 from calamari_rest.remote import caller_of, rpc
 from calamari_rest.viewsets import ResourceViewSet
-from cthulhu.resources.snapshot import SnapshotRow
-
-
-class SnapshotCreate(InputSerializer):
-    name = serializers.CharField(max_length=255)
-    pool = WholeNumber(
-        max_value=2**31 - 1,
-        required=False,
-        help_text="Id of the pool; implied below `pool/<id>`",
-    )
-    force = serializers.BooleanField(
-        required=False,
-        help_text="Allow it on an RBD or CephFS pool, which then can no longer have self-managed "
-        "snapshots",
-    )
 
 
 class SnapshotViewSet(ResourceViewSet):
@@ -58,22 +42,4 @@ class SnapshotViewSet(ResourceViewSet):
         raise ProblemError(404, "not_found", f"Object of type snapshot with id {id} not found")
 
 
-FACE = ResourceFace(
-    name="snapshot",
-    scope=Scope.POOL,
-    help="Pool snapshots. A pool has either these or self-managed snapshots (RBD, CephFS), never "
-    "both.",
-    row=SnapshotRow,
-    in_cluster=True,
-    below={"pool": "pool"},
-    id_pattern=r"[^/]{1,255}",
-    create=SnapshotCreate,
-    delete=True,
-    bulk=False,
-    query=(
-        Parameter(
-            "pool", WholeNumber(max_value=2**31 - 1), "Only snapshots of the pool with this id"
-        ),
-    ),
-    view=SnapshotViewSet,
-)
+FACE = face_of(RESOURCE, view=SnapshotViewSet)

@@ -23,6 +23,7 @@ from rest_framework.permissions import AllowAny
 from rest_framework.request import Request
 from rest_framework.response import Response
 
+from calamari_api.formats import Time
 from calamari_rest.accounts import LOCAL, source_of
 from calamari_rest.authentication import CalamariAuthentication
 from calamari_rest.base import CalamariView
@@ -53,7 +54,6 @@ from calamari_rest.roles import (
 from calamari_rest.rows import described
 from calamari_rest.sso.options import login_choices
 from calamari_rest.sso.passwords import user_with_password
-from cthulhu.formats import Time
 
 DEFAULT_TOKEN_HOURS = 24 * 30
 MAX_TOKEN_HOURS = 24 * 365 * 5

@@ -15,6 +15,8 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 from rest_framework.viewsets import ViewSet
 
+from calamari_api.formats import one_of
+from calamari_api.scopes import Permission, Scope
 from calamari_rest.base import CalamariView
 from calamari_rest.faces import ResourceFace
 from calamari_rest.grants import all_permissions, parse_grants
@@ -26,8 +28,7 @@ from calamari_rest.own_lists import OwnListSchema, listed
 from calamari_rest.problems import ProblemError, conflict
 from calamari_rest.roles import ASSIGNABLE, Role, clusters_of_request, grants_of, role_of_request
 from calamari_rest.rows import described
-from calamari_rest.scopes import Permission, Scope, dump_grants
-from cthulhu.formats import one_of
+from calamari_rest.scopes import dump_grants
 
 MAX_NAME = 100
 MAX_DESCRIPTION = 500

@@ -6,13 +6,14 @@ import gevent
 import pytest
 from msgspec.structs import replace
 
+from calamari_api.resources.orchestrator import CephVersionsRow
 from cthulhu.errors import Conflict
 from cthulhu.mgr.calls import Calls
 from cthulhu.orchestrator import package_versions
 from cthulhu.orchestrator.interface import OrchestratorError
 from cthulhu.resource import Caller
 from cthulhu.resources import cluster_spec
-from cthulhu.resources.orchestrator import RESOURCE, CephVersionsRow
+from cthulhu.resources.orchestrator import RESOURCE
 from tests.unit.orchestrator.model import FSID
 
 from .fake_hosts import FakeHosts

@@ -10,9 +10,10 @@ from typing import Any
 
 import pytest
 
+from calamari_api.resources.device import AttributeRow
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
-from cthulhu.rados.osds.smart import AttributeRow, last_reading
+from cthulhu.rados.osds.smart import last_reading
 from cthulhu.resources.device import RESOURCE
 
 ATA = {

@@ -8,8 +8,8 @@ from unittest.mock import Mock
 
 import pytest
 
+from calamari_api.resources.management_server import ManagementServerRow
 from cthulhu.config import Standby
-from cthulhu.persistence.management_servers import ManagementServerRow
 from cthulhu.standby import servers
 
 OWN = Standby("one", "192.0.2.11", "192.0.2.10")

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from calamari_api.resources.osd_pg_state import OsdPgStateRow
 from cthulhu.cluster.sync_objects import SyncType
-from cthulhu.resources.osd_pg_state import RESOURCE, OsdPgStateRow
+from cthulhu.resources.osd_pg_state import RESOURCE
 
 from .maps_only import Maps
 

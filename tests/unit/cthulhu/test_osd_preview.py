@@ -7,9 +7,10 @@ from typing import Any
 import msgspec
 import pytest
 
+from calamari_api.resources.preview import Fullest
 from cthulhu.cluster.osd_map import OsdMap
 from cthulhu.errors import Invalid
-from cthulhu.rados.osds.preview import Changes, Fullest, Sums, build_preview, changes_of
+from cthulhu.rados.osds.preview import Changes, Sums, build_preview, changes_of
 
 from .world import as_osd_map, osd_map
 

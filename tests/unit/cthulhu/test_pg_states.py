@@ -8,10 +8,11 @@ from typing import Any
 
 import pytest
 
+from calamari_api.resources.pg_states import PgStatesRow
 from cthulhu.cluster.placement_groups import FIELDS
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.errors import NotFound
-from cthulhu.resources.pg_states import RESOURCE, PgStatesRow
+from cthulhu.resources.pg_states import RESOURCE
 
 from .maps_only import Maps
 from .world import FSID

@@ -6,8 +6,8 @@ from collections.abc import Iterable
 
 import pytest
 
+from calamari_api.resources.quota import QuotaRow
 from cthulhu.storage.usage.forecast import DAY, KEPT, MOST_POINTS
-from cthulhu.storage.usage.rows import QuotaRow
 from cthulhu.storage.usage.samples import Sample, row_of
 
 START = 1_800_000_000

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from calamari_rest.scopes import Permission, Scope
+from calamari_api.scopes import Permission, Scope
 from tests.api.conftest import client_of, make_role
 
 from .lab import HEAD, MDS, declare, versions

@@ -7,10 +7,10 @@ import json
 import pytest
 
 from calamari_agent.s3.policies import is_public
+from calamari_api.resources.bucket import BucketRow
 from cthulhu.errors import Invalid
 from cthulhu.storage.s3 import policy_changes
 from cthulhu.storage.s3.bucket_changes import BucketRequestFactory
-from cthulhu.storage.s3.buckets import BucketRow
 from cthulhu.storage.s3.user_changes import S3UserRequestFactory
 
 ANN = "arn:aws:iam:::user/ann"

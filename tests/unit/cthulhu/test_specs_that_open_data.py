@@ -7,12 +7,12 @@ import json
 import pytest
 
 from calamari_agent.nfs.rules import access_of, rules_of
+from calamari_api.resources.nfs_export import NfsRule
 from cthulhu.declared.document import Document
 from cthulhu.declared.storage.kinds import Found
 from cthulhu.declared.storage.plan import plan_storage
 from cthulhu.declared.storage.survey import Difference
 from cthulhu.errors import Invalid
-from cthulhu.storage.nfs.inventory import NfsRule
 
 from .lab import HEAD, versions
 from .test_confirming_plans import apply  # noqa: F401

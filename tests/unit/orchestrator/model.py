@@ -14,6 +14,7 @@ import msgspec
 from msgspec.structs import replace
 
 from calamari_agent.managing import digest
+from calamari_api.resources.osd import SafeToDestroyRow
 from cthulhu.base.clock import now
 from cthulhu.cluster.maps import MdsInfo, MdsMap
 from cthulhu.cluster.osd_map import Osd, OsdMap, OsdMetadata, Tree, TreeNode
@@ -37,7 +38,6 @@ from cthulhu.orchestrator.snapshot import (
 from cthulhu.orchestrator.specs import ServiceSpec
 from cthulhu.orchestrator.steps.step import Finished, Step, Wait
 from cthulhu.persistence.orchestrator import DesiredCluster, DesiredHost, DesiredService, OsdRemoval
-from cthulhu.rados.osds.safety import SafeToDestroyRow
 
 FSID = "5c3aa5c4-d5d4-4d0a-b8a0-b2a6f3a5d001"
 GIB = 1 << 30

@@ -6,9 +6,10 @@ from typing import Any
 
 from msgspec.structs import replace
 
+from calamari_api.resources.service_plan import ServicePlanRow
 from cthulhu.orchestrator.actions.services import check_hosts, checked
 from cthulhu.orchestrator.daemon_types import type_of
-from cthulhu.orchestrator.preview import ServicePlanRow, preview
+from cthulhu.orchestrator.preview import preview
 
 from .model import Model, ModelHost
 

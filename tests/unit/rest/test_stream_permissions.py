@@ -7,8 +7,8 @@ from typing import Any
 import msgspec
 import pytest
 
+from calamari_api.scopes import Permission, Scope
 from calamari_rest.roles import GrantedRole, Role
-from calamari_rest.scopes import Permission, Scope
 from calamari_rest.stream import StreamHub, frame
 from calamari_rest.stream_permissions import filter_for
 from cthulhu.wire import StreamMessage

@@ -20,12 +20,14 @@ import gevent
 import msgspec
 from gevent.event import Event
 
+from calamari_api.resources.cluster_spec import PlannedRow
+
 from ...base.backoff import backoff
 from ...cluster.view import ClusterView
 from ...errors import CalamariError
 from ...events.eventer import Eventer, Severity
 from ...orchestrator.engine import Engine
-from ...orchestrator.pending_changes import PlannedRow, pending_changes, stored_plan
+from ...orchestrator.pending_changes import pending_changes, stored_plan
 from ...orchestrator.steps import bootstrap, deletion
 from ...persistence.orchestrator import Declaration
 from ...requests.caller import Caller

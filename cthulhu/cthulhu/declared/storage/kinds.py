@@ -8,9 +8,10 @@ from typing import Any, ClassVar
 
 import msgspec
 
+from calamari_api.resources.cluster_spec import DELETES, INTERRUPTS, REDUCES
+
 from ...cluster import pool_attributes
 from ...cluster.view import ClusterView
-from ...orchestrator.pending_changes import DELETES, INTERRUPTS, REDUCES
 from ...rados.pools.changes import PoolRequestFactory
 from ...requests.factory import RequestFactory
 from ...requests.plan import Plan

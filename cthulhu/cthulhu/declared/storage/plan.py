@@ -8,9 +8,10 @@ from dataclasses import dataclass, field
 
 import gevent
 
+from calamari_api.resources.cluster_spec import PlannedRow
+
 from ...cluster.view import ClusterView
 from ...errors import CalamariError, Invalid, listed
-from ...orchestrator.pending_changes import PlannedRow
 from ...orchestrator.specs.errors import SpecInvalid
 from ..fields import inside
 from .entry import Entry

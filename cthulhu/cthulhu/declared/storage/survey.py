@@ -8,9 +8,10 @@ from typing import Any
 
 import gevent
 
+from calamari_api.resources.cluster_spec import OPENS, PlannedRow
+
 from ...cluster.view import ClusterView
 from ...errors import CalamariError
-from ...orchestrator.pending_changes import OPENS, PlannedRow
 from ...requests.plan import Plan
 from .entry import ACCESS, Entry, parse_key
 from .kinds import KINDS, Found, Reading

@@ -53,4 +53,3 @@ MEASURE: Final[Mapping[tuple[str, str], Measure | QuotaMeasure]] = {
     **{(str(it.scope), it.name): it for it in MEASURES},
     **{(it.scope, it.name): it for it in (*_OF_QUOTAS, STALLED, MIRROR_OVERDUE)},
 }
-SCOPES: Final = tuple(dict.fromkeys(scope for scope, _ in MEASURE))

@@ -5,39 +5,15 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import datetime, timedelta
 
-import msgspec
+from calamari_api.resources.alert_mute import AlertMuteRow
 
 from ...base.clock import iso, now
 from ...cluster.view import ClusterView
 from ...errors import NotFound
-from ...formats import Time
 from ...persistence import alerts as table
 from ...persistence.alerts import Key, Mute, Rule
 from ...persistence.store import Store
 from .messages import name_of
-
-
-class AlertMuteRow(msgspec.Struct):
-    """A mute of one alert, or of all alerts of a rule."""
-
-    id: str
-    """Id of the alert_rule or the alert"""
-    rule: int
-    """Id of the alert_rule"""
-    name: str
-    """Name of the rule"""
-    fsid: str | None
-    """null: all alerts of the rule"""
-    object: str | None
-    """Id of the OSD, pool, subvolume, bucket or S3 user, FQDN of the host, fsid"""
-    object_name: str | None
-    """Display name of the object"""
-    until: Time | None
-    """null: until it is unmuted"""
-    user: str
-    """Who muted it"""
-    reason: str
-    since: Time
 
 
 class Mutes:

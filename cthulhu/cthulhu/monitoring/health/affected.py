@@ -4,21 +4,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
-from typing import Annotated
 
-import msgspec
-
-from ...formats import one_of
-
-
-class Affected(msgspec.Struct, frozen=True):
-    """An object that a health check names."""
-
-    kind: Annotated[
-        str, one_of("osd", "pg", "pool", "mon", "mgr", "mds", "rgw", "host", "fs", "flag")
-    ]
-    id: str
-
+from calamari_api.resources.health_check import Affected
 
 _NAME = r"[A-Za-z0-9][A-Za-z0-9_.-]*"
 # `acting [1,2]` is where a PG is mapped, not what is wrong; `(mds.0)` is a rank.

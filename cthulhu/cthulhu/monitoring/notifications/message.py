@@ -6,8 +6,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from urllib.parse import quote
 
+from calamari_api.resources.event import EventRow
+
 from ...base.clock import iso, now
-from ...events.event import EventRow, Severity, row_of
+from ...events.event import Severity, row_of
 from ...persistence.models import EventRecord
 from ...persistence.notifications import Target
 

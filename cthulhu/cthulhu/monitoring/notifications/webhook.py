@@ -10,8 +10,9 @@ from typing import IO, Any
 
 import msgspec
 
+from calamari_api.resources.event import EventRow
+
 from ... import __version__
-from ...events.event import EventRow
 from .chat import BODIES
 from .message import Message
 from .tls import tls

@@ -14,11 +14,12 @@ import gevent
 import msgspec
 from gevent.pool import Pool
 
+from calamari_api.resources.server import PluginResultRow
+
 from ...base.clock import iso, now
 from ...base.hooks import Hooks
 from ...cluster.queries import call_minion
 from ...errors import CalamariError
-from ...formats import Time
 from ...remote.jobs import Jobs
 from .discovery import PROCESSOR, find, function_of
 
@@ -40,21 +41,6 @@ class StatusProcessor(Protocol):
     period: float
 
     def run(self, check_data: dict[str, Any]) -> dict[str, Any]: ...
-
-
-class PluginResultRow(msgspec.Struct):
-    """One plugin's result for one host."""
-
-    id: str
-    """Name of the plugin"""
-    value: Any
-    """What `status_check` returned on the host"""
-    result: Any
-    """What the plugin's processor made of it"""
-    when: Time | None
-    """When the host answered"""
-    error: str | None
-    """Why the last check failed"""
 
 
 @dataclass

@@ -2,55 +2,15 @@
 
 from __future__ import annotations
 
-import msgspec
+from calamari_api.resources.orchestrator import CephVersionRow, CephVersionsRow, HostSourcesRow
 
 from ...base.clock import iso, now
 from ...errors import Conflict, Invalid
-from ...formats import Time
 from ..engine import Engine
 from ..package_versions import Offer
 from ..snapshot import ClusterSnapshot
 from ..versions import numbers, running
 from .upgrades import check_version
-
-
-class CephVersionRow(msgspec.Struct):
-    """A version that at least one host has or can install."""
-
-    version: str
-    newer: bool
-    """A daemon runs an older one"""
-    offered: bool | None
-    """By all hosts; null: none lacks it, but some are not known"""
-    missing_on: list[str]
-    """Hosts whose sources lack it"""
-    allowed: bool
-    """The cluster may be upgraded to it"""
-    why: str
-    """Why not, and how to fix that"""
-
-
-class HostSourcesRow(msgspec.Struct):
-    """What a host's package sources offer."""
-
-    host: str
-    versions: list[str] | None
-    """null: not known"""
-    why: str
-    """Why they are not known"""
-    checked_at: Time | None
-    age: int | None
-    """Seconds since then"""
-
-
-class CephVersionsRow(msgspec.Struct):
-    """The Ceph versions of a cluster. Each list has the newest first."""
-
-    running: list[str]
-    available: list[str]
-    """Those that are newer, offered by all hosts, and allowed"""
-    versions: list[CephVersionRow]
-    hosts: list[HostSourcesRow]
 
 
 def row_of(engine: Engine, fsid: str) -> CephVersionsRow:

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from calamari_api.resources.daemon import AdmissionRow
+
 from ...errors import Conflict, Invalid
 from ...persistence.orchestrator import DaemonAction
 from ...requests.caller import Caller
-from ..admission import AdmissionRow
 from ..disruptions import INTERRUPTING
 from ..engine import Engine
 from ..reports import ACTIVE, DaemonReport

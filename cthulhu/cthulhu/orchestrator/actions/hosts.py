@@ -6,13 +6,14 @@ from collections.abc import Container, Iterator
 from contextlib import ExitStack, contextmanager
 from typing import Any
 
+from calamari_api.resources.daemon import AdmissionRow
+
 from ...base.clock import now
 from ...cluster.server_state import ServerState
 from ...errors import Conflict, GatewayError, GatewayUnavailable, Invalid, NoReply
 from ...persistence.orchestrator import DesiredHost
 from ...remote.jobs import FunctionMissing, JobFailed, NoAnswer
 from ...requests.caller import Caller
-from ..admission import AdmissionRow
 from ..engine import Engine
 from ..reports import ACTIVE, DaemonReport
 from ..snapshot import NO_SCHEDULE

@@ -10,6 +10,8 @@ from typing import Any
 import gevent
 import msgspec
 
+from calamari_api.resources.osd_removal import Phase
+
 from ...base.clock import now
 from ...errors import Conflict, Invalid, NotFound
 from ...persistence.orchestrator import OsdRemoval
@@ -25,7 +27,7 @@ from ..steps.access import why_unavailable
 from ..steps.osd_disks import has_room, service_on
 from ..steps.osds import choice_on, create, hosts_of
 from ..steps.packages import install
-from ..steps.removals import Phase, changing_steps, phase_of
+from ..steps.removals import changing_steps, phase_of
 from .disks import disk_of
 from .lookup import require_online
 

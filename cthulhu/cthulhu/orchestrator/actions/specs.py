@@ -8,11 +8,13 @@ from copy import deepcopy
 from dataclasses import dataclass, replace
 from typing import Any, Literal
 
+from calamari_api.resources.service_plan import ServicePlanRow
+
 from ...errors import Conflict, Invalid
 from ...persistence.orchestrator import DesiredHost
 from ...requests.caller import Caller
 from ..engine import Engine
-from ..preview import ServicePlanRow, drained, preview
+from ..preview import drained, preview
 from ..share import Share
 from ..snapshot import ClusterSnapshot
 from ..specs import AnySpec, HostSpec, ServiceSpec

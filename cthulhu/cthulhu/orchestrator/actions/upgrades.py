@@ -5,10 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-import msgspec
+from calamari_api.resources.orchestrator import UpgradeRow
 
 from ...errors import Conflict, Invalid
-from ...formats import Time
 from ...persistence.orchestrator import Upgrade
 from .. import prerequisites, versions
 from ..engine import Engine
@@ -16,21 +15,6 @@ from ..snapshot import ClusterSnapshot
 from ..steps import upgrade as steps
 from ..steps.step import UPGRADE
 from ..unmanaged_hosts import with_unmanaged
-
-
-class UpgradeRow(msgspec.Struct):
-    """A Ceph upgrade in progress."""
-
-    version: str
-    done: int
-    """Daemons that have been restarted"""
-    left: list[str]
-    """Daemons still to upgrade, in order"""
-    paused: bool
-    why: str
-    """Why it is paused, or what it waits for"""
-    waiting_since: Time | None = None
-    """When that wait began; null: nothing is waited for"""
 
 
 def row_of(engine: Engine, snapshot: ClusterSnapshot) -> UpgradeRow | None:

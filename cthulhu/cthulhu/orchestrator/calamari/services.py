@@ -5,11 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from calamari_api.resources.service_plan import ServicePlanRow
+
 from ...base.clock import from_epoch
 from ..actions import services
 from ..actions.specs import apply, plan
 from ..interface import Completion, OrchestratorEvent, ServiceDescription
-from ..preview import ServicePlanRow, preview
+from ..preview import preview
 from ..snapshot import AppliedSpec, ClusterSnapshot
 from ..specs import AnySpec, DriveGroupSpec, ServiceSpec
 from .hosts import HostAdapter

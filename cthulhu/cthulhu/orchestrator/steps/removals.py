@@ -12,7 +12,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
-from enum import StrEnum
+
+from calamari_api.resources.osd_removal import Phase
 
 from ...persistence.orchestrator import OsdRemoval
 from ...rados.osds.changes import plan_marking
@@ -24,16 +25,6 @@ from .access import why_unavailable
 from .osd_disks import layout_of, new_disks
 from .replacements import replace_on
 from .step import Finding, Finished, Wait, by_monitors, on_daemon, on_host
-
-
-class Phase(StrEnum):
-    DRAINING = "draining"
-    STOPPING = "stopping"
-    ENDING = "ending"
-    CLEANING = "cleaning"
-    WAITING_FOR_DISK = "waiting_for_disk"
-    CREATING = "creating"
-    GONE = "gone"
 
 
 def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:

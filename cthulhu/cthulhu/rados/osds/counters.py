@@ -3,44 +3,19 @@
 from __future__ import annotations
 
 import zlib
-from typing import Annotated, Any
+from typing import Any
 
 import msgspec
+
+from calamari_api.resources.osd import CounterRow, CountersRow
 
 from ...base.clock import from_epoch, iso
 from ...cluster.view import ClusterView
 from ...errors import AgentFailed, NoReply
-from ...formats import Time, one_of
 
 TIMEOUT = 10.0
 _TIME = 1
 """The bit of a counter's type that marks seconds."""
-
-
-class CounterRow(msgspec.Struct):
-    """One performance counter."""
-
-    id: str
-    """Group and name, such as osd.op_w"""
-    group: str
-    name: str
-    description: str
-    unit: str | None
-    """seconds or bytes; null: a plain count"""
-    kind: Annotated[str, one_of("counter", "gauge", "average")]
-    """counter: only increases while the daemon runs; gauge: goes up and down; average: `value` is
-    the sum of `count` samples"""
-    value: float
-    count: int | None
-    """Number of samples of an average"""
-
-
-class CountersRow(msgspec.Struct):
-    """All counters of a daemon at one time. Compute rates from two of these."""
-
-    at: Time
-    """By the clock of its host"""
-    counters: list[CounterRow]
 
 
 class _Schema(msgspec.Struct):

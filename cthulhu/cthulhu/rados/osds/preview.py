@@ -7,12 +7,13 @@ from typing import Any
 
 import msgspec
 
+from calamari_api.resources.preview import Fullest, PoolMoves, Preview, Warned
+
 from ...base.clock import iso, now
 from ...base.yielding import yielding
 from ...cluster.osd_map import OsdMap
 from ...errors import Invalid
-from ...formats import Time
-from ...requests.plan import Command, Warned
+from ...requests.plan import Command
 
 NO_MOVEMENT = frozenset(
     {
@@ -100,57 +101,6 @@ class Sums(msgspec.Struct):
     staying: int = 0
     pools: list[_PoolSums] = []
     osds: list[tuple[int, int, int, int]] = []
-
-
-class PoolMoves(msgspec.Struct):
-    """The data movement in one pool."""
-
-    id: int
-    name: str
-    pgs_remapped: int
-    bytes_to_move: int
-    pgs_undersized: int
-    pgs_below_min_size: int
-
-
-class Fullest(msgspec.Struct):
-    """The OSD that will be the fullest."""
-
-    osd: int
-    percent_before: float
-    percent_after: float
-
-
-class Preview(msgspec.Struct):
-    """The predicted data movement of a change."""
-
-    when: Time
-    """Time of the maps and statistics used"""
-    pgs_total: int
-    pgs_remapped: int
-    """Placement groups that are mapped to other OSDs"""
-    bytes_to_move: int
-    """Bytes to backfill, over all replicas; estimated from each pool's average PG size"""
-    at_most: bool
-    """`bytes_to_move` is an upper bound: an OSD that is marked in may still hold some replicas"""
-    pgs_undersized: int
-    """Remapped PGs that lose a replica because CRUSH finds no other OSD"""
-    pgs_below_min_size: int
-    """Remapped PGs that fall below min_size and stop serving I/O"""
-    pgs_staying: int
-    """PGs that keep a replica on an OSD that it should leave, because CRUSH finds no other"""
-    fullest_after: Fullest | None
-    """The OSD that will be the fullest"""
-    nearfull_after: list[int]
-    """OSDs that get fuller and end above nearfull_ratio"""
-    too_full_after: list[int]
-    """OSDs that would exceed backfillfull_ratio: backfill stops, and the change cannot complete"""
-    pools: list[PoolMoves]
-    """Pools in which data moves"""
-    uncounted: bool
-    """A pool's size, rule or pg_num changes too, which moves an unpredictable amount of data"""
-    warnings: list[Warned]
-    """Risky settings that Ceph accepts without a warning"""
 
 
 def build_preview(

@@ -2,48 +2,11 @@
 
 from __future__ import annotations
 
-import msgspec
+from calamari_api.resources.osd import OsdRow
 
 from ...cluster.osd_map import Osd, OsdMap
 from ...cluster.view import ClusterView
 from .commands import valid_more, valid_scrubs
-
-
-class OsdRow(msgspec.Struct, gc=False):
-    """An OSD."""
-
-    id: int
-    uuid: str
-    up: bool
-    """The daemon is running and answers its peers"""
-    in_: bool = msgspec.field(name="in")
-    """Data is placed on it"""
-    reweight: float
-    """Override weight, 0 to 1"""
-    server: str | None
-    """FQDN of the host"""
-    pools: list[int]
-    """Ids of the pools whose CRUSH rule can use this OSD"""
-    valid_commands: tuple[str, ...]
-    """Commands that can be applied now"""
-    public_addr: str
-    cluster_addr: str
-    crush_node_ancestry: list[list[int]]
-    """Paths of CRUSH bucket ids, nearest bucket first"""
-    backend_partition_path: str | None
-    backend_device_node: str | None
-    osd_data: str | None
-    osd_journal: str | None
-    crush_weight: float | None
-    """CRUSH weight, usually in TiB; null: not in the CRUSH map"""
-    device_class: str | None
-    """hdd, ssd, nvme or your own"""
-    primary_affinity: float
-    """Relative likelihood of being chosen as primary, 0 to 1"""
-    destroyed: bool
-    """Destroyed: its id is kept for a replacement disk"""
-    more_commands: tuple[str, ...]
-    """Which of lost, destroy, purge and move can be applied now"""
 
 
 def row_of(view: ClusterView, osd_map: OsdMap, osd: Osd) -> OsdRow:

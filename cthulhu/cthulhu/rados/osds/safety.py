@@ -5,7 +5,7 @@ from __future__ import annotations
 import errno
 from typing import TYPE_CHECKING
 
-import msgspec
+from calamari_api.resources.osd import OkToStopRow, SafeToDestroyRow
 
 from ...cluster.command_output import typed
 from ...errors import CommandRefused
@@ -18,48 +18,6 @@ if TYPE_CHECKING:
 REFUSALS = (errno.EBUSY, errno.EAGAIN)
 """How the mgr says no: the OSD holds data, or its statistics are missing."""
 MGR = ["mgr"]
-
-
-class SafeToDestroyRow(msgspec.Struct):
-    """Whether these OSDs can be destroyed without reducing data durability."""
-
-    osds: list[int]
-    """The OSDs checked"""
-    safe: bool
-    reason: str | None
-    """The mgr's reason, if not"""
-    safe_to_destroy: list[int] = []
-    """OSDs that are safe to destroy"""
-    active: list[int] = []
-    """OSDs that placement groups are mapped to"""
-    missing_stats: list[int] = []
-    """OSDs that have not reported statistics"""
-    stored_pgs: list[int] = []
-    """OSDs that still store placement groups"""
-
-
-class OkToStopRow(msgspec.Struct):
-    """Whether all data stays available while these OSDs are stopped."""
-
-    osds: list[int]
-    """The OSDs checked"""
-    ok_to_stop: bool
-    reason: str | None
-    """The mgr's reason, if not"""
-    num_ok_pgs: int | None = None
-    num_not_ok_pgs: int | None = None
-    unknown_pgs: list[str] = []
-    """PGs whose state is not known"""
-    bad_no_pool_pgs: list[str] = []
-    """PGs of a pool that is not known"""
-    bad_already_inactive: list[str] = []
-    """PGs that are already inactive"""
-    bad_become_inactive: list[str] = []
-    """PGs that would become inactive"""
-    ok_become_degraded: list[str] = []
-    """PGs that would become degraded"""
-    ok_become_more_degraded: list[str] = []
-    """PGs that would become more degraded"""
 
 
 def safe_to_destroy(view: ClusterView, osd_ids: Sequence[int]) -> SafeToDestroyRow:

@@ -8,45 +8,13 @@ from typing import Any
 
 import msgspec
 
+from calamari_api.resources.device import AttributeRow, DeviceHealthRow
+
 from ...base.clock import iso
 from ...cluster.command_output import typed
-from ...formats import Time
 
 STAMP = "%Y%m%d-%H%M%S"
 """The mgr's key of a reading, in UTC."""
-
-
-class AttributeRow(msgspec.Struct):
-    """A SMART attribute."""
-
-    name: str
-    value: str
-    rating: int | None = None
-    """Normalized value of ATA disks; lower is worse"""
-    worst: int | None = None
-    """The lowest rating ever"""
-    threshold: int | None = None
-    """Below it the disk is failing"""
-    failed: str | None = None
-    """now or past: the rating is, or was, below the threshold"""
-
-
-class DeviceHealthRow(msgspec.Struct):
-    """A disk's latest SMART data."""
-
-    read_at: Time | None = None
-    """null: not read yet"""
-    passed: bool | None = None
-    """The disk's overall self-assessment"""
-    model: str | None = None
-    serial: str | None = None
-    firmware: str | None = None
-    temperature: float | None = None
-    """°C"""
-    power_on_hours: int | None = None
-    error: str | None = None
-    """Why it could not be read"""
-    attributes: list[AttributeRow] = []
 
 
 class _Raw(msgspec.Struct):

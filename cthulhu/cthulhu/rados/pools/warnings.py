@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from typing import Any
 
+from calamari_api.resources.preview import Warned
+
 from ...cluster.osd_map import ERASURE, Pool
 from ...cluster.view import ClusterView
-from ...requests.plan import Warned
 from .failure_domains import failure_domains
 from .sizes import default_rule, min_size, rule_of, size_of
 

@@ -9,14 +9,13 @@ from __future__ import annotations
 import time
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import Annotated, Any
+from typing import Any
 
 import gevent
-import msgspec
 
+from calamari_api.resources.server import Doctor, Link
 from cthulhu.base.clock import iso, now
 from cthulhu.errors import GatewayError, GatewayUnavailable, NotFound
-from cthulhu.formats import Time, one_of
 from cthulhu.manager import Manager
 from cthulhu.remote.jobs import FunctionMissing, JobFailed, NoAnswer
 
@@ -54,39 +53,6 @@ _BY_HAND = (
     "Diamond was set up by hand on this host, so Calamari does not update it. To change that, run"
     " there: touch /etc/calamari-diamond/automatic && systemctl restart salt-minion"
 )
-
-
-class Link(msgspec.Struct):
-    """One check on the path from a host's minion key to its heartbeats."""
-
-    name: str
-    """key, contact, module, ceph_conf, rados_binding, keyring, monitors, authentication,
-    capabilities, fsid, admin_sockets, management, heartbeat or watch_engine; then metrics, where
-    Calamari installs Diamond"""
-    state: Annotated[str, one_of("ok", "failed", "unknown", "skipped")]
-    message: str
-    """The finding, with the exact error"""
-    fix: str
-    """A command to run, or other advice"""
-    checked_at: Time | None
-
-
-class Doctor(msgspec.Struct):
-    """A diagnosis of why a host does not report."""
-
-    id: str
-    """Minion id"""
-    server: str | None
-    """FQDN; null if it has never reported"""
-    verdict: Annotated[str, one_of("ok", "failed", "unknown")]
-    broken: str | None
-    """The first check that failed"""
-    summary: str
-    links: list[Link]
-    """The checks, in dependency order"""
-    checked_at: Time | None
-    took: float
-    """Seconds"""
 
 
 def examine(manager: Manager, minion_id: str) -> Doctor:

@@ -2,21 +2,13 @@
 
 from __future__ import annotations
 
-import msgspec
-
+from calamari_api.resources.log import Lines
 from cthulhu.cluster.log_queries import line_count
 from cthulhu.cluster.queries import call_minion
 from cthulhu.errors import AgentFailed, NoReply, NotFound
 from cthulhu.manager import Manager
 
 TIMEOUT = 10.0
-
-
-class Lines(msgspec.Struct):
-    """The end of a log."""
-
-    lines: str
-    """Lines, separated by newlines"""
 
 
 def list_logs(manager: Manager, fqdn: str) -> list[str]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from abc import abstractmethod
 from bisect import bisect_left
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from operator import attrgetter
 from typing import Any, ClassVar
 
@@ -12,18 +12,9 @@ import msgspec
 
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
-from cthulhu.requests.factory import RequestFactory
 from cthulhu.resource import Fetched, FetchedResource, Query
 from cthulhu.storage.rbd import cache
 from cthulhu.storage.rbd.inventory import Inventory
-
-
-class RbdRequestFactory(RequestFactory):
-    commands: ClassVar[tuple[str, ...]]
-
-    def valid_commands(self, identifiers: Iterable[str]) -> dict[str, list[str]]:
-        """All: one that does not apply says why, which a 403 would not."""
-        return {identifier: list(self.commands) for identifier in identifiers}
 
 
 class RbdResource(FetchedResource):

@@ -9,7 +9,8 @@ from dataclasses import dataclass
 from typing import Any
 
 import gevent
-import msgspec
+
+from calamari_api.resources.fs_client import FsClientRow
 
 from ...cluster.command_output import typed
 from ...cluster.maps import MdsMap
@@ -25,44 +26,6 @@ MAX_AGE = 5.0
 TIMEOUT = 6.0
 GUARD_TIMEOUT = 15.0
 """A guard waits longer, because "not known" refuses the change."""
-
-
-class FsClientRow(msgspec.Struct):
-    """A client that has a file system mounted."""
-
-    id: str
-    """`<file system>/<client id>`"""
-    filesystem: str
-    client_id: int
-    """Ceph's number of this instance; a new mount gets a new one"""
-    user: str | None
-    """The cephx user, such as client.backup"""
-    hostname: str | None
-    """As the client reports it"""
-    address: str
-    """With its nonce, such as 10.0.0.5:0/3141592653"""
-    root: str | None
-    """The directory that it has mounted"""
-    subvolume: str | None
-    """Id of the subvolume that `root` is in"""
-    mount_point: str | None
-    """Only ceph-fuse reports it"""
-    type: str
-    """kernel, fuse or library"""
-    version: str | None
-    """Of the kernel, or of Ceph"""
-    state: str
-    """open; stale if it has not renewed its caps in time"""
-    caps: int
-    """Inodes that it holds capabilities for, over all ranks"""
-    request_load: float
-    """The MDS's decaying count of its recent requests, over all ranks"""
-
-    @property
-    def label(self) -> str:
-        """For messages."""
-        place = f" at {self.mount_point}" if self.mount_point else ""
-        return f"client.{self.client_id} on {self.hostname or self.address}{place}"
 
 
 @dataclass(frozen=True)

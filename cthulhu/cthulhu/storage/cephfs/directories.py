@@ -7,14 +7,16 @@ from typing import Any
 
 import msgspec
 
+from calamari_api.resources.fs_directory import FsDirectoryRow
+from calamari_api.resources.preview import Warned
+
 from ...base.clock import from_epoch, iso
 from ...cluster.command_output import typed
 from ...cluster.query_cache import Cached
 from ...cluster.view import ClusterView
 from ...errors import CalamariError, CommandRefused, Conflict, Invalid, NotFound
-from ...formats import Time
 from ...requests.factory import RequestFactory
-from ...requests.plan import Command, Plan, Warned
+from ...requests.plan import Command, Plan
 from . import paths, ranks
 from .inputs import whole
 from .kinds import FilesystemChange
@@ -27,31 +29,6 @@ _ATTRIBUTES = {"quota_bytes": "ceph.quota.max_bytes", "quota_files": "ceph.quota
 
 class MissingCap(CalamariError):
     status, code, title = 409, "missing_cap", "The agent lacks a cap"
-
-
-class FsDirectoryRow(msgspec.Struct):
-    """A directory. The MDS updates its recursive numbers some seconds after a change."""
-
-    id: str
-    """`<file system>/<path>`; the root's is the name of the file system"""
-    filesystem: str
-    path: str
-    subvolume: str | None
-    """Id of the subvolume that it is, or is in"""
-    used_bytes: int
-    """The sizes of all files below it, without snapshots"""
-    files: int
-    """All files below it"""
-    subdirectories: int
-    """Directly in it. If the list of those that have it as `parent` is shorter, it was cut off"""
-    quota_bytes: int
-    """0: none of its own"""
-    quota_files: int
-    """Files and directories; 0: none of its own"""
-    changed_at: Time
-    """The last change of anything below it"""
-    inode: int | None = None
-    """Tells it from a later directory with its path"""
 
 
 class Listing(msgspec.Struct):

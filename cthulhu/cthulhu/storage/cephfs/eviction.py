@@ -8,6 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
+from calamari_api.resources.fs_client import FsClientRow
+
 from ...cluster.view import ClusterView
 from ...errors import CalamariError, Conflict, NotFound
 from ...requests.factory import RequestFactory
@@ -20,7 +22,7 @@ COMMANDS = ("evict",)
 PATIENCE = 90.0
 
 
-def find(found: clients.Clients, identifier: str) -> clients.FsClientRow:
+def find(found: clients.Clients, identifier: str) -> FsClientRow:
     for row in found.rows:
         if row.id == identifier:
             return row
@@ -31,7 +33,7 @@ def find(found: clients.Clients, identifier: str) -> clients.FsClientRow:
     raise NotFound.of("fs_client", identifier)
 
 
-def command_for(row: clients.FsClientRow) -> Command:
+def command_for(row: FsClientRow) -> Command:
     if row.address.endswith("/0"):
         raise Conflict(f"{row.address} has no nonce: its whole host would be blocklisted")
     return "osd blocklist", {"blocklistop": "add", "addr": row.address}

@@ -4,23 +4,21 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
-from typing import Annotated, Any
-
-import msgspec
+from typing import Any
 
 from calamari_agent.identities import FILESYSTEM
+from calamari_api.resources.filesystem import FilesystemRow
+from calamari_api.resources.preview import Warned
 
 from ...cluster.maps import FileSystem, MdsMap
 from ...cluster.view import ClusterView
 from ...errors import Conflict, Invalid
-from ...formats import one_of
 from ...requests.factory import RequestFactory
-from ...requests.plan import Command, Plan, Warned
+from ...requests.plan import Command, Plan
 from ..confirmation import require_confirmed
 from . import pools, ranks, removal
 from .inputs import whole
 from .kinds import NO_MDS, Creating, MapChange
-from .ranks import FsRank
 
 COMMANDS = ("remove",)
 MAX_RANKS = 256
@@ -30,38 +28,6 @@ _SETTINGS = {
     "standby_replay": "allow_standby_replay",
     "standby_count_wanted": "standby_count_wanted",
 }
-
-
-class FilesystemRow(msgspec.Struct):
-    """A CephFS file system."""
-
-    id: str
-    """Its name"""
-    name: str
-    fscid: int
-    """Ceph's number; a file system that is created again under this name gets another"""
-    state: Annotated[str, one_of("active", "degraded", "starting", "no_mds", "down", "damaged")]
-    """degraded: a rank above 0 does not serve; no_mds: none is there to serve it; down: an
-    operator has stopped it"""
-    max_mds: int
-    """How many MDS daemons are to be active"""
-    standby_replay: bool
-    """A standby follows the journal of each rank, and so takes over sooner"""
-    standby_count_wanted: int
-    """With fewer standbys, the cluster's health warns"""
-    ranks: list[FsRank]
-    """Those that have started"""
-    standbys: list[str]
-    """The daemons that can take over a rank; file systems share them"""
-    metadata_pool: str
-    data_pools: list[str]
-    """The first is the default"""
-    used_bytes: int | None = None
-    """Stored in its data pools, with snapshots, without replicas; null: not known"""
-    available_bytes: int | None = None
-    """What its default data pool can still take; null: not known"""
-    clients: int | None = None
-    """How many have it mounted; null: an MDS does not answer"""
 
 
 def current(view: ClusterView) -> list[FilesystemRow]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import msgspec
+from calamari_api.resources.filesystem import FsRank
 
 from ...cluster.command_output import typed
 from ...cluster.maps import FileSystem, MdsMap, RankMap
@@ -16,18 +16,6 @@ STANDBY_REPLAY = "up:standby-replay"
 
 class FilesystemUnavailable(CalamariError):
     status, code, title = 503, "filesystem_unavailable", "File system unavailable"
-
-
-class FsRank(msgspec.Struct):
-    """A rank of a file system."""
-
-    rank: int
-    state: str
-    """active; laggy; failed or damaged, without a daemon; or a step such as replay or stopping"""
-    daemon: str | None
-    """The MDS that holds it"""
-    standby_replay: str | None
-    """The MDS that follows its journal"""
 
 
 def mirrored(view: ClusterView) -> MdsMap:

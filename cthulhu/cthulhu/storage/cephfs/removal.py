@@ -8,6 +8,8 @@ from dataclasses import dataclass
 import gevent
 import msgspec
 
+from calamari_api.resources.filesystem import FilesystemDeletion
+
 from ...cluster import dependents
 from ...cluster.command_output import typed
 from ...cluster.maps import FileSystem
@@ -16,24 +18,13 @@ from ...cluster.view import ClusterView
 from ...errors import CalamariError, Conflict
 from ...rados.pools.deletion import check_deletion
 from ...requests.plan import Command, Plan
-from ..confirmation import Deletion, deletion_of
+from ..confirmation import deletion_of
 from . import pools, ranks
 from .kinds import MapChange
 
 log = logging.getLogger(__name__)
 
 TIMEOUT = 30.0
-
-
-class FilesystemDeletion(Deletion):
-    """What deleting a file system would destroy, read from the cluster for this call."""
-
-    deleted_pools: list[str]
-    """Those named `cephfs.<name>.meta` and `.data`, unless something else uses them"""
-    kept_pools: list[str]
-    """Its other pools. Their objects stay, but are no longer files"""
-    pools_refused: str | None
-    """Why `deleted_pools` cannot be deleted, so that only `keep_pools` works; null: they can"""
 
 
 class _Content(msgspec.Struct):

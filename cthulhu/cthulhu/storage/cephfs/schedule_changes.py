@@ -6,12 +6,14 @@ from datetime import UTC, datetime, timedelta
 from typing import Any
 
 from calamari_agent.cephfs import schedules as agent
+from calamari_api.resources.fs_schedule import FsScheduleRow
+from calamari_api.resources.preview import Warned
 
 from ...base.clock import now
 from ...cluster.maps import FileSystem
 from ...errors import Conflict, Invalid, NotFound
 from ...requests.factory import RequestFactory
-from ...requests.plan import Command, Plan, Warned
+from ...requests.plan import Command, Plan
 from . import directories, paths, ranks, schedule_room, schedules
 from .inputs import whole
 from .kinds import FilesystemChange
@@ -164,7 +166,7 @@ def _moment(text: str) -> datetime:
 
 
 def _new_intervals(
-    held: schedules.Schedules, row: schedules.FsScheduleRow, attributes: dict[str, Any]
+    held: schedules.Schedules, row: FsScheduleRow, attributes: dict[str, Any]
 ) -> list[Interval] | None:
     """None: they stay as they are."""
     if not attributes.keys() & {"every", "unit", "start"}:
@@ -196,7 +198,7 @@ def _seconds(letters: Letters, spec: str) -> int:
 
 def _require_no_loss(
     letters: Letters,
-    row: schedules.FsScheduleRow,
+    row: FsScheduleRow,
     retention: dict[str, int],
     intervals: list[Interval] | None,
 ) -> None:

@@ -10,31 +10,23 @@ from __future__ import annotations
 import logging
 from collections.abc import Mapping
 from pathlib import PurePosixPath
-from typing import Annotated
 
 import gevent
 import msgspec
+
+from calamari_api.resources.fs_schedule import AT_LIMIT, LIMIT_AHEAD, FsScheduleProblem
 
 from ...cluster.command_output import typed
 from ...cluster.maps import FileSystem
 from ...cluster.view import ClusterView
 from ...errors import CalamariError, listed
-from ...formats import one_of
 from .schedule_units import retention_in
 
 log = logging.getLogger(__name__)
 
 COMMAND = "calamari cephfs schedule room"
 MAX_AGE = 30.0
-AT_LIMIT, LIMIT_AHEAD, OVERDUE = "snapshot_limit", "limit_ahead", "overdue"
 _FIX = "Keep fewer, delete other snapshots, or raise mds_max_snaps_per_dir"
-
-
-class FsScheduleProblem(msgspec.Struct, frozen=True):
-    """Why a schedule makes no snapshots, or will stop making them."""
-
-    code: Annotated[str, one_of(AT_LIMIT, LIMIT_AHEAD, OVERDUE)]
-    message: str
 
 
 class Snapshots(msgspec.Struct):

@@ -4,10 +4,18 @@ from __future__ import annotations
 
 from collections import defaultdict
 from datetime import datetime, timedelta
-from typing import Annotated
 from weakref import WeakKeyDictionary
 
 import msgspec
+
+from calamari_api.resources.fs_schedule import (
+    AT_LIMIT,
+    LIMIT_AHEAD,
+    OVERDUE,
+    FsInterval,
+    FsScheduleProblem,
+    FsScheduleRow,
+)
 
 from ...base.clock import now
 from ...cluster.command_output import typed
@@ -15,9 +23,8 @@ from ...cluster.maps import FileSystem
 from ...cluster.query_cache import Cached
 from ...cluster.view import ClusterView
 from ...errors import NotFound
-from ...formats import Time, one_of
 from . import paths
-from .schedule_room import AT_LIMIT, LIMIT_AHEAD, OVERDUE, FsScheduleProblem, Room
+from .schedule_room import Room
 from .schedule_units import SECONDS, Letters, retention_in
 
 LIST = "calamari cephfs schedule ls"
@@ -26,63 +33,6 @@ GRACE = timedelta(minutes=15)
 """After which a run that has made no snapshot counts as missed."""
 
 _paused_at = WeakKeyDictionary[ClusterView, dict[tuple[int, str, str], str]]()
-
-
-class FsInterval(msgspec.Struct):
-    """How often a snapshot is made."""
-
-    every: int
-    unit: Annotated[str, one_of(*SECONDS)]
-    """A month is 30 days, a year 365"""
-    start: Time | None
-    """It runs then plus any number of intervals; null: not read"""
-    active: bool | None = None
-    """`ceph` can pause one interval alone; null: not read"""
-
-
-class FsScheduleRow(msgspec.Struct):
-    """The snapshot schedule of a directory.
-
-    The `keep_` numbers add up. If all are 0, Ceph keeps the last 99 (`mds_max_snaps_per_dir` - 1).
-    """
-
-    id: str
-    """`<file system>/<path>`; for the root the name of the file system"""
-    filesystem: str
-    path: str
-    subvolume: str | None
-    """Id of the subvolume that it makes snapshots of"""
-    intervals: list[FsInterval]
-    """One, unless more were added with `ceph`"""
-    active: bool | None
-    """It is not paused; `state` says whether it works. Ceph also pauses it when the directory is
-    gone. null: the list was too long to read this, `last_run` and the counts"""
-    last_run: Time | None
-    """When the last snapshot was made"""
-    created: int | None
-    """How many snapshots it has made"""
-    deleted: int | None
-    """How many it has deleted"""
-    keep_last: int
-    """The most recent snapshots"""
-    keep_minutely: int
-    """Only set with `ceph`"""
-    keep_hourly: int
-    """The last snapshot of so many hours"""
-    keep_daily: int
-    """The last snapshot of so many days"""
-    keep_weekly: int
-    """The last snapshot of so many weeks"""
-    keep_monthly: int
-    """The last snapshot of so many calendar months"""
-    keep_yearly: int
-    """The last snapshot of so many years"""
-    state: Annotated[str, one_of("active", "paused", "stopped", "unknown")] = "unknown"
-    """stopped: it is not paused, but makes no snapshots"""
-    problem: FsScheduleProblem | None = None
-    """null: none is known, or it is paused"""
-    snapshots: int | None = None
-    """All that count against the directory's limit; null: not counted, which needs an MDS cap"""
 
 
 class Entry(msgspec.Struct):

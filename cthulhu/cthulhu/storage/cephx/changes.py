@@ -6,11 +6,12 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from calamari_agent.cephx import words_of
+from calamari_api.resources.preview import Warned
 
 from ...cluster import dependents
 from ...errors import Conflict, Invalid
 from ...requests.factory import RequestFactory
-from ...requests.plan import Opening, Plan, Warned
+from ...requests.plan import Opening, Plan
 from ...requests.query_expectations import AnswerHas
 from . import caps, templates, users
 from .protection import protection_of, require_unprotected

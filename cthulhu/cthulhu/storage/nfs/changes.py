@@ -8,16 +8,18 @@ from typing import Any
 import msgspec
 
 from calamari_agent.nfs.rules import OTHERS, squash_word
+from calamari_api.resources.nfs_export import NfsRule
+from calamari_api.resources.preview import Warned
 
 from ...errors import Conflict, Invalid, NotFound, listed
 from ...requests.factory import RequestFactory
-from ...requests.plan import Opening, Plan, Warned
+from ...requests.plan import Opening, Plan
 from ...requests.query_expectations import AnswerHas
 from ..cephfs import ranks
 from ..subvolumes import inventory as subvolumes
 from ..subvolumes.deletion import overlap
 from . import exposure, inventory, values
-from .inventory import Access, Export, Inventory, NfsRule
+from .inventory import Access, Export, Inventory
 from .kinds import ExportChange
 
 SOURCES = ("filesystem", "subvolume", "bucket")

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from calamari_api.resources.nfs_export import NfsExportRow
+
 from ...cluster.view import ClusterView
 from . import inventory
 from .changes import NfsExportRequestFactory as NfsExportRequestFactory
-from .rows import NfsExportRow as NfsExportRow
 from .rows import export_rows
 
 

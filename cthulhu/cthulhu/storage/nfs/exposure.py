@@ -9,10 +9,11 @@ from ipaddress import IPv4Network, IPv6Network, ip_network
 from msgspec.structs import asdict
 
 from calamari_agent.nfs.rules import LEVELS, OTHERS, adjusted
+from calamari_api.resources.nfs_export import NfsRule
 
 from ...errors import listed
 from ...requests.plan import EVERYBODY, Opening
-from .inventory import Access, NfsRule
+from .inventory import Access
 
 Rules = Sequence[NfsRule]
 _ALL = (OTHERS, "0.0.0.0", "0.0.0.0/0", "::/0")

@@ -4,35 +4,23 @@ from __future__ import annotations
 
 import errno
 from datetime import datetime
-from typing import Annotated, Any
+from typing import Any
 
 import msgspec
 
 from calamari_agent.nfs.rules import OTHERS, levels_of
+from calamari_api.resources.nfs_export import NfsRule
 
 from ...cluster.command_output import typed
 from ...cluster.deployment_tool import deployment_tool
 from ...cluster.query_cache import Cached
 from ...cluster.view import ClusterView
 from ...errors import ClusterUnavailable, CommandRefused, NotFound
-from ...formats import one_of
 from ..cephx.users import MissingCap
 
 LIST = ("calamari nfs ls", dict[str, Any]())
 POOL = ".nfs"
 MAX_AGE = 5.0
-SQUASH = ("none", "root", "root_id", "all")
-
-
-class NfsRule(msgspec.Struct):
-    """What some clients may do with an export."""
-
-    clients: list[str]
-    """Addresses, networks, host names and netgroups. `*`: everybody. Empty: nobody"""
-    access: Annotated[str, one_of("rw", "ro", "none")]
-    """Read and write, read-only, or refused"""
-    squash: Annotated[str, one_of(*SQUASH)]
-    """Who is mapped to the anonymous user"""
 
 
 class Access(msgspec.Struct):

@@ -13,8 +13,10 @@ from typing import Any
 
 import msgspec
 
+from calamari_api.resources.nfs_export import SQUASH
+
 from ...errors import Invalid
-from .inventory import SQUASH, Access
+from .inventory import Access
 
 ACCESS_FIELDS = ("read_only", "squash", "clients")
 MAX_LENGTH = 1000

@@ -11,6 +11,11 @@ from typing import Any, TypeVar
 import msgspec
 
 from calamari_agent.rbd.commands import TEMPORARY
+from calamari_api.resources.rbd_clone_tree import RbdCloneTreeRow, RbdTreeNode
+from calamari_api.resources.rbd_image import RbdGroup, RbdImageRow, RbdParent
+from calamari_api.resources.rbd_namespace import RbdNamespaceRow
+from calamari_api.resources.rbd_snapshot import RbdSnapshotRow
+from calamari_api.resources.rbd_trash import RbdTrashRow
 
 from ...base.clock import from_epoch
 from ...base.yielding import yielding
@@ -18,16 +23,6 @@ from ...listing.rows import RowList
 from .owners import blocked_by_snapshots, owner_of
 from .reports import Image, Namespace
 from .restrictions import POOL_DELETED, UNREADABLE, restrictions_of
-from .rows import (
-    RbdCloneTreeRow,
-    RbdGroup,
-    RbdImageRow,
-    RbdNamespaceRow,
-    RbdParent,
-    RbdSnapshotRow,
-    RbdTrashRow,
-    RbdTreeNode,
-)
 from .specs import Spec
 
 QOS = "conf_rbd_qos_"

@@ -5,23 +5,12 @@ from __future__ import annotations
 import math
 import time
 
-import msgspec
+from calamari_api.resources.rbd_image import RbdMirrorLoss
 
 from ...base.clock import from_epoch
 from ...errors import Conflict
-from ...formats import Time
 from . import mirror_copies
 from .targets import Target
-
-
-class RbdMirrorLoss(msgspec.Struct):
-    """What is lost if the copy is promoted by force now, read from the cluster for this call."""
-
-    copy_time: Time | None
-    """The copy has all writes before this time; null: not known"""
-    seconds: int | None
-    """Since then: writes of at most this long are lost. null: not known"""
-    message: str
 
 
 def loss_of(target: Target) -> RbdMirrorLoss:

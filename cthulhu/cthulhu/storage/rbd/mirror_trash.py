@@ -12,8 +12,10 @@ from typing import Any
 
 from msgspec.structs import replace
 
+from calamari_api.resources.preview import Warned
+
 from ...errors import Conflict
-from ...requests.plan import Command, Plan, Warned
+from ...requests.plan import Command, Plan
 from . import changes, mirroring, trash
 from .targets import Target
 

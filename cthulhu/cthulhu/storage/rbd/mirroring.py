@@ -9,12 +9,13 @@ from msgspec.structs import replace
 
 from calamari_agent.rbd.mirror_copies import SCHEDULE
 from calamari_agent.rbd.mirror_schedules import DEFAULT_INTERVAL, noted_interval
+from calamari_api.resources.preview import Warned
+from calamari_api.resources.rbd_image import RbdMirroring
 
 from ...errors import Conflict, Invalid
-from ...requests.plan import Command, Plan, Warned
+from ...requests.plan import Command, Plan
 from . import cache, mirror_copies
 from .mirror_loss import loss_of
-from .reports import RbdMirroring
 from .targets import Target
 
 MODES = ("snapshot", "journal")

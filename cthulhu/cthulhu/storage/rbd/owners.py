@@ -3,11 +3,9 @@
 from __future__ import annotations
 
 import re
-from typing import Annotated
 
-import msgspec
+from calamari_api.resources.rbd_image import RbdOwner
 
-from ...formats import one_of
 from .reports import Image
 
 _UUID = r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}"
@@ -21,17 +19,6 @@ _NAMES = re.compile(
 _CSI = "csi.storage.k8s.io"
 _BLOCKED = {"kubernetes": "Kubernetes", "cinder": "Cinder", "nova": "Nova", "glance": "Glance"}
 """Proxmox deletes all snapshots with a disk; these delete only their own."""
-
-
-class RbdOwner(msgspec.Struct, frozen=True, gc=False):
-    """What an image belongs to, as its name and metadata say."""
-
-    kind: Annotated[str, one_of("kubernetes", "proxmox", "cinder", "nova", "glance")]
-    name: str
-    """The PVC or VolumeSnapshot, or else the PersistentVolume or CSI's id; the VM's id; the
-    UUID of the volume, instance or Glance image"""
-    namespace: str | None = None
-    """In Kubernetes"""
 
 
 def owner_of(image: Image) -> RbdOwner | None:

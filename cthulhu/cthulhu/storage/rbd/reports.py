@@ -2,55 +2,15 @@
 
 from __future__ import annotations
 
-from typing import Annotated
-
 import msgspec
 
 from calamari_agent.rbd.commands import ROLLING_BACK
-
-from ...formats import Time, one_of
+from calamari_api.resources.rbd_image import RbdLock, RbdMirroring
+from calamari_api.resources.rbd_namespace import RbdProblem
 
 DEFAULT_DEFERMENT = 100 * 3600
 """Seconds for which Cinder and Ceph's purge schedules leave alone what was moved to the trash
 without `keep_days`. It is no whole number of days, which tells the two apart."""
-
-
-class RbdLock(msgspec.Struct, frozen=True, gc=False):
-    """A client's lock on an image."""
-
-    client: str
-    """The instance, such as client.4155"""
-    address: str
-    """With its nonce, such as 10.0.0.5:0/3039273873"""
-    cookie: str
-    """`auto <number>` for librbd's exclusive lock; otherwise chosen with `rbd lock add`"""
-
-
-class RbdMirroring(msgspec.Struct, frozen=True, gc=False):
-    """How an image is mirrored."""
-
-    mode: str
-    """`snapshot` or `journal`"""
-    state: str
-    """`enabled`, `creating` or `disabling`"""
-    primary: bool | None = None
-    """Clients may write it in this cluster; null: not known"""
-    copy_time: Time | None = None
-    """The copy has all writes before this time. null: not known, as always with `journal`"""
-    interval: int | None = None
-    """Seconds between mirror snapshots; null: there is no schedule, or it is not known"""
-    problem: Annotated[str, one_of("no_schedule", "no_peer", "not_replaying")] | None = None
-    """Why the copy is not updated"""
-
-
-class RbdProblem(msgspec.Struct, frozen=True):
-    """Why the agent cannot list or change images."""
-
-    code: str
-    """`no_list_caps`, `no_change_caps`, `no_answer` or `unreadable`"""
-    message: str
-    fix: str
-    """A command for an administrator; may be empty"""
 
 
 class Snapshot(msgspec.Struct, frozen=True, gc=False):

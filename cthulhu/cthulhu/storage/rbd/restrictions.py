@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterator, Mapping
 
-import msgspec
-
 from calamari_agent.rbd import encryption
 from calamari_agent.rbd.commands import TEMPORARY
+from calamari_api.resources.rbd_image import RbdRestriction
 
 from .owners import blocked_by_snapshots
 from .reports import Image
@@ -27,18 +26,6 @@ _USES = ("change", "shrink", "flatten", "copy", "clone", "schedule")
 UNREADABLE, POOL_DELETED, OWNED = "unreadable", "pool_deleted", "owned"
 MAX_ANCESTORS = 64
 """Damaged headers could form a cycle."""
-
-
-class RbdRestriction(msgspec.Struct, frozen=True, gc=False):
-    """A reason for which Calamari refuses operations on an image."""
-
-    code: str
-    """`unreadable`, `pool_deleted`, `unaddressable`, `encrypted_clone`, `group`, `migration`,
-    `not_primary`, `unfinished` or `owned`"""
-    reason: str
-    refuses: tuple[str, ...]
-    """Of `shrink`, `flatten`, `copy`, `clone`, `schedule`, `remove`, `purge`, and `change` for
-    all other changes"""
 
 
 def restrictions_of(

@@ -9,10 +9,12 @@ from datetime import timedelta
 import gevent
 from gevent.lock import Semaphore
 
+from calamari_api.resources.rbd_schedule import RbdScheduleProblem
+
 from ...base.clock import now
 from ...cluster.monitor import ClusterMonitor
 from ...errors import Conflict, NotFound
-from ...persistence.rbd_schedules import RbdScheduleProblem, Run, Schedule
+from ...persistence.rbd_schedules import Run, Schedule
 from ...requests.caller import Caller
 from ...requests.collection import RequestCollection
 from ...requests.plan import Command

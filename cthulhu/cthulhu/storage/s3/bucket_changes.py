@@ -9,18 +9,22 @@ from typing import Any
 
 import msgspec
 
+from calamari_api.common import Deletion
+from calamari_api.resources.bucket import BucketRow
+from calamari_api.resources.preview import Warned
+from calamari_api.resources.s3_user import S3Restriction, S3UserRow
+
 from ...cluster import dependents
 from ...cluster.command_output import typed
 from ...cluster.view import ClusterView
 from ...errors import Conflict, Invalid, NotFound, listed
 from ...requests.factory import RequestFactory
-from ...requests.plan import Command, Opening, Plan, Warned
-from ..confirmation import Deletion, deletion_of, require_confirmed
+from ...requests.plan import Command, Opening, Plan
+from ..confirmation import deletion_of, require_confirmed
 from . import buckets, documents, lifecycle_changes, policy_changes, users
-from .buckets import BucketRow
 from .gateways import ask, has_gateway, require_gateway
 from .plans import command, plan, quota_changes, quota_warnings, quota_words
-from .restrictions import S3Restriction, require
+from .restrictions import require
 from .user_changes import unprotected
 
 COMMANDS = ("remove",)
@@ -125,7 +129,7 @@ class BucketRequestFactory(RequestFactory):
                 found["lifecycle"] = rules
         return found
 
-    def _owner(self, uid: str) -> users.S3UserRow:
+    def _owner(self, uid: str) -> S3UserRow:
         try:
             user = unprotected(users.inventory(self.view).get(uid), "owner")
         except NotFound:

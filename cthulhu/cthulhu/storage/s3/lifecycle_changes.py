@@ -6,10 +6,11 @@ import time
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from calamari_api.resources.bucket import BucketRow
+from calamari_api.resources.preview import Warned
+
 from ...cluster.view import ClusterView
 from ...errors import Invalid
-from ...requests.plan import Warned
-from .buckets import BucketRow
 from .gateways import ask, require_gateway
 
 Lifecycle = Mapping[str, Any] | None

@@ -5,7 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ...requests.plan import Command, Plan, Warned
+from calamari_api.resources.preview import Warned
+
+from ...requests.plan import Command, Plan
 from ..confirmation import rounded_size
 
 QUOTA = ("quota_bytes", "quota_objects")

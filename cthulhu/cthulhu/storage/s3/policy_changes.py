@@ -7,10 +7,10 @@ from fnmatch import fnmatchcase
 from typing import Any
 
 from calamari_agent.s3.policies import ANYBODY, Statement, is_public, statements_of
+from calamari_api.resources.bucket import BucketRow
 
 from ...errors import Conflict, Invalid
 from ...requests.plan import EVERYBODY, Opening
-from .buckets import BucketRow
 
 
 class PublicAccessBlocked(Conflict):

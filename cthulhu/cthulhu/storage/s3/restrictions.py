@@ -5,20 +5,9 @@ from __future__ import annotations
 import msgspec
 
 from calamari_agent.s3.restrictions import refusal
+from calamari_api.resources.s3_user import S3Restriction
 
 from ...errors import Conflict
-
-
-class S3Restriction(msgspec.Struct):
-    """Something about an S3 user or a bucket that rules out some changes."""
-
-    code: str
-    """secondary_zone, other_zonegroup, replicated, account_user, account_bucket, indexless or
-    versioned"""
-    reason: str
-    """In words"""
-    refuses: list[str]
-    """Some of create, update (every change), delete, owner, quota and add_bucket"""
 
 
 class Restricted(Conflict):

@@ -11,16 +11,17 @@ from typing import Any
 import msgspec
 
 from calamari_agent.s3.protection import AGENT, refusal_of
+from calamari_api.resources.preview import Warned
+from calamari_api.resources.s3_user import S3RateLimit, S3UserRow
 
 from ...cluster import dependents
 from ...errors import CalamariError, Conflict, InUse, Invalid, NotFound
 from ...requests.factory import RequestFactory
-from ...requests.plan import Command, Opening, Plan, Warned
+from ...requests.plan import Command, Opening, Plan
 from . import users
 from .gateways import require_gateway
 from .plans import command, dropped_limits, plan, quota_changes, quota_warnings, quota_words
 from .restrictions import require
-from .users import S3UserRow
 
 COMMANDS = ("add_key", "remove_key", "add_subuser", "remove_subuser")
 ACCESS = ("read", "write", "readwrite", "full")
@@ -192,7 +193,7 @@ def _settings_of(attributes: Mapping[str, Any], user: S3UserRow | None = None) -
 
 def _rate_changes(user: S3UserRow | None, attributes: Mapping[str, Any]) -> dict[str, int]:
     wanted = {name: value or 0 for name, value in (attributes.get("rate_limit") or {}).items()}
-    had = msgspec.structs.asdict((user and user.rate_limit) or users.S3RateLimit())
+    had = msgspec.structs.asdict((user and user.rate_limit) or S3RateLimit())
     for name in sorted(wanted.keys() - had.keys()):
         raise Invalid(f"There is no rate limit {name}", field="rate_limit")
     return {name: value for name, value in wanted.items() if value != had[name]}
@@ -202,7 +203,7 @@ def _warnings(user: S3UserRow, attributes: Mapping[str, Any]) -> Iterator[Warned
     for prefix in ("", "bucket_"):
         yield from quota_warnings(user, attributes, prefix)
     if rates := _rate_changes(user, attributes):
-        others = set(users.S3RateLimit.__struct_fields__) - rates.keys()
+        others = set(S3RateLimit.__struct_fields__) - rates.keys()
         yield from dropped_limits(user, others, "rate_limit")
 
 

@@ -6,52 +6,27 @@ import shlex
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-import msgspec
-
 from calamari_agent.subvolumes.commands import PREFIX
+from calamari_api.resources.fs_client import FsClientRow
+from calamari_api.resources.preview import Warned
+from calamari_api.resources.subvolume import SubvolumeMount, SubvolumeRow
 
 from ...cluster.command_output import typed
 from ...cluster.view import ClusterView
 from ...errors import CalamariError, Conflict, Invalid, listed
-from ...requests.plan import Opening, Plan, Warned
+from ...requests.plan import Opening, Plan
 from ..cephfs import clients, eviction, ranks
 from ..cephx.protection import require_unprotected
 from ..cephx.users import NEW_NAME
 from . import inventory
 from .kinds import answers, line, plan
 from .names import Place, place_of
-from .rows import SubvolumeRow
 
 PER_JOB = 200
 
 
 class ForeignUser(Conflict):
     code, title = "foreign_user", "The cephx user is not this subvolume's"
-
-
-class SubvolumeUser(msgspec.Struct):
-    """A cephx user that was authorized for a subvolume."""
-
-    user: str
-    """Such as client.web"""
-    access: str
-    """`rw` or `r`"""
-
-
-class SubvolumeMount(msgspec.Struct):
-    """Shell commands that mount a subvolume. They hold no secret: they need the ceph.conf and the
-    keyring from `cephx_key` in /etc/ceph."""
-
-    user: str
-    """The cephx user that they are for"""
-    access: str
-    """`rw` or `r`"""
-    mount_point: str
-    """A directory that must exist"""
-    fuse: str
-    """With ceph-fuse"""
-    kernel: str
-    """With the kernel's client and mount.ceph"""
 
 
 def authorized(view: ClusterView, identifier: str) -> dict[str, str]:
@@ -155,7 +130,7 @@ def plan_deauthorize(
     return planned
 
 
-def _mounted_as(view: ClusterView, place: Place, user: str) -> list[clients.FsClientRow] | None:
+def _mounted_as(view: ClusterView, place: Place, user: str) -> list[FsClientRow] | None:
     """None: not known, which must not keep anybody from revoking access."""
     try:
         rows = clients.fetch(view).of(place.filesystem)

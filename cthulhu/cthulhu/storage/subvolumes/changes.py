@@ -6,6 +6,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from calamari_agent.subvolumes.changing import CLONING
+from calamari_api.resources.subvolume import SubvolumeRow
 
 from ...errors import Conflict
 from ...requests.factory import RequestFactory
@@ -16,7 +17,6 @@ from .creation import plan_creation, quota_of
 from .deletion import plan_removal
 from .kinds import answers, line, plan
 from .names import place_of
-from .rows import SubvolumeRow
 
 COMMANDS = ("authorize", "deauthorize", "cancel_clone", "remove")
 

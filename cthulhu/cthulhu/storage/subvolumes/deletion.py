@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from calamari_agent.subvolumes.changing import CLONING
+from calamari_api.common import Deletion
 
 from ...cluster import dependents
 from ...cluster.command_output import typed
 from ...cluster.view import ClusterView
 from ...errors import Conflict, NotFound
 from ...requests.plan import Plan
-from ..confirmation import Deletion, deletion_of, require_confirmed
+from ..confirmation import deletion_of, require_confirmed
 from . import inventory
 from .kinds import answers, line, plan
 from .names import Place

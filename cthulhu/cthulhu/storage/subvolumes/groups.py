@@ -5,10 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-import msgspec
-
 from calamari_agent.subvolumes.commands import PREFIX
 from calamari_agent.subvolumes.place import not_serving
+from calamari_api.resources.subvolume_group import SubvolumeGroupRow
 
 from ...cluster import dependents
 from ...cluster.command_output import typed
@@ -22,19 +21,6 @@ from .kinds import plan
 from .names import NO_GROUP, Place, new_name, parts_of
 
 COMMANDS = ("remove",)
-
-
-class SubvolumeGroupRow(msgspec.Struct):
-    """A directory of subvolumes."""
-
-    id: str
-    """`<file system>/<name>`"""
-    filesystem: str
-    """Name of its file system"""
-    name: str
-    """Unique in its file system"""
-    subvolumes: int
-    """How many it has"""
 
 
 def rows_of(listed: inventory.Listed) -> list[SubvolumeGroupRow]:

@@ -24,6 +24,7 @@ from gevent.pool import Pool
 from calamari_agent.subvolumes.changing import CLONING
 from calamari_agent.subvolumes.commands import PREFIX
 from calamari_agent.subvolumes.place import not_serving
+from calamari_api.resources.subvolume import SubvolumeRow
 
 from ...base.clock import from_epoch, iso
 from ...cluster.command_output import typed
@@ -36,7 +37,6 @@ from ...errors import CalamariError, NotFound
 from ...listing.rows import RowList
 from .names import place_of
 from .rows import Details, detailed, named
-from .rows import SubvolumeRow as SubvolumeRow
 
 log = logging.getLogger(__name__)
 

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import re
-from typing import Annotated
 
 import msgspec
 
-from ...formats import Time, one_of
+from calamari_api.resources.subvolume import SubvolumeOwner, SubvolumeRow
+
 from .names import Place
 
 _UUID = r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}"
@@ -34,61 +34,6 @@ class Details(msgspec.Struct):
     """None: not read."""
     snapshots: list[str] = []
     """Only from the command `contents`."""
-
-
-class SubvolumeOwner(msgspec.Struct, frozen=True, gc=False):
-    """What a subvolume belongs to, as its name and metadata say."""
-
-    kind: Annotated[str, one_of("kubernetes", "manila")]
-    name: str
-    """The PVC, or else CSI's id; the UUID of the share's instance"""
-    namespace: str | None = None
-    """In Kubernetes"""
-
-
-class SubvolumeRow(msgspec.Struct, frozen=True, gc=False):
-    """A directory of a file system with a quota, snapshots and users of its own. Its details are
-    null until `measured_at` is set."""
-
-    id: str
-    """`<file system>/<group>/<name>`"""
-    filesystem: str
-    """Name of its file system"""
-    group: str
-    """Name of its group; `_nogroup`: none"""
-    name: str
-    """Unique in its group"""
-    owner: SubvolumeOwner | None = None
-    """null: not recognised"""
-    state: str | None = None
-    """`complete`; of a clone `pending`, `in-progress`, `canceled` or `failed`; `snapshot-retained`
-    if only its snapshots are left; `unreadable`"""
-    path: str | None = None
-    """What clients mount; null unless it is complete"""
-    quota_bytes: int | None = None
-    """0 or null: none"""
-    used_bytes: int | None = None
-    """The sum of the sizes of its files, without snapshots"""
-    used_percent: float | None = None
-    """Of the quota"""
-    mode: str | None = None
-    """Of its top directory, in octal, such as 755"""
-    uid: int | None = None
-    """Owner of its top directory"""
-    gid: int | None = None
-    """Group of its top directory"""
-    data_pool: str | None = None
-    """The pool that holds its files"""
-    namespace_isolated: bool | None = None
-    """Its objects have a RADOS namespace, to which the keys of its users are limited"""
-    clone_of: str | None = None
-    """Id of the snapshot that it is a clone of. Before Ceph 20, only until it is complete"""
-    clone_percent: float | None = None
-    """How much of a clone is copied; null before Ceph 20"""
-    error: str | None = None
-    """Why a clone has failed, or why it is unreadable"""
-    measured_at: Time | None = None
-    """When its details were read; null: not yet"""
 
 
 def named(identifier: str) -> SubvolumeRow:

@@ -5,9 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-import msgspec
-
 from calamari_agent.subvolumes.commands import PREFIX
+from calamari_api.resources.subvolume_snapshot import SubvolumeSnapshotRow
 
 from ...cluster.command_output import typed
 from ...cluster.view import ClusterView
@@ -17,23 +16,6 @@ from ...requests.plan import Plan
 from . import inventory
 from .kinds import answers, line, plan
 from .names import new_name, parts_of, place_of
-
-
-class SubvolumeSnapshotRow(msgspec.Struct):
-    """A snapshot of a subvolume. Of very many, some may have only their name."""
-
-    id: str
-    """`<subvolume's id>/<name>`"""
-    subvolume: str
-    """Id of its subvolume"""
-    name: str
-    """Unique in its subvolume"""
-    created: str | None = None
-    """In the time zone of the manager's host, which Ceph does not name"""
-    has_pending_clones: bool | None = None
-    """It cannot be deleted until they are complete or canceled"""
-    pending_clones: list[str] = []
-    """Their ids, as far as Ceph tells"""
 
 
 def of(view: ClusterView, subvolumes: Sequence[str], **only: str) -> list[SubvolumeSnapshotRow]:

@@ -4,18 +4,17 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Mapping, Sequence
-from typing import Annotated
 from urllib.parse import quote, urlencode
 
 import gevent
-import msgspec
+
+from calamari_api.resources.pool import KINDS, PoolContents, PoolPart
 
 from ...base.yielding import yielding
 from ...cluster.command_output import typed
 from ...cluster.osd_map import Pool
 from ...cluster.view import ClusterView
 from ...errors import CalamariError
-from ...formats import one_of
 from ..cephfs import filesystems
 from ..cephfs.pools import space
 from ..nfs import inventory as nfs
@@ -27,43 +26,11 @@ from ..subvolumes import inventory as subvolumes
 from .presence import S3_NOT_IN_USE
 from .scopes import visible
 
-KINDS = ("rbd_image", "filesystem", "subvolume", "rgw", "bucket", "nfs_export")
-ROLES = ("data", "metadata", "trash", "index", "multipart", "log", "control", "configuration")
 TIMEOUT = 12.0
 SPACE_MAX_AGE = 5.0
 ZONE_MAX_AGE = 60.0
 NO_ZONE = "It has the application rgw, but no running gateway's zone names it"
 STALE = "The cluster does not answer; these are the last known figures"
-
-
-class PoolPart(msgspec.Struct):
-    """Things of one kind that keep something in the pool."""
-
-    kind: Annotated[str, one_of(*KINDS)]
-    """rgw: the object gateway itself"""
-    name: str | None = None
-    """The images' namespace (`pool` or `pool/name`), the file system, the buckets' placement
-    target, or the NFS cluster"""
-    role: Annotated[str, one_of(*ROLES)] | None = None
-    """What they keep here. Images with a data pool keep only `metadata` in their own"""
-    count: int | None = None
-    """null: not known, or not countable"""
-    used_bytes: int | None = None
-    """Before replication; null: not known. That of a file system includes its subvolumes"""
-    link: str | None = None
-    """Where the API lists them, below `cluster/<fsid>/`"""
-    state: Annotated[str, one_of("known", "incomplete", "unknown")] = "known"
-    """incomplete: the figures may be too low or old; unknown: there may be some, or none"""
-    message: str | None = None
-    """Why it is not `known`"""
-
-
-class PoolContents(msgspec.Struct):
-    """What lives in a pool. Data that programs store with librados is not recognised."""
-
-    parts: list[PoolPart]
-    hidden: list[str]
-    """The kinds that were left out because the caller may not read them"""
 
 
 def contents_of(view: ClusterView, pool: Pool, query: Mapping[str, Sequence[str]]) -> PoolContents:

@@ -10,6 +10,9 @@ from itertools import chain
 import gevent
 import msgspec
 
+from calamari_api.resources.quota import KINDS
+from calamari_api.resources.quota_sampling import QuotaSamplingRow
+
 from ...base.hooks import Hooks
 from ...cluster.monitor import ClusterMonitor
 from ...cluster.view import ClusterView
@@ -18,7 +21,6 @@ from ...listing.rows import RowList
 from ...monitoring.alerts.measures import QuotaMeasure, Sampled
 from ...persistence import quotas as table
 from ...persistence.store import Store
-from .rows import KINDS, QuotaSamplingRow
 from .samples import Sample
 from .sampling import LISTING_OF, is_absent
 from .tracker import Tracker

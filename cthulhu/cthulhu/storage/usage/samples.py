@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import msgspec
 
+from calamari_api.resources.quota import QuotaRow
+
 from ...base.clock import from_epoch, iso
 from ...monitoring.alerts.measures import NEVER
 from . import forecast
 from .forecast import Point
-from .rows import QuotaRow
 
 
 class Sample(msgspec.Struct, array_like=True, frozen=True, gc=False):

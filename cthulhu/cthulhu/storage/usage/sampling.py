@@ -9,15 +9,16 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from datetime import datetime
 
+from calamari_api.resources.bucket import BucketRow
+from calamari_api.resources.s3_user import S3UserRow
+from calamari_api.resources.subvolume import SubvolumeRow
+
 from ...base.yielding import yielding
 from ...cluster.view import ClusterView
 from ...errors import NotReady
 from ..s3 import buckets, users
-from ..s3.buckets import BucketRow
 from ..s3.gateways import has_gateway, is_in_use
-from ..s3.users import S3UserRow
 from ..subvolumes import inventory as subvolumes
-from ..subvolumes.rows import SubvolumeRow
 from .presence import NO_FILESYSTEM, NO_GATEWAY, S3_NOT_IN_USE, has_filesystem
 from .samples import Sample
 

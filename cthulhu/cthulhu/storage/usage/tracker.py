@@ -8,10 +8,12 @@ from datetime import datetime
 
 import msgspec
 
+from calamari_api.resources.quota import QuotaRow
+from calamari_api.resources.quota_sampling import QuotaSamplingRow
+
 from ...base.clock import from_epoch, iso, now
 from ...base.yielding import yielding
 from ...monitoring.alerts.measures import Sampled
-from .rows import QuotaRow, QuotaSamplingRow
 from .samples import Sample, row_of, value_of
 from .sampling import Listing
 

@@ -4,9 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ...cluster.dependents import Dependent, Findings, Subject
+from calamari_api.resources.nfs_export import NfsExportRow
+from calamari_api.resources.used_by import Dependent
+
+from ...cluster.dependents import Findings, Subject
 from ..nfs import inventory
-from ..nfs.rows import NfsExportRow, export_rows
+from ..nfs.rows import export_rows
 from ..s3 import buckets
 from .subjects import filesystem_of, is_reached_from, pool_of
 

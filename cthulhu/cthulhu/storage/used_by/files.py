@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from ...cluster.dependents import Dependent, Findings, Subject, UnknownDependents
+from calamari_api.resources.used_by import Dependent, UnknownDependents
+
+from ...cluster.dependents import Findings, Subject
 from ..cephfs import clients, pools, ranks
 from ..subvolumes import inventory
 from . import exports

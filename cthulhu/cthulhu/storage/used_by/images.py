@@ -9,9 +9,10 @@ from collections.abc import Iterable, Sequence
 import msgspec
 
 from calamari_agent.rbd import commands as agent
+from calamari_api.resources.used_by import Dependent, UnknownDependents
 
 from ...cluster.command_output import typed
-from ...cluster.dependents import Dependent, Findings, Subject, UnknownDependents
+from ...cluster.dependents import Findings, Subject
 from ...cluster.osd_map import REPLICATED, Pool
 from ...cluster.view import ClusterView
 from ...errors import AgentFailed, CalamariError

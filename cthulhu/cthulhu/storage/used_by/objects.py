@@ -4,7 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from ...cluster.dependents import Dependent, Findings, Subject, UnknownDependents
+from calamari_api.resources.bucket import BucketRow
+from calamari_api.resources.used_by import Dependent, UnknownDependents
+
+from ...cluster.dependents import Findings, Subject
 from ..s3 import buckets
 from ..s3.gateways import has_gateway, is_in_use
 from ..usage.pool_contents import NO_ZONE, rgw_roles
@@ -38,7 +41,7 @@ def buckets_of_user(subject: Subject) -> Findings:
     return _buckets(subject, lambda row: "owned" if row.owner == subject.id else None)
 
 
-def _buckets(subject: Subject, relation_of: Callable[[buckets.BucketRow], str | None]) -> Findings:
+def _buckets(subject: Subject, relation_of: Callable[[BucketRow], str | None]) -> Findings:
     rows = buckets.current(subject.view)
     for row in rows:
         if relation := relation_of(row):

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 
-import msgspec
+from calamari_api.resources.used_by import UsedBy
 
 from ...cluster import full_read
-from ...cluster.dependents import FINDERS, Dependent, Subject, UnknownDependents, find
+from ...cluster.dependents import FINDERS, Subject, find
 from ...cluster.view import ClusterView
 from ...errors import CalamariError, NotFound
 from ..cephfs import ranks
@@ -27,20 +27,6 @@ MOST = 100
 
 class Forbidden(CalamariError):
     status, code, title = 403, "permission_denied", "Forbidden"
-
-
-class UsedBy(msgspec.Struct):
-    """What is in an object, and what uses it. Programs that use librados are not recognised."""
-
-    dependents: list[Dependent]
-    """At most 100 of each kind; first those that a deletion would damage"""
-    counts: dict[str, int]
-    """How many there are of each kind"""
-    unknown: list[UnknownDependents]
-    hidden: list[str]
-    """The kinds that were left out because the caller may not read them"""
-    in_use: bool
-    """Deleting it would damage something outside of it, or that is not known. Hidden kinds count"""
 
 
 def used_by(

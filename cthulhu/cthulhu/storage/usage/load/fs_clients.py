@@ -9,12 +9,14 @@ from typing import Any
 
 import msgspec
 
+from calamari_api.resources.load import LoadFix
+
 from ....cluster.command_output import typed
 from ....cluster.view import ClusterView
 from ....errors import CalamariError, CommandRefused
 from ...cephfs import clients
 from ..presence import NO_FILESYSTEM, has_filesystem
-from .rows import MEASURING, LoadFix, Reading, consumer
+from .rows import MEASURING, Reading, consumer
 from .source import Counters, Source
 
 PER_SECOND = math.log(2) / 60

@@ -10,12 +10,13 @@ import gevent
 import msgspec
 
 from calamari_agent.usage.rados_clients import MODULE
+from calamari_api.resources.load import LoadFix
 
 from ....cluster.command_output import typed
 from ....cluster.view import ClusterView
 from ....errors import AgentFailed, CalamariError, CommandRefused
 from ...cephx import sessions
-from .rows import MEASURING, LoadFix, Reading, consumer
+from .rows import MEASURING, Reading, consumer
 from .source import Source
 
 log = logging.getLogger(__name__)

@@ -9,13 +9,14 @@ import gevent
 import msgspec
 
 from calamari_agent.usage.s3_counters import COUNTERS, USAGE_LOG
+from calamari_api.resources.load import LoadConsumer, LoadFix
 
 from ....cluster.command_output import typed
 from ....cluster.view import ClusterView
 from ....errors import CalamariError, listed
 from ...s3.gateways import has_gateway
 from ..presence import NO_GATEWAY
-from .rows import MEASURING, LoadConsumer, LoadFix, Reading, consumer
+from .rows import MEASURING, Reading, consumer
 from .source import Counters, Source
 
 TIMEOUT = 8.0

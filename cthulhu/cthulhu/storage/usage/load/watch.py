@@ -10,6 +10,8 @@ from heapq import nlargest
 import gevent
 from gevent.event import Event
 
+from calamari_api.resources.load import LoadConsumer, LoadRow, LoadSource
+
 from ....base.clock import iso, now
 from ....base.hooks import Hooks
 from ....cluster.view import ClusterView
@@ -17,7 +19,7 @@ from ....errors import CalamariError
 from .fs_clients import FsClients
 from .images import Images
 from .rados_clients import RadosClients
-from .rows import MEASURING, LoadConsumer, LoadRow, LoadSource, Reading
+from .rows import MEASURING, Reading
 from .s3_users import S3Users
 from .source import Source
 

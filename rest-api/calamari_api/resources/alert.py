@@ -1,0 +1,57 @@
+"""Alerts that are firing."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+import msgspec
+
+from calamari_api.declaration import (
+    Resource,
+)
+from calamari_api.formats import PATH, Time, one_of
+from calamari_api.resources.alert_mute import AlertMuteRow
+from calamari_api.resources.alert_rule import SCOPES
+from calamari_api.scopes import Scope
+
+
+class AlertRow(msgspec.Struct):
+    """A firing alert."""
+
+    id: str
+    rule: int
+    """Id of its alert_rule"""
+    name: str
+    """Name of the rule"""
+    severity: Annotated[str, one_of("CRITICAL", "ERROR", "WARNING", "INFO")]
+    fsid: str
+    scope: Annotated[str, one_of(*SCOPES)]
+    object: str
+    """Id of the OSD, pool, image, subvolume, bucket or S3 user, FQDN of the host, fsid; of a
+    `wait`, what it is about"""
+    object_name: str
+    """Display name of the object"""
+    unit: str
+    value: float
+    """The latest known value"""
+    threshold: float
+    condition: Annotated[str, one_of("above", "below")]
+    since: Time
+    age: float
+    """Age of the value in seconds; missing data does not resolve an alert"""
+    muted: bool
+    """It causes no events or notifications"""
+    mute: AlertMuteRow | None
+    """The alert's own mute, else its rule's"""
+
+
+RESOURCE = Resource(
+    name="alert",
+    scope=Scope.HEALTH,
+    help="Active alerts (objects beyond the threshold of an alert rule), newest first.",
+    row=AlertRow,
+    is_global=True,
+    in_cluster=True,
+    serves_limited=True,
+    id_pattern=rf"[0-9]{{1,10}}\.[a-zA-Z0-9-]{{1,64}}\.{PATH}",
+)

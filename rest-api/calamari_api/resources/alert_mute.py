@@ -1,0 +1,84 @@
+"""Mutes of alerts and alert rules."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+import msgspec
+
+from calamari_api.declaration import (
+    CREATE,
+    DELETE,
+    NEVER,
+    Operation,
+    Resource,
+)
+from calamari_api.formats import PATH, Time
+from calamari_api.inputs import (
+    BLANK,
+    EXACT,
+    TEN_YEARS,
+    UNSET,
+    Input,
+    Seconds,
+    Unset,
+    at_most,
+    between,
+    matching,
+)
+from calamari_api.scopes import Scope
+
+ID = rf"[0-9]{{1,10}}(?:\.[a-zA-Z0-9-]{{1,64}}\.{PATH})?"
+
+
+class AlertMuteRow(msgspec.Struct):
+    """A mute of one alert, or of all alerts of a rule."""
+
+    id: str
+    """Id of the alert_rule or the alert"""
+    rule: int
+    """Id of the alert_rule"""
+    name: str
+    """Name of the rule"""
+    fsid: str | None
+    """null: all alerts of the rule"""
+    object: str | None
+    """Id of the OSD, pool, subvolume, bucket or S3 user, FQDN of the host, fsid"""
+    object_name: str | None
+    """Display name of the object"""
+    until: Time | None
+    """null: until it is unmuted"""
+    user: str
+    """Who muted it"""
+    reason: str
+    since: Time
+
+
+class AlertMuteCreate(Input):
+    id: Annotated[str, at_most(1100), matching(ID), EXACT]
+    """Id of the alert_rule, or of the alert"""
+    ttl: Annotated[Seconds, between(1, TEN_YEARS)] | Unset | None = UNSET
+    """Seconds until the mute expires; null: never"""
+    reason: Annotated[str, at_most(1000), BLANK] | Unset = UNSET
+
+
+RESOURCE = Resource(
+    name="alert_mute",
+    scope=Scope.HEALTH,
+    help="Mutes suppress notifications for one alert, active or not, or for all alerts of a rule. "
+    "An alert that is still active when its mute ends is notified then.",
+    row=AlertMuteRow,
+    is_global=True,
+    serves_limited=True,
+    id_pattern=ID,
+    identity="since",
+    written="until",
+    create=Operation(
+        "Mute an alert, or all alerts of a rule",
+        CREATE,
+        NEVER,
+        AlertMuteCreate,
+        replies={201: AlertMuteRow},
+    ),
+    delete=Operation("End the mute", DELETE, NEVER, replies={204: None}),
+)

@@ -1,0 +1,95 @@
+"""Alert rules: thresholds on metrics."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+import msgspec
+
+from calamari_api.common import ALERT_SEVERITIES
+from calamari_api.declaration import (
+    CREATE,
+    DELETE,
+    NEVER,
+    UPDATE,
+    Operation,
+    Resource,
+)
+from calamari_api.formats import FSID, one_of
+from calamari_api.inputs import (
+    UNSET,
+    Input,
+    Seconds,
+    Unset,
+    at_most,
+    matching,
+)
+from calamari_api.resources.alert_mute import AlertMuteRow
+from calamari_api.scopes import Scope
+
+SCOPES = ("cluster", "pool", "osd", "host", "subvolume", "bucket", "s3_user", "wait", "rbd_image")
+CONDITIONS = ("above", "below")
+
+
+class AlertRuleRow(msgspec.Struct):
+    """A threshold on one measure of each object of a scope."""
+
+    id: int
+    name: str
+    enabled: bool
+    scope: Annotated[str, one_of(*SCOPES)]
+    measure: str
+    """A measure of the scope as listed by `metrics`, such as `fill` or `latency` for `osd`. For
+    `subvolume`, `bucket` and `s3_user`: `quota_fill` or `days_until_full`; for `bucket` also
+    `objects_per_shard`. For `rbd_image`: `mirror_overdue`. For `wait`: `stalled`"""
+    unit: str
+    condition: Annotated[str, one_of("above", "below")]
+    threshold: float
+    """In the measure's unit: 0.8 for 80 % of a `ratio`, seconds, bytes"""
+    lasting: int
+    """Seconds that the threshold must be passed before the alert fires"""
+    severity: Annotated[str, one_of("CRITICAL", "ERROR", "WARNING", "INFO")]
+    fsid: str | None
+    """The cluster that it applies to; null: all"""
+    muted: bool
+    """Its alerts cause no events or notifications"""
+    mute: AlertMuteRow | None
+
+
+class AlertRuleUpdate(Input):
+    name: Annotated[str, at_most(100)] | Unset = UNSET
+    enabled: bool | Unset = UNSET
+    condition: Annotated[str, one_of(*CONDITIONS)] | Unset = UNSET
+    """above by default"""
+    threshold: float | Unset = UNSET
+    lasting: Annotated[Seconds, at_most(7 * 86400)] | Unset = UNSET
+    """Seconds for which the condition must hold; 300 by default"""
+    severity: Annotated[str, one_of(*ALERT_SEVERITIES)] | Unset = UNSET
+    """WARNING by default"""
+    fsid: Annotated[str, at_most(36), matching(FSID)] | Unset | None = UNSET
+
+
+class AlertRuleCreate(AlertRuleUpdate, kw_only=True):
+    name: Annotated[str, at_most(100)]
+    threshold: float
+    scope: Annotated[str, one_of(*SCOPES)]
+    measure: Annotated[str, at_most(32)]
+
+
+RESOURCE = Resource(
+    name="alert_rule",
+    scope=Scope.HEALTH,
+    help="Thresholds on metrics and quotas. An event is raised when an object stays beyond one "
+    "for long enough, and another when it recovers. Missing values neither raise nor clear "
+    "an alert.",
+    row=AlertRuleRow,
+    is_global=True,
+    serves_limited=True,
+    create=Operation(
+        "Create an alert rule", CREATE, NEVER, AlertRuleCreate, replies={201: AlertRuleRow}
+    ),
+    update=Operation(
+        "Change the alert rule", UPDATE, NEVER, AlertRuleUpdate, replies={200: AlertRuleRow}
+    ),
+    delete=Operation("Delete the alert rule", DELETE, NEVER, replies={204: None}),
+)

@@ -1,0 +1,47 @@
+"""Why clients cannot read or write, and in which pools."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+import msgspec
+
+from calamari_api.declaration import (
+    Resource,
+)
+from calamari_api.formats import WORD, one_of
+from calamari_api.scopes import Scope
+
+
+class BlockedPool(msgspec.Struct):
+    """A pool with blocked I/O."""
+
+    id: int
+    name: str
+    pgs: int
+    """Placement groups that are affected"""
+    pg_num: int
+    """All its placement groups"""
+
+
+class BlockedIoRow(msgspec.Struct):
+    """A cause of blocked client I/O."""
+
+    id: Annotated[str, one_of("paused", "inactive", "unfound", "full", "quota")]
+    """The flag `pause`; inactive PGs; unfound objects; a full OSD; a pool's quota"""
+    reads: bool
+    """Reads are blocked"""
+    writes: bool
+    """Writes are blocked"""
+    pools: list[BlockedPool]
+
+
+RESOURCE = Resource(
+    name="blocked_io",
+    scope=Scope.HEALTH,
+    help="The causes of blocked client I/O, each with the pools that it affects. Empty if none is "
+    "known: `client_io` of the cluster tells `ok` from `unknown`.",
+    row=BlockedIoRow,
+    in_cluster=True,
+    id_pattern=WORD,
+)

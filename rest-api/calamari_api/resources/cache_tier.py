@@ -1,0 +1,94 @@
+"""Cache tiers: one row per pool that is a tier of another."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+import msgspec
+
+from calamari_api.declaration import (
+    CREATE,
+    DELETE,
+    UPDATE,
+    WITH_KEY,
+    Operation,
+    Resource,
+)
+from calamari_api.formats import one_of
+from calamari_api.inputs import (
+    MAX_INT32,
+    UNSET,
+    Bytes,
+    Input,
+    Int32,
+    Name,
+    Seconds,
+    Unset,
+    at_most,
+)
+from calamari_api.scopes import Scope
+
+HIT_SETS = ("bloom", "explicit_hash", "explicit_object", "none")
+MODES = ("writeback", "readproxy", "proxy", "readonly", "none")
+
+
+class CacheTierRow(msgspec.Struct):
+    """A pool that caches another one."""
+
+    id: int
+    """Id of the cache pool"""
+    pool: str
+    """Name of the base pool"""
+    pool_id: int
+    cache_pool: str
+    """Name of the cache pool"""
+    cache_pool_id: int
+    mode: str
+    """writeback: the cache serves reads and writes; proxy: the base pool does, and cached objects
+    stay cached; readproxy: like proxy, but the cache serves the objects that it has; readonly: may
+    serve stale data; none: off"""
+    overlay: bool
+    """Clients of the base pool are redirected to the cache"""
+    hit_set_type: str
+    """How recent accesses are tracked; none: not at all"""
+    hit_set_period: int
+    """Seconds that one hit set covers"""
+    hit_set_count: int
+    """Number of hit sets kept"""
+    target_max_bytes: int
+    """Size at which the cache evicts; 0: unset, it never does"""
+    target_max_objects: int
+    """Object count at which the cache evicts; 0: unset"""
+
+
+class CacheTierUpdate(Input):
+    mode: Annotated[str, one_of(*MODES)] | Unset = UNSET
+    overlay: bool | Unset = UNSET
+    hit_set_type: Annotated[str, one_of(*HIT_SETS)] | Unset = UNSET
+    hit_set_period: Annotated[Seconds, at_most(MAX_INT32)] | Unset = UNSET
+    hit_set_count: Int32 | Unset = UNSET
+    target_max_bytes: Bytes | Unset = UNSET
+    target_max_objects: int | Unset = UNSET
+    force: bool = False
+    """Needed for readonly, and to add a cache pool that is not empty"""
+
+
+class CacheTierCreate(CacheTierUpdate, kw_only=True):
+    pool: Name
+    cache_pool: Name
+
+
+RESOURCE = Resource(
+    name="cache_tier",
+    scope=Scope.POOL,
+    help="Cache tiers. POST adds the tier and sets its hit set (by default bloom, 4 of 1200 s), "
+    "its mode (writeback) and the overlay. DELETE sets the mode to proxy, flushes and evicts "
+    "the cache (which may take long), and only then removes the overlay and the tier.",
+    row=CacheTierRow,
+    in_cluster=True,
+    identity="pool_id cache_pool_id",
+    unmeasured=True,
+    create=Operation("Add a cache tier to a pool", CREATE, WITH_KEY, CacheTierCreate),
+    update=Operation("Change the cache tier", UPDATE, WITH_KEY, CacheTierUpdate),
+    delete=Operation("Flush the cache tier and remove it", DELETE, WITH_KEY),
+)

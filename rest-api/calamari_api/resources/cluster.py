@@ -1,0 +1,89 @@
+"""The clusters that agents have reported."""
+
+from __future__ import annotations
+
+from typing import Annotated, Any
+
+import msgspec
+
+from calamari_api.declaration import (
+    CREATE,
+    DELETE,
+    NEVER,
+    WITH_KEY,
+    Operation,
+    Resource,
+)
+from calamari_api.formats import FSID, HOST, Time, one_of
+from calamari_api.inputs import (
+    BLANK,
+    UNSET,
+    Input,
+    IpAddress,
+    Unset,
+    at_most,
+    matching,
+)
+from calamari_api.scopes import Scope
+
+
+class ClusterRow(msgspec.Struct):
+    """A Ceph cluster, and how current Calamari's data about it is."""
+
+    id: str
+    """FSID"""
+    name: str
+    """What its hosts call it, as in `ceph --cluster`: mostly `ceph`"""
+    display_name: str
+    """The name in pages, requests and events: that of its cluster spec, else `name`"""
+    update_time: Time | None
+    """When a monitor last confirmed the cluster's state"""
+    age: float | None
+    """Seconds since then"""
+    stale: bool
+    """The data may be out of date"""
+    health: Annotated[str, one_of("HEALTH_OK", "HEALTH_WARN", "HEALTH_ERR")] | None
+    error: str | None
+    """Why the data is not being updated"""
+    orchestrated: bool
+    """Calamari manages its daemons"""
+    client_io: Annotated[str, one_of("ok", "blocked", "unknown")]
+    """Whether clients can read and write; `blocked_io` has the causes and the pools"""
+    pg_summary_stale: bool
+    """No manager answers: PG states, usage and throughput are the last known, also in `status`"""
+    pg_summary_age: float | None
+    """While that is so: seconds since a manager last answered, if one ever has"""
+    release: int | None
+    """The release of Ceph that all its monitors have reached, such as 20"""
+    release_note: str | None
+    """Says so if that release is newer than those that Calamari knows"""
+
+
+class ClusterCreate(Input):
+    host: Annotated[str, matching(HOST)]
+    """The bootstrap `host`, which gets the first monitor and manager"""
+    address: IpAddress | Unset = UNSET
+    """Which of the host's addresses the monitor listens on"""
+    join: Annotated[list[Annotated[str, matching(HOST)]], at_most(1000)] | Unset = UNSET
+    """Other `host`s to add to the cluster"""
+    services: Annotated[list[dict[str, Any]], at_most(100)] | Unset = UNSET
+    """Initial service specs; three monitors and two managers by default"""
+    settings: dict[str, dict[str, Annotated[str, at_most(1000), BLANK]]] | Unset = UNSET
+    """Initial Ceph options by section, such as `{"global": {"osd_pool_default_size": "2"}}`"""
+
+
+RESOURCE = Resource(
+    name="cluster",
+    scope=Scope.CLUSTER,
+    help="Ceph clusters that report to Calamari. DELETE discards a cluster's cached maps; it "
+    "reappears when its monitors report again, and keeps its desired state (see "
+    "`orchestrator`). POST bootstraps a new cluster on a managed host, then adds the other "
+    "hosts and deploys its services.",
+    row=ClusterRow,
+    is_global=True,
+    serves_limited=True,
+    format_suffix=True,
+    id_pattern=FSID,
+    create=Operation("Bootstrap a new cluster on a managed host", CREATE, WITH_KEY, ClusterCreate),
+    delete=Operation("Discard the cached maps of the cluster", DELETE, NEVER, replies={204: None}),
+)

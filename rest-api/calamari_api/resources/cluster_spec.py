@@ -1,0 +1,231 @@
+"""Declared clusters: their specs, plans and progress."""
+
+from __future__ import annotations
+
+from typing import Annotated, Any
+
+import msgspec
+
+from calamari_api.declaration import (
+    ALWAYS,
+    CREATE,
+    DELETE,
+    NEVER,
+    UPDATE,
+    Detail,
+    Operation,
+    Resource,
+)
+from calamari_api.formats import FSID, Time, one_of
+from calamari_api.inputs import (
+    INTERNAL,
+    UNSET,
+    Document,
+    Input,
+    Int32,
+    Unset,
+    at_most,
+    matching,
+)
+from calamari_api.scopes import Scope
+
+STORAGE_READY = "StorageReady"
+PARTS = {"mon": "MonsReady", "mgr": "MgrReady", "osd": "OsdsReady", "": "ServicesReady"}
+TYPES = (
+    "Deleting",
+    "Failure",
+    "Upgrading",
+    "Updating",
+    "Progressing",
+    "Ready",
+    "Ignored",
+    "Connecting",
+    "Connected",
+    *PARTS.values(),
+    STORAGE_READY,
+)
+INTERRUPTS, REDUCES, FORMATS = "interrupts_service", "reduces_redundancy", "formats_disk"
+SECOND_CLUSTER, DELETES, OPENS = "second_cluster", "deletes_data", "opens_access"
+RISKS = INTERRUPTS, REDUCES, FORMATS, SECOND_CLUSTER, DELETES, OPENS
+
+
+class ConditionRow(msgspec.Struct):
+    """A status condition of a cluster."""
+
+    type: Annotated[str, one_of(*TYPES)]
+    holds: bool | None
+    """null: it is not known"""
+    reason: str = ""
+    hosts: list[str] = []
+    """The hosts that the reason is about"""
+    since: Time | None = None
+
+
+class PlannedRow(msgspec.Struct):
+    """A step of a plan."""
+
+    headline: str
+    impact: Annotated[str, one_of("none", "interrupts", "moves_data", "destroys_data")] = "none"
+    effect: str = ""
+    """Its effect on data and clients"""
+    service: str = ""
+    host: str = ""
+    done: bool = False
+    risks: list[Annotated[str, one_of(*RISKS)]] = []
+    """Why a person should confirm it first; empty if there is no reason"""
+    disks: dict[str, str] = {}
+    """The devices that a new OSD writes to, its data device first: path to identity"""
+    storage: str = ""
+    """The object of `storage` that it creates or changes, such as `bucket photos`"""
+    opens_to: list[str] = []
+    """With the risk opens_access, who gains access: `everybody`, users or networks"""
+
+
+class ClusterSpecRow(msgspec.Struct):
+    """A declared cluster."""
+
+    id: str
+    """Its name"""
+    fsid: str
+    version: int
+    changed_at: Time
+    changed_by: str
+    document: dict[str, Any]
+    """The cluster spec. Secrets are redacted; submitting `(hidden)` keeps the stored value"""
+    text: str
+    """The same in YAML"""
+    state: str
+    """The first of the conditions that holds, or `NotReady`"""
+    conditions: list[ConditionRow]
+    plan: list[PlannedRow]
+    """The steps of this version, followed by those that have come up since"""
+    drift: list[str]
+    """Differences from the cluster spec"""
+
+
+class ClusterDraftRow(msgspec.Struct):
+    """A version of a cluster spec."""
+
+    version: int
+    changed_at: Time
+    changed_by: str
+    text: str
+    difference: str
+    """From the version before, as a unified diff"""
+    plan: list[PlannedRow]
+    notes: list[str]
+    """What the plan leaves out or could not check; what an adopted cluster's spec cannot express"""
+    plan_id: str | None = None
+    """Pass it on to apply exactly this plan, or nothing; null for a stored version"""
+    removes: list[str] = []
+    """The services, hosts and options that a planned version leaves out"""
+
+
+class CallerRights(Input):
+    """Only cthulhu knows what a spec changes, and only the web process knows the caller's role."""
+
+    may_delete: Annotated[bool, INTERNAL] = True
+    lacking: Annotated[list[str], INTERNAL] = []
+    """The grants that the role does not have, such as `pool:create`"""
+
+
+class ClusterDocument(CallerRights, kw_only=True):
+    document: Document
+    """The cluster spec: an object, or a YAML string"""
+
+
+class ClusterDeclaration(ClusterDocument):
+    version: Int32 | Unset = UNSET
+    """Apply only if this is the current version; 0: only if there is no spec yet"""
+    plan_id: Annotated[str, at_most(64)] | Unset = UNSET
+    """Apply only if the spec and its steps are still those of this plan; otherwise 409
+    `plan_changed`"""
+
+
+class ClusterAdoption(CallerRights, kw_only=True):
+    fsid: Annotated[str, matching(FSID)]
+    """fsid of a cluster that reports to Calamari"""
+    storage: bool = False
+    """Also declare its pools, file systems, buckets and their users"""
+
+
+class ClusterVersion(CallerRights, kw_only=True):
+    version: Int32
+    """The version to restore"""
+
+
+class ClusterReversion(ClusterVersion):
+    plan_id: Annotated[str, at_most(64)] | Unset = UNSET
+    """Apply only if the spec and its steps are still those of this plan; otherwise 409
+    `plan_changed`"""
+
+
+class ClusterDestruction(CallerRights, kw_only=True):
+    confirm: Annotated[str, at_most(64)]
+    """The cluster's name"""
+
+
+RESOURCE = Resource(
+    name="cluster_spec",
+    scope=Scope.ORCHESTRATOR,
+    help="Declared clusters: Calamari creates each from its cluster spec and keeps it in that "
+    "state. `plan` shows what a spec would change, `plan_revert` what `revert` would. DELETE "
+    "removes a cluster without data, `purge` one with data; `release` only deletes the "
+    "spec. `adopt` generates a spec for an existing cluster.",
+    row=ClusterSpecRow,
+    is_global=True,
+    serves_limited=True,
+    id_pattern=r"[a-zA-Z0-9][a-zA-Z0-9_-]{0,63}",
+    bulk=False,
+    identity="fsid",
+    details={"history": Detail("The earlier versions of the cluster spec", list[ClusterDraftRow])},
+    replace=Operation(
+        "Store the cluster spec, which Calamari then applies",
+        (CREATE, UPDATE),
+        NEVER,
+        ClusterDeclaration,
+        replies={200: ClusterSpecRow, 201: ClusterSpecRow},
+    ),
+    delete=Operation("Delete the cluster if it has no data", DELETE, NEVER, replies={204: None}),
+    commands={
+        "plan": Operation(
+            "Show what a cluster spec would change",
+            UPDATE,
+            ALWAYS,
+            ClusterDocument,
+            replies={200: ClusterDraftRow},
+        ),
+        "adopt": Operation(
+            "Generate a cluster spec for an existing cluster",
+            UPDATE,
+            NEVER,
+            ClusterAdoption,
+            replies={201: ClusterDraftRow},
+        ),
+        "plan_revert": Operation(
+            "Show what restoring an earlier version would change",
+            UPDATE,
+            ALWAYS,
+            ClusterVersion,
+            replies={200: ClusterDraftRow},
+        ),
+        "revert": Operation(
+            "Restore an earlier version of the cluster spec",
+            UPDATE,
+            NEVER,
+            ClusterReversion,
+            replies={200: ClusterSpecRow},
+        ),
+        "purge": Operation(
+            "Delete the cluster with all its data",
+            DELETE,
+            NEVER,
+            ClusterDestruction,
+            replies={204: None},
+        ),
+        "release": Operation(
+            "Delete the cluster spec and keep the cluster", UPDATE, NEVER, replies={204: None}
+        ),
+    },
+    own_urls=True,
+)

@@ -1,0 +1,38 @@
+"""The CRUSH map as text, as `crushtool -d` decompiles it."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+from calamari_api.common import RequestAccepted
+from calamari_api.declaration import (
+    UPDATE,
+    WITH_KEY,
+    Operation,
+    Resource,
+)
+from calamari_api.inputs import EXACT, UNSET, Input, Int32, Unset
+from calamari_api.scopes import Scope
+
+
+class CrushMapText(Input):
+    """By REST, the text is the body, and the version is a query parameter."""
+
+    text: Annotated[str, EXACT]
+    prior_version: Int32 | Unset = UNSET
+    """Version of the map that was edited (`version` of `crush_dump`); 409 if it is outdated"""
+
+
+RESOURCE = Resource(
+    name="crush_map",
+    scope=Scope.CRUSH,
+    help="The CRUSH map as `crushtool -d` decompiles it. POST replaces the map with the body "
+    "(text/plain); compile errors return 400. Weights that are unchanged in the text keep "
+    "their exact value, although the text rounds them.",
+    row=str,
+    in_cluster=True,
+    singleton=True,
+    create=Operation(
+        "Replace the CRUSH map", UPDATE, WITH_KEY, CrushMapText, replies={200: RequestAccepted}
+    ),
+)

@@ -1,0 +1,101 @@
+"""The daemons of a cluster, on managed and unmanaged hosts."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+import msgspec
+
+from calamari_api.declaration import (
+    DELETE,
+    UPDATE,
+    WITH_KEY,
+    Detail,
+    Operation,
+    Resource,
+)
+from calamari_api.formats import Time, Uuid, one_of
+from calamari_api.inputs import (
+    Input,
+)
+from calamari_api.scopes import Scope
+
+
+class StopRow(msgspec.Struct):
+    """The request that stopped a daemon."""
+
+    user: str
+    """Who asked for it; empty if that was not recorded"""
+    at: Time | None
+    reason: Annotated[str, one_of("request", "maintenance", "removal")]
+    """What the user asked for: this stop, the maintenance of its host, or the OSD's removal"""
+    request: Uuid
+
+
+class DaemonRow(msgspec.Struct):
+    """A daemon, whether or not it runs."""
+
+    id: str
+    """Type and name, such as `mds.cephfs.n2`"""
+    type: str
+    daemon_id: str
+    host: str
+    service: str | None
+    """The service that it belongs to; null: Calamari did not deploy it"""
+    state: Annotated[str, one_of("running", "starting", "stopped", "error", "unknown")]
+    """unknown: its host does not report"""
+    why: str
+    """The last log lines of a failed daemon"""
+    since: Time | None
+    """When it was started"""
+    version: str | None
+    memory: int | None
+    """Bytes"""
+    ports: list[int]
+    commands: list[str]
+    """The commands that are valid now"""
+    stopped: StopRow | None
+    """Who stopped it through Calamari; null once it has run again"""
+
+
+class AdmissionRow(msgspec.Struct):
+    """What the admission check says now. It is run again when the change is submitted."""
+
+    ok_to_stop: bool
+    reason: str
+    """What would be unavailable, and what the check is waiting for; empty if it is ok"""
+
+
+class Interruption(Input):
+    force: bool = False
+    """Even if the admission check (`ok_to_stop`) refuses"""
+
+
+RESOURCE = Resource(
+    name="daemon",
+    scope=Scope.ORCHESTRATOR,
+    help="The cluster's daemons; commands need a managed host. `reconfigure` rewrites "
+    "configuration and keyring, `redeploy` also the unit. After `remove`, a managed service "
+    "deploys another daemon.",
+    row=DaemonRow,
+    in_cluster=True,
+    id_pattern=r"[a-z-]{1,32}\.[a-zA-Z0-9_.-]{1,255}",
+    identity="host service",
+    written="stopped",
+    details={
+        "ok_to_stop": Detail("Whether the daemon can be stopped without an outage", AdmissionRow)
+    },
+    commands={
+        "start": Operation("Start the daemon", UPDATE, WITH_KEY),
+        "stop": Operation("Stop the daemon", UPDATE, WITH_KEY, Interruption),
+        "restart": Operation("Restart the daemon", UPDATE, WITH_KEY, Interruption),
+        "reconfigure": Operation(
+            "Rewrite the daemon's configuration and keyring", UPDATE, WITH_KEY, Interruption
+        ),
+        "redeploy": Operation(
+            "Rewrite the daemon's unit, configuration and keyring", UPDATE, WITH_KEY, Interruption
+        ),
+        "remove": Operation("Remove the daemon", DELETE, WITH_KEY, Interruption),
+    },
+    own_urls=True,
+)

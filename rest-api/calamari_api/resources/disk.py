@@ -1,0 +1,135 @@
+"""Disks of the hosts that Calamari manages: what they are, and what they hold."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+import msgspec
+
+from calamari_api.declaration import (
+    DELETE,
+    NEVER,
+    UPDATE,
+    WITH_KEY,
+    Operation,
+    Resource,
+)
+from calamari_api.formats import Uuid, one_of
+from calamari_api.inputs import (
+    UNSET,
+    Id,
+    Input,
+    Unset,
+    matching,
+)
+from calamari_api.scopes import Scope
+
+KINDS = (
+    "osd", "osd_group", "mounted", "file_system", "swap", "raid", "luks", "lvm", "volume",
+    "partition_table", "partition", "mapping", "unreadable", "unknown",
+)  # fmt: skip
+
+
+class DiskContent(msgspec.Struct):
+    """Something that a disk holds."""
+
+    kind: Annotated[str, one_of(*KINDS)]
+    """`osd_group`: an empty volume group for OSDs; `lvm`: any other; `mapping`: device mapper"""
+    path: str
+    """The disk, or its partition or volume"""
+    text: str
+    """A description"""
+    osd: int | None = None
+    osd_uuid: str | None = None
+    cluster: str | None = None
+    """fsid of the OSD's cluster"""
+    role: str | None = None
+    """What it is to the OSD: `block`, `db` or `wal`; of FileStore, `data` or `journal`"""
+    encrypted: bool = False
+    in_map: bool | None = None
+    """Whether the OSD is still in its cluster's map; null: no OSD, or the map is unknown"""
+
+
+class DiskRow(msgspec.Struct):
+    """A disk of a host."""
+
+    id: str
+    """Host and name, such as `n1:sdb`"""
+    host: str
+    path: str
+    device_id: str
+    """Vendor, model and serial number, as Ceph calls the device; empty where it has none"""
+    vendor: str
+    model: str
+    type: Annotated[str, one_of("hdd", "ssd", "unknown")]
+    size: int
+    """Bytes"""
+    available: bool
+    """It can become an OSD"""
+    rejected_reasons: list[str]
+    """Why not"""
+    osd: int | None
+    """The OSD whose data it holds; of several, the first"""
+    cluster: str | None
+    """fsid of the cluster that this OSD belongs to"""
+    kept_empty: bool
+    """No service takes it, though it is available: its OSD was removed without replacement"""
+    identity: str
+    """Identifies the disk when its path changes; without a serial number, only until a reboot"""
+    names: list[str]
+    """Its other paths, such as those below /dev/disk/by-id/"""
+    holds: list[DiskContent]
+    """Everything on the disk"""
+
+
+class DiskUpdate(Input):
+    kept_empty: bool | Unset = UNSET
+
+
+class SameDisk(Input):
+    identity: Id | Unset = UNSET
+    """The disk's, as you have seen it: refused if its name means another disk now"""
+
+
+class MakeOsd(SameDisk):
+    device_class: Annotated[str, matching(r"[A-Za-z0-9_.-]{1,64}")] | Unset = UNSET
+    """Instead of the one that Ceph sees"""
+    encrypted: bool = False
+
+
+class Zap(SameDisk):
+    uuid: Uuid | Unset = UNSET
+    """Wipe this OSD alone. Needed for one of a cluster that the host does not know"""
+
+
+class Light(Input):
+    light: Annotated[str, one_of("ident", "fault")]
+    """Which light"""
+    on: bool
+    """On or off"""
+
+
+RESOURCE = Resource(
+    name="disk",
+    scope=Scope.ORCHESTRATOR,
+    help="Disks of the hosts that Calamari manages, also of those that are in no cluster yet. "
+    "`make_osd` creates an OSD on an empty one; `zap` wipes OSDs that their cluster no "
+    "longer has, and nothing else; `light` switches the light at its slot.",
+    row=DiskRow,
+    in_cluster=True,
+    serves_limited=True,
+    listed_globally=True,
+    id_pattern=r"[a-zA-Z0-9_.-]{1,255}:[a-zA-Z0-9_.!-]{1,255}",
+    identity="identity device_id size osd cluster holds.kind holds.osd_uuid",
+    update=Operation(
+        "Set whether the disk is kept empty", UPDATE, NEVER, DiskUpdate, replies={200: DiskRow}
+    ),
+    commands={
+        "make_osd": Operation("Create an OSD on the empty disk", UPDATE, WITH_KEY, MakeOsd),
+        "zap": Operation(
+            "Wipe the OSDs on the disk that their cluster no longer has", DELETE, WITH_KEY, Zap
+        ),
+        "light": Operation("Switch a light at the disk's slot", UPDATE, WITH_KEY, Light),
+    },
+    own_urls=True,
+)

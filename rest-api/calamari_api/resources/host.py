@@ -1,0 +1,140 @@
+"""Managed hosts: their desired state and status."""
+
+from __future__ import annotations
+
+from typing import Annotated, Any
+
+import msgspec
+
+from calamari_api.declaration import (
+    CREATE,
+    DELETE,
+    NEVER,
+    UPDATE,
+    Detail,
+    Operation,
+    Resource,
+)
+from calamari_api.formats import FSID, HOST, Time, one_of
+from calamari_api.inputs import (
+    BLANK,
+    UNSET,
+    Input,
+    Unset,
+    at_most,
+    matching,
+)
+from calamari_api.resources.daemon import AdmissionRow
+from calamari_api.scopes import Scope
+
+
+class HostRow(msgspec.Struct):
+    """A host that may run daemons."""
+
+    name: str
+    """Its host name"""
+    fqdn: str
+    """Its `server`"""
+    addr: str
+    """Where its daemons listen, unless a placement says something else"""
+    labels: list[str]
+    """Labels for placements. With `_no_schedule` it gets no new daemons"""
+    location: dict[str, str]
+    """Its CRUSH location, such as `{"rack": "r1"}`"""
+    clusters: list[str]
+    """fsids of the clusters that may have daemons here"""
+    status: Annotated[
+        str, one_of("ok", "offline", "unmanaged", "maintenance", "draining", "leaving")
+    ]
+    """unmanaged: its own configuration does not let Calamari run daemons there"""
+    why: str
+    """What is wrong and how to fix it; empty if nothing is"""
+    waiting_since: Time | None
+    """Since when a step on it waits; null: none does"""
+    daemons: list[str]
+    """Of all clusters, such as `osd.3`"""
+    ceph_version: str | None
+    """Of the installed packages"""
+    runs_units_by: str | None
+    """systemd, or Calamari's own supervisor"""
+    facts: dict[str, Any]
+    """CPUs, memory, kernel and other facts"""
+    added_at: Time | None
+    added_by: str
+
+
+class HostUpdate(Input):
+    addr: Annotated[str, at_most(64), BLANK] | Unset = UNSET
+    labels: Annotated[list[str], at_most(100)] | Unset = UNSET
+    location: dict[str, str] | Unset = UNSET
+
+
+class HostCreate(HostUpdate, kw_only=True):
+    name: Annotated[str, matching(HOST)]
+    """Host name, FQDN or minion id"""
+    cluster: Annotated[str, matching(FSID)] | Unset = UNSET
+    """fsid of the cluster that gets it; may be left out where Calamari runs only one"""
+
+
+class HostMaintenance(Input):
+    force: bool = False
+    """Even if the admission check (`ok_to_stop`) refuses"""
+
+
+RESOURCE = Resource(
+    name="host",
+    scope=Scope.ORCHESTRATOR,
+    help="Managed hosts, on which Calamari deploys daemons. `drain` removes a host's OSDs; its "
+    "other daemons move. `enter_maintenance` stops its daemons until `exit_maintenance`. A "
+    "drained host can be deleted; `give_up` removes one that is lost for good, with its "
+    "daemons.",
+    row=HostRow,
+    is_global=True,
+    in_cluster=True,
+    serves_limited=True,
+    read_only_in_cluster=True,
+    id_pattern=HOST,
+    identity="fqdn added_at",
+    written="clusters status",
+    details={
+        "ok_to_stop": Detail("Whether the host can be stopped without an outage", AdmissionRow)
+    },
+    create=Operation(
+        "Add a host on which Calamari may deploy daemons",
+        CREATE,
+        NEVER,
+        HostCreate,
+        replies={201: HostRow},
+    ),
+    update=Operation(
+        "Change the host's address, labels or location",
+        UPDATE,
+        NEVER,
+        HostUpdate,
+        replies={200: HostRow},
+    ),
+    delete=Operation("Remove the host once it is drained", DELETE, NEVER, replies={204: None}),
+    commands={
+        "drain": Operation(
+            "Remove all daemons from the host", UPDATE, NEVER, replies={200: HostRow}
+        ),
+        "stop_draining": Operation("Stop draining the host", UPDATE, NEVER, replies={200: HostRow}),
+        "enter_maintenance": Operation(
+            "Stop the host's daemons for maintenance",
+            UPDATE,
+            NEVER,
+            HostMaintenance,
+            replies={200: HostRow},
+        ),
+        "exit_maintenance": Operation(
+            "End the host's maintenance", UPDATE, NEVER, replies={200: HostRow}
+        ),
+        "give_up": Operation(
+            "Remove a host that is lost for good, with its daemons",
+            DELETE,
+            NEVER,
+            replies={200: HostRow},
+        ),
+    },
+    own_urls=True,
+)

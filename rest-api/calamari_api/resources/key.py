@@ -1,0 +1,69 @@
+"""Salt's minion keys, and whether their agents report."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+import msgspec
+
+from calamari_api.declaration import (
+    DELETE,
+    NEVER,
+    UPDATE,
+    Detail,
+    Operation,
+    Resource,
+)
+from calamari_api.formats import HOST, one_of
+from calamari_api.inputs import (
+    UNSET,
+    Input,
+    Unset,
+    at_most,
+)
+from calamari_api.resources.server import AgentProblem, Doctor
+from calamari_api.scopes import Scope
+
+TARGETS = ("accepted", "rejected")
+
+
+class KeyAgentRow(msgspec.Struct):
+    """The state of the agent behind a minion key."""
+
+    state: Annotated[str, one_of("ok", "error", "late", "unknown", "silent", "not_accepted")]
+    server: str | None
+    """FQDN of the host"""
+    problems: list[AgentProblem]
+
+
+class KeyRow(msgspec.Struct):
+    """The key of a Salt minion."""
+
+    id: str
+    """Minion id"""
+    status: Annotated[str, one_of("pre", "accepted", "rejected", "denied")]
+    fingerprint: str | None
+    """Compare it with the one on the host"""
+    agent: KeyAgentRow
+
+
+class KeyUpdate(Input):
+    status: Annotated[str, one_of(*TARGETS)]
+    fingerprint: Annotated[str, at_most(200)] | Unset = UNSET
+    """Refuse unless the minion key has this fingerprint"""
+
+
+RESOURCE = Resource(
+    name="key",
+    scope=Scope.KEY,
+    help="Salt minion keys. A host can report once its minion key is accepted.",
+    row=KeyRow,
+    is_global=True,
+    serves_limited=True,
+    id_pattern=HOST,
+    details={"doctor": Detail("Why the host of this key does not report", Doctor)},
+    update=Operation(
+        "Accept or reject the minion key", UPDATE, NEVER, KeyUpdate, replies={204: None}
+    ),
+    delete=Operation("Delete the minion key", DELETE, NEVER, replies={204: None}),
+)

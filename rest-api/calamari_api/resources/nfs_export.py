@@ -1,0 +1,122 @@
+"""NFS exports of directories and buckets. No row has a secret."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+import msgspec
+
+from calamari_api.declaration import (
+    CREATE,
+    DELETE,
+    UPDATE,
+    WITH_KEY,
+    Operation,
+    Resource,
+)
+from calamari_api.formats import PATH, one_of
+from calamari_api.inputs import (
+    EXACT,
+    UNSET,
+    Input,
+    Unset,
+)
+from calamari_api.scopes import Scope
+
+SQUASH = ("none", "root", "root_id", "all")
+
+
+class NfsRule(msgspec.Struct):
+    """What some clients may do with an export."""
+
+    clients: list[str]
+    """Addresses, networks, host names and netgroups. `*`: everybody. Empty: nobody"""
+    access: Annotated[str, one_of("rw", "ro", "none")]
+    """Read and write, read-only, or refused"""
+    squash: Annotated[str, one_of(*SQUASH)]
+    """Who is mapped to the anonymous user"""
+
+
+class NfsExportRow(msgspec.Struct):
+    """A directory of CephFS, or a bucket, that NFS clients can mount."""
+
+    id: str
+    """NFS cluster and export id, such as share/1. Ceph reuses the ids of deleted exports"""
+    nfs_cluster: str
+    """The gateways that serve it"""
+    pseudo_path: str
+    """The path that clients mount, such as /projects"""
+    filesystem: str | None
+    """null: it exports buckets"""
+    path: str | None
+    """The directory in the file system"""
+    subvolume: str | None
+    """The id of the subvolume whose path that is"""
+    bucket: str | None
+    """null with an `s3_user`: all buckets of that user"""
+    s3_user: str | None
+    """The user with whose key the gateways access buckets"""
+    read_only: bool
+    """Clients cannot write"""
+    squash: Annotated[str, one_of(*SQUASH)]
+    """Who is mapped to the anonymous user: none, root, root_id (root's uid and gid alone), all"""
+    clients: list[str]
+    """Addresses and networks that may mount it; everybody else is refused. Empty: everybody"""
+    custom_rules: bool
+    """It has rules that differ between clients, or admits nobody. `read_only`, `squash` and
+    `clients` then describe the widest access, and `rules` has the details"""
+    mount: str
+    """The command for a client; it has GATEWAY in place of an address that is not known"""
+    rules: list[NfsRule]
+    """As Ceph has them. The first rule that names a client applies to it"""
+    security: list[str]
+    """How clients must authenticate: sys, none, or with Kerberos krb5, krb5i, krb5p. Empty: the
+    gateway's default, which needs no Kerberos"""
+    public: bool
+    """Everybody who can reach a gateway may mount it, without Kerberos"""
+    behind_proxy: bool
+    """cephadm's ingress hides the addresses of clients: the rule for its hosts applies to
+    everybody who uses the virtual IP address"""
+
+
+class NfsAccess(Input):
+    read_only: bool | Unset = UNSET
+    squash: Annotated[str, one_of(*SQUASH)] | Unset = UNSET
+    clients: list[str] | Unset = UNSET
+
+
+class NfsExportCreate(NfsAccess, kw_only=True):
+    nfs_cluster: Annotated[str, EXACT] | Unset = UNSET
+    """Not needed if there is only one"""
+    pseudo_path: Annotated[str, EXACT]
+    filesystem: Annotated[str, EXACT] | Unset = UNSET
+    """Export a directory of this file system"""
+    path: Annotated[str, EXACT] | Unset = UNSET
+    """That directory, which must exist; by default /"""
+    subvolume: Annotated[str, EXACT] | Unset = UNSET
+    """Or export this subvolume: its id, such as shared/_nogroup/projects"""
+    bucket: Annotated[str, EXACT] | Unset = UNSET
+    """Or export this bucket, with the first S3 key of its owner"""
+
+
+class NfsExportUpdate(NfsAccess):
+    custom_rules: bool | Unset = UNSET
+    """false replaces custom rules, as other `clients` do; both need `read_only`, `squash` and
+    `clients`"""
+
+
+RESOURCE = Resource(
+    name="nfs_export",
+    scope=Scope.NFS,
+    help="NFS exports of directories, subvolumes and buckets. Deleting one deletes no data.",
+    row=NfsExportRow,
+    in_cluster=True,
+    id_pattern=PATH,
+    timeout=75,
+    identity="s3_user",
+    written="custom_rules rules security",
+    unmeasured=True,
+    create=Operation("Create an NFS export", CREATE, WITH_KEY, NfsExportCreate),
+    update=Operation("Change who has access to the export", UPDATE, WITH_KEY, NfsExportUpdate),
+    delete=Operation("Delete the export and keep its data", DELETE, WITH_KEY),
+)

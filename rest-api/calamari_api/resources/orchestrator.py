@@ -1,0 +1,225 @@
+"""What Calamari does with the daemons of each cluster, and what it waits for."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+import msgspec
+
+from calamari_api.declaration import (
+    DELETE,
+    NEVER,
+    UPDATE,
+    Detail,
+    Operation,
+    Resource,
+)
+from calamari_api.formats import FSID, Time, Uuid, one_of
+from calamari_api.inputs import (
+    UNSET,
+    Input,
+    Name,
+    Unset,
+    at_most,
+    between,
+)
+from calamari_api.scopes import Scope
+
+
+class BackendRow(msgspec.Struct):
+    """Calamari's mgr module, the backend of `ceph orch`."""
+
+    state: Annotated[str, one_of("absent", "installing", "connected", "silent", "removing")]
+    why: str
+    """What it waits for, or what has failed"""
+    mgr: str | None
+    """The manager that called last"""
+    last_contact: Time | None
+    stale: bool
+    """That manager has lost its monitor connection, so its data is old"""
+    waiting_since: Time | None = None
+    """When the wait in `why` began"""
+
+
+class WaitRow(msgspec.Struct):
+    """A difference from the desired state, and what it is waiting for."""
+
+    about: str
+    """A service, host or daemon; empty: everything"""
+    why: str
+    since: Time
+    """When `about` began to wait"""
+    progressed_at: Time
+    """When a step of `about` last succeeded, or PGs that it waits for recovered; else `since`"""
+    queued: bool
+    """It only waits for its turn on a host"""
+
+
+class WorkRow(msgspec.Struct):
+    """A request that is in progress."""
+
+    request: Uuid
+    headline: str
+    status: str
+    since: Time
+
+
+class UpgradeRow(msgspec.Struct):
+    """A Ceph upgrade in progress."""
+
+    version: str
+    done: int
+    """Daemons that have been restarted"""
+    left: list[str]
+    """Daemons still to upgrade, in order"""
+    paused: bool
+    why: str
+    """Why it is paused, or what it waits for"""
+    waiting_since: Time | None = None
+    """When that wait began; null: nothing is waited for"""
+
+
+class OrchestratorRow(msgspec.Struct):
+    """A cluster whose daemons Calamari runs."""
+
+    id: str
+    """fsid"""
+    name: str
+    paused: bool
+    """No new step starts; running steps finish"""
+    max_parallel_osds: int
+    """The most OSDs of one failure domain that upgrades and rolling restarts restart together"""
+    hosts: int
+    hosts_offline: int
+    waiting: list[WaitRow]
+    working: list[WorkRow]
+    upgrade: UpgradeRow | None
+    mgr_module: BackendRow
+
+
+class CephVersionRow(msgspec.Struct):
+    """A version that at least one host has or can install."""
+
+    version: str
+    newer: bool
+    """A daemon runs an older one"""
+    offered: bool | None
+    """By all hosts; null: none lacks it, but some are not known"""
+    missing_on: list[str]
+    """Hosts whose sources lack it"""
+    allowed: bool
+    """The cluster may be upgraded to it"""
+    why: str
+    """Why not, and how to fix that"""
+
+
+class HostSourcesRow(msgspec.Struct):
+    """What a host's package sources offer."""
+
+    host: str
+    versions: list[str] | None
+    """null: not known"""
+    why: str
+    """Why they are not known"""
+    checked_at: Time | None
+    age: int | None
+    """Seconds since then"""
+
+
+class CephVersionsRow(msgspec.Struct):
+    """The Ceph versions of a cluster. Each list has the newest first."""
+
+    running: list[str]
+    available: list[str]
+    """Those that are newer, offered by all hosts, and allowed"""
+    versions: list[CephVersionRow]
+    hosts: list[HostSourcesRow]
+
+
+class OrchestratorUpdate(Input):
+    paused: bool | Unset = UNSET
+    max_parallel_osds: Annotated[int, between(1, 1000)] | Unset = UNSET
+
+
+class StartUpgrade(Input):
+    version: Annotated[str, at_most(16)]
+    """Target Ceph version, such as 18.2.7"""
+    types: Annotated[list[Name], at_most(1000)] | Unset = UNSET
+    """Only daemons of these types"""
+    hosts: Annotated[list[Name], at_most(1000)] | Unset = UNSET
+    """Only on these hosts, or in these failure domains"""
+    services: Annotated[list[Name], at_most(1000)] | Unset = UNSET
+    """Only daemons of these services"""
+    limit: Annotated[int, between(1, 10**6)] | Unset = UNSET
+    """Upgrade at most this many daemons"""
+
+
+class InstallModule(Input):
+    replace_backend: bool = False
+    """Replace cephadm or Rook as the orchestrator backend"""
+
+
+class ClusterGiveUp(Input):
+    force: bool = False
+    """Even if a monitor is running"""
+
+
+RESOURCE = Resource(
+    name="orchestrator",
+    scope=Scope.ORCHESTRATOR,
+    help="Orchestrator status of each cluster that Calamari manages: operations in progress, and "
+    "what blocks the desired state. `retry` retries failed steps immediately. "
+    "`install_module` makes Calamari the backend of `ceph orch`, and `remove_module` undoes "
+    "that. `versions` lists the Ceph versions in the hosts' package repositories. `give_up` "
+    "drops the desired state of a cluster that is gone.",
+    row=OrchestratorRow,
+    is_global=True,
+    serves_limited=True,
+    id_pattern=FSID,
+    written="upgrade.version upgrade.paused",
+    details={
+        "versions": Detail("The Ceph versions in the hosts' package repositories", CephVersionsRow)
+    },
+    update=Operation(
+        "Pause or resume the orchestrator, or change its limits",
+        UPDATE,
+        NEVER,
+        OrchestratorUpdate,
+        replies={200: OrchestratorRow},
+    ),
+    commands={
+        "start_upgrade": Operation(
+            "Start an upgrade of Ceph", UPDATE, NEVER, StartUpgrade, replies={200: OrchestratorRow}
+        ),
+        "pause_upgrade": Operation(
+            "Pause the upgrade", UPDATE, NEVER, replies={200: OrchestratorRow}
+        ),
+        "resume_upgrade": Operation(
+            "Resume the upgrade", UPDATE, NEVER, replies={200: OrchestratorRow}
+        ),
+        "stop_upgrade": Operation(
+            "Stop the upgrade", UPDATE, NEVER, replies={200: OrchestratorRow}
+        ),
+        "retry": Operation(
+            "Retry the failed steps now", UPDATE, NEVER, replies={200: OrchestratorRow}
+        ),
+        "install_module": Operation(
+            "Make Calamari the backend of `ceph orch`",
+            UPDATE,
+            NEVER,
+            InstallModule,
+            replies={200: OrchestratorRow},
+        ),
+        "remove_module": Operation(
+            "Stop being the backend of `ceph orch`", UPDATE, NEVER, replies={200: OrchestratorRow}
+        ),
+        "give_up": Operation(
+            "Drop the desired state of a cluster that is gone",
+            DELETE,
+            NEVER,
+            ClusterGiveUp,
+            replies={204: None},
+        ),
+    },
+    own_urls=True,
+)

@@ -1,0 +1,200 @@
+"""OSDs: the rows come from the OSD map with its CRUSH tree and OSD metadata."""
+
+from __future__ import annotations
+
+from typing import Annotated, Any
+
+import msgspec
+
+from calamari_api.declaration import (
+    DELETE,
+    UPDATE,
+    WITH_KEY,
+    Detail,
+    Operation,
+    Parameter,
+    Resource,
+)
+from calamari_api.formats import Time, one_of
+from calamari_api.inputs import (
+    UNSET,
+    Input,
+    Int32,
+    Unset,
+    between,
+    matching,
+)
+from calamari_api.resources.crush_node import CrushParent
+from calamari_api.scopes import Scope
+
+
+class OsdRow(msgspec.Struct, gc=False):
+    """An OSD."""
+
+    id: int
+    uuid: str
+    up: bool
+    """The daemon is running and answers its peers"""
+    in_: bool = msgspec.field(name="in")
+    """Data is placed on it"""
+    reweight: float
+    """Override weight, 0 to 1"""
+    server: str | None
+    """FQDN of the host"""
+    pools: list[int]
+    """Ids of the pools whose CRUSH rule can use this OSD"""
+    valid_commands: tuple[str, ...]
+    """Commands that can be applied now"""
+    public_addr: str
+    cluster_addr: str
+    crush_node_ancestry: list[list[int]]
+    """Paths of CRUSH bucket ids, nearest bucket first"""
+    backend_partition_path: str | None
+    backend_device_node: str | None
+    osd_data: str | None
+    osd_journal: str | None
+    crush_weight: float | None
+    """CRUSH weight, usually in TiB; null: not in the CRUSH map"""
+    device_class: str | None
+    """hdd, ssd, nvme or your own"""
+    primary_affinity: float
+    """Relative likelihood of being chosen as primary, 0 to 1"""
+    destroyed: bool
+    """Destroyed: its id is kept for a replacement disk"""
+    more_commands: tuple[str, ...]
+    """Which of lost, destroy, purge and move can be applied now"""
+
+
+class CounterRow(msgspec.Struct):
+    """One performance counter."""
+
+    id: str
+    """Group and name, such as osd.op_w"""
+    group: str
+    name: str
+    description: str
+    unit: str | None
+    """seconds or bytes; null: a plain count"""
+    kind: Annotated[str, one_of("counter", "gauge", "average")]
+    """counter: only increases while the daemon runs; gauge: goes up and down; average: `value` is
+    the sum of `count` samples"""
+    value: float
+    count: int | None
+    """Number of samples of an average"""
+
+
+class CountersRow(msgspec.Struct):
+    """All counters of a daemon at one time. Compute rates from two of these."""
+
+    at: Time
+    """By the clock of its host"""
+    counters: list[CounterRow]
+
+
+class SafeToDestroyRow(msgspec.Struct):
+    """Whether these OSDs can be destroyed without reducing data durability."""
+
+    osds: list[int]
+    """The OSDs checked"""
+    safe: bool
+    reason: str | None
+    """The mgr's reason, if not"""
+    safe_to_destroy: list[int] = []
+    """OSDs that are safe to destroy"""
+    active: list[int] = []
+    """OSDs that placement groups are mapped to"""
+    missing_stats: list[int] = []
+    """OSDs that have not reported statistics"""
+    stored_pgs: list[int] = []
+    """OSDs that still store placement groups"""
+
+
+class OkToStopRow(msgspec.Struct):
+    """Whether all data stays available while these OSDs are stopped."""
+
+    osds: list[int]
+    """The OSDs checked"""
+    ok_to_stop: bool
+    reason: str | None
+    """The mgr's reason, if not"""
+    num_ok_pgs: int | None = None
+    num_not_ok_pgs: int | None = None
+    unknown_pgs: list[str] = []
+    """PGs whose state is not known"""
+    bad_no_pool_pgs: list[str] = []
+    """PGs of a pool that is not known"""
+    bad_already_inactive: list[str] = []
+    """PGs that are already inactive"""
+    bad_become_inactive: list[str] = []
+    """PGs that would become inactive"""
+    ok_become_degraded: list[str] = []
+    """PGs that would become degraded"""
+    ok_become_more_degraded: list[str] = []
+    """PGs that would become more degraded"""
+
+
+class OsdUpdate(Input):
+    up: bool | Unset = UNSET
+    """false marks it down; a running OSD comes back up automatically"""
+    reweight: Annotated[float, between(0.0, 1.0)] | Unset = UNSET
+    crush_weight: Annotated[float, between(0.0, 10000.0)] | Unset = UNSET
+    device_class: Annotated[str, matching(r"[A-Za-z0-9_.-]{1,64}")] | Unset | None = UNSET
+    """Overrides the detected device class; null removes the class"""
+    primary_affinity: Annotated[float, between(0.0, 1.0)] | Unset = UNSET
+    in_: bool | Unset = msgspec.field(name="in", default=UNSET)
+
+
+class OsdLost(Input):
+    confirm: bool
+    """Must be true: data stored only on this OSD is lost"""
+
+
+class OsdEnd(Input):
+    force: bool = False
+    """Proceed even if Ceph reports that data would be lost"""
+
+
+class OsdMove(Input):
+    to: CrushParent
+    """The destination CRUSH bucket. The OSD keeps its weight, and stays there when it restarts"""
+
+
+RESOURCE = Resource(
+    name="osd",
+    scope=Scope.OSD,
+    help="OSDs of the cluster, from its OSD map.",
+    row=OsdRow,
+    in_cluster=True,
+    identity="uuid",
+    written="destroyed",
+    unmeasured=True,
+    query=(
+        Parameter("pool", Int32, "Only OSDs that this pool's rule can use"),
+        Parameter("id__in[]", list[Int32], "Only these OSDs"),
+    ),
+    details={
+        "metadata": Detail("What the OSD reports about its host and devices", dict[str, Any]),
+        "counters": Detail("The OSD's performance counters", CountersRow),
+        "safe_to_destroy": Detail(
+            "Whether the OSD can be destroyed without losing data", SafeToDestroyRow
+        ),
+        "ok_to_stop": Detail("Whether the OSD can be stopped without blocking I/O", OkToStopRow),
+    },
+    update=Operation(
+        "Mark the OSD in, out or down, or change its weights or device class",
+        UPDATE,
+        WITH_KEY,
+        OsdUpdate,
+    ),
+    commands={
+        "scrub": Operation("Scrub the OSD's placement groups", UPDATE, WITH_KEY),
+        "deep_scrub": Operation("Deep-scrub the OSD's placement groups", UPDATE, WITH_KEY),
+        "repair": Operation("Repair the OSD's placement groups", UPDATE, WITH_KEY),
+        "lost": Operation("Declare the data on the OSD lost", DELETE, WITH_KEY, OsdLost),
+        "destroy": Operation(
+            "Destroy the OSD and keep its id for a replacement", DELETE, WITH_KEY, OsdEnd
+        ),
+        "purge": Operation("Remove the OSD from the cluster", DELETE, WITH_KEY, OsdEnd),
+        "move": Operation("Move the OSD to another CRUSH bucket", UPDATE, WITH_KEY, OsdMove),
+    },
+)

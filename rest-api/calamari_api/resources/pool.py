@@ -1,0 +1,229 @@
+"""Pools: the rows come from the OSD map, the defaults from a mon's configuration."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+import msgspec
+
+from calamari_api.declaration import (
+    CREATE,
+    DELETE,
+    UPDATE,
+    WITH_KEY,
+    Detail,
+    Operation,
+    Parameter,
+    Resource,
+)
+from calamari_api.formats import one_of
+from calamari_api.inputs import (
+    BLANK,
+    MAX_INT32,
+    UNSET,
+    Bytes,
+    Input,
+    Int32,
+    InvalidInput,
+    Name,
+    Unset,
+    at_most,
+    between,
+)
+from calamari_api.resources.used_by import UsedBy
+from calamari_api.scopes import Scope
+
+NOT_SET = "unset"
+"""The pool has no compression setting of its own, so the OSDs' configuration applies."""
+KINDS = ("rbd_image", "filesystem", "subvolume", "rgw", "bucket", "nfs_export")
+ROLES = ("data", "metadata", "trash", "index", "multipart", "log", "control", "configuration")
+AUTOSCALE_MODES = ("on", "warn", "off")
+COMPRESSION_ALGORITHMS = ("none", "lz4", "snappy", "zlib", "zstd", "unset")
+COMPRESSION_MODES = ("none", "passive", "aggressive", "force", "unset")
+TYPES = ("replicated", "erasure")
+
+
+class PoolRow(msgspec.Struct):
+    """A pool."""
+
+    id: int | None
+    name: str | None
+    type: Annotated[str, one_of("replicated", "erasure")]
+    size: int
+    """Number of replicas (replicated) or chunks (erasure)"""
+    min_size: int
+    """Fewest replicas or chunks with which I/O continues"""
+    pg_num: int | None
+    pgp_num: int | None
+    crush_ruleset: int
+    """Id of the CRUSH rule"""
+    crush_rule: str | None
+    """Name of the CRUSH rule, which may be limited to a device class"""
+    crash_replay_interval: int
+    """Seconds; 0 since Luminous"""
+    hashpspool: bool
+    """Hash the pool's id into the placement of its objects"""
+    full: bool | None
+    quota_max_objects: int
+    """0: no quota"""
+    quota_max_bytes: int
+    """0: no quota"""
+    erasure_code_profile: str | None
+    pg_autoscale_mode: str | None
+    """on, warn or off; null before Nautilus"""
+    target_size_ratio: float = 0.0
+    """Share of the cluster that the pool is expected to take, for the autoscaler; 0: unknown"""
+    target_size_bytes: int = 0
+    """Size that the pool is expected to reach, for the autoscaler; 0: unknown"""
+    pg_num_min: int = 0
+    """Fewest PGs the autoscaler chooses; 0: unset"""
+    pg_num_max: int = 0
+    """Most PGs the autoscaler chooses; 0: unset"""
+    applications: list[str] = []
+    """What uses the pool, such as rbd, cephfs or rgw"""
+    compression_mode: str = NOT_SET
+    """`unset`: as the OSDs are configured"""
+    compression_algorithm: str = NOT_SET
+    """`unset`: as the OSDs are configured"""
+    compression_required_ratio: float = 0.0
+    """Compressed size to original size above which chunks are stored as they are; 0: unset"""
+    allow_ec_overwrites: bool = False
+    """Allow overwrites in an erasure-coded pool (RBD and CephFS need them); cannot be undone"""
+    allow_ec_optimizations: bool = False
+    """Faster small reads and writes, and less padding, in an erasure-coded pool; needs Ceph 20,
+    and cannot be undone"""
+    fast_read: bool = False
+    """An erasure-coded pool reads all shards at once and takes the first that suffice"""
+    bulk: bool = False
+    """Expected to be big: the autoscaler starts with many placement groups"""
+    nodelete: bool = False
+    """The pool cannot be deleted"""
+    nopgchange: bool = False
+    """pg_num and pgp_num cannot be changed"""
+    nosizechange: bool = False
+    """size and min_size cannot be changed"""
+    noscrub: bool = False
+    """No scrubbing of this pool"""
+    nodeep_scrub: bool = msgspec.field(name="nodeep-scrub", default=False)
+    """No deep scrubbing of this pool"""
+
+
+class PoolPart(msgspec.Struct):
+    """Things of one kind that keep something in the pool."""
+
+    kind: Annotated[str, one_of(*KINDS)]
+    """rgw: the object gateway itself"""
+    name: str | None = None
+    """The images' namespace (`pool` or `pool/name`), the file system, the buckets' placement
+    target, or the NFS cluster"""
+    role: Annotated[str, one_of(*ROLES)] | None = None
+    """What they keep here. Images with a data pool keep only `metadata` in their own"""
+    count: int | None = None
+    """null: not known, or not countable"""
+    used_bytes: int | None = None
+    """Before replication; null: not known. That of a file system includes its subvolumes"""
+    link: str | None = None
+    """Where the API lists them, below `cluster/<fsid>/`"""
+    state: Annotated[str, one_of("known", "incomplete", "unknown")] = "known"
+    """incomplete: the figures may be too low or old; unknown: there may be some, or none"""
+    message: str | None = None
+    """Why it is not `known`"""
+
+
+class PoolContents(msgspec.Struct):
+    """What lives in a pool. Data that programs store with librados is not recognised."""
+
+    parts: list[PoolPart]
+    hidden: list[str]
+    """The kinds that were left out because the caller may not read them"""
+
+
+class PoolUpdate(Input):
+    name: Name | Unset = UNSET
+    pg_num: Annotated[int, between(1, MAX_INT32)] | Unset = UNSET
+    """Can be increased and, since Nautilus, decreased"""
+    pgp_num: Annotated[int, between(1, MAX_INT32)] | Unset = UNSET
+    """Follows pg_num automatically"""
+    size: Annotated[int, between(1, 255)] | Unset = UNSET
+    min_size: Annotated[int, at_most(255)] | Unset = UNSET
+    """At most size; 0: Ceph's default"""
+    crash_replay_interval: Int32 | Unset = UNSET
+    """Accepted, but ignored since Luminous"""
+    crush_ruleset: Int32 | Unset = UNSET
+    crush_rule: Name | Unset = UNSET
+    quota_max_objects: int | Unset = UNSET
+    quota_max_bytes: Bytes | Unset = UNSET
+    pg_autoscale_mode: Annotated[str, one_of(*AUTOSCALE_MODES)] | Unset = UNSET
+    """`on`: the autoscaler chooses pg_num. Setting pg_num without this field changes `on` to
+    `warn`"""
+    target_size_ratio: Annotated[float, between(0, None)] | Unset = UNSET
+    target_size_bytes: Bytes | Unset = UNSET
+    pg_num_min: Int32 | Unset = UNSET
+    """0: unset"""
+    pg_num_max: Int32 | Unset = UNSET
+    """0: unset"""
+    applications: Annotated[list[Annotated[str, at_most(128)]], at_most(64)] | Unset = UNSET
+    """Enabled applications, such as rbd, cephfs or rgw. The complete list: omitted ones are
+    disabled"""
+    compression_mode: Annotated[str, one_of(*COMPRESSION_MODES)] | Unset = UNSET
+    compression_algorithm: Annotated[str, one_of(*COMPRESSION_ALGORITHMS)] | Unset = UNSET
+    compression_required_ratio: Annotated[float, between(0, 1)] | Unset = UNSET
+    hashpspool: bool | Unset = UNSET
+    allow_ec_overwrites: bool | Unset = UNSET
+    allow_ec_optimizations: bool | Unset = UNSET
+    fast_read: bool | Unset = UNSET
+    bulk: bool | Unset = UNSET
+    nodelete: bool | Unset = UNSET
+    nopgchange: bool | Unset = UNSET
+    nosizechange: bool | Unset = UNSET
+    noscrub: bool | Unset = UNSET
+    nodeep_scrub: bool | Unset = msgspec.field(name="nodeep-scrub", default=UNSET)
+
+    def check(self) -> None:
+        if self.pg_num and self.pgp_num and self.pgp_num > self.pg_num:
+            raise InvalidInput.of("pgp_num", "Must be less than or equal to pg_num")
+
+
+class PoolCreate(PoolUpdate, kw_only=True):
+    name: Name
+    pg_num: Annotated[int, between(1, MAX_INT32)]
+    type: Annotated[str, one_of(*TYPES)] | Unset = UNSET
+    erasure_code_profile: Annotated[Name, BLANK] | Unset | None = UNSET
+    """For an erasure-coded pool; `default` if omitted"""
+
+    def check(self) -> None:
+        super().check()
+        if self.type == "erasure" and self.size is not UNSET:
+            message = "Not allowed for an erasure-coded pool: its profile decides"
+            raise InvalidInput.of("size", message)
+
+
+class PoolRemove(Input):
+    force: bool = False
+    """Delete it even if it is in use (see `used_by`), or may be"""
+
+
+RESOURCE = Resource(
+    name="pool",
+    scope=Scope.POOL,
+    combines=(Scope.RBD, Scope.CEPHFS, Scope.NFS, Scope.S3, Scope.CEPHX),
+    help="Pools of the cluster. With `?defaults` the list returns the default values of a new "
+    "pool instead.",
+    row=PoolRow,
+    in_cluster=True,
+    timeout=80,
+    unmeasured=True,
+    query=(
+        Parameter(
+            "defaults", str, "Return the defaults of a new pool instead of the list", flag=True
+        ),
+    ),
+    details={
+        "contents": Detail("What is stored in the pool", PoolContents),
+        "deletion": Detail("What deleting the pool would damage", UsedBy),
+    },
+    create=Operation("Create a pool", CREATE, WITH_KEY, PoolCreate),
+    update=Operation("Change the pool's settings", UPDATE, WITH_KEY, PoolUpdate),
+    delete=Operation("Delete the pool with its data, unless it is in use", DELETE, WITH_KEY),
+    commands={"remove": Operation("Delete the pool with its data", DELETE, WITH_KEY, PoolRemove)},
+)

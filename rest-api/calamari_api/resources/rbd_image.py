@@ -1,0 +1,354 @@
+"""RBD images of all pools and namespaces."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+import msgspec
+
+from calamari_api.declaration import (
+    CREATE,
+    DELETE,
+    UPDATE,
+    WITH_KEY,
+    Detail,
+    Operation,
+    Parameter,
+    Resource,
+)
+from calamari_api.formats import PATH, Time, one_of
+from calamari_api.inputs import (
+    BLANK,
+    DELETES_DATA,
+    EXACT,
+    UNSET,
+    Bytes,
+    Id,
+    Input,
+    Name,
+    Seconds,
+    Unset,
+    at_most,
+)
+from calamari_api.scopes import Scope
+
+
+class RbdOwner(msgspec.Struct, frozen=True, gc=False):
+    """What an image belongs to, as its name and metadata say."""
+
+    kind: Annotated[str, one_of("kubernetes", "proxmox", "cinder", "nova", "glance")]
+    name: str
+    """The PVC or VolumeSnapshot, or else the PersistentVolume or CSI's id; the VM's id; the
+    UUID of the volume, instance or Glance image"""
+    namespace: str | None = None
+    """In Kubernetes"""
+
+
+class RbdParent(msgspec.Struct, frozen=True, gc=False):
+    """The snapshot that an image was cloned from."""
+
+    id: str | None
+    """Of the image, in `rbd_trash` if it is there; null: its pool is not listed"""
+    name: str | None
+    """Of the image"""
+    snapshot: str | None
+    in_trash: bool
+    snapshot_deleted: bool
+    """The snapshot was deleted, and is kept only for its clones"""
+
+
+class RbdMirroring(msgspec.Struct, frozen=True, gc=False):
+    """How an image is mirrored."""
+
+    mode: str
+    """`snapshot` or `journal`"""
+    state: str
+    """`enabled`, `creating` or `disabling`"""
+    primary: bool | None = None
+    """Clients may write it in this cluster; null: not known"""
+    copy_time: Time | None = None
+    """The copy has all writes before this time. null: not known, as always with `journal`"""
+    interval: int | None = None
+    """Seconds between mirror snapshots; null: there is no schedule, or it is not known"""
+    problem: Annotated[str, one_of("no_schedule", "no_peer", "not_replaying")] | None = None
+    """Why the copy is not updated"""
+
+
+class RbdGroup(msgspec.Struct, frozen=True, gc=False):
+    """The group (`rbd group`) that an image is in."""
+
+    pool: str | None
+    """Name of the group's pool; null: it was deleted"""
+    name: str | None
+    """null if the agent's key may not read `rbd_group_directory`"""
+    group_id: str
+    """Ceph's id"""
+
+
+class RbdLock(msgspec.Struct, frozen=True, gc=False):
+    """A client's lock on an image."""
+
+    client: str
+    """The instance, such as client.4155"""
+    address: str
+    """With its nonce, such as 10.0.0.5:0/3039273873"""
+    cookie: str
+    """`auto <number>` for librbd's exclusive lock; otherwise chosen with `rbd lock add`"""
+
+
+class RbdRestriction(msgspec.Struct, frozen=True, gc=False):
+    """A reason for which Calamari refuses operations on an image."""
+
+    code: str
+    """`unreadable`, `pool_deleted`, `unaddressable`, `encrypted_clone`, `group`, `migration`,
+    `not_primary`, `unfinished` or `owned`"""
+    reason: str
+    refuses: tuple[str, ...]
+    """Of `shrink`, `flatten`, `copy`, `clone`, `schedule`, `remove`, `purge`, and `change` for
+    all other changes"""
+
+
+class RbdImageRow(msgspec.Struct, gc=False):
+    """An RBD image."""
+
+    id: str
+    """`pool/name` or `pool/namespace/name`"""
+    pool: str
+    """Name of the pool"""
+    namespace: str
+    """Empty for the default namespace"""
+    name: str
+    image_id: str
+    """Ceph's id, which a rename does not change; empty for format 1"""
+    size: int | None
+    """Bytes; null with `error`"""
+    used_bytes: int | None
+    """Its existing objects, before replication, without what only its snapshots or its parent
+    hold. null without a valid object map: see `usage`"""
+    object_size: int | None
+    features: tuple[str, ...]
+    data_pool: str | None
+    """Where its data is, if not in `pool`"""
+    parent: RbdParent | None
+    snapshots: int
+    """Number of snapshots that users have made"""
+    clones: int
+    """Number of images that depend on one of its snapshots, also in the trash"""
+    locks: tuple[RbdLock, ...]
+    locked: bool
+    created_at: Time | None
+    last_opened: Time | None
+    """When it was last opened for writing or changed; about a minute ago while librbd uses it. The
+    kernel's client does not move it while it has the image mapped"""
+    mirroring: RbdMirroring | None
+    migration: str | None
+    """The state of its live migration"""
+    owner: RbdOwner | None
+    qos: dict[str, int]
+    """Its own limits, such as `iops_limit`"""
+    metadata: dict[str, str]
+    unfinished: Annotated[str, one_of("rollback", "creation")] | None
+    """`rollback`: its data is partly that of a snapshot. `creation`: a request is making it, or
+    was cancelled"""
+    error: str | None
+    """Why it cannot be read"""
+    group: RbdGroup | None
+    restrictions: tuple[RbdRestriction, ...]
+    """What Calamari refuses to do with it, and why"""
+
+
+class RbdClient(msgspec.Struct):
+    """A client that has an image open or locked."""
+
+    address: str
+    """With its nonce, such as 10.0.0.5:0/3039273873"""
+    client: str
+    """The instance, such as client.4155"""
+    user: str | None
+    """Its cephx user; null if no monitor that answered has its session"""
+    watching: bool
+    """It has the image open, and has answered within 30 seconds"""
+    locked: bool
+    """It holds a lock. Without `watching`, it is dead or took the lock with `rbd lock add`"""
+    rbd_mirror: bool
+    """It is an rbd-mirror daemon, which does not prevent a demotion"""
+
+
+class RbdUsage(msgspec.Struct):
+    """One line of `rbd du`."""
+
+    snapshot: str | None = None
+    """null for the image itself"""
+    provisioned_size: int = 0
+    used_size: int = 0
+    """Bytes that were written since the snapshot before it"""
+
+
+class RbdMirrorSite(msgspec.Struct):
+    """What an rbd-mirror daemon says about an image."""
+
+    site_name: str = ""
+    """Empty for this cluster"""
+    state: str = ""
+    """Such as `up+replaying`"""
+    description: str = ""
+    last_update: str = ""
+    """In the host's time zone"""
+
+
+class RbdMirrorLoss(msgspec.Struct):
+    """What is lost if the copy is promoted by force now, read from the cluster for this call."""
+
+    copy_time: Time | None
+    """The copy has all writes before this time; null: not known"""
+    seconds: int | None
+    """Since then: writes of at most this long are lost. null: not known"""
+    message: str
+
+
+class _Settings(Input):
+    features: Annotated[list[Annotated[str, at_most(32)]], at_most(16)] | Unset = UNSET
+    """All that it is to have, of layering, exclusive-lock, object-map, fast-diff, deep-flatten and
+    journaling"""
+    qos: dict[str, int | None] | Unset = UNSET
+    """Limits to set: `iops_limit`, `bps_limit`, `iops_burst`, `bps_burst`, each also with `read_`
+    or `write_` in front. 0: no limit; null: that of the pool or cluster"""
+    metadata: dict[str, Annotated[str, BLANK, EXACT] | None] | Unset = UNSET
+    """Keys to set; null removes one, and the others stay"""
+
+
+class RbdImageCreate(_Settings, kw_only=True):
+    """Needs exactly one of `size`, `clone_of` and `copy_of`."""
+
+    pool: Id
+    namespace: Annotated[Name, BLANK] | Unset = UNSET
+    name: Name
+    """Without `/` and `@`"""
+    size: Bytes | Unset = UNSET
+    """Bytes"""
+    clone_of: Id | Unset = UNSET
+    """Id of a snapshot"""
+    copy_of: Id | Unset = UNSET
+    """Id of an image or a snapshot"""
+    data_pool: Id | Unset | None = UNSET
+    """Where its data is, if not in `pool`. A copy within a pool has that of its source, unless this
+    is null"""
+    object_size: Bytes | Unset = UNSET
+    """Bytes; Ceph's default is 4 MiB"""
+
+
+class RbdImageUpdate(_Settings):
+    name: Annotated[str, at_most(4096), EXACT] | Unset = UNSET
+    """Without `/` and `@`"""
+    size: Bytes | Unset = UNSET
+    """Bytes"""
+    allow_shrink: Annotated[bool, DELETES_DATA] = False
+    """`size` may be smaller, which discards the data beyond it"""
+    force: Annotated[bool, DELETES_DATA] = False
+    """Shrink the image even if a client has it open, or turn off `journaling` even if the other
+    cluster then deletes its mirrored copy"""
+
+
+class RbdImageRemove(Input):
+    force: bool = False
+    """Also if a client has the image open, or if it is mirrored: the other cluster deletes its
+    copy"""
+    keep_days: int | Unset = UNSET
+    """Until then, purging it needs `force`. Without it, only other tools must wait, for 100
+    hours"""
+
+
+class RbdBlocklist(Input):
+    address: Annotated[str, at_most(100)]
+    """Of one of the image's `clients`"""
+    force: bool = False
+    """Also if it is still watching"""
+
+
+class RbdEnableMirroring(Input):
+    mode: Annotated[str, one_of("snapshot", "journal")] | Unset = UNSET
+    """By default `snapshot`"""
+    interval: Seconds | Unset = UNSET
+    """Seconds between mirror snapshots, in whole minutes; also for an image that is mirrored
+    already. By default a schedule that applies is kept, or else it is 900"""
+
+
+class RbdDisableMirroring(Input):
+    force: bool = False
+    """Also if it is not the primary"""
+
+
+class RbdPromote(Input):
+    force: bool = False
+    """Also if the other cluster has not demoted it"""
+    max_loss: Seconds | Unset = UNSET
+    """With `force`: refuse if the copy is more seconds old, or its age is not known"""
+
+
+class RbdDemote(Input):
+    force: bool = False
+    """Also if a client has the image open"""
+
+
+RESOURCE = Resource(
+    name="rbd_image",
+    scope=Scope.RBD,
+    help="RBD images of all pools and namespaces. Deleting one moves it to the trash.",
+    row=RbdImageRow,
+    in_cluster=True,
+    id_pattern=PATH,
+    timeout=140,
+    bulk=False,
+    identity="image_id created_at",
+    # Not `mirroring.interval`: it is null while the manager is slow, which would refuse a promotion
+    written="parent.id parent.snapshot mirroring.mode mirroring.primary",
+    query=(
+        Parameter(
+            "search",
+            Annotated[Name, BLANK],
+            "Only those whose id, image id or owner contains each of these words",
+        ),
+        Parameter(
+            "unused_days",
+            Annotated[int, at_most(36500)],
+            "Only those without locks and clones that were last opened more days ago. Images "
+            "without the feature exclusive-lock are left out, since their use may leave no trace",
+        ),
+    ),
+    details={
+        "clients": Detail("The clients that have the image open or locked", list[RbdClient]),
+        "usage": Detail("The space that the image and its snapshots use", list[RbdUsage]),
+        "mirror_status": Detail(
+            "What the rbd-mirror daemons report about the image", list[RbdMirrorSite]
+        ),
+        "mirror_loss": Detail("How much data a forced promotion would lose", RbdMirrorLoss),
+    },
+    create=Operation(
+        "Create an image: empty, as a clone, or as a copy", CREATE, WITH_KEY, RbdImageCreate
+    ),
+    update=Operation(
+        "Resize or rename the image, or change its settings", UPDATE, WITH_KEY, RbdImageUpdate
+    ),
+    delete=Operation("Move the image to the trash, unless it is in use", DELETE, WITH_KEY),
+    commands={
+        "remove": Operation("Move the image to the trash", DELETE, WITH_KEY, RbdImageRemove),
+        "flatten": Operation("Copy the parent's data into the clone", UPDATE, WITH_KEY),
+        "blocklist": Operation(
+            "Blocklist a client of the image and remove its locks", UPDATE, WITH_KEY, RbdBlocklist
+        ),
+        "enable_mirroring": Operation(
+            "Mirror the image to the peer cluster", UPDATE, WITH_KEY, RbdEnableMirroring
+        ),
+        "disable_mirroring": Operation(
+            "Stop mirroring the image, which deletes its copy",
+            DELETE,
+            WITH_KEY,
+            RbdDisableMirroring,
+        ),
+        "promote": Operation(
+            "Make this copy of the image the primary", UPDATE, WITH_KEY, RbdPromote
+        ),
+        "demote": Operation("Make this copy of the image non-primary", UPDATE, WITH_KEY, RbdDemote),
+        "resync": Operation("Discard this copy and copy the primary again", DELETE, WITH_KEY),
+    },
+)

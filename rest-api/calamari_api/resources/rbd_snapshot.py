@@ -1,0 +1,90 @@
+"""Snapshots of RBD images."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+import msgspec
+
+from calamari_api.declaration import (
+    CREATE,
+    DELETE,
+    UPDATE,
+    WITH_KEY,
+    Operation,
+    Parameter,
+    Resource,
+)
+from calamari_api.formats import PATH, Time, one_of
+from calamari_api.inputs import (
+    EXACT,
+    UNSET,
+    Id,
+    Input,
+    Name,
+    Unset,
+    at_most,
+)
+from calamari_api.scopes import Scope
+
+
+class RbdSnapshotRow(msgspec.Struct, gc=False):
+    """A snapshot of an RBD image."""
+
+    id: str
+    """`pool/image@name`"""
+    image: str
+    """Id of the image"""
+    name: str
+    snapshot_id: int
+    """Ceph's id, which grows with time"""
+    kind: Annotated[str, one_of("user", "group", "trash", "mirror")]
+    """`trash`: deleted, but kept for its clones. Only `user` can be changed"""
+    original_name: str | None
+    """Before it was deleted"""
+    size: int
+    """Of the image at that time, in bytes"""
+    protected: bool
+    clones: int
+    created_at: Time | None
+
+
+class RbdSnapshotCreate(Input):
+    image: Id
+    name: Name
+    """Without `/` and `@`"""
+
+
+class RbdSnapshotUpdate(Input):
+    name: Annotated[str, at_most(4096), EXACT] | Unset = UNSET
+    """Without `/` and `@`"""
+    protected: bool | Unset = UNSET
+    """It cannot be deleted"""
+
+
+class RbdRollback(Input):
+    force: bool = False
+    """Also if a client has the image open"""
+
+
+RESOURCE = Resource(
+    name="rbd_snapshot",
+    scope=Scope.RBD,
+    help="Snapshots of RBD images.",
+    row=RbdSnapshotRow,
+    in_cluster=True,
+    id_pattern=PATH,
+    timeout=70,
+    bulk=False,
+    identity="snapshot_id created_at",
+    unmeasured=True,
+    query=(Parameter("image", Id, "Only those of the image with this id"),),
+    create=Operation("Create a snapshot of an image", CREATE, WITH_KEY, RbdSnapshotCreate),
+    update=Operation(
+        "Rename, protect or unprotect the snapshot", UPDATE, WITH_KEY, RbdSnapshotUpdate
+    ),
+    delete=Operation("Delete the snapshot", DELETE, WITH_KEY),
+    commands={
+        "rollback": Operation("Roll the image back to the snapshot", DELETE, WITH_KEY, RbdRollback)
+    },
+)

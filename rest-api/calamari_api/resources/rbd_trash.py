@@ -1,0 +1,63 @@
+"""RBD images in the trash."""
+
+from __future__ import annotations
+
+from calamari_api.declaration import (
+    DELETE,
+    UPDATE,
+    WITH_KEY,
+    Operation,
+    Resource,
+)
+from calamari_api.formats import PATH, Time
+from calamari_api.inputs import (
+    UNSET,
+    Input,
+    Name,
+    Unset,
+)
+from calamari_api.resources.rbd_image import RbdImageRow
+from calamari_api.scopes import Scope
+
+
+class RbdTrashRow(RbdImageRow, gc=False):
+    """An image in the trash. Its `id` is `pool/image_id` or `pool/namespace/image_id`."""
+
+    deleted_at: Time | None
+    expires_at: Time | None
+    """From then on, Cinder and Ceph's trash purge schedules may purge it"""
+    kept_until: Time | None
+    """Until then, purging it needs `force`"""
+    source: str
+    """What moved it here: `user`, `mirroring`, `migration`, `user_parent`, or `removing` for a
+    removal that is running or was broken off"""
+
+
+class RbdRestore(Input):
+    name: Name | Unset = UNSET
+    """By default its own"""
+
+
+class RbdPurge(Input):
+    snapshots: bool = False
+    """Also if it has snapshots, protected ones too"""
+    force: bool = False
+    """Also before `kept_until`"""
+
+
+RESOURCE = Resource(
+    name="rbd_trash",
+    scope=Scope.RBD,
+    help="RBD images in the trash. Deleting one purges it: its data is gone for good.",
+    row=RbdTrashRow,
+    in_cluster=True,
+    id_pattern=PATH,
+    timeout=70,
+    bulk=False,
+    identity="image_id name deleted_at",
+    delete=Operation("Purge the image, unless it has snapshots or must be kept", DELETE, WITH_KEY),
+    commands={
+        "restore": Operation("Restore the image from the trash", UPDATE, WITH_KEY, RbdRestore),
+        "purge": Operation("Delete the image and its data for good", DELETE, WITH_KEY, RbdPurge),
+    },
+)

@@ -1,0 +1,169 @@
+"""Servers: the clusters' hosts, their services and the state of their agents."""
+
+from __future__ import annotations
+
+from typing import Annotated, Any
+
+import msgspec
+
+from calamari_api.declaration import (
+    DELETE,
+    NEVER,
+    UPDATE,
+    Detail,
+    Operation,
+    Resource,
+)
+from calamari_api.formats import HOST, SOMETIMES, Time, one_of
+from calamari_api.inputs import (
+    UNSET,
+    Input,
+    Unset,
+    at_most,
+)
+from calamari_api.scopes import Scope
+
+
+class AgentProblem(msgspec.Struct, frozen=True):
+    """A problem that prevents the agent on a host from working."""
+
+    code: str
+    message: str
+    fix: str = ""
+    """How to fix it"""
+
+
+class Link(msgspec.Struct):
+    """One check on the path from a host's minion key to its heartbeats."""
+
+    name: str
+    """key, contact, module, ceph_conf, rados_binding, keyring, monitors, authentication,
+    capabilities, fsid, admin_sockets, management, heartbeat or watch_engine; then metrics, where
+    Calamari installs Diamond"""
+    state: Annotated[str, one_of("ok", "failed", "unknown", "skipped")]
+    message: str
+    """The finding, with the exact error"""
+    fix: str
+    """A command to run, or other advice"""
+    checked_at: Time | None
+
+
+class Doctor(msgspec.Struct):
+    """A diagnosis of why a host does not report."""
+
+    id: str
+    """Minion id"""
+    server: str | None
+    """FQDN; null if it has never reported"""
+    verdict: Annotated[str, one_of("ok", "failed", "unknown")]
+    broken: str | None
+    """The first check that failed"""
+    summary: str
+    links: list[Link]
+    """The checks, in dependency order"""
+    checked_at: Time | None
+    took: float
+    """Seconds"""
+
+
+class AgentRow(msgspec.Struct, gc=False):
+    """The state of the agent on a server."""
+
+    state: Annotated[str, one_of("ok", "error", "late", "unmanaged", "unknown")]
+    """unknown: it has not reported since Calamari started"""
+    minion_id: str | None
+    version: str | None
+    period: float | None
+    """Seconds until the next heartbeat"""
+    problems: list[AgentProblem]
+    manage: bool = False
+    """The host's configuration allows Calamari to deploy daemons there"""
+
+
+class ServiceRow(msgspec.Struct, gc=False):
+    """A daemon on a server."""
+
+    fsid: str
+    """Cluster that it belongs to"""
+    type: str
+    """osd, mon, mds, mgr, ..."""
+    id: str
+    running: bool
+
+
+class HostRow(msgspec.Struct, gc=False):
+    """A host that runs Ceph daemons or Calamari's agent."""
+
+    fqdn: str
+    hostname: str
+    managed: bool
+    """Calamari's agent runs there"""
+    last_contact: Time | None
+    boot_time: Time | None
+    ceph_version: str | None
+    services: list[ServiceRow]
+    agent: AgentRow
+    clock_ahead: float | None = None
+    """Estimated seconds by which its clock is ahead of the Calamari server's; null if it has not
+    reported since Calamari started"""
+
+
+class ServerRow(HostRow, kw_only=True):
+    """A host that runs Ceph's daemons."""
+
+    frontend_addr: Annotated[str | None, SOMETIMES]
+    """Below a cluster only"""
+    backend_addr: Annotated[str | None, SOMETIMES]
+    """Below a cluster only"""
+    frontend_iface: Annotated[str | None, SOMETIMES]
+    """Below a cluster only"""
+    backend_iface: Annotated[str | None, SOMETIMES]
+    """Below a cluster only"""
+
+
+class PluginResultRow(msgspec.Struct):
+    """One plugin's result for one host."""
+
+    id: str
+    """Name of the plugin"""
+    value: Any
+    """What `status_check` returned on the host"""
+    result: Any
+    """What the plugin's processor made of it"""
+    when: Time | None
+    """When the host answered"""
+    error: str | None
+    """Why the last check failed"""
+
+
+class DebugJob(Input):
+    cmd: Annotated[str, at_most(100)]
+    """A function of the agent that starts with ceph.selftest"""
+    args: Annotated[list[Any], at_most(20)] | Unset = UNSET
+    """Its arguments"""
+
+
+RESOURCE = Resource(
+    name="server",
+    scope=Scope.HOST,
+    help="Hosts that run Ceph daemons. DELETE removes a host and its services from Calamari's "
+    "records; it reappears when its agent reports again.",
+    row=ServerRow,
+    is_global=True,
+    in_cluster=True,
+    serves_limited=True,
+    read_only_in_cluster=True,
+    id_pattern=HOST,
+    identity="fqdn",
+    details={
+        "doctor": Detail("Why the host does not report", Doctor),
+        "grains": Detail("The Salt grains of the host", dict[str, Any]),
+        "log": Detail("The names of the host's log files", list[str]),
+        "plugin": Detail("The results of the plugins for the host", list[PluginResultRow]),
+    },
+    delete=Operation("Remove the host from Calamari's records", DELETE, NEVER, replies={204: None}),
+    commands={
+        "debug_job": Operation("Run a self-test function of the agent", UPDATE, NEVER, DebugJob)
+    },
+    own_urls=True,
+)

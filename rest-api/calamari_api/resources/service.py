@@ -1,0 +1,99 @@
+"""The services of a cluster: which daemons should run, and where."""
+
+from __future__ import annotations
+
+from typing import Annotated, Any
+
+import msgspec
+
+from calamari_api.declaration import (
+    CREATE,
+    DELETE,
+    NEVER,
+    UPDATE,
+    Operation,
+    Resource,
+)
+from calamari_api.formats import Time, one_of
+from calamari_api.inputs import (
+    Document,
+    Input,
+)
+from calamari_api.scopes import Scope
+
+
+class DaemonServiceRow(msgspec.Struct):
+    """A service: daemons of one kind for one purpose."""
+
+    id: str
+    """Type and name, such as `mds.cephfs`"""
+    type: str
+    service_id: str | None
+    placement: str
+    """Its placement, in the short form of `ceph orch`"""
+    unmanaged: bool
+    """Its daemons are not deployed or removed automatically"""
+    running: int
+    """Daemons on a host that does not report do not count"""
+    size: int | None
+    """The desired number of daemons; null: one for each matching disk"""
+    daemons: list[str]
+    status: Annotated[str, one_of("ok", "changing", "waiting", "leaving")]
+    why: str
+    """What is waited for, or has failed"""
+    waiting_since: Time | None
+    """When that wait began; null: nothing is waited for"""
+    spec: dict[str, Any]
+    """As in `ceph orch`. Secrets are redacted; submitting `(hidden)` keeps the stored value"""
+    text: str
+    """The same in YAML"""
+    created_at: Time | None
+    """null: no spec is stored; the row stands for daemons that Calamari has not deployed"""
+    changed_at: Time | None
+    changed_by: str
+
+
+class ServiceSpecInput(Input):
+    spec: Document
+    """The specification as `ceph orch` takes it, such as `{"service_type": "mds", "service_id":
+    "cephfs", "placement": {"count": 2}}`, or a text in YAML"""
+
+
+RESOURCE = Resource(
+    name="service",
+    scope=Scope.ORCHESTRATOR,
+    help="Service specs: the desired state of daemons, which Calamari maintains automatically. "
+    "Deleting one removes its daemons; OSDs stay. `restart` queues a rolling restart. "
+    "Daemons that Calamari has not deployed appear as unmanaged services.",
+    row=DaemonServiceRow,
+    in_cluster=True,
+    id_pattern=r"[a-z-]{1,32}(?:\.[a-zA-Z0-9_.-]{1,255})?",
+    identity="created_at",
+    written="placement unmanaged changed_at",
+    create=Operation(
+        "Apply a service spec",
+        CREATE,
+        NEVER,
+        ServiceSpecInput,
+        replies={200: DaemonServiceRow, 201: DaemonServiceRow},
+    ),
+    replace=Operation(
+        "Apply the spec of this service",
+        (CREATE, UPDATE),
+        NEVER,
+        ServiceSpecInput,
+        replies={200: DaemonServiceRow, 201: DaemonServiceRow},
+    ),
+    delete=Operation(
+        "Delete the service and remove its daemons, except OSDs", DELETE, NEVER, replies={204: None}
+    ),
+    commands={
+        "restart": Operation(
+            "Restart the service's daemons one after another",
+            UPDATE,
+            NEVER,
+            replies={200: DaemonServiceRow},
+        )
+    },
+    own_urls=True,
+)

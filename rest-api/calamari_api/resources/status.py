@@ -1,0 +1,50 @@
+"""`ceph status`, as the monitors answer it now."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import msgspec
+
+from calamari_api.declaration import (
+    Resource,
+)
+from calamari_api.scopes import Scope
+
+
+class StatusRow(msgspec.Struct):
+    """The sections of `ceph status`, each as Ceph prints it."""
+
+    fsid: str
+    health: dict[str, Any]
+    """Status and checks"""
+    election_epoch: int = 0
+    quorum: list[int] = []
+    """Ranks of the monitors in quorum"""
+    quorum_names: list[str] = []
+    quorum_age: int = 0
+    """Seconds since the last election"""
+    monmap: dict[str, Any] = {}
+    """Monitors, in brief"""
+    osdmap: dict[str, Any] = {}
+    """OSDs, in brief"""
+    pgmap: dict[str, Any] = {}
+    """Placement groups, space and current throughput"""
+    fsmap: dict[str, Any] = {}
+    """File systems, in brief"""
+    mgrmap: dict[str, Any] = {}
+    """Managers, in brief"""
+    servicemap: dict[str, Any] = {}
+    """Other daemons that report to the manager"""
+    progress_events: dict[str, Any] = {}
+    """The mgr's progress events"""
+
+
+RESOURCE = Resource(
+    name="status",
+    scope=Scope.CLUSTER,
+    help="`ceph status`, at most two seconds old: each section as Ceph prints it.",
+    row=StatusRow,
+    in_cluster=True,
+    singleton=True,
+)

@@ -1,0 +1,111 @@
+"""Who uses an object of any kind of storage."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+import msgspec
+
+from calamari_api.declaration import (
+    Detail,
+    Parameter,
+    Resource,
+)
+from calamari_api.formats import PATH, one_of
+from calamari_api.scopes import Scope
+
+NOUNS = {
+    "rbd_image": "image",
+    "rbd_client": "",
+    "filesystem": "file system",
+    "subvolume": "subvolume",
+    "fs_client": "",
+    "rgw": "S3 gateway",
+    "bucket": "bucket",
+    "nfs_cluster": "NFS cluster",
+    "nfs_export": "NFS export",
+    "cephx_user": "cephx user",
+    "session": "",
+}
+"""The kinds of dependents. The name of a client says what it is."""
+RELATIONS = (
+    *("inside", "data", "metadata", "clone", "migration", "open"),
+    *("mount", "export", "owned", "key", "caps"),
+)
+KINDS = (
+    "pool",
+    "rbd_image",
+    "filesystem",
+    "subvolume_group",
+    "subvolume",
+    "bucket",
+    "s3_user",
+    "s3_key",
+    "cephx_user",
+)
+
+
+class Dependent(msgspec.Struct, frozen=True):
+    """Something that is in the object, or uses it."""
+
+    kind: Annotated[str, one_of(*NOUNS)]
+    name: str
+    """For people"""
+    relation: Annotated[str, one_of(*RELATIONS)]
+    """How it depends on the object"""
+    resource: str | None = None
+    """Where the API has it, or the image that a client has open: `cluster/<fsid>/<resource>`"""
+    id: str | None = None
+    """Its id there"""
+    damaged: bool = True
+    """It is outside the object, and deleting the object would damage it"""
+
+    @property
+    def label(self) -> str:
+        return f"{NOUNS[self.kind]} {self.name}".strip()
+
+
+class UnknownDependents(msgspec.Struct, frozen=True):
+    """There may be more of this kind."""
+
+    kind: str
+    """As that of a dependent"""
+    message: str
+    """Why that is not known"""
+    damaged: bool = True
+    """Deleting the object could damage them"""
+
+
+class UsedBy(msgspec.Struct):
+    """What is in an object, and what uses it. Programs that use librados are not recognised."""
+
+    dependents: list[Dependent]
+    """At most 100 of each kind; first those that a deletion would damage"""
+    counts: dict[str, int]
+    """How many there are of each kind"""
+    unknown: list[UnknownDependents]
+    hidden: list[str]
+    """The kinds that were left out because the caller may not read them"""
+    in_use: bool
+    """Deleting it would damage something outside of it, or that is not known. Hidden kinds count"""
+
+
+RESOURCE = Resource(
+    name="used_by",
+    scope=Scope.CLUSTER,
+    combines=(Scope.POOL, Scope.RBD, Scope.CEPHFS, Scope.NFS, Scope.S3, Scope.CEPHX),
+    help="What is in an object, what uses it, and what deleting it would damage. It also needs "
+    "the permission to read the object. The id of an S3 key is `<user>/<access key>`.",
+    row=UsedBy,
+    in_cluster=True,
+    id_pattern=PATH,
+    timeout=70,
+    details=dict.fromkeys(
+        KINDS,
+        Detail(
+            "What uses the object",
+            UsedBy,
+            (Parameter("fresh", bool, "Read the cluster now, as a deletion does"),),
+        ),
+    ),
+)
