@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from calamari_agent.managing.mgr_module import BACKEND, NAME
+from calamari_agent.protocol.hosts import BACKEND_OPTION, MGR_MODULE
 from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.errors import CommandFailed, DemoError
 from calamari_demo.server import CalamariServer
@@ -11,9 +11,9 @@ from calamari_demo.waiting import cpu_meter, wait_while_progressing
 
 def enable(ceph: CephCluster) -> None:
     """Also in a cluster that was created without it. CommandFailed."""
-    if NAME not in ceph.command("mgr dump")["modules"]:
-        ceph.ceph("mgr", "module", "enable", NAME, "--force")
-    ceph.command("config set", who="mgr", name=BACKEND, value=NAME, force=True)
+    if MGR_MODULE not in ceph.command("mgr dump")["modules"]:
+        ceph.ceph("mgr", "module", "enable", MGR_MODULE, "--force")
+    ceph.command("config set", who="mgr", name=BACKEND_OPTION, value=MGR_MODULE, force=True)
 
 
 def connect(ceph: CephCluster, server: CalamariServer) -> None:

@@ -7,8 +7,8 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any
 
-from calamari_agent.managing import digest
 from calamari_agent.managing.types import TYPES
+from calamari_agent.protocol import hosts
 from calamari_sim import maps
 from calamari_sim.cluster import SimulatedCluster
 
@@ -89,7 +89,7 @@ class DaemonModule:
                 for slot, osd in enumerate([*osds, *[None] * self.empty])
             ],
         }
-        return {**report, "digest": digest.of(report), "sent_at": time.time()}
+        return {**report, "digest": hosts.report_digest(report), "sent_at": time.time()}
 
     def _create_osd(self, given: Payload, **_: Any) -> Payload:
         if given["uuid"] not in self._created:

@@ -8,6 +8,7 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from calamari_agent import cephx_sessions, live_state
+from calamari_agent.protocol import checks
 from calamari_sim import maps, metadata
 from calamari_sim.cluster import NoSuch, SimulatedCluster
 
@@ -211,6 +212,6 @@ _COMMANDS: dict[str, Callable[[SimulatedCluster, Arguments], Any]] = {
     "fs dump": lambda _cluster, _: {"epoch": 1, "filesystems": [], "standbys": []},
     "calamari cephx ls": _cephx_users,
     cephx_sessions.COMMAND: lambda _cluster, given: {name: [] for name in given["monitors"]},
-    live_state.COMMAND: _live_state,
+    checks.LIVE_STATE: _live_state,
     "pg dump": lambda cluster, _: {"pg_stats": maps.pg_rows(cluster)},
 }

@@ -7,7 +7,7 @@ import zlib
 from collections.abc import Sequence
 from typing import Any
 
-from calamari_agent.maps import compact
+from calamari_agent.protocol.maps import compact
 
 GIB, DAY = 1 << 30, 86400
 STARTED = int(time.time())

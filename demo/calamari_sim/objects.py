@@ -6,6 +6,7 @@ from collections.abc import Callable
 from typing import Any
 
 from calamari_agent import maps as agent_maps
+from calamari_agent.protocol.maps import SyncObject, compact, digest
 from calamari_sim import maps
 from calamari_sim.cluster import SimulatedCluster
 
@@ -46,7 +47,7 @@ class Objects:
         cached = self._cache.get(sync_type)
         if cached is None or cached.version != version:
             data = _COUNTED[sync_type](self._cluster)
-            cached = agent_maps.SyncObject(sync_type, version, agent_maps.compact(data))
+            cached = SyncObject(sync_type, version, compact(data))
             self._cache[sync_type] = cached
         return cached
 
@@ -57,6 +58,6 @@ class Objects:
         self._versions = agent_maps.versions_of(maps.status(self._cluster))
         for name, make in _DIGESTED.items():
             data = make(self._cluster)
-            version = agent_maps.digest(data)
-            self._cache[name] = agent_maps.SyncObject(name, version, agent_maps.compact(data))
+            version = digest(data)
+            self._cache[name] = SyncObject(name, version, compact(data))
             self._versions[name] = version

@@ -13,7 +13,7 @@ from pathlib import Path
 import configobj
 
 from calamari_agent import ceph_conf, containers, daemons, mon_client
-from calamari_agent.problems import AgentError, CommandError
+from calamari_agent.protocol.problems import AgentError, CommandError
 from calamari_agent.settings import Settings
 from calamari_diamond.settings import listed
 

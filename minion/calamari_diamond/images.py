@@ -9,10 +9,10 @@ import threading
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from calamari_agent import rbd_load
 from calamari_agent.mon_client import MonClient
-from calamari_agent.problems import CommandError
-from calamari_agent.rbd.spec import Spec
+from calamari_agent.protocol import rbd_load
+from calamari_agent.protocol.problems import CommandError
+from calamari_agent.protocol.rbd_spec import Spec
 from calamari_diamond.cluster import Point, Reply
 
 TOP = 10

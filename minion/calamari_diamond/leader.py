@@ -14,8 +14,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from calamari_agent import admin_socket, ceph_conf, mon_client, rbd_load
-from calamari_agent.problems import AgentError, CommandError
+from calamari_agent import admin_socket, ceph_conf, mon_client
+from calamari_agent.protocol import rbd_load
+from calamari_agent.protocol.problems import AgentError, CommandError
 from calamari_agent.settings import Settings
 from calamari_diamond import cluster
 from calamari_diamond.images import BusiestImages

@@ -93,7 +93,8 @@ def tail(subpath: str, n: int = 40) -> dict[str, Any] | None:
 
 def _without_secrets(lines: list[str]) -> str:
     """Salt puts `_modules` and `_utils` side by side, as `modules` and `utils`."""
-    rule = min(Path(__file__).resolve().parent.parent.glob("*utils/calamari_agent/secret_rule.py"))
+    root = Path(__file__).resolve().parent.parent
+    rule = min(root.glob("*utils/calamari_agent/protocol/secret_rule.py"))
     return str(runpy.run_path(str(rule))["hidden_text"]("\n".join(lines)))
 
 

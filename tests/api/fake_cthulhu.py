@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import parse_qsl, unquote, urlsplit
 
-from calamari_agent.managing.sealing import seal
+from calamari_agent.protocol.sealing import seal
 from calamari_rest.faces import all_endpoints
 
 FSID = "12345678-90ab-cdef-1234-567890abcdef"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from django.test import Client
 
-from calamari_agent.managing.sealing import seal
+from calamari_agent.protocol.sealing import seal
 from calamari_api.scopes import Scope
 from calamari_demo.keyring import new_secret
 from calamari_rest.grants import parse_grants

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 from django.test import Client
 
-from calamari_agent.rbd.spec import Spec
-from calamari_agent.rbd_load import component_of
+from calamari_agent.protocol.rbd_load import component_of
+from calamari_agent.protocol.rbd_spec import Spec
 from cthulhu.metrics.storage_classes import class_of, storage_classes
 from cthulhu.monitoring.archiving import image_series
 

@@ -10,7 +10,7 @@ import shlex
 
 import pytest
 
-from calamari_agent.managing.sealing import seal
+from calamari_agent.protocol.sealing import seal
 from calamari_client.commands import running
 from calamari_client.commands.resource_command import Command
 from tests.api.fake_cthulhu import FSID, REQUEST_ID, Scripted

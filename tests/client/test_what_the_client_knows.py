@@ -9,7 +9,7 @@ import pytest
 
 import calamari_client
 import cthulhu
-from calamari_agent.rbd.formats import SECRET
+from calamari_agent.protocol.rbd import SECRET
 from calamari_client import account, connection, repeating
 from calamari_client.commands import cephx, rbd_arguments
 from calamari_client.commands.files import name_in

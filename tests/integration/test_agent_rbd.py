@@ -11,7 +11,16 @@ import pytest
 import rados
 import rbd
 
-from calamari_agent.rbd import caps, commands
+from calamari_agent.protocol.rbd import (
+    CHANGE,
+    MAKE,
+    RENAME,
+    ROLLBACK,
+    ROLLING_BACK,
+    STATE,
+    TEMPORARY,
+)
+from calamari_agent.rbd import caps
 from tests.fixtures.images import MIB
 from tests.fixtures.pasting import paste
 
@@ -32,7 +41,7 @@ class Agent:
 
     def reference(self, name):
         place = {"pool": self.images.pool, "pool_id": self.pool_id, "namespace": ""}
-        found = self.run(commands.STATE, **place, name=name)["results"][0]
+        found = self.run(STATE, **place, name=name)["results"][0]
         return {**place, "name": name, "id": found and found["id"], "in_trash": False}
 
     def run(self, command, **arguments):
@@ -40,7 +49,7 @@ class Agent:
 
     def trash(self, image, **more):
         args = ["trash", "move", f"{image['pool']}/{image['name']}"]
-        return self.run(commands.CHANGE, args=args, image=image, **more)
+        return self.run(CHANGE, args=args, image=image, **more)
 
 
 @pytest.fixture
@@ -74,7 +83,7 @@ def test_a_snapshot_that_a_kill_left_without_its_object_map_is_finished(images, 
         ioctx.remove_object(f"rbd_object_map.{image['id']}.{snapshot['id']:016x}")
 
     args, effect = ["snap", "create", f"{spec}@s"], {"snapshots": [{"name": "s"}]}
-    agent.run(commands.CHANGE, args=args, image=image, effect=effect, present=True)
+    agent.run(CHANGE, args=args, image=image, effect=effect, present=True)
 
     images.rbd("clone", f"{spec}@s", f"{spec}-clone", "--rbd-default-clone-format=2")
     assert images.read("half-snapshot-clone", MIB) == data
@@ -162,10 +171,10 @@ def interrupted_after(calls, monkeypatch, action):
 def test_a_creation_that_ended_after_any_step_is_finished_once(images, agent, monkeypatch, calls):
     args = ["create", f"--pool={images.pool}", "--size=1M"]
     arguments = {"args": args, "target": agent.reference(f"made{calls}"), "metadata": {}}
-    interrupted_after(calls, monkeypatch, lambda: agent.run(commands.MAKE, **arguments, token="t"))
-    assert not agent.run(commands.MAKE, **arguments, token="t")["error"]
-    assert agent.run(commands.MAKE, **arguments, token="other")["error_code"] == errno.EEXIST
-    assert commands.TEMPORARY not in images.rbd("ls", images.pool)
+    interrupted_after(calls, monkeypatch, lambda: agent.run(MAKE, **arguments, token="t"))
+    assert not agent.run(MAKE, **arguments, token="t")["error"]
+    assert agent.run(MAKE, **arguments, token="other")["error_code"] == errno.EEXIST
+    assert TEMPORARY not in images.rbd("ls", images.pool)
 
 
 @pytest.mark.parametrize("stray", ["old", "new"])
@@ -179,7 +188,7 @@ def test_a_rename_that_was_killed_leaves_no_name_blocked(images, agent, stray):
         if stray == "old":
             images.rbd(*args)
         ioctx.write_full(f"rbd_id.{stray}-{stray}", content)
-    done = agent.run(commands.RENAME, args=args, image=image, effect={"name": new}, present=True)
+    done = agent.run(RENAME, args=args, image=image, effect={"name": new}, present=True)
     assert done["error_status"] == ""
     assert images.rbd("info", f"{images.pool}/{new}", "--format=json")["id"] == image["id"]
     images.create(old)
@@ -205,11 +214,11 @@ def test_a_finished_rollback_is_not_repeated_over_newer_data(images, agent, monk
     images.rbd("snap", "create", f"{spec}@s")
     args = ["snap", "rollback", f"{spec}@s"]
     arguments = {"args": args, "image": agent.reference("once"), "snapshot": {"name": "s"}}
-    interrupted_after(3, monkeypatch, lambda: agent.run(commands.ROLLBACK, **arguments, token="t"))
+    interrupted_after(3, monkeypatch, lambda: agent.run(ROLLBACK, **arguments, token="t"))
     images.write("once", b"newer")
-    assert not agent.run(commands.ROLLBACK, **arguments, token="t")["error"]
+    assert not agent.run(ROLLBACK, **arguments, token="t")["error"]
     assert images.read("once", 5) == b"newer"
-    assert commands.ROLLING_BACK not in images.rbd("image-meta", "list", spec)
+    assert ROLLING_BACK not in images.rbd("image-meta", "list", spec)
 
 
 def agent_module(name):

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from calamari_agent.s3.packing import unpacked
+from calamari_agent.protocol.packing import unpacked
 from cthulhu.storage.s3.inventory import AT_ONCE
 from tests.fixtures.agent import LoadAgent
 from tests.fixtures.release import ceph_release

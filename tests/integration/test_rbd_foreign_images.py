@@ -11,7 +11,7 @@ from datetime import datetime
 import pytest
 import rados
 
-from calamari_agent.rbd import commands
+from calamari_agent.protocol import rbd
 from tests.fixtures.images import MIB, refused
 from tests.integration.changes import create_pool
 
@@ -67,8 +67,8 @@ def test_a_clone_with_its_own_key_is_not_flattened_shrunk_or_copied(images, tmp_
 
     agent = Agent(images, load_agent())
     for command, operation, more in (
-        (commands.FLATTEN, "flatten", {"effect": {"parent": {}}, "object_map": False}),
-        (commands.CHANGE, "shrink", {"args": ["resize", heir, "--size=17M", "--allow-shrink"]}),
+        (rbd.FLATTEN, "flatten", {"effect": {"parent": {}}, "object_map": False}),
+        (rbd.CHANGE, "shrink", {"args": ["resize", heir, "--size=17M", "--allow-shrink"]}),
     ):
         done = agent.run(command, image=agent.reference("heir"), operation=operation, **more)
         assert "passphrases" in done["error_status"]

@@ -8,7 +8,7 @@ from uuid import uuid4
 
 import pytest
 
-from calamari_agent.secret_rule import IDENTIFIERS, hidden_words, names_a_secret
+from calamari_agent.protocol.secret_rule import IDENTIFIERS, hidden_words, names_a_secret
 from calamari_demo.ceph_bootstrap import AGENT, AGENT_CAPS
 from tests.fixtures.cephx import words_of
 from tests.fixtures.receivers import MailServer, WebServer, listening

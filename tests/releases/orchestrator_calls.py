@@ -16,7 +16,6 @@ from typing import Any
 from unittest import mock
 
 from calamari_agent.managing import api, inputs
-from calamari_agent.problems import AgentError
 
 VALUES = {
     "Uuid": "0f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a69",
@@ -63,7 +62,7 @@ def refused_host_calls(lines: Iterable[str]) -> Iterator[str]:
             continue
         try:
             inputs.checked(api.FUNCTIONS[name], json.loads(arguments))
-        except AgentError as error:
+        except api.AgentError as error:  # each release has it under this name
             yield f"ceph_daemon.{name}: {error.problem['message']}"
 
 

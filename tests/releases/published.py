@@ -9,8 +9,8 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from calamari_agent import rbd_load
-from calamari_agent.rbd.spec import Spec
+from calamari_agent.protocol import rbd_load
+from calamari_agent.protocol.rbd_spec import Spec
 from calamari_diamond import cluster, config, images
 from calamari_diamond.totals import Totals
 from calamari_sim.perf_sockets import Daemon, PerfSocket

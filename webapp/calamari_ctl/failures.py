@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from datetime import UTC, datetime
 from pathlib import Path
 
-from calamari_agent.secret_rule import hidden_words
+from calamari_agent.protocol.secret_rule import hidden_words
 from cthulhu import __version__
 from cthulhu.config import Config
 

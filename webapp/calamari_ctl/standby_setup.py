@@ -13,7 +13,7 @@ from string import Template
 
 import psutil
 
-from calamari_agent.managing.diamond import is_loopback
+from calamari_agent.protocol.hosts import is_loopback
 from cthulhu.base.active_file import ActiveFile
 from cthulhu.config import Config, Standby
 from cthulhu.metrics.carbon_files import line_port

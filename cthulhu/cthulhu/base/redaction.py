@@ -9,10 +9,15 @@ from urllib.parse import parse_qsl, quote_plus, unquote, urlencode
 
 import msgspec
 
-from calamari_agent.secret_rule import CEPHX_KEY as CEPHX_KEY
-from calamari_agent.secret_rule import HIDDEN as HIDDEN
-from calamari_agent.secret_rule import IDENTIFIERS, hidden_text, hidden_words, holds_a_secret
-from calamari_agent.secret_rule import names_a_secret as names_a_secret
+from calamari_agent.protocol.secret_rule import CEPHX_KEY as CEPHX_KEY
+from calamari_agent.protocol.secret_rule import HIDDEN as HIDDEN
+from calamari_agent.protocol.secret_rule import (
+    IDENTIFIERS,
+    hidden_text,
+    hidden_words,
+    holds_a_secret,
+)
+from calamari_agent.protocol.secret_rule import names_a_secret as names_a_secret
 from calamari_api.catalogue import secret_names
 
 ENCRYPTED = "(encrypted with secret.key)"

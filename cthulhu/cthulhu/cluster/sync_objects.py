@@ -9,7 +9,7 @@ from typing import Any
 
 import msgspec
 
-from calamari_agent.secret_rule import hidden_config
+from calamari_agent.protocol.secret_rule import hidden_config
 
 from ..base.yielding import Pause, no_yield
 from ..errors import NotReady

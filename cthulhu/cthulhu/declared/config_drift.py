@@ -10,7 +10,7 @@ import logging
 
 import gevent
 
-from calamari_agent.secret_rule import digest_of
+from calamari_agent.protocol.secret_rule import digest_of
 
 from ..cluster.sync_objects import SyncType
 from ..errors import CalamariError

@@ -7,7 +7,7 @@ import socket
 import time
 from typing import Any
 
-from calamari_agent.managing.mgr_module import BACKEND, NAME
+from calamari_agent.protocol.hosts import BACKEND_OPTION, MGR_MODULE
 from calamari_api.resources.orchestrator import BackendRow
 
 from ..base.clock import from_epoch, iso
@@ -50,8 +50,8 @@ def check(engine: Engine, snapshot: ClusterSnapshot, replace: bool) -> str:
     )
     for mgr in managers:
         _check(engine, snapshot, mgr)
-    backend = next((each["value"] for each in options if each["name"] == BACKEND), "")
-    if backend == NAME:
+    backend = next((each["value"] for each in options if each["name"] == BACKEND_OPTION), "")
+    if backend == MGR_MODULE:
         backend = (
             snapshot.cluster.mgr_module["former_backend"] if snapshot.cluster.mgr_module else ""
         )

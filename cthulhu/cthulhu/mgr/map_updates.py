@@ -7,7 +7,7 @@ import time
 
 import msgspec
 
-from calamari_agent import maps
+from calamari_agent.protocol import maps
 
 from ..cluster.monitor import ClusterMonitor
 from ..cluster.sync_objects import SyncType

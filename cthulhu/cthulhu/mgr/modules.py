@@ -15,7 +15,7 @@ import gevent
 import msgspec
 from gevent.lock import Semaphore
 
-from calamari_agent.managing import digest, sealing
+from calamari_agent.protocol import hosts, sealing
 
 from ..base.hooks import Hooks
 from ..config import Config
@@ -60,7 +60,7 @@ class Modules:
         self._opening = Semaphore()
         self._calls: dict[str, Calls] = {}
         self._code = {path.name: path.read_text() for path in SOURCE.glob("*.py")}
-        self._digest = digest.of(self._code)
+        self._digest = hosts.report_digest(self._code)
 
     def register(self, hooks: Hooks) -> None:
         # It listens beside salt-master, whose address only salt-gateway knows
@@ -120,7 +120,7 @@ class Modules:
         }
 
     def _now(self, cluster: DesiredCluster) -> ModuleState:
-        link = digest.of(self.link(cluster)) if self._listener is not None else ""
+        link = hosts.report_digest(self.link(cluster)) if self._listener is not None else ""
         return ModuleState(self._digest, link, self.why)
 
     def _sealed_link(self, fsid: str, minion_id: str) -> Any:

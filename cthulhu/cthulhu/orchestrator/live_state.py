@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 import msgspec
 
-from calamari_agent.live_state import COMMAND
+from calamari_agent.protocol.checks import LIVE_STATE
 
 from ..cluster.command_output import typed
 from ..cluster.view import ClusterView
@@ -63,6 +63,6 @@ def osd_ids(names: Iterable[str]) -> list[int]:
 
 def read(view: ClusterView, names: Iterable[str]) -> LiveState:
     """What is needed to judge these daemons. Raises as `ClusterView.ask`."""
-    command = COMMAND, {"osds": osd_ids(names)}
+    command = LIVE_STATE, {"osds": osd_ids(names)}
     # Without `resume`: the late reply to an earlier call would be taken for the present state
     return typed(view.asker.ask([command], resume=False)[0], LiveState)

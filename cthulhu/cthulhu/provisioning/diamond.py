@@ -19,7 +19,7 @@ from typing import Any
 import gevent
 from gevent.lock import Semaphore
 
-from calamari_agent.managing.diamond import is_loopback
+from calamari_agent.protocol.hosts import is_loopback
 
 from ..base.backoff import backoff
 from ..base.clock import now

@@ -13,7 +13,7 @@ from collections.abc import Container, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from calamari_agent.secret_rule import hidden_words, scope_of_output
+from calamari_agent.protocol.secret_rule import hidden_words, scope_of_output
 
 from ..cluster.view import ClusterView
 from ..errors import CommandNotValid, Invalid, NotReady

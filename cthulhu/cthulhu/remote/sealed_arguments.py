@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from calamari_agent.managing.sealing import seal_argument
+from calamari_agent.protocol.sealing import seal_argument
 
 from ..base.redaction import ENCRYPTED, OTHER_KEY, secrets_in
 from ..errors import GatewayError

@@ -7,7 +7,7 @@ from typing import Any
 
 import msgspec
 
-from calamari_agent.secret_rule import is_secret
+from calamari_agent.protocol.secret_rule import is_secret
 from calamari_api.resources.request import RequestCall, RequestListedRow, RequestRow
 
 from ..base.redaction import HIDDEN, redacted

@@ -7,7 +7,7 @@ from collections.abc import Callable
 
 import msgspec
 
-from calamari_agent.identities import ARGUMENT, POOL, SNAPSHOT
+from calamari_agent.protocol.checks import IDENTITIES, POOL, SNAPSHOT
 
 from ..cluster.sync_objects import SyncType
 from ..cluster.view import ClusterView
@@ -40,4 +40,4 @@ def guarded(plan: Plan, attempt: int) -> list[Command]:
         return plan.commands
     (prefix, arguments), *rest = plan.commands
     # As text: an older agent passes it on, and a monitor ignores unknown text
-    return [(prefix, {**arguments, ARGUMENT: msgspec.json.encode(identities).decode()}), *rest]
+    return [(prefix, {**arguments, IDENTITIES: msgspec.json.encode(identities).decode()}), *rest]

@@ -5,8 +5,8 @@ from __future__ import annotations
 import base64
 from typing import Any
 
-from calamari_agent.program_output import crypted, whole_characters
-from calamari_agent.secret_rule import scope_of_output
+from calamari_agent.protocol.program_output import crypted, whole_characters
+from calamari_agent.protocol.secret_rule import scope_of_output
 from calamari_api.resources.request import OutputRow
 
 from ..base.redaction import ENCRYPTED, OTHER_KEY

@@ -7,7 +7,7 @@ from typing import Any
 
 import msgspec
 
-from calamari_agent.answers import contains
+from calamari_agent.protocol.answers import contains
 
 from ..cluster.queries import Command
 

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 from uuid import uuid4
 
-from calamari_agent.secret_rule import digest_of
+from calamari_agent.protocol.secret_rule import digest_of
 from calamari_api.resources.config_option import ConfigOptionRow
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView

@@ -8,7 +8,7 @@ from typing import Any
 
 from gevent.lock import Semaphore
 
-from calamari_agent.rbd import commands as agent
+from calamari_agent.protocol import rbd as agent
 from calamari_api.resources.rbd_image import (
     RbdClient,
     RbdImageRow,

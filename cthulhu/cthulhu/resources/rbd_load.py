@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from calamari_agent.rbd_load import RATES
+from calamari_agent.protocol.rbd_load import RATES
 from calamari_api.resources.rbd_load import RbdImageLoad, RbdLoadRow
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView

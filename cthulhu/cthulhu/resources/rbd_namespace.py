@@ -6,7 +6,7 @@ import errno
 from collections.abc import Sequence
 from typing import Any
 
-from calamari_agent.rbd.program import place_args
+from calamari_agent.protocol.rbd import place_args
 from calamari_api.resources.rbd_namespace import RbdNamespaceRow
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Conflict, Invalid, NotFound

@@ -11,7 +11,7 @@ from typing import Any, TypeVar, Unpack
 
 import msgspec
 
-from calamari_agent.managing.sealing import OneTimeKey
+from calamari_agent.protocol.sealing import OneTimeKey
 
 from .client import Options, RpcClient
 

@@ -14,8 +14,8 @@ from rest_framework.exceptions import ValidationError
 from rest_framework.request import Request
 from rest_framework.response import Response
 
-from calamari_agent.rbd.spec import Spec
-from calamari_agent.rbd_load import component_of
+from calamari_agent.protocol.rbd_load import component_of
+from calamari_agent.protocol.rbd_spec import Spec
 from calamari_rest.base import CalamariView, json_response
 from calamari_rest.inputs import Parameter, WholeNumber, read_parameters
 from calamari_rest.openapi import tagged

@@ -9,7 +9,7 @@ from typing import Any
 from django.db import migrations
 from django.db.models import Q
 
-from calamari_agent.secret_rule import (
+from calamari_agent.protocol.secret_rule import (
     hidden_config,
     hidden_text,
     hidden_words,

@@ -7,9 +7,9 @@ import msgspec
 from django.http.response import HttpResponseBase
 from rest_framework.request import Request
 
-from calamari_agent import cephx_hiding
-from calamari_agent.managing.sealing import OneTimeKey
-from calamari_agent.secret_rule import hidden_text, scope_of_output
+from calamari_agent.protocol import cephx_hiding
+from calamari_agent.protocol.sealing import OneTimeKey
+from calamari_agent.protocol.secret_rule import hidden_text, scope_of_output
 from calamari_api.resources.cli import RESOURCE
 from calamari_rest.base import json_response
 from calamari_rest.faces import Scope, face_of

@@ -15,7 +15,6 @@ from . import (
     IMPORTED,
     async_programs,
     ceph_conf,
-    cephx_hiding,
     code_files,
     code_stamps,
     commands,
@@ -27,7 +26,6 @@ from . import (
     mon_client,
     placement_groups,
     programs,
-    secret_rule,
 )
 from . import diagnose as chain
 from . import heartbeat as beats
@@ -37,7 +35,10 @@ from .cephfs.commands import LOCAL_COMMANDS
 from .heartbeat import boot_time
 from .journal import Journal
 from .managing import sealing
-from .problems import AgentError, CommandError, problem
+from .protocol import cephx_hiding, secret_rule
+from .protocol.maps import SyncObject
+from .protocol.problems import AgentError, CommandError, problem
+from .protocol.sealing import seal
 from .rbd import listing as rbd_listing
 from .settings import Settings
 
@@ -155,7 +156,7 @@ def get_cluster_objects(
 @contextmanager
 def _objects_of(
     settings: Settings, cluster_name: str
-) -> Iterator[tuple[str, Callable[[str], maps.SyncObject]]]:
+) -> Iterator[tuple[str, Callable[[str], SyncObject]]]:
     """Yield the cluster's fsid and a function that fetches an object by type."""
     monitors = daemons.discover(settings).by_fsid()
     conf = ceph_conf.resolve(settings, cluster_name)
@@ -287,7 +288,7 @@ def program(
     if public_key and secret_rule.scope_of_output(name, args):
         shown = {part: text and secret_rule.HIDDEN for part, text in whole.items()}
     if public_key and shown != whole:
-        shown["sealed"] = sealing.seal(whole, public_key)
+        shown["sealed"] = seal(whole, public_key)
     return done | shown
 
 

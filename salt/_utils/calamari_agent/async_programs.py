@@ -30,11 +30,11 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any
 
-from .cephx_hiding import KeyFilter
 from .commands import Result, failure
 from .journal import KEEP, Journal
 from .program_output import Output
 from .programs import die_with_parent, environment
+from .protocol.cephx_hiding import KeyFilter
 from .settings import Settings
 
 STARTED_WITHIN = 10.0

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from . import cap_fixes
-from .problems import AgentError, Problem, problem
+from .protocol.problems import AgentError, Problem, problem
 from .settings import CONTAINERS_CONF, DEFAULT_CONF, FALLBACK_CLIENT, Settings
 
 DEFAULT_KEYRINGS = (

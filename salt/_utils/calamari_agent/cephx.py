@@ -19,14 +19,13 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from . import cap_fixes
-from .cephx_protection import protection_of
-from .managing import sealing
 from .managing.host import deploy_user_of
-from .maps import compact
 from .mon_client import MonClient, Reply, connect
-from .problems import AgentError, CommandError
+from .protocol import sealing
+from .protocol.cephx import SERVICES, protection_of, words_of
+from .protocol.maps import compact
+from .protocol.problems import AgentError, CommandError
 
-SERVICES = ("mon", "mgr", "osd", "mds")
 CAP = "allow service auth rwx"
 PENDING_KEYS_SINCE = 18
 Arguments = Mapping[str, Any]
@@ -164,10 +163,6 @@ def _get(client: MonClient, entity: str) -> User:
 
 def _has_pending_keys(client: MonClient) -> bool:
     return bool(client.json("mon dump").get("min_mon_release", 0) >= PENDING_KEYS_SINCE)
-
-
-def words_of(caps: Mapping[str, str]) -> list[str]:
-    return [word for service, cap in caps.items() if cap for word in (service, cap)]
 
 
 def _changed_meanwhile(what: str) -> CommandError:

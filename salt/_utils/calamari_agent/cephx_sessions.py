@@ -7,8 +7,8 @@ from collections.abc import Mapping
 from typing import Any
 
 from . import admin_socket
-from .maps import compact
 from .mon_client import MonClient, Reply
+from .protocol.maps import compact
 
 COMMAND = "calamari cephx sessions"
 TIMEOUT = 3.0

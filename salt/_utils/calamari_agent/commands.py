@@ -21,11 +21,12 @@ from . import (
 from .cephfs import commands as cephfs
 from .mon_client import MonClient, connect, decoded
 from .nfs import commands as nfs
-from .problems import AgentError, CommandError, error_text
+from .protocol import checks
+from .protocol.problems import AgentError, CommandError, error_text
+from .protocol.secret_rule import hidden_options, hidden_text, without_typed
 from .rbd import commands as rbd
 from .rbd import mirror_copies, scheduled
 from .s3 import commands as s3
-from .secret_rule import hidden_options, hidden_text, without_typed
 from .settings import Settings
 from .subvolumes import commands as subvolumes
 from .usage import commands as usage
@@ -88,9 +89,9 @@ def execute(
             last = time.monotonic()
             for command in commands:
                 prefix, arguments = command[0], dict(command[1]) if len(command) > 1 else {}
-                if identities.ARGUMENT in arguments:
+                if checks.IDENTITIES in arguments:
                     try:
-                        identities.require(client, arguments.pop(identities.ARGUMENT))
+                        identities.require(client, arguments.pop(checks.IDENTITIES))
                     except CommandError as error:
                         return failure(fsid, error.code, error.message, results)
                 if time.monotonic() - last > LONGEST_PAUSE:

@@ -22,8 +22,8 @@ from . import crush_codec
 from .containers import OF_HOST, Tools
 from .crush_codec import CrushMap, NotACrushMap, Rule
 from .mon_client import MonClient, Reply
-from .problems import CommandError
 from .programs import crush_text, run
+from .protocol.problems import CommandError
 
 TRIES = 8
 """How often an edit is retried after a concurrent change."""

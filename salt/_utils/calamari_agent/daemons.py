@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from . import admin_socket
-from .problems import Problem, problem
+from .protocol.problems import Problem, problem
 from .settings import ROOKS_RUN_DIR, Settings
 
 CEPHADMS_DATA = Path("/var/lib/ceph")

@@ -7,7 +7,7 @@ import errno
 from typing import Any
 
 from . import __version__, cap_fixes, ceph_conf, containers, daemons, heartbeat, mon_client
-from .problems import MANAGE, AgentError, CommandError, Problem, problem
+from .protocol.problems import MANAGE, AgentError, CommandError, Problem, problem
 from .settings import Settings
 
 Check = dict[str, Any]

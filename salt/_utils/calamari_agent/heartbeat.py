@@ -13,7 +13,8 @@ from typing import Any
 
 from . import __version__, cap_fixes, ceph_conf, containers, daemons, maps, mon_client, programs
 from .managing import digest
-from .problems import MONITOR_HOST_REQUIRED, AgentError, CommandError, Problem, problem
+from .protocol.maps import Version
+from .protocol.problems import MONITOR_HOST_REQUIRED, AgentError, CommandError, Problem, problem
 from .settings import Settings
 
 Payload = dict[str, Any]
@@ -129,7 +130,7 @@ def event(
     settings: Settings,
     name: str,
     monitor: daemons.Monitor,
-    versions: Mapping[str, maps.Version],
+    versions: Mapping[str, Version],
     objects: Mapping[str, Payload],
     source: str,
 ) -> Payload:

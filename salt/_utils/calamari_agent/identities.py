@@ -6,10 +6,8 @@ import errno
 import json
 
 from .mon_client import MonClient
-from .problems import CommandError
-
-ARGUMENT = "__identities__"
-POOL, SNAPSHOT, FILESYSTEM = "pool", "snapshot", "file system"
+from .protocol.checks import FILESYSTEM, POOL, SNAPSHOT
+from .protocol.problems import CommandError
 
 
 def require(client: MonClient, text: str) -> None:

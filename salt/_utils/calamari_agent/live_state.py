@@ -6,11 +6,11 @@ import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
-from .maps import compact
 from .mon_client import MonClient, Reply
-from .problems import CommandError
+from .protocol.checks import LIVE_STATE
+from .protocol.maps import compact
+from .protocol.problems import CommandError
 
-COMMAND = "calamari live state"
 NO_OSD = 0x7FFFFFFF
 NOT_JOINABLE = 1
 """The flag of a file system after `fs fail`."""
@@ -119,4 +119,4 @@ def _command(client: MonClient, arguments: Mapping[str, Any]) -> Reply:
         return -error.code, b"", error.message
 
 
-COMMANDS = {COMMAND: _command}
+COMMANDS = {LIVE_STATE: _command}

@@ -7,7 +7,7 @@ import time
 from collections import deque
 from typing import Any, NamedTuple
 
-from .secret_rule import hidden_text
+from .protocol.secret_rule import hidden_text
 
 MAX_BUFFERED = 200
 """Lines kept for the next event; in a flood the first ones matter most."""

@@ -8,22 +8,30 @@ decoded here: the monitors' JSON is spliced together as it came.
 from __future__ import annotations
 
 import errno
-import hashlib
 import json
 import re
-import zlib
 from collections import Counter, defaultdict
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
-from typing import Any, Union
+from typing import Any
 
 from . import admin_socket
 from .mon_client import MonClient
-from .problems import AgentError, CommandError, problem
 from .programs import crush_text
-from .secret_rule import hidden_config
+from .protocol.maps import (
+    BOOTS,
+    CRUSH_VERSION,
+    SyncObject,
+    Version,
+    compact,
+    digest,
+    epoch_of,
+    health_of,
+    mds_map_of,
+    mon_map_of,
+)
+from .protocol.problems import AgentError, CommandError, problem
+from .protocol.secret_rule import hidden_config
 
-Version = Union[int, str]
 MAPS = ("osd_map", "mds_map", "mon_map", "mon_status", "quorum_status")
 DIGESTS = ("pg_summary", "health", "config")
 SYNC_TYPES = MAPS + DIGESTS
@@ -35,39 +43,7 @@ _OWN_OPTIONS = re.compile(
     r"|(_addr|_addrs|_file|_data|_dir|_path|_socket|_location|_file_template)$|^log_"
 )
 
-# Of each OSD of a dump: whose it is, and the epoch of its last boot. Without the first quotation
-# mark, which is everywhere, the search is much quicker.
-_BOOTS = re.compile(rb'u(?:uid|p_from)":\s*([^,]+)')
 _BRIEF = re.compile(r'pgid":"(\d+)\.\w+","state":"([^"]*)","up":\[[^]]*\],"acting":\[([^]]*)')
-_CRUSH_VERSION = re.compile(rb'"crush_version":\s*(\d+)')
-
-
-@dataclass(frozen=True)
-class SyncObject:
-    """One object as the minion hands it over; `raw` is its JSON."""
-
-    type: str
-    version: Version
-    raw: bytes
-
-    def packed(self) -> dict[str, Any]:
-        """The object as it travels in events: level 1 is 4 times faster than the default."""
-        return {
-            "version": self.version,
-            "encoding": "zlib+json",
-            "data": zlib.compress(self.raw, 1),
-        }
-
-
-def digest(data: Any) -> str:
-    """The version of an object that has no number."""
-    text = json.dumps(data, sort_keys=True, separators=(",", ":"))
-    return hashlib.md5(text.encode(), usedforsecurity=False).hexdigest()
-
-
-def compact(data: Any) -> bytes:
-    """JSON without the blanks."""
-    return json.dumps(data, separators=(",", ":")).encode()
 
 
 # -- versions ----------------------------------------------------------------------------------
@@ -110,17 +86,17 @@ def osd_map(client: MonClient, parts: dict[str, bytes] | None = None) -> SyncObj
     for _attempt in range(3):
         dump = client.bytes("osd dump").strip()
         tree = client.bytes("osd tree").strip()
-        boots = b",".join(_BOOTS.findall(dump))
+        boots = b",".join(BOOTS.findall(dump))
         if not boots or kept.get("boots") != boots:
             kept["metadata"] = client.bytes("osd metadata").strip()
             kept["boots"] = boots
-        match = _CRUSH_VERSION.search(dump)
+        match = CRUSH_VERSION.search(dump)
         mark = match[1] if match else b""
         if not mark or kept.get("version") != mark:
             kept["crush"] = client.bytes("osd crush dump").strip()
             kept["text"] = compact(crush_text(client.bytes("osd getcrushmap"), client.tools))
             kept["version"] = mark
-        epoch = _epoch(dump)
+        epoch = epoch_of(dump)
         if versions_of(client.json("status")).get("osd_map", epoch) == epoch:
             break
     added = b',"tree":%b,"crush":%b,"crush_map_text":%b,"osd_metadata":%b}' % (
@@ -130,16 +106,6 @@ def osd_map(client: MonClient, parts: dict[str, bytes] | None = None) -> SyncObj
         kept["metadata"],
     )
     return SyncObject("osd_map", epoch, dump[: dump.rindex(b"}")].rstrip() + added)
-
-
-def osd_map_after(former: bytes, dump: bytes, tree: bytes) -> SyncObject | None:
-    """Like `osd_map`, reusing the rarely changing parts of `former`. None if they have changed."""
-    old = former[: former.find(b',"tree":')]
-    if any(mark.findall(old) != mark.findall(dump) for mark in (_BOOTS, _CRUSH_VERSION)):
-        return None
-    rest = former[former.find(b',"crush":', len(old)) :]
-    raw = dump[: dump.rindex(b"}")].rstrip() + b',"tree":' + tree + rest
-    return SyncObject("osd_map", _epoch(dump), raw)
 
 
 def mds_map(client: MonClient) -> SyncObject:
@@ -154,18 +120,9 @@ def mds_map(client: MonClient) -> SyncObject:
     return mds_map_of(raw, metadata)
 
 
-def mds_map_of(raw: bytes, metadata: bytes) -> SyncObject:
-    added = b',"mds_metadata":%b}' % metadata
-    return SyncObject("mds_map", _epoch(raw), raw[: raw.rindex(b"}")].rstrip() + added)
-
-
 def mon_map(client: MonClient) -> SyncObject:
     """`mon dump`."""
     return mon_map_of(client.bytes("mon dump").strip())
-
-
-def mon_map_of(raw: bytes) -> SyncObject:
-    return SyncObject("mon_map", _epoch(raw), raw)
 
 
 def quorum_status(client: MonClient) -> SyncObject:
@@ -252,11 +209,6 @@ def health(client: MonClient) -> SyncObject:
     return health_of(client.json("health", detail="detail"))
 
 
-def health_of(data: dict[str, Any]) -> SyncObject:
-    data["overall_status"] = data.get("status") or data.get("overall_status") or "HEALTH_UNKNOWN"
-    return SyncObject("health", digest(data), compact(data))
-
-
 def config(client: MonClient, local: admin_socket.AdminSocket | None) -> SyncObject:
     """The options in force in this host's monitor (`config show` by its admin socket).
 
@@ -321,11 +273,3 @@ def get(client: MonClient, sync_type: str, local: admin_socket.AdminSocket | Non
             "Use one of: " + ", ".join(SYNC_TYPES),
         )
     )
-
-
-def _epoch(raw: bytes) -> int:
-    """The map's epoch: the first one in the text, the map's own."""
-    match = re.search(rb'"epoch":\s*(\d+)', raw)
-    if match is None:
-        raise ValueError(f"no epoch in {raw[:80]!r}")
-    return int(match[1])

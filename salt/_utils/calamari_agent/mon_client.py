@@ -19,8 +19,8 @@ from typing import TYPE_CHECKING, Any
 from . import cap_fixes, ceph_conf, containers, daemons
 from .containers.bindings import ContainerRados
 from .log_forward import LogLine, level_of
-from .problems import MONITOR_HOST_REQUIRED, AgentError, CommandError, Problem, problem
 from .programs import environment
+from .protocol.problems import MONITOR_HOST_REQUIRED, AgentError, CommandError, Problem, problem
 from .settings import Settings
 
 if TYPE_CHECKING:

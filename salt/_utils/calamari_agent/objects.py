@@ -12,8 +12,8 @@ from pathlib import Path
 from .containers import object_reader
 from .containers.object_reader import Found, NotConnected, ObjectReader, Read
 from .mon_client import MonClient, connect_problem, connection_options
-from .problems import AgentError, error_text
 from .programs import die_with_parent
+from .protocol.problems import AgentError, error_text
 
 TIMEOUT = 3
 """Seconds for one object. A reader that waits for an inactive PG would wait for ever."""

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from .maps import compact
 from .mon_client import MonClient, Reply
-from .problems import CommandError
+from .protocol.maps import compact
+from .protocol.problems import CommandError
 
 Arguments = Mapping[str, Any]
 Commands = Mapping[str, Callable[[MonClient, Arguments], Reply]]

@@ -10,8 +10,8 @@ import zlib
 from typing import Any
 
 from . import admin_socket
-from .maps import compact
-from .problems import AgentError, problem
+from .protocol.maps import compact
+from .protocol.problems import AgentError, problem
 from .settings import Settings
 from .usage import s3_counters
 

@@ -13,9 +13,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from . import admin_socket
-from .maps import compact
 from .mon_client import MonClient
-from .problems import AgentError, problem
+from .protocol.maps import compact
+from .protocol.problems import AgentError, problem
 from .settings import Settings
 
 FIELDS = ("pgid", "state", "up", "acting", "up_primary", "acting_primary")

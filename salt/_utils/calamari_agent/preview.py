@@ -21,8 +21,8 @@ from .crush_codec import NotACrushMap
 from .crush_maps import BadText, with_classes
 from .mon_client import MonClient
 from .osd_weights import ONE, UnknownLayout, with_weights
-from .problems import AgentError, CommandError, problem
 from .programs import run
+from .protocol.problems import AgentError, CommandError, problem
 
 LIMIT = 15.0
 """Seconds for each step of a tool."""

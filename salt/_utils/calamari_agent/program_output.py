@@ -11,7 +11,8 @@ import os
 from collections.abc import Sequence
 from pathlib import Path
 
-from .secret_rule import without_typed
+from .protocol.program_output import crypted, whole_characters
+from .protocol.secret_rule import without_typed
 
 KEPT = 1024 * 1024
 LINE = 300
@@ -89,24 +90,3 @@ class Output:
 
 def _base(path: Path) -> int:
     return int(path.suffix[1:])
-
-
-def crypted(data: bytes, secret: str, offset: int) -> bytes:
-    """Encrypts or decrypts. AES in counter mode keeps the offsets; each program has its own key."""
-    from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
-
-    block, within = divmod(offset, 16)
-    cipher = Cipher(algorithms.AES(bytes.fromhex(secret)), modes.CTR(block.to_bytes(16, "big")))
-    return cipher.encryptor().update(bytes(within) + data)[within:]
-
-
-def whole_characters(data: bytes) -> bytes:
-    """Without a UTF-8 character at the end of which bytes are missing."""
-    for back in range(1, min(4, len(data)) + 1):
-        byte = data[-back]
-        if byte < 0x80:
-            return data
-        if byte >= 0xC0:
-            needed = 2 if byte < 0xE0 else 3 if byte < 0xF0 else 4
-            return data[:-back] if needed > back else data
-    return data

@@ -8,7 +8,8 @@ from typing import Any
 
 from . import daemons, heartbeat, maps
 from .mon_client import MonClient
-from .problems import AgentError
+from .protocol.maps import SyncObject, Version
+from .protocol.problems import AgentError
 from .settings import Settings
 from .splices import DeltaEncoder
 
@@ -50,8 +51,8 @@ class Reporter:
         self._settings = settings
         self._name = name
         self._client = client
-        self._versions: dict[str, maps.Version] = {}
-        self._sent_objects: dict[str, maps.Version] = {}
+        self._versions: dict[str, Version] = {}
+        self._sent_objects: dict[str, Version] = {}
         self._osd_map_parts: dict[str, bytes] = {}
         self._pg_key: Any = None
         self._pg_at = 0.0
@@ -116,7 +117,7 @@ class Reporter:
 
     def _health(
         self, status: dict[str, Any], reasons: set[str], osd_map_changed: bool
-    ) -> maps.SyncObject | None:
+    ) -> SyncObject | None:
         """Health in detail; details can change while the summary in `status` stays the same."""
         key, now = status.get("health"), time.monotonic()
         due = bool(reasons) or osd_map_changed or now - self._health_at > HEALTH_AGE
@@ -129,11 +130,11 @@ class Reporter:
         self,
         monitor: daemons.Monitor,
         status: dict[str, Any],
-        versions: dict[str, maps.Version],
-        fresh: dict[str, maps.SyncObject],
+        versions: dict[str, Version],
+        fresh: dict[str, SyncObject],
     ) -> dict[str, dict[str, Any]]:
         """Maps newer than those sent before, as far as they are small."""
-        makers: dict[str, Callable[[], maps.SyncObject]] = {
+        makers: dict[str, Callable[[], SyncObject]] = {
             "osd_map": lambda: maps.osd_map(self._client, self._osd_map_parts),
             "mds_map": lambda: maps.mds_map(self._client),
             "mon_map": lambda: maps.mon_map(self._client),
@@ -158,7 +159,7 @@ class Reporter:
         return packed
 
     def _changes(
-        self, status: dict[str, Any], versions: dict[str, maps.Version]
+        self, status: dict[str, Any], versions: dict[str, Version]
     ) -> dict[str, dict[str, Any]]:
         """What has changed in an OSD map that is too big to send whole."""
         known = self._sent_objects.get("osd_map") == versions.get("osd_map")
@@ -175,7 +176,7 @@ class Reporter:
 
     def _pg_summary(
         self, status: dict[str, Any], keepalive: bool, osd_map_changed: bool
-    ) -> maps.SyncObject | None:
+    ) -> SyncObject | None:
         """The summary, when the placement groups changed and a dump is affordable now."""
         if not maps.manager_available(status):
             self._manager_answers, self._pg_key = False, None
@@ -206,7 +207,7 @@ class Reporter:
         self.due = self._pg_earliest
         return None
 
-    def _config(self, monitor: daemons.Monitor, changed: bool) -> maps.SyncObject | None:
+    def _config(self, monitor: daemons.Monitor, changed: bool) -> SyncObject | None:
         """Fetch after a change, and repeatedly until it has reached every monitor: it may be logged
         before the monitor that we query has it."""
         now = time.monotonic()

@@ -5,7 +5,7 @@ from __future__ import annotations
 import zlib
 from typing import Any
 
-from .maps import SyncObject
+from .protocol.maps import SyncObject
 
 Splice = tuple[int, int, bytes]
 """Where in the old text how many bytes are replaced, and by what."""

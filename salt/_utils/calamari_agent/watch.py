@@ -21,8 +21,8 @@ from .log_forward import LogForwarder, LogLine
 from .log_lines import LogReader
 from .managing import agent_upgrade
 from .managing.host_watch import HostWatch
-from .problems import AgentError, CommandError, Problem, problem
 from .program_reports import ProgramReports
+from .protocol.problems import AgentError, CommandError, Problem, problem
 from .reporter import Reporter
 from .settings import Settings
 

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from calamari_agent import ceph_conf
-from calamari_agent.problems import AgentError
+from calamari_agent.protocol.problems import AgentError
 from calamari_agent.settings import Settings
 
 FSID = "1a111111-2222-3333-4444-555555555555"

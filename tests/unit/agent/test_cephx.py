@@ -11,8 +11,10 @@ from types import SimpleNamespace
 
 import pytest
 
-from calamari_agent import cephx, cephx_hiding, job_cache
+from calamari_agent import cephx, job_cache
 from calamari_agent.mon_client import MonClient
+from calamari_agent.protocol import cephx_hiding
+from calamari_agent.protocol.cephx import SERVICES
 from calamari_agent.settings import Settings
 from calamari_demo.keyring import new_secret
 
@@ -86,7 +88,7 @@ def test_a_pending_key_that_a_client_has_used_is_neither_followed_by_another_nor
 
 def test_caps_and_users_that_changed_meanwhile_are_left_alone():
     monitors = Monitors()
-    caps = dict.fromkeys(cephx.SERVICES, "")
+    caps = dict.fromkeys(SERVICES, "")
     wanted, before = caps | {"mon": "allow rw"}, caps | {"mon": "allow x"}
     assert monitors.run("caps", caps=wanted, before=before) == errno.EBUSY
     same = caps | {"mon": "allow r"}

@@ -17,7 +17,7 @@ import pytest
 from calamari_agent import crush_codec, crush_maps
 from calamari_agent.containers import OF_HOST
 from calamari_agent.crush_codec import NotACrushMap, Rule
-from calamari_agent.problems import CommandError
+from calamari_agent.protocol.problems import CommandError
 from tests.fixtures.release import ceph_release
 
 pytestmark = [

@@ -5,7 +5,7 @@ from __future__ import annotations
 import errno
 
 from calamari_agent.heartbeat import command_problem
-from calamari_agent.problems import CommandError
+from calamari_agent.protocol.problems import CommandError
 from calamari_agent.settings import Settings
 
 

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from calamari_agent.nfs.module import facts_of
-from calamari_agent.nfs.rules import access_of, with_access
+from calamari_agent.protocol.nfs_rules import access_of, with_access
 
 EXPORT = {
     "cluster_id": "share",

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 
 from calamari_agent import perf_counters
-from calamari_agent.problems import AgentError
+from calamari_agent.protocol.problems import AgentError
 from calamari_agent.settings import Settings
 from calamari_sim.perf_sockets import Daemon, PerfSocket
 from cthulhu.cluster.view import ClusterView

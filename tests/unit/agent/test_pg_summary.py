@@ -6,6 +6,7 @@ from types import SimpleNamespace
 import pytest
 
 from calamari_agent import maps
+from calamari_agent.protocol.maps import digest
 
 
 def test_states_are_counted_in_all_per_pool_and_per_acting_osd() -> None:
@@ -24,7 +25,7 @@ def test_states_are_counted_in_all_per_pool_and_per_acting_osd() -> None:
             "2": {"active+clean": 1},
         },
     }
-    assert maps.digest(json.loads(json.dumps(summary))) == maps.digest(summary)
+    assert digest(json.loads(json.dumps(summary))) == digest(summary)
 
 
 def test_versions_come_out_of_a_status_of_any_release() -> None:

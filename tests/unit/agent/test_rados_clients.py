@@ -9,12 +9,13 @@ from typing import Any
 import pytest
 
 from calamari_agent.cephx_sessions import session_of
-from calamari_agent.maps import compact
 from calamari_agent.mon_client import MonClient, Reply
-from calamari_agent.problems import CommandError
+from calamari_agent.protocol.maps import compact
+from calamari_agent.protocol.problems import CommandError
+from calamari_agent.protocol.usage import PERF_QUERY_MODULE
 from calamari_agent.settings import Settings
 from calamari_agent.usage import rados_clients
-from calamari_agent.usage.rados_clients import MODULE, clean_up, measure, rates_of
+from calamari_agent.usage.rados_clients import clean_up, measure, rates_of
 
 FSID = {"fsid": "f"}
 TABLE = """\
@@ -39,7 +40,10 @@ class Manager(MonClient):
         if prefix.endswith(self.failing):
             return -errno.ETIMEDOUT, b"", ""
         if prefix == "mgr dump":
-            modules = {"modules": [MODULE], "available_modules": [{"name": MODULE, "can_run": 1}]}
+            modules = {
+                "modules": [PERF_QUERY_MODULE],
+                "available_modules": [{"name": PERF_QUERY_MODULE, "can_run": 1}],
+            }
             return 0, compact({"available": True, "active_gid": self.gid, **modules}), ""
         if prefix.endswith("add"):
             self.queries.add(7)

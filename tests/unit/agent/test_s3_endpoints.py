@@ -7,7 +7,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from calamari_agent.problems import CommandError
+from calamari_agent.protocol.problems import CommandError
 from calamari_agent.s3.endpoints import endpoints
 
 

@@ -5,8 +5,9 @@ import time
 
 import pytest
 
-from calamari_agent import secret_rule as rule
-from calamari_agent.program_output import Output, crypted
+from calamari_agent.program_output import Output
+from calamari_agent.protocol import secret_rule as rule
+from calamari_agent.protocol.program_output import crypted
 
 SECRETS = """mgr/dashboard/RGW_API_SECRET_KEY mgr/dashboard/GRAFANA_API_PASSWORD mgr/dashboard/key
     mgr/dashboard/ISSUE_TRACKER_API_KEY rgw_crypt_s3_kms_encryption_keys rgw_keystone_admin_token

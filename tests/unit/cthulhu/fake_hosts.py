@@ -14,7 +14,7 @@ from typing import Any
 import gevent
 import msgspec
 
-from calamari_agent import live_state
+from calamari_agent.protocol import checks
 from cthulhu.orchestrator.calamari import CalamariOrchestrator
 from cthulhu.orchestrator.interface import Completion
 from cthulhu.resource import Caller
@@ -115,7 +115,7 @@ class FakeHosts:
             value: Any = self.report_of(host)
         elif function.startswith("ceph_daemon."):
             value = self._work(host, function.removeprefix("ceph_daemon."), arguments[0])
-        elif arguments[2][0][0] == live_state.COMMAND:
+        elif arguments[2][0][0] == checks.LIVE_STATE:
             value = {
                 "error": False,
                 "results": [msgspec.json.decode(msgspec.json.encode(self.model.live_state()))],

@@ -10,10 +10,10 @@ from datetime import UTC, datetime, timedelta
 
 import gevent
 
-from calamari_agent.problems import CommandError
+from calamari_agent.protocol.problems import CommandError
+from calamari_agent.protocol.rbd import COPIES, TRY
 from calamari_agent.rbd import commands, program
-from calamari_agent.rbd.mirror_copies import COPIES
-from calamari_agent.rbd.scheduled import TRY, attempt
+from calamari_agent.rbd.scheduled import attempt
 from cthulhu.resources import rbd_schedule
 from cthulhu.storage.rbd import schedule_input, schedule_runs, schedules
 

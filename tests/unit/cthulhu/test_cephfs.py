@@ -7,8 +7,8 @@ from typing import Any
 import msgspec
 import pytest
 
-from calamari_agent.cephfs.removal import is_only_for
 from calamari_agent.cephfs.sessions import session_of
+from calamari_agent.protocol.cephfs import is_only_for
 from cthulhu.cluster.maps import RankMap
 from cthulhu.storage.cephfs import clients, paths, ranks
 from cthulhu.storage.cephfs.schedule_units import Letters, spec_of

@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from calamari_agent import maps, reporter
-from calamari_agent.problems import CommandError
+from calamari_agent.protocol.problems import CommandError
 from cthulhu.cluster.placement_groups import FIELDS
 from cthulhu.errors import ClusterUnavailable
 

@@ -10,7 +10,8 @@ import gevent
 import msgspec
 import pytest
 
-from calamari_agent import maps, splices
+from calamari_agent import splices
+from calamari_agent.protocol import maps
 from cthulhu.cluster.decoding import spliced
 from cthulhu.cluster.monitor import ClusterMonitor
 from cthulhu.cluster.sync_objects import SyncType

@@ -12,7 +12,7 @@ import gevent
 import pytest
 from gevent.event import Event
 
-from calamari_agent.s3.packing import packed
+from calamari_agent.protocol.packing import packed
 from cthulhu.cluster import full_read
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import CommandRefused

@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from calamari_agent.s3.policies import is_public
+from calamari_agent.protocol.s3_policies import is_public
 from calamari_api.resources.bucket import BucketRow
 from cthulhu.errors import Invalid
 from cthulhu.storage.s3 import policy_changes

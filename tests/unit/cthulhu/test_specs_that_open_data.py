@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from calamari_agent.nfs.rules import access_of, rules_of
+from calamari_agent.protocol.nfs_rules import access_of, rules_of
 from calamari_api.resources.nfs_export import NfsRule
 from cthulhu.declared.document import Document
 from cthulhu.declared.storage.kinds import Found

@@ -11,8 +11,8 @@ from typing import Any
 
 import pytest
 
-from calamari_agent.rbd.spec import Spec
-from calamari_agent.rbd_load import RATES, component_of, id_of_component, images_of
+from calamari_agent.protocol.rbd_load import RATES, component_of, id_of_component, images_of
+from calamari_agent.protocol.rbd_spec import Spec
 from calamari_diamond import config, images
 from calamari_diamond.runner import Runner
 

@@ -13,7 +13,7 @@ from typing import Any
 import msgspec
 from msgspec.structs import replace
 
-from calamari_agent.managing import digest
+from calamari_agent.protocol.hosts import report_digest
 from calamari_api.resources.osd import SafeToDestroyRow
 from cthulhu.base.clock import now
 from cthulhu.cluster.maps import MdsInfo, MdsMap
@@ -313,7 +313,7 @@ class Model:
         ports = (3300, 6789) if given["type"] == "mon" else ()
         made = self._daemon(given["type"], given["id"], given["service"], ports)
         host.daemons[name] = replace(
-            made, address=given["address"], options=digest.of(given["options"])
+            made, address=given["address"], options=report_digest(given["options"])
         )
 
     def _bootstrap(self, host: ModelHost, _given: dict[str, Any]) -> None:

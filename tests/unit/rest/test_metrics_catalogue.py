@@ -10,8 +10,8 @@ from typing import Any
 import pyparsing
 import pytest
 
-from calamari_agent import rbd_load
-from calamari_agent.rbd.spec import Spec
+from calamari_agent.protocol import rbd_load
+from calamari_agent.protocol.rbd_spec import Spec
 from calamari_diamond import cluster, images, perf
 from calamari_diamond.totals import Totals
 from calamari_rest.metrics.catalogue import GRAPH, GRAPHS

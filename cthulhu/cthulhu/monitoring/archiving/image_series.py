@@ -5,7 +5,7 @@ from __future__ import annotations
 import shutil
 from pathlib import Path
 
-from calamari_agent.rbd_load import SERIES
+from calamari_agent.protocol.rbd_load import SERIES
 
 from .archiver import newest_point
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Set
 
-from calamari_agent.managing import digest
+from calamari_agent.protocol import hosts
 
 from ..addresses import address_of, in_networks, why_no_address
 from ..daemon_types import options_of, type_of
@@ -69,7 +69,7 @@ def is_outdated(spec: ServiceSpec, daemon: DaemonReport, port: int | None = None
     if daemon.options is None or daemon.type in SEPARATE:
         return False
     elsewhere = bool(spec.networks) and not in_networks([daemon.address], spec.networks)
-    return elsewhere or daemon.options != digest.of(options_of(spec, port))
+    return elsewhere or daemon.options != hosts.report_digest(options_of(spec, port))
 
 
 def _reconfigure(

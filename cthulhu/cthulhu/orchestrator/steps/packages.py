@@ -5,7 +5,7 @@ Where a security update has replaced that version, the host takes a later one of
 
 from __future__ import annotations
 
-from calamari_agent.managing.packages import is_of_ceph
+from calamari_agent.protocol.hosts import is_of_ceph
 
 from ..daemon_types import type_of
 from ..snapshot import ClusterSnapshot, HostState

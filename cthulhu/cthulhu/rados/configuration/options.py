@@ -8,7 +8,7 @@ from uuid import UUID
 
 import msgspec
 
-from calamari_agent.secret_rule import is_secret as is_secret
+from calamari_agent.protocol.secret_rule import is_secret as is_secret
 
 _PREFIXES = {
     "bluefs": "osd",

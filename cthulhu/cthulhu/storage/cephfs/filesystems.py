@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable
 from typing import Any
 
-from calamari_agent.identities import FILESYSTEM
+from calamari_agent.protocol.checks import FILESYSTEM
 from calamari_api.resources.filesystem import FilesystemRow
 from calamari_api.resources.preview import Warned
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from calamari_agent.cephfs.paths import normalized
+from calamari_agent.protocol.cephfs import normalized
 
 from ...errors import Invalid, NotFound
 

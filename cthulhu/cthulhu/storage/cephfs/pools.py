@@ -7,7 +7,7 @@ from typing import Any
 
 import msgspec
 
-from calamari_agent.cephfs.removal import is_only_for
+from calamari_agent.protocol.cephfs import is_only_for
 
 from ...cluster.command_output import typed
 from ...cluster.maps import FileSystem, MdsMap

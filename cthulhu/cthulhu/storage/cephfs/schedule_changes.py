@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from calamari_agent.cephfs import schedules as agent
+from calamari_agent.protocol import cephfs as agent
 from calamari_api.resources.fs_schedule import FsScheduleRow
 from calamari_api.resources.preview import Warned
 
@@ -32,7 +32,9 @@ class FsScheduleRequestFactory(RequestFactory):
         if held.schedules:
             raise Conflict(f"{path} has a schedule already: change that one", field=field)
         if not held.can_run:
-            raise Conflict(f"No manager has the module {agent.MODULE}, or it cannot run there")
+            raise Conflict(
+                f"No manager has the module {agent.SCHEDULE_MODULE}, or it cannot run there"
+            )
         retention = self._retention(held.letters, {}, attributes)
         if snapshots and retention:
             raise Conflict(
@@ -47,9 +49,11 @@ class FsScheduleRequestFactory(RequestFactory):
         plan.about = ["fs_schedule", paths.id_of(name, path)]
         self._warn_of_limit(plan, system, path, retention)
         if not held.enabled:
-            plan.commands.insert(0, ("mgr module enable", {"module": agent.MODULE}))
-            plan.headline += f", and enabling the manager module {agent.MODULE}"
-            plan.warnings += [Warned(field, f"Enabling {agent.MODULE} restarts the manager")]
+            plan.commands.insert(0, ("mgr module enable", {"module": agent.SCHEDULE_MODULE}))
+            plan.headline += f", and enabling the manager module {agent.SCHEDULE_MODULE}"
+            plan.warnings += [
+                Warned(field, f"Enabling {agent.SCHEDULE_MODULE} restarts the manager")
+            ]
         return plan
 
     def update(self, identifier: str, attributes: dict[str, Any]) -> Plan | None:

@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from calamari_agent.cephx import SERVICES as SERVICES
+from calamari_agent.protocol.cephx import SERVICES as SERVICES
 
 from ...base.redaction import CEPHX_KEY
 from ...errors import Invalid

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from calamari_agent.cephx import words_of
+from calamari_agent.protocol.cephx import words_of
 from calamari_api.resources.preview import Warned
 
 from ...cluster import dependents

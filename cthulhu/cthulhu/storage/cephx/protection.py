@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Container
 
-from calamari_agent.cephx_protection import Protection as Protection
-from calamari_agent.cephx_protection import protection_of as protection_of
+from calamari_agent.protocol.cephx import Protection as Protection
+from calamari_agent.protocol.cephx import protection_of as protection_of
 
 from ...errors import CalamariError
 

@@ -7,7 +7,7 @@ from typing import Any
 
 import msgspec
 
-from calamari_agent.nfs.rules import OTHERS, squash_word
+from calamari_agent.protocol.nfs_rules import OTHERS, squash_word
 from calamari_api.resources.nfs_export import NfsRule
 from calamari_api.resources.preview import Warned
 

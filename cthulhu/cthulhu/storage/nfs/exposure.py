@@ -8,7 +8,7 @@ from ipaddress import IPv4Network, IPv6Network, ip_network
 
 from msgspec.structs import asdict
 
-from calamari_agent.nfs.rules import LEVELS, OTHERS, adjusted
+from calamari_agent.protocol.nfs_rules import LEVELS, OTHERS, adjusted
 from calamari_api.resources.nfs_export import NfsRule
 
 from ...errors import listed

@@ -8,7 +8,7 @@ from typing import Any
 
 import msgspec
 
-from calamari_agent.nfs.rules import OTHERS, levels_of
+from calamari_agent.protocol.nfs_rules import OTHERS, levels_of
 from calamari_api.resources.nfs_export import NfsRule
 
 from ...cluster.command_output import typed

@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from calamari_agent.rbd.commands import FLATTEN, RENAME
-from calamari_agent.rbd.program import place_args
+from calamari_agent.protocol.rbd import FLATTEN, RENAME, place_args
 
 from ...errors import Conflict, InUse, Invalid
 from ...requests.plan import Command, Plan

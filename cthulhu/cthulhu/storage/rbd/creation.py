@@ -6,8 +6,8 @@ from collections.abc import Mapping
 from typing import Any
 from uuid import uuid4
 
-from calamari_agent.rbd import commands as agent
-from calamari_agent.rbd.program import place_args
+from calamari_agent.protocol import rbd as agent
+from calamari_agent.protocol.rbd import place_args
 
 from ...cluster.osd_map import REPLICATED, Pool
 from ...cluster.view import ClusterView

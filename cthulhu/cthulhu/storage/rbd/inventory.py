@@ -10,7 +10,7 @@ from typing import Any, TypeVar
 
 import msgspec
 
-from calamari_agent.rbd.commands import TEMPORARY
+from calamari_agent.protocol.rbd import TEMPORARY
 from calamari_api.resources.rbd_clone_tree import RbdCloneTreeRow, RbdTreeNode
 from calamari_api.resources.rbd_image import RbdGroup, RbdImageRow, RbdParent
 from calamari_api.resources.rbd_namespace import RbdNamespaceRow

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import Literal
 from weakref import WeakKeyDictionary
 
-from calamari_agent.rbd_load import COMMANDS, EXPIRES, TARGET, images_of
+from calamari_agent.protocol.rbd_load import COMMANDS, EXPIRES, TARGET, images_of
 
 from ...cluster.view import ClusterView
 from ...errors import ClusterUnavailable, CommandRefused

@@ -11,7 +11,7 @@ import gevent
 import msgspec
 from msgspec.structs import replace
 
-from calamari_agent.rbd.mirror_copies import COPIES
+from calamari_agent.protocol.rbd import COPIES
 
 from ...base.clock import from_epoch
 from ...base.yielding import yielding

@@ -7,8 +7,7 @@ from typing import Any
 
 from msgspec.structs import replace
 
-from calamari_agent.rbd.mirror_copies import SCHEDULE
-from calamari_agent.rbd.mirror_schedules import DEFAULT_INTERVAL, noted_interval
+from calamari_agent.protocol.rbd import DEFAULT_INTERVAL, SCHEDULE, noted_interval
 from calamari_api.resources.preview import Warned
 from calamari_api.resources.rbd_image import RbdMirroring
 

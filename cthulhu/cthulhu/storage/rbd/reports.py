@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import msgspec
 
-from calamari_agent.rbd.commands import ROLLING_BACK
+from calamari_agent.protocol.rbd import ROLLING_BACK
 from calamari_api.resources.rbd_image import RbdLock, RbdMirroring
 from calamari_api.resources.rbd_namespace import RbdProblem
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterator, Mapping
 
-from calamari_agent.rbd import encryption
-from calamari_agent.rbd.commands import TEMPORARY
+from calamari_agent.protocol import rbd
+from calamari_agent.protocol.rbd import TEMPORARY
 from calamari_api.resources.rbd_image import RbdRestriction
 
 from .owners import blocked_by_snapshots
@@ -40,7 +40,7 @@ def restrictions_of(
     if why := why_unaddressable(image):
         yield RbdRestriction("unaddressable", why, (*_USES, "remove"))
     if next((it.encrypted_clone for it in lineage if it.encrypted_clone is not None), False):
-        yield RbdRestriction("encrypted_clone", encryption.REASON, encryption.NEED_PASSPHRASES)
+        yield RbdRestriction("encrypted_clone", rbd.PASSPHRASE_REASON, rbd.NEED_PASSPHRASES)
     if why := _group(image):
         yield RbdRestriction("group", why, ("remove", "purge"))
     if image.migration:

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from datetime import datetime, timedelta
 from operator import attrgetter
 
-from calamari_agent.rbd.scheduled import TRY
+from calamari_agent.protocol.rbd import TRY
 
 from ...base.clock import from_epoch
 from ...cluster.view import ClusterView

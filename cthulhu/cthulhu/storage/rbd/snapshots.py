@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from typing import Any
 from uuid import uuid4
 
-from calamari_agent.rbd import commands as agent
+from calamari_agent.protocol import rbd as agent
 
 from ...errors import Conflict, listed
 from ...requests.plan import Command, Plan

@@ -1,10 +1,10 @@
-"""Parsing the ids of the API (`calamari_agent.rbd.spec`)."""
+"""Parsing the ids of the API (`calamari_agent.protocol.rbd_spec`)."""
 
 from __future__ import annotations
 
 from urllib.parse import unquote
 
-from calamari_agent.rbd.spec import Spec as Spec
+from calamari_agent.protocol.rbd_spec import Spec as Spec
 
 from ...errors import NotFound
 

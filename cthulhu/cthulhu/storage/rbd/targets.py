@@ -13,10 +13,9 @@ from typing import Any
 
 import msgspec
 
-from calamari_agent.rbd import commands as agent
-from calamari_agent.rbd.encryption import NEED_PASSPHRASES
-from calamari_agent.rbd.program import place_args
-from calamari_agent.secret_rule import hidden_words
+from calamari_agent.protocol import rbd as agent
+from calamari_agent.protocol.rbd import NEED_PASSPHRASES, place_args
+from calamari_agent.protocol.secret_rule import hidden_words
 
 from ...cluster.client_io import Service, service_of
 from ...cluster.command_output import typed

@@ -6,8 +6,8 @@ import re
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from calamari_agent.rbd import formats
-from calamari_agent.rbd.commands import TEMPORARY
+from calamari_agent.protocol import rbd
+from calamari_agent.protocol.rbd import TEMPORARY
 
 from ...errors import Invalid
 from .inventory import OURS, QOS
@@ -55,7 +55,7 @@ def object_size(value: Any) -> int:
 
 def features(names: Collection[str]) -> list[str]:
     """Without those that librbd sets, so that a row's list can be sent back."""
-    if unknown := [each for each in names if each not in formats.FEATURES]:
+    if unknown := [each for each in names if each not in rbd.FEATURES]:
         known = ", ".join(FEATURES)
         raise Invalid(f"There is no feature {unknown[0]!r:.60}: use {known}", field="features")
     for feature, needed in _NEEDS.items():
@@ -71,12 +71,12 @@ def metadata(attributes: Mapping[str, Any]) -> dict[str, str | None]:
         raise Invalid(f"At most {MAX_KEYS} keys can be given at once", field="metadata")
     for key, value in given.items():
         for text in (key, "-" if value is None else value):
-            if not isinstance(text, str) or not 0 < len(text) <= formats.MAX_VALUE:
-                limit = f"1 to {formats.MAX_VALUE} characters"
+            if not isinstance(text, str) or not 0 < len(text) <= rbd.MAX_VALUE:
+                limit = f"1 to {rbd.MAX_VALUE} characters"
                 raise Invalid(f"Keys and values must have {limit}", field="metadata")
         if key.startswith((OURS, QOS)):
             raise Invalid(f"{key} is reserved; limits are set with `qos`", field="metadata")
-        if formats.SECRET.search(key):
+        if rbd.SECRET.search(key):
             why = "Calamari would store its value with the request"
             raise Invalid(f"{key} looks like a secret, and {why}: use `rbd`", field="metadata")
         found[key] = value

@@ -7,7 +7,7 @@ from typing import Annotated, Any
 
 import msgspec
 
-from calamari_agent.s3.policies import without_comments
+from calamari_agent.protocol.s3_policies import without_comments
 
 from ...errors import Invalid
 

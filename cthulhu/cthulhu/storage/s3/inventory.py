@@ -18,7 +18,7 @@ from weakref import WeakKeyDictionary, proxy
 import gevent
 import msgspec
 
-from calamari_agent.s3.packing import unpacked
+from calamari_agent.protocol.packing import unpacked
 
 from ...base.clock import from_epoch, iso
 from ...base.yielding import yielding

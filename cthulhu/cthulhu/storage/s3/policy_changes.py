@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from fnmatch import fnmatchcase
 from typing import Any
 
-from calamari_agent.s3.policies import ANYBODY, Statement, is_public, statements_of
+from calamari_agent.protocol.s3_policies import ANYBODY, Statement, is_public, statements_of
 from calamari_api.resources.bucket import BucketRow
 
 from ...errors import Conflict, Invalid

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import msgspec
 
-from calamari_agent.s3.restrictions import refusal
+from calamari_agent.protocol.s3_restrictions import refusal
 from calamari_api.resources.s3_user import S3Restriction
 
 from ...errors import Conflict

@@ -10,7 +10,7 @@ from typing import Any
 
 import msgspec
 
-from calamari_agent.s3.protection import AGENT, refusal_of
+from calamari_agent.protocol.s3_protection import AGENT, refusal_of
 from calamari_api.resources.preview import Warned
 from calamari_api.resources.s3_user import S3RateLimit, S3UserRow
 

@@ -6,7 +6,7 @@ import shlex
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from calamari_agent.subvolumes.commands import PREFIX
+from calamari_agent.protocol.subvolumes import PREFIX
 from calamari_api.resources.fs_client import FsClientRow
 from calamari_api.resources.preview import Warned
 from calamari_api.resources.subvolume import SubvolumeMount, SubvolumeRow
@@ -20,7 +20,7 @@ from ..cephx.protection import require_unprotected
 from ..cephx.users import NEW_NAME
 from . import inventory
 from .kinds import answers, line, plan
-from .names import Place, place_of
+from .names import SubvolumeId, place_of
 
 PER_JOB = 200
 
@@ -130,7 +130,7 @@ def plan_deauthorize(
     return planned
 
 
-def _mounted_as(view: ClusterView, place: Place, user: str) -> list[FsClientRow] | None:
+def _mounted_as(view: ClusterView, place: SubvolumeId, user: str) -> list[FsClientRow] | None:
     """None: not known, which must not keep anybody from revoking access."""
     try:
         rows = clients.fetch(view).of(place.filesystem)
@@ -150,6 +150,6 @@ def _user(arguments: Mapping[str, Any]) -> str:
     return user
 
 
-def _require_ours(view: ClusterView, place: Place, user: str) -> None:
+def _require_ours(view: ClusterView, place: SubvolumeId, user: str) -> None:
     if objection := inventory.ask(view, "objection", id=str(place), user=user):
         raise ForeignUser(str(objection), field="user")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
-from calamari_agent.subvolumes.changing import CLONING
+from calamari_agent.protocol.subvolumes import CLONING
 from calamari_api.resources.subvolume import SubvolumeRow
 
 from ...errors import Conflict

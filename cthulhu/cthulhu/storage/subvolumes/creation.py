@@ -11,7 +11,7 @@ from ...errors import Conflict, Invalid, NotFound
 from ...requests.plan import Plan
 from . import groups, snapshots
 from .kinds import answers, line, plan
-from .names import NO_GROUP, Place, new_name, place_of
+from .names import NO_GROUP, SubvolumeId, new_name, place_of
 
 _SETTINGS = ("quota_bytes", "mode", "uid", "gid", "data_pool", "namespace_isolated")
 
@@ -26,7 +26,7 @@ def quota_of(attributes: Mapping[str, Any]) -> int | None:
 
 def plan_creation(view: ClusterView, attributes: Mapping[str, Any]) -> Plan:
     group = attributes.get("group") or NO_GROUP
-    place = Place(attributes.get("filesystem", ""), group, new_name(attributes))
+    place = SubvolumeId(attributes.get("filesystem", ""), group, new_name(attributes))
     members = groups.of_filesystem(view, place.filesystem).get(group)
     if members is None:
         raise Invalid(f"{place.filesystem} has no subvolume group {group}", field="group")
@@ -52,7 +52,9 @@ def plan_creation(view: ClusterView, attributes: Mapping[str, Any]) -> Plan:
     )
 
 
-def _settings(view: ClusterView, place: Place, attributes: Mapping[str, Any]) -> dict[str, Any]:
+def _settings(
+    view: ClusterView, place: SubvolumeId, attributes: Mapping[str, Any]
+) -> dict[str, Any]:
     mode = attributes.get("mode") or "755"
     if not isinstance(mode, str) or not re.fullmatch(r"[0-7]{3,4}", mode):
         raise Invalid("Must be three or four octal digits, such as 755", field="mode")
@@ -75,7 +77,7 @@ def _data_pools(view: ClusterView, filesystem: str) -> list[str]:
     return [pool for each in listed if each["name"] == filesystem for pool in each["data_pools"]]
 
 
-def _plan_clone(view: ClusterView, place: Place, attributes: Mapping[str, Any]) -> Plan:
+def _plan_clone(view: ClusterView, place: SubvolumeId, attributes: Mapping[str, Any]) -> Plan:
     for name in _SETTINGS:
         if attributes.get(name) is not None:
             raise Invalid("A clone has that of its snapshot", field=name)

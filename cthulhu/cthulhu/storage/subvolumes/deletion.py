@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from calamari_agent.subvolumes.changing import CLONING
+from calamari_agent.protocol.subvolumes import CLONING
 from calamari_api.common import Deletion
 
 from ...cluster import dependents
@@ -13,15 +13,15 @@ from ...requests.plan import Plan
 from ..confirmation import deletion_of, require_confirmed
 from . import inventory
 from .kinds import answers, line, plan
-from .names import Place
+from .names import SubvolumeId
 from .rows import Details
 
 
-def deletion(view: ClusterView, place: Place) -> Deletion:
+def deletion(view: ClusterView, place: SubvolumeId) -> Deletion:
     return _deletion(view, place, _contents(view, place))
 
 
-def plan_removal(view: ClusterView, place: Place, confirm: object) -> Plan:
+def plan_removal(view: ClusterView, place: SubvolumeId, confirm: object) -> Plan:
     found = _contents(view, place)
     if found.state in CLONING:
         raise Conflict(f"{place} is being cloned: wait for that, or cancel the clone")
@@ -38,14 +38,14 @@ def plan_removal(view: ClusterView, place: Place, confirm: object) -> Plan:
     )
 
 
-def _contents(view: ClusterView, place: Place) -> Details:
+def _contents(view: ClusterView, place: SubvolumeId) -> Details:
     answer = inventory.ask(view, "contents", id=str(place))
     if answer is None:
         raise NotFound.of("subvolume", place)
     return typed(answer, Details)
 
 
-def _deletion(view: ClusterView, place: Place, found: Details) -> Deletion:
+def _deletion(view: ClusterView, place: SubvolumeId, found: Details) -> Deletion:
     count = len(found.snapshots)
     name = f"{place} and {count} snapshot{'' if count == 1 else 's'}" if count else str(place)
     entries = count if count or found.never_written else None

@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from calamari_agent.subvolumes.commands import PREFIX
-from calamari_agent.subvolumes.place import not_serving
+from calamari_agent.protocol.subvolumes import PREFIX, not_serving
 from calamari_api.resources.subvolume_group import SubvolumeGroupRow
 
 from ...cluster import dependents
@@ -18,13 +17,15 @@ from ...requests.plan import Plan
 from ...requests.query_expectations import AnswerHas
 from . import inventory
 from .kinds import plan
-from .names import NO_GROUP, Place, new_name, parts_of
+from .names import NO_GROUP, SubvolumeId, new_name, parts_of
 
 COMMANDS = ("remove",)
 
 
 def rows_of(listed: inventory.Listed) -> list[SubvolumeGroupRow]:
-    places = {Place.of(identifier): count for identifier, count in sorted(listed.groups.items())}
+    places = {
+        SubvolumeId.of(identifier): count for identifier, count in sorted(listed.groups.items())
+    }
     return [
         SubvolumeGroupRow(str(place), place.filesystem, place.group, count)
         for place, count in places.items()
@@ -49,7 +50,7 @@ def of_filesystem(view: ClusterView, filesystem: Any) -> Mapping[str, list[str]]
 
 class SubvolumeGroupRequestFactory(RequestFactory):
     def create(self, attributes: dict[str, Any]) -> Plan:
-        place = Place(attributes.get("filesystem", ""), new_name(attributes))
+        place = SubvolumeId(attributes.get("filesystem", ""), new_name(attributes))
         if place.group in of_filesystem(self.view, place.filesystem):
             raise Conflict(f"{place} exists already", field="name")
         return _plan("Creating", "create_group", "create", place)
@@ -61,7 +62,7 @@ class SubvolumeGroupRequestFactory(RequestFactory):
         return {identifier: list(COMMANDS) for identifier in identifiers}
 
     def apply(self, identifier: str, command: str, arguments: dict[str, Any]) -> Plan:
-        place = Place(*parts_of("subvolume_group", identifier))
+        place = SubvolumeId(*parts_of("subvolume_group", identifier))
         try:
             members = of_filesystem(self.view, place.filesystem).get(place.group)
         except Invalid:
@@ -75,7 +76,7 @@ class SubvolumeGroupRequestFactory(RequestFactory):
         return _plan("Deleting", "remove_group", "rm", place)
 
 
-def _plan(doing: str, verb: str, word: str, place: Place) -> Plan:
+def _plan(doing: str, verb: str, word: str, place: SubvolumeId) -> Plan:
     def lists(group: str, present: bool) -> AnswerHas:
         return AnswerHas((f"{PREFIX} ls", {}), {place.filesystem: {group: []}}, present)
 

@@ -21,9 +21,7 @@ import msgspec
 from gevent.event import Event
 from gevent.pool import Pool
 
-from calamari_agent.subvolumes.changing import CLONING
-from calamari_agent.subvolumes.commands import PREFIX
-from calamari_agent.subvolumes.place import not_serving
+from calamari_agent.protocol.subvolumes import CLONING, PREFIX, not_serving
 from calamari_api.resources.subvolume import SubvolumeRow
 
 from ...base.clock import from_epoch, iso

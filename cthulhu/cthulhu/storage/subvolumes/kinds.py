@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from calamari_agent.subvolumes.commands import PREFIX
+from calamari_agent.protocol.subvolumes import PREFIX
 
 from ...requests.collection import RequestCollection
 from ...requests.kind import Kind
@@ -14,7 +14,7 @@ from ...requests.query_expectations import AnswerHas
 from ...requests.separate_runner import SeparateRunner
 from ...requests.user_request import State
 from . import inventory
-from .names import NO_GROUP, Place
+from .names import NO_GROUP, SubvolumeId
 
 
 class SubvolumeChange(Kind):
@@ -39,7 +39,7 @@ def register(requests: RequestCollection) -> None:
 def plan(
     headline: str,
     verb: str,
-    place: Place,
+    place: SubvolumeId,
     arguments: Mapping[str, Any],
     words: Sequence[str],
     proof: Sequence[AnswerHas],
@@ -55,7 +55,7 @@ def plan(
     )
 
 
-def line(command: str, place: Place, *more: object, **options: object) -> list[str]:
+def line(command: str, place: SubvolumeId, *more: object, **options: object) -> list[str]:
     """`ceph fs <command>` about a subvolume. Options that are None or False are left out."""
     words = ["ceph", "fs", *command.split(), place.filesystem, place.name, *map(str, more)]
     options = {"group_name": place.group != NO_GROUP and place.group, **options}
@@ -67,5 +67,7 @@ def line(command: str, place: Place, *more: object, **options: object) -> list[s
     return words
 
 
-def answers(verb: str, place: Place, value: Any, present: bool = True, **more: Any) -> AnswerHas:
+def answers(
+    verb: str, place: SubvolumeId, value: Any, present: bool = True, **more: Any
+) -> AnswerHas:
     return AnswerHas((f"{PREFIX} {verb}", {"id": str(place), **more}), value, present)

@@ -6,9 +6,9 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from calamari_agent.subvolumes.place import NO_GROUP as NO_GROUP
-from calamari_agent.subvolumes.place import NOT_NAMES
-from calamari_agent.subvolumes.place import Place as Place
+from calamari_agent.protocol.subvolumes import NO_GROUP as NO_GROUP
+from calamari_agent.protocol.subvolumes import NOT_NAMES
+from calamari_agent.protocol.subvolumes import SubvolumeId as SubvolumeId
 
 from ...errors import Invalid, NotFound
 
@@ -25,9 +25,9 @@ def parts_of(resource: str, identifier: str) -> list[str]:
     return parts
 
 
-def place_of(identifier: str) -> Place:
+def place_of(identifier: str) -> SubvolumeId:
     """Of a subvolume. Raises NotFound."""
-    return Place(*parts_of("subvolume", identifier))
+    return SubvolumeId(*parts_of("subvolume", identifier))
 
 
 def new_name(attributes: Mapping[str, Any]) -> str:

@@ -8,7 +8,7 @@ import msgspec
 
 from calamari_api.resources.subvolume import SubvolumeOwner, SubvolumeRow
 
-from .names import Place
+from .names import SubvolumeId
 
 _UUID = r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}"
 _NAMES = re.compile(rf"csi-vol-(?P<kubernetes>{_UUID})|(?P<manila>{_UUID})")
@@ -38,7 +38,7 @@ class Details(msgspec.Struct):
 
 def named(identifier: str) -> SubvolumeRow:
     """The row without details."""
-    place = Place.of(identifier)
+    place = SubvolumeId.of(identifier)
     found = _NAMES.fullmatch(place.name)
     kind = found.lastgroup if found else None
     owner = SubvolumeOwner(kind, found[kind]) if found and kind else None

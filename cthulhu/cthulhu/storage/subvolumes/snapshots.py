@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from calamari_agent.subvolumes.commands import PREFIX
+from calamari_agent.protocol.subvolumes import PREFIX
 from calamari_api.resources.subvolume_snapshot import SubvolumeSnapshotRow
 
 from ...cluster.command_output import typed

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Sequence
 
 import msgspec
 
-from calamari_agent.rbd import commands as agent
+from calamari_agent.protocol import rbd as agent
 from calamari_api.resources.used_by import Dependent, UnknownDependents
 
 from ...cluster.command_output import typed

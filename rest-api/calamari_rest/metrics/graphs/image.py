@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from calamari_agent.rbd_load import SERIES, id_of_component
+from calamari_agent.protocol.rbd_load import SERIES, id_of_component
 from cthulhu.metrics.measures import Scope
 
 from .graph import Graph, Target, pairs

@@ -10,9 +10,9 @@ from pathlib import Path
 from typing import Any
 
 from .. import cap_fixes, programs
+from ..managing import own_caps
 from ..mon_client import MonClient, connection_options
-from ..problems import CommandError
-from ..rbd import caps
+from ..protocol.problems import CommandError
 
 MARK = "calamari_agent"
 """In the metadata of our sessions, which are not counted as clients."""
@@ -27,7 +27,7 @@ def run(client: MonClient, verb: str, filesystem: str, path: str, **more: Any) -
     cap = TO_SET_QUOTAS if verb == "set_quotas" else TO_READ
     task = {"verb": verb, "filesystem": filesystem, "path": path, **more}
     # First, because from Ceph 18 on an MDS does not refuse a key without caps: it ignores it
-    caps.obtain(client, cap, "mds")
+    own_caps.obtain(client, cap, "mds")
     answer = _run(client, task, cap)
     code = answer.get("errno")
     if code is None:

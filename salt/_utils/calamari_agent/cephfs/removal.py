@@ -3,22 +3,15 @@
 from __future__ import annotations
 
 import errno
-from collections.abc import Iterable
 from typing import Any
 
 from ..mon_client import MonClient
 from ..own_commands import Arguments
-from ..problems import CommandError
+from ..protocol.cephfs import is_only_for
+from ..protocol.problems import CommandError
 from . import mount, schedules
 
 NOT_JOINABLE = 1
-
-
-def is_only_for(filesystem: str, pool: str, applications: Iterable[str]) -> bool:
-    """Whether a pool is deleted with the file system. Ceph cannot tell what else is in a pool that
-    somebody brought along, so only those with the names that we and `fs volume create` give."""
-    named = pool in (f"cephfs.{filesystem}.meta", f"cephfs.{filesystem}.data")
-    return named and set(applications) <= {"cephfs"}
 
 
 def fail(client: MonClient, arguments: Arguments) -> None:
@@ -45,7 +38,9 @@ def remove_pool(client: MonClient, arguments: Arguments) -> None:
             continue
         name = pool["pool_name"]
         if not is_only_for(arguments["filesystem"], name, pool["application_metadata"]):
-            raise CommandError(errno.EBUSY, f"Pool {name} is kept: it has got another use")
+            raise CommandError(
+                errno.EBUSY, f"Pool {name} was not deleted: it is now used for something else"
+            )
         client.bytes("osd pool delete", pool=name, pool2=name, yes_i_really_really_mean_it=True)
 
 

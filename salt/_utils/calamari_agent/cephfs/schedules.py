@@ -15,11 +15,10 @@ from typing import Any
 
 from ..mon_client import MonClient
 from ..own_commands import Arguments
-from ..problems import CommandError
+from ..protocol.cephfs import SCHEDULE_MODULE, normalized, spec_of
+from ..protocol.problems import CommandError
 from . import mount
-from .paths import normalized
 
-MODULE = "snap_schedule"
 PREFIX = "scheduled-"
 """The module deletes only snapshots whose names begin with it."""
 DETAILS_TIME = 5.0
@@ -30,12 +29,12 @@ START_TIME = 120.0
 def listed(client: MonClient, arguments: Arguments) -> dict[str, Any]:
     """Of one `filesystem`, or of its one `path`. Units are Ceph's letters."""
     manager = client.json("mgr dump")
-    known = {each["name"]: each for each in manager["available_modules"]}.get(MODULE, {})
+    known = {each["name"]: each for each in manager["available_modules"]}.get(SCHEDULE_MODULE, {})
     running = (
         client.json("mgr metadata", who=manager["active_name"]) if manager["available"] else {}
     )
     answer = {
-        "enabled": MODULE in manager["modules"],
+        "enabled": SCHEDULE_MODULE in manager["modules"],
         "can_run": bool(known.get("can_run")),
         "version": running.get("ceph_version_short", ""),
         "schedules": [],
@@ -56,7 +55,9 @@ def listed(client: MonClient, arguments: Arguments) -> dict[str, Any]:
     except CommandError as error:
         # Ceph 18 keeps the database of a deleted file system open for one of the same name.
         fix = " (fix: restart the manager: ceph mgr fail)" if "disk I/O" in error.message else ""
-        raise CommandError(errno.EIO, f"{MODULE} fails for {name}: {error}{fix}") from error
+        raise CommandError(
+            errno.EIO, f"{SCHEDULE_MODULE} fails for {name}: {error}{fix}"
+        ) from error
     return answer
 
 
@@ -84,7 +85,7 @@ def room(client: MonClient, arguments: Arguments) -> dict[str, Any]:
     """The limit of snapshots, all retentions, and the snapshots of the schedules' directories: of
     all, or at and below `path`."""
     name, top = arguments["filesystem"], arguments["path"]
-    held = _paths(client, name) if MODULE in client.json("mgr dump")["modules"] else {}
+    held = _paths(client, name) if SCHEDULE_MODULE in client.json("mgr dump")["modules"] else {}
     paths = [it for it in held if not top or it.startswith(top.rstrip("/") + "/")]
     random.shuffle(paths)  # if there is no time for all, it is not always the same that are left
     task = {"paths": [top, *paths] if top else paths, "prefix": PREFIX, "seconds": DETAILS_TIME}
@@ -151,16 +152,12 @@ def forget(client: MonClient, filesystem: str) -> None:
     """Before a file system is deleted: the module would apply its schedules to a successor."""
     with contextlib.suppress(CommandError):
         manager = client.json("mgr dump")
-        if MODULE in manager["modules"] and manager["available"]:
+        if SCHEDULE_MODULE in manager["modules"] and manager["available"]:
             for spellings in _paths(client, filesystem).values():
                 for spelling in spellings:
                     client.bytes("fs snap-schedule remove", path=spelling, fs=filesystem)
             # Newer releases close the database of a deleted file system only if it was changed.
             client.bytes("fs snap-schedule deactivate", path="/", fs=filesystem)
-
-
-def spec_of(retention: Mapping[str, int]) -> str:
-    return "".join(f"{count}{letter}" for letter, count in retention.items())
 
 
 def _require_same(client: MonClient, arguments: Arguments) -> None:
@@ -209,5 +206,5 @@ def _paths_once_loaded(client: MonClient, filesystem: str) -> dict[str, Any]:
         except CommandError as error:
             why = error.message
         if time.monotonic() > end:
-            raise CommandError(errno.EIO, f"The module {MODULE} does not answer: {why}")
+            raise CommandError(errno.EIO, f"The module {SCHEDULE_MODULE} does not answer: {why}")
         time.sleep(1)

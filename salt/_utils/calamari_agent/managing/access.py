@@ -11,12 +11,12 @@ from typing import Any
 
 from .. import ceph_conf
 from ..mon_client import MonClient
-from ..problems import AgentError, CommandError
+from ..protocol.problems import AgentError, CommandError, invalid, refusal
+from ..protocol.sealing import seal
 from ..settings import DEFAULT_CLIENT
 from . import cluster_rules, diamond, files, keys, mgr_module, packaged, sealing
 from .host import Host, deploy_user_of
 from .inputs import Document, Ident, Monitors, Uuid
-from .refusals import invalid, refusal
 from .site import all_daemons
 
 CONF = """\
@@ -82,7 +82,7 @@ def give_access(here: Host, fsid: Uuid, host: Ident, public_key: Document) -> di
             manager: keys.obtain(client, manager, keys.DEPLOY_CAPS),
         }
         conf = CONF.format(fsid=fsid, mon_host=monitors_of(client))
-    return {"conf": conf, "sealed": sealing.seal(secrets, public_key)}
+    return {"conf": conf, "sealed": seal(secrets, public_key)}
 
 
 def take_access(host: Host, fsid: Uuid, conf: Document, sealed: Document) -> dict[str, Any]:

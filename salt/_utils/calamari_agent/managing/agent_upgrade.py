@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import logging
 
-from ..problems import AgentError
+from ..protocol.problems import AgentError
 from ..settings import Settings
 from . import durability, lifecycle
 from .host import Host

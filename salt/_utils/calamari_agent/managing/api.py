@@ -9,7 +9,7 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from ..journal import Journal
-from ..problems import AgentError, CommandError, Problem, problem
+from ..protocol.problems import AgentError, CommandError, Problem, problem
 from ..settings import Settings
 from . import (
     access,

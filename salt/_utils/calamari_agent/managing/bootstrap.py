@@ -13,12 +13,11 @@ import time
 from typing import Any
 
 from .. import mon_client
-from ..problems import AgentError
+from ..protocol.problems import AgentError, invalid, refusal
 from ..settings import DEFAULT_CLIENT, FALLBACK_CLIENT
 from . import access, files, keys, lifecycle, packaged, packages, tools
 from .host import Host
 from .inputs import Ident, Monitors, Object, Uuid, Version
-from .refusals import invalid, refusal
 from .site import Daemon, Site, monitor_address, recall, remember
 from .types import TYPES
 from .types.mon import Mon

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import errno
 import hashlib
-import ipaddress
 import json
 import logging
 import socket
@@ -17,11 +16,11 @@ from collections.abc import Mapping
 from typing import Any
 
 from .. import programs
-from ..problems import AgentError
+from ..protocol.hosts import is_loopback
+from ..protocol.problems import AgentError, refusal
 from . import files, tools
 from .host import Host
 from .inputs import Address, Addresses, Count, Ident, Object
-from .refusals import refusal
 from .systemd_units import SystemdUnits, systemctl
 from .units import Unit
 
@@ -120,13 +119,6 @@ def _carbon(address: str, port: int, master: str) -> str:
             errno.EADDRNOTAVAIL,
         )
     return f"{address}:{port}"
-
-
-def is_loopback(address: str) -> bool:
-    try:
-        return ipaddress.ip_address(address).is_loopback
-    except ValueError:
-        return address == "localhost"
 
 
 def _is_this_host(name: str) -> bool:

@@ -8,11 +8,10 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from ..problems import AgentError, CommandError
+from ..protocol.problems import AgentError, CommandError, refusal
 from . import inventory, osd_ids, tools
 from .host import Host
 from .inputs import Device, Light, Switch, Text, Uuid
-from .refusals import refusal
 from .site import all_daemons
 from .storage import devices, guard, scan, writes
 from .storage.guard import Target

@@ -13,7 +13,7 @@ import shutil
 from dataclasses import dataclass
 from pathlib import Path
 
-from .refusals import refusal
+from ..protocol.problems import refusal
 
 
 @dataclass(frozen=True)

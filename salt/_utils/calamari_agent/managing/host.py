@@ -12,10 +12,9 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from .. import ceph_conf, mon_client
-from ..problems import MANAGE, AgentError
+from ..protocol.problems import MANAGE, AgentError, refusal
 from ..settings import Settings
 from . import files
-from .refusals import refusal
 from .supervised_units import SupervisedUnits
 from .systemd_units import SystemdUnits
 from .units import Units

@@ -11,7 +11,7 @@ import uuid
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from .refusals import invalid
+from ..protocol.problems import invalid
 from .types import TYPES
 
 Uuid = str

@@ -17,7 +17,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ..problems import AgentError
+from ..protocol.problems import AgentError
 from ..settings import Settings
 from . import files, osd_layouts
 from .host import Host
@@ -34,7 +34,7 @@ Described = dict[str, Any]
 
 
 @dataclass(frozen=True)
-class Inventory:
+class DiskInventory:
     """`at`: when the disks were read; None: not since the host has booted."""
 
     devices: list[Described]
@@ -43,13 +43,13 @@ class Inventory:
     error: str
 
 
-def known(settings: Settings) -> Inventory:
+def known(settings: Settings) -> DiskInventory:
     """The cached inventory."""
     kept = _kept(settings)
     layouts = [layout for layout, _ in kept.get("layouts", {}).values()]
     if kept.get("fingerprint", [None])[0] != scan.boot_id():  # device names change on reboot
-        return Inventory([], layouts, None, "")
-    return Inventory(kept["devices"], layouts, kept["at"], kept["error"])
+        return DiskInventory([], layouts, None, "")
+    return DiskInventory(kept["devices"], layouts, kept["at"], kept["error"])
 
 
 def refresh(settings: Settings) -> None:

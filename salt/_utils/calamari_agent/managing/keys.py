@@ -6,7 +6,7 @@ import errno
 from collections.abc import Mapping
 
 from ..mon_client import MonClient
-from ..problems import CommandError
+from ..protocol.problems import CommandError
 
 DEPLOY_CAPS = {"mon": "allow *", "mgr": "allow *"}
 """For the user that deploys daemons: it has no OSD caps, but can create any other user."""

@@ -17,12 +17,11 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from ..problems import AgentError, CommandError
+from ..protocol.problems import AgentError, CommandError, invalid, refusal
 from . import cluster_rules, disks, files, firewalld, keys, packaged
 from .daemon_type import DaemonType
 from .host import Host
 from .inputs import DaemonName, Ident, Object, Switch, Text, TypeName, Uuid
-from .refusals import invalid, refusal
 from .site import Daemon, Site, forget, recall, remember
 from .types import TYPES
 

@@ -12,7 +12,7 @@ import os
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from ..problems import CommandError
+from ..protocol.problems import CommandError
 from . import keys, tools
 from .osd_ids import Order
 from .storage import writes
@@ -21,7 +21,7 @@ from .storage.guard import Target
 
 
 @dataclass(frozen=True)
-class Place:
+class VolumeSpec:
     """Where one volume of an OSD goes: `size` bytes of a device, else 1/`slots` of it."""
 
     target: Target
@@ -29,7 +29,9 @@ class Place:
     slots: int = 1
 
 
-def create_volumes(order: Order, places: Mapping[str, Place], encrypted: bool) -> dict[str, Device]:
+def create_volumes(
+    order: Order, places: Mapping[str, VolumeSpec], encrypted: bool
+) -> dict[str, Device]:
     """By role. They are tagged at creation, so that a rollback finds them."""
     tags = {
         "ceph.osd_fsid": order.uuid,

@@ -14,16 +14,13 @@ from pathlib import Path
 from typing import Any
 
 from ..mon_client import MonClient
-from ..problems import CommandError
-from . import digest as digests
+from ..protocol.hosts import BACKEND_OPTION, MGR_MODULE, report_digest
+from ..protocol.problems import CommandError, invalid, refusal
 from . import files, sealing
 from .host import Host
 from .inputs import Document, Object, Text, Uuid
-from .refusals import invalid, refusal
 
-NAME = "calamari"
 MODULES = Path("/usr/share/ceph/mgr")
-BACKEND = "mgr/orchestrator/orchestrator"
 LOADED_WITHIN = 120.0
 NOT_YET = (
     errno.EINVAL,
@@ -41,7 +38,9 @@ def digest(host: Host, fsid: str) -> str:
     """The hash of the module installed for this cluster; empty if there is none."""
     if not _mark(host, fsid).exists():
         return ""
-    return digests.of({path.name: path.read_text() for path in (MODULES / NAME).glob("*.py")})
+    return report_digest(
+        {path.name: path.read_text() for path in (MODULES / MGR_MODULE).glob("*.py")}
+    )
 
 
 def put_module(host: Host, fsid: Uuid, code: Object) -> dict[str, Any]:
@@ -57,7 +56,7 @@ def put_module(host: Host, fsid: Uuid, code: Object) -> dict[str, Any]:
             errno.ENOENT,
         )
     with host.lock("mgr-module"):
-        place = files.make_directory(MODULES / NAME, mode=0o755)
+        place = files.make_directory(MODULES / MGR_MODULE, mode=0o755)
         for name in sorted(code, key=lambda name: name == "module.py"):  # module.py goes last
             files.write(place / name, code[name], mode=0o644)
         for path in place.iterdir():
@@ -73,7 +72,7 @@ def remove_module(host: Host, fsid: Uuid) -> dict[str, Any]:
     mark = _mark(host, fsid)
     with host.lock("mgr-module"):
         if list(mark.parent.glob("*")) == [mark]:
-            files.remove(MODULES / NAME)
+            files.remove(MODULES / MGR_MODULE)
         files.remove(mark)
     return {}
 
@@ -84,13 +83,13 @@ def enable_module(host: Host, fsid: Uuid, link: Document) -> dict[str, Any]:
     target["host"] = target["host"] or host.settings.master
     with host.connect(fsid) as client:
         before = client.json("mgr dump")
-        if NAME in before["modules"]:
-            client.bytes("mgr module disable", module=NAME)
+        if MGR_MODULE in before["modules"]:
+            client.bytes("mgr module disable", module=MGR_MODULE)
         force = "--force" if _is_before_quincy(client) else True
-        client.bytes("mgr module enable", module=NAME, force=force)
+        client.bytes("mgr module enable", module=MGR_MODULE, force=force)
         _connect(client, before["active_gid"], json.dumps(target).encode())
         # Without force the monitors take only the backends that come with Ceph
-        client.bytes("config set", who="mgr", name=BACKEND, value=NAME, force=True)
+        client.bytes("config set", who="mgr", name=BACKEND_OPTION, value=MGR_MODULE, force=True)
     return {}
 
 
@@ -114,7 +113,9 @@ def _connect(client: MonClient, former: int, link: bytes) -> None:
 
 def _require_loaded(managers: dict[str, Any]) -> None:
     """Raises AgentError (`module_not_loaded`)."""
-    found = next((each for each in managers["available_modules"] if each["name"] == NAME), None)
+    found = next(
+        (each for each in managers["available_modules"] if each["name"] == MGR_MODULE), None
+    )
     if found is not None and not found["can_run"]:
         raise refusal(
             "module_not_loaded",
@@ -127,13 +128,15 @@ def disable_module(host: Host, fsid: Uuid, backend: Text) -> dict[str, Any]:
     """Disable it and delete its settings. `backend`: the previous one, or empty."""
     with host.connect(fsid) as client:
         for option in client.json("config dump"):
-            is_backend = (option["name"], option["value"]) == (BACKEND, NAME)
+            is_backend = (option["name"], option["value"]) == (BACKEND_OPTION, MGR_MODULE)
             if is_backend and backend:
-                client.bytes("config set", who="mgr", name=BACKEND, value=backend, force=True)
-            elif is_backend or option["name"].startswith(f"mgr/{NAME}/"):
+                client.bytes(
+                    "config set", who="mgr", name=BACKEND_OPTION, value=backend, force=True
+                )
+            elif is_backend or option["name"].startswith(f"mgr/{MGR_MODULE}/"):
                 client.bytes("config rm", who=option["section"], name=option["name"])
-        client.bytes("mgr module disable", module=NAME)
-        client.bytes("config-key rm", key=f"mgr/{NAME}/link")
+        client.bytes("mgr module disable", module=MGR_MODULE)
+        client.bytes("config-key rm", key=f"mgr/{MGR_MODULE}/link")
     return {}
 
 

@@ -9,6 +9,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+from ..protocol.sealing import seal
 from . import files, keys, sealing, tools
 from .host import Host
 from .inputs import Document, Ident, Uuid
@@ -23,7 +24,7 @@ def give_peer(
     with _rbd(host, fsid) as (rbd, _):
         rbd("enable", pool, mode)
         token = rbd("peer", "bootstrap", "create", "--site-name", site, pool)
-    return {"sealed": sealing.seal({"token": token}, public_key)}
+    return {"sealed": seal({"token": token}, public_key)}
 
 
 def take_peer(

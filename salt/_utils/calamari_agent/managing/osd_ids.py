@@ -13,9 +13,8 @@ from dataclasses import dataclass
 from typing import Any
 
 from ..mon_client import MonClient
-from ..problems import CommandError
+from ..protocol.problems import CommandError, refusal
 from .host import Host
-from .refusals import refusal
 
 
 @dataclass(frozen=True)

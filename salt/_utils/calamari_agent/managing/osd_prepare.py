@@ -5,10 +5,10 @@ from __future__ import annotations
 import errno
 from collections.abc import Mapping
 
+from ..protocol.problems import invalid, refusal
 from . import disks, files, keys, lvm, osd_ids
-from .lvm import Place
+from .lvm import VolumeSpec
 from .osd_ids import Order
-from .refusals import invalid, refusal
 from .site import Daemon, Site
 from .storage import guard, scan, writes
 from .storage.devices import Device
@@ -19,7 +19,11 @@ SMALLEST = 5 * 10**9
 
 
 def prepare(
-    order: Order, places: Mapping[str, Place], method: str, encrypted: bool, replaces: str | None
+    order: Order,
+    places: Mapping[str, VolumeSpec],
+    method: str,
+    encrypted: bool,
+    replaces: str | None,
 ) -> int:
     """Return the OSD's id. Raises AgentError or CommandError after rolling back.
 
@@ -69,7 +73,11 @@ def _is_whole(storage: Storage, parts: list[Device]) -> bool:
 
 
 def _make_room(
-    order: Order, storage: Storage, places: Mapping[str, Place], method: str, replaces: str | None
+    order: Order,
+    storage: Storage,
+    places: Mapping[str, VolumeSpec],
+    method: str,
+    replaces: str | None,
 ) -> dict[str, Device]:
     """The devices by role. Runs the guard's checks early, before an id is allocated."""
     devices = {role: guard.resolve(storage, place.target) for role, place in places.items()}
@@ -86,7 +94,7 @@ def _make_room(
     return devices
 
 
-def _admit(order: Order, role: str, device: Device, place: Place, method: str) -> None:
+def _admit(order: Order, role: str, device: Device, place: VolumeSpec, method: str) -> None:
     if method == "raw":
         guard.admit(device)
     else:

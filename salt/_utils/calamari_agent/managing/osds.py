@@ -11,13 +11,12 @@ from __future__ import annotations
 import errno
 from typing import Any
 
-from ..problems import AgentError, CommandError
+from ..protocol.problems import AgentError, CommandError, invalid, refusal
 from . import inventory, lifecycle, osd_ids, osd_prepare
 from .host import Host
 from .inputs import Count, Device, Ident, Object, OsdId, Switch, Text, Uuid
-from .lvm import Place
+from .lvm import VolumeSpec
 from .osd_ids import Order
-from .refusals import invalid, refusal
 from .site import Daemon, Site
 from .storage import scan
 from .storage.guard import Target
@@ -53,7 +52,7 @@ def create_osd(
     """
     known = identities or {}
     places = {
-        role: Place(Target(path, known.get(path)), size, shares or 1)
+        role: VolumeSpec(Target(path, known.get(path)), size, shares or 1)
         for role, path, size, shares in (
             ("block", data, None, slots),
             ("db", db, db_size, 1),

@@ -15,9 +15,9 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from .. import admin_socket
+from ..protocol.problems import refusal
 from . import files, osd_directory
 from .host import Host
-from .refusals import refusal
 from .systemd_units import SystemdUnits, reset_failed, show, state_of, systemctl
 from .units import STOPPED, UnitState
 

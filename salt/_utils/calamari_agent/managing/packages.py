@@ -18,12 +18,12 @@ from pathlib import Path
 from typing import Any
 
 from .. import programs
-from ..problems import AgentError
+from ..protocol.hosts import is_of_ceph
+from ..protocol.problems import AgentError, refusal
 from ..settings import Settings
 from . import files, tools
 from .host import Host
 from .inputs import TypeNames, Version
-from .refusals import refusal
 from .types import TYPES
 
 DATABASES = ("/var/lib/dpkg/status", "/var/lib/rpm/rpmdb.sqlite", "/var/lib/rpm/Packages")
@@ -129,11 +129,6 @@ def install(host: Host, types: TypeNames, version: Version | None = None) -> dic
             with _nothing_enabled():
                 (_apt if shutil.which("apt-get") else _dnf)(types, version, there)
     return {"packages": installed(host.settings)}
-
-
-def is_of_ceph(name: str) -> bool:
-    """Whether a package has Ceph's own version."""
-    return name.startswith(("ceph-", "radosgw", "rbd-")) and name != "ceph-iscsi"
 
 
 def numbers(version: str) -> list[int]:

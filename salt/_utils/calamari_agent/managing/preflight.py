@@ -10,12 +10,11 @@ import time
 from pathlib import Path
 from typing import Any
 
-from ..problems import AgentError
+from ..protocol.problems import AgentError, refusal
 from . import files, lifecycle
 from .daemon_type import CEPH_PORTS
 from .host import Host
 from .inputs import Count, Monitors, Number, Peers
-from .refusals import refusal
 from .site import monitor_address
 
 MAX_CLOCK_LAG = 1.0

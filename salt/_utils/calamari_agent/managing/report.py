@@ -8,7 +8,8 @@ from pathlib import Path
 from typing import Any
 
 from .. import daemons, programs
-from ..problems import AgentError
+from ..protocol import hosts
+from ..protocol.problems import AgentError
 from ..settings import Settings
 from . import blocked_ports, digest, facts, inventory, kv_store, mgr_module, packaged, packages
 from .access import is_ours
@@ -43,7 +44,7 @@ def of(host: Host, found: daemons.Found | None = None) -> Report:
         "disks_at": disks.at,
         "disks_error": disks.error,
     }
-    report["digest"] = digest.of(report)
+    report["digest"] = hosts.report_digest(report)
     digest.keep(settings, report["digest"])
     return report
 
@@ -116,7 +117,7 @@ def _ours(site: Site, unit: UnitState, service: Report | None) -> Report:
         "version": version,
         "ports": site.ports,
         "address": daemon.address,
-        "options": digest.of(dict(daemon.options)),
+        "options": hosts.report_digest(dict(daemon.options)),
         "uuid": daemon.options.get("uuid") if daemon.type == "osd" else None,
         "why": _why(site, unit),
     }

@@ -16,9 +16,9 @@ from typing import TYPE_CHECKING, Any
 from .. import admin_socket, programs
 from ..ceph_conf import ClusterConf
 from ..mon_client import MonClient
+from ..protocol.problems import invalid
 from . import files
 from .host import Host
-from .refusals import invalid
 from .types import TYPES
 from .units import Unit, UnitState
 

@@ -5,12 +5,12 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from ..problems import AgentError
+from ..protocol import hosts
+from ..protocol.problems import AgentError, refusal
 from . import packages
 from .host import Host
 from .inputs import Switch, TypeNames, Version
 from .packages import numbers
-from .refusals import refusal
 
 
 def versions(host: Host) -> dict[str, Any]:
@@ -31,7 +31,7 @@ def install(
     packages on this host. Raises AgentError (`upgrade_needed`)."""
     if not or_newer or version is None:
         return packages.install(host, types, version)
-    needed = [name for name in packages.names_of(types, some=False) if packages.is_of_ceph(name)]
+    needed = [name for name in packages.names_of(types, some=False) if hosts.is_of_ceph(name)]
     there = _installed(host)
     desired = max([version, *there.values()], key=numbers)
     if needed and not _same_release(desired, version):
@@ -62,7 +62,7 @@ def _upgrade_needed(found: str, running: str, newer: str) -> AgentError:
 
 def _installed(host: Host) -> dict[str, str]:
     found = packages.installed(host.settings)
-    return {name: version for name, version in found.items() if packages.is_of_ceph(name)}
+    return {name: version for name, version in found.items() if hosts.is_of_ceph(name)}
 
 
 def _offered(there: dict[str, str], names: list[str], strict: bool = False) -> list[str]:

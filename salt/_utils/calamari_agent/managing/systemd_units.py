@@ -8,8 +8,8 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from .. import programs
+from ..protocol.problems import refusal
 from . import files
-from .refusals import refusal
 from .units import CRASH_WINDOW, STOP_LIMIT, STOPPED, Unit, Units, UnitState
 
 TEXT = """\

@@ -6,8 +6,8 @@ import errno
 from collections.abc import Mapping, Sequence
 
 from .. import programs
+from ..protocol.problems import refusal
 from . import files
-from .refusals import refusal
 
 
 def run(

@@ -7,7 +7,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 
-from .refusals import refusal
+from ..protocol.problems import refusal
 
 CRASH_WINDOW = 30
 """Minutes in which the crashes of a daemon are counted."""

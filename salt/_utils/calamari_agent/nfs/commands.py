@@ -9,11 +9,12 @@ from __future__ import annotations
 import errno
 from typing import Any
 
-from ..answers import contains
 from ..mon_client import MonClient
 from ..own_commands import Arguments, commands_of
-from ..problems import CommandError
-from . import gateways, module, pool, rules
+from ..protocol import nfs_rules
+from ..protocol.answers import contains
+from ..protocol.problems import CommandError
+from . import gateways, module, pool
 
 
 def _list(client: MonClient, arguments: Arguments) -> Any:
@@ -66,14 +67,16 @@ def _create(client: MonClient, arguments: Arguments) -> None:
     given["readonly"] = access["read_only"]
     if access["clients"]:
         given["client_addr"] = access["clients"]
-    given["squash"] = rules.squash_word(access)
+    given["squash"] = nfs_rules.squash_word(access)
     if _at_pseudo_path(client, wanted) is None:
         try:
             module.ask(client, f"export create {'cephfs' if 'fsname' in given else 'rgw'}", **given)
         except CommandError as error:
             raise _explained(error, wanted["path"]) from error
     made = _at_pseudo_path(client, wanted)
-    if not (made and contains(module.facts_of(made), wanted) and rules.access_of(made) == access):
+    if not (
+        made and contains(module.facts_of(made), wanted) and nfs_rules.access_of(made) == access
+    ):
         raise CommandError(errno.EEXIST, f"Another export has taken {wanted['pseudo_path']}")
 
 
@@ -91,11 +94,11 @@ def _update(client: MonClient, arguments: Arguments) -> None:
     export = _at_pseudo_path(client, planned)
     if export is None or not contains(module.facts_of(export), planned):
         raise _changed_meanwhile(planned)
-    held, before = rules.access_of(export), arguments["before"]
-    more = {"rules": rules.rules_of(export)} if "rules" in before else {}
+    held, before = nfs_rules.access_of(export), arguments["before"]
+    more = {"rules": nfs_rules.rules_of(export)} if "rules" in before else {}
     if held != access and held | more != before:
         raise _changed_meanwhile(planned)
-    changed = rules.with_access(export, access)
+    changed = nfs_rules.with_access(export, access)
     if not planned["filesystem"]:
         _apply_with_restart(client, planned, changed if held != access else None)
     elif held != access:
@@ -120,7 +123,7 @@ def _apply_with_restart(
             module.apply(client, planned["nfs_cluster"], export)
         except CommandError:
             stored = _at_pseudo_path(client, planned)
-            if not (stored and rules.rules_of(stored) == rules.rules_of(export)):
+            if not (stored and nfs_rules.rules_of(stored) == nfs_rules.rules_of(export)):
                 raise
     pool.reload_gateways(client, planned["nfs_cluster"])
 

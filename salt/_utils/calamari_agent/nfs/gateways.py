@@ -6,7 +6,7 @@ import contextlib
 from typing import Any
 
 from ..mon_client import MonClient, decoded
-from ..problems import CommandError
+from ..protocol.problems import CommandError
 from . import module
 
 _STATES = {1: "running", 2: "starting", 0: "stopped", -1: "error"}

@@ -9,9 +9,9 @@ import time
 from typing import Any
 
 from ..mon_client import MonClient, decoded
-from ..problems import CommandError
-from .rules import Export as Export
-from .rules import access_of, rules_of, security_of
+from ..protocol.nfs_rules import Export as Export
+from ..protocol.nfs_rules import access_of, rules_of, security_of
+from ..protocol.problems import CommandError
 
 START_SECONDS = 90
 

@@ -7,10 +7,10 @@ import json
 from typing import Any
 
 from .. import cap_fixes, programs
+from ..managing import own_caps
 from ..managing.types.nfs import POOL
 from ..mon_client import MonClient
-from ..problems import CommandError, problem
-from ..rbd import caps
+from ..protocol.problems import CommandError, problem
 
 CAP = f"allow r pool={POOL}"
 SECONDS = 12
@@ -41,7 +41,7 @@ def _rados(client: MonClient, *words: str) -> str:
         return programs.run(client.tools.command(argv), limit=SECONDS, dies_with_us=True)
 
     done = run()
-    if _is_denied(done) and caps.obtain(client, CAP):
+    if _is_denied(done) and own_caps.obtain(client, CAP):
         done = run()
     if _is_denied(done):
         who = client.credentials.client

@@ -15,28 +15,34 @@ import zlib
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
-from ..answers import contains
 from ..containers.object_reader import Read
-from ..maps import compact
+from ..managing import own_caps
 from ..mon_client import MonClient, Reply
 from ..objects import reader_of
-from ..problems import CommandError
+from ..protocol import rbd
+from ..protocol.answers import contains
+from ..protocol.maps import compact
+from ..protocol.problems import CommandError
+from ..protocol.rbd import (
+    CHANGE,
+    DONE_BY,
+    FLATTEN,
+    MAKE,
+    QUERY,
+    RENAME,
+    ROLLBACK,
+    ROLLING_BACK,
+    STATE,
+    TEMPORARY,
+    USAGE_LIMIT,
+    WATCHERS,
+)
 from . import caps, encryption, images, object_map, program
 from .formats import Row
 from .unreadable import Causes
 
-STATE, WATCHERS, QUERY = "calamari rbd state", "calamari rbd watchers", "calamari rbd query"
-CHANGE, MAKE, ROLLBACK = "calamari rbd change", "calamari rbd make", "calamari rbd rollback"
-RENAME, FLATTEN = "calamari rbd rename", "calamari rbd flatten"
-DONE_BY = "calamari.request"
-"""Metadata: the token of the request that made the image, or last rolled it back."""
-ROLLING_BACK = "calamari.rollback"
-"""Metadata: `<image id>@<snapshot>`, while a rollback is unfinished. Clones inherit metadata."""
-TEMPORARY = "calamari-unfinished-"
-"""An image has this name and a token until it is whole."""
 WATCH_TIMEOUT = 40.0
 """Seconds within which OSDs drop the watch of a killed client, such as our own last attempt."""
-USAGE_LIMIT = 100.0
 _WATCHER = re.compile(r"watcher=(?:v[12]:|any:)?(\S+) (\S+) cookie=")
 
 Arguments = Mapping[str, Any]
@@ -60,7 +66,7 @@ def state(client: MonClient, image: Arguments) -> Row | None:
         if code not in (0, errno.ENOENT):
             # A change follows, so an operator is asked for its cap at once
             cause = Causes(client, read, caps.TO_CHANGE).of(image["pool_id"], code)
-            if cause["code"] == "no_change_caps" and caps.obtain(client, caps.TO_LIST):
+            if cause["code"] == "no_change_caps" and own_caps.obtain(client, caps.TO_LIST):
                 return state(client, image)
             raise CommandError.from_problem(code, cause)
         rows = images.Describer(client, read, {image["pool_id"]: image["pool"]}).rows(found)
@@ -76,7 +82,7 @@ def watchers(client: MonClient, image: Arguments) -> list[Row]:
 
 
 def _watchers_of(client: MonClient, image: Arguments, name: str) -> list[Row]:
-    place = program.place_args(image["pool"], image["namespace"])
+    place = rbd.place_args(image["pool"], image["namespace"])
     listed = program.query(client, "rados", [*place, "listwatchers", name])
     lines = str(listed or "").splitlines()
     found = [_WATCHER.match(line) for line in lines]
@@ -133,7 +139,7 @@ def _remove_stray_ids(client: MonClient, image: Arguments, names: list[str]) -> 
         found = read([Read(image["pool_id"], image["namespace"], it, None, 256) for it in others])
     for at, name in enumerate(others):
         if found[at].data[4:] == image["id"].encode():
-            place = program.place_args(image["pool"], image["namespace"])
+            place = rbd.place_args(image["pool"], image["namespace"])
             program.query(client, "rados", [*place, "rm", name])
 
 
@@ -185,7 +191,7 @@ def _readable(client: MonClient, arguments: Arguments) -> Row:
 def _change_checked(client: MonClient, arguments: Arguments, verb: str, *more: str) -> None:
     """An earlier step may have taken hours, in which the name has passed to another image."""
     row = _readable(client, arguments)
-    place = program.place_args(arguments["image"]["pool"], row["namespace"])
+    place = rbd.place_args(arguments["image"]["pool"], row["namespace"])
     words = [*verb.split(), *place, f"--image={row['name']}", *more]
     program.change(client, words, limit=arguments.get("limit"))
 
@@ -198,7 +204,7 @@ def make(client: MonClient, arguments: Arguments) -> None:
         if existing.get("metadata", {}).get(DONE_BY) == token:
             return
         raise CommandError(errno.EEXIST, f"There is an image {target['name']} already")
-    place = program.place_args(target["pool"], target["namespace"])
+    place = rbd.place_args(target["pool"], target["namespace"])
     name = TEMPORARY + token
     temporary = [*place, f"--image={name}"]
     _remove_temporary(client, target, name)
@@ -211,7 +217,7 @@ def make(client: MonClient, arguments: Arguments) -> None:
         program.change(client, [*arguments["args"], f"{option}={name}"])
         for key, value in {**arguments["metadata"], DONE_BY: token}.items():
             program.change(client, ["image-meta", "set", *temporary, "--", key, value])
-        destination = program.place_args(target["pool"], target["namespace"], "dest-")
+        destination = rbd.place_args(target["pool"], target["namespace"], "dest-")
         program.change(client, ["rename", *temporary, *destination, f"--dest={target['name']}"])
     except CommandError:
         _remove_temporary(client, target, name)
@@ -225,14 +231,14 @@ def _remove_temporary(client: MonClient, target: Arguments, name: str) -> None:
         _remove_stray_ids(client, image, [target["name"]])
         if not row["error"]:
             _require_unused(client, image)
-    place = program.place_args(target["pool"], target["namespace"])
+    place = rbd.place_args(target["pool"], target["namespace"])
     program.change(client, ["rm", *place, f"--image={name}"], [errno.ENOENT])
 
 
 def rollback(client: MonClient, arguments: Arguments) -> None:
     """Nothing in an image shows that a rollback has stopped half-way, so its metadata does."""
     image, token = arguments["image"], arguments["token"]
-    named = [*program.place_args(image["pool"], image["namespace"]), f"--image={image['name']}"]
+    named = [*rbd.place_args(image["pool"], image["namespace"]), f"--image={image['name']}"]
     with _exclusive(client, image["id"]):
         row = state(client, image)
         if not contains(row, {"metadata": {DONE_BY: token}}):
@@ -274,7 +280,7 @@ def _check_operation(client: MonClient, arguments: Arguments, row: Row | None) -
     image, operation = arguments["image"], arguments.get("operation")
     if operation == "remove" and "group" in row:
         raise CommandError(errno.EMLINK, f"Image {image['name']} was added to a group meanwhile")
-    if operation in encryption.NEED_PASSPHRASES and row.keys() & {"parent", "by_librbd"}:
+    if operation in rbd.NEED_PASSPHRASES and row.keys() & {"parent", "by_librbd"}:
         encryption.require_one_key(client, image, arguments.get("snapshot", {}).get("name"))
 
 

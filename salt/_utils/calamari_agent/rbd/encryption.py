@@ -11,20 +11,19 @@ from collections.abc import Mapping
 from typing import Any
 
 from ..mon_client import MonClient
-from ..problems import CommandError
+from ..protocol import rbd
+from ..protocol.problems import CommandError
+from ..protocol.rbd import PASSPHRASE_REASON
 from . import program
 
 CLONE_MAGIC = b"RBDL\xba\xbe"
-NEED_PASSPHRASES = ("shrink", "flatten", "copy")
-REASON = (
-    "It is encrypted with another key than the data that it inherits, which would become "
-    "unreadable. Flatten or shrink it with `rbd` and its passphrases"
-)
 
 
 def require_one_key(client: MonClient, image: Mapping[str, Any], snapshot: str | None) -> None:
     """Asks librbd, which unlike the list also reads snapshots and parents. Raises CommandError."""
-    place = program.place_args(image["pool"], image["namespace"])
+    place = rbd.place_args(image["pool"], image["namespace"])
     named = [*place, f"--image={image['name']}", *([f"--snap={snapshot}"] if snapshot else [])]
     if program.first_bytes(client, named, len(CLONE_MAGIC)) == CLONE_MAGIC:
-        raise CommandError(errno.EINVAL, f"Image {image['name']} was left as it is. {REASON}")
+        raise CommandError(
+            errno.EINVAL, f"Image {image['name']} was left as it is. {PASSPHRASE_REASON}"
+        )

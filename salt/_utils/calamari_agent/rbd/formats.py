@@ -7,29 +7,21 @@ and whatever is not known raises UnknownFormat.
 from __future__ import annotations
 
 import functools
-import re
 import socket
 import struct
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ..secret_rule import HIDDEN, is_secret
+from ..protocol.rbd import FEATURES, MAX_METADATA, MAX_VALUE
+from ..protocol.secret_rule import HIDDEN, is_secret
 
 Row = dict[str, Any]
 
-FEATURES = (
-    *("layering", "striping", "exclusive-lock", "object-map", "fast-diff", "deep-flatten"),
-    *("journaling", "data-pool", "operations", "migrating", "non-primary", "dirty-cache"),
-)
 SNAPSHOT_KINDS = ("user", "group", "trash", "mirror")
 TRASH_SOURCES = ("user", "mirroring", "migration", "removing", "user_parent")
 MIGRATION_STATES = ("error", "preparing", "prepared", "executing", "executed", "aborting")
 MIRROR_MODES = ("disabled", "image", "pool", "init-only")
 OBJECT_MAP_HEADER = 18
-MAX_METADATA, MAX_VALUE = 256, 1024
-"""Entries of an image, and characters of each. Whoever may write the image chooses them."""
-SECRET = re.compile(r"/dek$|passphrase|password|secret", re.IGNORECASE)
-"""Keys that cannot be set through Calamari."""
 _BASICS = struct.Struct("<QQB")
 _PLAIN = frozenset(
     b"features size order snap_seq object_prefix access_timestamp modify_timestamp".split()

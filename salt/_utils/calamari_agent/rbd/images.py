@@ -15,7 +15,8 @@ from dataclasses import dataclass, field
 from ..containers.object_reader import Found, Read
 from ..mon_client import MonClient
 from ..objects import ReadObjects
-from ..problems import CommandError, error_text
+from ..protocol import rbd
+from ..protocol.problems import CommandError, error_text
 from . import encryption, formats, program
 from .formats import Decoder, Row, UnknownFormat
 
@@ -165,7 +166,7 @@ class Describer:
         if self._librbd_seconds > LIBRBD_BUDGET:
             raise CommandError(errno.EAGAIN, "not asked yet")
         began = time.monotonic()
-        place = program.place_args(self._pools[entry.pool], entry.namespace)
+        place = rbd.place_args(self._pools[entry.pool], entry.namespace)
         image = [*place, f"--image-id={entry.id}" if entry.id else f"--image={entry.name}"]
         try:
             info = program.query(self._client, "rbd", ["info", "--format=json", *image])
@@ -224,7 +225,7 @@ def _add(row: Row, read: Read, found: Found) -> None:
         return
     elif read.name == _GROUPS:
         name = found.omap.get(f"id_{row['group']['id']}".encode(), b"")[4:]
-        row["group"]["name"] = name[: formats.MAX_VALUE].decode(errors="replace") or None
+        row["group"]["name"] = name[: rbd.MAX_VALUE].decode(errors="replace") or None
     elif read.name.endswith(_FIRST_OBJECT):
         row["encrypted_clone"] = found.data == encryption.CLONE_MAGIC
     elif read.length:

@@ -18,9 +18,10 @@ from typing import Any
 
 from .. import programs
 from ..containers.object_reader import Read
-from ..maps import compact
+from ..managing import own_caps
 from ..mon_client import MonClient
 from ..objects import ReadObjects, reader_of
+from ..protocol.maps import compact
 from . import caps, formats, images
 from .formats import Row, UnknownFormat
 from .images import Entry
@@ -50,7 +51,7 @@ def changes(
         if (kept := json.loads(path.read_bytes()))["token"] == since:
             sent = kept
     listing = _list(client, pools, sent["sums"], full, touched)
-    if listing.is_denied and caps.obtain(client, caps.TO_LIST):
+    if listing.is_denied and own_caps.obtain(client, caps.TO_LIST):
         listing = _list(client, pools, sent["sums"], full, touched)
     token = sent["token"]
     if token is None or listing.sums != sent["sums"]:

@@ -15,19 +15,20 @@ from typing import NamedTuple
 from ..containers.object_reader import Read
 from ..mon_client import MonClient
 from ..objects import ReadObjects, reader_of
-from ..problems import CommandError
+from ..protocol import rbd
+from ..protocol.problems import CommandError
+from ..protocol.rbd import COPIES, SCHEDULE
 from . import images, mirror_schedules
 from .commands import Arguments, _command
 from .formats import Decoder, Row, UnknownFormat
 
-COPIES, SCHEDULE = "calamari rbd mirror copies", "calamari rbd mirror schedule"
 REPLAYING, RX_ONLY = 4, 0
 _COPY_TIME = re.compile(r'"local_snapshot_timestamp":\s*(\d{1,10})\b')
 """When the primary took the last snapshot that is copied completely. The time of the copy's own
 snapshot is later: that is when copying began."""
 
 Omap = Mapping[bytes, bytes]
-Place = tuple[int, str]
+PoolNamespace = tuple[int, str]
 
 
 class Status(NamedTuple):
@@ -66,14 +67,16 @@ def copies(client: MonClient, arguments: Arguments) -> Row:
     return {"images": rows, "unread": unread}
 
 
-def _mirroring_objects(read: ReadObjects, pools: list[int], unread: list[str]) -> dict[Place, Omap]:
+def _mirroring_objects(
+    read: ReadObjects, pools: list[int], unread: list[str]
+) -> dict[PoolNamespace, Omap]:
     places = []
     for at, names in enumerate(read([Read(it, "", "rbd_namespace", "name_") for it in pools])):
         if names.code in (0, errno.ENOENT):
             places += [(pools[at], key[5:].decode(errors="replace")) for key in (b"", *names.omap)]
         else:
             unread.append(f"{pools[at]}/")
-    omaps: dict[Place, Omap] = {}
+    omaps: dict[PoolNamespace, Omap] = {}
     for at, found in enumerate(read([Read(*place, "rbd_mirroring", "") for place in places])):
         if found.code in (0, errno.ENOENT):
             omaps[places[at]] = found.omap
@@ -116,7 +119,7 @@ def _row(
     if mode == "snapshot":
         here = mirror_schedules.interval_of(schedules or {}, entry.pool, entry.namespace, entry.id)
         is_certain = primary and schedules is not None
-        interval = here if is_certain else mirror_schedules.noted_interval(image) or here
+        interval = here if is_certain else rbd.noted_interval(image) or here
         is_scheduled = bool(here) if is_certain else None
     return {
         **entry.bare_row(),

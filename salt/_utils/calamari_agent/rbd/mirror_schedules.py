@@ -7,14 +7,13 @@ import json
 from typing import Any
 
 from ..mon_client import MonClient
-from ..problems import CommandError
+from ..protocol import rbd
+from ..protocol.problems import CommandError
+from ..protocol.rbd import DEFAULT_INTERVAL, INTERVAL, noted_interval
 from . import commands, program
 from .commands import Arguments
 from .scheduled import LIMIT
 
-INTERVAL = "calamari.mirror_interval"
-"""Metadata: the seconds of the primary's schedule. Ceph mirrors metadata, but no schedule."""
-DEFAULT_INTERVAL = 900
 _SECONDS = {"m": 60, "h": 3600, "d": 86400}
 
 Schedules = dict[str, Any]
@@ -34,12 +33,6 @@ def interval_of(schedules: Schedules, pool: int, namespace: str, image_id: str) 
         if schedules.get(level):
             return min(map(_seconds, schedules[level]))
     return None
-
-
-def noted_interval(row: Arguments) -> int | None:
-    text = row.get("metadata", {}).get(INTERVAL, "")
-    seconds = int(text) if text.isdecimal() and len(text) < 9 else 0
-    return seconds if seconds and not seconds % 60 else None
 
 
 def ensure(client: MonClient, arguments: Arguments) -> None:
@@ -67,7 +60,7 @@ def ensure(client: MonClient, arguments: Arguments) -> None:
 
 def _tell_the_copy(client: MonClient, image: Arguments, interval: int) -> None:
     """Metadata travels with the next mirror snapshot, which Ceph refuses in a pool without peers."""
-    named = [*program.place_args(image["pool"], image["namespace"]), f"--image={image['name']}"]
+    named = [*rbd.place_args(image["pool"], image["namespace"]), f"--image={image['name']}"]
     note = ["image-meta", "set", *named, INTERVAL, str(interval)]
     commands.change(client, {"image": image, "args": note})
     program.change(client, ["mirror", "image", "snapshot", *named], [errno.EINVAL], LIMIT)

@@ -7,9 +7,10 @@ from collections.abc import Iterator, Sequence
 from itertools import islice
 
 from ..containers.object_reader import Found, Read
+from ..managing import own_caps
 from ..mon_client import MonClient
 from ..objects import reader_of
-from ..problems import CommandError
+from ..protocol.problems import CommandError
 from . import caps, unreadable
 from .formats import OBJECT_MAP_HEADER, Row, map_length, mapped_objects
 from .images import MAX_OBJECT_MAP
@@ -32,7 +33,7 @@ def is_consistent(client: MonClient, image: Row) -> bool:
     try:
         return _is_consistent(client, image)
     except CommandError as error:
-        if error.code != errno.EPERM or not caps.obtain(client, caps.TO_CHANGE):
+        if error.code != errno.EPERM or not own_caps.obtain(client, caps.TO_CHANGE):
             raise
     return _is_consistent(client, image)
 

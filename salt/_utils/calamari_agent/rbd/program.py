@@ -13,18 +13,15 @@ from collections.abc import Sequence
 from typing import IO, Any
 
 from .. import objects, programs
+from ..managing import own_caps
 from ..mon_client import MonClient, decoded
-from ..problems import CommandError, error_text
+from ..protocol.problems import CommandError, error_text
 from . import caps
 
 QUERY_LIMIT = 15.0
 READ_LIMIT = 60.0
 _PROGRESS = re.compile(rb"(\d+)% complete")
 _LOG_PREFIX = re.compile(r"^\d{4}-\S+ \S+ +-?\d+ (librbd\S*: )?(0x\w+ \w+: )?")
-
-
-def place_args(pool: str, namespace: str, prefix: str = "") -> list[str]:
-    return [f"--{prefix}pool={pool}", *([f"--{prefix}namespace={namespace}"] if namespace else [])]
 
 
 def _command(client: MonClient, program: str, args: Sequence[str]) -> list[str]:
@@ -52,7 +49,7 @@ def change(
     Raises CommandError.
     """
     status, errors = _run(client, args, limit)
-    if status == errno.EPERM and caps.obtain(client, caps.TO_CHANGE):
+    if status == errno.EPERM and own_caps.obtain(client, caps.TO_CHANGE):
         status, errors = _run(client, args, limit)
     if status and status not in tolerated:
         raise _failure(client, status, errors)
@@ -63,7 +60,7 @@ def first_bytes(client: MonClient, image: Sequence[str], count: int) -> bytes:
     try:
         return _first_bytes(client, image, count)
     except CommandError as error:
-        if error.code != errno.EPERM or not caps.obtain(client, caps.TO_CHANGE):
+        if error.code != errno.EPERM or not own_caps.obtain(client, caps.TO_CHANGE):
             raise
     return _first_bytes(client, image, count)
 

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from ..maps import compact
 from ..mon_client import MonClient, Reply
-from ..problems import CommandError
+from ..protocol.maps import compact
+from ..protocol.problems import CommandError
+from ..protocol.rbd import TRY
 from . import commands
 
-TRY = "calamari rbd try"
 LIMIT = 120.0
 """Seconds. `rbd` waits for ever for a client that holds the lock and does not finish its writes."""
 

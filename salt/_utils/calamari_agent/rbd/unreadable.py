@@ -8,7 +8,7 @@ import errno
 from ..containers.object_reader import Read
 from ..mon_client import MonClient, connect, decoded
 from ..objects import TIMEOUT, ReadObjects
-from ..problems import AgentError, CommandError, Problem, error_text, problem
+from ..protocol.problems import AgentError, CommandError, Problem, error_text, problem
 from . import caps
 
 PROBES = 16

@@ -9,10 +9,10 @@ from functools import cached_property
 from typing import Any
 
 from ..mon_client import MonClient
-from ..problems import CommandError
+from ..protocol.problems import CommandError
+from ..protocol.s3_protection import AGENT
 from . import own_user, signed
 from .endpoints import Endpoint, endpoints
-from .protection import AGENT
 from .signed import Key, NoAnswer, Refused
 from .sites import Site
 

@@ -7,7 +7,7 @@ import struct
 from collections.abc import Mapping
 from typing import Any
 
-from . import policies
+from ..protocol import s3_policies
 from .admin import Admin
 from .s3_xml import from_xml
 from .signed import Refused
@@ -27,13 +27,13 @@ def access_of(admin: Admin, name: str, owner: str, attributes: Mapping[str, str]
     enforced = all(each.release >= RESTRICTS_SINCE for each in admin.endpoints)
     verdicts = {
         "acl": _is_public(acl, "IgnorePublicAcls" in block),
-        "policy": policies.is_public(policy, enforced and "RestrictPublicBuckets" in block),
+        "policy": s3_policies.is_public(policy, enforced and "RestrictPublicBuckets" in block),
     }
     return {
         "policy": policy,
         "acl": acl,
         "public_access_block": block,
-        "public": policies.any_of(verdicts.values()),
+        "public": s3_policies.any_of(verdicts.values()),
         "public_by": [source for source, verdict in verdicts.items() if verdict is not False],
     }
 

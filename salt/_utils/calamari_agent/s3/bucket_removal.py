@@ -9,7 +9,7 @@ from concurrent.futures import Future, wait
 from typing import Any
 
 from ..own_commands import Arguments
-from ..problems import CommandError
+from ..protocol.problems import CommandError
 from . import buckets
 from .admin import Admin
 from .buckets import Bucket

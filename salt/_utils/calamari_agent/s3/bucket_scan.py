@@ -11,10 +11,10 @@ from itertools import takewhile
 from typing import Any
 
 from ..own_commands import Arguments
-from ..problems import CommandError
+from ..protocol.packing import packed
+from ..protocol.problems import CommandError
 from . import buckets
 from .admin import Admin
-from .packing import packed
 
 THREADS = 4
 OWNERS_FOR, SETTINGS_FOR = 15.0, 90.0

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ..own_commands import Arguments
-from ..problems import CommandError
+from ..protocol.problems import CommandError
 from . import own_user, quotas, users
 from .admin import Admin
 from .bucket_access import access_of, block_of

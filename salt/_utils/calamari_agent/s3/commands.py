@@ -10,10 +10,10 @@ from typing import Any
 
 from ..mon_client import MonClient
 from ..own_commands import Arguments, commands_of
-from ..problems import CommandError
+from ..protocol.packing import packed
+from ..protocol.problems import CommandError
 from . import bucket_removal, bucket_scan, buckets, users
 from .admin import Admin, is_in_use
-from .packing import packed
 from .signed import NoAnswer
 
 READ_FOR = 5.0

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ..mon_client import MonClient
-from ..problems import CommandError
+from ..protocol.problems import CommandError
 
 _PLACES = ("realm", "zonegroup", "zone")
 

@@ -8,12 +8,12 @@ from pathlib import Path
 from typing import Any
 
 from .. import cap_fixes, programs
+from ..managing import own_caps
 from ..mon_client import MonClient
-from ..problems import CommandError
-from ..rbd import caps
+from ..protocol.problems import CommandError
+from ..protocol.s3_protection import AGENT
 from ..rbd.program import query
 from .endpoints import Endpoint
-from .protection import AGENT
 from .signed import Key
 from .sites import Site
 
@@ -61,7 +61,7 @@ def obtain(client: MonClient, endpoint: Endpoint) -> Key:
     except MissingCap:
         if not client.settings.manage:
             raise
-        caps.obtain(client, CAP)  # or another job has just done that
+        own_caps.obtain(client, CAP)  # or another job has just done that
         user = _info(client, endpoint)
     if user is None:
         _require_single_site(client, endpoint)

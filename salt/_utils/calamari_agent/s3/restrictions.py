@@ -6,10 +6,10 @@ Rows show these, the server refuses a call by them, and the agent does so again 
 from __future__ import annotations
 
 import errno
-from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ..problems import CommandError
+from ..protocol.problems import CommandError
+from ..protocol.s3_restrictions import refusal
 from .sites import Site
 
 _TABLE = {
@@ -41,14 +41,6 @@ _TABLE = {
         "It has versions of objects, which Ceph cannot give to another owner reliably",
     ),
 }
-_REFUSALS = {
-    "create": "cannot be created",
-    "update": "cannot be changed",
-    "delete": "cannot be deleted",
-    "owner": "cannot get another owner",
-    "quota": "cannot get this limit",
-    "add_bucket": "cannot get a bucket",
-}
 
 
 def restrictions_of(site: Site, **facts: object) -> list[dict[str, Any]]:
@@ -59,11 +51,6 @@ def restrictions_of(site: Site, **facts: object) -> list[dict[str, Any]]:
         for code, fact in facts.items()
         if fact
     ]
-
-
-def refusal(name: str, found: Iterable[Mapping[str, Any]], operation: str) -> str | None:
-    reason = next((each["reason"] for each in found if operation in each["refuses"]), None)
-    return f"{name} {_REFUSALS[operation]}. {reason}" if reason else None
 
 
 def require(name: str, found: list[dict[str, Any]], *operations: str) -> None:

@@ -8,7 +8,7 @@ from typing import Any
 from xml.etree import ElementTree
 from xml.sax.saxutils import escape
 
-from ..problems import CommandError
+from ..protocol.problems import CommandError
 
 _LISTS = {
     "Rules": "Rule",

@@ -15,7 +15,7 @@ from collections.abc import Mapping
 from typing import NamedTuple
 from urllib.parse import quote
 
-from ..problems import CommandError
+from ..protocol.problems import CommandError
 from .endpoints import Endpoint
 
 _ERRNO = {400: errno.EINVAL, 404: errno.ENOENT, 409: errno.EEXIST}

@@ -11,12 +11,12 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from ..managing import sealing
 from ..own_commands import Arguments
-from ..problems import CommandError
+from ..protocol import sealing
+from ..protocol.problems import CommandError
+from ..protocol.s3_protection import protection_of, refusal_of
 from . import quotas
 from .admin import Admin
-from .protection import protection_of, refusal_of
 from .restrictions import require, restrictions_of
 from .signed import Refused
 

@@ -13,12 +13,13 @@ import re
 from typing import Any
 
 from .. import cephx
-from ..cephx_hiding import hidden
-from ..cephx_protection import protection_of
 from ..mon_client import MonClient
 from ..own_commands import Arguments
-from ..problems import CommandError
-from .place import Place
+from ..protocol.cephx import protection_of
+from ..protocol.cephx_hiding import hidden
+from ..protocol.problems import CommandError
+from ..protocol.subvolumes import SubvolumeId
+from . import mgr
 
 _PLAIN = re.compile(r"[A-Za-z0-9_./-]*")
 
@@ -28,12 +29,12 @@ class NotOursError(CommandError):
         super().__init__(errno.EPERM, f"{user} {why}, so Calamari does not change it here")
 
 
-def authorized(client: MonClient, place: Place, arguments: Arguments) -> dict[str, str]:
-    listed = place.run(client, "subvolume authorized_list")
+def authorized(client: MonClient, place: SubvolumeId, arguments: Arguments) -> dict[str, str]:
+    listed = mgr.run(place, client, "subvolume authorized_list")
     return {f"client.{name}": level for each in listed for name, level in each.items()}
 
 
-def objection(client: MonClient, place: Place, arguments: Arguments) -> str | None:
+def objection(client: MonClient, place: SubvolumeId, arguments: Arguments) -> str | None:
     """Why `user` is not to be changed, as far as that is known without trying."""
     try:
         _require_ours(client, place, arguments["user"])
@@ -42,7 +43,7 @@ def objection(client: MonClient, place: Place, arguments: Arguments) -> str | No
     return None
 
 
-def _require_ours(client: MonClient, place: Place, user: str) -> None:
+def _require_ours(client: MonClient, place: SubvolumeId, user: str) -> None:
     """Ceph's record of a user outlives the user, and does not notice changes of its caps."""
     if protection_of(user, [client.settings.client_name, client.credentials.client]):
         raise NotOursError(user, "is protected")
@@ -62,7 +63,9 @@ def _require_ours(client: MonClient, place: Place, user: str) -> None:
             raise NotOursError(user, f"exists with other caps than those for {place}")
 
 
-def authorize(client: MonClient, place: Place, found: dict[str, Any], arguments: Arguments) -> None:
+def authorize(
+    client: MonClient, place: SubvolumeId, found: dict[str, Any], arguments: Arguments
+) -> None:
     for text in (found["path"], found["data_pool"], found["pool_namespace"]):
         if not _PLAIN.fullmatch(text):
             message = f"Ceph would write {text!r} into a cap without quotes, changing its meaning"
@@ -70,11 +73,12 @@ def authorize(client: MonClient, place: Place, found: dict[str, Any], arguments:
     _grant(client, place, arguments["user"], arguments["access"])
 
 
-def _grant(client: MonClient, place: Place, user: str, level: str) -> None:
+def _grant(client: MonClient, place: SubvolumeId, user: str, level: str) -> None:
     """The reply has the key, and is dropped."""
     _require_ours(client, place, user)
     try:
-        place.run(
+        mgr.run(
+            place,
             client,
             "subvolume authorize",
             auth_id=user.removeprefix("client."),
@@ -87,9 +91,9 @@ def _grant(client: MonClient, place: Place, user: str, level: str) -> None:
         raise CommandError(error.code, hidden(error.message)) from None
 
 
-def revoke(client: MonClient, place: Place, user: str) -> None:
+def revoke(client: MonClient, place: SubvolumeId, user: str) -> None:
     """Deletes the user. Raises NotOursError."""
     level = authorized(client, place, {}).get(user)
     if level is not None:
         _grant(client, place, user, level)  # changes nothing; only this command checks the tenant
-        place.run(client, "subvolume deauthorize", auth_id=user.removeprefix("client."))
+        mgr.run(place, client, "subvolume deauthorize", auth_id=user.removeprefix("client."))

@@ -1,4 +1,4 @@
-"""Changes of subvolumes, groups and snapshots. Each looks first, so it can be repeated."""
+"""Changes of subvolumes, groups and snapshots. Each checks first, so it can be repeated."""
 
 from __future__ import annotations
 
@@ -7,31 +7,31 @@ import errno
 
 from ..mon_client import MonClient
 from ..own_commands import Arguments
-from ..problems import CommandError
-from . import access
-from .place import NO_GROUP, Place, unless_missing
+from ..protocol.problems import CommandError
+from ..protocol.subvolumes import CLONING, NO_GROUP, SubvolumeId
+from . import access, mgr
+from .mgr import unless_missing
 from .reading import Details, details_of, snapshot_names, snapshot_of
 
-CLONING = ("init", "pending", "in-progress")
 
-
-def create_group(client: MonClient, place: Place, arguments: Arguments) -> None:
+def create_group(client: MonClient, place: SubvolumeId, arguments: Arguments) -> None:
     """Ceph would reset the mode, owner and pool of an existing one."""
     if unless_missing(place, client, "subvolumegroup getpath") is None:
-        place.run(client, "subvolumegroup create")
+        mgr.run(place, client, "subvolumegroup create")
 
 
-def remove_group(client: MonClient, place: Place, arguments: Arguments) -> None:
+def remove_group(client: MonClient, place: SubvolumeId, arguments: Arguments) -> None:
     """Ceph refuses unless it is empty."""
     unless_missing(place, client, "subvolumegroup rm")
 
 
-def create(client: MonClient, place: Place, arguments: Arguments) -> None:
+def create(client: MonClient, place: SubvolumeId, arguments: Arguments) -> None:
     """Ceph would give an existing one these settings, so the command is never sent for one."""
     wanted, isolated = arguments["settings"], arguments["namespace_isolated"]
     found = details_of(client, place)
     if found is None:
-        place.run(
+        mgr.run(
+            place,
             client,
             "subvolume create",
             size=wanted["quota_bytes"],
@@ -47,7 +47,7 @@ def create(client: MonClient, place: Place, arguments: Arguments) -> None:
         raise _taken(place)
 
 
-def clone(client: MonClient, place: Place, arguments: Arguments) -> None:
+def clone(client: MonClient, place: SubvolumeId, arguments: Arguments) -> None:
     found = details_of(client, place)
     if found is not None:
         if found["clone_of"] != arguments["clone_of"]:
@@ -55,10 +55,11 @@ def clone(client: MonClient, place: Place, arguments: Arguments) -> None:
             raise _taken(place, ". If this request was interrupted, that may be its clone")
         return
     source, _, snapshot = arguments["clone_of"].rpartition("/")
-    held = snapshot_of(client, Place.of(source), snapshot)
+    held = snapshot_of(client, SubvolumeId.of(source), snapshot)
     if held and held["created"] != arguments.get("created", held["created"]):
         raise _changed(f"The snapshot {arguments['clone_of']} was replaced")
-    Place.of(source).run(
+    mgr.run(
+        SubvolumeId.of(source),
         client,
         "subvolume snapshot clone",
         snap_name=snapshot,
@@ -67,34 +68,34 @@ def clone(client: MonClient, place: Place, arguments: Arguments) -> None:
     )
 
 
-def cancel_clone(client: MonClient, place: Place, arguments: Arguments) -> None:
+def cancel_clone(client: MonClient, place: SubvolumeId, arguments: Arguments) -> None:
     found = details_of(client, place)
     if found is None or found["clone_of"] != arguments["clone_of"] or found["path"]:
         raise CommandError(errno.EBUSY, f"{place} is no longer being cloned")
     if found["state"] in CLONING:
-        place.run(client, "clone cancel")
+        mgr.run(place, client, "clone cancel")
 
 
-def resize(client: MonClient, place: Place, arguments: Arguments) -> None:
+def resize(client: MonClient, place: SubvolumeId, arguments: Arguments) -> None:
     found, quota = _planned(client, place, arguments), arguments["quota_bytes"]
     if found["quota_bytes"] == quota:
         return
     if found["quota_bytes"] != arguments["before"]:
         raise _changed(f"The quota of {place} changed")
     no_shrink = None if arguments["allow_below_used"] else True
-    place.run(client, "subvolume resize", new_size=str(quota or "inf"), no_shrink=no_shrink)
+    mgr.run(place, client, "subvolume resize", new_size=str(quota or "inf"), no_shrink=no_shrink)
 
 
-def authorize(client: MonClient, place: Place, arguments: Arguments) -> None:
+def authorize(client: MonClient, place: SubvolumeId, arguments: Arguments) -> None:
     access.authorize(client, place, _planned(client, place, arguments), arguments)
 
 
-def deauthorize(client: MonClient, place: Place, arguments: Arguments) -> None:
+def deauthorize(client: MonClient, place: SubvolumeId, arguments: Arguments) -> None:
     _planned(client, place, arguments)
     access.revoke(client, place, arguments["user"])
 
 
-def remove(client: MonClient, place: Place, arguments: Arguments) -> None:
+def remove(client: MonClient, place: SubvolumeId, arguments: Arguments) -> None:
     """With the `snapshots` that were confirmed, and the users that Calamari created for it."""
     if details_of(client, place) is None:
         return
@@ -112,31 +113,31 @@ def remove(client: MonClient, place: Place, arguments: Arguments) -> None:
         with contextlib.suppress(access.NotOursError):
             access.revoke(client, place, user)
     if found["state"] != "snapshot-retained":  # which has gone with its last snapshot
-        place.run(client, "subvolume rm", force=None if found["path"] else True)
+        mgr.run(place, client, "subvolume rm", force=None if found["path"] else True)
 
 
-def create_snapshot(client: MonClient, place: Place, arguments: Arguments) -> None:
+def create_snapshot(client: MonClient, place: SubvolumeId, arguments: Arguments) -> None:
     if arguments["name"] not in snapshot_names(client, place, _planned(client, place, arguments)):
-        place.run(client, "subvolume snapshot create", snap_name=arguments["name"])
+        mgr.run(place, client, "subvolume snapshot create", snap_name=arguments["name"])
 
 
-def remove_snapshot(client: MonClient, place: Place, arguments: Arguments) -> None:
+def remove_snapshot(client: MonClient, place: SubvolumeId, arguments: Arguments) -> None:
     found = snapshot_of(client, place, arguments["name"])
     if found is None:
         return
     if found["created"] != arguments["created"]:
         raise _changed(f"The snapshot {place}/{found['name']} was replaced")
     _require_no_clones(place, found)
-    place.run(client, "subvolume snapshot rm", snap_name=arguments["name"])
+    mgr.run(place, client, "subvolume snapshot rm", snap_name=arguments["name"])
 
 
-def _require_no_clones(place: Place, snapshot: Details | None) -> None:
+def _require_no_clones(place: SubvolumeId, snapshot: Details | None) -> None:
     if snapshot and snapshot["has_pending_clones"]:
         message = f"{place}/{snapshot['name']} is being cloned: wait for the clones, or cancel them"
         raise CommandError(errno.EBUSY, message)
 
 
-def _planned(client: MonClient, place: Place, arguments: Arguments) -> Details:
+def _planned(client: MonClient, place: SubvolumeId, arguments: Arguments) -> Details:
     """The subvolume that the request was made for, not a later one of its name."""
     found = details_of(client, place)
     if found is None or found["path"] != arguments["path"]:
@@ -148,5 +149,5 @@ def _changed(what: str) -> CommandError:
     return CommandError(errno.EBUSY, f"{what} after this request was made")
 
 
-def _taken(place: Place, more: str = "") -> CommandError:
+def _taken(place: SubvolumeId, more: str = "") -> CommandError:
     return CommandError(errno.EEXIST, f"{place} exists already, and is left as it is{more}")

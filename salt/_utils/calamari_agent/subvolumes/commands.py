@@ -10,19 +10,19 @@ from typing import Any
 
 from ..mon_client import MonClient
 from ..own_commands import Arguments, Commands, commands_of
-from ..problems import CommandError
+from ..protocol.problems import CommandError
+from ..protocol.subvolumes import PREFIX, SubvolumeId
 from . import access, changing, reading
-from .place import Place, require_serving
+from .mgr import require_serving
 
-PREFIX = "calamari subvolume"
 LOCK_TIMEOUT = 5.0
-OnPlace = Callable[[MonClient, Place, Arguments], Any]
+OnPlace = Callable[[MonClient, SubvolumeId, Arguments], Any]
 Function = Callable[[MonClient, Arguments], Any]
 
 
 def _on_place(run: OnPlace) -> Function:
     def command(client: MonClient, arguments: Arguments) -> Any:
-        place = Place.of(arguments["id"])
+        place = SubvolumeId.of(arguments["id"])
         require_serving(client, place.filesystem)
         return run(client, place, arguments)
 
@@ -30,7 +30,7 @@ def _on_place(run: OnPlace) -> Function:
 
 
 def _alone(run: OnPlace) -> Function:
-    """No other request may come between a change and the look that precedes it."""
+    """No other request may come between a change and the check that precedes it."""
 
     def command(client: MonClient, arguments: Arguments) -> Any:
         deadline = time.monotonic() + LOCK_TIMEOUT
@@ -48,7 +48,7 @@ def _alone(run: OnPlace) -> Function:
     return command
 
 
-def _contents(client: MonClient, place: Place, arguments: Arguments) -> Any:
+def _contents(client: MonClient, place: SubvolumeId, arguments: Arguments) -> Any:
     found = reading.details_of(client, place)
     return found and {**found, "snapshots": reading.snapshot_names(client, place, found)}
 

@@ -9,8 +9,10 @@ from typing import Any
 
 from ..mon_client import MonClient
 from ..own_commands import Arguments
-from ..problems import CommandError
-from .place import NO_GROUP, Place, not_serving, serving, unless_missing
+from ..protocol.problems import CommandError
+from ..protocol.subvolumes import NO_GROUP, SubvolumeId, not_serving
+from . import mgr
+from .mgr import serving, unless_missing
 
 Details = dict[str, Any]
 TIME_LIMIT = 8.0
@@ -33,8 +35,8 @@ def names(client: MonClient, arguments: Arguments) -> Any:
 
 def _groups_of(client: MonClient, filesystem: str) -> dict[str, list[str]]:
     found = {}
-    for group in {NO_GROUP, *Place(filesystem).names(client, "subvolumegroup ls")}:
-        listed = unless_missing(Place(filesystem, group), client, "subvolume ls")
+    for group in {NO_GROUP, *mgr.names(SubvolumeId(filesystem), client, "subvolumegroup ls")}:
+        listed = unless_missing(SubvolumeId(filesystem, group), client, "subvolume ls")
         if listed is not None or group == NO_GROUP:
             found[group] = [each["name"] for each in listed or ()]
     return found
@@ -46,7 +48,7 @@ def details(client: MonClient, arguments: Arguments) -> Any:
     found: dict[str, Details | None] = {}
     down = None
     for identifier in arguments["ids"]:
-        place = Place.of(identifier)
+        place = SubvolumeId.of(identifier)
         if place.filesystem not in serves:
             found[identifier] = None
         elif not serves[place.filesystem]:
@@ -57,7 +59,7 @@ def details(client: MonClient, arguments: Arguments) -> Any:
     return {"found": found, "down": down}
 
 
-def _with_metadata(client: MonClient, place: Place, known_path: str | None) -> Details | None:
+def _with_metadata(client: MonClient, place: SubvolumeId, known_path: str | None) -> Details | None:
     try:
         found = details_of(client, place)
     except CommandError as error:
@@ -75,7 +77,7 @@ def _with_metadata(client: MonClient, place: Place, known_path: str | None) -> D
     return found
 
 
-def details_of(client: MonClient, place: Place) -> Details | None:
+def details_of(client: MonClient, place: SubvolumeId) -> Details | None:
     """None if it does not exist. Its `path` ends with a UUID, so it tells two subvolumes of the
     same name apart; it is None unless the state is `complete`."""
     try:
@@ -120,17 +122,17 @@ def _of_clone(status: Details) -> Details:
 def _source(source: Any) -> str | None:
     if not isinstance(source, dict):
         return None
-    place = Place(source["volume"], source.get("group") or NO_GROUP, source["subvolume"])
+    place = SubvolumeId(source["volume"], source.get("group") or NO_GROUP, source["subvolume"])
     return f"{place}/{source['snapshot']}"
 
 
-def snapshot_names(client: MonClient, place: Place, found: Details) -> list[str]:
+def snapshot_names(client: MonClient, place: SubvolumeId, found: Details) -> list[str]:
     """An unfinished clone has none, and Ceph refuses the question."""
     has_any = found["state"] in ("complete", "snapshot-retained")
-    return place.names(client, "subvolume snapshot ls") if has_any else []
+    return mgr.names(place, client, "subvolume snapshot ls") if has_any else []
 
 
-def snapshot_of(client: MonClient, place: Place, name: str) -> Details | None:
+def snapshot_of(client: MonClient, place: SubvolumeId, name: str) -> Details | None:
     info = unless_missing(place, client, "subvolume snapshot info", snap_name=name)
     if info is None:
         return None
@@ -139,13 +141,13 @@ def snapshot_of(client: MonClient, place: Place, name: str) -> Details | None:
         "created": info["created_at"],
         "has_pending_clones": info["has_pending_clones"] == "yes",
         "pending_clones": [
-            str(Place(place.filesystem, each.get("target_group", NO_GROUP), each["name"]))
+            str(SubvolumeId(place.filesystem, each.get("target_group", NO_GROUP), each["name"]))
             for each in info.get("pending_clones", ())
         ],
     }
 
 
-def snapshots(client: MonClient, place: Place, arguments: Arguments) -> Any:
+def snapshots(client: MonClient, place: SubvolumeId, arguments: Arguments) -> Any:
     """All, or the one called `name`. Those for which there was no time have only their name."""
     found, deadline = details_of(client, place), time.monotonic() + TIME_LIMIT
     if found is None:

@@ -16,9 +16,9 @@ from typing import IO, Any
 
 from ..mon_client import MonClient
 from ..own_commands import Arguments
-from ..problems import CommandError
+from ..protocol.problems import CommandError
+from ..protocol.usage import PERF_QUERY_MODULE
 
-MODULE = "osd_perf_query"
 WINDOW = 10.0
 """Seconds to count, rounded to whole report periods of the OSDs."""
 LONGEST_PERIOD = 20
@@ -33,9 +33,11 @@ def measure(client: MonClient, arguments: Arguments) -> dict[str, Any]:
         _remove_noted(client, note, manager)
         if not manager.get("available"):
             raise CommandError(errno.EAGAIN, "No manager is active")
-        if MODULE not in [it["name"] for it in manager["available_modules"] if it["can_run"]]:
+        if PERF_QUERY_MODULE not in [
+            it["name"] for it in manager["available_modules"] if it["can_run"]
+        ]:
             return {"module": "missing", "clients": {}}
-        if MODULE not in manager["modules"]:
+        if PERF_QUERY_MODULE not in manager["modules"]:
             return {"module": "disabled", "clients": {}}
         period = int(client.json("config get", who="mgr", key="mgr_stats_period"))
         if not 0 < period <= LONGEST_PERIOD:
@@ -75,7 +77,7 @@ def rates_of(table: str, seconds: float) -> dict[str, list[float]]:
             for row in rows
         }
     except (LookupError, ValueError) as error:
-        raise CommandError(errno.EPROTO, f"{MODULE} printed {table[:300]!r}") from error
+        raise CommandError(errno.EPROTO, f"{PERF_QUERY_MODULE} printed {table[:300]!r}") from error
 
 
 def _bytes(text: str) -> float:
@@ -95,7 +97,7 @@ def _ask(client: MonClient, prefix: str, **arguments: Any) -> str:
 @contextlib.contextmanager
 def _note(client: MonClient, fsid: str) -> Iterator[IO[str]]:
     """Locked, so that the query of a running measurement is not taken for a forgotten one."""
-    with (client.settings.make_state_dir() / f"{MODULE}.{fsid}").open("a+") as note:
+    with (client.settings.make_state_dir() / f"{PERF_QUERY_MODULE}.{fsid}").open("a+") as note:
         try:
             fcntl.flock(note, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:

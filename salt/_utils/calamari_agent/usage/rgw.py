@@ -11,7 +11,7 @@ from typing import Any
 
 from ..mon_client import MonClient
 from ..own_commands import Arguments
-from ..problems import CommandError
+from ..protocol.problems import CommandError
 from ..s3 import own_user, signed
 from ..s3.admin import PROBE_LIMIT
 from ..s3.endpoints import Endpoint, endpoints

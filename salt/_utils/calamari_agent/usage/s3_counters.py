@@ -7,9 +7,7 @@ from pathlib import Path
 from typing import Any
 
 from .. import admin_socket
-
-COUNTERS = "rgw_user_counters_cache"
-USAGE_LOG = "rgw_enable_usage_log"
+from ..protocol.usage import COUNTERS, USAGE_LOG
 
 
 def read(path: Path) -> dict[str, Any]:

@@ -10,7 +10,8 @@ from cryptography.hazmat.primitives.asymmetric import rsa
 
 from calamari_agent.managing import access, sealing
 from calamari_agent.managing.host import Host
-from calamari_agent.problems import AgentError
+from calamari_agent.protocol.problems import AgentError
+from calamari_agent.protocol.sealing import seal
 
 FSID, OTHER = "0f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a69", "1f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a69"
 
@@ -65,7 +66,7 @@ def key_pair(directory: Path, name: str) -> tuple[str, Path]:
 
 def test_sealed_keys_are_for_one_minion_alone(tmp_path: Path) -> None:
     public, private = key_pair(tmp_path, "mine")
-    sealed = sealing.seal({"client.calamari": "AQ=="}, public)
+    sealed = seal({"client.calamari": "AQ=="}, public)
     assert "AQ==" not in sealed
     assert sealing.unseal(sealed, private) == {"client.calamari": "AQ=="}
     for wrong, key in ((sealed, key_pair(tmp_path, "other")[1]), ("nonsense", private)):
@@ -76,4 +77,4 @@ def test_sealed_keys_are_for_one_minion_alone(tmp_path: Path) -> None:
 
 def test_what_is_no_public_key_is_refused() -> None:
     with pytest.raises(AgentError, match="public_key"):
-        sealing.seal({}, "ssh-rsa AAAA")
+        seal({}, "ssh-rsa AAAA")

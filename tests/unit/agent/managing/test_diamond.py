@@ -9,7 +9,7 @@ import socket
 import pytest
 
 from calamari_agent.managing import access, diamond, inputs
-from calamari_agent.problems import AgentError
+from calamari_agent.protocol.problems import AgentError
 
 from .conftest import FSID
 

@@ -11,6 +11,7 @@ from calamari_agent.managing import digest, host_watch
 from calamari_agent.managing.host import Host
 from calamari_agent.managing.host_watch import HostWatch
 from calamari_agent.managing.site import Daemon, remember
+from calamari_agent.protocol import hosts
 
 NOTHING = Found({}, [], [])
 FSID = "0f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a69"
@@ -77,5 +78,5 @@ def test_a_fault_costs_a_pause_and_never_the_engine(
 def test_the_digest_leaves_out_times_and_usages() -> None:
     report = {"sent_at": 1, "facts": {"memory_free_kb": 1, "arch": "x"}, "daemons": [{"memory": 1}]}
     later = {"sent_at": 2, "facts": {"memory_free_kb": 2, "arch": "x"}, "daemons": [{"memory": 2}]}
-    assert digest.of(report) == digest.of(later)
-    assert digest.of({**report, "daemons": [{"pid": 2}]}) != digest.of(report)
+    assert hosts.report_digest(report) == hosts.report_digest(later)
+    assert hosts.report_digest({**report, "daemons": [{"pid": 2}]}) != hosts.report_digest(report)

@@ -10,7 +10,7 @@ import pytest
 from calamari_agent.managing import api
 from calamari_agent.managing.inputs import RULES, checked, rule_of
 from calamari_agent.managing.site import monitor_address
-from calamari_agent.problems import AgentError
+from calamari_agent.protocol.problems import AgentError
 
 FSID = "0f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a69"
 MON = {"fsid": FSID, "mon": "a", "address": "[v2:10.0.0.1:3300,v1:10.0.0.1:6789]", "mgr": "x"}

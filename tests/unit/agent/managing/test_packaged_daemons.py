@@ -11,7 +11,7 @@ from calamari_agent.daemons import Found
 from calamari_agent.managing import lifecycle, report
 from calamari_agent.managing.host import Host
 from calamari_agent.managing.site import Daemon, remember
-from calamari_agent.problems import AgentError
+from calamari_agent.protocol.problems import AgentError
 
 from .conftest import FSID
 

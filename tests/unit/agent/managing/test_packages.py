@@ -9,7 +9,7 @@ import pytest
 
 from calamari_agent.managing import packages
 from calamari_agent.managing.host import Host
-from calamari_agent.problems import AgentError
+from calamari_agent.protocol.problems import AgentError
 
 APT_GET = """\
 echo "$@" >>{calls}

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from calamari_agent.managing import api
-from calamari_agent.problems import CommandError
+from calamari_agent.protocol.problems import CommandError
 from calamari_agent.settings import Settings
 
 

@@ -13,7 +13,8 @@ import pytest
 
 from calamari_agent.managing import packages, sources
 from calamari_agent.managing.host import Host
-from calamari_agent.problems import AgentError
+from calamari_agent.protocol import hosts
+from calamari_agent.protocol.problems import AgentError
 
 pytestmark = pytest.mark.skipif(
     not shutil.which("apt-get") or os.geteuid() != 0, reason="needs apt, and files belong to root"
@@ -138,7 +139,7 @@ def test_sources_with_nothing_but_ceph_do_for_a_host_that_has_the_rest(
     host: Host, apt: Apt
 ) -> None:
     apt.has(None, "18.2.7")
-    rest = [name for name in packages.names_of(["osd"]) if not packages.is_of_ceph(name)]
+    rest = [name for name in packages.names_of(["osd"]) if not hosts.is_of_ceph(name)]
     (apt.root / "var/lib/dpkg/status").write_text("\n".join(_entry(it, "2", STATUS) for it in rest))
     sources.install(host, ["osd"], "18.2.7")
     assert apt.pins.read_text() == "Pin: version 18.2.7*\n"

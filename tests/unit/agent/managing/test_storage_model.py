@@ -16,7 +16,7 @@ from calamari_agent.managing.storage import guard
 from calamari_agent.managing.storage import scan as scanning
 from calamari_agent.managing.storage.guard import Target
 from calamari_agent.managing.storage.model import Storage
-from calamari_agent.problems import AgentError
+from calamari_agent.protocol.problems import AgentError
 from cthulhu.orchestrator.drives import Device, choose
 from cthulhu.orchestrator.specs import ServiceSpec
 from tests.guests.traps import BESIDE, DISKS, GONE_OSD, OTHER_CLUSTER, OTHER_OSD

@@ -13,7 +13,7 @@ import pytest
 
 from calamari_agent.managing.site import Daemon, Site
 from calamari_agent.managing.units import STOPPED, Unit, UnitState
-from calamari_agent.problems import AgentError, CommandError
+from calamari_agent.protocol.problems import AgentError, CommandError
 
 from .conftest import FSID
 

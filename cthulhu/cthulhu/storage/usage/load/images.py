@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from calamari_agent.rbd_load import RATES
+from calamari_agent.protocol.rbd_load import RATES
 
 from ...rbd.load import measure
 from .rows import MEASURING, Reading, consumer

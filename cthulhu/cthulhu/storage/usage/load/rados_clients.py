@@ -9,7 +9,7 @@ from typing import Any
 import gevent
 import msgspec
 
-from calamari_agent.usage.rados_clients import MODULE
+from calamari_agent.protocol.usage import PERF_QUERY_MODULE
 from calamari_api.resources.load import LoadFix
 
 from ....cluster.command_output import typed
@@ -30,10 +30,12 @@ _PAUSES = {"missing": 60.0, "disabled": 15.0}
 _WITHOUT_FIGURES = {
     "missing": Reading(
         "not_available",
-        f"This installation of Ceph lacks the manager module {MODULE}, as Debian's Ceph 16 does",
+        f"This installation of Ceph lacks the manager module {PERF_QUERY_MODULE}, as Debian's Ceph 16 does",
     ),
     "disabled": Reading(
-        "needs_setting", f"Needs the manager module {MODULE}", fix=LoadFix("mgr_module", MODULE)
+        "needs_setting",
+        f"Needs the manager module {PERF_QUERY_MODULE}",
+        fix=LoadFix("mgr_module", PERF_QUERY_MODULE),
     ),
 }
 
@@ -87,7 +89,7 @@ class RadosClients(Source):
                 try:
                     self._run(minion, "rados_clean_up")
                 except CalamariError as error:
-                    log.info("Removing the query of %s on %s: %s", MODULE, minion, error)
+                    log.info("Removing the query of %s on %s: %s", PERF_QUERY_MODULE, minion, error)
             if not self._unfinished:
                 return
             gevent.sleep(CLEAN_UP_EVERY)

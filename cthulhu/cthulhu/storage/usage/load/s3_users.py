@@ -8,7 +8,7 @@ from collections import defaultdict
 import gevent
 import msgspec
 
-from calamari_agent.usage.s3_counters import COUNTERS, USAGE_LOG
+from calamari_agent.protocol.usage import COUNTERS, USAGE_LOG
 from calamari_api.resources.load import LoadConsumer, LoadFix
 
 from ....cluster.command_output import typed

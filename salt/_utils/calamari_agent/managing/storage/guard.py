@@ -17,9 +17,8 @@ from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-from ...problems import AgentError
+from ...protocol.problems import AgentError, refusal
 from ...settings import Settings
-from ..refusals import refusal
 from . import scan
 from .devices import Content, Device
 from .model import Storage

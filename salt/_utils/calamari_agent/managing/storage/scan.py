@@ -18,9 +18,8 @@ from pathlib import Path
 from typing import Any
 
 from ... import programs
-from ...problems import AgentError
+from ...protocol.problems import AgentError, refusal
 from ...settings import Settings
-from ..refusals import refusal
 from ..standalone.start_osd import read_labels
 from .model import Scan, Storage
 

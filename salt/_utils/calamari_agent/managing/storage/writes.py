@@ -13,10 +13,9 @@ import shutil
 import uuid as uuids
 from collections.abc import Mapping, Sequence
 
-from ...problems import AgentError
+from ...protocol.problems import AgentError, invalid, refusal
 from ...settings import Settings
 from .. import files, tools
-from ..refusals import invalid, refusal
 from ..standalone.start_osd import LABEL_SIZE, read_labels
 from . import guard, scan
 from .devices import Device

@@ -7,10 +7,9 @@ import secrets
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
-from ...problems import CommandError
+from ...protocol.problems import CommandError, invalid, refusal
 from .. import files
 from ..daemon_type import DaemonType
-from ..refusals import invalid, refusal
 from ..systemd_units import systemctl
 
 if TYPE_CHECKING:

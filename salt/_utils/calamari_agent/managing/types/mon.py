@@ -6,10 +6,9 @@ import errno
 import time
 from typing import TYPE_CHECKING
 
-from ...problems import CommandError
+from ...protocol.problems import CommandError, refusal
 from .. import files, tools
 from ..daemon_type import SERVES_MOUNTS, CephDaemonType
-from ..refusals import refusal
 
 if TYPE_CHECKING:
     from ..site import Site

@@ -9,7 +9,7 @@ import time
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
-from ...problems import CommandError
+from ...protocol.problems import CommandError
 from ..daemon_type import endpoint
 from ..monitoring import PORT, MonitoringType
 

@@ -1,4 +1,4 @@
-"""Matching the answer to a query, for the agent and for the server."""
+"""Checks whether the answer to a query contains the expected values."""
 
 from __future__ import annotations
 
@@ -6,8 +6,7 @@ from typing import Any
 
 
 def contains(answer: Any, part: Any) -> bool:
-    """An object contains one whose members it has, and a list one whose elements it has, each by
-    the same rule."""
+    """Whether `answer` has all members or elements of `part`, compared recursively."""
     if isinstance(part, dict) and isinstance(answer, dict):
         return all(key in answer and contains(answer[key], part[key]) for key in part)
     if isinstance(part, list) and isinstance(answer, list):

@@ -1,4 +1,4 @@
-"""Long replies travel compressed: Salt keeps each one, on the host and on the master."""
+"""Compresses long replies, because Salt caches each one on the host and on the master."""
 
 from __future__ import annotations
 

@@ -12,7 +12,7 @@ from typing import Any
 Export = dict[str, Any]
 OTHERS = "*"
 LEVELS = {"access": ("none", "ro", "rw"), "squash": ("all", "root", "root_id", "none")}
-"""Of the members of a rule, the narrowest first."""
+"""The values of each member of a rule, the most restrictive first."""
 _SQUASH = {
     "root": ("root", "root_squash", "rootsquash"),
     "root_id": ("rootid", "root_id_squash", "rootidsquash"),

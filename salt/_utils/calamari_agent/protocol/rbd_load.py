@@ -7,7 +7,7 @@ import re
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
-from .rbd.spec import Spec
+from .rbd_spec import Spec
 
 RATES = ("read_ops", "write_ops", "read_bytes", "write_bytes")
 COMMANDS = [("rbd perf image stats", {"sort_by": rate}) for rate in RATES]

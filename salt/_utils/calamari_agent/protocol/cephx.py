@@ -1,10 +1,12 @@
-"""The cephx users that Ceph or Calamari needs. The server and the host both check it."""
+"""cephx users: their caps, and which users are protected because Ceph or Calamari needs them."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Container
+from collections.abc import Container, Mapping
 from typing import Literal
+
+SERVICES = ("mon", "mgr", "osd", "mds")
 
 Protection = Literal["admin", "bootstrap", "calamari", "daemon"]
 
@@ -24,3 +26,7 @@ def protection_of(name: str, own: Container[str] = ()) -> Protection | None:
     if name in own or name == "client.calamari" or f"{name}.".startswith("client.calamari-host."):
         return "calamari"
     return "daemon" if _DAEMONS.fullmatch(name) else None
+
+
+def words_of(caps: Mapping[str, str]) -> list[str]:
+    return [word for service, cap in caps.items() if cap for word in (service, cap)]

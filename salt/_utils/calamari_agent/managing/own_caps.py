@@ -1,0 +1,27 @@
+"""Adds a missing cap to the agent's own cephx user."""
+
+from __future__ import annotations
+
+import contextlib
+
+from ..mon_client import MonClient
+from ..protocol.problems import AgentError, CommandError
+from .host import Host
+
+
+def obtain(client: MonClient, cap: str, service: str = "osd") -> bool:
+    """On a managed host, add the cap to the agent's key. Whether it was added."""
+    who = client.credentials.client
+    if not client.settings.manage or not client.conf.fsid:
+        return False
+    host = Host.of(client.settings)
+    with contextlib.suppress(AgentError, CommandError), host.connect(client.conf.fsid) as deployer:
+        caps = deployer.json("auth get", entity=who)[0]["caps"]
+        held = caps.get(service, "")
+        if cap not in held and held not in ("allow rwx", "allow *"):
+            caps[service] = ", ".join(filter(None, (held, cap)))
+            deployer.bytes(
+                "auth caps", entity=who, caps=[it for pair in caps.items() for it in pair]
+            )
+            return True
+    return False
