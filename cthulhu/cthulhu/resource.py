@@ -22,7 +22,7 @@ from .cluster.view import ClusterView
 from .errors import CommandNotValid, Invalid, MethodNotAllowed, NotFound, StateUnknown
 from .manager import Manager
 from .requests.caller import Caller as Caller
-from .requests.factory import RequestFactory, input_of
+from .requests.factory import _TEMPORARY, RequestFactory, input_of
 from .requests.plan import Plan
 from .rpc import discovery
 
@@ -316,13 +316,3 @@ def plan_call(
             raise CommandNotValid(f"{command} not valid on {identifier}")
         return factory.apply(identifier, command, given)
     raise MethodNotAllowed(f"{method} is not possible on {'/'.join([resource.name, *rest])}")
-
-
-def _TEMPORARY(handler: Any, given: Any, name: str, method: str, command: str, body: Any) -> Any:
-    """Until all backends are converted, those that are annotated with a dictionary get one."""
-    if not any("[str, Any]" in str(it) for it in handler.__annotations__.values()):
-        return given
-    from calamari_api.validation import validated
-
-    operation = declarations()[name].operation(method, command) if name in declarations() else None
-    return validated(operation.input, body, method, True) if operation and operation.input else body

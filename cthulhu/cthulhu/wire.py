@@ -6,6 +6,8 @@ from typing import Any, Literal
 
 import msgspec
 
+from calamari_api.common import RequestAccepted as RequestAccepted
+
 ETAG = "ETag"
 ETAG_FIELDS = "X-Calamari-ETag-Fields"
 """The members of an object that its ETag is to cover (in a call) or covers (in a reply)."""

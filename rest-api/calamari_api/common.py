@@ -6,16 +6,9 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    Parameter,
-)
+from calamari_api.declaration import Parameter
 from calamari_api.formats import Uuid
-from calamari_api.inputs import (
-    UNSET,
-    Input,
-    Unset,
-    at_most,
-)
+from calamari_api.inputs import UNSET, Input, Unset, at_most
 
 SEVERITIES = ("CRITICAL", "ERROR", "WARNING", "RECOVERY", "INFO")
 ALERT_SEVERITIES = ("CRITICAL", "ERROR", "WARNING", "INFO")

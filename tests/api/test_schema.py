@@ -5,6 +5,7 @@ from typing import Any
 import pytest
 from django.test import Client
 
+from calamari_api.catalogue import declarations
 from calamari_rest.views.schema import openapi_document
 
 from .routes import api_routes, without_example
@@ -37,7 +38,14 @@ def test_every_route_and_method_is_described(document: dict[str, Any]) -> None:
         for method in route.methods
         if not route.template.endswith((".json", "/", "/docs", "/schema"))
     }
-    assert described == routed
+    commands = {
+        (f"/api/v2/cluster/{{fsid}}/{name}/{{id}}/command/{command}", "POST")
+        for name, resource in declarations().items()
+        for command in resource.commands
+        if not resource.own_urls
+    }
+    below_pools = {(path.replace("/pg/", "/pool/{parent}/pg/"), it) for path, it in commands}
+    assert described == routed | commands | below_pools
 
 
 def test_every_operation_says_what_it_takes_and_answers(document: dict[str, Any]) -> None:

@@ -6,6 +6,7 @@ Only results that were wrong stand here. What is merely old stays as it is.
 from __future__ import annotations
 
 import re
+from pathlib import Path
 
 CAPTION = re.compile(
     r"(cluster/\{fsid\}/metrics(/top)?: (graphs|measures)?\[\S+\]\.(title|help)"
@@ -79,3 +80,8 @@ CORRECTIONS |= {
     )
     for osd in range(4)
 }
+
+CORRECTIONS |= dict.fromkeys(
+    Path(__file__).with_name("narrowed.txt").read_text().splitlines(),
+    "The schema was wrong: cthulhu always refused other values, with the same code and field.",
+)

@@ -3,24 +3,21 @@
 from __future__ import annotations
 
 import ast
-import importlib
 from pathlib import Path
 
 import grimp
-import msgspec
 import pytest
 
 import cthulhu
-from calamari_rest import resources
 
 PRODUCT = (
     "cthulhu",
     "salt_gateway",
     *(f"calamari_{name}" for name in ("rest", "web", "ctl", "agent", "diamond", "demo", "sim")),
+    "calamari_api",
     "calamari_client",
 )
 HTTP_PARTS = ("django.http", "django.urls", "django.views", "django.shortcuts", "django.template")
-FACES = sorted(Path(resources.__file__).parent.glob("[a-z]*.py"))
 SOURCES = sorted(Path(cthulhu.__file__).parent.rglob("*.py"))
 
 
@@ -37,17 +34,6 @@ def imported_by(source: Path) -> set[str]:
 @pytest.mark.parametrize("source", SOURCES, ids=lambda path: path.name)
 def test_cthulhu_never_imports_djangos_http_parts(source: Path) -> None:
     assert not {name for name in imported_by(source) if name.startswith(HTTP_PARTS)}
-
-
-@pytest.mark.parametrize("face", FACES, ids=lambda path: path.stem)
-def test_an_endpoint_imports_only_rows_from_its_backend(face: Path) -> None:
-    for name in imported_by(face):
-        module, _, member = name.rpartition(".")
-        if module == "cthulhu.resources":
-            assert member == face.stem
-        if module.startswith("cthulhu.resources."):
-            row = getattr(importlib.import_module(module), member)
-            assert issubclass(row, msgspec.Struct)
 
 
 @pytest.mark.thorough

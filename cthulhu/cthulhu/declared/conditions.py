@@ -6,12 +6,7 @@ from collections.abc import Iterator, Sequence
 
 import msgspec
 
-from calamari_api.resources.cluster_spec import (
-    PARTS,
-    STORAGE_READY,
-    ConditionRow,
-    PlannedRow,
-)
+from calamari_api.resources.cluster_spec import PARTS, STORAGE_READY, ConditionRow, PlannedRow
 
 from ..orchestrator.scheduler import schedule
 from ..orchestrator.snapshot import ClusterSnapshot

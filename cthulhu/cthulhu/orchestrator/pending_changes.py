@@ -8,12 +8,7 @@ from dataclasses import replace
 
 import msgspec
 
-from calamari_api.resources.cluster_spec import (
-    FORMATS,
-    INTERRUPTS,
-    REDUCES,
-    PlannedRow,
-)
+from calamari_api.resources.cluster_spec import FORMATS, INTERRUPTS, REDUCES, PlannedRow
 
 from ..aliases import BOOTSTRAP_HOST, HEADLINES
 from ..persistence.orchestrator import Declaration, Upgrade

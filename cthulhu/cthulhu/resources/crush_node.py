@@ -19,11 +19,7 @@ from cthulhu.cluster.crush_moves import (
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Conflict, Invalid, NotFound
-from cthulhu.requests.crush_expectations import (
-    CrushBucketGone,
-    CrushBucketIs,
-    CrushWeightsAre,
-)
+from cthulhu.requests.crush_expectations import CrushBucketGone, CrushBucketIs, CrushWeightsAre
 from cthulhu.requests.expectations import Expectation
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Command, Plan

@@ -4,12 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from calamari_api.resources.orchestrator import (
-    CephVersionsRow,
-    OrchestratorRow,
-    WaitRow,
-    WorkRow,
-)
+from calamari_api.resources.orchestrator import CephVersionsRow, OrchestratorRow, WaitRow, WorkRow
 from cthulhu.base.clock import iso
 from cthulhu.errors import CommandNotValid, NotFound
 from cthulhu.manager import Manager

@@ -2,74 +2,81 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from datetime import timedelta
 from typing import Any
 
-from gevent.lock import Semaphore
-
-from calamari_agent.protocol import rbd as agent
+from calamari_api.resources import rbd_image as api
 from calamari_api.resources.rbd_image import (
-    RbdClient,
+    RbdBlocklist,
+    RbdDemote,
+    RbdDisableMirroring,
+    RbdEnableMirroring,
+    RbdImageCreate,
+    RbdImageRemove,
     RbdImageRow,
-    RbdMirrorSite,
-    RbdUsage,
+    RbdImageUpdate,
+    RbdPromote,
 )
 from cthulhu.base.clock import now
 from cthulhu.base.yielding import yielding
-from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.view import ClusterView
-from cthulhu.errors import Conflict
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Query, integer_of
 from cthulhu.resources.shared.rbd import RbdResource
-from cthulhu.storage.cephx.sessions import users_by_address
 from cthulhu.storage.rbd import changes, mirror_trash, mirroring
 from cthulhu.storage.rbd.creation import plan_creation
+from cthulhu.storage.rbd.details import DETAILS
 from cthulhu.storage.rbd.inventory import Inventory
-from cthulhu.storage.rbd.mirror_loss import loss_of
 from cthulhu.storage.rbd.specs import parse_image
 from cthulhu.storage.rbd.targets import Target
 
-COMMANDS = {
-    "remove": mirror_trash.remove,
-    "flatten": changes.flatten,
-    "blocklist": changes.blocklist,
-    "enable_mirroring": mirroring.enable,
-    "disable_mirroring": mirroring.disable,
-    "promote": mirroring.promote,
-    "demote": mirroring.demote,
-    "resync": mirroring.resync,
-}
-
-
-MAX_MEASURING = 4
-"""Without an object map, `rbd du` asks the OSDs for every object."""
-_measuring = Semaphore(MAX_MEASURING)
-
 
 class RbdImageRequestFactory(RequestFactory):
-    commands = tuple(COMMANDS)
+    commands = api.RESOURCE.commands
 
-    def create(self, attributes: dict[str, Any]) -> Plan | None:
-        return plan_creation(self.view, attributes)
+    def create(self, new: RbdImageCreate) -> Plan:
+        return plan_creation(self.view, new)
 
-    def update(self, identifier: str, attributes: dict[str, Any]) -> Plan | None:
-        return changes.update(Target.find(self.view, parse_image(identifier)), attributes)
+    def update(self, identifier: str, change: RbdImageUpdate) -> Plan | None:
+        return changes.update(self._find(identifier), change)
 
     def delete(self, identifier: str) -> Plan | None:
-        return self.apply(identifier, "remove", {})
+        return self.remove(identifier, RbdImageRemove())
 
-    def apply(self, identifier: str, command: str, arguments: dict[str, Any]) -> Plan | None:
-        return COMMANDS[command](Target.find(self.view, parse_image(identifier)), arguments)
+    def remove(self, identifier: str, arguments: RbdImageRemove) -> Plan | None:
+        return mirror_trash.remove(self._find(identifier), arguments)
+
+    def flatten(self, identifier: str) -> Plan | None:
+        return changes.flatten(self._find(identifier))
+
+    def blocklist(self, identifier: str, arguments: RbdBlocklist) -> Plan | None:
+        return changes.blocklist(self._find(identifier), arguments)
+
+    def enable_mirroring(self, identifier: str, arguments: RbdEnableMirroring) -> Plan | None:
+        return mirroring.enable(self._find(identifier), arguments)
+
+    def disable_mirroring(self, identifier: str, arguments: RbdDisableMirroring) -> Plan | None:
+        return mirroring.disable(self._find(identifier), arguments)
+
+    def promote(self, identifier: str, arguments: RbdPromote) -> Plan | None:
+        return mirroring.promote(self._find(identifier), arguments)
+
+    def demote(self, identifier: str, arguments: RbdDemote) -> Plan | None:
+        return mirroring.demote(self._find(identifier), arguments)
+
+    def resync(self, identifier: str) -> Plan | None:
+        return mirroring.resync(self._find(identifier))
+
+    def _find(self, identifier: str) -> Target:
+        return Target.find(self.view, parse_image(identifier))
 
 
 class RbdImageResource(RbdResource):
     name = "rbd_image"
     row_type = RbdImageRow
     factory = RbdImageRequestFactory
-    commands = tuple(COMMANDS)
 
     def rows_of(self, inventory: Inventory, query: Query) -> Sequence[RbdImageRow]:
         rows: Sequence[RbdImageRow] = inventory.image_rows
@@ -89,9 +96,9 @@ class RbdImageResource(RbdResource):
         return rows
 
     def detail(self, view: ClusterView, identifier: str, name: str, query: Query) -> Any:
-        if name not in _DETAILS:
+        if name not in DETAILS:
             return super().detail(view, identifier, name, query)
-        return _DETAILS[name](Target.find(view, parse_image(identifier)))
+        return DETAILS[name](Target.find(view, parse_image(identifier)))
 
 
 def _matches(row: RbdImageRow, words: list[str]) -> bool:
@@ -99,45 +106,5 @@ def _matches(row: RbdImageRow, words: list[str]) -> bool:
     text = f"{row.id} {row.image_id} {owner}".casefold()
     return all(word in text for word in words)
 
-
-def _clients(target: Target) -> list[RbdClient]:
-    watching = {each.address: each.client for each in target.watchers()}
-    locking = {each.address: each.client for each in target.image.locks}
-    users = users_by_address(target.view) if watching or locking else {}
-    daemons = set[str]()
-    if watching and target.image.mirroring:
-        others = mirroring.WithoutMirror(target.view, target.pool, target.image).watchers()
-        daemons = watching.keys() - {each.address for each in others}
-    return [
-        RbdClient(at, client, users.get(at), at in watching, at in locking, at in daemons)
-        for at, client in sorted({**locking, **watching}.items())
-    ]
-
-
-def _query(target: Target, verb: str) -> Any:
-    command = agent.QUERY, {"args": [*verb.split(), *target.args]}
-    return target.view.ask([command], agent.USAGE_LIMIT + 10)[0]
-
-
-def _usage(target: Target) -> list[RbdUsage]:
-    if _measuring.locked():
-        raise Conflict(f"{MAX_MEASURING} images are being measured already: try again")
-    with _measuring:
-        return typed(_query(target, "du").get("images"), list[RbdUsage])
-
-
-def _mirror_status(target: Target) -> list[RbdMirrorSite]:
-    if target.image.mirroring is None:
-        raise Conflict(f"{target.spec} is not mirrored")
-    status = _query(target, "mirror image status")
-    return typed([status, *status.get("peer_sites", ())], list[RbdMirrorSite])
-
-
-_DETAILS: dict[str, Callable[[Target], Any]] = {
-    "clients": _clients,
-    "usage": _usage,
-    "mirror_status": _mirror_status,
-    "mirror_loss": loss_of,
-}
 
 RESOURCE = RbdImageResource()

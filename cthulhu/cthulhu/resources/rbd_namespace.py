@@ -4,12 +4,16 @@ from __future__ import annotations
 
 import errno
 from collections.abc import Sequence
-from typing import Any
 
 from calamari_agent.protocol.rbd import place_args
-from calamari_api.resources.rbd_namespace import RbdNamespaceRow
+from calamari_api.inputs import UNSET
+from calamari_api.resources.rbd_namespace import (
+    RbdNamespaceCreate,
+    RbdNamespaceRow,
+    RbdNamespaceUpdate,
+)
 from cthulhu.cluster.view import ClusterView
-from cthulhu.errors import Conflict, Invalid, NotFound
+from cthulhu.errors import Conflict, NotFound
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Query
@@ -20,29 +24,25 @@ from cthulhu.storage.rbd.kinds import ImageChange
 from cthulhu.storage.rbd.specs import Spec, parse_namespace
 from cthulhu.storage.rbd.targets import pool_command, pool_named, require_writable
 
-MODES = ("disabled", "image", "pool")
-
 
 class RbdNamespaceRequestFactory(RequestFactory):
     """Its commands can be repeated, and `rbd` refuses to remove a namespace that has images."""
 
-    def create(self, attributes: dict[str, Any]) -> Plan | None:
-        pool = pool_named(self.view, str(attributes.get("pool")), "pool")
-        spec = Spec(pool.name, validation.name(attributes.get("name")))
+    def create(self, new: RbdNamespaceCreate) -> Plan | None:
+        pool = pool_named(self.view, new.pool, "pool")
+        spec = Spec(pool.name, validation.name(new.name))
         if self._row(spec):
             raise Conflict(f"There is a namespace {spec} already", field="name")
         return self._plan(f"Creating namespace {spec}", spec, "namespace create", errno.EEXIST)
 
-    def update(self, identifier: str, attributes: dict[str, Any]) -> Plan | None:
+    def update(self, identifier: str, change: RbdNamespaceUpdate) -> Plan | None:
         spec, row = self._find(identifier)
-        if (mode := attributes.get("mirroring", row.mirroring)) == row.mirroring:
+        if (mode := change.mirroring) is UNSET or mode == row.mirroring:
             return None
-        if mode not in MODES:
-            raise Invalid(f"Must be one of {', '.join(MODES)}", field="mirroring")
         default = self._row(Spec(spec.pool))
         if spec.namespace and mode != "disabled" and default and default.mirroring == "disabled":
             raise Conflict(f"Enable mirroring of pool {spec.pool} first", field="mirroring")
-        if mode == "disabled" and row.mirroring != "image" and not attributes.get("force"):
+        if mode == "disabled" and row.mirroring != "image" and not change.force:
             raise Conflict("The other cluster would delete all mirrored images", field="force")
         verb, more = ("disable", []) if mode == "disabled" else ("enable", [mode])
         headline = f"Setting the mirroring of {spec} to {mode}"
@@ -82,7 +82,7 @@ class RbdNamespaceResource(RbdResource):
     factory = RbdNamespaceRequestFactory
 
     def listed(self, view: ClusterView) -> cache.Listed:
-        """Also if no pool can be read: the rows say why."""
+        """This works even if no pool can be read: the rows then say why."""
         return cache.listed(view)
 
     def rows_of(self, inventory: Inventory, query: Query) -> Sequence[RbdNamespaceRow]:

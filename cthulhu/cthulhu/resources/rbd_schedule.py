@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from contextlib import suppress
-from typing import Any
 
-from calamari_api.resources.rbd_schedule import RbdScheduleRow
+from calamari_api.resources.rbd_schedule import RbdScheduleCreate, RbdScheduleRow, RbdScheduleUpdate
 from cthulhu.base.clock import iso, now
 from cthulhu.errors import CalamariError
 from cthulhu.manager import Manager
@@ -29,9 +28,9 @@ class RbdScheduleResource(ServiceResource):
         return _rows(manager, fsid or "", [manager.rbd_schedules.get(fsid or "", identifier)])[0]
 
     def create(
-        self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
+        self, manager: Manager, fsid: str | None, new: RbdScheduleCreate, caller: Caller
     ) -> Result:
-        schedule = manager.rbd_schedules.create(fsid or "", attributes, caller.user)
+        schedule = manager.rbd_schedules.create(fsid or "", new, caller.user)
         return Result(201, _rows(manager, fsid or "", [schedule], fresh=True)[0])
 
     def update(
@@ -39,10 +38,10 @@ class RbdScheduleResource(ServiceResource):
         manager: Manager,
         fsid: str | None,
         identifier: str,
-        attributes: dict[str, Any],
+        change: RbdScheduleUpdate,
         caller: Caller,
     ) -> Result:
-        manager.rbd_schedules.update(manager.rbd_schedules.get(fsid or "", identifier), attributes)
+        manager.rbd_schedules.update(manager.rbd_schedules.get(fsid or "", identifier), change)
         return Result(200, self.get(manager, fsid, identifier))
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:

@@ -3,9 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any
 
-from calamari_api.resources.rbd_snapshot import RbdSnapshotRow
+from calamari_api.resources import rbd_snapshot as api
+from calamari_api.resources.rbd_snapshot import (
+    RbdRollback,
+    RbdSnapshotCreate,
+    RbdSnapshotRow,
+    RbdSnapshotUpdate,
+)
 from cthulhu.errors import NotFound
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
@@ -17,24 +22,22 @@ from cthulhu.storage.rbd.reports import Snapshot
 from cthulhu.storage.rbd.specs import parse_image, parse_snapshot
 from cthulhu.storage.rbd.targets import Target
 
-COMMANDS = ("rollback",)
-
 
 class RbdSnapshotRequestFactory(RequestFactory):
-    commands = COMMANDS
+    commands = api.RESOURCE.commands
 
-    def create(self, attributes: dict[str, Any]) -> Plan | None:
-        spec = parse_image(str(attributes.get("image")), "image")
-        return snapshots.create(Target.find(self.view, spec, field="image"), attributes.get("name"))
+    def create(self, new: RbdSnapshotCreate) -> Plan | None:
+        spec = parse_image(new.image, "image")
+        return snapshots.create(Target.find(self.view, spec, field="image"), new.name)
 
-    def update(self, identifier: str, attributes: dict[str, Any]) -> Plan | None:
-        return snapshots.update(*self._find(identifier), attributes)
+    def update(self, identifier: str, change: RbdSnapshotUpdate) -> Plan | None:
+        return snapshots.update(*self._find(identifier), change)
 
     def delete(self, identifier: str) -> Plan | None:
         return snapshots.remove(*self._find(identifier))
 
-    def apply(self, identifier: str, command: str, arguments: dict[str, Any]) -> Plan | None:
-        return snapshots.rollback(*self._find(identifier), bool(arguments.get("force")))
+    def rollback(self, identifier: str, arguments: RbdRollback) -> Plan | None:
+        return snapshots.rollback(*self._find(identifier), arguments.force)
 
     def _find(self, identifier: str) -> tuple[Target, Snapshot]:
         spec = parse_snapshot(identifier)
@@ -46,7 +49,6 @@ class RbdSnapshotResource(RbdResource):
     name = "rbd_snapshot"
     row_type = RbdSnapshotRow
     factory = RbdSnapshotRequestFactory
-    commands = COMMANDS
 
     def rows_of(self, inventory: Inventory, query: Query) -> Sequence[RbdSnapshotRow]:
         if "image" not in query:

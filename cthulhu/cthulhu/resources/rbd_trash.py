@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any
 
-from calamari_api.resources.rbd_trash import RbdTrashRow
+from calamari_api.resources import rbd_trash as api
+from calamari_api.resources.rbd_trash import RbdPurge, RbdRestore, RbdTrashRow
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Query
@@ -15,25 +15,27 @@ from cthulhu.storage.rbd.inventory import Inventory
 from cthulhu.storage.rbd.specs import parse_image
 from cthulhu.storage.rbd.targets import Target
 
-COMMANDS = {"restore": mirror_trash.restore, "purge": trash.purge}
-
 
 class RbdTrashRequestFactory(RequestFactory):
-    commands = tuple(COMMANDS)
+    commands = api.RESOURCE.commands
 
-    def delete(self, identifier: str) -> Plan | None:
-        return self.apply(identifier, "purge", {})
+    def delete(self, identifier: str) -> Plan:
+        return self.purge(identifier, RbdPurge())
 
-    def apply(self, identifier: str, command: str, arguments: dict[str, Any]) -> Plan | None:
-        target = Target.find(self.view, parse_image(identifier), in_trash=True)
-        return COMMANDS[command](target, arguments)
+    def restore(self, identifier: str, arguments: RbdRestore) -> Plan:
+        return mirror_trash.restore(self._find(identifier), arguments)
+
+    def purge(self, identifier: str, arguments: RbdPurge) -> Plan:
+        return trash.purge(self._find(identifier), arguments)
+
+    def _find(self, identifier: str) -> Target:
+        return Target.find(self.view, parse_image(identifier), in_trash=True)
 
 
 class RbdTrashResource(RbdResource):
     name = "rbd_trash"
     row_type = RbdTrashRow
     factory = RbdTrashRequestFactory
-    commands = tuple(COMMANDS)
 
     def rows_of(self, inventory: Inventory, query: Query) -> Sequence[RbdTrashRow]:
         return inventory.trash_rows

@@ -14,8 +14,8 @@ from ..listing.rows import query_rows
 from ..listing.tags import Tag
 from ..manager import Manager
 from ..requests.caller import call_of
-from ..requests.factory import input_of
-from ..resource import _TEMPORARY, Caller, LastKnown, Query, Result, ServiceResource
+from ..requests.factory import _TEMPORARY, input_of
+from ..resource import Caller, LastKnown, Query, Result, ServiceResource
 from ..wire import STALE, BulkCall, DryRun
 from .cluster_calls import Answer, freshness
 from .limits import limit_of

@@ -6,9 +6,7 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    Resource,
-)
+from calamari_api.declaration import Resource
 from calamari_api.formats import PATH, Time, one_of
 from calamari_api.resources.alert_mute import AlertMuteRow
 from calamari_api.resources.alert_rule import SCOPES

@@ -6,13 +6,7 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    CREATE,
-    DELETE,
-    NEVER,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import CREATE, DELETE, NEVER, Operation, Resource
 from calamari_api.formats import PATH, Time
 from calamari_api.inputs import (
     BLANK,

@@ -7,23 +7,9 @@ from typing import Annotated
 import msgspec
 
 from calamari_api.common import ALERT_SEVERITIES
-from calamari_api.declaration import (
-    CREATE,
-    DELETE,
-    NEVER,
-    UPDATE,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import CREATE, DELETE, NEVER, UPDATE, Operation, Resource
 from calamari_api.formats import FSID, one_of
-from calamari_api.inputs import (
-    UNSET,
-    Input,
-    Seconds,
-    Unset,
-    at_most,
-    matching,
-)
+from calamari_api.inputs import UNSET, Input, Seconds, Unset, at_most, matching
 from calamari_api.resources.alert_mute import AlertMuteRow
 from calamari_api.scopes import Scope
 

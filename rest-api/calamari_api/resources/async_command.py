@@ -5,20 +5,8 @@ from __future__ import annotations
 from typing import Annotated
 
 from calamari_api.common import RequestAccepted
-from calamari_api.declaration import (
-    UPDATE,
-    WITH_KEY,
-    Operation,
-    Resource,
-)
-from calamari_api.inputs import (
-    UNSET,
-    CommandLine,
-    Input,
-    Seconds,
-    Unset,
-    between,
-)
+from calamari_api.declaration import UPDATE, WITH_KEY, Operation, Resource
+from calamari_api.inputs import UNSET, CommandLine, Input, Seconds, Unset, between
 from calamari_api.scopes import Scope
 
 

@@ -7,15 +7,7 @@ from typing import Annotated, Any
 import msgspec
 
 from calamari_api.common import FRESH, ConfirmedRemoval, Deletion
-from calamari_api.declaration import (
-    CREATE,
-    DELETE,
-    UPDATE,
-    WITH_KEY,
-    Detail,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import CREATE, DELETE, UPDATE, WITH_KEY, Detail, Operation, Resource
 from calamari_api.formats import PATH, Time, one_of
 from calamari_api.inputs import (
     DELETES_DATA,

@@ -6,26 +6,9 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    CREATE,
-    DELETE,
-    UPDATE,
-    WITH_KEY,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import CREATE, DELETE, UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import one_of
-from calamari_api.inputs import (
-    MAX_INT32,
-    UNSET,
-    Bytes,
-    Input,
-    Int32,
-    Name,
-    Seconds,
-    Unset,
-    at_most,
-)
+from calamari_api.inputs import MAX_INT32, UNSET, Bytes, Input, Int32, Name, Seconds, Unset, at_most
 from calamari_api.scopes import Scope
 
 HIT_SETS = ("bloom", "explicit_hash", "explicit_object", "none")

@@ -6,17 +6,8 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    ALWAYS,
-    UPDATE,
-    Operation,
-    Resource,
-)
-from calamari_api.inputs import (
-    INTERNAL,
-    Id,
-    Input,
-)
+from calamari_api.declaration import ALWAYS, UPDATE, Operation, Resource
+from calamari_api.inputs import INTERNAL, Id, Input
 from calamari_api.scopes import Scope
 
 

@@ -6,22 +6,9 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    CREATE,
-    DELETE,
-    UPDATE,
-    WITH_KEY,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import CREATE, DELETE, UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import PATH, Time
-from calamari_api.inputs import (
-    BLANK,
-    EXACT,
-    UNSET,
-    Input,
-    Unset,
-)
+from calamari_api.inputs import BLANK, EXACT, UNSET, Input, Unset
 from calamari_api.scopes import Scope
 
 

@@ -6,21 +6,8 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    NEVER,
-    UPDATE,
-    Operation,
-    Resource,
-)
-from calamari_api.inputs import (
-    INTERNAL,
-    UNSET,
-    CommandLine,
-    Input,
-    Seconds,
-    Unset,
-    between,
-)
+from calamari_api.declaration import NEVER, UPDATE, Operation, Resource
+from calamari_api.inputs import INTERNAL, UNSET, CommandLine, Input, Seconds, Unset, between
 from calamari_api.scopes import Scope
 
 

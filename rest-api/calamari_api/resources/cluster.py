@@ -6,24 +6,9 @@ from typing import Annotated, Any
 
 import msgspec
 
-from calamari_api.declaration import (
-    CREATE,
-    DELETE,
-    NEVER,
-    WITH_KEY,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import CREATE, DELETE, NEVER, WITH_KEY, Operation, Resource
 from calamari_api.formats import FSID, HOST, Time, one_of
-from calamari_api.inputs import (
-    BLANK,
-    UNSET,
-    Input,
-    IpAddress,
-    Unset,
-    at_most,
-    matching,
-)
+from calamari_api.inputs import BLANK, UNSET, Input, IpAddress, Unset, at_most, matching
 from calamari_api.scopes import Scope
 
 

@@ -17,16 +17,7 @@ from calamari_api.declaration import (
     Resource,
 )
 from calamari_api.formats import FSID, Time, one_of
-from calamari_api.inputs import (
-    INTERNAL,
-    UNSET,
-    Document,
-    Input,
-    Int32,
-    Unset,
-    at_most,
-    matching,
-)
+from calamari_api.inputs import INTERNAL, UNSET, Document, Input, Int32, Unset, at_most, matching
 from calamari_api.scopes import Scope
 
 STORAGE_READY = "StorageReady"

@@ -15,15 +15,7 @@ from calamari_api.declaration import (
     Parameter,
     Resource,
 )
-from calamari_api.inputs import (
-    BLANK,
-    EXACT,
-    UNSET,
-    Input,
-    Unset,
-    at_most,
-    matching,
-)
+from calamari_api.inputs import BLANK, EXACT, UNSET, Input, Unset, at_most, matching
 from calamari_api.scopes import Scope
 
 NAME = r"[a-zA-Z0-9_./ -]{1,255}"

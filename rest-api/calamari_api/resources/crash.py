@@ -6,12 +6,7 @@ from datetime import UTC, datetime
 
 import msgspec
 
-from calamari_api.declaration import (
-    UPDATE,
-    WITH_KEY,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import Time
 from calamari_api.scopes import Scope
 

@@ -6,9 +6,7 @@ from typing import Any
 
 import msgspec
 
-from calamari_api.declaration import (
-    Resource,
-)
+from calamari_api.declaration import Resource
 from calamari_api.scopes import Scope
 
 

@@ -5,12 +5,7 @@ from __future__ import annotations
 from typing import Annotated
 
 from calamari_api.common import RequestAccepted
-from calamari_api.declaration import (
-    UPDATE,
-    WITH_KEY,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.inputs import EXACT, UNSET, Input, Int32, Unset
 from calamari_api.scopes import Scope
 

@@ -6,25 +6,9 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    CREATE,
-    DELETE,
-    UPDATE,
-    WITH_KEY,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import CREATE, DELETE, UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import CRUSH_NAME
-from calamari_api.inputs import (
-    MAX_INT32,
-    UNSET,
-    Input,
-    Int32,
-    Name,
-    Unset,
-    between,
-    matching,
-)
+from calamari_api.inputs import MAX_INT32, UNSET, Input, Int32, Name, Unset, between, matching
 from calamari_api.scopes import Scope
 
 

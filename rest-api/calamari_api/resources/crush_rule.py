@@ -6,14 +6,7 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    CREATE,
-    DELETE,
-    UPDATE,
-    WITH_KEY,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import CREATE, DELETE, UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import CRUSH_NAME, one_of
 from calamari_api.inputs import (
     BLANK,

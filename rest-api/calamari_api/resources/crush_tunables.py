@@ -6,20 +6,9 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    UPDATE,
-    WITH_KEY,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import one_of
-from calamari_api.inputs import (
-    UNSET,
-    Input,
-    Unset,
-    at_most,
-    between,
-)
+from calamari_api.inputs import UNSET, Input, Unset, at_most, between
 from calamari_api.scopes import Scope
 
 

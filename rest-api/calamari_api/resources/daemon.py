@@ -6,18 +6,9 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    DELETE,
-    UPDATE,
-    WITH_KEY,
-    Detail,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import DELETE, UPDATE, WITH_KEY, Detail, Operation, Resource
 from calamari_api.formats import Time, Uuid, one_of
-from calamari_api.inputs import (
-    Input,
-)
+from calamari_api.inputs import Input
 from calamari_api.scopes import Scope
 
 

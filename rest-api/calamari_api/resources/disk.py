@@ -6,22 +6,9 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    DELETE,
-    NEVER,
-    UPDATE,
-    WITH_KEY,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import DELETE, NEVER, UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import Uuid, one_of
-from calamari_api.inputs import (
-    UNSET,
-    Id,
-    Input,
-    Unset,
-    matching,
-)
+from calamari_api.inputs import UNSET, Id, Input, Unset, matching
 from calamari_api.scopes import Scope
 
 KINDS = (

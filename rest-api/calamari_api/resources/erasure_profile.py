@@ -6,24 +6,9 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    CREATE,
-    DELETE,
-    WITH_KEY,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import CREATE, DELETE, WITH_KEY, Operation, Resource
 from calamari_api.formats import one_of
-from calamari_api.inputs import (
-    MAX_INT32,
-    UNSET,
-    Bytes,
-    Input,
-    Name,
-    Unset,
-    at_most,
-    between,
-)
+from calamari_api.inputs import MAX_INT32, UNSET, Bytes, Input, Name, Unset, at_most, between
 from calamari_api.scopes import Scope
 
 PLUGINS = ("jerasure", "isa", "lrc", "shec", "clay")

@@ -7,16 +7,9 @@ from typing import Annotated
 import msgspec
 
 from calamari_api.common import SEVERITIES
-from calamari_api.declaration import (
-    Parameter,
-    Resource,
-)
+from calamari_api.declaration import Parameter, Resource
 from calamari_api.formats import Time, one_of
-from calamari_api.inputs import (
-    Name,
-    at_most,
-    between,
-)
+from calamari_api.inputs import Name, at_most, between
 from calamari_api.scopes import Scope
 
 

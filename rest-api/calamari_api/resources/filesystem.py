@@ -7,23 +7,9 @@ from typing import Annotated
 import msgspec
 
 from calamari_api.common import ConfirmedRemoval, Deletion
-from calamari_api.declaration import (
-    CREATE,
-    DELETE,
-    UPDATE,
-    WITH_KEY,
-    Detail,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import CREATE, DELETE, UPDATE, WITH_KEY, Detail, Operation, Resource
 from calamari_api.formats import one_of
-from calamari_api.inputs import (
-    UNSET,
-    Id,
-    Input,
-    Unset,
-    at_most,
-)
+from calamari_api.inputs import UNSET, Id, Input, Unset, at_most
 from calamari_api.scopes import Scope
 
 

@@ -6,13 +6,7 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    CREATE,
-    DELETE,
-    WITH_KEY,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import CREATE, DELETE, WITH_KEY, Operation, Resource
 from calamari_api.formats import Time, one_of
 from calamari_api.inputs import (
     BLANK,

@@ -4,12 +4,7 @@ from __future__ import annotations
 
 import msgspec
 
-from calamari_api.declaration import (
-    UPDATE,
-    WITH_KEY,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import PATH
 from calamari_api.scopes import Scope
 

@@ -6,22 +6,9 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    UPDATE,
-    WITH_KEY,
-    Operation,
-    Parameter,
-    Resource,
-)
+from calamari_api.declaration import UPDATE, WITH_KEY, Operation, Parameter, Resource
 from calamari_api.formats import PATH, Time
-from calamari_api.inputs import (
-    EXACT,
-    UNSET,
-    Bytes,
-    Input,
-    Unset,
-    at_most,
-)
+from calamari_api.inputs import EXACT, UNSET, Bytes, Input, Unset, at_most
 from calamari_api.scopes import Scope
 
 

@@ -6,24 +6,9 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    CREATE,
-    DELETE,
-    UPDATE,
-    WITH_KEY,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import CREATE, DELETE, UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import PATH, Time, one_of
-from calamari_api.inputs import (
-    DELETES_DATA,
-    EXACT,
-    UNSET,
-    Input,
-    Name,
-    Unset,
-    at_most,
-)
+from calamari_api.inputs import DELETES_DATA, EXACT, UNSET, Input, Name, Unset, at_most
 from calamari_api.scopes import Scope
 
 AT_LIMIT, LIMIT_AHEAD, OVERDUE = "snapshot_limit", "limit_ahead", "overdue"

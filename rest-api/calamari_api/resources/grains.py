@@ -4,9 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from calamari_api.declaration import (
-    Resource,
-)
+from calamari_api.declaration import Resource
 from calamari_api.scopes import Scope
 
 RESOURCE = Resource(

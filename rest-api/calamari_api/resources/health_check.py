@@ -6,14 +6,7 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    CREATE,
-    UPDATE,
-    WITH_KEY,
-    Detail,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import CREATE, UPDATE, WITH_KEY, Detail, Operation, Resource
 from calamari_api.formats import Time, one_of
 from calamari_api.inputs import (
     BLANK,

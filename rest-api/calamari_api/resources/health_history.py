@@ -4,9 +4,7 @@ from __future__ import annotations
 
 import msgspec
 
-from calamari_api.declaration import (
-    Resource,
-)
+from calamari_api.declaration import Resource
 from calamari_api.formats import Time
 from calamari_api.scopes import Scope
 

@@ -6,21 +6,9 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    DELETE,
-    NEVER,
-    UPDATE,
-    Detail,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import DELETE, NEVER, UPDATE, Detail, Operation, Resource
 from calamari_api.formats import HOST, one_of
-from calamari_api.inputs import (
-    UNSET,
-    Input,
-    Unset,
-    at_most,
-)
+from calamari_api.inputs import UNSET, Input, Unset, at_most
 from calamari_api.resources.server import AgentProblem, Doctor
 from calamari_api.scopes import Scope
 

@@ -6,10 +6,7 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    Parameter,
-    Resource,
-)
+from calamari_api.declaration import Parameter, Resource
 from calamari_api.formats import Time, one_of
 from calamari_api.scopes import Scope
 

@@ -6,14 +6,9 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    Parameter,
-    Resource,
-)
+from calamari_api.declaration import Parameter, Resource
 from calamari_api.formats import Time, one_of
-from calamari_api.inputs import (
-    at_most,
-)
+from calamari_api.inputs import at_most
 from calamari_api.scopes import Scope
 
 

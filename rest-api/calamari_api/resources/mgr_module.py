@@ -4,18 +4,9 @@ from __future__ import annotations
 
 import msgspec
 
-from calamari_api.declaration import (
-    UPDATE,
-    WITH_KEY,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import WORD
-from calamari_api.inputs import (
-    UNSET,
-    Input,
-    Unset,
-)
+from calamari_api.inputs import UNSET, Input, Unset
 from calamari_api.scopes import Scope
 
 

@@ -6,10 +6,7 @@ from typing import Any
 
 import msgspec
 
-from calamari_api.declaration import (
-    Detail,
-    Resource,
-)
+from calamari_api.declaration import Detail, Resource
 from calamari_api.formats import HOST
 from calamari_api.scopes import Scope
 

@@ -7,14 +7,7 @@ from typing import Annotated
 import msgspec
 
 from calamari_api.common import ALERT_SEVERITIES
-from calamari_api.declaration import (
-    CREATE,
-    DELETE,
-    NEVER,
-    UPDATE,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import CREATE, DELETE, NEVER, UPDATE, Operation, Resource
 from calamari_api.formats import FSID, Time, one_of
 from calamari_api.inputs import (
     BLANK,

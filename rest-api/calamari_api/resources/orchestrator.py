@@ -6,23 +6,9 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    DELETE,
-    NEVER,
-    UPDATE,
-    Detail,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import DELETE, NEVER, UPDATE, Detail, Operation, Resource
 from calamari_api.formats import FSID, Time, Uuid, one_of
-from calamari_api.inputs import (
-    UNSET,
-    Input,
-    Name,
-    Unset,
-    at_most,
-    between,
-)
+from calamari_api.inputs import UNSET, Input, Name, Unset, at_most, between
 from calamari_api.scopes import Scope
 
 

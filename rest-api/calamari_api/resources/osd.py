@@ -16,14 +16,7 @@ from calamari_api.declaration import (
     Resource,
 )
 from calamari_api.formats import Time, one_of
-from calamari_api.inputs import (
-    UNSET,
-    Input,
-    Int32,
-    Unset,
-    between,
-    matching,
-)
+from calamari_api.inputs import UNSET, Input, Int32, Unset, between, matching
 from calamari_api.resources.crush_node import CrushParent
 from calamari_api.scopes import Scope
 

@@ -7,24 +7,9 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    CREATE,
-    DELETE,
-    NEVER,
-    UPDATE,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import CREATE, DELETE, NEVER, UPDATE, Operation, Resource
 from calamari_api.formats import Time, one_of
-from calamari_api.inputs import (
-    UNSET,
-    Input,
-    Int32,
-    InvalidInput,
-    Unset,
-    at_most,
-    matching,
-)
+from calamari_api.inputs import UNSET, Input, Int32, InvalidInput, Unset, at_most, matching
 from calamari_api.scopes import Scope
 
 

@@ -6,19 +6,9 @@ from typing import Annotated, Any
 
 import msgspec
 
-from calamari_api.declaration import (
-    UPDATE,
-    WITH_KEY,
-    Detail,
-    Operation,
-    Parameter,
-    Resource,
-)
+from calamari_api.declaration import UPDATE, WITH_KEY, Detail, Operation, Parameter, Resource
 from calamari_api.formats import SOMETIMES
-from calamari_api.inputs import (
-    Int32,
-    matching,
-)
+from calamari_api.inputs import Int32, matching
 from calamari_api.scopes import Scope
 
 

@@ -6,20 +6,9 @@ from typing import Annotated, Any
 
 import msgspec
 
-from calamari_api.declaration import (
-    ALWAYS,
-    UPDATE,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import ALWAYS, UPDATE, Operation, Resource
 from calamari_api.formats import Time, one_of
-from calamari_api.inputs import (
-    UNSET,
-    Input,
-    Unset,
-    between,
-    matching,
-)
+from calamari_api.inputs import UNSET, Input, Unset, between, matching
 from calamari_api.scopes import Scope
 
 

@@ -6,9 +6,7 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    Resource,
-)
+from calamari_api.declaration import Resource
 from calamari_api.formats import Time, one_of
 from calamari_api.resources.quota import KINDS
 from calamari_api.scopes import Scope

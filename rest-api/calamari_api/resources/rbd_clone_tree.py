@@ -4,9 +4,7 @@ from __future__ import annotations
 
 import msgspec
 
-from calamari_api.declaration import (
-    Resource,
-)
+from calamari_api.declaration import Resource
 from calamari_api.formats import PATH
 from calamari_api.resources.rbd_image import RbdOwner
 from calamari_api.scopes import Scope

@@ -25,16 +25,23 @@ from calamari_api.inputs import (
     Bytes,
     Id,
     Input,
+    InvalidInput,
     Name,
     Seconds,
     Unset,
     at_most,
+    between,
 )
 from calamari_api.scopes import Scope
 
+MIN_SIZE, MAX_SIZE = 512, 1 << 50
+FEATURES = ("layering", "exclusive-lock", "object-map", "fast-diff", "deep-flatten", "journaling")
+"""Those that users choose; librbd sets the others."""
+MIRROR_MODES = ("snapshot", "journal")
+
 
 class RbdOwner(msgspec.Struct, frozen=True, gc=False):
-    """What an image belongs to, as its name and metadata say."""
+    """What an image belongs to, according to its name and metadata."""
 
     kind: Annotated[str, one_of("kubernetes", "proxmox", "cinder", "nova", "glance")]
     name: str
@@ -133,7 +140,7 @@ class RbdImageRow(msgspec.Struct, gc=False):
     snapshots: int
     """Number of snapshots that users have made"""
     clones: int
-    """Number of images that depend on one of its snapshots, also in the trash"""
+    """Number of images that depend on one of its snapshots, including those in the trash"""
     locks: tuple[RbdLock, ...]
     locked: bool
     created_at: Time | None
@@ -148,7 +155,7 @@ class RbdImageRow(msgspec.Struct, gc=False):
     """Its own limits, such as `iops_limit`"""
     metadata: dict[str, str]
     unfinished: Annotated[str, one_of("rollback", "creation")] | None
-    """`rollback`: its data is partly that of a snapshot. `creation`: a request is making it, or
+    """`rollback`: its data is partly that of a snapshot. `creation`: a request is creating it, or
     was cancelled"""
     error: str | None
     """Why it cannot be read"""
@@ -202,92 +209,107 @@ class RbdMirrorLoss(msgspec.Struct):
     copy_time: Time | None
     """The copy has all writes before this time; null: not known"""
     seconds: int | None
-    """Since then: writes of at most this long are lost. null: not known"""
+    """The age of the copy: the writes of at most this many seconds are lost. null: not known"""
     message: str
 
 
-class _Settings(Input):
+class RbdImageSettings(Input):
     features: Annotated[list[Annotated[str, at_most(32)]], at_most(16)] | Unset = UNSET
-    """All that it is to have, of layering, exclusive-lock, object-map, fast-diff, deep-flatten and
-    journaling"""
-    qos: dict[str, int | None] | Unset = UNSET
-    """Limits to set: `iops_limit`, `bps_limit`, `iops_burst`, `bps_burst`, each also with `read_`
-    or `write_` in front. 0: no limit; null: that of the pool or cluster"""
-    metadata: dict[str, Annotated[str, BLANK, EXACT] | None] | Unset = UNSET
-    """Keys to set; null removes one, and the others stay"""
+    """The complete list of features: layering, exclusive-lock, object-map, fast-diff, deep-flatten
+    or journaling"""
+    qos: dict[str, int | None] = {}
+    """The limits to set: `iops_limit`, `bps_limit`, `iops_burst` and `bps_burst`, each also with
+    `read_` or `write_` in front. 0 means no limit; null restores that of the pool or cluster"""
+    metadata: dict[str, Annotated[str, BLANK, EXACT] | None] = {}
+    """The keys to set. null removes a key; other keys are kept"""
 
 
-class RbdImageCreate(_Settings, kw_only=True):
+class RbdImageCreate(RbdImageSettings, kw_only=True):
     """Needs exactly one of `size`, `clone_of` and `copy_of`."""
 
     pool: Id
-    namespace: Annotated[Name, BLANK] | Unset = UNSET
+    namespace: Annotated[Name, BLANK] = ""
     name: Name
-    """Without `/` and `@`"""
-    size: Bytes | Unset = UNSET
-    """Bytes"""
+    """The image's name, without `/` and `@`"""
+    size: Annotated[Bytes, between(MIN_SIZE, MAX_SIZE)] | Unset = UNSET
+    """The size of an empty image, from 512 bytes to 1 PiB"""
     clone_of: Id | Unset = UNSET
-    """Id of a snapshot"""
+    """The id of the snapshot to clone"""
     copy_of: Id | Unset = UNSET
-    """Id of an image or a snapshot"""
+    """The id of the image or snapshot to copy"""
     data_pool: Id | Unset | None = UNSET
-    """Where its data is, if not in `pool`. A copy within a pool has that of its source, unless this
-    is null"""
+    """The pool for its data, if that is not `pool`. A copy within a pool has the data pool of its
+    source, unless this is null"""
     object_size: Bytes | Unset = UNSET
-    """Bytes; Ceph's default is 4 MiB"""
+    """A power of two from 4 KiB to 32 MiB; Ceph's default is 4 MiB"""
+
+    def check(self) -> None:
+        sources = [name for name in ("size", "clone_of", "copy_of") if getattr(self, name)]
+        if len(sources) != 1:
+            message = "Give exactly one of size, clone_of and copy_of"
+            raise InvalidInput.of(sources[-1] if sources else "size", message)
+        if self.object_size not in (UNSET, *(1 << order for order in range(12, 26))):
+            raise InvalidInput.of("object_size", "Must be a power of two from 4 KiB to 32 MiB")
 
 
-class RbdImageUpdate(_Settings):
+class RbdImageUpdate(RbdImageSettings):
+    """A value that the image has already is accepted, even if it is outside the limits."""
+
     name: Annotated[str, at_most(4096), EXACT] | Unset = UNSET
-    """Without `/` and `@`"""
+    """The new name, without `/` and `@`"""
     size: Bytes | Unset = UNSET
-    """Bytes"""
+    """The new size, from 512 bytes to 1 PiB"""
     allow_shrink: Annotated[bool, DELETES_DATA] = False
-    """`size` may be smaller, which discards the data beyond it"""
+    """Allow a smaller size, which discards the data beyond it"""
     force: Annotated[bool, DELETES_DATA] = False
-    """Shrink the image even if a client has it open, or turn off `journaling` even if the other
-    cluster then deletes its mirrored copy"""
+    """Shrink the image even if it is in use, or turn off `journaling` even if the other cluster
+    then deletes its mirrored copy"""
 
 
 class RbdImageRemove(Input):
     force: bool = False
-    """Also if a client has the image open, or if it is mirrored: the other cluster deletes its
-    copy"""
-    keep_days: int | Unset = UNSET
-    """Until then, purging it needs `force`. Without it, only other tools must wait, for 100
-    hours"""
+    """Remove the image even if it is in use or mirrored. The other cluster deletes a mirrored copy"""
+    keep_days: Annotated[int, at_most(3650)] | Unset = UNSET
+    """For this many days, the image can only be purged with `force`. By default Calamari may purge
+    it at once, and other tools after 100 hours"""
 
 
 class RbdBlocklist(Input):
     address: Annotated[str, at_most(100)]
-    """Of one of the image's `clients`"""
+    """The address of one of the image's `clients`"""
     force: bool = False
-    """Also if it is still watching"""
+    """Blocklist the client even if it still responds"""
 
 
 class RbdEnableMirroring(Input):
-    mode: Annotated[str, one_of("snapshot", "journal")] | Unset = UNSET
-    """By default `snapshot`"""
-    interval: Seconds | Unset = UNSET
-    """Seconds between mirror snapshots, in whole minutes; also for an image that is mirrored
-    already. By default a schedule that applies is kept, or else it is 900"""
+    mode: Annotated[str, one_of(*MIRROR_MODES)] = "snapshot"
+    """Whether the copy is updated from snapshots or from a journal; `snapshot` by default"""
+    interval: Annotated[Seconds, between(60, 365 * 86400)] | None = None
+    """The seconds between mirror snapshots, in whole minutes. It can be changed for an image that
+    is mirrored already. By default an existing schedule is kept; a new one has 900 seconds"""
+
+    def check(self) -> None:
+        if self.interval and self.mode != "snapshot":
+            raise InvalidInput.of("interval", "Only the mode snapshot has an interval")
+        if self.interval and self.interval % 60:
+            raise InvalidInput.of("interval", "Must be whole minutes")
 
 
 class RbdDisableMirroring(Input):
     force: bool = False
-    """Also if it is not the primary"""
+    """Disable mirroring even if this copy is not the primary"""
 
 
 class RbdPromote(Input):
     force: bool = False
-    """Also if the other cluster has not demoted it"""
+    """Promote the image even if the other cluster has not demoted it"""
     max_loss: Seconds | Unset = UNSET
-    """With `force`: refuse if the copy is more seconds old, or its age is not known"""
+    """Refuse a forced promotion if the copy is older than this many seconds, or its age is unknown"""
 
 
 class RbdDemote(Input):
     force: bool = False
-    """Also if a client has the image open"""
+    """Demote the image even if it is in use"""
 
 
 RESOURCE = Resource(
@@ -306,13 +328,13 @@ RESOURCE = Resource(
         Parameter(
             "search",
             Annotated[Name, BLANK],
-            "Only those whose id, image id or owner contains each of these words",
+            "Only images whose id, image id or owner contains each of these words",
         ),
         Parameter(
             "unused_days",
             Annotated[int, at_most(36500)],
-            "Only those without locks and clones that were last opened more days ago. Images "
-            "without the feature exclusive-lock are left out, since their use may leave no trace",
+            "Only images without locks and clones that have not been opened for this many days. "
+            "Images without exclusive-lock are left out, because their use may leave no trace",
         ),
     ),
     details={

@@ -6,9 +6,7 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    Resource,
-)
+from calamari_api.declaration import Resource
 from calamari_api.formats import one_of
 from calamari_api.scopes import Scope
 

@@ -6,23 +6,9 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    CREATE,
-    DELETE,
-    UPDATE,
-    WITH_KEY,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import CREATE, DELETE, UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import PATH, one_of
-from calamari_api.inputs import (
-    DELETES_DATA,
-    UNSET,
-    Id,
-    Input,
-    Name,
-    Unset,
-)
+from calamari_api.inputs import DELETES_DATA, UNSET, Id, Input, Name, Unset
 from calamari_api.scopes import Scope
 
 
@@ -46,12 +32,12 @@ class RbdNamespaceRow(msgspec.Struct):
     """Empty for the default namespace"""
     images: int
     size: int
-    """Sum over its images"""
+    """The total size of its images"""
     used_bytes: int
-    """Sum over its images, as far as known"""
+    """The bytes that its images use, as far as they are known"""
     trash_images: int
     trash_bytes: int
-    """Used by the images in its trash, as far as known"""
+    """The bytes that the images in its trash use, as far as they are known"""
     mirroring: str | None
     """`disabled`; `image`: where it is enabled; `pool`: all images with journaling. null: not
     known"""
@@ -63,13 +49,13 @@ class RbdNamespaceCreate(Input):
     pool: Id
     """Name of the pool"""
     name: Name
-    """Without `/` and `@`"""
+    """The namespace's name, without `/` and `@`"""
 
 
 class RbdNamespaceUpdate(Input):
     mirroring: Annotated[str, one_of("disabled", "image", "pool")] | Unset = UNSET
     force: Annotated[bool, DELETES_DATA] = False
-    """Disable the mode `pool`, although the other cluster then deletes its images"""
+    """Disable the mode `pool` even though the other cluster then deletes its copies"""
 
 
 RESOURCE = Resource(

@@ -6,14 +6,7 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    CREATE,
-    DELETE,
-    NEVER,
-    UPDATE,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import CREATE, DELETE, NEVER, UPDATE, Operation, Resource
 from calamari_api.formats import WORD, Time, one_of
 from calamari_api.inputs import (
     BLANK,
@@ -21,12 +14,18 @@ from calamari_api.inputs import (
     UNSET,
     Id,
     Input,
+    InvalidInput,
     Name,
     Seconds,
     Unset,
     at_most,
+    between,
 )
 from calamari_api.scopes import Scope
+
+Interval = Annotated[Seconds, between(300, 366 * 86400)]
+Keep = Annotated[int, between(1, 500)]
+"""The kernel's client cannot map an image with more than 510 snapshots."""
 
 
 class RbdScheduleProblem(msgspec.Struct):
@@ -73,13 +72,13 @@ class RbdScheduleRow(msgspec.Struct):
     next_run: Time | None
     """In the past while a run is due or running; null while paused"""
     last_run: Time | None
-    """When the last run that has ended began"""
+    """The start of the last finished run"""
     created: int
-    """Snapshots that it made"""
+    """The number of snapshots that the last run created"""
     deleted: int
-    """Snapshots that it deleted"""
+    """The number of snapshots that the last run deleted"""
     error: str | None
-    """Why it failed"""
+    """Why the last run failed"""
     problems: list[RbdScheduleProblem]
     """The first 20 images that it failed on or skipped"""
     problem_count: int
@@ -87,8 +86,8 @@ class RbdScheduleRow(msgspec.Struct):
 
 class _Settings(Input):
     start: Annotated[str, at_most(40)] | Unset = UNSET
-    """ISO 8601 with a zone; it runs then plus any number of intervals. By default the time of its
-    creation"""
+    """A time in ISO 8601 with a zone. The schedule runs at that time and at every interval before
+    and after it. By default it is the time of its creation"""
     enabled: bool | Unset = UNSET
     include_owned: bool | Unset = UNSET
 
@@ -99,17 +98,22 @@ class RbdScheduleCreate(_Settings, kw_only=True):
     image: Id | Unset = UNSET
     """Id of an image"""
     pool: Id | Unset = UNSET
-    namespace: Annotated[Name, BLANK] | Unset | None = UNSET
-    interval: Seconds
-    keep: int
+    namespace: Annotated[Name, BLANK] | None = None
+    interval: Interval
+    keep: Keep
+
+    def check(self) -> None:
+        if bool(self.image) == bool(self.pool) or (self.image and self.namespace is not None):
+            message = "Give either an image, or a pool with or without a namespace"
+            raise InvalidInput.of("image", message)
 
 
 class RbdScheduleUpdate(_Settings):
-    interval: Seconds | Unset = UNSET
-    keep: int | Unset = UNSET
+    interval: Interval | Unset = UNSET
+    keep: Keep | Unset = UNSET
     allow_deletion: Annotated[bool, DELETES_DATA] = False
-    """It may keep fewer snapshots, run more often or run next at an earlier time, all of which
-    delete old snapshots earlier. Needs the permission to delete"""
+    """Allow keeping fewer snapshots, a shorter interval or an earlier next run, all of which delete
+    old snapshots earlier. It needs the permission to delete"""
 
 
 RESOURCE = Resource(

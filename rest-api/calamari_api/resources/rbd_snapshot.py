@@ -16,15 +16,7 @@ from calamari_api.declaration import (
     Resource,
 )
 from calamari_api.formats import PATH, Time, one_of
-from calamari_api.inputs import (
-    EXACT,
-    UNSET,
-    Id,
-    Input,
-    Name,
-    Unset,
-    at_most,
-)
+from calamari_api.inputs import EXACT, UNSET, Id, Input, Name, Unset, at_most
 from calamari_api.scopes import Scope
 
 
@@ -41,9 +33,9 @@ class RbdSnapshotRow(msgspec.Struct, gc=False):
     kind: Annotated[str, one_of("user", "group", "trash", "mirror")]
     """`trash`: deleted, but kept for its clones. Only `user` can be changed"""
     original_name: str | None
-    """Before it was deleted"""
+    """Its name before it was deleted"""
     size: int
-    """Of the image at that time, in bytes"""
+    """The size of the image at that time, in bytes"""
     protected: bool
     clones: int
     created_at: Time | None
@@ -52,19 +44,19 @@ class RbdSnapshotRow(msgspec.Struct, gc=False):
 class RbdSnapshotCreate(Input):
     image: Id
     name: Name
-    """Without `/` and `@`"""
+    """The snapshot's name, without `/` and `@`"""
 
 
 class RbdSnapshotUpdate(Input):
     name: Annotated[str, at_most(4096), EXACT] | Unset = UNSET
-    """Without `/` and `@`"""
+    """The new name, without `/` and `@`"""
     protected: bool | Unset = UNSET
-    """It cannot be deleted"""
+    """Protect the snapshot from deletion"""
 
 
 class RbdRollback(Input):
     force: bool = False
-    """Also if a client has the image open"""
+    """Roll the image back even if it is in use"""
 
 
 RESOURCE = Resource(
@@ -78,7 +70,7 @@ RESOURCE = Resource(
     bulk=False,
     identity="snapshot_id created_at",
     unmeasured=True,
-    query=(Parameter("image", Id, "Only those of the image with this id"),),
+    query=(Parameter("image", Id, "Only snapshots of the image with this id"),),
     create=Operation("Create a snapshot of an image", CREATE, WITH_KEY, RbdSnapshotCreate),
     update=Operation(
         "Rename, protect or unprotect the snapshot", UPDATE, WITH_KEY, RbdSnapshotUpdate

@@ -2,20 +2,9 @@
 
 from __future__ import annotations
 
-from calamari_api.declaration import (
-    DELETE,
-    UPDATE,
-    WITH_KEY,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import DELETE, UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import PATH, Time
-from calamari_api.inputs import (
-    UNSET,
-    Input,
-    Name,
-    Unset,
-)
+from calamari_api.inputs import UNSET, Input, Name, Unset
 from calamari_api.resources.rbd_image import RbdImageRow
 from calamari_api.scopes import Scope
 
@@ -35,14 +24,14 @@ class RbdTrashRow(RbdImageRow, gc=False):
 
 class RbdRestore(Input):
     name: Name | Unset = UNSET
-    """By default its own"""
+    """The name of the restored image; by default its earlier name"""
 
 
 class RbdPurge(Input):
     snapshots: bool = False
-    """Also if it has snapshots, protected ones too"""
+    """Delete the image's snapshots too, even protected ones"""
     force: bool = False
-    """Also before `kept_until`"""
+    """Purge the image even if `kept_until` has not passed"""
 
 
 RESOURCE = Resource(

@@ -6,18 +6,9 @@ from typing import Annotated, Any
 
 import msgspec
 
-from calamari_api.declaration import (
-    NEVER,
-    UPDATE,
-    Detail,
-    Operation,
-    Parameter,
-    Resource,
-)
+from calamari_api.declaration import NEVER, UPDATE, Detail, Operation, Parameter, Resource
 from calamari_api.formats import FSID, Time, Uuid, one_of
-from calamari_api.inputs import (
-    at_most,
-)
+from calamari_api.inputs import at_most
 from calamari_api.scopes import Scope
 
 STATES = ("submitted", "complete")

@@ -6,20 +6,8 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    ALWAYS,
-    UPDATE,
-    Operation,
-    Resource,
-)
-from calamari_api.inputs import (
-    EXACT,
-    INTERNAL,
-    UNSET,
-    Id,
-    Input,
-    Unset,
-)
+from calamari_api.declaration import ALWAYS, UPDATE, Operation, Resource
+from calamari_api.inputs import EXACT, INTERNAL, UNSET, Id, Input, Unset
 from calamari_api.scopes import Scope
 
 

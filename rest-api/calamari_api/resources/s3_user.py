@@ -7,14 +7,7 @@ from typing import Annotated
 import msgspec
 
 from calamari_api.common import FRESH
-from calamari_api.declaration import (
-    CREATE,
-    DELETE,
-    UPDATE,
-    WITH_KEY,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import CREATE, DELETE, UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import PATH, Time, one_of
 from calamari_api.inputs import (
     BLANK,

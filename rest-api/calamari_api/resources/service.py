@@ -6,19 +6,9 @@ from typing import Annotated, Any
 
 import msgspec
 
-from calamari_api.declaration import (
-    CREATE,
-    DELETE,
-    NEVER,
-    UPDATE,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import CREATE, DELETE, NEVER, UPDATE, Operation, Resource
 from calamari_api.formats import Time, one_of
-from calamari_api.inputs import (
-    Document,
-    Input,
-)
+from calamari_api.inputs import Document, Input
 from calamari_api.scopes import Scope
 
 

@@ -6,19 +6,9 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    CREATE,
-    NEVER,
-    UPDATE,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import CREATE, NEVER, UPDATE, Operation, Resource
 from calamari_api.formats import one_of
-from calamari_api.inputs import (
-    BLANK,
-    EXACT,
-    Input,
-)
+from calamari_api.inputs import BLANK, EXACT, Input
 from calamari_api.scopes import Scope
 
 

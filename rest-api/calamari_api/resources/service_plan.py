@@ -6,23 +6,9 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    ALWAYS,
-    READ,
-    Operation,
-    Resource,
-)
+from calamari_api.declaration import ALWAYS, READ, Operation, Resource
 from calamari_api.formats import HOST
-from calamari_api.inputs import (
-    BLANK,
-    EXACT,
-    UNSET,
-    Document,
-    Input,
-    Unset,
-    at_most,
-    matching,
-)
+from calamari_api.inputs import BLANK, EXACT, UNSET, Document, Input, Unset, at_most, matching
 from calamari_api.scopes import Scope
 
 

@@ -4,22 +4,9 @@ from __future__ import annotations
 
 import msgspec
 
-from calamari_api.declaration import (
-    CREATE,
-    DELETE,
-    WITH_KEY,
-    Operation,
-    Parameter,
-    Resource,
-)
+from calamari_api.declaration import CREATE, DELETE, WITH_KEY, Operation, Parameter, Resource
 from calamari_api.formats import Time
-from calamari_api.inputs import (
-    UNSET,
-    Input,
-    Int32,
-    Name,
-    Unset,
-)
+from calamari_api.inputs import UNSET, Input, Int32, Name, Unset
 from calamari_api.scopes import Scope
 
 

@@ -18,17 +18,7 @@ from calamari_api.declaration import (
     Resource,
 )
 from calamari_api.formats import PATH, Time, one_of
-from calamari_api.inputs import (
-    BLANK,
-    UNSET,
-    Bytes,
-    Id,
-    Input,
-    Int32,
-    Name,
-    Unset,
-    at_most,
-)
+from calamari_api.inputs import BLANK, UNSET, Bytes, Id, Input, Int32, Name, Unset, at_most
 from calamari_api.scopes import Scope
 
 

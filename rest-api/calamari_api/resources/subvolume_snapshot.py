@@ -4,20 +4,9 @@ from __future__ import annotations
 
 import msgspec
 
-from calamari_api.declaration import (
-    CREATE,
-    DELETE,
-    WITH_KEY,
-    Operation,
-    Parameter,
-    Resource,
-)
+from calamari_api.declaration import CREATE, DELETE, WITH_KEY, Operation, Parameter, Resource
 from calamari_api.formats import PATH
-from calamari_api.inputs import (
-    Id,
-    Input,
-    Name,
-)
+from calamari_api.inputs import Id, Input, Name
 from calamari_api.scopes import Scope
 
 

@@ -6,11 +6,7 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import (
-    Detail,
-    Parameter,
-    Resource,
-)
+from calamari_api.declaration import Detail, Parameter, Resource
 from calamari_api.formats import PATH, one_of
 from calamari_api.scopes import Scope
 

@@ -7,10 +7,7 @@ from rest_framework.request import Request
 
 from calamari_api.resources.osd import RESOURCE
 from calamari_rest.faces import Route, face_of
-from calamari_rest.inputs import (
-    Parameter,
-    read_parameters,
-)
+from calamari_rest.inputs import Parameter, read_parameters
 from calamari_rest.viewsets import ResourceViewSet
 
 MAX_IDS = 1000

@@ -8,7 +8,7 @@ from typing import Any, cast
 import msgspec
 import pytest
 
-from cthulhu.cluster.cluster_log import ClusterLog, rows_of_reply
+from cthulhu.cluster.cluster_log import ClusterLog, log_line, rows_of_reply
 from cthulhu.cluster.heartbeat import ServiceKey
 from cthulhu.cluster.log_queries import last_lines
 from cthulhu.cluster.log_range import query_lines
@@ -222,5 +222,5 @@ def test_as_text_a_line_has_the_form_that_old_scripts_look_for(
     )
     line = {"stamp": "2026-11-21T19:18:32.697973+0200", "name": who, "seq": 463}
     (row,) = rows_of_reply([line | {"priority": priority, "message": "a - b"}])
-    text = row.text(address_of(cluster.view, who))
+    text = log_line(row, address_of(cluster.view, who))
     assert text == f"2026-11-21 17:18:32.697973 {who} {address} 463 : {priority} a - b"

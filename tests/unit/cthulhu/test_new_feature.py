@@ -81,7 +81,7 @@ def test_it_forgets_a_cluster_before_the_features_that_it_depends_on(core):
     "path",
     ["breathing.Breath", "breathing.breathing", "cluster.asking.Asker", "requests.asked.RequestCall",
      "requests.asked_expectations.ModuleIs", "requests.kinds.AsyncCommand", "rpc.wire.RequestAccepted",
-     "clock.now", "rbd.targets.Target", "usage.load.rows.LoadRow", "resource_bases.NamedResource"],
+     "clock.now", "rbd.targets.Target", "formats.one_of", "usage.scopes.SCOPE_OF", "resource_bases.NamedResource"],
 )  # fmt: skip
 def test_a_resource_outside_the_tree_finds_what_has_moved(path):
     module, _, name = f"cthulhu.{path}".rpartition(".")

@@ -257,7 +257,7 @@ def test_bad_input_is_refused_with_its_field(it, monkeypatch):
         ({"pool": "rbd", "interval": 299}, (400, "interval")),
         ({"pool": "rbd", "keep": 0}, (400, "keep")),
         ({"pool": "rbd", "keep": True}, (400, "keep")),
-        ({"pool": "rbd", "enabled": "no"}, (400, "enabled")),
+        ({"pool": "rbd", "enabled": "maybe"}, (400, "enabled")),
         ({"pool": "rbd", "start": "2030-01-31T02:00"}, (400, "start")),
         ({"pool": "rbd", "start": "9999-12-31T23:00-05:00"}, (400, "start")),
         ({"pool": "rbd"}, (409, None)),

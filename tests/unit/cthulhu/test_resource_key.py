@@ -97,7 +97,7 @@ def test_a_decided_key_cannot_be_decided_again(
         ({"status": "pre"}, "status"),
         ({"status": ["accepted"]}, "status"),
         ({"status": {}}, "status"),
-        ({"status": "accepted", "fingerprint": 7}, "fingerprint"),
+        ({"status": "accepted", "fingerprint": [7]}, "fingerprint"),
         ({"status": "accepted", "colour": "red"}, "colour"),
     ],
 )

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from calamari_api.catalogue import declarations
 from cthulhu.rpc.discovery import REST, SERVICE, DiscoveryError, find, load, require_pairs
 
 
@@ -19,7 +20,7 @@ def outside(directory: Path, service: dict[str, str], rest: dict[str, str]) -> P
 
 def test_the_trees_own_resources_all_have_twins() -> None:
     require_pairs()
-    assert find(SERVICE).keys() == find(REST).keys()
+    assert find(SERVICE).keys() == declarations().keys() > find(REST).keys()
 
 
 def test_a_resource_from_outside_the_tree_is_found_and_imported(tmp_path: Path) -> None:

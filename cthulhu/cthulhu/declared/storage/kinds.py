@@ -8,12 +8,14 @@ from typing import Any, ClassVar
 
 import msgspec
 
+from calamari_api.catalogue import declarations
+from calamari_api.declaration import VERBS
 from calamari_api.resources.cluster_spec import DELETES, INTERRUPTS, REDUCES
 
 from ...cluster import pool_attributes
 from ...cluster.view import ClusterView
 from ...rados.pools.changes import PoolRequestFactory
-from ...requests.factory import RequestFactory
+from ...requests.factory import _TEMPORARY, RequestFactory, input_of
 from ...requests.plan import Plan
 from ...storage.cephfs import filesystems
 from ...storage.cephx import caps
@@ -46,7 +48,8 @@ Reading = Mapping[str, Found | str]
 
 class Kind:
     name: ClassVar[str]
-    scope: ClassVar[str]
+    resource: ClassVar[str]
+    """Its name in the API."""
     factory: ClassVar[type[RequestFactory]]
     fixed: ClassVar[Collection[str]] = ()
     """Settings that are chosen at creation."""
@@ -69,11 +72,25 @@ class Kind:
     def check(self, entry: Entry, found: Found | None) -> None:
         """What depends on the object alone, and not on those that it needs. Raises Invalid."""
 
+    def body_of(self, entry: Entry) -> dict[str, Any]:
+        """Of the API call that creates it."""
+        return entry.creation | entry.settings
+
+    def checked(self, method: str, body: dict[str, Any], command: str = "") -> Any:
+        """The factory's argument, checked as that of an API call. Raises Invalid."""
+        given = input_of(self.resource, method, command, body)
+        handler = (
+            getattr(self.factory, command, self.factory.apply)
+            if command
+            else getattr(self.factory, VERBS[method])
+        )
+        return _TEMPORARY(handler, given, self.resource, method, command, body)
+
     def create(self, view: ClusterView, entry: Entry) -> Plan | None:
-        return self.factory(view).create(entry.creation | entry.settings)
+        return self.factory(view).create(self.checked("POST", self.body_of(entry)))
 
     def update(self, view: ClusterView, found: Found, changed: dict[str, Any]) -> Plan | None:
-        return self.factory(view).update(found.id, changed)
+        return self.factory(view).update(found.id, self.checked("PATCH", changed))
 
     def impact_of(self, changed: Mapping[str, Any], found: Found | None) -> tuple[str, list[str]]:
         """Of an update, as in PlannedRow. `found` is None for an object that cannot be read."""
@@ -87,11 +104,12 @@ class Kind:
         return "none", []
 
     def permissions(self, entry: Entry) -> list[str]:
-        return [f"{self.scope}:create", f"{self.scope}:update"]
+        scope = declarations()[self.resource].scope
+        return [f"{scope}:create", f"{scope}:update"]
 
 
 class Pools(Kind):
-    name, scope, factory = names.POOL, "pool", PoolRequestFactory
+    name, resource, factory = names.POOL, "pool", PoolRequestFactory
     fixed = ("type", "erasure_code_profile")
 
     def read(self, view: ClusterView, ids: Collection[str]) -> Reading:
@@ -109,8 +127,8 @@ class Pools(Kind):
     def matches(self, name: str, declared: Any, held: Any) -> bool:
         return declared in held if name == "application" else bool(declared == held)
 
-    def create(self, view: ClusterView, entry: Entry) -> Plan | None:
-        return self.factory(view).create(entry.creation | _adding_application(entry.settings, []))
+    def body_of(self, entry: Entry) -> dict[str, Any]:
+        return entry.creation | _adding_application(entry.settings, [])
 
     def update(self, view: ClusterView, found: Found, changed: dict[str, Any]) -> Plan | None:
         enabled = found.settings["application"]
@@ -133,7 +151,7 @@ def _adding_application(settings: Mapping[str, Any], enabled: list[str]) -> dict
 
 
 class Filesystems(Kind):
-    name, scope, factory = names.FILESYSTEM, "cephfs", filesystems.FilesystemRequestFactory
+    name, resource, factory = names.FILESYSTEM, "filesystem", filesystems.FilesystemRequestFactory
     fixed = ("metadata_pool", "data_pool")
 
     def read(self, view: ClusterView, ids: Collection[str]) -> Reading:
@@ -142,8 +160,6 @@ class Filesystems(Kind):
 
 
 class InFilesystem(Kind):
-    scope = "cephfs"
-
     def waits_for(self, view: ClusterView, entry: Entry) -> str:
         name = names.filesystem_of(entry)
         if any(row.id == name and row.state == "active" for row in filesystems.current(view)):
@@ -158,7 +174,7 @@ def _in_filesystems(view: ClusterView, ids: Iterable[str]) -> list[str]:
 
 
 class Groups(InFilesystem):
-    name, factory = names.GROUP, groups.SubvolumeGroupRequestFactory
+    name, resource, factory = names.GROUP, "subvolume_group", groups.SubvolumeGroupRequestFactory
 
     def read(self, view: ClusterView, ids: Collection[str]) -> Reading:
         systems = {each.partition("/")[0] for each in _in_filesystems(view, ids)}
@@ -167,7 +183,7 @@ class Groups(InFilesystem):
 
 
 class Subvolumes(InFilesystem):
-    name, factory = names.SUBVOLUME, SubvolumeRequestFactory
+    name, resource, factory = names.SUBVOLUME, "subvolume", SubvolumeRequestFactory
     fixed = ("data_pool", "namespace_isolated")
 
     def read(self, view: ClusterView, ids: Collection[str]) -> Reading:
@@ -176,7 +192,7 @@ class Subvolumes(InFilesystem):
 
 
 class Access(InFilesystem):
-    name, factory = names.ACCESS, SubvolumeRequestFactory
+    name, resource, factory = names.ACCESS, "subvolume", SubvolumeRequestFactory
     disruptive = ("access",)
 
     def read(self, view: ClusterView, ids: Collection[str]) -> Reading:
@@ -193,11 +209,12 @@ class Access(InFilesystem):
 
     def update(self, view: ClusterView, found: Found, changed: dict[str, Any]) -> Plan | None:
         user, subvolume = found.id
-        return self.factory(view).apply(subvolume, "authorize", {"user": user, **changed})
+        arguments = self.checked("POST", {"user": user, **changed}, "authorize")
+        return self.factory(view).apply(subvolume, "authorize", arguments)
 
 
 class CephxUsers(Kind):
-    name, scope, factory = names.CEPHX_USER, "cephx", CephxUserRequestFactory
+    name, resource, factory = names.CEPHX_USER, "cephx_user", CephxUserRequestFactory
     disruptive = ("caps",)
 
     def read(self, view: ClusterView, ids: Collection[str]) -> Reading:
@@ -207,21 +224,18 @@ class CephxUsers(Kind):
     def matches(self, name: str, declared: Any, held: Any) -> bool:
         return caps.present(declared) == caps.present(held)
 
-    def create(self, view: ClusterView, entry: Entry) -> Plan | None:
+    def body_of(self, entry: Entry) -> dict[str, Any]:
         """By its template if it has one, whose pools are then checked."""
-        more = {} if "template" in entry.creation else entry.settings
-        return self.factory(view).create(entry.creation | more)
+        return entry.creation | ({} if "template" in entry.creation else entry.settings)
 
 
 class InGateway(Kind):
-    scope = "s3"
-
     def waits_for(self, view: ClusterView, entry: Entry) -> str:
         return "" if gateways.has_gateway(view) else "There is no S3 gateway"
 
 
 class S3Users(InGateway):
-    name, factory = names.S3_USER, S3UserRequestFactory
+    name, resource, factory = names.S3_USER, "s3_user", S3UserRequestFactory
     disruptive = ("suspended",)
 
     def read(self, view: ClusterView, ids: Collection[str]) -> Reading:
@@ -234,7 +248,7 @@ class S3Users(InGateway):
 
 
 class Buckets(InGateway):
-    name, factory = names.BUCKET, BucketRequestFactory
+    name, resource, factory = names.BUCKET, "bucket", BucketRequestFactory
     fixed = ("object_lock",)
     disruptive = ("owner", "policy")
 
@@ -261,7 +275,7 @@ class Buckets(InGateway):
 
 
 class Exports(Kind):
-    name, scope, factory = names.EXPORT, "nfs", exports.NfsExportRequestFactory
+    name, resource, factory = names.EXPORT, "nfs_export", exports.NfsExportRequestFactory
     fixed = ("filesystem", "path", "subvolume", "bucket")
     disruptive = together = nfs_values.ACCESS_FIELDS
 

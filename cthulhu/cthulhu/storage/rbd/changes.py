@@ -5,7 +5,17 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from msgspec.structs import replace
+
 from calamari_agent.protocol.rbd import FLATTEN, RENAME, place_args
+from calamari_api.inputs import UNSET
+from calamari_api.resources.rbd_image import (
+    MAX_SIZE,
+    MIN_SIZE,
+    RbdBlocklist,
+    RbdImageRemove,
+    RbdImageUpdate,
+)
 
 from ...errors import Conflict, InUse, Invalid
 from ...requests.plan import Command, Plan
@@ -16,27 +26,27 @@ from .kinds import ImageChange
 from .reports import DEFAULT_DEFERMENT, Image
 from .targets import FULL, Target
 
-MAX_DAYS = 3650
 BLOCKLIST_SECONDS = 7 * 86400.0
 """Ceph's default of an hour would let a frozen client write again over a weekend."""
 
 
-def update(target: Target, attributes: Mapping[str, Any]) -> Plan | None:
+def update(target: Target, change: RbdImageUpdate) -> Plan | None:
     """The name is changed last: the other commands find the image by it."""
-    attributes = _differences(target.image, attributes)
-    image, commands = target.image, list(_metadata(target, attributes))
+    change = _differences(target.image, change)
+    image, commands = target.image, list(_metadata(target, change))
     is_long = shrinks = False
-    if "features" in attributes:
-        commands += (changed := list(_features(target, attributes["features"])))
-        if "journaling" not in attributes["features"] and not attributes.get("force"):
+    if change.features is not UNSET:
+        commands += (changed := list(_features(target, change.features)))
+        if "journaling" not in change.features and not change.force:
             _require_no_journal_mirror(target)
         is_long = bool(changed)
-    if "size" in attributes:
-        size = validation.size(attributes["size"])
-        shrinks, force = size < (image.size or 0), bool(attributes.get("force"))
+    if (size := change.size) is not UNSET:
+        if not MIN_SIZE <= size <= MAX_SIZE:
+            raise Invalid("Must be a number of bytes from 512 to 1 PiB", field="size")
+        shrinks, force = size < (image.size or 0), change.force
         if shrinks:
             target.require("shrink", "size")
-        if shrinks and not (attributes.get("allow_shrink") or force):
+        if shrinks and not (change.allow_shrink or force):
             lost = f"{target.spec} has {image.size} bytes; the data beyond {size} would be lost"
             raise Conflict(f"{lost}. Set allow_shrink", field="allow_shrink")
         if shrinks and not force:
@@ -44,40 +54,44 @@ def update(target: Target, attributes: Mapping[str, Any]) -> Plan | None:
         words = f"--size={size}B", *(["--allow-shrink"] if shrinks else [])
         checks: dict[str, Any] = {"unused": not force, "operation": "shrink"} if shrinks else {}
         commands.append(target.command("resize", *words, effect={"size": size}, **checks))
-    if "name" in attributes:
-        name = validation.name(attributes["name"])
+    if change.name is not UNSET:
+        name = validation.name(change.name)
         require_free(target.view, target.spec._replace(name=name))
         place = place_args(target.pool.name, image.namespace, "dest-")
         _, arguments = target.command("rename", *place, f"--dest={name}", effect={"name": name})
         commands.append((RENAME, arguments))
     if not commands:
         return None
-    names = [name for name in ("name", "size", "features", "qos", "metadata") if name in attributes]
+    names = [
+        name for name in ("name", "size", "features", "qos", "metadata") if name in change.given()
+    ]
     headline = f"Changing {', '.join(names)} of image {target.spec}"
     return target.plan(headline, commands, is_long=is_long or shrinks)
 
 
-def _differences(image: Image, attributes: Mapping[str, Any]) -> dict[str, Any]:
+def _differences(image: Image, change: RbdImageUpdate) -> RbdImageUpdate:
     """What the row shows is neither checked nor written: `rbd` allows more than Calamari, and a
     row's metadata may be hidden or cut off."""
-    found = dict(attributes)
-    if isinstance(name := found.get("name"), str) and name != image.name:
-        found["name"] = name.strip()
-    for field in ("name", "size"):
-        if field in found and found[field] == getattr(image, field):
-            del found[field]
-    if "features" in found and set(found["features"]) == set(image.features):
-        del found["features"]
-    for field, prefix in (("metadata", ""), ("qos", QOS)):
-        for key, value in (found.pop(field, None) or {}).items():
-            if value is None or str(value) != image.metadata.get(prefix + key):
-                found.setdefault(field, {})[key] = value
-    return found
+
+    def differing(given: Mapping[str, Any], prefix: str) -> dict[str, Any]:
+        held = image.metadata
+        return {k: it for k, it in given.items() if it is None or str(it) != held.get(prefix + k)}
+
+    name = change.name and change.name.strip()
+    same_features = change.features is not UNSET and {*change.features} == {*image.features}
+    return replace(
+        change,
+        name=UNSET if image.name in (change.name, name) else name,
+        size=UNSET if change.size == image.size else change.size,
+        features=UNSET if same_features else change.features,
+        metadata=differing(change.metadata, ""),
+        qos=differing(change.qos, QOS),
+    )
 
 
-def _metadata(target: Target, attributes: Mapping[str, Any]) -> Iterator[Command]:
-    keys, present = validation.metadata(attributes), target.image.metadata
-    if attributes.get("qos"):
+def _metadata(target: Target, change: RbdImageUpdate) -> Iterator[Command]:
+    keys, present = validation.metadata(change), target.image.metadata
+    if change.qos:
         validation.bursts({**present, **keys})
     for key, value in keys.items():
         if value is None and key in present:
@@ -96,7 +110,7 @@ def _features(target: Target, given: list[str]) -> Iterator[Command]:
     if fixed := {"layering", "deep-flatten"}.intersection(added) | {"layering"}.intersection(
         dropped
     ):
-        raise Invalid(f"{min(fixed)} is chosen when an image is made", field="features")
+        raise Invalid(f"{min(fixed)} can only be chosen when an image is created", field="features")
     if (added or dropped) and ("object-map" in wanted) != ("fast-diff" in wanted):
         raise Invalid("object-map and fast-diff go together", field="features")
     if dropped:
@@ -119,11 +133,9 @@ def _require_no_journal_mirror(target: Target) -> None:
         )
 
 
-def remove(target: Target, arguments: Mapping[str, Any]) -> Plan:
-    """To the trash."""
-    force, days = bool(arguments.get("force")), arguments.get("keep_days")
-    if days is not None and (type(days) is not int or not 0 <= days <= MAX_DAYS):
-        raise Invalid(f"Must be from 0 to {MAX_DAYS}", field="keep_days")
+def remove(target: Target, arguments: RbdImageRemove) -> Plan:
+    """Moves the image to the trash."""
+    force, days = arguments.force, arguments.keep_days
     target.require("remove")
     if target.pool.flags & FULL:
         raise Conflict(
@@ -134,7 +146,7 @@ def remove(target: Target, arguments: Mapping[str, Any]) -> Plan:
     if not force:
         target.require_unused()
     # `rbd` passes this to `date`. A span depends on neither the host's zone nor its clock
-    seconds = DEFAULT_DEFERMENT if days is None else days * 86400
+    seconds = DEFAULT_DEFERMENT if days is UNSET else days * 86400
     expiry = [f"--expires-at={seconds} seconds"] if seconds else []
     command = target.command(
         "trash move", *expiry, effect={"trash": {}}, unused=not force, operation="remove"
@@ -143,7 +155,7 @@ def remove(target: Target, arguments: Mapping[str, Any]) -> Plan:
     return target.plan(headline, [command], frees_space=True, operation="remove")
 
 
-def flatten(target: Target, _: Mapping[str, Any]) -> Plan | None:
+def flatten(target: Target) -> Plan | None:
     parent = target.image.parent
     if parent is None or parent.only_snapshots:
         return None
@@ -155,14 +167,14 @@ def flatten(target: Target, _: Mapping[str, Any]) -> Plan | None:
     )
 
 
-def blocklist(target: Target, arguments: Mapping[str, Any]) -> Plan:
+def blocklist(target: Target, arguments: RbdBlocklist) -> Plan:
     """One client instance, never a whole host; then its locks on this image are removed."""
-    address = str(arguments.get("address"))
+    address = arguments.address
     locks = [lock for lock in target.image.locks if lock.address == address]
     is_watching = any(each.address == address for each in target.watchers())
     if address.endswith("/0") or not (locks or is_watching):
         raise Invalid(f"No such client has {target.spec} open or locked", field="address")
-    if is_watching and not arguments.get("force"):
+    if is_watching and not arguments.force:
         alive = f"{address} has answered within the last 30 seconds"
         raise InUse(f"{alive}. It would lose access to all of its images", field="force")
     listing = {"blocklistop": "add", "addr": address, "expire": BLOCKLIST_SECONDS}

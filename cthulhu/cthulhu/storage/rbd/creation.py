@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from typing import Any
 from uuid import uuid4
 
 from calamari_agent.protocol import rbd as agent
 from calamari_agent.protocol.rbd import place_args
+from calamari_api.inputs import UNSET
+from calamari_api.resources.rbd_image import RbdImageCreate
 
 from ...cluster.osd_map import REPLICATED, Pool
 from ...cluster.view import ClusterView
@@ -27,31 +28,24 @@ def require_free(view: ClusterView, spec: Spec) -> None:
         raise Conflict(f"There is an image {spec} already", field="name")
 
 
-def plan_creation(view: ClusterView, attributes: Mapping[str, Any]) -> Plan:
-    pool = pool_named(view, str(attributes.get("pool")), "pool")
-    spec = Spec(
-        pool.name, attributes.get("namespace") or "", validation.name(attributes.get("name"))
-    )
-    sources = [name for name in ("size", "clone_of", "copy_of") if attributes.get(name) is not None]
-    if len(sources) != 1:
-        field = sources[-1] if sources else "size"
-        raise Invalid("Give exactly one of size, clone_of and copy_of", field=field)
-    options = _options(view, attributes)
-    keys = validation.metadata(attributes)
+def plan_creation(view: ClusterView, new: RbdImageCreate) -> Plan:
+    pool = pool_named(view, new.pool, "pool")
+    spec = Spec(pool.name, new.namespace, validation.name(new.name))
+    options, keys = _options(view, new), validation.metadata(new)
     validation.bursts(keys)
     require_writable(view, pool)
     arguments: dict[str, Any] = {}
     images: list[str] = []
-    if sources == ["size"]:
-        size = validation.size(attributes["size"])
-        words = ["create", *place_args(pool.name, spec.namespace), f"--size={size}B"]
+    if not (origin := new.clone_of or new.copy_of):
+        words = ["create", *place_args(pool.name, spec.namespace), f"--size={new.size}B"]
         headline = f"Creating image {spec}"
     else:
-        headline, arguments, source = _from_source(view, sources[0], attributes[sources[0]], spec)
+        field = "clone_of" if new.clone_of else "copy_of"
+        headline, arguments, source = _from_source(view, field, origin, spec)
         images = [source.id]
         data_pool = view.osd_map.pool_by_id.get(source.data_pool or -1)
-        stays = sources == ["copy_of"] and source.pool == pool.id
-        if data_pool and stays and "data_pool" not in attributes:  # `rbd copy` would drop it
+        stays = new.copy_of and source.pool == pool.id
+        if data_pool and stays and new.data_pool is UNSET:  # `rbd copy` would drop it
             require_writable(view, data_pool, "data_pool")
             options.append(f"--data-pool={data_pool.name}")
         words = [*arguments["args"], *place_args(pool.name, spec.namespace, "dest-")]
@@ -67,7 +61,7 @@ def plan_creation(view: ClusterView, attributes: Mapping[str, Any]) -> Plan:
         "__words__": ["rbd", *words, named, *options],
     }
     return Plan(
-        kind=(LongImageChange if sources == ["copy_of"] else ImageChange).name,
+        kind=(LongImageChange if new.copy_of else ImageChange).name,
         headline=headline,
         commands=[(agent.MAKE, arguments)],
         asks=[AnswerHas((agent.STATE, target), {"metadata": {agent.DONE_BY: token}})],
@@ -101,18 +95,17 @@ def _from_source(
     )
 
 
-def _options(view: ClusterView, attributes: Mapping[str, Any]) -> list[str]:
+def _options(view: ClusterView, new: RbdImageCreate) -> list[str]:
     options = []
-    if attributes.get("features") is not None:
-        features = validation.features(attributes["features"])
-        if not features or (attributes.get("clone_of") and "layering" not in features):
+    if new.features is not UNSET:
+        features = validation.features(new.features)
+        if not features or (new.clone_of and "layering" not in features):
             raise Invalid("Must include layering", field="features")
         options += [f"--image-feature={feature}" for feature in features]
-    if attributes.get("object_size") is not None:
+    if size := new.object_size:
         # A clone or copy would keep the stripe unit of its source
-        size = validation.object_size(attributes["object_size"])
         options += [f"--object-size={size}B", f"--stripe-unit={size}B", "--stripe-count=1"]
-    if name := attributes.get("data_pool"):
+    if name := new.data_pool:
         pool = next((each for each in view.osd_map.pools if each.name == name), None)
         if pool is None:
             raise NotFound(f"There is no pool {name}", field="data_pool")

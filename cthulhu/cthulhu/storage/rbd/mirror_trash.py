@@ -7,12 +7,12 @@ enables it again only in the mode `pool`.
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Mapping
-from typing import Any
 
 from msgspec.structs import replace
 
 from calamari_api.resources.preview import Warned
+from calamari_api.resources.rbd_image import MIRROR_MODES, RbdImageRemove
+from calamari_api.resources.rbd_trash import RbdRestore
 
 from ...errors import Conflict
 from ...requests.plan import Command, Plan
@@ -23,7 +23,7 @@ WAS_MIRRORED = "calamari.mirrored"
 """Metadata of an image in the trash: `<image id>:<mode>`. Clones inherit metadata."""
 
 
-def remove(target: Target, arguments: Mapping[str, Any]) -> Plan:
+def remove(target: Target, arguments: RbdImageRemove) -> Plan:
     """`changes.remove`, which also notes how the image was mirrored."""
     image = target.image
     if image.mirroring is None:
@@ -33,7 +33,7 @@ def remove(target: Target, arguments: Mapping[str, Any]) -> Plan:
         raise Conflict(f"{target.spec} is a copy: remove the primary, or disable mirroring first")
     damage = "the other cluster deletes its copy"
     warning = f"{target.spec} is mirrored: {damage}, regardless of keep_days"
-    if not arguments.get("force"):
+    if not arguments.force:
         raise Conflict(warning, field="force")
     plan, value = changes.remove(target, arguments), f"{image.id}:{image.mirroring.mode}"
     mark = target.command(
@@ -47,13 +47,13 @@ def remove(target: Target, arguments: Mapping[str, Any]) -> Plan:
     )
 
 
-def restore(target: Target, arguments: Mapping[str, Any]) -> Plan:
+def restore(target: Target, arguments: RbdRestore) -> Plan:
     """`trash.restore`, which also mirrors the image as before."""
     plan, image = trash.restore(target, arguments), target.image
     image_id, _, mode = image.metadata.get(WAS_MIRRORED, "").partition(":")
-    if image_id != image.id or mode not in mirroring.MODES:
+    if image_id != image.id or mode not in MIRROR_MODES:
         return plan
-    name = arguments.get("name") or image.name
+    name = arguments.name or image.name
     restored = dataclasses.replace(target, image=replace(image, name=name, trash=None))
     of_namespace, commands, outcome = mirroring.namespace_mode(target), [], "it is mirrored again"
     if of_namespace in ("image", None):

@@ -2,31 +2,31 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from typing import Any
 
 from msgspec.structs import replace
 
 from calamari_agent.protocol.rbd import DEFAULT_INTERVAL, SCHEDULE, noted_interval
+from calamari_api.inputs import UNSET, Unset
 from calamari_api.resources.preview import Warned
-from calamari_api.resources.rbd_image import RbdMirroring
+from calamari_api.resources.rbd_image import (
+    RbdDemote,
+    RbdDisableMirroring,
+    RbdEnableMirroring,
+    RbdMirroring,
+    RbdPromote,
+)
 
-from ...errors import Conflict, Invalid
+from ...errors import Conflict
 from ...requests.plan import Command, Plan
 from . import cache, mirror_copies
 from .mirror_loss import loss_of
 from .targets import Target
 
-MODES = ("snapshot", "journal")
-MAX_INTERVAL = 365 * 86400
 
-
-def enable(target: Target, arguments: Mapping[str, Any]) -> Plan | None:
+def enable(target: Target, arguments: RbdEnableMirroring) -> Plan | None:
     """For an image that is mirrored already, it adds a missing schedule or changes the interval."""
-    mode, image = arguments.get("mode") or MODES[0], target.image
-    if mode not in MODES:
-        raise Invalid(f"Must be {' or '.join(MODES)}", field="mode")
-    interval = _interval(arguments.get("interval"), mode)
+    mode, interval, image = arguments.mode, arguments.interval, target.image
     if image.mirroring and image.mirroring.state == "enabled":
         if image.mirroring.mode != mode:
             raise Conflict(f"It is mirrored by {image.mirroring.mode} already", field="mode")
@@ -49,16 +49,6 @@ def enabling(target: Target, mode: str, interval: int | None = None) -> list[Com
     return [command, _schedule(target, interval)] if mode == "snapshot" else [command]
 
 
-def _interval(given: Any, mode: str) -> int | None:
-    if given is None:
-        return None
-    if mode != "snapshot":
-        raise Invalid("Only the mode snapshot has an interval", field="interval")
-    if type(given) is not int or given % 60 or not 60 <= given <= MAX_INTERVAL:
-        raise Invalid("Must be whole minutes, from 60 seconds to 365 days", field="interval")
-    return given
-
-
 def _reschedule(target: Target, interval: int | None) -> Plan | None:
     if _mirroring(target).primary is False:
         if interval:
@@ -79,35 +69,33 @@ def _schedule(target: Target, interval: int | None) -> Command:
     return SCHEDULE, {"image": target.reference, "interval": interval, "__words__": words}
 
 
-def disable(target: Target, arguments: Mapping[str, Any]) -> Plan | None:
+def disable(target: Target, arguments: RbdDisableMirroring) -> Plan | None:
     """The other cluster deletes its copy."""
     if target.image.mirroring is None:
         return None
-    force = ["--force"] if arguments.get("force") else []
+    force = ["--force"] if arguments.force else []
     if not target.image.mirroring.primary and not force:
         raise Conflict(f"{target.spec} is not the primary: disable it there", field="force")
     command = target.command("mirror image disable", *force, effect={"mirroring": None})
     return target.plan(f"Disabling mirroring of image {target.spec}", [command])
 
 
-def promote(target: Target, arguments: Mapping[str, Any]) -> Plan | None:
+def promote(target: Target, arguments: RbdPromote) -> Plan | None:
     if _mirroring(target).primary:
         return None
-    force = ["--force"] if arguments.get("force") else []
+    force = ["--force"] if arguments.force else []
     command = target.command(
         "mirror image promote", *force, effect={"mirroring": {"primary": True}}
     )
     # Schedules are not mirrored: without one here, the other cluster would get no more updates
     schedule = [_schedule(target, None)] if _mirroring(target).mode == "snapshot" else []
     plan = target.plan(f"Promoting image {target.spec}", [command, *schedule])
-    return _with_loss(plan, target, arguments.get("max_loss")) if force else plan
+    return _with_loss(plan, target, arguments.max_loss) if force else plan
 
 
-def _with_loss(plan: Plan, target: Target, most: Any) -> Plan:
-    if most is not None and (type(most) is not int or most < 0):
-        raise Invalid("Must be a number of seconds", field="max_loss")
+def _with_loss(plan: Plan, target: Target, most: int | Unset) -> Plan:
     loss = loss_of(target)
-    if most is not None and (loss.seconds is None or loss.seconds > most):
+    if most is not UNSET and (loss.seconds is None or loss.seconds > most):
         raise Conflict(loss.message, field="max_loss")
     headline = f"{plan.headline} by force. {loss.message}"
     return replace(plan, headline=headline, warnings=[Warned("force", loss.message)])
@@ -122,18 +110,18 @@ class WithoutMirror(Target):
         return {**super().reference, "without_mirror": True}
 
 
-def demote(target: Target, arguments: Mapping[str, Any]) -> Plan | None:
+def demote(target: Target, arguments: RbdDemote) -> Plan | None:
     if _mirroring(target).primary is False:
         return None
     target = WithoutMirror(target.view, target.pool, target.image)
-    if unused := not arguments.get("force"):
+    if unused := not arguments.force:
         target.require_unused()
     effect = {"mirroring": {"primary": False}}
     command = target.command("mirror image demote", effect=effect, unused=unused)
     return target.plan(f"Demoting image {target.spec}", [command])
 
 
-def resync(target: Target, _: Mapping[str, Any]) -> Plan:
+def resync(target: Target) -> Plan:
     """rbd-mirror deletes this copy, and fetches the primary again."""
     if _mirroring(target).primary is not False:
         raise Conflict(f"Only a demoted copy can be resynced, and {target.spec} may be the primary")

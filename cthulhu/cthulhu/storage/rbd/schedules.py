@@ -4,14 +4,15 @@ from __future__ import annotations
 
 import logging
 from collections import defaultdict
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from contextlib import suppress
 from datetime import datetime, timedelta
 from operator import attrgetter
-from typing import Any
 
 import gevent
 from gevent.lock import Semaphore
+
+from calamari_api.resources.rbd_schedule import RbdScheduleCreate, RbdScheduleUpdate
 
 from ...base.clock import now
 from ...base.hooks import Hooks
@@ -78,9 +79,9 @@ class Schedules:
     def is_running(self, schedule: Schedule) -> bool:
         return schedule.id in self._busy and schedule.id not in self._unreachable_since
 
-    def create(self, fsid: str, attributes: Mapping[str, Any], user: str) -> Schedule:
+    def create(self, fsid: str, new: RbdScheduleCreate, user: str) -> Schedule:
         """Raises as `new_schedule`."""
-        schedule = schedule_input.new_schedule(self._cluster_of(fsid).view, attributes, user)
+        schedule = schedule_input.new_schedule(self._cluster_of(fsid).view, new, user)
         if len(self.all(fsid)) >= MAX_SCHEDULES:
             raise Conflict(f"A cluster can have {MAX_SCHEDULES} schedules: use one for a pool")
         self._store.run(table.insert, schedule)
@@ -88,9 +89,9 @@ class Schedules:
         self._announce(schedule)
         return schedule
 
-    def update(self, schedule: Schedule, attributes: Mapping[str, Any]) -> None:
+    def update(self, schedule: Schedule, change: RbdScheduleUpdate) -> None:
         """Raises Invalid, Conflict."""
-        if changes := schedule_input.changes_to(schedule, attributes):
+        if changes := schedule_input.changes_to(schedule, change):
             self._store.run(table.update, schedule.id, changes)
             for name, value in changes.items():
                 setattr(schedule, name, value)

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import Any
 from uuid import uuid4
 
 from calamari_agent.protocol import rbd as agent
+from calamari_api.inputs import UNSET
+from calamari_api.resources.rbd_snapshot import RbdSnapshotUpdate
 
 from ...errors import Conflict, listed
 from ...requests.plan import Command, Plan
@@ -31,7 +31,7 @@ def protect_command(target: Target, snapshot: Snapshot, protected: bool) -> Comm
     return target.command(verb, snapshot=snapshot, effect=effect, present=protected)
 
 
-def create(target: Target, name: Any) -> Plan:
+def create(target: Target, name: str) -> Plan:
     _require_free(target, validation.name(name))
     spec = target.spec._replace(snapshot=name)
     headline = f"Creating snapshot {spec}"
@@ -41,17 +41,16 @@ def create(target: Target, name: Any) -> Plan:
     return plan
 
 
-def update(target: Target, snapshot: Snapshot, attributes: Mapping[str, Any]) -> Plan | None:
-    commands, protected = [], bool(attributes.get("protected", snapshot.protected))
+def update(target: Target, snapshot: Snapshot, change: RbdSnapshotUpdate) -> Plan | None:
+    commands, protected = [], snapshot.protected if change.protected is UNSET else change.protected
     if protected and not snapshot.protected and "layering" not in target.image.features:
         raise Conflict(f"{target.spec} lacks the feature layering", field="protected")
     if snapshot.protected and not protected:
         require_no_clones(target, snapshot, "protected")
     if protected != snapshot.protected:
         commands.append(protect_command(target, snapshot, protected))
-    given = attributes.get("name", snapshot.name)
-    name = given.strip() if isinstance(given, str) else given
-    if snapshot.name not in (given, name):
+    given = snapshot.name if change.name is UNSET else change.name
+    if snapshot.name not in (given, name := given.strip()):
         _require_free(target, validation.name(name))
         effect = {"snapshots": [{"id": snapshot.id, "name": name}]}
         words = f"--dest-snap={name}", f"--dest={target.image.name}"

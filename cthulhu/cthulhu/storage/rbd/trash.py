@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Mapping
-from typing import Any
+
+from calamari_api.resources.rbd_trash import RbdPurge, RbdRestore
 
 from ...base.clock import from_epoch
 from ...errors import Conflict
@@ -15,26 +15,26 @@ from .reports import Trash
 from .targets import Target, require_writable
 
 
-def restore(target: Target, arguments: Mapping[str, Any]) -> Plan:
+def restore(target: Target, arguments: RbdRestore) -> Plan:
     trash = _entry(target)
     if trash.removing or trash.source == "removing":
         raise Conflict(f"The removal of {target.spec} has begun: some of its data is gone")
-    spec = target.spec._replace(name=validation.name(arguments.get("name") or target.image.name))
+    spec = target.spec._replace(name=validation.name(arguments.name or target.image.name))
     require_free(target.view, spec)
     command = target.command("trash restore", f"--image={spec.name}", effect={"trash": None})
     return target.plan(f"Restoring image {spec} from the trash", [command])
 
 
-def purge(target: Target, arguments: Mapping[str, Any]) -> Plan:
-    """With its snapshots. All that could stop it is checked before the first one is deleted."""
-    trash, force = _entry(target), bool(arguments.get("force"))
+def purge(target: Target, arguments: RbdPurge) -> Plan:
+    """Everything that could prevent it is checked before the first snapshot is deleted."""
+    trash, force = _entry(target), arguments.force
     target.require("purge")
     if trash.kept_until > time.time() and not force:
         until = f"{from_epoch(trash.expires):%Y-%m-%d %H:%M} UTC"
         raise Conflict(f"{target.spec} is to be kept until {until}", field="force")
     snapshots.require_no_clones(target, None)
     own = [each for each in target.image.snapshots if each.kind == "user"]
-    if own and not arguments.get("snapshots"):
+    if own and not arguments.snapshots:
         raise Conflict(
             f"{target.spec} has {len(own)} snapshots: set `snapshots`", field="snapshots"
         )

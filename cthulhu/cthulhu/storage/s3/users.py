@@ -4,9 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from calamari_api.resources.s3_user import (
-    S3UserRow,
-)
+from calamari_api.resources.s3_user import S3UserRow
 
 from ...cluster.view import ClusterView
 from .inventory import Inventory, Source, inventory_of
