@@ -16,6 +16,7 @@ import msgspec
 
 from calamari_api.catalogue import declarations
 from calamari_api.declaration import VERBS
+from calamari_api.formats import NUMBER
 
 from .cluster.sync_objects import SyncType
 from .cluster.view import ClusterView
@@ -84,7 +85,10 @@ class ClusterResource(ABC):
         return [name for name in names if name not in self.more_commands]
 
     def parse_id(self, text: str) -> Any:
-        """The id in the URL, in the rows' type. Raises NotFound."""
+        """The id in the URL, in the rows' type: a number, unless the declaration has another
+        `id_pattern`. Raises NotFound."""
+        if (declared := declarations().get(self.name)) and declared.id_pattern != NUMBER:
+            return text
         if not text.isascii() or not text.isdigit() or len(text) > 10:
             raise NotFound.of(self.name, text)
         return int(text)

@@ -31,9 +31,6 @@ class RbdResource(FetchedResource):
     def rows(self, view: ClusterView) -> Sequence[Any]:
         return self.rows_of(self.listed(view).inventory, {})
 
-    def parse_id(self, text: str) -> str:
-        return text
-
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
         found = self.listed(view)
         return Fetched(self.rows_of(found.inventory, query), found.age, self.row_type)
