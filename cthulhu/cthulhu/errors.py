@@ -75,6 +75,12 @@ class InUse(Conflict):
     code, title = "in_use", "In use"
 
 
+class MissingCap(CalamariError):
+    """`errors` can have the `cap` that the agent lacks, and the `command` that adds it."""
+
+    status, code, title = 409, "missing_cap", "The agent lacks a cap"
+
+
 class CommandNotValid(CalamariError):
     """The command cannot be applied to the object in its present state."""
 

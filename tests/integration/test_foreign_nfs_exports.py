@@ -223,7 +223,7 @@ def test_an_ingress_that_hides_clients_is_a_warning(calamari, load_agent, monkey
         (answer,) = load_agent().rados_commands(calamari.fsid, "ceph", commands)["results"]
     finally:
         calamari.ceph("orch", "set", "backend", "")
-    known = msgspec.convert(answer, inventory.Inventory)
+    known = msgspec.convert(answer, inventory.NfsInventory)
     monkeypatch.setattr(inventory, "current", lambda view: known)
     view = SimpleNamespace(endpoints=lambda kind: [], release=None)
     (row,) = (it for it in export_rows(view, known) if it.pseudo_path == "/rest-open")

@@ -1,7 +1,8 @@
 """The registry that answers "who uses this", for pages and for the guards of deletions.
 
-An object's dependents mostly belong to features above its own, so `cthulhu.storage.used_by` registers the
-finders here, where every feature can ask them.
+An object's dependents mostly belong to features in a layer above its own. So Manager calls
+`storage.used_by.finders.register`, which lists the finders here, where every feature can ask them.
+Until it has done so, each guard refuses.
 """
 
 from __future__ import annotations
@@ -33,7 +34,7 @@ Findings = Iterator[Dependent | UnknownDependents]
 
 class Finder(NamedTuple):
     kinds: tuple[str, ...]
-    """Of the dependents that it finds."""
+    """The kinds of the dependents that it finds."""
     find: Callable[[Subject], Findings]
     """May raise a CalamariError; what it has found until then counts."""
     guards: bool = True
@@ -84,7 +85,10 @@ def damaged(
 ) -> Found:
     """What deleting the object would damage outside of it, read now. `only` selects finders by
     their first kind."""
-    finders = [it for it in FINDERS[kind] if it.guards and (only is None or it.kinds[0] in only)]
+    guards = [it for it in FINDERS.get(kind, ()) if it.guards]
+    finders = [it for it in guards if only is None or it.kinds[0] in only]
+    if not finders:
+        return Found([], [UnknownDependents(kind, f"No check is registered for a {kind}")])
     found = find(Subject(view, identifier, fresh=True), finders)
     return Found(
         [each for each in found.dependents if each.damaged],
@@ -101,7 +105,7 @@ def require_unused(
     field: str | None = "force",
     only: Container[str] | None = None,
 ) -> None:
-    """Raises InUse, even if it is not known. `what` begins the message."""
+    """Raises InUse if the object is in use, or if that is not known. `what` begins the message."""
     if force:
         return
     found = damaged(view, kind, identifier, only)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import Any, NamedTuple, cast
+from typing import Any, NamedTuple, TypeVar, cast
 
 from ..errors import ClusterUnavailable
 from .health_log import HealthLog
@@ -15,6 +15,8 @@ from .queries import QUERY_TIMEOUT, Command, QueryClient
 from .query_cache import QueryCache
 from .servers import ServerMonitor
 from .sync_objects import SyncObject, SyncObjects, SyncType, Version
+
+T = TypeVar("T")
 
 
 class Endpoint(NamedTuple):
@@ -59,6 +61,7 @@ class ClusterView:
         self.endpoints: Callable[[str], list[Endpoint]] = lambda _: []
         """Of the daemons of this type that Calamari has deployed."""
         self._caches: dict[str, QueryCache[Any, Any]] = {}
+        self._states: dict[type, Any] = {}
 
     def cache(
         self, name: str, depends_on: Callable[[], object] = lambda: None
@@ -68,6 +71,12 @@ class ClusterView:
         if name not in self._caches:
             self._caches[name] = QueryCache(lambda: (self.changes, depends_on()))
         return self._caches[name]
+
+    def state(self, kind: type[T]) -> T:
+        """This cluster's instance of the class in which a feature keeps what must not expire."""
+        if kind not in self._states:
+            self._states[kind] = kind()
+        return cast(T, self._states[kind])
 
     def close(self) -> None:
         for cache in self._caches.values():

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+import runpy
 from types import SimpleNamespace
 
 import pytest
 
 from calamari_agent import cephx as agent
+from calamari_api.resources import used_by
 from calamari_demo.keyring import new_secret
 from cthulhu.base.redaction import redacted
+from cthulhu.cluster import dependents
 from cthulhu.cluster.query_cache import QueryCache
 from cthulhu.errors import CalamariError, NoReply
 from cthulhu.storage.cephx import sessions
@@ -28,7 +31,7 @@ class View:
     servers = SimpleNamespace(fqdn_of_service=lambda *key: key[-1], minion_of=lambda fqdn: fqdn)
 
     def __init__(self, **answering):
-        self.sessions = answering
+        self.sessions, self.asker = answering, self
 
     def cache(self, name):
         return QueryCache(lambda: 0)
@@ -37,7 +40,7 @@ class View:
         systems = [SimpleNamespace(mdsmap=SimpleNamespace(fs_name=name)) for name in ("fs", "all")]
         return SimpleNamespace(data=SimpleNamespace(filesystems=systems))
 
-    def ask(self, commands):
+    def ask(self, commands, timeout, resume):
         users = [USER, USER | {"entity": "client.own"}]
         return [{"users": users, "own": ["client.own"], "pending_keys": False}]
 
@@ -112,12 +115,27 @@ def test_a_user_gets_the_caps_that_were_asked_for(body, service, cap):
     "answering", [{"a": []}, {"a": [], "b": [{"entity": "client.a", "address": "10.0.0.5:0/1"}]}]
 )
 def test_a_user_that_is_or_may_be_in_use_is_deleted_or_rotated_only_with_force(answering):
-    finders.register()
     factory = CephxUserRequestFactory(View(**answering))
     assert refusal(factory.delete, "client.a") == ("in_use", "force")
     assert refusal(factory.apply, "client.a", "rotate", {"immediately": True})[0] == "in_use"
     assert factory.apply("client.a", "remove", {"force": True})
     assert CephxUserRequestFactory(View(a=[], b=[])).delete("client.a")
+
+
+@pytest.mark.parametrize("registered", [{}, {"cephx_user": []}])
+def test_a_guard_refuses_while_no_finder_is_registered(monkeypatch, registered):
+    monkeypatch.setattr(dependents, "FINDERS", registered)
+    view = View(a=[], b=[])
+    assert refusal(CephxUserRequestFactory(view).delete, "client.a") == ("in_use", "force")
+    assert dependents.damaged(view, "filesystem", "fs").names() is None
+
+
+def test_importing_the_finders_registers_none(monkeypatch):
+    monkeypatch.setattr(dependents, "FINDERS", {})
+    register = runpy.run_path(finders.__file__, run_name=finders.__name__)["register"]
+    assert not dependents.FINDERS
+    register()
+    assert set(dependents.FINDERS) == set(used_by.KINDS)
 
 
 def test_the_users_of_addresses_leave_out_a_host_that_does_not_answer():

@@ -7,8 +7,8 @@ import pytest
 
 from cthulhu.errors import NoReply
 from cthulhu.storage.usage.load import watch
+from cthulhu.storage.usage.load.meter import Counters, LoadMeter
 from cthulhu.storage.usage.load.rows import Reading, consumer
-from cthulhu.storage.usage.load.source import Counters, Source
 
 from .world import ClusterState
 
@@ -27,7 +27,7 @@ def test_a_source_that_hangs_or_fails_holds_up_no_other_and_all_end_without_read
 ) -> None:
     closed = []
 
-    class Busy(Source):
+    class Busy(LoadMeter):
         pause = 0.01
 
         def measure(self) -> Reading:
@@ -48,7 +48,7 @@ def test_a_source_that_hangs_or_fails_holds_up_no_other_and_all_end_without_read
 
     answers = gevent.event.Event()
     sources = {"rbd_image": Busy, "fs_client": Hanging, "s3_user": Failing}
-    monkeypatch.setattr(watch, "SOURCE_OF", sources)
+    monkeypatch.setattr(watch, "METER_OF", sources)
     monkeypatch.setattr(watch, "FIRST_WAIT", 0.02)
     row = watch.LoadWatch().read(cluster.view, list(sources))
     assert [each.state for each in row.sources] == ["measured", "measuring", "no_answer"]

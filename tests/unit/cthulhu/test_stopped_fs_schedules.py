@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import timedelta
+from functools import cache
 from unittest.mock import Mock
 
 import gevent
@@ -25,6 +26,7 @@ def look(monkeypatch):
     """One round of the watch over a daily schedule that was last due 2 hours ago: its events."""
     monkeypatch.setattr(schedule_watch, "EVERY", 0)
     cluster, eventer, hooks = Mock(), Mock(), Hooks()
+    cluster.view.state = cache(lambda kind: kind())
     system = {"id": 1, "mdsmap": {"fs_name": "home", "in": [0]}}
     cluster.view.object().data = msgspec.convert({"epoch": 1, "filesystems": [system]}, MdsMap)
     schedule_watch.ScheduleWatch(eventer, lambda: [cluster]).register(hooks)
@@ -38,7 +40,7 @@ def look(monkeypatch):
             schedule_room.COMMAND: {"limit": 100, "retentions": {"/a": ""}, "snapshots": counted},
         }
 
-        def ask(commands, resume):
+        def ask(commands, timeout=None, *, resume):
             if commands[0][0] in silent:
                 raise NoReply("No answer")
             return [answers[commands[0][0]]]

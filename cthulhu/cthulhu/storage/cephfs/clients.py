@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import logging
 import time
-from collections import defaultdict
 from dataclasses import dataclass
 from typing import Any
 
@@ -12,6 +11,7 @@ import gevent
 
 from calamari_api.resources.fs_client import FsClientRow
 
+from ...cluster.agent_commands import GUARD_TIMEOUT, sessions_of
 from ...cluster.command_output import typed
 from ...cluster.maps import MdsMap
 from ...cluster.sync_objects import SyncType
@@ -24,8 +24,6 @@ log = logging.getLogger(__name__)
 COMMAND = "calamari cephfs sessions"
 MAX_AGE = 5.0
 TIMEOUT = 6.0
-GUARD_TIMEOUT = 15.0
-"""A guard waits longer, because "not known" refuses the change."""
 
 
 @dataclass(frozen=True)
@@ -70,16 +68,18 @@ def of_map(view: ClusterView, mds_map: MdsMap, timeout: float = GUARD_TIMEOUT) -
         for name, system in ranks.by_name(mds_map).items()
         for rank in ranks.ranks_of(system.mdsmap)
     ]
-    by_minion: defaultdict[str, dict[str, str]] = defaultdict(dict)
-    for name, rank in held:
-        if rank.daemon and rank.state in ranks.SERVING:
-            fqdn = view.servers.fqdn_of_service(view.fsid, "mds", rank.daemon)
-            if minion_id := view.servers.minion_of(fqdn or ""):
-                by_minion[minion_id][rank.daemon] = name
-    calls = [gevent.spawn(_of_host, view, *host, timeout) for host in by_minion.items()]
-    managers = _managers(view, timeout) if calls else []
-    gevent.joinall(calls, max(0.0, began + timeout - time.time()))
-    answered = {mds: found for call in calls for mds, found in (call.value or {}).items()}
+    serving = {it.daemon: name for name, it in held if it.daemon and it.state in ranks.SERVING}
+    asking = gevent.spawn(_managers, view, timeout) if serving else None
+    answered = sessions_of(
+        view,
+        COMMAND,
+        "mds",
+        serving,
+        lambda daemons: {"daemons": {mds: serving[mds] for mds in daemons}},
+        lambda mds, session: _row(serving[mds], session),
+        timeout,
+    )
+    managers = [] if asking is None else asking.get()
     if managers is None:
         answered = {}  # their sessions cannot be told from clients
     rows: dict[str, FsClientRow] = {}
@@ -114,23 +114,6 @@ def _managers(view: ClusterView, timeout: float) -> list[dict[str, Any]] | None:
     except CalamariError as error:
         log.info("The managers of %s: %s", view.name, error)
         return None
-
-
-def _of_host(
-    view: ClusterView, minion_id: str, daemons: dict[str, str], timeout: float
-) -> dict[str, list[FsClientRow]]:
-    commands = [[COMMAND, {"fsid": view.fsid, "daemons": daemons}]]
-    call = ("ceph.rados_commands", view.fsid, view.conf_name, commands)
-    try:
-        # Without `resume`: a guard must not get the answer to an earlier question.
-        reply = view.call(*call, minion_id=minion_id, timeout=timeout, resume=timeout <= TIMEOUT)
-        if isinstance(reply, dict) and reply.get("results"):
-            answers = typed(reply["results"][0], dict[str, list[dict[str, Any]]])
-            return {mds: [_row(daemons[mds], it) for it in answers[mds]] for mds in answers}
-        log.info("CephFS clients on %s: %.300r", minion_id, reply)
-    except CalamariError as error:
-        log.info("CephFS clients on %s: %s", minion_id, error)
-    return {}
 
 
 def _row(filesystem: str, session: dict[str, Any]) -> FsClientRow:

@@ -11,10 +11,11 @@ from calamari_api.resources.fs_directory import FsDirectoryRow
 from calamari_api.resources.preview import Warned
 
 from ...base.clock import from_epoch, iso
+from ...cluster import agent_commands
 from ...cluster.command_output import typed
 from ...cluster.query_cache import Cached
 from ...cluster.view import ClusterView
-from ...errors import CalamariError, CommandRefused, Conflict, Invalid, NotFound
+from ...errors import CommandRefused, Conflict, Invalid, NotFound
 from ...requests.factory import RequestFactory
 from ...requests.plan import Command, Plan
 from . import paths, ranks
@@ -27,22 +28,16 @@ BLOCK = 4096
 _ATTRIBUTES = {"quota_bytes": "ceph.quota.max_bytes", "quota_files": "ceph.quota.max_files"}
 
 
-class MissingCap(CalamariError):
-    status, code, title = 409, "missing_cap", "The agent lacks a cap"
-
-
 class Listing(msgspec.Struct):
     directory: FsDirectoryRow
     children: list[FsDirectoryRow]
 
 
 def ask(view: ClusterView, verb: str, **arguments: Any) -> Any:
-    """A command of the agent that may mount the file system. Raises MissingCap and NotFound."""
+    """Run a command of the agent that may mount the file system. Raises MissingCap and NotFound."""
     try:
-        return view.asker.ask([(f"calamari cephfs {verb}", arguments)], TIMEOUT, resume=False)[0]
+        return agent_commands.ask(view, f"calamari cephfs {verb}", TIMEOUT, **arguments)
     except CommandRefused as error:
-        if error.errno == errno.EPERM:
-            raise MissingCap(error.detail) from error
         if error.errno == errno.ENOENT:
             raise NotFound(error.detail) from error
         raise

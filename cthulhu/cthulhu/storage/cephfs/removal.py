@@ -19,12 +19,10 @@ from ...errors import CalamariError, Conflict
 from ...rados.pools.deletion import check_deletion
 from ...requests.plan import Command, Plan
 from ..confirmation import deletion_of
-from . import pools, ranks
+from . import directories, pools, ranks
 from .kinds import MapChange
 
 log = logging.getLogger(__name__)
-
-TIMEOUT = 30.0
 
 
 class _Content(msgspec.Struct):
@@ -70,8 +68,9 @@ def _content(view: ClusterView, system: FileSystem) -> tuple[int | None, int | N
         return stored, None if objects else 0
     try:
         ranks.require_serving(system)
-        command = ("calamari cephfs content", {"filesystem": system.mdsmap.fs_name})
-        content = typed(view.asker.ask([command], TIMEOUT, resume=False)[0], _Content)
+        content = typed(
+            directories.ask(view, "content", filesystem=system.mdsmap.fs_name), _Content
+        )
     except CalamariError as error:
         log.info("Content of %s: %s", system.mdsmap.fs_name, error)
         return stored or None, None

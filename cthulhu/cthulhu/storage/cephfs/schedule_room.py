@@ -16,6 +16,7 @@ import msgspec
 
 from calamari_api.resources.fs_schedule import AT_LIMIT, LIMIT_AHEAD, FsScheduleProblem
 
+from ...cluster.agent_commands import ask
 from ...cluster.command_output import typed
 from ...cluster.maps import FileSystem
 from ...cluster.view import ClusterView
@@ -81,9 +82,8 @@ class Room(msgspec.Struct):
 
 def fetch(view: ClusterView, system: FileSystem, path: str | None = None) -> Room:
     """With `path`, only the snapshots at and below it are counted. Empty if it is not known."""
-    arguments = {"filesystem": system.mdsmap.fs_name, "path": path}
     try:
-        return typed(view.asker.ask([(COMMAND, arguments)], resume=False)[0], Room)
+        return typed(ask(view, COMMAND, filesystem=system.mdsmap.fs_name, path=path), Room)
     except CalamariError as error:
         log.info("The snapshots of the schedules of %s: %s", system.mdsmap.fs_name, error)
         return Room()

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections import defaultdict
 from datetime import datetime, timedelta
-from weakref import WeakKeyDictionary
 
 import msgspec
 
@@ -32,7 +31,9 @@ MAX_AGE = 10.0
 GRACE = timedelta(minutes=15)
 """After which a run that has made no snapshot counts as missed."""
 
-_paused_at = WeakKeyDictionary[ClusterView, dict[tuple[int, str, str], str]]()
+
+class _PausedAt(dict[tuple[int, str, str], str]):
+    """When each interval was last seen paused, by file system id, path and interval."""
 
 
 class Entry(msgspec.Struct):
@@ -87,7 +88,7 @@ def fetch(
 ) -> Schedules:
     arguments = {"filesystem": system.mdsmap.fs_name} | ({"path": path} if path else {})
     found = typed(view.asker.ask([(LIST, arguments)], resume=resume)[0], Schedules)
-    paused_at = _paused_at.setdefault(view, {})
+    paused_at = view.state(_PausedAt)
     for entry in found.schedules:
         key = system.id, entry.path, entry.schedule
         if entry.active is False:

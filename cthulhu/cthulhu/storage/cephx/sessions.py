@@ -2,24 +2,18 @@
 
 from __future__ import annotations
 
-import logging
-from collections import defaultdict
 from dataclasses import dataclass
 
-import gevent
 import msgspec
 
+from ...cluster.agent_commands import GUARD_TIMEOUT, sessions_of
 from ...cluster.command_output import typed
 from ...cluster.view import ClusterView
-from ...errors import CalamariError, NotReady
-
-log = logging.getLogger(__name__)
+from ...errors import NotReady
 
 COMMAND = "calamari cephx sessions"
 MAX_AGE = 5.0
 TIMEOUT = 5.0
-GUARD_TIMEOUT = 15.0
-"""A guard waits longer, because "not known" refuses the change."""
 
 
 class Session(msgspec.Struct, frozen=True, order=True):
@@ -54,31 +48,16 @@ def fetch(view: ClusterView, timeout: float = GUARD_TIMEOUT) -> Sessions:
         monitors = [mon.name for mon in view.mon_map.mons]
     except NotReady:
         return Sessions([], ["*"])
-    by_minion: defaultdict[str, list[str]] = defaultdict(list)
-    for name in monitors:
-        fqdn = view.servers.fqdn_of_service(view.fsid, "mon", name)
-        if minion_id := view.servers.minion_of(fqdn or ""):
-            by_minion[minion_id].append(name)
-    calls = [gevent.spawn(_of_host, view, *host, timeout) for host in by_minion.items()]
-    gevent.joinall(calls, timeout)
-    answered = {name: found for call in calls for name, found in (call.value or {}).items()}
+    answered = sessions_of(
+        view,
+        COMMAND,
+        "mon",
+        monitors,
+        lambda names: {"monitors": names},
+        lambda _, session: typed(session, Session),
+        timeout,
+    )
     return Sessions(
         sorted({session for found in answered.values() for session in found}),
         [name for name in monitors if name not in answered],
     )
-
-
-def _of_host(
-    view: ClusterView, minion_id: str, monitors: list[str], timeout: float
-) -> dict[str, list[Session]]:
-    commands = [[COMMAND, {"fsid": view.fsid, "monitors": monitors}]]
-    call = ("ceph.rados_commands", view.fsid, view.conf_name, commands)
-    try:
-        # Without `resume`: a guard must not get the answer to an earlier question.
-        reply = view.call(*call, minion_id=minion_id, timeout=timeout, resume=timeout <= TIMEOUT)
-        if isinstance(reply, dict) and reply.get("results"):
-            return typed(reply["results"][0], dict[str, list[Session]])
-        log.info("Sessions on %s: %.300r", minion_id, reply)
-    except CalamariError as error:
-        log.info("Sessions on %s: %s", minion_id, error)
-    return {}

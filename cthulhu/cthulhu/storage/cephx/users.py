@@ -4,25 +4,19 @@ from __future__ import annotations
 
 import errno
 import re
-from typing import Any
 
 import msgspec
 
+from ...cluster import agent_commands
 from ...cluster.command_output import typed
 from ...cluster.query_cache import Cached
 from ...cluster.view import ClusterView
-from ...errors import AgentFailed, CalamariError, ClusterUnavailable, CommandRefused, NotFound
+from ...errors import AgentFailed, ClusterUnavailable, CommandRefused, NotFound
 
 LIST = "calamari cephx ls"
 MAX_AGE = 5.0
 NEW_NAME = re.compile(r"client\.[A-Za-z0-9_][A-Za-z0-9_.@+-]{0,127}")
-"""Of the users that Calamari creates."""
-
-
-class MissingCap(CalamariError):
-    """`errors` has the `cap` that the agent lacks, and the `command` that adds it."""
-
-    status, code, title = 409, "missing_cap", "The agent lacks a cap"
+"""The names that Calamari accepts for new users."""
 
 
 class User(msgspec.Struct):
@@ -50,7 +44,7 @@ class Users(msgspec.Struct):
 
 
 def recent(view: ClusterView, max_age: float = MAX_AGE) -> Cached[Users]:
-    return view.cache(LIST).get(None, lambda: typed(ask(view, LIST), Users), max_age)
+    return view.cache(LIST).get(None, lambda: _read(view), max_age)
 
 
 def current(view: ClusterView) -> Users:
@@ -61,15 +55,11 @@ def current(view: ClusterView) -> Users:
     return cached.value
 
 
-def ask(view: ClusterView, command: str, **arguments: Any) -> Any:
-    """Raises MissingCap, and what `view.ask` raises."""
+def _read(view: ClusterView) -> Users:
     try:
-        return view.ask([(command, arguments)])[0]
+        return typed(agent_commands.ask(view, LIST, resume=True), Users)
     except CommandRefused as error:
-        if isinstance(error.output, dict) and "cap" in error.output:
-            facts = {name: [str(value)] for name, value in error.output.items()}
-            raise MissingCap(error.detail, errors=facts) from error
-        if error.errno == errno.EINVAL and command == LIST:
+        if error.errno == errno.EINVAL:
             raise AgentFailed(
                 f"The agent cannot list cephx users ({error.detail}): it may be older than this "
                 "server (saltutil.sync_all updates it)"

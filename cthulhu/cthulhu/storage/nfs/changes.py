@@ -19,7 +19,7 @@ from ..cephfs import ranks
 from ..subvolumes import inventory as subvolumes
 from ..subvolumes.deletion import overlap
 from . import exposure, inventory, values
-from .inventory import Access, Export, Inventory
+from .inventory import Access, Export, NfsInventory
 from .kinds import ExportChange
 
 SOURCES = ("filesystem", "subvolume", "bucket")
@@ -140,7 +140,7 @@ class NfsExportRequestFactory(RequestFactory):
         return name
 
 
-def _cluster(known: Inventory, given: Any) -> str:
+def _cluster(known: NfsInventory, given: Any) -> str:
     if not given and len(known.clusters) == 1:
         return known.clusters[0]
     if given in known.clusters:
@@ -150,7 +150,7 @@ def _cluster(known: Inventory, given: Any) -> str:
     raise Invalid(f"Must be one of {listed(known.clusters, 10)}", field="nfs_cluster")
 
 
-def _require_free(known: Inventory, cluster: str, wanted: str) -> None:
+def _require_free(known: NfsInventory, cluster: str, wanted: str) -> None:
     """Ganesha cannot put an export into another one, unless that has a directory for it."""
     if wanted == "/":
         raise Invalid("Must not be / alone", field="pseudo_path")
@@ -191,7 +191,7 @@ def _check_custom(
         )
 
 
-def _warnings(known: Inventory, cluster: str, rules: list[NfsRule]) -> list[Warned]:
+def _warnings(known: NfsInventory, cluster: str, rules: list[NfsRule]) -> list[Warned]:
     if known.is_behind_proxy(cluster) and any(rule.clients != [OTHERS] for rule in rules):
         return [Warned("clients", BEHIND_PROXY)]
     return []

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import errno
 from datetime import datetime
 from typing import Any
 
@@ -11,12 +10,12 @@ import msgspec
 from calamari_agent.protocol.nfs_rules import OTHERS, levels_of
 from calamari_api.resources.nfs_export import NfsRule
 
+from ...cluster.agent_commands import ask
 from ...cluster.command_output import typed
 from ...cluster.deployment_tool import deployment_tool
 from ...cluster.query_cache import Cached
 from ...cluster.view import ClusterView
 from ...errors import ClusterUnavailable, CommandRefused, NotFound
-from ..cephx.users import MissingCap
 
 LIST = ("calamari nfs ls", dict[str, Any]())
 POOL = ".nfs"
@@ -79,7 +78,7 @@ class Service(msgspec.Struct):
     """Its ingress is known to let the gateways see the addresses of clients."""
 
 
-class Inventory(msgspec.Struct):
+class NfsInventory(msgspec.Struct):
     clusters: list[str] = []
     exports: list[Export] = []
     cephx_users: list[str] = []
@@ -99,29 +98,26 @@ class Inventory(msgspec.Struct):
         raise NotFound.of("nfs_export", identifier)
 
 
-def _read(view: ClusterView) -> Inventory:
+def _read(view: ClusterView) -> NfsInventory:
     # Calamari knows its own gateways, and `ceph orch` would ask Calamari for them
-    command = LIST[0], {"services": deployment_tool(view.servers, view.fsid) is not None}
+    services = deployment_tool(view.servers, view.fsid) is not None
     try:
-        # Without `resume`: a guard must not get the answer to an earlier question.
-        return typed(view.asker.ask([command], resume=False)[0], Inventory)
+        return typed(ask(view, LIST[0], services=services), NfsInventory)
     except CommandRefused as error:
-        if error.errno == errno.EPERM:
-            raise MissingCap(error.detail) from error
         raise ClusterUnavailable(f"The NFS exports cannot be read: {error.detail}") from error
 
 
-def recent(view: ClusterView, max_age: float = MAX_AGE) -> Cached[Inventory]:
+def recent(view: ClusterView, max_age: float = MAX_AGE) -> Cached[NfsInventory]:
     def has_pool() -> bool:
         return any(pool.name == POOL for pool in view.osd_map.pools)
 
-    def fetch() -> Inventory:
-        return _read(view) if has_pool() else Inventory()
+    def fetch() -> NfsInventory:
+        return _read(view) if has_pool() else NfsInventory()
 
     return view.cache(LIST[0], has_pool).get(None, fetch, max_age)
 
 
-def current(view: ClusterView) -> Inventory:
+def current(view: ClusterView) -> NfsInventory:
     """For planning a change. Raises ClusterUnavailable instead of returning stale exports."""
     cached = recent(view, max_age=0)
     if cached.stale:

@@ -12,13 +12,13 @@ from calamari_api.resources.nfs_export import NfsExportRow
 from ...base.clock import iso
 from ...cluster.view import ClusterView
 from .exposure import is_public
-from .inventory import Export, Inventory, Service
+from .inventory import Export, NfsInventory, Service
 
 DEFAULT_PORT = 2049
 _SUBVOLUME = re.compile(r"/volumes/([^/]+/[^/]+)/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 
 
-def gateways(view: ClusterView, known: Inventory) -> defaultdict[str, list[NfsGateway]]:
+def gateways(view: ClusterView, known: NfsInventory) -> defaultdict[str, list[NfsGateway]]:
     """By NFS cluster."""
     found = defaultdict(list)
     for each in view.endpoints("nfs"):
@@ -34,7 +34,7 @@ def gateways(view: ClusterView, known: Inventory) -> defaultdict[str, list[NfsGa
     return found
 
 
-def cluster_rows(view: ClusterView, known: Inventory) -> list[NfsClusterRow]:
+def cluster_rows(view: ClusterView, known: NfsInventory) -> list[NfsClusterRow]:
     deployed = gateways(view, known)
     return [
         NfsClusterRow(
@@ -47,7 +47,7 @@ def cluster_rows(view: ClusterView, known: Inventory) -> list[NfsClusterRow]:
     ]
 
 
-def export_rows(view: ClusterView, known: Inventory) -> list[NfsExportRow]:
+def export_rows(view: ClusterView, known: NfsInventory) -> list[NfsExportRow]:
     targets = {
         name: (it[0].address, it[0].port) for name, it in gateways(view, known).items() if it
     }
@@ -59,7 +59,7 @@ def export_rows(view: ClusterView, known: Inventory) -> list[NfsExportRow]:
     return sorted(rows, key=lambda row: row.id)
 
 
-def _row(export: Export, known: Inventory, address: str, port: int) -> NfsExportRow:
+def _row(export: Export, known: NfsInventory, address: str, port: int) -> NfsExportRow:
     subvolume = _SUBVOLUME.fullmatch(export.path) if export.filesystem else None
     return NfsExportRow(
         id=export.id,

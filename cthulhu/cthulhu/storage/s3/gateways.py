@@ -7,8 +7,7 @@ from typing import Any
 
 from ...cluster.queries import QUERY_TIMEOUT
 from ...cluster.view import ClusterView
-from ...errors import AgentFailed, CalamariError, CommandRefused, Conflict
-from ..cephx.users import MissingCap
+from ...errors import AgentFailed, CalamariError, CommandRefused, Conflict, MissingCap
 
 IN_USE_MAX_AGE = 300.0
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from calamari_api.resources.used_by import Dependent, UnknownDependents
 
 from ...cluster.dependents import Findings, Subject
-from ...errors import listed
+from ...errors import MissingCap, listed
 from ..cephx import caps, sessions, users
 from .subjects import pool_of
 
@@ -14,7 +14,7 @@ def users_of_pool(subject: Subject) -> Findings:
     """Those whose caps name it. A cap for a pool that is gone does no harm."""
     try:
         pool, found = pool_of(subject), users.recent(subject.view)
-    except users.MissingCap:  # an optional one, so every pool need not show how to add it
+    except MissingCap:  # The cap is optional, so do not show its fix on the page of every pool.
         yield UnknownDependents("cephx_user", "The agent may not list cephx users", damaged=False)
         return
     for user in found.value.users:

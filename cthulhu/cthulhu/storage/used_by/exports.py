@@ -14,7 +14,7 @@ from ..s3 import buckets
 from .subjects import filesystem_of, is_reached_from, pool_of
 
 
-def known(subject: Subject) -> inventory.Inventory:
+def known(subject: Subject) -> inventory.NfsInventory:
     if not subject.fresh and not (cached := inventory.recent(subject.view)).stale:
         return cached.value
     return inventory.current(subject.view)

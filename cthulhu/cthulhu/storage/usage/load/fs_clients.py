@@ -16,8 +16,8 @@ from ....cluster.view import ClusterView
 from ....errors import CalamariError, CommandRefused
 from ...cephfs import clients
 from ..presence import NO_FILESYSTEM, has_filesystem
+from .meter import Counters, LoadMeter
 from .rows import MEASURING, Reading, consumer
-from .source import Counters, Source
 
 PER_SECOND = math.log(2) / 60
 """`request_load` is a count of requests that halves every minute."""
@@ -35,7 +35,7 @@ class _Stats(msgspec.Struct):
     global_metrics: dict[str, Any]
 
 
-class FsClients(Source):
+class FsClients(LoadMeter):
     def __init__(self, view: ClusterView) -> None:
         super().__init__(view)
         self._counters = Counters(WINDOW, from_zero=False)

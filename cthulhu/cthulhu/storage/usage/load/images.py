@@ -5,8 +5,8 @@ from __future__ import annotations
 from calamari_agent.protocol.rbd_load import RATES
 
 from ...rbd.load import measure
+from .meter import LoadMeter
 from .rows import MEASURING, Reading, consumer
-from .source import Source
 
 _WITHOUT_FIGURES = {
     "measuring": MEASURING,
@@ -15,7 +15,7 @@ _WITHOUT_FIGURES = {
 }
 
 
-class Images(Source):
+class Images(LoadMeter):
     def measure(self) -> Reading:
         state, images = measure(self.view)
         consumers = [

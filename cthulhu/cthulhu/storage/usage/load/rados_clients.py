@@ -16,8 +16,8 @@ from ....cluster.command_output import typed
 from ....cluster.view import ClusterView
 from ....errors import AgentFailed, CalamariError, CommandRefused
 from ...cephx import sessions
+from .meter import LoadMeter
 from .rows import MEASURING, Reading, consumer
-from .source import Source
 
 log = logging.getLogger(__name__)
 
@@ -52,7 +52,7 @@ class _Result(msgspec.Struct):
     results: list[Any] = []
 
 
-class RadosClients(Source):
+class RadosClients(LoadMeter):
     def __init__(self, view: ClusterView) -> None:
         super().__init__(view)
         self._unfinished: set[str] = set()
@@ -67,7 +67,7 @@ class RadosClients(Source):
             if error.errno == errno.EBUSY:  # one from before our restart
                 return MEASURING
             raise
-        self.pause = _PAUSES.get(found.module, Source.pause)
+        self.pause = _PAUSES.get(found.module, LoadMeter.pause)
         if found.module in _WITHOUT_FIGURES:
             return _WITHOUT_FIGURES[found.module]
         known = {it.name: it for it in sessions.recent(self.view).known} if found.clients else {}

@@ -16,8 +16,8 @@ from ....cluster.view import ClusterView
 from ....errors import CalamariError, listed
 from ...s3.gateways import has_gateway
 from ..presence import NO_GATEWAY
+from .meter import Counters, LoadMeter
 from .rows import MEASURING, Reading, consumer
-from .source import Counters, Source
 
 TIMEOUT = 8.0
 WINDOW = 15.0
@@ -39,7 +39,7 @@ class _Gateway(msgspec.Struct):
     users: Totals
 
 
-class S3Users(Source):
+class S3Users(LoadMeter):
     def __init__(self, view: ClusterView) -> None:
         super().__init__(view)
         self._counters = defaultdict[str, Counters](lambda: Counters(WINDOW, from_zero=True))
@@ -60,7 +60,7 @@ class S3Users(Source):
         if not counting and not logging:
             return _needs_setting(all(it.counters is not None for it in found.values()))
         by_log = len(logging) > len(counting)
-        self.pause = LOG_PAUSE if by_log else Source.pause
+        self.pause = LOG_PAUSE if by_log else LoadMeter.pause
         reading = self._from_log() if by_log else self._from_counters(counting)
         used, option = (logging, USAGE_LOG) if by_log else (set(counting), COUNTERS)
         missing += [f"{name}: {option} is off" for name in found if name not in used]

@@ -18,10 +18,10 @@ from ....cluster.view import ClusterView
 from ....errors import CalamariError
 from .fs_clients import FsClients
 from .images import Images
+from .meter import LoadMeter
 from .rados_clients import RadosClients
 from .rows import MEASURING, Reading
 from .s3_users import S3Users
-from .source import Source
 
 log = logging.getLogger(__name__)
 
@@ -30,7 +30,7 @@ IN_USE = 30.0
 FIRST_WAIT = 1.5
 """Seconds that the first reader waits for the sources, most of which know their state by then."""
 MOST = 100
-SOURCE_OF: Mapping[str, type[Source]] = {
+METER_OF: Mapping[str, type[LoadMeter]] = {
     "rbd_image": Images,
     "fs_client": FsClients,
     "s3_user": S3Users,
@@ -59,7 +59,7 @@ class LoadWatch:
         for name in sources:
             if (view.fsid, name) not in self._watched:
                 new = self._watched[view.fsid, name] = _Watched()
-                gevent.spawn(self._run, name, SOURCE_OF[name](view), new)
+                gevent.spawn(self._run, name, METER_OF[name](view), new)
                 started.append(new.has_round)
             watched[name] = self._watched[view.fsid, name]
             watched[name].read_at = time.monotonic()
@@ -76,28 +76,28 @@ class LoadWatch:
             sorted(consumers, key=lambda row: (-row.ops, row.id)),
         )
 
-    def _run(self, name: str, source: Source, watched: _Watched) -> None:
-        key = source.view.fsid, name
+    def _run(self, name: str, meter: LoadMeter, watched: _Watched) -> None:
+        key = meter.view.fsid, name
         while self._watched.get(key) is watched:
             if time.monotonic() - watched.read_at > IN_USE:
                 del self._watched[key]
                 break
-            found = _measure(source)
+            found = _measure(meter)
             watched.reading = Reading(found.state, found.message, _top(found.consumers), found.fix)
             if found.state != "no_answer":
                 watched.measured_at = iso(now())
             watched.has_round.set()
-            gevent.sleep(source.pause)
-        source.close()
+            gevent.sleep(meter.pause)
+        meter.close()
 
     def _forget(self, fsid: str) -> None:
         self._watched = {key: it for key, it in self._watched.items() if key[0] != fsid}
 
 
-def _measure(source: Source) -> Reading:
+def _measure(meter: LoadMeter) -> Reading:
     """Without an answer there are no figures: old ones must not pass for the present load."""
     try:
-        return source.measure()
+        return meter.measure()
     except CalamariError as error:
         return Reading("no_answer", str(error))
     except Exception:  # the other sources and the next round must go on

@@ -1,4 +1,4 @@
-"""Source: the base of the sources of load; Counters: rates from totals."""
+"""LoadMeter measures one source of load. Counters turns totals into rates."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from .rows import Reading
 Totals = Mapping[str, Sequence[float]]
 
 
-class Source(ABC):
+class LoadMeter(ABC):
     """Lives for as long as somebody reads it."""
 
     pause = 5.0
