@@ -11,7 +11,7 @@ import math
 import re
 from collections.abc import Callable, Mapping
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from typing import Any, TypeVar
 from uuid import UUID
@@ -35,21 +35,24 @@ _EMAIL = re.compile(
 )
 
 
-def validated(kind: type[Input], body: Any, method: str, internal: bool = False) -> dict[str, Any]:
+def validated(
+    kind: type[Input], body: Any, method: str, internal: bool = False, exact: bool = False
+) -> dict[str, Any]:
     """The fields that were given, converted to their types. Raises InvalidInput.
 
     `internal`: the caller is the web process, which may set the fields marked `INTERNAL`.
+    `exact`: no string loses its white space. A cluster spec would otherwise never match its objects.
     """
-    check = _Check(method, internal)
+    check = _Check(method, internal, exact)
     values: dict[str, Any] = check.value(Field("object", input=kind), body, ())
     if check.problems:
         raise InvalidInput(check.problems)
     return values
 
 
-def decoded(kind: type[T], body: Any, method: str = "POST") -> T:
+def decoded(kind: type[T], body: Any, method: str = "POST", exact: bool = False) -> T:
     """For cthulhu. Raises InvalidInput."""
-    return msgspec.convert(validated(kind, body, method, internal=True), kind)
+    return msgspec.convert(validated(kind, body, method, True, exact), kind)
 
 
 class _Refused(Exception):
@@ -60,6 +63,7 @@ class _Refused(Exception):
 class _Check:
     method: str
     internal: bool
+    exact: bool
     problems: list[tuple[Path, str, str]] = field(default_factory=list)
 
     def value(self, of: Field, given: Any, path: Path) -> Any:
@@ -72,7 +76,7 @@ class _Check:
                 return self._object(of.input, given, path)
             if of.item:
                 return self._collection(of, of.item, given, path)
-            return _SCALARS[of.kind](of, given)
+            return _SCALARS[of.kind](replace(of, exact=True) if self.exact else of, given)
         except _Refused as error:
             self.problems.append((path, str(error), "invalid"))
         except InvalidInput as error:

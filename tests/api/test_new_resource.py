@@ -15,7 +15,7 @@ from tests.unit.test_tutorial import files
 pytestmark = pytest.mark.thorough
 
 ROOT = Path(__file__).resolve().parents[2]
-HALVES = ("cthulhu/cthulhu/resources", "rest-api/calamari_rest/resources")
+HALVES = ("rest-api/calamari_api/resources", "cthulhu/cthulhu/resources")
 COPIED = ("cthulhu", "rest-api", "tests", "setup.cfg")
 
 ONLY_NEW = """
@@ -43,7 +43,7 @@ def tree(tmp_path: Path) -> Path:
             )
         else:
             shutil.copy(entry, tmp_path)
-    for half, text in zip(HALVES, files(), strict=True):
+    for half, text in zip(HALVES, files()[:2], strict=True):
         (tmp_path / half / "pg_plain.py").write_text(text)
     return tmp_path
 

@@ -36,9 +36,12 @@ def test_they_are_created_once_changed_and_never_deleted(calamari, pool_name, ce
     assert declared.plan(storage)["plan"] == []
     assert declared.put(storage).status_code == 304
 
-    for wrong, words in (({"type": "erasure"}, "cannot be changed"), ({"crush_rule": "x"}, "rule")):
+    for wrong, field, words in (
+        ({"type": "erasure"}, "", "cannot be changed"),
+        ({"crush_rule": "x"}, ".crush_rule", "rule"),
+    ):
         refusal = declared.put({"pools": [pool | wrong]}).json()
-        assert (refusal["status"], refusal["field"]) == (400, "storage.pools[0]")
+        assert (refusal["status"], refusal["field"]) == (400, f"storage.pools[0]{field}")
         assert words in refusal["detail"]
 
     smaller = {"pools": [pool | {"size": 2, "quota": "2G"}]}

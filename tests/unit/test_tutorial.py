@@ -1,4 +1,5 @@
-"""The two files of docs/dev/adding-a-resource.md work as they stand there."""
+"""The two files of docs/dev/adding-a-resource.md work as they stand there, and so does the
+example that earlier releases had for a resource outside the source tree."""
 
 from __future__ import annotations
 
@@ -6,21 +7,24 @@ import re
 import sys
 from collections.abc import Iterator
 from pathlib import Path
+from types import ModuleType
 from typing import Any
 
 import pytest
 
-from calamari_rest.faces import ResourceFace
+from calamari_rest.faces import ResourceFace, face_of
 from calamari_rest.rows import described
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.errors import NotFound
-from cthulhu.resource import ClusterResource
+from cthulhu.requests import factory
+from cthulhu.resource import ClusterResource, plan_call
 from cthulhu.rpc import discovery
 
 from .cthulhu.maps_only import Maps
 from .cthulhu.world import FSID
 
 PAGE = Path(__file__).parents[2] / "docs" / "dev" / "adding-a-resource.md"
+OUTSIDE = Path(__file__).parents[1] / "releases" / "outside"
 DUMP = {
     "pg_stats": [
         {
@@ -36,28 +40,27 @@ DUMP = {
 }
 
 
-def files() -> tuple[str, str]:
-    """The backend and the REST endpoint."""
-    service, rest = re.findall(r"^```python\n(.*?)^```", PAGE.read_text(), re.MULTILINE | re.DOTALL)
-    return service, rest
+def files() -> tuple[str, str, str]:
+    """The declaration, the backend, and the endpoint for outside the source tree."""
+    return tuple(re.findall(r"^```python\n(.*?)^```", PAGE.read_text(), re.MULTILINE | re.DOTALL))
 
 
-@pytest.fixture
-def both_files(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> Iterator[tuple[ClusterResource, ResourceFace]]:
-    """From outside the source tree."""
-    service, rest = files()
-    rest = rest.replace("cthulhu.resources", "cthulhu_resources")
-    for folder, text in (("cthulhu_resources", service), ("rest_resources", rest)):
-        (tmp_path / folder).mkdir()
-        (tmp_path / folder / "pg_plain.py").write_text(text)
+@pytest.fixture(params=["inside", "outside"])
+def both_files(request, monkeypatch) -> Iterator[tuple[ClusterResource, ResourceFace]]:
     monkeypatch.setattr(sys, "path", [*sys.path])
-    resource = discovery.load(discovery.SERVICE, [tmp_path])["pg_plain"]
-    face = discovery.load(discovery.REST, [tmp_path])["pg_plain"]
-    assert isinstance(resource, ClusterResource)
-    assert isinstance(face, ResourceFace)
-    yield resource, face
+    if request.param == "inside":
+        api, backend = ModuleType("calamari_api.resources.pg_plain"), {}
+        monkeypatch.setitem(sys.modules, api.__name__, api)
+        monkeypatch.setattr("inspect.getsource", lambda module: files()[0])
+        exec(files()[0], vars(api))
+        exec(files()[1], backend)
+        yield backend["RESOURCE"], face_of(api.RESOURCE)
+        return
+    endpoint = (OUTSIDE / "rest_resources/pg_plain.py").read_text()
+    assert set(endpoint.splitlines()) == set(files()[2].splitlines())
+    yield tuple(
+        discovery.load(side, [OUTSIDE])["pg_plain"] for side in (discovery.SERVICE, discovery.REST)
+    )
     for name in [name for name in sys.modules if name.startswith(("cthulhu_res", "rest_res"))]:
         del sys.modules[name]
 
@@ -100,28 +103,18 @@ def test_its_list_is_filtered_by_pool(
         resource.select(maps.view, rows, {"pool": ["9"]})
 
 
-@pytest.mark.parametrize(
-    ("command", "headline", "prefix"),
-    [
-        ("scrub", "Initiating scrub on ceph-pg2.1", "pg scrub"),
-        ("deep_scrub", "Initiating deep-scrub on ceph-pg2.1", "pg deep-scrub"),
-        ("repair", "Initiating repair on ceph-pg2.1", "pg repair"),
-    ],
-)
-def test_its_commands_are_those_of_ceph(
-    both_files: tuple[ClusterResource, ResourceFace],
-    maps: Maps,
-    command: str,
-    headline: str,
-    prefix: str,
-) -> None:
+@pytest.mark.parametrize("word", ["scrub", "deep-scrub"])
+def test_its_commands_are_those_of_ceph(both_files, maps, monkeypatch, word) -> None:
     resource, face = both_files
     assert face.commands
-    assert resource.factory is not None
-    plan = resource.factory(maps.view).apply("2.1", command, {})
-    assert plan is not None
+    command, body = word.replace("-", "_"), {}
+    if face.declaration:
+        monkeypatch.setattr(factory, "declarations", lambda: {face.name: face.declaration})
+        command, body = "scrub", {"deep": word != "scrub"}
+    rest = ["2.1", "command", command]
+    plan = plan_call(resource.factory(maps.view), resource, "POST", rest, body, str)
     assert (plan.kind, plan.headline, plan.commands) == (
         "rados",
-        headline,
-        [(prefix, {"pgid": "2.1"})],
+        f"Initiating {word} on ceph-pg2.1",
+        [(f"pg {word}", {"pgid": "2.1"})],
     )

@@ -64,14 +64,18 @@ class RequestFactory:
         return {identifier: list(self.commands) for identifier in identifiers}
 
 
-def input_of(resource: str, method: str, command: str, body: Mapping[str, Any]) -> Any:
+def input_of(
+    resource: str, method: str, command: str, body: Mapping[str, Any], exact: bool = False
+) -> Any:
     """What a backend gets for the body of a call. Every entry point passes here. Raises Invalid."""
     declared = declarations().get(resource)
     if declared is None:
         return body
     operation = declared.operation(method, command)
+    if operation is None or operation.input is None:
+        return None
     try:
-        return decoded(operation.input, body, method) if operation and operation.input else None
+        return decoded(operation.input, body, method, exact)
     except InvalidInput as error:
         errors = {".".join(path): [message] for path, message, _ in error.problems}
         field = next(iter(errors))

@@ -7,14 +7,14 @@ from collections.abc import Sequence
 from calamari_api.resources.rbd_clone_tree import RbdCloneTreeRow
 from cthulhu.resource import Query
 from cthulhu.resources.shared.rbd import RbdResource
-from cthulhu.storage.rbd.inventory import Inventory
+from cthulhu.storage.rbd.inventory import RbdInventory
 
 
 class RbdCloneTreeResource(RbdResource):
     name = "rbd_clone_tree"
     row_type = RbdCloneTreeRow
 
-    def rows_of(self, inventory: Inventory, query: Query) -> Sequence[RbdCloneTreeRow]:
+    def rows_of(self, inventory: RbdInventory, query: Query) -> Sequence[RbdCloneTreeRow]:
         return inventory.tree_rows
 
 

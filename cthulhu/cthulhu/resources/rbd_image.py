@@ -28,7 +28,7 @@ from cthulhu.resources.shared.rbd import RbdResource
 from cthulhu.storage.rbd import changes, mirror_trash, mirroring
 from cthulhu.storage.rbd.creation import plan_creation
 from cthulhu.storage.rbd.details import DETAILS
-from cthulhu.storage.rbd.inventory import Inventory
+from cthulhu.storage.rbd.inventory import RbdInventory
 from cthulhu.storage.rbd.specs import parse_image
 from cthulhu.storage.rbd.targets import Target
 
@@ -78,7 +78,7 @@ class RbdImageResource(RbdResource):
     row_type = RbdImageRow
     factory = RbdImageRequestFactory
 
-    def rows_of(self, inventory: Inventory, query: Query) -> Sequence[RbdImageRow]:
+    def rows_of(self, inventory: RbdInventory, query: Query) -> Sequence[RbdImageRow]:
         rows: Sequence[RbdImageRow] = inventory.image_rows
         if words := query.get("search", [""])[-1].casefold().split():
             rows = [row for row in yielding(rows) if _matches(row, words)]

@@ -19,7 +19,7 @@ from cthulhu.requests.plan import Plan
 from cthulhu.resource import Query
 from cthulhu.resources.shared.rbd import RbdResource
 from cthulhu.storage.rbd import cache, validation
-from cthulhu.storage.rbd.inventory import Inventory
+from cthulhu.storage.rbd.inventory import RbdInventory
 from cthulhu.storage.rbd.kinds import ImageChange
 from cthulhu.storage.rbd.specs import Spec, parse_namespace
 from cthulhu.storage.rbd.targets import pool_command, pool_named, require_writable
@@ -85,7 +85,7 @@ class RbdNamespaceResource(RbdResource):
         """This works even if no pool can be read: the rows then say why."""
         return cache.listed(view)
 
-    def rows_of(self, inventory: Inventory, query: Query) -> Sequence[RbdNamespaceRow]:
+    def rows_of(self, inventory: RbdInventory, query: Query) -> Sequence[RbdNamespaceRow]:
         return inventory.namespace_rows
 
 

@@ -12,7 +12,7 @@ from cthulhu.manager import Manager
 from cthulhu.persistence.rbd_schedules import Run, Schedule
 from cthulhu.resource import Caller, Query, Result, ServiceResource
 from cthulhu.storage.rbd import cache
-from cthulhu.storage.rbd.inventory import Inventory
+from cthulhu.storage.rbd.inventory import RbdInventory
 from cthulhu.storage.rbd.reports import Image
 from cthulhu.storage.rbd.schedule_owners import warning_of
 from cthulhu.storage.rbd.specs import Spec
@@ -53,7 +53,7 @@ def _rows(
     manager: Manager, fsid: str, schedules: Sequence[Schedule], *, fresh: bool = False
 ) -> list[RbdScheduleRow]:
     """With today's names, or else the last known."""
-    view, pools, inventory = manager.cluster(fsid).view, {}, Inventory({}, [], {})
+    view, pools, inventory = manager.cluster(fsid).view, {}, RbdInventory({}, [], {})
     with suppress(CalamariError):
         pools = cache.rbd_pools(view)
         inventory = cache.last_known(view)
@@ -63,7 +63,7 @@ def _rows(
 
 
 def _row(
-    manager: Manager, schedule: Schedule, pools: dict[int, str], inventory: Inventory
+    manager: Manager, schedule: Schedule, pools: dict[int, str], inventory: RbdInventory
 ) -> RbdScheduleRow:
     pool, namespace = pools.get(schedule.pool_id, schedule.pool), schedule.namespace or ""
     stored = Image(schedule.pool_id, namespace, schedule.image_id or "", schedule.image_name)

@@ -17,7 +17,7 @@ from cthulhu.requests.plan import Plan
 from cthulhu.resource import Query
 from cthulhu.resources.shared.rbd import RbdResource
 from cthulhu.storage.rbd import snapshots
-from cthulhu.storage.rbd.inventory import Inventory
+from cthulhu.storage.rbd.inventory import RbdInventory
 from cthulhu.storage.rbd.reports import Snapshot
 from cthulhu.storage.rbd.specs import parse_image, parse_snapshot
 from cthulhu.storage.rbd.targets import Target
@@ -50,7 +50,7 @@ class RbdSnapshotResource(RbdResource):
     row_type = RbdSnapshotRow
     factory = RbdSnapshotRequestFactory
 
-    def rows_of(self, inventory: Inventory, query: Query) -> Sequence[RbdSnapshotRow]:
+    def rows_of(self, inventory: RbdInventory, query: Query) -> Sequence[RbdSnapshotRow]:
         if "image" not in query:
             return inventory.snapshot_rows
         if (image := inventory.by_id.get(query["image"][-1])) is None:

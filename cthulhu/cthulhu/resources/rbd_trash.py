@@ -11,7 +11,7 @@ from cthulhu.requests.plan import Plan
 from cthulhu.resource import Query
 from cthulhu.resources.shared.rbd import RbdResource
 from cthulhu.storage.rbd import mirror_trash, trash
-from cthulhu.storage.rbd.inventory import Inventory
+from cthulhu.storage.rbd.inventory import RbdInventory
 from cthulhu.storage.rbd.specs import parse_image
 from cthulhu.storage.rbd.targets import Target
 
@@ -37,7 +37,7 @@ class RbdTrashResource(RbdResource):
     row_type = RbdTrashRow
     factory = RbdTrashRequestFactory
 
-    def rows_of(self, inventory: Inventory, query: Query) -> Sequence[RbdTrashRow]:
+    def rows_of(self, inventory: RbdInventory, query: Query) -> Sequence[RbdTrashRow]:
         return inventory.trash_rows
 
 

@@ -10,14 +10,14 @@ import pytest
 from calamari_agent.rbd.commands import COMMANDS
 from calamari_sim import commands, images
 from calamari_sim.cluster import SimulatedCluster
-from cthulhu.storage.rbd.inventory import Inventory
+from cthulhu.storage.rbd.inventory import RbdInventory
 from cthulhu.storage.rbd.reports import Changes, Image
 
 
 def test_each_pool_has_a_template_with_two_clones() -> None:
     changes = msgspec.convert(images.listing([1, 4]), Changes)
     listed = msgspec.json.decode(zlib.decompress(changes.changed), type=list[Image])
-    inventory = Inventory({it.key: it for it in listed}, changes.namespaces, {1: "a", 4: "b"})
+    inventory = RbdInventory({it.key: it for it in listed}, changes.namespaces, {1: "a", 4: "b"})
     assert len(inventory.image_rows) == 8
     assert [(tree.id, tree.clones) for tree in inventory.tree_rows] == [
         ("a/base-9000-disk-0", 2),

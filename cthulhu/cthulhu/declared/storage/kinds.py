@@ -78,13 +78,20 @@ class Kind:
 
     def checked(self, method: str, body: dict[str, Any], command: str = "") -> Any:
         """The factory's argument, checked as that of an API call. Raises Invalid."""
-        given = input_of(self.resource, method, command, body)
+        given = input_of(self.resource, method, command, body, exact=True)
         handler = (
             getattr(self.factory, command, self.factory.apply)
             if command
             else getattr(self.factory, VERBS[method])
         )
         return _TEMPORARY(handler, given, self.resource, method, command, body)
+
+    def check_input(self, entry: Entry, changed: dict[str, Any] | None) -> None:
+        """Of the call that creates it, or else of the one that sets `changed`. Raises Invalid."""
+        if changed is None:
+            self.checked("POST", self.body_of(entry))
+        else:
+            self.checked("PATCH", changed)
 
     def create(self, view: ClusterView, entry: Entry) -> Plan | None:
         return self.factory(view).create(self.checked("POST", self.body_of(entry)))
@@ -129,6 +136,9 @@ class Pools(Kind):
 
     def body_of(self, entry: Entry) -> dict[str, Any]:
         return entry.creation | _adding_application(entry.settings, [])
+
+    def check_input(self, entry: Entry, changed: dict[str, Any] | None) -> None:
+        super().check_input(entry, changed and _adding_application(changed, []))
 
     def update(self, view: ClusterView, found: Found, changed: dict[str, Any]) -> Plan | None:
         enabled = found.settings["application"]
@@ -203,6 +213,9 @@ class Access(InFilesystem):
             for subvolume, levels in authorized.items()
             for user, level in levels.items()
         }
+
+    def check_input(self, entry: Entry, changed: dict[str, Any] | None) -> None:
+        self.checked("POST", self.body_of(entry), "authorize")
 
     def create(self, view: ClusterView, entry: Entry) -> Plan | None:
         return self.update(view, Found(names.parse_access_id(entry.id), {}), entry.settings)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
+from typing import Any
 
 import gevent
 
@@ -22,6 +23,14 @@ READ_TIMEOUT = 12.0
 CHECK_TIMEOUT = 6.0
 """Seconds; together well within those of an API call."""
 MAX_NAMED = 5
+SPEC_NAMES = {
+    "applications": "application",
+    "quota_bytes": "quota",
+    "quota_max_bytes": "quota",
+    "quota_max_objects": "quota_objects",
+    "user": "access",
+}
+"""The fields of the API that have another name in a cluster spec."""
 
 
 @dataclass(frozen=True)
@@ -43,15 +52,20 @@ def plan_storage(
         difference = Difference(entry, seen.found.get(key))
         is_new = not entry.means_the_same(before.get(key))
         if key in seen.unknown:
+            fixed = KINDS[entry.kind].fixed
+            _check_input(
+                entry, {it: entry.settings[it] for it in entry.settings if it not in fixed}
+            )
             plan.steps.append(_unknown_step(entry))
         elif difference.conflict and is_new:
             raise SpecInvalid(difference.conflict, "Declare it as it is", field=entry.field)
         elif not difference.is_settled:
+            _check_input(entry, difference.changed if difference.found else None)
             with inside(entry.field):
                 KINDS[entry.kind].check(entry, difference.found)
             plan.steps.append(difference.step())
             open_items.append(difference)
-        # Also if it matches now: `drift: repair` would act for the caller later
+        # Even if it matches now, because `drift: repair` would act for the caller later
         if is_new or not difference.is_settled:
             for permission in KINDS[entry.kind].permissions(entry):
                 plan.permissions.setdefault(permission, key)
@@ -65,6 +79,21 @@ def plan_storage(
         ready = (it for it in open_items if missing.isdisjoint(it.entry.needs))
         plan.notes.extend(_check(view, ready))
     return plan
+
+
+def _check_input(entry: Entry, changed: dict[str, Any] | None) -> None:
+    """The limits of the declarations need no cluster, so they are checked for every step."""
+    try:
+        KINDS[entry.kind].check_input(entry, changed)
+    except Invalid as error:
+        raise _refusal(entry, error) from None
+
+
+def _refusal(entry: Entry, error: Invalid) -> SpecInvalid:
+    name = (error.field or "").partition(".")[0]
+    return SpecInvalid(
+        error.detail, field=f"{entry.field}.{SPEC_NAMES.get(name, name)}".rstrip(".")
+    )
 
 
 def _unknown_step(entry: Entry) -> PlannedRow:
@@ -86,7 +115,7 @@ def _check(view: ClusterView, differences: Iterable[Difference]) -> list[str]:
                 if time.monotonic() < deadline and not each.conflict and (plan := each.plan(view)):
                     warnings.extend(f"{each.entry.key}: {it.message}" for it in plan.warnings)
             except Invalid as error:
-                return SpecInvalid(error.detail, field=each.entry.field)
+                return _refusal(each.entry, error)
             except CalamariError:
                 continue
         return None

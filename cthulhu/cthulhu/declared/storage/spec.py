@@ -1,11 +1,14 @@
-"""Parses `storage`. Its fields are those of the API, with sizes as people write them."""
+"""Parses `storage`. Its fields are those of the API, with sizes as people write them.
+
+Their limits and choices are those of the API's declarations, which `plan.py` checks.
+"""
 
 from __future__ import annotations
 
 import json
 from collections.abc import Callable, Container, Iterator
 from dataclasses import replace
-from typing import Annotated, Any, ClassVar, Literal
+from typing import Annotated, Any, ClassVar
 
 import msgspec
 
@@ -43,9 +46,6 @@ MAX_ENTRIES = 1000
 MAX_BYTES = 2**63 - 1
 NEW_POOL_PGS = 32
 Text = Annotated[str, msgspec.Meta(min_length=1, max_length=1024)]
-Count = Annotated[int, msgspec.Meta(ge=0, le=2**31 - 1)]
-Positive = Annotated[int, msgspec.Meta(ge=1, le=2**31 - 1)]
-Objects = Annotated[int, msgspec.Meta(ge=0, le=MAX_BYTES)]
 Quota = str | int | None
 
 
@@ -64,19 +64,19 @@ class Pool(Declared, kw_only=True):
 
     name: Text
     application: Text | None = None
-    type: Literal["replicated", "erasure"] | None = None
+    type: Text | None = None
     erasure_code_profile: Text | None = None
     allow_ec_overwrites: bool | None = None
     allow_ec_optimizations: bool | None = None
-    size: Positive | None = None
-    min_size: Positive | None = None
+    size: int | None = None
+    min_size: int | None = None
     crush_rule: Text | None = None
-    pg_num: Positive = NEW_POOL_PGS
-    pg_autoscale_mode: Literal["on", "warn", "off"] | None = None
+    pg_num: int = NEW_POOL_PGS
+    pg_autoscale_mode: Text | None = None
     target_size_ratio: float | None = None
-    compression_mode: Literal["none", "passive", "aggressive", "force", "unset"] | None = None
+    compression_mode: Text | None = None
     quota: Quota = None
-    quota_objects: Objects | None = None
+    quota_objects: int | None = None
 
     def entries(self) -> Iterator[Entry]:
         settings = self._given(
@@ -96,7 +96,7 @@ class Filesystem(Declared, kw_only=True):
     name: Text
     metadata_pool: Text | None = None
     data_pool: Text | None = None
-    max_mds: Positive | None = None
+    max_mds: int | None = None
     standby_replay: bool | None = None
 
     def entries(self) -> Iterator[Entry]:
@@ -116,8 +116,8 @@ class Subvolume(Declared, kw_only=True):
     data_pool: Text | None = None
     namespace_isolated: bool | None = None
     mode: Annotated[str, msgspec.Meta(pattern=r"\A[0-7]{3,4}\Z")] | None = None
-    uid: Count | None = None
-    gid: Count | None = None
+    uid: int | None = None
+    gid: int | None = None
     access: dict[str, str] = {}
 
     def entries(self) -> Iterator[Entry]:
@@ -194,10 +194,10 @@ class S3User(Declared, kw_only=True):
     name: Text
     display_name: Text | None = None
     email: Text | None = None
-    max_buckets: Count | None = None
+    max_buckets: int | None = None
     suspended: bool | None = None
     quota: Quota = None
-    quota_objects: Objects | None = None
+    quota_objects: int | None = None
 
     def entries(self) -> Iterator[Entry]:
         settings = self._given("display_name", "email", "max_buckets", "suspended", "quota_objects")
@@ -213,7 +213,7 @@ class Bucket(Declared, kw_only=True):
     versioning: bool | None = None
     object_lock: bool | None = None
     quota: Quota = None
-    quota_objects: Objects | None = None
+    quota_objects: int | None = None
     policy: dict[str, Any] | str | None = None
     lifecycle: Any = None
 

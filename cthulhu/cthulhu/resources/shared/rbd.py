@@ -14,7 +14,7 @@ from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
 from cthulhu.resource import Fetched, FetchedResource, Query
 from cthulhu.storage.rbd import cache
-from cthulhu.storage.rbd.inventory import Inventory
+from cthulhu.storage.rbd.inventory import RbdInventory
 
 
 class RbdResource(FetchedResource):
@@ -22,7 +22,7 @@ class RbdResource(FetchedResource):
     row_type: ClassVar[type[msgspec.Struct]]
 
     @abstractmethod
-    def rows_of(self, inventory: Inventory, query: Query) -> Sequence[Any]:
+    def rows_of(self, inventory: RbdInventory, query: Query) -> Sequence[Any]:
         """In the order of their ids."""
 
     def listed(self, view: ClusterView) -> cache.Listed:

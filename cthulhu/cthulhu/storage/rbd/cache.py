@@ -15,7 +15,7 @@ from ...cluster.query_cache import Cached, QueryCache
 from ...cluster.view import ClusterView
 from ...errors import AgentFailed, CalamariError, StateUnknown
 from . import mirror_copies
-from .inventory import Inventory
+from .inventory import RbdInventory
 from .reports import Changes, Image
 from .specs import Spec
 
@@ -38,7 +38,7 @@ class Unreadable(CalamariError):
 
 @dataclass(frozen=True)
 class Listed:
-    inventory: Inventory
+    inventory: RbdInventory
     when: float = 0.0
     """Epoch seconds at which all of it was last read."""
     stale: bool = False
@@ -82,7 +82,7 @@ def rbd_pools(view: ClusterView) -> dict[int, str]:
 def listed(view: ClusterView, *, in_background: bool = True) -> Listed:
     """With `in_background` False, it is not kept fresh after this call. Raises as `view.call`."""
     if not rbd_pools(view):
-        return Listed(Inventory({}, [], {}), time.time())
+        return Listed(RbdInventory({}, [], {}), time.time())
     cache = _cache(view)
     cached: Cached[Listed] = cache.get(
         None,
@@ -93,10 +93,10 @@ def listed(view: ClusterView, *, in_background: bool = True) -> Listed:
     return replace(cached.value, stale=True, unread=("",)) if cached.stale else cached.value
 
 
-def last_known(view: ClusterView) -> Inventory:
+def last_known(view: ClusterView) -> RbdInventory:
     """Without asking the cluster; empty if nothing was listed."""
     found = _cache(view).peek(None)
-    return found.inventory if found else Inventory({}, [], {})
+    return found.inventory if found else RbdInventory({}, [], {})
 
 
 def readable(view: ClusterView, *, in_background: bool = True) -> Listed:
@@ -140,9 +140,9 @@ def _cache(view: ClusterView) -> QueryCache[None, Listed]:
 def _fetch(view: ClusterView, old: Listed | None) -> Listed:
     pools, began = rbd_pools(view), time.time()
     if not pools:
-        return Listed(Inventory({}, [], {}), began)
+        return Listed(RbdInventory({}, [], {}), began)
     names = {pool.id: pool.name for pool in view.osd_map.pools}
-    last = old or Listed(Inventory({}, [], {}), began)
+    last = old or Listed(RbdInventory({}, [], {}), began)
     full = last.token is None or last.stale or not 0 <= began - last.full_at < FULL_EVERY
     touched = _touched.pop(view, set())
     try:
@@ -164,7 +164,7 @@ def _fetch(view: ClusterView, old: Listed | None) -> Listed:
         inventory.namespaces,
         inventory.pools,
     ):
-        inventory = Inventory(images, changes.namespaces, names)
+        inventory = RbdInventory(images, changes.namespaces, names)
         _ = inventory.image_rows  # now, so that no reader waits for them
     if old and (inventory is not old.inventory or bool(changes.unread) != old.stale):
         view.announce(RESOURCES)

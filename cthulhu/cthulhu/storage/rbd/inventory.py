@@ -1,4 +1,4 @@
-"""Inventory: all images of a cluster at one moment, and the rows that follow from them."""
+"""RbdInventory: all images of a cluster at one moment, and the rows that follow from them."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ OURS = "calamari."
 R = TypeVar("R", bound=RbdImageRow)
 
 
-class Inventory:
+class RbdInventory:
     """Immutable. `images` are by `Image.key`; `pools` has the names of all pools by id."""
 
     def __init__(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ...errors import Conflict
 from ...persistence.rbd_schedules import Schedule
-from .inventory import Inventory
+from .inventory import RbdInventory
 from .owners import owner_of
 from .reports import Image
 from .restrictions import why_owned
@@ -31,7 +31,7 @@ def require_allowed(image: Image, keep: int, include_owned: bool) -> None:
         raise Conflict(TOO_MANY, field="keep")
 
 
-def warning_of(schedule: Schedule, inventory: Inventory) -> str | None:
+def warning_of(schedule: Schedule, inventory: RbdInventory) -> str | None:
     count = sum(covers(schedule, each) for each in inventory.owned)
     if not count:
         return None

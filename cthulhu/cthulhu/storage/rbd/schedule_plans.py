@@ -18,7 +18,7 @@ from ...requests.plan import Command, Plan
 from ...requests.user_request import UserRequest
 from . import snapshots
 from .cache import Listed
-from .inventory import Inventory
+from .inventory import RbdInventory
 from .reports import Image, Snapshot
 from .restrictions import OWNED, restrictions_of
 from .specs import Spec
@@ -46,7 +46,7 @@ def covers(schedule: Schedule, image: Image, *, in_trash: bool = False) -> bool:
     )
 
 
-def why_skipped(schedule: Schedule, image: Image, inventory: Inventory) -> str | None:
+def why_skipped(schedule: Schedule, image: Image, inventory: RbdInventory) -> str | None:
     for each in restrictions_of(image, inventory.pools, inventory.images):
         if "schedule" in each.refuses and not (each.code == OWNED and schedule.include_owned):
             return each.reason

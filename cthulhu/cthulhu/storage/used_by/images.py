@@ -17,7 +17,7 @@ from ...cluster.osd_map import REPLICATED, Pool
 from ...cluster.view import ClusterView
 from ...errors import AgentFailed, CalamariError
 from ..rbd import cache
-from ..rbd.inventory import Inventory
+from ..rbd.inventory import RbdInventory
 from ..rbd.reports import Changes, Image
 from ..rbd.targets import Watcher
 from .subjects import pool_of
@@ -76,14 +76,14 @@ def _read_all(view: ClusterView) -> cache.Listed:
     ]
     names = {pool.id: pool.name for pool in view.osd_map.pools}
     if not pools:
-        return cache.Listed(Inventory({}, [], names))
+        return cache.Listed(RbdInventory({}, [], names))
     call = "ceph.rbd_images", view.fsid, view.conf_name, pools, None, True
     changes = typed(view.call(*call, [], timeout=cache.TIMEOUT, resume=False), Changes)
     try:
         images = msgspec.json.decode(zlib.decompress(changes.changed), type=list[Image])
     except (zlib.error, msgspec.DecodeError) as error:
         raise AgentFailed(f"The agent sent an invalid list of images: {error}") from error
-    inventory = Inventory({it.key: it for it in images}, changes.namespaces, names)
+    inventory = RbdInventory({it.key: it for it in images}, changes.namespaces, names)
     return cache.Listed(inventory, stale=bool(changes.unread))
 
 
@@ -103,7 +103,7 @@ def _has_header(image: Image) -> bool:
     return bool(image.id) and "(ENOENT)" not in (image.error or "")
 
 
-def _clones(inventory: Inventory, parents: Iterable[Image]) -> Findings:
+def _clones(inventory: RbdInventory, parents: Iterable[Image]) -> Findings:
     """Of all generations, except those among the parents."""
     waiting = list(parents)
     seen = {image.key for image in waiting}
@@ -115,7 +115,7 @@ def _clones(inventory: Inventory, parents: Iterable[Image]) -> Findings:
                 yield _dependent(inventory, clone, "clone")
 
 
-def _dependent(inventory: Inventory, image: Image, relation: str) -> Dependent:
+def _dependent(inventory: RbdInventory, image: Image, relation: str) -> Dependent:
     name = "/".join(filter(None, (inventory.pools[image.pool], image.namespace, image.name)))
     resource = "rbd_trash" if image.trash else "rbd_image"
     is_outside = relation != "inside"
@@ -123,7 +123,7 @@ def _dependent(inventory: Inventory, image: Image, relation: str) -> Dependent:
 
 
 def _clients(
-    subject: Subject, inventory: Inventory, images: Sequence[Image], exactly: bool
+    subject: Subject, inventory: RbdInventory, images: Sequence[Image], exactly: bool
 ) -> Findings:
     """Unless `exactly`, those that hold a lock, which the list of images has already."""
 
