@@ -67,7 +67,7 @@ def pytest_collection_finish() -> None:
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """What runs on real daemons has a second try: they share two cores with all the others, and
-    one late answer among thousands is to cost a look, not the whole run."""
+    one late answer among thousands should be looked into, but should not fail the whole run."""
     on_stack = {item.path for item in items if "ceph" in item.fixturenames}
     # The rack has the longest way. A worker's stack computes even when nobody asks it anything, so
     # it starts when all is done that can do without it.
@@ -84,7 +84,7 @@ def pytest_xdist_make_scheduler(config: pytest.Config, log: Producer) -> LoadFil
 
 
 class HostsTogether(LoadFileScheduling):
-    """Their rack is the dearest of the fixtures: one worker starts it."""
+    """The rack is the most expensive fixture: one worker starts it."""
 
     def _split_scope(self, nodeid: str) -> str:
         return HOSTS if nodeid.startswith(HOSTS) else super()._split_scope(nodeid)

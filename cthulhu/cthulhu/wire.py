@@ -10,7 +10,7 @@ from calamari_api.common import RequestAccepted as RequestAccepted
 
 ETAG = "ETag"
 ETAG_FIELDS = "X-Calamari-ETag-Fields"
-"""The members of an object that its ETag is to cover (in a call) or covers (in a reply)."""
+"""The members of an object that its ETag should cover (in a call) or covers (in a reply)."""
 IF_MATCH = "If-Match"
 IF_NONE_MATCH = "If-None-Match"
 IDEMPOTENCY_KEY = "Idempotency-Key"

@@ -54,7 +54,7 @@ class EventBus:
             self._writer.transport.abort()
 
     async def _listen(self) -> None:
-        """Ends with the connection: MasterLink subscribes again, and tells of the gap.
+        """Ends with the connection: MasterLink subscribes again, and reports the gap.
 
         Not Salt's subscriber, which starts a task for each 4 KiB.
         """

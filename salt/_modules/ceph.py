@@ -58,7 +58,7 @@ def heartbeat(**job: Any) -> bool:
 
     Scheduled. A cluster that the watch engine covers is sent only once a minute. Never raises:
     errors are reported in `problems`. Returns whether the master accepted the events. `job` is what
-    Salt tells about the call.
+    Salt reports about the call.
     """
     send = __salt__["event.send"]  # noqa: F821
     scheduled = "__pub_schedule" in job

@@ -95,7 +95,7 @@ class Explorer:
         return self._made
 
     def _clean_up(self, known: set[Key]) -> None:
-        """All of AFTER, also when one of them fails: others use the cluster, too."""
+        """All of AFTER, even when one of them fails: others use the cluster, too."""
         failed: list[ExampleFailed] = []
         for change in AFTER:
             try:

@@ -147,7 +147,7 @@ class Document:
         return _or_null(kind, schema)
 
     def _named(self, schema: Schema) -> str:
-        """An object by its name; of a choice, what there is to choose from."""
+        """The name of an object, or the values of an enum."""
         name = _name(schema)
         target = self._schemas[name]
         if _is_page(target):

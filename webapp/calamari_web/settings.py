@@ -39,7 +39,7 @@ ALLOWED_HOSTS = list(CONFIG.allowed_hosts)
 _PUBLIC = urlsplit(CONFIG.public_url)
 if _PUBLIC.netloc:
     ALLOWED_HOSTS.append(_PUBLIC.netloc.removesuffix(f":{_PUBLIC.port}"))
-# Also when it is empty: gunicorn would take a prefix from a header of any local caller.
+# Set even when it is empty, or gunicorn would take a prefix from a header of any local caller.
 FORCE_SCRIPT_NAME = _PUBLIC.path
 
 INSTALLED_APPS = [

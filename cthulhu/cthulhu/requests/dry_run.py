@@ -1,4 +1,4 @@
-"""What a dry run tells of a Plan."""
+"""The reply of a dry run for a Plan."""
 
 from __future__ import annotations
 

@@ -171,7 +171,7 @@ class RackHost:
 
     @property
     def disks(self) -> list[str]:
-        """Its disks as it sees them, such as `/dev/loop7`, also while it is off."""
+        """Its disks as it sees them, such as `/dev/loop7`, even while it is off."""
         files = (self.home / "disks").glob("loop*")
         numbers = sorted(int(file.name.removeprefix("loop")) for file in files)
         return [f"/dev/loop{number}" for number in numbers]

@@ -94,7 +94,7 @@ def _comparable(dn: str) -> object:
 
 
 def _loose(dn: str) -> object:
-    """Also without what only some directories ignore, such as a second space in a row."""
+    """It also drops what only some directories ignore, such as a second space in a row."""
     return tuple(
         frozenset(
             (name.lower(), *unicodedata.normalize("NFKC", value).casefold().split())

@@ -61,25 +61,29 @@ class AuditSerializer(serializers.Serializer[Any]):
         help_text="`api`, `calamari-ctl` or `ceph orch`"
     )
     user = serializers.CharField(
-        help_text="Empty for whoever is not logged in; a login has the name that was claimed"
+        help_text="The user's name, or the name that a login tried. Empty for an anonymous call"
     )
-    token = serializers.CharField(help_text="Id of the API token it came with, if any")
+    token = serializers.CharField(help_text="Id of the API token that was used, if any")
     remote_address = serializers.CharField()
     method = serializers.CharField()
-    path = serializers.CharField(help_text="With the query; or the command")
-    body = serializers.CharField(help_text="Without secrets; long ones are cut")
+    path = serializers.CharField(help_text="The URL with its query, or the command line")
+    body = serializers.CharField(help_text="The body without its secrets. A long body is truncated")
     status = serializers.IntegerField(
         allow_null=True,
         help_text="HTTP status, or the exit status of a command. null: it still runs, or the "
         "process ended in the middle of it, and the outcome is not known here",
     )
-    code = serializers.CharField(help_text="Why it was refused, for programs")
-    summary = serializers.CharField(help_text="Why it was refused; the counts of a bulk call")
-    request_id = serializers.CharField(help_text="The request it made, if any")
+    code = serializers.CharField(help_text="The error code of a refused call")
+    summary = serializers.CharField(
+        help_text="Why the call was refused, or the counts of a bulk call"
+    )
+    request_id = serializers.CharField(help_text="The request that the call created, if any")
     outcome = OutcomeSerializer(
         allow_null=True, help_text="null without a request, or when that has been forgotten"
     )
-    duration = serializers.FloatField(allow_null=True, help_text="Seconds until the answer")
+    duration = serializers.FloatField(
+        allow_null=True, help_text="The duration of the call in seconds"
+    )
 
 
 TABLE = Table(

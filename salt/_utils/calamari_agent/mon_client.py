@@ -94,7 +94,7 @@ class MonClient:
         """Connect. Raises AgentError (`monitors_unreachable`, `authentication_failed`, ...)."""
 
     def verify(self) -> None:
-        """Raises AgentError as `open` does, also where that does not connect yet."""
+        """Raises AgentError as `open` does, even where that does not connect yet."""
 
     def close(self) -> None:
         """Disconnect; harmless when not connected."""

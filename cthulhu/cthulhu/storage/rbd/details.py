@@ -43,7 +43,7 @@ def _query(target: Target, verb: str) -> Any:
 
 def _usage(target: Target) -> list[RbdUsage]:
     if _measuring.locked():
-        raise Conflict(f"{MAX_MEASURING} images are being measured already: try again")
+        raise Conflict(f"{MAX_MEASURING} images are already being measured: try again later")
     with _measuring:
         return typed(_query(target, "du").get("images"), list[RbdUsage])
 

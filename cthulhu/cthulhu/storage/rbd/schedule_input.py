@@ -44,7 +44,7 @@ def changes_to(schedule: Schedule, change: RbdScheduleUpdate) -> dict[str, Any]:
     sooner = new.interval < schedule.interval or new.slot_after(when) < schedule.slot_after(when)
     if (sooner or new.keep < schedule.keep) and not change.allow_deletion:
         why = "It would run sooner" if sooner else "It would keep fewer snapshots"
-        raise Conflict(f"{why}, and so delete old ones earlier", field="allow_deletion")
+        raise Conflict(f"{why}, which deletes old snapshots earlier", field="allow_deletion")
     if changes.keys() - {"keep", "include_owned"}:  # slots that have passed are not made up for
         changes["done_until"] = when
     return changes

@@ -83,7 +83,9 @@ class Schedules:
         """Raises as `new_schedule`."""
         schedule = schedule_input.new_schedule(self._cluster_of(fsid).view, new, user)
         if len(self.all(fsid)) >= MAX_SCHEDULES:
-            raise Conflict(f"A cluster can have {MAX_SCHEDULES} schedules: use one for a pool")
+            raise Conflict(
+                f"A cluster can have at most {MAX_SCHEDULES} schedules. One schedule can cover a whole pool"
+            )
         self._store.run(table.insert, schedule)
         self._schedules[schedule.id] = schedule
         self._announce(schedule)

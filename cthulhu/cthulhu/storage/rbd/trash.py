@@ -31,7 +31,7 @@ def purge(target: Target, arguments: RbdPurge) -> Plan:
     target.require("purge")
     if trash.kept_until > time.time() and not force:
         until = f"{from_epoch(trash.expires):%Y-%m-%d %H:%M} UTC"
-        raise Conflict(f"{target.spec} is to be kept until {until}", field="force")
+        raise Conflict(f"{target.spec} must be kept until {until}", field="force")
     snapshots.require_no_clones(target, None)
     own = [each for each in target.image.snapshots if each.kind == "user"]
     if own and not arguments.snapshots:

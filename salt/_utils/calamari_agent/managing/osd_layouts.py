@@ -38,7 +38,7 @@ def _layout(uuid: str, parts: list[Device], before: Layout) -> Layout:
         if part.osd.encrypted or part.type == "crypt":
             layout |= {"method": "lvm", "encrypted": True}
         for role in ("db", "wal"):
-            if f"ceph.{role}_uuid" in tags:  # also where that disk is missing
+            if f"ceph.{role}_uuid" in tags:  # even if that disk is missing
                 layout.setdefault(role, {"identity": "", "size": None})
         place = part.parents[0] if part.is_disposable else part
         if part.osd.role in ("db", "wal"):

@@ -55,7 +55,7 @@ def mark_of(pid: int) -> "str | None":
 
 
 def boot_mark() -> "str | None":
-    """Changes when the host boots, also if that is a container."""
+    """Changes when the host boots, even if that is a container."""
     return mark_of(1)
 
 
