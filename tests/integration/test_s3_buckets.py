@@ -160,7 +160,7 @@ def test_the_agent_deletes_neither_a_successor_nor_objects_that_came_later(
     client.put_object(Bucket="late", Key="a", Body=b"x")
     assert "created again" in removal(s3, agent, "late", first, purge=True)
     second = s3.row(BUCKET, "late")["instance"]
-    assert "has got objects" in removal(s3, agent, "late", second, purge=False)
+    assert "has gained objects" in removal(s3, agent, "late", second, purge=False)
     assert client.get_object(Bucket="late", Key="a")["Body"].read() == b"x"
 
 

@@ -31,7 +31,7 @@ class StillReading(CalamariError):
 
 
 def is_asked_for(query: Mapping[str, Sequence[str]]) -> bool:
-    """The links to a list's further pages repeat the parameter, which must not read all again."""
+    """The links to a list's further pages repeat the parameter, but must not start another read."""
     is_first_page = "cursor" not in query and query.get("page", ["1"])[-1] == "1"
     return query.get("fresh", [""])[-1] == "True" and is_first_page
 

@@ -2,34 +2,26 @@
 
 from __future__ import annotations
 
-from typing import Any
-
-import msgspec
-
+from calamari_api.resources.s3_key import S3KeyInput
 from cthulhu.cluster.command_output import typed
-from cthulhu.errors import NotFound
+from cthulhu.errors import Invalid, NotFound
 from cthulhu.manager import Manager
 from cthulhu.resource import Caller, Result
-from cthulhu.resources.shared.bases import PostOnlyResource, body_as
+from cthulhu.resources.shared.bases import PostOnlyResource
 from cthulhu.rpc.s3_keys import SealedS3Key
 from cthulhu.storage.s3 import gateways, users
 from cthulhu.storage.s3.user_changes import unprotected
-
-
-class _Asked(msgspec.Struct):
-    user: str
-    public_key: str
-    access_key: str | None = None
 
 
 class S3KeyResource(PostOnlyResource):
     name = "s3_key"
 
     def create(
-        self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
+        self, manager: Manager, fsid: str | None, asked: S3KeyInput, caller: Caller
     ) -> Result:
         view = manager.cluster(fsid or "").view
-        asked = body_as(attributes, _Asked)
+        if not asked.public_key:
+            raise Invalid("A secret is only sent sealed for a public key", field="public_key")
         user = unprotected(users.inventory(view).get(asked.user), "user")
         key = asked.access_key or next((it.access_key for it in user.keys if not it.subuser), None)
         if not any(each.access_key == key for each in user.keys):

@@ -3,26 +3,22 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import replace
 from typing import Any
 
-from calamari_api.resources.subvolume import SubvolumeRow, SubvolumeUser
+from calamari_api.resources.subvolume import MAX_MEASURED, SubvolumeRow
 from cthulhu.base.yielding import yielding
 from cthulhu.cluster import full_read
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Invalid
-from cthulhu.listing.parameters import parse
-from cthulhu.listing.rows import RowList, query_rows
+from cthulhu.listing.rows import RowList
 from cthulhu.resource import Fetched, FetchedResource, Query
+from cthulhu.storage.refresh_budget import page_of
 from cthulhu.storage.subvolumes import access, changes, deletion, inventory
-from cthulhu.storage.subvolumes.names import place_of
+from cthulhu.storage.subvolumes.names import parse_subvolume
 
-MAX_MEASURED = 200
 _DETAILS: dict[str, Callable[[ClusterView, str], Any]] = {
-    "deletion": lambda view, identifier: deletion.deletion(view, place_of(identifier)),
-    "access": lambda view, identifier: [
-        SubvolumeUser(*each) for each in sorted(access.authorized(view, identifier).items())
-    ],
+    "deletion": deletion.deletion,
+    "access": access.users,
     "mount": access.mounts,
 }
 
@@ -31,38 +27,28 @@ class SubvolumeResource(FetchedResource):
     name = "subvolume"
     maps = ()  # the inventory announces its own changes
     factory = changes.SubvolumeRequestFactory
-    commands = changes.COMMANDS
 
     def rows(self, view: ClusterView) -> Sequence[SubvolumeRow]:
         return inventory.listed(view).rows
 
     def parse_id(self, text: str) -> str:
-        return str(place_of(text))
+        return str(parse_subvolume(text))
 
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
         if full_read.is_asked_for(query):
             inventory.read_all(view)
         found = inventory.listed(view)
         rows = _searched(found.rows, query)
-        page = self._page(rows, query)
+        page = page_of(rows, query, SubvolumeRow)
         if query.get("measure", [""])[-1] == "True":
             if len(page) > MAX_MEASURED:
-                raise Invalid(f"Needs a page of at most {MAX_MEASURED} rows", field="measure")
+                raise Invalid(f"Ask for a page of at most {MAX_MEASURED} rows", field="measure")
             inventory.measured(view, [row.id for row in page])
             found = inventory.listed(view)
             rows = _searched(found.rows, query)
-        inventory.show(view, page)
-        known = sum(row.measured_at is not None for row in found.rows)
-        return Fetched(rows, found.age, SubvolumeRow, (known, len(found.rows)))
-
-    def _page(self, rows: RowList, query: Query) -> Sequence[SubvolumeRow]:
-        """The rows that the caller will get. `rows` keeps the sort order for that."""
-        listing = parse(query)
-        if listing is None:
-            return rows
-        whole = replace(listing, fields=())
-        page = query_rows(whole, rows.rows, self.id_of, SubvolumeRow, rows.orders)
-        return page["results"] if isinstance(page, dict) else page  # type: ignore[no-any-return]
+        held = view.state(inventory.SubvolumeInventory)
+        held.show(page)
+        return Fetched(rows, found.age, SubvolumeRow, held.detailed())
 
     def fetch_one(self, view: ClusterView, identifier: str) -> Fetched:
         cache = view.cache("subvolume rows")

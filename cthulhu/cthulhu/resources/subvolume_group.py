@@ -15,13 +15,9 @@ class SubvolumeGroupResource(FetchedResource):
     name = "subvolume_group"
     maps = ()  # the inventory announces its own changes
     factory = groups.SubvolumeGroupRequestFactory
-    commands = groups.COMMANDS
 
     def rows(self, view: ClusterView) -> Sequence[SubvolumeGroupRow]:
         return groups.rows_of(inventory.listed(view))
-
-    def parse_id(self, text: str) -> str:
-        return text
 
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
         found = inventory.listed(view)

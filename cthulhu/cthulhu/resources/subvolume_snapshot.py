@@ -24,9 +24,6 @@ class SubvolumeSnapshotResource(FetchedResource):
         rows: Sequence[SubvolumeSnapshotRow] = self.fetch(view, {}).value
         return rows
 
-    def parse_id(self, text: str) -> str:
-        return text
-
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
         ids = tuple(query.get("subvolume", [])[-1:] or (it.id for it in inventory.current(view)))
         if len(ids) > MAX_SUBVOLUMES:

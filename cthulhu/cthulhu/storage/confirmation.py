@@ -29,7 +29,7 @@ def deletion_of(
 
 
 def require_confirmed(deletion: Deletion, typed: object) -> None:
-    """Raises ConfirmationRequired, also if size or clients have changed since it was typed."""
+    """Raises ConfirmationRequired unless `typed` names the present size and number of clients."""
     if deletion.confirm is None or " ".join(str(typed or "").split()) == deletion.confirm:
         return
     why = "The confirmation does not match the present state" if typed else "It cannot be undone"

@@ -26,19 +26,19 @@ from calamari_api.scopes import Scope
 
 
 class BucketRetention(msgspec.Struct):
-    """For how long each new version of an object is locked."""
+    """How long each new version of an object is locked."""
 
     mode: str
-    """governance, or compliance: nobody can end it early"""
+    """governance or compliance. Nobody can end a compliance lock early"""
     days: int
-    """A year counts as 365"""
+    """The length of the lock. A year counts as 365 days"""
 
 
 class BucketGrant(msgspec.Struct):
     """An entry of a bucket's ACL."""
 
     grantee: str
-    """A user, AllUsers or AuthenticatedUsers; unknown for what was granted through Swift"""
+    """A user, AllUsers or AuthenticatedUsers. It is `unknown` for a grant made through Swift"""
     permission: str
     """READ, WRITE, READ_ACP, WRITE_ACP, FULL_CONTROL or SWIFT"""
 
@@ -47,13 +47,13 @@ class BucketRow(msgspec.Struct):
     """A bucket. Until `measured_at` is set, only its names are known."""
 
     id: str
-    """Its name; tenant/name in a tenant"""
+    """The bucket's name, or tenant/name if it is in a tenant"""
     name: str
-    """Without the tenant"""
+    """The name without the tenant"""
     tenant: str
-    """Empty: none"""
+    """The bucket's tenant; empty if it has none"""
     owner: str | None = None
-    """Id of an S3 user, or of an account"""
+    """The id of the S3 user or account that owns the bucket"""
     instance: str | None = None
     """Ceph's id, which differs for a new bucket of the same name"""
     created_at: Time | None = None
@@ -61,45 +61,46 @@ class BucketRow(msgspec.Struct):
     placement: str | None = None
     """Its placement target, such as default-placement"""
     used_bytes: int | None = None
-    """With old versions and the parts of unfinished uploads. It is null if the bucket has no
-    index, or is in another zone group"""
+    """The size of its objects, including old versions and unfinished uploads; null if the bucket
+    has no index or is in another zone group"""
     objects: int | None = None
-    """Likewise"""
+    """The number of objects, counted like `used_bytes`"""
     shards: int | None = None
-    """Of its index"""
+    """The number of shards of the bucket's index"""
     objects_per_shard: int | None = None
-    """Ceph recommends at most 100,000"""
+    """The objects in each index shard. Ceph recommends at most 100,000"""
     quota_bytes: int | None = None
-    """null: none of its own"""
+    """The size limit; null if the bucket has none of its own"""
     quota_objects: int | None = None
-    """null: none of its own"""
+    """The limit on the number of objects; null if the bucket has none of its own"""
     versioning: bool | None = None
     """Overwriting or deleting an object keeps its old version"""
     object_lock: bool | None = None
-    """Versions can be locked against deletion. Chosen at creation; implies versioning"""
+    """Versions can be locked against deletion. This is chosen at creation, and implies
+    versioning"""
     retention: BucketRetention | None = None
-    """The default lock of new versions; null: none"""
+    """The default lock of new versions; null if there is none"""
     policy: str | None = None
-    """The bucket policy, as JSON text; null: none"""
+    """The bucket policy as JSON text; null if there is none"""
     lifecycle: dict[str, Any] | None = None
-    """`{"Rules": […]}` as `aws s3api` has it; null: none"""
+    """The lifecycle rules as `aws s3api` prints them (`{"Rules": […]}`); null if there are none"""
     measured_at: Time | None = None
-    """When this row was read; null: not yet"""
+    """When this row was read; null if it has not been read yet"""
     error: str | None = None
-    """Why it could not be read"""
+    """Why the bucket could not be read"""
     public: bool | None = None
-    """Its ACL or policy allows something to everybody, or to all S3 users. null: not known, or it
-    depends on a condition such as the client's address. ACLs of single objects are not read"""
+    """Its ACL or policy allows something to everybody, or to all S3 users. It is null if that is
+    unknown or depends on a condition such as the client's address. ACLs of objects are not read"""
     public_by: list[str] = []
     """What makes it public, or may do so: acl, policy"""
     acl: list[BucketGrant] | None = None
-    """Grants to others than the owner; null: not known"""
+    """The grants to users other than the owner; null if they are unknown"""
     public_access_block: list[str] = []
     """The settings that are on, such as BlockPublicPolicy"""
     zonegroup: str | None = None
-    """The zone group that holds its objects; null: the gateway is in no realm"""
+    """The zone group that holds its objects; null if the gateway is in no realm"""
     account: str | None = None
-    """Id of the account that owns it; null: a user does"""
+    """The id of the account that owns the bucket; null if a user owns it"""
     restrictions: list[S3Restriction] = []
     """What Calamari refuses to do with it, and why"""
     disabled_limits: dict[str, int] = {}
@@ -108,39 +109,44 @@ class BucketRow(msgspec.Struct):
 
 class BucketRetentionInput(Input):
     mode: Annotated[str, one_of("governance", "compliance")]
-    """Nobody can end a lock of `compliance` early"""
+    """The lock's mode. Nobody can end a `compliance` lock early"""
     days: Annotated[int, between(1, 36500)]
-    """From when a version is written"""
+    """The number of days for which a version is locked after it is written"""
 
 
 class BucketUpdate(Input):
     owner: Annotated[Id, EXACT] | Unset = UNSET
+    """Give the bucket and its objects to this S3 user"""
     versioning: bool | Unset = UNSET
+    """Keep the old version when an object is overwritten or deleted"""
     retention: BucketRetentionInput | Unset | None = UNSET
+    """The default lock of new versions, for a bucket with object lock; null removes it"""
     quota_bytes: Bytes | Unset | None = UNSET
-    """0 or null: none"""
+    """The size limit of the bucket; 0 or null removes it"""
     quota_objects: int | Unset | None = UNSET
-    """0 or null: none"""
+    """The limit on the number of objects; 0 or null removes it"""
     policy: Document | Unset | None = UNSET
-    """As an object or as JSON text; null removes it"""
+    """The bucket policy, as an object or as JSON text; null removes it"""
     lifecycle: Annotated[Document, DELETES_DATA] | Unset | None = UNSET
-    """`{"Rules": […]}` as `aws s3api` takes it, or as JSON text; null removes it. Rules delete
-    data: setting them on an existing bucket needs the permission to delete"""
+    """The lifecycle rules as `aws s3api` takes them (`{"Rules": […]}`); null removes them. Rules
+    delete data, so setting them on an existing bucket needs the permission to delete"""
 
 
 class BucketCreate(BucketUpdate, kw_only=True):
     owner: Annotated[Id, EXACT]
+    """The S3 user that owns the bucket. The bucket is created in this user's tenant"""
     name: Name
-    """3 to 63 lower-case letters, digits, dots and dashes. It is in its owner's tenant"""
-    object_lock: bool | Unset = UNSET
+    """The bucket's name: 3 to 63 lower-case letters, digits, dots and dashes"""
+    object_lock: bool = False
+    """Allow locking versions against deletion. This implies versioning, and cannot be changed
+    later"""
 
 
 RESOURCE = Resource(
     name="bucket",
     scope=Scope.S3,
     help="Buckets with owner, usage, quota, versioning, object lock, policy and lifecycle. DELETE "
-    "works on an empty one that is not exported; `remove` deletes any other with its "
-    "objects.",
+    "works only on an empty bucket that is not exported; `remove` also deletes the objects.",
     row=BucketRow,
     in_cluster=True,
     id_pattern=PATH,

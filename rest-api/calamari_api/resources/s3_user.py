@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import Annotated
 
 import msgspec
@@ -17,6 +18,7 @@ from calamari_api.inputs import (
     Bytes,
     Id,
     Input,
+    InvalidInput,
     Name,
     Unset,
     at_most,
@@ -32,31 +34,31 @@ class S3Restriction(msgspec.Struct):
     """secondary_zone, other_zonegroup, replicated, account_user, account_bucket, indexless or
     versioned"""
     reason: str
-    """In words"""
+    """An explanation for people"""
     refuses: list[str]
-    """Some of create, update (every change), delete, owner, quota and add_bucket"""
+    """The refused operations: create, update (every change), delete, owner, quota or add_bucket"""
 
 
 class S3AccessKey(msgspec.Struct):
     """The public half of a key."""
 
     access_key: str
-    """s3_key shows its secret"""
+    """The key's id. The resource `s3_key` shows its secret"""
     subuser: str | None = None
-    """null: it is the user's own"""
+    """The subuser that has the key; null if it is the user's own"""
 
 
 class S3Subuser(msgspec.Struct):
     """An identity with keys of its own and limited access to the user's buckets."""
 
     name: str
-    """Without the user's id"""
+    """The name without the user's id"""
     access: str
     """read, write, readwrite, full or none"""
 
 
 class S3RateLimit(msgspec.Struct):
-    """For each minute and each gateway; 0: no limit."""
+    """The limits for each minute and each gateway. 0 means no limit."""
 
     read_ops: int = 0
     """GET and HEAD requests"""
@@ -72,47 +74,48 @@ class S3UserRow(msgspec.Struct):
     """An S3 user. Until `measured_at` is set, only its names are known."""
 
     id: str
-    """The uid; tenant$name in a tenant"""
+    """The user's name, or tenant$name if it is in a tenant"""
     name: str
-    """Without the tenant"""
+    """The name without the tenant"""
     tenant: str
-    """Empty: none"""
+    """The user's tenant; empty if it has none"""
     display_name: str | None = None
-    """Shown to S3 clients as the owner"""
+    """The name that S3 clients see as the owner"""
     email: str | None = None
-    """Unique among the users; may be empty"""
+    """An address that no other user has; it may be empty"""
     suspended: bool | None = None
     """Its keys are refused, and nobody can use its buckets"""
     protected: str | None = None
-    """calamari, system or admin: neither changed nor its keys shown; null: not"""
+    """Why Calamari neither changes the user nor shows its keys: calamari, system or admin. It is
+    null for an ordinary user"""
     max_buckets: int | None = None
-    """0: any number; -1: it may create none"""
+    """How many buckets the user may own; 0 means any number, and -1 means none"""
     buckets: int | None = None
-    """How many it owns"""
+    """How many buckets the user owns"""
     keys: list[S3AccessKey] = []
-    """Also those of its subusers"""
+    """The keys of the user and of its subusers"""
     subusers: list[S3Subuser] = []
-    """By name"""
+    """The subusers, sorted by name"""
     quota_bytes: int | None = None
-    """For all its buckets together; null: none"""
+    """The size limit for all its buckets together; null if there is none"""
     quota_objects: int | None = None
-    """For all its buckets together; null: none"""
+    """The limit on objects in all its buckets together; null if there is none"""
     bucket_quota_bytes: int | None = None
-    """For each of its buckets that has no quota of its own; null: none"""
+    """The size limit for each bucket without a quota of its own; null if there is none"""
     bucket_quota_objects: int | None = None
-    """For each of its buckets that has no quota of its own; null: none"""
+    """The limit on objects in each bucket without a quota of its own; null if there is none"""
     rate_limit: S3RateLimit | None = None
-    """null: the gateway has no rate limits, which came with Ceph 17"""
+    """The rate limits; null before Ceph 17, which introduced them"""
     used_bytes: int | None = None
-    """In all its buckets. The gateway adds them up every 3 minutes"""
+    """The size of all its buckets. The gateway adds them up every 3 minutes"""
     objects: int | None = None
-    """In all its buckets"""
+    """The number of objects in all its buckets"""
     measured_at: Time | None = None
-    """When this row was read; null: not yet"""
+    """When this row was read; null if it has not been read yet"""
     error: str | None = None
-    """Why it could not be read"""
+    """Why the user could not be read"""
     account: str | None = None
-    """Id of its account, which then has the buckets, the usage and the quotas; null: none"""
+    """The id of the user's account, if any. The account has the buckets, usage and quotas"""
     restrictions: list[S3Restriction] = []
     """What Calamari refuses to do with it, and why"""
     disabled_limits: dict[str, int] = {}
@@ -121,71 +124,68 @@ class S3UserRow(msgspec.Struct):
 
 class S3RateLimitInput(Input):
     read_ops: Annotated[int, at_most(2**50)] | Unset | None = UNSET
-    """GET and HEAD requests"""
+    """The limit on GET and HEAD requests"""
     write_ops: Annotated[int, at_most(2**50)] | Unset | None = UNSET
-    """Other requests"""
+    """The limit on all other requests"""
     read_bytes: Annotated[Bytes, at_most(2**50)] | Unset | None = UNSET
-    """Downloaded"""
+    """The limit on downloaded bytes"""
     write_bytes: Annotated[Bytes, at_most(2**50)] | Unset | None = UNSET
-    """Uploaded"""
+    """The limit on uploaded bytes"""
 
 
 class S3UserUpdate(Input):
     display_name: Name | Unset = UNSET
+    """The name that S3 clients see as the owner. A new user gets its own name by default"""
     email: Annotated[Name, BLANK] | Unset = UNSET
+    """An email address that no other user has; an empty one removes it"""
     max_buckets: Annotated[int, between(-1, MAX_INT32)] | Unset = UNSET
     suspended: bool | Unset = UNSET
+    """Refuse the user's keys, and all access to its buckets"""
     quota_bytes: Bytes | Unset | None = UNSET
-    """For all its buckets together; 0 or null: no limit"""
+    """The size limit for all of the user's buckets together; 0 or null removes it"""
     quota_objects: int | Unset | None = UNSET
-    """For all its buckets together; 0 or null: no limit"""
+    """The limit on objects in all of the user's buckets together; 0 or null removes it"""
     bucket_quota_bytes: Bytes | Unset | None = UNSET
-    """For each of its buckets; 0 or null: no limit"""
+    """The size limit for each of the user's buckets; 0 or null removes it"""
     bucket_quota_objects: int | Unset | None = UNSET
-    """For each of its buckets; 0 or null: no limit"""
+    """The limit on objects in each of the user's buckets; 0 or null removes it"""
     rate_limit: S3RateLimitInput | Unset | None = UNSET
-    """The limits to change, for each minute and each gateway; 0: no limit. Not on Ceph 16"""
+    """The limits to change, for each minute and each gateway; 0 removes one. This needs Ceph 17"""
 
 
 class S3UserCreate(S3UserUpdate, kw_only=True):
-    """It gets one key."""
-
     name: Annotated[Name, EXACT]
-    """Its id: a name, or tenant$name"""
+    """The user's id: a name, or tenant$name"""
 
 
 class S3AddKey(Input):
     subuser: Name | Unset = UNSET
-    """By default it is the user's own key"""
+    """Add the key to this subuser instead of the user itself"""
 
 
-class S3KeyRemoval(Input):
-    force: bool = False
-    """Even if an NFS export uses the key"""
-
-
-class S3RemoveKey(S3KeyRemoval, kw_only=True):
+class S3RemoveKey(Input):
     access_key: Id
-    """Of one of the user's `keys`"""
+    """The access key to delete, as listed in the user's `keys`"""
+    force: bool = False
+    """Delete the key even if an NFS export uses it"""
 
 
-class S3NamedSubuser(Input):
+class S3AddSubuser(Input):
     subuser: Name
-    """Its name, without the user's id"""
+    """The subuser's name, without the user's id"""
+    access: Annotated[str, one_of("read", "write", "readwrite", "full")] = "read"
+    """What the subuser may do in the user's buckets"""
+
+    def check(self) -> None:
+        if not re.fullmatch(r"[A-Za-z0-9_][A-Za-z0-9_.@-]{0,63}", self.subuser):
+            raise InvalidInput.of("subuser", "Must be up to 64 letters, digits or _ . @ -")
 
 
-class S3AddSubuser(S3NamedSubuser):
-    """It gets one key."""
-
-    access: Annotated[str, one_of("read", "write", "readwrite", "full")] | Unset = UNSET
-    """By default `read`"""
-
-
-class S3RemoveSubuser(S3KeyRemoval, kw_only=True):
-    """Its keys are deleted with it."""
-
+class S3RemoveSubuser(Input):
     subuser: Name
-    """Its name, without the user's id"""
+    """The subuser's name, without the user's id"""
+    force: bool = False
+    """Delete the subuser even if an NFS export uses one of its keys"""
 
 
 RESOURCE = Resource(

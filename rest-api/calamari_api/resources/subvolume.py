@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import Annotated
 
 import msgspec
@@ -18,8 +19,11 @@ from calamari_api.declaration import (
     Resource,
 )
 from calamari_api.formats import PATH, Time, one_of
-from calamari_api.inputs import BLANK, UNSET, Bytes, Id, Input, Int32, Name, Unset, at_most
+from calamari_api.inputs import BLANK, UNSET, Bytes, Id, Input, Int32, InvalidInput, Name, Unset
 from calamari_api.scopes import Scope
+
+MAX_MEASURED = 200
+_CLONED = ("quota_bytes", "mode", "uid", "gid", "data_pool", "namespace_isolated")
 
 
 class SubvolumeOwner(msgspec.Struct, frozen=True, gc=False):
@@ -27,9 +31,9 @@ class SubvolumeOwner(msgspec.Struct, frozen=True, gc=False):
 
     kind: Annotated[str, one_of("kubernetes", "manila")]
     name: str
-    """The PVC, or else CSI's id; the UUID of the share's instance"""
+    """The name of the PVC, or else CSI's volume id. For Manila, the UUID of the share instance"""
     namespace: str | None = None
-    """In Kubernetes"""
+    """The Kubernetes namespace of the PVC"""
 
 
 class SubvolumeRow(msgspec.Struct, frozen=True, gc=False):
@@ -39,49 +43,49 @@ class SubvolumeRow(msgspec.Struct, frozen=True, gc=False):
     id: str
     """`<file system>/<group>/<name>`"""
     filesystem: str
-    """Name of its file system"""
+    """The name of the file system"""
     group: str
-    """Name of its group; `_nogroup`: none"""
+    """The name of the subvolume group; `_nogroup` stands for none"""
     name: str
-    """Unique in its group"""
+    """The name, which is unique in the group"""
     owner: SubvolumeOwner | None = None
-    """null: not recognised"""
+    """The Kubernetes or Manila object that it belongs to; null if none is recognised"""
     state: str | None = None
-    """`complete`; of a clone `pending`, `in-progress`, `canceled` or `failed`; `snapshot-retained`
-    if only its snapshots are left; `unreadable`"""
+    """`complete`; for a clone `pending`, `in-progress`, `canceled` or `failed`; `snapshot-retained`
+    if only its snapshots are left; or `unreadable`"""
     path: str | None = None
-    """What clients mount; null unless it is complete"""
+    """The path that clients mount; null unless the subvolume is complete"""
     quota_bytes: int | None = None
-    """0 or null: none"""
+    """The size limit; null if there is none"""
     used_bytes: int | None = None
     """The sum of the sizes of its files, without snapshots"""
     used_percent: float | None = None
-    """Of the quota"""
+    """The used share of the quota"""
     mode: str | None = None
-    """Of its top directory, in octal, such as 755"""
+    """The permissions of the top directory in octal, such as 755"""
     uid: int | None = None
-    """Owner of its top directory"""
+    """The user id that owns the top directory"""
     gid: int | None = None
-    """Group of its top directory"""
+    """The group id that owns the top directory"""
     data_pool: str | None = None
     """The pool that holds its files"""
     namespace_isolated: bool | None = None
     """Its objects have a RADOS namespace, to which the keys of its users are limited"""
     clone_of: str | None = None
-    """Id of the snapshot that it is a clone of. Before Ceph 20, only until it is complete"""
+    """The id of the snapshot that it was cloned from. Before Ceph 20, null once it is complete"""
     clone_percent: float | None = None
     """How much of a clone is copied; null before Ceph 20"""
     error: str | None = None
     """Why a clone has failed, or why it is unreadable"""
     measured_at: Time | None = None
-    """When its details were read; null: not yet"""
+    """When its details were read; null if they have not been read yet"""
 
 
 class SubvolumeUser(msgspec.Struct):
     """A cephx user that was authorized for a subvolume."""
 
     user: str
-    """Such as client.web"""
+    """The user's name, such as client.web"""
     access: str
     """`rw` or `r`"""
 
@@ -97,48 +101,69 @@ class SubvolumeMount(msgspec.Struct):
     mount_point: str
     """A directory that must exist"""
     fuse: str
-    """With ceph-fuse"""
+    """The command for ceph-fuse"""
     kernel: str
-    """With the kernel's client and mount.ceph"""
+    """The command for the kernel client, which needs mount.ceph"""
 
 
-class SubvolumeCreate(Input, kw_only=True):
-    """With `clone_of`, the quota and the other settings are those of the snapshot."""
+class NewName(Input):
+    """The base of the inputs that create a subvolume, a group or a snapshot."""
 
-    filesystem: Name
-    group: Name | Unset | None = UNSET
     name: Name
-    """ASCII letters, digits and `_ . -`"""
-    quota_bytes: Bytes | Unset | None = UNSET
-    mode: Annotated[str, at_most(4)] | Unset = UNSET
+    """The new name: up to 100 ASCII letters, digits and `_ . -`"""
+
+    def check(self) -> None:
+        # Ceph writes names into caps without quotes, and reserves those that begin with `_`
+        if not re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9_.-]{0,99}", self.name):
+            rule = "up to 100 ASCII letters, digits or _ . - and begin with a letter or digit"
+            raise InvalidInput.of("name", f"Must be {rule}")
+
+
+class SubvolumeCreate(NewName):
+    filesystem: Name
+    group: Name | None = None
+    """The subvolume group. By default, the subvolume is in no group"""
+    quota_bytes: Bytes | None = None
+    """The size limit; 0 or null means no limit"""
+    mode: str | Unset = UNSET
+    """The permissions of the top directory in octal. The default is 755"""
     uid: Int32 | Unset = UNSET
     gid: Int32 | Unset = UNSET
-    data_pool: Id | Unset | None = UNSET
+    data_pool: Id | None = None
+    """The data pool of the file system that is to hold the files"""
     namespace_isolated: bool | Unset = UNSET
-    """By default true. If false, its users' keys reach all objects of the data pool"""
+    """Give the subvolume its own RADOS namespace, which is the default. Without one, the keys of
+    its users reach all objects of the data pool"""
     clone_of: Id | Unset = UNSET
-    """Id of a snapshot, which Ceph then copies"""
+    """Copy the snapshot with this id. The clone gets the snapshot's quota and other settings"""
+
+    def check(self) -> None:
+        super().check()
+        if self.clone_of and (refused := [name for name in _CLONED if name in self.given()]):
+            raise InvalidInput.of(refused[0], "A clone gets this setting from its snapshot")
+        if self.mode and not re.fullmatch(r"[0-7]{3,4}", self.mode):
+            raise InvalidInput.of("mode", "Must be three or four octal digits, such as 755")
 
 
 class SubvolumeUpdate(Input):
     quota_bytes: Bytes | Unset | None = UNSET
+    """The size limit; 0 or null removes it"""
     allow_below_used: bool = False
-    """The quota may be below the used bytes, which stops all writing"""
+    """Set the quota even if it is below the used bytes, which stops all writing"""
 
 
-class _User(Input):
+class SubvolumeAuthorize(Input):
     user: Name
-    """A cephx user, such as client.web"""
+    """The cephx user, such as client.web. It is created if it does not exist"""
+    access: Annotated[str, one_of("rw", "r")] = "rw"
+    """Allow reading and writing (`rw`), or only reading (`r`)"""
 
 
-class SubvolumeAuthorize(_User):
-    access: Annotated[str, one_of("rw", "r")] | Unset = UNSET
-    """By default `rw`"""
-
-
-class SubvolumeDeauthorize(_User):
+class SubvolumeDeauthorize(Input):
+    user: Name
+    """The cephx user, such as client.web. It is deleted"""
     evict: bool = False
-    """Also evict its clients, which lose what they have not written yet. Otherwise they keep their
+    """Also evict the user's clients, which lose their unwritten data. Otherwise they keep their
     access until they unmount"""
 
 
@@ -157,10 +182,10 @@ RESOURCE = Resource(
         Parameter(
             "search",
             Annotated[Name, BLANK],
-            "Only those whose id or owner contains each of these words",
+            "List only subvolumes whose id or owner contains each of these words",
         ),
         Parameter(
-            "measure", bool, "Read the details of this page, of at most 200 rows, before answering"
+            "measure", bool, f"Read the details of this page (at most {MAX_MEASURED} rows) first"
         ),
         FRESH,
     ),
@@ -179,7 +204,7 @@ RESOURCE = Resource(
         "deauthorize": Operation(
             "Revoke a cephx user's access to the subvolume", UPDATE, WITH_KEY, SubvolumeDeauthorize
         ),
-        "cancel_clone": Operation("Cancel the copying of a clone", UPDATE, WITH_KEY),
+        "cancel_clone": Operation("Cancel a clone that is being copied", UPDATE, WITH_KEY),
         "remove": Operation(
             "Delete the subvolume with all its data", DELETE, WITH_KEY, ConfirmedRemoval
         ),

@@ -7,6 +7,7 @@ import msgspec
 from calamari_api.declaration import CREATE, DELETE, WITH_KEY, Operation, Resource
 from calamari_api.formats import PATH
 from calamari_api.inputs import Input, Name
+from calamari_api.resources.subvolume import NewName
 from calamari_api.scopes import Scope
 
 
@@ -16,22 +17,20 @@ class SubvolumeGroupRow(msgspec.Struct):
     id: str
     """`<file system>/<name>`"""
     filesystem: str
-    """Name of its file system"""
+    """The name of the file system"""
     name: str
-    """Unique in its file system"""
+    """The name, which is unique in the file system"""
     subvolumes: int
-    """How many it has"""
+    """The number of subvolumes in the group"""
 
 
-class SubvolumeGroupCreate(Input):
+class SubvolumeGroupCreate(NewName):
     filesystem: Name
-    name: Name
-    """ASCII letters, digits and `_ . -`"""
 
 
 class SubvolumeGroupRemove(Input):
     force: bool = False
-    """Delete it even if it is in use (see `used_by`), or may be"""
+    """Delete the group even if it is or may be in use (see `used_by`)"""
 
 
 RESOURCE = Resource(

@@ -6,31 +6,30 @@ import msgspec
 
 from calamari_api.declaration import CREATE, DELETE, WITH_KEY, Operation, Parameter, Resource
 from calamari_api.formats import PATH
-from calamari_api.inputs import Id, Input, Name
+from calamari_api.inputs import Id
+from calamari_api.resources.subvolume import NewName
 from calamari_api.scopes import Scope
 
 
 class SubvolumeSnapshotRow(msgspec.Struct):
-    """A snapshot of a subvolume. Of very many, some may have only their name."""
+    """A snapshot of a subvolume. In a very long list, some rows may have only their names."""
 
     id: str
     """`<subvolume's id>/<name>`"""
     subvolume: str
-    """Id of its subvolume"""
+    """The id of the subvolume"""
     name: str
-    """Unique in its subvolume"""
+    """The name, which is unique in the subvolume"""
     created: str | None = None
-    """In the time zone of the manager's host, which Ceph does not name"""
+    """When it was created, in the time zone of the manager's host, which Ceph does not name"""
     has_pending_clones: bool | None = None
-    """It cannot be deleted until they are complete or canceled"""
+    """Clones are being copied from it. It cannot be deleted until they are complete or canceled"""
     pending_clones: list[str] = []
-    """Their ids, as far as Ceph tells"""
+    """The ids of those clones, as far as Ceph reports them"""
 
 
-class SubvolumeSnapshotCreate(Input):
+class SubvolumeSnapshotCreate(NewName):
     subvolume: Id
-    name: Name
-    """ASCII letters, digits and `_ . -`"""
 
 
 RESOURCE = Resource(
@@ -48,7 +47,7 @@ RESOURCE = Resource(
         Parameter(
             "subvolume",
             Id,
-            "Only those of the subvolume with this id. Required with more than 20 subvolumes",
+            "List only this subvolume's snapshots. It is required with more than 20 subvolumes",
         ),
     ),
     create=Operation("Create a snapshot of a subvolume", CREATE, WITH_KEY, SubvolumeSnapshotCreate),

@@ -16,6 +16,7 @@ from calamari_agent.protocol.packing import packed
 from cthulhu.cluster import full_read
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import CommandRefused
+from cthulhu.storage import refresh_budget
 from cthulhu.storage.s3 import buckets, inventory
 from cthulhu.storage.s3.gateways import S3Unavailable
 
@@ -64,6 +65,7 @@ class Cluster(ClusterView):
 @pytest.fixture
 def view(monkeypatch: pytest.MonkeyPatch) -> Iterator[Cluster]:
     monkeypatch.setattr(inventory, "PAUSE", 0)
+    monkeypatch.setattr(refresh_budget, "SAVED_AT_START", 0)
     made = Cluster()
     yield made
     made.close()
@@ -89,14 +91,35 @@ def test_later_a_minute_pays_for_a_minutes_rows_and_the_page_comes_first(
 ) -> None:
     buckets.current(view)
     settle(view)
-    later = time.time() + 60
+    later, monotonic_later = time.time() + 60, time.monotonic() + 60
     monkeypatch.setattr(time, "time", lambda: later)
+    monkeypatch.setattr(time, "monotonic", lambda: monotonic_later)
     rows, _ = buckets.inventory(view).listed(LAST_FIVE)
     read = settle(view)
     assert sorted(read[:5]) == view.names[-5:]
-    assert len(read) * buckets.SOURCE.cost(rows[0]) == pytest.approx(60 * buckets.SOURCE.share, 0.2)
+    held = buckets.inventory(view)
+    assert len(read) * held.cost(rows[0]) == pytest.approx(60 * held.share, 0.2)
     buckets.current(view)
     assert settle(view) == []
+
+
+def test_a_row_that_a_request_has_changed_is_read_once_with_the_next_list(view: Cluster) -> None:
+    held = buckets.inventory(view)
+    held.listed(FRESH)
+    settle(view)
+    held.touch(["b300", "deleted"])
+    held.listed({})
+    assert (view.read, held.touched()) == (["b300"], [])
+
+
+def test_a_plan_never_gets_the_last_known_row(view: Cluster) -> None:
+    held = buckets.inventory(view)
+    held.listed(FRESH)
+    view.down = True
+    row, age = held.one("b300")
+    assert (row.owner, age()) == ("ann", (pytest.approx(time.time(), abs=30), True))
+    with pytest.raises(S3Unavailable):
+        held.get("b300")
 
 
 def test_without_the_gateway_a_list_is_stale_and_current_is_refused(view: Cluster) -> None:
@@ -136,7 +159,7 @@ def test_a_long_read_goes_on_and_serves_the_repeated_call(
     with pytest.raises(full_read.StillReading, match="of 600 rows"):
         held.listed(FRESH)
     view.gate.set()
-    while held._full_read.is_running:
+    while held.full_read.is_running:
         gevent.sleep(0.01)
     held.listed(FRESH)
     assert (view.scans, held.detailed()) == (2, (600, 600))
@@ -158,6 +181,6 @@ def test_the_first_read_of_a_long_list_is_a_scan(view: Cluster) -> None:
     view.names = [f"b{number:04}" for number in range(1200)]
     buckets.current(view)
     held = buckets.inventory(view)
-    while held._full_read.is_running:
+    while held.full_read.is_running:
         gevent.sleep(0.01)
     assert (view.read, held.detailed()) == (["b0000"], (1200, 1200))

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 import msgspec
 
-from calamari_api.common import Deletion
-from calamari_api.resources.bucket import BucketRow
+from calamari_api.common import ConfirmedRemoval, Deletion
+from calamari_api.inputs import UNSET
+from calamari_api.resources.bucket import RESOURCE, BucketCreate, BucketRow, BucketUpdate
 from calamari_api.resources.preview import Warned
 from calamari_api.resources.s3_user import S3Restriction, S3UserRow
 
@@ -27,10 +28,9 @@ from .plans import command, plan, quota_changes, quota_warnings, quota_words
 from .restrictions import require
 from .user_changes import unprotected
 
-COMMANDS = ("remove",)
 _NAME = re.compile(r"(?!.*(\.\.|\.-|-\.))(?![0-9.]+$)[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]")
-_GATEWAYS_OWN = ("admin", "auth", "swift")
-"""Paths of its other APIs."""
+_RESERVED = ("admin", "auth", "swift")
+"""The gateway serves its other APIs at these paths."""
 
 
 class ObjectLocked(Conflict):
@@ -47,6 +47,8 @@ class _Contents(msgspec.Struct):
 
 
 class BucketRequestFactory(RequestFactory):
+    commands = RESOURCE.commands
+
     @staticmethod
     def openings(held: Mapping[str, Any], given: Mapping[str, Any]) -> list[Opening]:
         found = policy_changes.openings(held, given["policy"]) if "policy" in given else []
@@ -54,15 +56,12 @@ class BucketRequestFactory(RequestFactory):
             found.append(Opening("owner", str(owner), f"{owner} gets the bucket and its objects"))
         return found
 
-    def create(self, attributes: dict[str, Any]) -> Plan:
-        owner, lock = attributes.get("owner"), bool(attributes.get("object_lock"))
-        if not isinstance(owner, str):
-            raise Invalid("A bucket needs an owner", field="owner")
-        identifier = id_of_new(attributes.get("name"), owner)
+    def create(self, new: BucketCreate) -> Plan:
+        identifier, owner, lock = id_of_new(new.name, new.owner), new.owner, new.object_lock
         tenant, name = buckets.names_of(identifier)
-        new = BucketRow(identifier, name, tenant, owner, versioning=lock, object_lock=lock)
-        attributes = self._with_documents(new, attributes)
-        settings = list(_settings(new, attributes))
+        row = BucketRow(identifier, name, tenant, owner, versioning=lock, object_lock=lock)
+        change = self._with_documents(row, new)
+        settings = list(_settings(row, change))
         require_gateway(self.view)
         user = self._owner(owner)
         if buckets.inventory(self.view).find(identifier):
@@ -70,32 +69,30 @@ class BucketRequestFactory(RequestFactory):
         if user.max_buckets and (user.buckets or 0) >= user.max_buckets:
             most = max(user.max_buckets, 0)
             raise Conflict(f"{owner} may have {most} buckets: raise its max_buckets", field="owner")
-        line = _aws("create-bucket", new, *["--object-lock-enabled-for-bucket"] * lock)
+        line = _aws("create-bucket", row, *["--object-lock-enabled-for-bucket"] * lock)
         creation = command("bucket create", line, bucket=identifier, owner=owner, object_lock=lock)
         made = _plan(f"Creating the bucket {identifier}", identifier, [creation, *settings], owner)
-        made.opens, made.warnings = self.openings({}, attributes), list(_warnings(new, attributes))
+        made.opens, made.warnings = self.openings({}, change.given()), list(_warnings(row, change))
         return made
 
-    def update(self, identifier: str, attributes: dict[str, Any]) -> Plan | None:
+    def update(self, identifier: str, change: BucketUpdate) -> Plan | None:
         row = buckets.inventory(self.view).get(identifier)
-        if attributes.get("object_lock", row.object_lock) != row.object_lock:
-            raise Conflict("Object lock is chosen when a bucket is created", field="object_lock")
-        attributes = self._with_documents(row, attributes)
-        commands, owner = list(_settings(row, attributes)), attributes.get("owner", row.owner)
-        if owner != row.owner:
-            commands.insert(0, self._change_owner(row, str(owner)))
+        change = self._with_documents(row, change)
+        commands, owner = list(_settings(row, change)), change.owner or row.owner
+        if owner and owner != row.owner:
+            commands.insert(0, self._change_owner(row, owner))
         if not commands:
             return None
         require(identifier, row.restrictions, "update")
         made = _plan(f"Changing the bucket {identifier}", identifier, commands, row.owner, owner)
-        made.opens = self.openings(msgspec.structs.asdict(row), attributes)
-        made.warnings = list(_warnings(row, attributes))
+        made.opens = self.openings(msgspec.structs.asdict(row), change.given())
+        made.warnings = list(_warnings(row, change))
         return made
 
     def delete(self, identifier: str) -> Plan:
-        return self.apply(identifier, "remove", {})
+        return self.remove(identifier, ConfirmedRemoval())
 
-    def apply(self, identifier: str, verb: str, arguments: dict[str, Any]) -> Plan:
+    def remove(self, identifier: str, arguments: ConfirmedRemoval) -> Plan:
         found = _contents(self.view, identifier)
         purge = found.entries != 0
         if purge and found.object_lock:
@@ -103,7 +100,7 @@ class BucketRequestFactory(RequestFactory):
                 f"{identifier} has object lock and is not empty. Calamari never purges such a "
                 "bucket: delete its versions with an S3 client once their locks have ended"
             )
-        require_confirmed(_deletion(self.view, identifier, found), arguments.get("confirm"))
+        require_confirmed(_deletion(self.view, identifier, found), arguments.confirm)
         line = ["radosgw-admin", "bucket", "rm", f"--bucket={identifier}"]
         line += ["--purge-objects"] * purge
         removal = command(
@@ -111,23 +108,20 @@ class BucketRequestFactory(RequestFactory):
         )
         return _plan(f"Deleting the bucket {identifier}", identifier, [removal], found.owner)
 
-    def valid_commands(self, identifiers: Iterable[str]) -> dict[str, list[str]]:
-        return {identifier: list(COMMANDS) for identifier in identifiers}
-
-    def _with_documents(self, row: BucketRow, attributes: dict[str, Any]) -> dict[str, Any]:
-        """Policy and lifecycle are checked, and left out if the bucket has them already."""
-        found = dict(attributes)
-        if (given := found.pop("policy", row.policy)) != row.policy:
-            policy = documents.policy_of(given)
+    def _with_documents(self, row: BucketRow, given: BucketUpdate) -> BucketUpdate:
+        """Checks the policy and the lifecycle, and leaves out each that the bucket has already."""
+        change = msgspec.structs.replace(given, policy=UNSET, lifecycle=UNSET)
+        if given.policy not in (UNSET, row.policy):
+            policy = documents.policy_of(given.policy)
             if not documents.same_policy(policy, row.policy):
                 policy_changes.check(row, policy)
-                found["policy"] = policy
-        if (given := found.pop("lifecycle", row.lifecycle)) != row.lifecycle:
-            rules = documents.lifecycle_of(given, row.lifecycle)
+                change.policy = policy
+        if given.lifecycle not in (UNSET, row.lifecycle):
+            rules = documents.lifecycle_of(given.lifecycle, row.lifecycle)
             if not documents.same_lifecycle(rules, row.lifecycle):
                 lifecycle_changes.check(self.view, row, rules)
-                found["lifecycle"] = rules
-        return found
+                change.lifecycle = rules
+        return change
 
     def _owner(self, uid: str) -> S3UserRow:
         try:
@@ -136,7 +130,7 @@ class BucketRequestFactory(RequestFactory):
             raise Invalid(f"There is no S3 user {uid}", field="owner") from None
         require(uid, user.restrictions, "add_bucket", "owner")
         if user.suspended:
-            raise Conflict(f"{uid} is suspended, and so can get no bucket", field="owner")
+            raise Conflict(f"{uid} is suspended and cannot own a new bucket", field="owner")
         return user
 
     def _change_owner(self, row: BucketRow, owner: str) -> Command:
@@ -148,17 +142,17 @@ class BucketRequestFactory(RequestFactory):
         return command("bucket chown", line, bucket=row.id, instance=row.instance, owner=owner)
 
 
-def id_of_new(name: object, owner: str) -> str:
+def id_of_new(name: str, owner: str) -> str:
     """A bucket is in its owner's tenant, which `name` may repeat."""
     tenant = users.names_of(owner)[0]
-    given, name = buckets.names_of(name) if isinstance(name, str) else ("", "")
+    given, name = buckets.names_of(name)
     if not _NAME.fullmatch(name):
         raise Invalid(
             "Must be 3 to 63 lower-case letters, digits, dots and dashes, with a letter or digit "
-            "at both ends and beside each dot, and not like an IP address",
+            "at both ends and beside each dot. It must not look like an IP address",
             field="name",
         )
-    if name in _GATEWAYS_OWN:
+    if name in _RESERVED:
         raise Invalid(f"The name {name} is reserved for Ceph", field="name")
     if given not in ("", tenant):
         raise Invalid(f"{owner} is not in the tenant {given}", field="name")
@@ -183,58 +177,51 @@ def _contents(view: ClusterView, identifier: str) -> _Contents:
     return contents
 
 
-def _warnings(row: BucketRow, attributes: Mapping[str, Any]) -> Iterator[Warned]:
-    yield from quota_warnings(row, attributes)
-    yield from lifecycle_changes.warnings(attributes.get("lifecycle"))
-    if row.acl and attributes.get("owner", row.owner) != row.owner:
+def _warnings(row: BucketRow, change: BucketUpdate) -> Iterator[Warned]:
+    yield from quota_warnings(row, change)
+    if isinstance(change.lifecycle, dict):
+        yield from lifecycle_changes.warnings(change.lifecycle)
+    if row.acl and change.owner not in (UNSET, row.owner):
         grantees = listed(sorted({each.grantee for each in row.acl}), 3)
         yield Warned("owner", f"Ceph resets the bucket's ACL, which grants access to {grantees}")
 
 
-def _settings(row: BucketRow, attributes: Mapping[str, Any]) -> Iterator[Command]:
-    """Those that differ. First come the ones that only the gateway can check."""
+def _settings(row: BucketRow, change: BucketUpdate) -> Iterator[Command]:
+    """The commands for the settings that differ. Those that only the gateway checks come first."""
 
     def setting(name: str, value: object, line: list[str], **more: object) -> Command:
         # A new bucket has no instance yet
         target = {"bucket": row.id, "instance": row.instance, "owner": row.owner}
         return command(f"bucket {name}", line, **target, value=value, **more)
 
-    if "policy" in attributes:
-        policy = attributes["policy"]
-        words = ("put-bucket-policy", "--policy", policy) if policy else ("delete-bucket-policy",)
-        yield setting("policy", policy, _aws(words[0], row, *words[1:]), before=row.policy)
-    if "lifecycle" in attributes:
-        rules = attributes["lifecycle"]
+    if (policy := change.policy) is not UNSET:
+        put = _aws("put-bucket-policy", row, "--policy", str(policy))
+        line = put if policy else _aws("delete-bucket-policy", row)
+        yield setting("policy", policy, line, before=row.policy)
+    if (rules := change.lifecycle) is not UNSET:
         option = "--lifecycle-configuration", json.dumps(rules)
         put = _aws("put-bucket-lifecycle-configuration", row, *option)
         line = put if rules else _aws("delete-bucket-lifecycle", row)
         yield setting("lifecycle", rules, line, before=row.lifecycle)
-    if (versioning := attributes.get("versioning")) not in (None, row.versioning):
-        if row.object_lock and not versioning:
+    if change.versioning not in (UNSET, row.versioning):
+        if row.object_lock and not change.versioning:
             raise Conflict("Object lock needs versioning", field="versioning")
-        status = "Enabled" if versioning else "Suspended"
+        status = "Enabled" if change.versioning else "Suspended"
         line = _aws("put-bucket-versioning", row, "--versioning-configuration", f"Status={status}")
         yield setting("versioning", status, line)
-    retention = attributes.get("retention")
-    if "retention" in attributes and retention != msgspec.to_builtins(row.retention):
+    retention, had = change.retention, msgspec.to_builtins(row.retention)
+    if retention is not UNSET and msgspec.to_builtins(retention) != had:
         if not row.object_lock:
-            raise Conflict("Only a bucket with object lock has a retention", field="retention")
-        lock = _lock_configuration(retention)
+            raise Conflict("A retention needs a bucket with object lock", field="retention")
+        lock: dict[str, Any] = {"ObjectLockEnabled": "Enabled"}
+        if retention:
+            default = {"Mode": retention.mode.upper(), "Days": retention.days}
+            lock["Rule"] = {"DefaultRetention": default}
         option = "--object-lock-configuration", json.dumps(lock)
         yield setting("lock", lock, _aws("put-object-lock-configuration", row, *option))
-    if limits := quota_changes(row if row.instance else None, attributes):
+    if limits := quota_changes(row if row.instance else None, change):
         require(row.id, row.restrictions, "quota", next(iter(limits)))
         yield setting("quota", limits, quota_words("bucket", f"--bucket={row.id}", limits))
-
-
-def _lock_configuration(retention: Mapping[str, Any] | None) -> dict[str, Any]:
-    lock: dict[str, Any] = {"ObjectLockEnabled": "Enabled"}
-    if retention is not None:
-        if not {"mode", "days"} <= retention.keys():
-            raise Invalid("A retention needs mode and days", field="retention")
-        default = {"Mode": retention["mode"].upper(), "Days": retention["days"]}
-        lock["Rule"] = {"DefaultRetention": default}
-    return lock
 
 
 def _aws(verb: str, row: BucketRow, *options: str) -> list[str]:

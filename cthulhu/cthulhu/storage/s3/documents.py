@@ -12,7 +12,7 @@ from calamari_agent.protocol.s3_policies import without_comments
 from ...errors import Invalid
 
 MAX_TEXT = 20 * 1024
-"""Characters: the limit of S3 for a policy."""
+"""The most characters that S3 allows in a policy."""
 _BOM = "\ufeff"
 _ONLY_IN_AWS = "TransitionDefaultMinimumObjectSize"
 _OF_LATER_RELEASES = "ObjectSizeGreaterThan", "ObjectSizeLessThan", "NewerNoncurrentVersions"
@@ -84,7 +84,7 @@ class _Lifecycle(_Part):
 
 
 def policy_of(given: object) -> str | None:
-    """As text; None: no policy. The gateway checks its statements."""
+    """The policy as text, or None if it is empty. The gateway checks its statements."""
     document = _document(given, "policy")
     if document is None:
         return None
@@ -96,13 +96,13 @@ def policy_of(given: object) -> str | None:
         else json.dumps(document, ensure_ascii=False)
     )
     if len(text) > MAX_TEXT:
-        raise Invalid(f"A policy has at most {MAX_TEXT} characters", field="policy")
+        raise Invalid(f"A policy can have at most {MAX_TEXT} characters", field="policy")
     return text
 
 
 def lifecycle_of(given: object, present: dict[str, Any] | None = None) -> dict[str, Any] | None:
-    """In one form for all that mean the same; None: no rules. An S3 client can set more than
-    Calamari can check: such a rule is taken if it is unchanged from `present`."""
+    """The rules in a normal form, or None if there are none. An S3 client can set rules that
+    Calamari cannot check: such a rule is accepted if it is unchanged from `present`."""
     document = _document(given, "lifecycle")
     if not document:
         return None
@@ -126,7 +126,7 @@ def lifecycle_of(given: object, present: dict[str, Any] | None = None) -> dict[s
 
 def declared_lifecycle(text: str) -> dict[str, Any] | None:
     """For a spec, which is read without the cluster. A rule with a member of later releases passes
-    here; the plan and the request take it only if the bucket has it already."""
+    here; the plan and the request accept it only if the bucket has it already."""
     given = (_document(text, "lifecycle") or {}).get("Rules")
     later = [
         rule
@@ -140,7 +140,7 @@ def declared_lifecycle(text: str) -> dict[str, Any] | None:
 def same_policy(wanted: str | None, present: str | None) -> bool:
     try:
         return _document(wanted, "policy") == _document(present, "policy")
-    except Invalid:  # the gateway has taken what is not JSON
+    except Invalid:  # the gateway has accepted a policy that is not JSON
         return False
 
 

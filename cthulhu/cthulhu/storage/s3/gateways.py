@@ -23,7 +23,7 @@ class NoGateway(Conflict):
 
 
 def has_gateway(view: ClusterView) -> bool:
-    """Also if it is down: it then leaves the service map, but its pools stay."""
+    """True even if the gateway is down: it then leaves the service map, but its pools stay."""
     return bool(_own_pools(view))
 
 

@@ -1,4 +1,4 @@
-"""The kind of UserRequest of this package."""
+"""The kinds of UserRequest of this package."""
 
 from __future__ import annotations
 
@@ -8,9 +8,7 @@ from ...requests.collection import RequestCollection
 from ...requests.kind import Kind
 from ...requests.separate_runner import SeparateRunner
 from ...requests.user_request import TRANSITIONS, State
-from .inventory import touch
-
-RESOURCES = ("s3_user", "bucket")
+from . import buckets, users
 
 
 class S3Change(Kind):
@@ -20,18 +18,19 @@ class S3Change(Kind):
 
 
 class LongS3Change(Kind):
-    """The same, for those that touch each object of a bucket."""
+    """A change that touches each object of a bucket. It has job slots of its own."""
 
     name = "s3_long"
 
 
 class S3Runner(SeparateRunner):
-    resources = RESOURCES
+    resources = ("s3_user", "bucket")
 
     def _move(self, state: State, **changes: Any) -> None:
         if not TRANSITIONS[state]:
-            for resource in RESOURCES:
-                touch(self._cluster.view, resource, self.request.plan.note.get(resource, []))
+            view = self._cluster.view
+            for held in (users.inventory(view), buckets.inventory(view)):
+                held.touch(self.request.plan.note.get(held.resource, []))
         super()._move(state, **changes)
 
 

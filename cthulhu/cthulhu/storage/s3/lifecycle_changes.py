@@ -17,8 +17,8 @@ Lifecycle = Mapping[str, Any] | None
 
 
 def check(view: ClusterView, row: BucketRow, lifecycle: Lifecycle) -> None:
-    """The gateway takes any storage class, and then never moves an object. Classes that the
-    present rules name may stay."""
+    """The gateway accepts an unknown storage class, and then never moves an object. Classes that
+    the present rules already name are not checked."""
     if new := _classes(lifecycle) - _classes(row.lifecycle):
         require_gateway(view)
         known = ask(view, "bucket classes", placement=row.placement, owner=row.owner)

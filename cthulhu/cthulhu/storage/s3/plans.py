@@ -5,12 +5,17 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from calamari_api.inputs import UNSET
+from calamari_api.resources.bucket import BucketRow, BucketUpdate
 from calamari_api.resources.preview import Warned
+from calamari_api.resources.s3_user import S3UserRow, S3UserUpdate
 
 from ...requests.plan import Command, Plan
 from ..confirmation import rounded_size
 
 QUOTA = ("quota_bytes", "quota_objects")
+Row = BucketRow | S3UserRow
+Change = BucketUpdate | S3UserUpdate
 
 
 def command(words: str, line: Sequence[str], **arguments: Any) -> Command:
@@ -21,7 +26,7 @@ def command(words: str, line: Sequence[str], **arguments: Any) -> Command:
 def plan(
     headline: str, commands: Sequence[Command], about: Sequence[str], owners: Sequence[str] = ()
 ) -> Plan:
-    """`owners`: users whose rows change with a bucket."""
+    """`owners` are the users whose rows change with the bucket."""
     is_long = any(given.get("purge") or words.endswith(" chown") for words, given in commands)
     return Plan(
         kind="s3_long" if is_long else "s3",
@@ -32,23 +37,22 @@ def plan(
     )
 
 
-def quota_changes(row: object, attributes: Mapping[str, Any], prefix: str = "") -> dict[str, Any]:
-    """The limits that differ, by their names in QUOTA; None: no limit. `row` is None for a new
-    object, which may get a default quota from Ceph's configuration. 0 means no limit, but does not
-    remove a limit of 0 that radosgw-admin has set: sending a row back must change nothing."""
-    given = {name: attributes[prefix + name] for name in QUOTA if prefix + name in attributes}
+def quota_changes(row: Row | None, change: Change, prefix: str = "") -> dict[str, int | None]:
+    """The limits that differ, by their names in QUOTA; None means no limit. `row` is None for a new
+    object, which may get a default quota from Ceph's configuration. 0 means no limit too, but does
+    not remove a limit of 0 that radosgw-admin has set: sending a row back must change nothing."""
     return {
         name: value or None
-        for name, value in given.items()
+        for name in QUOTA
+        if (value := getattr(change, prefix + name)) is not UNSET
         if row is None or getattr(row, prefix + name) not in (value, value or None)
     }
 
 
-def quota_warnings(row: Any, attributes: Mapping[str, Any], prefix: str = "") -> Iterator[Warned]:
-    """`row` is that of a user or of a bucket."""
-    limits = {prefix + name: it for name, it in quota_changes(row, attributes, prefix).items()}
+def quota_warnings(row: Row, change: Change, prefix: str = "") -> Iterator[Warned]:
+    limits = {prefix + name: it for name, it in quota_changes(row, change, prefix).items()}
     for name, used in zip(QUOTA, (row.used_bytes, row.objects), strict=True):
-        if 0 < (limits.get(name) or 0) < (used or 0):
+        if used and 0 < (limits.get(name) or 0) < used:
             amount = _amount(name, used) + " objects" * (name == "quota_objects")
             yield Warned(
                 name,
@@ -60,8 +64,8 @@ def quota_warnings(row: Any, attributes: Mapping[str, Any], prefix: str = "") ->
         yield from dropped_limits(row, others, next(iter(limits)))
 
 
-def dropped_limits(row: Any, names: set[str], field: str) -> Iterator[Warned]:
-    """Ceph enables several limits with one switch, and those that nobody asked for must not apply."""
+def dropped_limits(row: Row, names: set[str], field: str) -> Iterator[Warned]:
+    """Ceph enables several limits with one switch, so the agent drops those nobody asked for."""
     for name in sorted(names & row.disabled_limits.keys()):
         yield Warned(
             field,

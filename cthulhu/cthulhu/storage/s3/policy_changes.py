@@ -18,7 +18,7 @@ class PublicAccessBlocked(Conflict):
 
 
 def check(row: BucketRow, policy: str | None) -> None:
-    """Resources that the present policy names may stay."""
+    """Resources that the present policy already names are not checked."""
     for resource in sorted(_resources(policy) - _resources(row.policy)):
         if not _can_match(resource, row):
             raise Invalid(

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 from calamari_api.resources.s3_user import S3UserRow
 
 from ...cluster.view import ClusterView
-from .inventory import Inventory, Source, inventory_of
+from .inventory import S3Inventory
 
 
 def names_of(uid: str) -> tuple[str, str]:
@@ -15,22 +15,21 @@ def names_of(uid: str) -> tuple[str, str]:
     return (tenant, name) if separator else ("", uid)
 
 
-def _cost(row: S3UserRow) -> float:
-    return 0.0045 + 0.00002 * (row.buckets or 0)
+class S3UserInventory(S3Inventory[S3UserRow]):
+    resource, noun, row_type = "s3_user", "user", S3UserRow
+    share = 0.002
+    names_of = staticmethod(names_of)
+
+    def cost(self, row: S3UserRow) -> float:
+        return 0.0045 + 0.00002 * (row.buckets or 0)
 
 
-SOURCE = Source("s3_user", "user", S3UserRow, names_of, _cost, share=0.002)
-
-
-def inventory(view: ClusterView) -> Inventory[S3UserRow]:
-    return inventory_of(view, SOURCE)
+inventory = S3UserInventory.of
 
 
 def current(view: ClusterView) -> Sequence[S3UserRow]:
-    """All names, and the rest as far as it has been read. Each call advances that."""
     return inventory(view).current()
 
 
 def measured(view: ClusterView, ids: Iterable[str]) -> list[S3UserRow]:
-    """Those of them that exist, read now."""
     return inventory(view).measured(ids)

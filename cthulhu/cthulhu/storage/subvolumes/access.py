@@ -9,7 +9,13 @@ from typing import Any
 from calamari_agent.protocol.subvolumes import PREFIX
 from calamari_api.resources.fs_client import FsClientRow
 from calamari_api.resources.preview import Warned
-from calamari_api.resources.subvolume import SubvolumeMount, SubvolumeRow
+from calamari_api.resources.subvolume import (
+    SubvolumeAuthorize,
+    SubvolumeDeauthorize,
+    SubvolumeMount,
+    SubvolumeRow,
+    SubvolumeUser,
+)
 
 from ...cluster.command_output import typed
 from ...cluster.view import ClusterView
@@ -19,23 +25,25 @@ from ..cephfs import clients, eviction, ranks
 from ..cephx.protection import require_unprotected
 from ..cephx.users import NEW_NAME
 from . import inventory
-from .kinds import answers, line, plan
-from .names import SubvolumeId, place_of
+from .command_lines import line
+from .names import SubvolumeId, parse_subvolume
+from .plans import answers, plan
 
 PER_JOB = 200
 
 
 class ForeignUser(Conflict):
-    code, title = "foreign_user", "The cephx user is not this subvolume's"
+    code, title = "foreign_user", "The cephx user does not belong to this subvolume"
 
 
-def authorized(view: ClusterView, identifier: str) -> dict[str, str]:
-    """`rw` or `r` by user, read now. Raises NotFound."""
-    return _authorized(view, inventory.one(view, identifier))
+def users(view: ClusterView, identifier: str) -> list[SubvolumeUser]:
+    """Reads the users that have access now. Raises NotFound."""
+    levels = _authorized(view, inventory.one(view, identifier))
+    return [SubvolumeUser(*each) for each in sorted(levels.items())]
 
 
 def authorized_for(view: ClusterView, rows: Iterable[SubvolumeRow]) -> dict[str, dict[str, str]]:
-    """The same by subvolume, in few jobs."""
+    """Reads the access (`rw` or `r`) by subvolume and user, in few jobs."""
     ids, found = [row.id for row in rows if row.path], list[Any]()
     for start in range(0, len(ids), PER_JOB):
         commands = [(f"{PREFIX} authorized", {"id": it}) for it in ids[start : start + PER_JOB]]
@@ -65,12 +73,8 @@ def _mount(row: SubvolumeRow, user: str, access: str) -> SubvolumeMount:
     return SubvolumeMount(user, access, point, shlex.join([*fuse, point]), shlex.join(kernel))
 
 
-def plan_authorize(
-    view: ClusterView, row: SubvolumeRow, arguments: Mapping[str, Any]
-) -> Plan | None:
-    place, user, access = place_of(row.id), _user(arguments), arguments.get("access", "rw")
-    if access not in ("rw", "r"):
-        raise Invalid("Must be rw or r", field="access")
+def plan_authorize(view: ClusterView, row: SubvolumeRow, given: SubvolumeAuthorize) -> Plan | None:
+    place, user, access = parse_subvolume(row.id), _checked(given.user), given.access
     if (held := _authorized(view, row).get(user)) == access:
         return None
     _require_ours(view, place, user)
@@ -96,9 +100,9 @@ def openings(held: Mapping[str, Any], given: Mapping[str, Any]) -> list[Opening]
 
 
 def plan_deauthorize(
-    view: ClusterView, row: SubvolumeRow, arguments: Mapping[str, Any]
+    view: ClusterView, row: SubvolumeRow, given: SubvolumeDeauthorize
 ) -> Plan | None:
-    place, user = place_of(row.id), _user(arguments)
+    place, user = parse_subvolume(row.id), _checked(given.user)
     if user not in _authorized(view, row):
         return None
     _require_ours(view, place, user)
@@ -112,7 +116,7 @@ def plan_deauthorize(
     )
     mounted = _mounted_as(view, place, user)
     names = listed([each.label for each in mounted or ()], 5)
-    if arguments.get("evict") is not True:
+    if not given.evict:
         if mounted != []:
             who = names or "not known, because an MDS does not answer"
             left = f"Clients that keep their access until they unmount or are evicted: {who}"
@@ -122,16 +126,16 @@ def plan_deauthorize(
         why = f"The clients of {user} are not known: an MDS does not answer"
         raise ranks.FilesystemUnavailable(why, field="evict")
     elif mounted:
-        # Afterwards, so that they cannot mount again. That the user is gone does not prove it.
+        # Evicting comes last, so that they cannot mount again. The user's absence is no proof of it
         planned.commands += map(eviction.command_for, mounted)
         planned.asks = []
         planned.headline += f", and evicting {names}"
-        planned.warnings = [Warned("evict", f"What is not written yet is lost for {names}")]
+        planned.warnings = [Warned("evict", f"These clients lose their unwritten data: {names}")]
     return planned
 
 
 def _mounted_as(view: ClusterView, place: SubvolumeId, user: str) -> list[FsClientRow] | None:
-    """None: not known, which must not keep anybody from revoking access."""
+    """None if the clients are unknown, which must not keep anybody from revoking access."""
     try:
         rows = clients.fetch(view).of(place.filesystem)
     except CalamariError:
@@ -139,9 +143,8 @@ def _mounted_as(view: ClusterView, place: SubvolumeId, user: str) -> list[FsClie
     return None if rows is None else [row for row in rows if row.user == user]
 
 
-def _user(arguments: Mapping[str, Any]) -> str:
-    user = arguments.get("user")
-    if not isinstance(user, str) or not NEW_NAME.fullmatch(user):
+def _checked(user: str) -> str:
+    if not NEW_NAME.fullmatch(user):
         raise Invalid(
             "Must be client. and up to 128 letters, digits or _ . @ + -, such as client.web",
             field="user",

@@ -2,23 +2,28 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from typing import Any
-
 from calamari_agent.protocol.subvolumes import CLONING
-from calamari_api.resources.subvolume import SubvolumeRow
+from calamari_api.common import ConfirmedRemoval
+from calamari_api.inputs import UNSET
+from calamari_api.resources.subvolume import (
+    RESOURCE,
+    SubvolumeAuthorize,
+    SubvolumeCreate,
+    SubvolumeDeauthorize,
+    SubvolumeRow,
+    SubvolumeUpdate,
+)
 
 from ...errors import Conflict
 from ...requests.factory import RequestFactory
 from ...requests.plan import Plan
 from ..confirmation import rounded_size
 from . import access, inventory
-from .creation import plan_creation, quota_of
+from .command_lines import line
+from .creation import plan_creation
 from .deletion import plan_removal
-from .kinds import answers, line, plan
-from .names import place_of
-
-COMMANDS = ("authorize", "deauthorize", "cancel_clone", "remove")
+from .names import parse_subvolume
+from .plans import answers, plan
 
 
 class QuotaBelowUsed(Conflict):
@@ -26,18 +31,21 @@ class QuotaBelowUsed(Conflict):
 
 
 class SubvolumeRequestFactory(RequestFactory):
+    commands = RESOURCE.commands
     openings = staticmethod(access.openings)
 
-    def create(self, attributes: dict[str, Any]) -> Plan:
-        return plan_creation(self.view, attributes)
+    def create(self, new: SubvolumeCreate) -> Plan:
+        return plan_creation(self.view, new)
 
-    def update(self, identifier: str, attributes: dict[str, Any]) -> Plan | None:
-        """Only the quota can be changed."""
-        row, quota = self._complete(identifier), quota_of(attributes)
-        if "quota_bytes" not in attributes or quota == row.quota_bytes:
+    def update(self, identifier: str, change: SubvolumeUpdate) -> Plan | None:
+        row, quota = self._complete(identifier), change.quota_bytes or None
+        if change.quota_bytes is UNSET or quota == row.quota_bytes:
             return None
-        place, used = place_of(identifier), row.used_bytes or 0
-        below = attributes.get("allow_below_used") is True
+        place, used, below = (
+            parse_subvolume(identifier),
+            row.used_bytes or 0,
+            change.allow_below_used,
+        )
         if quota and quota < used and not below:
             raise QuotaBelowUsed(
                 f"{place} holds {rounded_size(used)}, so its clients could no longer write; "
@@ -55,26 +63,24 @@ class SubvolumeRequestFactory(RequestFactory):
         )
 
     def delete(self, identifier: str) -> Plan:
-        return plan_removal(self.view, place_of(identifier), None)
+        return self.remove(identifier, ConfirmedRemoval())
 
-    def apply(self, identifier: str, command: str, arguments: dict[str, Any]) -> Plan | None:
-        if command == "remove":
-            return plan_removal(self.view, place_of(identifier), arguments.get("confirm"))
-        if command == "cancel_clone":
-            return self._cancel(inventory.one(self.view, identifier))
-        change = access.plan_authorize if command == "authorize" else access.plan_deauthorize
-        return change(self.view, self._complete(identifier), arguments)
+    def remove(self, identifier: str, arguments: ConfirmedRemoval) -> Plan:
+        return plan_removal(self.view, parse_subvolume(identifier), arguments)
 
-    def valid_commands(self, identifiers: Iterable[str]) -> dict[str, list[str]]:
-        """All: one that does not apply says why, which a 403 would not."""
-        return {identifier: list(COMMANDS) for identifier in identifiers}
+    def authorize(self, identifier: str, arguments: SubvolumeAuthorize) -> Plan | None:
+        return access.plan_authorize(self.view, self._complete(identifier), arguments)
 
-    def _cancel(self, row: SubvolumeRow) -> Plan | None:
+    def deauthorize(self, identifier: str, arguments: SubvolumeDeauthorize) -> Plan | None:
+        return access.plan_deauthorize(self.view, self._complete(identifier), arguments)
+
+    def cancel_clone(self, identifier: str) -> Plan | None:
+        row = inventory.one(self.view, identifier)
         if row.state == "canceled":
             return None
         if row.state not in CLONING:
             raise Conflict(f"{row.id} is not being cloned: it is {row.state}")
-        place = place_of(row.id)
+        place = parse_subvolume(row.id)
         return plan(
             f"Canceling the clone {place}",
             "cancel_clone",

@@ -2,40 +2,31 @@
 
 from __future__ import annotations
 
-import re
-from collections.abc import Mapping
 from typing import Any
+
+from calamari_api.inputs import UNSET
+from calamari_api.resources.subvolume import SubvolumeCreate
 
 from ...cluster.view import ClusterView
 from ...errors import Conflict, Invalid, NotFound
 from ...requests.plan import Plan
 from . import groups, snapshots
-from .kinds import answers, line, plan
-from .names import NO_GROUP, SubvolumeId, new_name, place_of
-
-_SETTINGS = ("quota_bytes", "mode", "uid", "gid", "data_pool", "namespace_isolated")
-
-
-def quota_of(attributes: Mapping[str, Any]) -> int | None:
-    """Raises Invalid."""
-    quota = attributes.get("quota_bytes")
-    if quota is not None and (type(quota) is not int or not 0 <= quota < 2**63):
-        raise Invalid("Must be a number of bytes; 0 or null: none", field="quota_bytes")
-    return quota or None
+from .command_lines import line
+from .names import NO_GROUP, SubvolumeId, parse_subvolume
+from .plans import answers, plan
 
 
-def plan_creation(view: ClusterView, attributes: Mapping[str, Any]) -> Plan:
-    group = attributes.get("group") or NO_GROUP
-    place = SubvolumeId(attributes.get("filesystem", ""), group, new_name(attributes))
+def plan_creation(view: ClusterView, new: SubvolumeCreate) -> Plan:
+    group = new.group or NO_GROUP
+    place = SubvolumeId(new.filesystem, group, new.name)
     members = groups.of_filesystem(view, place.filesystem).get(group)
     if members is None:
         raise Invalid(f"{place.filesystem} has no subvolume group {group}", field="group")
     if place.name in members:
         raise Conflict(f"{place} exists already", field="name")
-    if attributes.get("clone_of"):
-        return _plan_clone(view, place, attributes)
-    settings = _settings(view, place, attributes)
-    isolated = attributes.get("namespace_isolated") is not False
+    if new.clone_of:
+        return _plan_clone(view, place, new.clone_of)
+    settings, isolated = _settings(view, place, new), new.namespace_isolated is not False
     options = {
         "size": settings["quota_bytes"],
         "pool_layout": settings.get("data_pool"),
@@ -52,23 +43,18 @@ def plan_creation(view: ClusterView, attributes: Mapping[str, Any]) -> Plan:
     )
 
 
-def _settings(
-    view: ClusterView, place: SubvolumeId, attributes: Mapping[str, Any]
-) -> dict[str, Any]:
-    mode = attributes.get("mode") or "755"
-    if not isinstance(mode, str) or not re.fullmatch(r"[0-7]{3,4}", mode):
-        raise Invalid("Must be three or four octal digits, such as 755", field="mode")
-    settings = {"quota_bytes": quota_of(attributes), "mode": f"{int(mode, 8):o}"}
-    for name in ("uid", "gid", "data_pool"):
-        if attributes.get(name) is not None:
-            settings[name] = attributes[name]
+def _settings(view: ClusterView, place: SubvolumeId, new: SubvolumeCreate) -> dict[str, Any]:
+    """What the agent sets, and then compares with the subvolume's details."""
+    settings = {"quota_bytes": new.quota_bytes or None, "mode": f"{int(new.mode or '755', 8):o}"}
+    settings |= {name: it for name, it in (("uid", new.uid), ("gid", new.gid)) if it is not UNSET}
     if place.group == NO_GROUP and settings.keys() & {"uid", "gid"}:
         # Ceph ignores one without the other for the first subvolume outside a group
         settings = {"uid": 0, "gid": 0, **settings}
-    if "data_pool" in settings:
+    if new.data_pool:
         pools = _data_pools(view, place.filesystem)
-        if settings["data_pool"] not in pools:
+        if new.data_pool not in pools:
             raise Invalid(f"Must be one of {', '.join(pools)}", field="data_pool")
+        settings["data_pool"] = new.data_pool
     return settings
 
 
@@ -77,17 +63,16 @@ def _data_pools(view: ClusterView, filesystem: str) -> list[str]:
     return [pool for each in listed if each["name"] == filesystem for pool in each["data_pools"]]
 
 
-def _plan_clone(view: ClusterView, place: SubvolumeId, attributes: Mapping[str, Any]) -> Plan:
-    for name in _SETTINGS:
-        if attributes.get(name) is not None:
-            raise Invalid("A clone has that of its snapshot", field=name)
+def _plan_clone(view: ClusterView, place: SubvolumeId, clone_of: str) -> Plan:
     try:
-        snapshot = snapshots.one(view, attributes["clone_of"])
+        snapshot = snapshots.one(view, clone_of)
     except NotFound as error:
         raise Invalid(error.detail, field="clone_of") from None
-    source = place_of(snapshot.subvolume)
+    source = parse_subvolume(snapshot.subvolume)
     if source.filesystem != place.filesystem:
-        raise Invalid(f"Must be that of the snapshot, {source.filesystem}", field="filesystem")
+        raise Invalid(
+            f"Must be the snapshot's file system, {source.filesystem}", field="filesystem"
+        )
     group = place.group != NO_GROUP and place.group
     return plan(
         f"Starting to clone {snapshot.id} as the subvolume {place}",

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from calamari_agent.protocol.subvolumes import CLONING
-from calamari_api.common import Deletion
+from calamari_api.common import ConfirmedRemoval, Deletion
 
 from ...cluster import dependents
 from ...cluster.command_output import typed
@@ -12,21 +12,23 @@ from ...errors import Conflict, NotFound
 from ...requests.plan import Plan
 from ..confirmation import deletion_of, require_confirmed
 from . import inventory
-from .kinds import answers, line, plan
-from .names import SubvolumeId
-from .rows import Details
+from .command_lines import line
+from .names import SubvolumeId, parse_subvolume
+from .plans import answers, plan
+from .rows import SubvolumeDetails
 
 
-def deletion(view: ClusterView, place: SubvolumeId) -> Deletion:
+def deletion(view: ClusterView, identifier: str) -> Deletion:
+    place = parse_subvolume(identifier)
     return _deletion(view, place, _contents(view, place))
 
 
-def plan_removal(view: ClusterView, place: SubvolumeId, confirm: object) -> Plan:
+def plan_removal(view: ClusterView, place: SubvolumeId, arguments: ConfirmedRemoval) -> Plan:
     found = _contents(view, place)
     if found.state in CLONING:
         raise Conflict(f"{place} is being cloned: wait for that, or cancel the clone")
     loss = _deletion(view, place, found)
-    require_confirmed(loss, confirm)
+    require_confirmed(loss, arguments.confirm)
     identity = {"path": found.path, "state": found.state}
     return plan(
         f"Deleting the subvolume {place}",
@@ -38,14 +40,14 @@ def plan_removal(view: ClusterView, place: SubvolumeId, confirm: object) -> Plan
     )
 
 
-def _contents(view: ClusterView, place: SubvolumeId) -> Details:
+def _contents(view: ClusterView, place: SubvolumeId) -> SubvolumeDetails:
     answer = inventory.ask(view, "contents", id=str(place))
     if answer is None:
         raise NotFound.of("subvolume", place)
-    return typed(answer, Details)
+    return typed(answer, SubvolumeDetails)
 
 
-def _deletion(view: ClusterView, place: SubvolumeId, found: Details) -> Deletion:
+def _deletion(view: ClusterView, place: SubvolumeId, found: SubvolumeDetails) -> Deletion:
     count = len(found.snapshots)
     name = f"{place} and {count} snapshot{'' if count == 1 else 's'}" if count else str(place)
     entries = count if count or found.never_written else None

@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
-from typing import Any
+from collections.abc import Mapping
 
 from calamari_agent.protocol.subvolumes import PREFIX, not_serving
-from calamari_api.resources.subvolume_group import SubvolumeGroupRow
+from calamari_api.resources.subvolume_group import (
+    RESOURCE,
+    SubvolumeGroupCreate,
+    SubvolumeGroupRemove,
+    SubvolumeGroupRow,
+)
 
 from ...cluster import dependents
 from ...cluster.command_output import typed
@@ -16,13 +20,11 @@ from ...requests.factory import RequestFactory
 from ...requests.plan import Plan
 from ...requests.query_expectations import AnswerHas
 from . import inventory
-from .kinds import plan
-from .names import NO_GROUP, SubvolumeId, new_name, parts_of
-
-COMMANDS = ("remove",)
+from .names import NO_GROUP, SubvolumeId, parts_of
+from .plans import plan
 
 
-def rows_of(listed: inventory.Listed) -> list[SubvolumeGroupRow]:
+def rows_of(listed: inventory.SubvolumeList) -> list[SubvolumeGroupRow]:
     places = {
         SubvolumeId.of(identifier): count for identifier, count in sorted(listed.groups.items())
     }
@@ -37,10 +39,10 @@ def current(view: ClusterView) -> list[SubvolumeGroupRow]:
     return rows_of(inventory.complete(view))
 
 
-def of_filesystem(view: ClusterView, filesystem: Any) -> Mapping[str, list[str]]:
+def of_filesystem(view: ClusterView, filesystem: str) -> Mapping[str, list[str]]:
     """The names of the subvolumes by group, read now. Raises Invalid and Unreadable."""
     names = typed(inventory.ask(view, "ls"), inventory.Names)
-    if not isinstance(filesystem, str) or filesystem not in names:
+    if filesystem not in names:
         raise Invalid(f"There is no file system {filesystem}", field="filesystem")
     groups = names[filesystem]
     if groups is None:
@@ -49,19 +51,18 @@ def of_filesystem(view: ClusterView, filesystem: Any) -> Mapping[str, list[str]]
 
 
 class SubvolumeGroupRequestFactory(RequestFactory):
-    def create(self, attributes: dict[str, Any]) -> Plan:
-        place = SubvolumeId(attributes.get("filesystem", ""), new_name(attributes))
+    commands = RESOURCE.commands
+
+    def create(self, new: SubvolumeGroupCreate) -> Plan:
+        place = SubvolumeId(new.filesystem, new.name)
         if place.group in of_filesystem(self.view, place.filesystem):
             raise Conflict(f"{place} exists already", field="name")
         return _plan("Creating", "create_group", "create", place)
 
     def delete(self, identifier: str) -> Plan:
-        return self.apply(identifier, "remove", {})
+        return self.remove(identifier, SubvolumeGroupRemove())
 
-    def valid_commands(self, identifiers: Iterable[str]) -> dict[str, list[str]]:
-        return {identifier: list(COMMANDS) for identifier in identifiers}
-
-    def apply(self, identifier: str, command: str, arguments: dict[str, Any]) -> Plan:
+    def remove(self, identifier: str, arguments: SubvolumeGroupRemove) -> Plan:
         place = SubvolumeId(*parts_of("subvolume_group", identifier))
         try:
             members = of_filesystem(self.view, place.filesystem).get(place.group)
@@ -71,7 +72,7 @@ class SubvolumeGroupRequestFactory(RequestFactory):
             raise NotFound.of("subvolume_group", identifier)
         if members:
             raise Conflict(f"{place} is not empty: delete its subvolumes first")
-        force = arguments.get("force") is True
+        force = arguments.force
         dependents.require_unused(self.view, "subvolume_group", identifier, identifier, force)
         return _plan("Deleting", "remove_group", "rm", place)
 

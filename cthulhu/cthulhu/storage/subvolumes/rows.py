@@ -14,8 +14,8 @@ _UUID = r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}"
 _NAMES = re.compile(rf"csi-vol-(?P<kubernetes>{_UUID})|(?P<manila>{_UUID})")
 
 
-class Details(msgspec.Struct):
-    """`calamari_agent.subvolumes.reading.details_of`."""
+class SubvolumeDetails(msgspec.Struct):
+    """The result of `calamari_agent.subvolumes.reading.details_of`."""
 
     state: str
     path: str | None = None
@@ -31,9 +31,9 @@ class Details(msgspec.Struct):
     error: str | None = None
     never_written: bool = False
     csi: dict[str, str] | None = None
-    """None: not read."""
+    """CSI's metadata; None if it was not read."""
     snapshots: list[str] = []
-    """Only from the command `contents`."""
+    """Only the command `contents` reports them."""
 
 
 def named(identifier: str) -> SubvolumeRow:
@@ -45,7 +45,7 @@ def named(identifier: str) -> SubvolumeRow:
     return SubvolumeRow(identifier, place.filesystem, place.group, place.name, owner)
 
 
-def detailed(last: SubvolumeRow, details: Details, when: str) -> SubvolumeRow:
+def detailed(last: SubvolumeRow, details: SubvolumeDetails, when: str) -> SubvolumeRow:
     owner = last.owner if details.csi is None else named(last.id).owner
     if details.csi and (claim := details.csi.get("pvc/name")):
         owner = SubvolumeOwner("kubernetes", claim, details.csi.get("pvc/namespace"))
@@ -60,4 +60,4 @@ def detailed(last: SubvolumeRow, details: Details, when: str) -> SubvolumeRow:
     )
 
 
-_COPIED = set(Details.__struct_fields__) & set(SubvolumeRow.__struct_fields__)
+_COPIED = set(SubvolumeDetails.__struct_fields__) & set(SubvolumeRow.__struct_fields__)

@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any
 
 from calamari_agent.protocol.subvolumes import PREFIX
-from calamari_api.resources.subvolume_snapshot import SubvolumeSnapshotRow
+from calamari_api.resources.subvolume_snapshot import SubvolumeSnapshotCreate, SubvolumeSnapshotRow
 
 from ...cluster.command_output import typed
 from ...cluster.view import ClusterView
@@ -14,13 +13,16 @@ from ...errors import Conflict, Invalid, NotFound, listed
 from ...requests.factory import RequestFactory
 from ...requests.plan import Plan
 from . import inventory
-from .kinds import answers, line, plan
-from .names import new_name, parts_of, place_of
+from .command_lines import line
+from .names import parse_subvolume, parts_of
+from .plans import answers, plan
 
 
 def of(view: ClusterView, subvolumes: Sequence[str], **only: str) -> list[SubvolumeSnapshotRow]:
     """Read now. A subvolume that does not exist has none."""
-    asked = [(f"{PREFIX} snapshots", {"id": str(place_of(each)), **only}) for each in subvolumes]
+    asked = [
+        (f"{PREFIX} snapshots", {"id": str(parse_subvolume(each)), **only}) for each in subvolumes
+    ]
     replies = view.asker.ask(asked, resume=False) if asked else []
     rows = [
         {**each, "id": f"{subvolume}/{each['name']}", "subvolume": subvolume}
@@ -39,17 +41,17 @@ def one(view: ClusterView, identifier: str) -> SubvolumeSnapshotRow:
 
 
 class SubvolumeSnapshotRequestFactory(RequestFactory):
-    def create(self, attributes: dict[str, Any]) -> Plan:
-        name = new_name(attributes)
+    def create(self, new: SubvolumeSnapshotCreate) -> Plan:
+        name = new.name
         try:
-            row = inventory.one(self.view, str(attributes.get("subvolume")))
+            row = inventory.one(self.view, new.subvolume)
         except NotFound as error:
             raise Invalid(error.detail, field="subvolume") from None
         if row.path is None:
             raise Conflict(f"{row.id} is {row.state}, not complete", field="subvolume")
         if of(self.view, [row.id], name=name):
             raise Conflict(f"{row.id}/{name} exists already", field="name")
-        place = place_of(row.id)
+        place = parse_subvolume(row.id)
         return plan(
             f"Creating the snapshot {name} of the subvolume {place}",
             "create_snapshot",
@@ -64,8 +66,8 @@ class SubvolumeSnapshotRequestFactory(RequestFactory):
         row = one(self.view, identifier)
         if row.has_pending_clones:
             clones = listed(row.pending_clones, 3) or "its clones"
-            raise Conflict(f"{row.id} is being cloned: wait for {clones}, or cancel")
-        place = place_of(row.subvolume)
+            raise Conflict(f"{row.id} is being cloned: wait for {clones}, or cancel the cloning")
+        place = parse_subvolume(row.subvolume)
         return plan(
             f"Deleting the snapshot {row.name} of the subvolume {place}",
             "remove_snapshot",

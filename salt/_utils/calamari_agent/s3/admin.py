@@ -66,7 +66,7 @@ class Admin:
 
     @cached_property
     def _decodes_twice(self) -> bool:
-        """Newer releases do, in the admin API: `a+b` would name the user `a b`."""
+        """Newer releases decode the admin API's query twice: `a+b` would name the user `a b`."""
         query = {"uid": AGENT.replace("-", "%2D"), "format": "json"}
         try:
             found = signed.call(self.endpoint, self._key, "GET", "/admin/user", query, LIMIT)
@@ -122,7 +122,7 @@ def is_in_use(client: MonClient) -> bool:
 
 
 def _first_answering(candidates: Sequence[Endpoint], key: Key) -> tuple[Endpoint, bool]:
-    """And whether it accepts the key. The service map keeps a dead gateway for a minute."""
+    """Also says whether it accepts the key. The service map keeps a dead gateway for a minute."""
     silent = []
     for endpoint in candidates:
         try:

@@ -52,7 +52,7 @@ def _is_public(acl: list[dict[str, str]] | None, ignored: bool) -> bool | None:
 
 
 def _grants(admin: Admin, name: str, owner: str, encoded: str) -> list[dict[str, str]] | None:
-    """Those to others than the owner. For most buckets, the metadata shows that there are none."""
+    """The grants to users other than the owner. The metadata mostly shows that there are none."""
     users, count = _outline(base64.b64decode(encoded))
     if (users, count) == ([owner], 1):
         return []

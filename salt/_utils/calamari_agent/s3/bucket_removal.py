@@ -48,7 +48,7 @@ def remove(admin: Admin, arguments: Arguments) -> None:
     elif bucket.object_lock:
         raise CommandError(errno.ENOTEMPTY, f"{bucket.name} has object lock and is not empty")
     elif not arguments["purge"]:
-        message = f"{bucket.name} has got objects since this request was made"
+        message = f"{bucket.name} has gained objects since this request was made"
         raise CommandError(errno.ENOTEMPTY, message)
     else:
         _purge(admin, bucket)
@@ -85,7 +85,7 @@ def _purge(admin: Admin, bucket: Bucket) -> None:
             last, moved = left, time.monotonic()
             admin.client.on_progress(max(0, 100 - 100 * left // total))
         if time.monotonic() - moved > STALLED:
-            message = f"The gateway has deleted no object for {STALLED:g} s; it may still go on"
+            message = f"The gateway has deleted no object for {STALLED:g} s; the purge may still be running"
             raise CommandError(errno.EIO, message)
     try:
         outcome.result()

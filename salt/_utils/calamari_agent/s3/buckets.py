@@ -25,7 +25,7 @@ _ACCOUNT = re.compile("RGW[0-9]{17}")
 
 
 class Bucket:
-    """What the admin API tells. `stats` is empty if the gateway has none."""
+    """What the admin API reports about a bucket. `stats` is empty if the gateway has none."""
 
     def __init__(
         self, site: Site, name: str, stats: Mapping[str, Any], metadata: Mapping[str, Any]
@@ -51,7 +51,7 @@ class Bucket:
         )
 
     def usage(self, member: str) -> int | None:
-        """As quotas count it. `rgw.none` has only entries of the index."""
+        """The usage as quotas count it. `rgw.none` has only entries of the index."""
         if not self._is_counted:
             return None
         parts = self.stats["usage"].items()
@@ -124,8 +124,8 @@ def row_of(admin: Admin, bucket: Bucket) -> dict[str, Any]:
 
 
 def storage_classes(admin: Admin, arguments: Arguments) -> list[str]:
-    """Of a placement target; without one, of the target that the owner's next bucket gets. The
-    zone group has them all, and the zone lacks those that are in a cloud."""
+    """The storage classes of a placement target, by default that of the owner's next bucket. They
+    are read from the zone group, because the zone lacks those that are in a cloud."""
     group = admin.site.group or json.loads(
         own_user.run(admin.client, admin.endpoint, "zonegroup", "get")
     )
@@ -165,7 +165,9 @@ def set_policy(admin: Admin, arguments: Arguments) -> None:
         elif error.name == "AccessDenied" and (
             "BlockPublicPolicy" in block_of(admin, name, bucket.attributes)
         ):
-            error.message += f": it takes the policy for public, and {name} has BlockPublicPolicy"
+            error.message += (
+                f": the gateway considers the policy public, and {name} has BlockPublicPolicy"
+            )
         raise
 
 
@@ -213,7 +215,7 @@ def change_owner(admin: Admin, arguments: Arguments) -> None:
 
 
 def planned(admin: Admin, arguments: Arguments, *operations: str) -> Bucket:
-    """By its instance; one that this request has created, by its owner."""
+    """The bucket that the request is for: its instance must match, or for a new one its owner."""
     name, bucket = arguments["bucket"], find(admin, arguments["bucket"])
     if bucket is None:
         raise CommandError(errno.ENOENT, f"There is no bucket {name}")

@@ -28,7 +28,7 @@ def _list(section: str, admin: Admin, arguments: Arguments) -> dict[str, Any]:
 
 
 def _read(read: Callable[[Admin, str, bool], Any], admin: Admin, arguments: Arguments) -> str:
-    """None for one that does not exist. One that cannot be read is one bad row."""
+    """An id that does not exist gets None, and one that cannot be read gets a row with `error`."""
     found, began = {}, time.monotonic()
     for each in arguments["ids"]:
         try:

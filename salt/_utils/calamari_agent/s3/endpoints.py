@@ -39,7 +39,7 @@ class Endpoint:
 
 
 def endpoints(client: MonClient) -> list[Endpoint]:
-    """Of one zone, those with TLS first. Raises CommandError if there is none."""
+    """The endpoints of one zone, those with TLS first. Raises CommandError if there is none."""
     found = in_service_map(client.json("service dump"))
     zones = sorted({each.zone[-1] for each in found})
     if not zones:

@@ -55,7 +55,7 @@ def exists(client: MonClient, endpoint: Endpoint) -> bool:
 
 
 def obtain(client: MonClient, endpoint: Endpoint) -> Key:
-    """Only while a gateway runs: else `radosgw-admin` would create a zone and its pools."""
+    """Call it only while a gateway runs, or `radosgw-admin` creates a zone and its pools."""
     try:
         user = _info(client, endpoint)
     except MissingCap:
@@ -156,7 +156,7 @@ def _info(client: MonClient, endpoint: Endpoint) -> dict[str, Any] | None:
 
 def _require_osd_caps(client: MonClient) -> None:
     """From Ceph 18 on, OSDs ignore a key without OSD caps, and radosgw-admin would wait for ever.
-    That they work is known: a gateway has just answered."""
+    The OSDs are known to work, because a gateway has just answered."""
     try:
         query(client, "rados", ["--pool=.rgw.root", "stat", "default.realm"])
     except CommandError as error:

@@ -44,7 +44,7 @@ _TABLE = {
 
 
 def restrictions_of(site: Site, **facts: object) -> list[dict[str, Any]]:
-    """`facts` are by code. One that is true applies, and is named in the reason."""
+    """`facts` has a value for each code. If the value is true, the reason names it."""
     facts = {"secondary_zone": site.master != site.zone and site.master, **facts}
     return [
         {"code": code, "reason": _TABLE[code][1].format(fact), "refuses": list(_TABLE[code][0])}

@@ -22,7 +22,7 @@ from .signed import Refused
 
 RATE_LIMITS_SINCE = 17
 MOST_TO_ADD_UP = 20
-"""Buckets of a user whose usage is added up when it is read exactly."""
+"""An exact read adds up the usage of a user that has at most this many buckets."""
 _RATES = ("read_ops", "write_ops", "read_bytes", "write_bytes")
 _ACCESS = {"read": "read", "write": "write", "read-write": "readwrite", "full-control": "full"}
 
@@ -37,7 +37,7 @@ def read(admin: Admin, uid: str, exact: bool) -> dict[str, Any] | None:
     if user is None:
         return None
     stats, account = user.get("stats", {}), user.get("account_id") or None
-    if account:  # the gateway has told the account's buckets and usage
+    if account:  # the gateway has reported the account's buckets and usage
         stats, owned = {}, []
     rates, disabled_rates = _rate_limits(admin, uid)
     return {
@@ -109,9 +109,11 @@ def remove(admin: Admin, arguments: Arguments) -> None:
         return
     # A user has no id but its name: one that was created again has other keys
     if not _secrets(_changeable(admin, uid, "delete")).keys() <= set(arguments["access_keys"]):
-        raise CommandError(errno.EBUSY, f"{uid} has got a new key since this request was made")
+        raise CommandError(errno.EBUSY, f"{uid} has gained a new key since this request was made")
     if admin.call("GET", "bucket", {"uid": uid}):
-        raise CommandError(errno.ENOTEMPTY, f"{uid} has got a bucket since this request was made")
+        raise CommandError(
+            errno.ENOTEMPTY, f"{uid} has gained a bucket since this request was made"
+        )
     admin.call("DELETE", "user", {"uid": uid})
 
 
@@ -162,7 +164,7 @@ def export_key(admin: Admin, arguments: Arguments) -> dict[str, Any]:
 
 
 def require_owner(admin: Admin, uid: str) -> None:
-    """That this user can get a bucket."""
+    """Raises CommandError unless this user may own a new bucket."""
     _changeable(admin, uid, "add_bucket")
 
 
@@ -212,7 +214,7 @@ def _restrictions(admin: Admin, user: Mapping[str, Any]) -> list[dict[str, Any]]
 
 
 def _rate_limits(admin: Admin, uid: str) -> tuple[dict[str, int] | None, dict[str, int]]:
-    """Those that apply, and those that are set but disabled."""
+    """The limits that apply, and the limits that are set but disabled."""
     if admin.endpoint.release < RATE_LIMITS_SINCE:
         return None, {}
     found = admin.call("GET", "ratelimit", {"ratelimit-scope": "user", "uid": uid})

@@ -35,7 +35,7 @@ def authorized(client: MonClient, place: SubvolumeId, arguments: Arguments) -> d
 
 
 def objection(client: MonClient, place: SubvolumeId, arguments: Arguments) -> str | None:
-    """Why `user` is not to be changed, as far as that is known without trying."""
+    """Why `user` must not be changed, as far as that is known without trying."""
     try:
         _require_ours(client, place, arguments["user"])
     except NotOursError as error:

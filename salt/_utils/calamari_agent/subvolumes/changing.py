@@ -15,7 +15,7 @@ from .reading import Details, details_of, snapshot_names, snapshot_of
 
 
 def create_group(client: MonClient, place: SubvolumeId, arguments: Arguments) -> None:
-    """Ceph would reset the mode, owner and pool of an existing one."""
+    """Ceph would reset the mode, owner and pool of an existing group."""
     if unless_missing(place, client, "subvolumegroup getpath") is None:
         mgr.run(place, client, "subvolumegroup create")
 
@@ -26,7 +26,7 @@ def remove_group(client: MonClient, place: SubvolumeId, arguments: Arguments) ->
 
 
 def create(client: MonClient, place: SubvolumeId, arguments: Arguments) -> None:
-    """Ceph would give an existing one these settings, so the command is never sent for one."""
+    """Ceph would apply the settings to an existing subvolume, so the agent checks first."""
     wanted, isolated = arguments["settings"], arguments["namespace_isolated"]
     found = details_of(client, place)
     if found is None:
@@ -96,7 +96,7 @@ def deauthorize(client: MonClient, place: SubvolumeId, arguments: Arguments) -> 
 
 
 def remove(client: MonClient, place: SubvolumeId, arguments: Arguments) -> None:
-    """With the `snapshots` that were confirmed, and the users that Calamari created for it."""
+    """Also deletes the confirmed `snapshots`, and the users that Calamari created for it."""
     if details_of(client, place) is None:
         return
     found = _planned(client, place, arguments)

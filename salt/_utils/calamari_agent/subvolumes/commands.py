@@ -16,11 +16,11 @@ from . import access, changing, reading
 from .mgr import require_serving
 
 LOCK_TIMEOUT = 5.0
-OnPlace = Callable[[MonClient, SubvolumeId, Arguments], Any]
+OnSubvolume = Callable[[MonClient, SubvolumeId, Arguments], Any]
 Function = Callable[[MonClient, Arguments], Any]
 
 
-def _on_place(run: OnPlace) -> Function:
+def _on_subvolume(run: OnSubvolume) -> Function:
     def command(client: MonClient, arguments: Arguments) -> Any:
         place = SubvolumeId.of(arguments["id"])
         require_serving(client, place.filesystem)
@@ -29,7 +29,7 @@ def _on_place(run: OnPlace) -> Function:
     return command
 
 
-def _alone(run: OnPlace) -> Function:
+def _alone(run: OnSubvolume) -> Function:
     """No other request may come between a change and the check that precedes it."""
 
     def command(client: MonClient, arguments: Arguments) -> Any:
@@ -41,7 +41,7 @@ def _alone(run: OnPlace) -> Function:
                 except BlockingIOError:
                     time.sleep(0.02)
                 else:
-                    return _on_place(run)(client, arguments)
+                    return _on_subvolume(run)(client, arguments)
         # The server sends it again
         raise CommandError(errno.ECANCELED, "Another change of a subvolume is running")
 
@@ -58,10 +58,10 @@ COMMANDS: Commands = commands_of(
     {
         "ls": reading.names,
         "details": reading.details,
-        "contents": _on_place(_contents),
-        "snapshots": _on_place(reading.snapshots),
-        "authorized": _on_place(access.authorized),
-        "objection": _on_place(access.objection),
+        "contents": _on_subvolume(_contents),
+        "snapshots": _on_subvolume(reading.snapshots),
+        "authorized": _on_subvolume(access.authorized),
+        "objection": _on_subvolume(access.objection),
         "create_group": _alone(changing.create_group),
         "remove_group": _alone(changing.remove_group),
         "create": _alone(changing.create),

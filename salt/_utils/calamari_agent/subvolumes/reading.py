@@ -26,7 +26,7 @@ of any other would double its cost."""
 
 
 def names(client: MonClient, arguments: Arguments) -> Any:
-    """By file system and group; None for a file system that does not serve."""
+    """The subvolumes by file system and group; None for a file system without an active MDS."""
     found: dict[str, Any] = {}
     for filesystem, serves in serving(client).items():
         found[filesystem] = _groups_of(client, filesystem) if serves else None
@@ -43,7 +43,7 @@ def _groups_of(client: MonClient, filesystem: str) -> dict[str, list[str]]:
 
 
 def details(client: MonClient, arguments: Arguments) -> Any:
-    """Of `ids`, as far as the time allows. Metadata is left out where `known` has the path."""
+    """Reads as many of `ids` as the time allows. Metadata is skipped if `known` has the path."""
     serves, deadline = serving(client), time.monotonic() + TIME_LIMIT
     found: dict[str, Details | None] = {}
     down = None
@@ -148,7 +148,7 @@ def snapshot_of(client: MonClient, place: SubvolumeId, name: str) -> Details | N
 
 
 def snapshots(client: MonClient, place: SubvolumeId, arguments: Arguments) -> Any:
-    """All, or the one called `name`. Those for which there was no time have only their name."""
+    """All snapshots, or the one called `name`. After the time limit, only names are returned."""
     found, deadline = details_of(client, place), time.monotonic() + TIME_LIMIT
     if found is None:
         return None
