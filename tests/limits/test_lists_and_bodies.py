@@ -8,7 +8,10 @@ import pytest
 from django.contrib.auth.models import User
 from django.test import Client
 
+from cthulhu.errors import Invalid
 from cthulhu.events.event import Severity
+from cthulhu.resource import Caller
+from cthulhu.rpc_server.service_calls import ServiceCalls
 
 from .conftest import member_of, token_of
 from .two_clusters import (
@@ -180,3 +183,20 @@ def test_a_shared_host_is_seen_in_part_and_not_changed(two: TwoClusters, member:
         if not forgotten:
             assert get(member_of(OURS, THEIRS, name="both"), f"{server}/log") == []
             two.do("POST", f"orchestrator/{THEIRS}/give_up", {"force": True})
+
+
+def test_cthulhu_refuses_any_other_json_value_in_place_of_an_own_name(two: TwoClusters) -> None:
+    """The limits see a body before it is checked and converted."""
+    calls, caller = ServiceCalls(two.manager), Caller("team", clusters=frozenset({OURS}))
+    for name, rest, body, field, theirs in (
+        ("host", [], {"name": OUR_HOST}, "cluster", THEIRS),
+        ("host", [], {}, "name", THEIR_HOST),
+        ("alert_rule", [], {}, "fsid", THEIRS),
+        ("alert_mute", [], {}, "id", f"1.{THEIRS}.x"),
+        ("cluster_spec", ["new", "command", "adopt"], {}, "fsid", THEIRS),
+    ):
+        resource = two.manager.resources[name]
+        for value in (None, True, 0, 1.5, "", f" {theirs} ", [theirs], [OURS], {OURS: theirs}):
+            with pytest.raises(Invalid) as refused:
+                calls.write(resource, None, "POST", rest, body | {field: value}, caller)
+            assert refused.value.field == field, (name, value)

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Set
 from typing import Any
 
+from calamari_api.resources.cluster_spec import ClusterAdoption
+
 from ..errors import Conflict
 from ..orchestrator import versions
 from ..orchestrator.actions import hosts
@@ -15,17 +17,16 @@ from ..orchestrator.steps import locations
 from ..persistence.orchestrator import Declaration
 from ..requests.caller import Caller
 from .document import MAX_MONS
-from .plan import ALL_RIGHTS, Rights
 from .registry import Registry
 from .storage.adoption import storage_of
 
 
 def adopt(
-    registry: Registry, name: str, fsid: str, caller: Caller, with_storage: Rights | None = None
+    registry: Registry, name: str, given: ClusterAdoption, caller: Caller
 ) -> tuple[Declaration, list[str]]:
     """Also returns what the spec cannot express. Raises NotFound, Conflict, NoReply, and as
     `Registry.declare`."""
-    engine = registry.engine
+    engine, fsid = registry.engine, given.fsid
     engine.cluster_of(fsid).require_contact()
     if registry.versions(name):
         raise Conflict(f"A cluster named {name} is already declared")
@@ -39,7 +40,7 @@ def adopt(
     }
     seen = engine.full_snapshot(fsid)
     document, notes = document_of(seen, managed)
-    if with_storage:
+    if given.storage:
         document["storage"], more = storage_of(engine.cluster_of(fsid).view)
         notes += more
     draft = registry.draft(name, document, caller)
@@ -56,7 +57,7 @@ def adopt(
             " that would spread to more hosts. Add those hosts first, or make the services"
             " unmanaged"
         )
-    registry.declare(draft, rights=with_storage or ALL_RIGHTS)
+    registry.declare(draft, None, given)
     return controller.row, notes
 
 

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Set
+from collections.abc import Iterator, Mapping, Set
 from dataclasses import dataclass
 from hashlib import sha256
 
 import msgspec
 
-from calamari_api.resources.cluster_spec import SECOND_CLUSTER, PlannedRow
+from calamari_api.resources.cluster_spec import SECOND_CLUSTER, CallerRights, PlannedRow
 
 from ..errors import CalamariError, Conflict, listed
 from ..orchestrator.pending_changes import pending_changes
@@ -33,18 +33,6 @@ class MayNotDeclare(CalamariError):
 
 
 @dataclass(frozen=True)
-class Rights:
-    """Of the caller's role, which only the web process knows."""
-
-    may_delete: bool = True
-    lacking: Collection[str] = ()
-    """Permissions such as `s3:create`."""
-
-
-ALL_RIGHTS = Rights()
-
-
-@dataclass(frozen=True)
 class SpecPlan:
     source: str
     """What the caller has submitted, with the cluster's name and the new version. It has no stored
@@ -60,7 +48,7 @@ class SpecPlan:
     def id(self) -> str:
         return sha256(msgspec.json.encode([self.source, self.steps, self.removes])).hexdigest()[:16]
 
-    def check(self, plan_id: str | None, rights: Rights) -> None:
+    def check(self, plan_id: str | None, rights: CallerRights) -> None:
         """Raises MayNotDeclare, MayNotDelete, PlanChanged."""
         for permission in sorted(self.permissions.keys() & set(rights.lacking)):
             scope, _, verb = permission.partition(":")

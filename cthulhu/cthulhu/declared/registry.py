@@ -12,6 +12,10 @@ import gevent
 import msgspec
 from gevent.lock import RLock
 
+from calamari_api.resources.cluster_spec import CallerRights
+from calamari_api.resources.host import HostUpdate
+from calamari_api.resources.orchestrator import StartUpgrade
+
 from ..base.clock import now
 from ..base.hooks import Hooks
 from ..errors import CalamariError, ClusterUnavailable, Conflict, Invalid, NotFound
@@ -36,7 +40,7 @@ from .controller import SpecController
 from .desired_state import APPLIED
 from .document import Document
 from .fields import require
-from .plan import ALL_RIGHTS, PlanChanged, Rights, SpecPlan, plan_of
+from .plan import PlanChanged, SpecPlan, plan_of
 from .storage import controller as storage
 from .storage.plan import StoragePlan, plan_storage
 
@@ -219,7 +223,7 @@ class Registry:
                 host = (
                     known.desired if known else hosts.candidate(self.engine, spec.hostname, caller)
                 )
-                hosts.check(host, {"labels": spec.labels})
+                hosts.check(host, HostUpdate(labels=spec.labels))
             except CalamariError as error:
                 error.field = f"hosts[{at}]"
                 raise
@@ -236,7 +240,8 @@ class Registry:
         }
         validation.check(seen, target, document, others)
         if target.cluster.upgrade and target.cluster.upgrade != snapshot.cluster.upgrade:
-            upgrades.checked(self.engine, target, target.cluster.upgrade, "ceph_version")
+            upgrade = StartUpgrade(target.cluster.upgrade["version"])
+            upgrades.checked(self.engine, target, upgrade, "ceph_version")
         if snapshot.mons and target.cluster.mgr_module != snapshot.cluster.mgr_module:
             installing.check(self.engine, target, replace=False)
         config = {
@@ -245,9 +250,7 @@ class Registry:
         }
         return options.check(self.engine, target, document.services, config)
 
-    def declare(
-        self, draft: Draft, plan_id: str | None = None, rights: Rights = ALL_RIGHTS
-    ) -> bool:
+    def declare(self, draft: Draft, plan_id: str | None, rights: CallerRights) -> bool:
         """Whether anything changed. An identical spec only repairs drift. Raises Conflict, and as
         `SpecPlan.check`."""
         controller, store = draft.controller, self._store

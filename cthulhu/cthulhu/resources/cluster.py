@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from calamari_api.common import RequestAccepted
-from calamari_api.resources.cluster import ClusterRow
+from calamari_api.resources.cluster import ClusterCreate, ClusterRow
 from cthulhu.base.clock import iso
 from cthulhu.cluster.maps import Health
 from cthulhu.cluster.monitor import ClusterMonitor
@@ -14,10 +12,10 @@ from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions.clusters import bootstrap, forget
 from cthulhu.resource import Caller, Query, Result
-from cthulhu.resources.shared.ctl_commands import TypedResource
+from cthulhu.resources.shared.ctl_commands import CtlResource
 
 
-class ClusterListResource(TypedResource):
+class ClusterListResource(CtlResource):
     name = "cluster"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[ClusterRow]:
@@ -27,7 +25,7 @@ class ClusterListResource(TypedResource):
         return _row(manager, manager.cluster(identifier))
 
     def create(
-        self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
+        self, manager: Manager, fsid: str | None, attributes: ClusterCreate, caller: Caller
     ) -> Result:
         """Bootstrap a cluster: its first monitor and manager on one host."""
         known = manager.requests.known(caller)

@@ -9,17 +9,24 @@ from typing import Any
 
 import yaml
 
+from calamari_api.inputs import UNSET
 from calamari_api.resources.cluster_spec import (
     PARTS,
     STORAGE_READY,
+    CallerRights,
+    ClusterAdoption,
+    ClusterDeclaration,
+    ClusterDestruction,
+    ClusterDocument,
     ClusterDraftRow,
+    ClusterReversion,
     ClusterSpecRow,
+    ClusterVersion,
 )
 from cthulhu.base.clock import iso
 from cthulhu.base.redaction import redacted
 from cthulhu.declared import adoption, deleting
 from cthulhu.declared.controller import SpecController
-from cthulhu.declared.plan import Rights
 from cthulhu.declared.registry import Draft
 from cthulhu.errors import CommandNotValid, Conflict
 from cthulhu.manager import Manager
@@ -27,10 +34,10 @@ from cthulhu.orchestrator.pending_changes import progress, stored_plan
 from cthulhu.orchestrator.steps import deletion
 from cthulhu.persistence.orchestrator import Declaration
 from cthulhu.resource import Caller, Query, Result
-from cthulhu.resources.shared.ctl_commands import TypedResource
+from cthulhu.resources.shared.ctl_commands import CtlResource
 
 
-class ClusterSpecResource(TypedResource):
+class ClusterSpecResource(CtlResource):
     name = "cluster_spec"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> Sequence[ClusterSpecRow]:
@@ -51,11 +58,11 @@ class ClusterSpecResource(TypedResource):
         manager: Manager,
         fsid: str | None,
         identifier: str,
-        attributes: dict[str, Any],
+        attributes: ClusterDeclaration,
         caller: Caller,
     ) -> Result:
-        draft = manager.declared.draft(identifier, attributes["document"], caller)
-        if attributes.get("version") not in (None, draft.controller.row.version - 1):
+        draft = manager.declared.draft(identifier, attributes.document, caller)
+        if attributes.version not in (UNSET, draft.controller.row.version - 1):
             raise Conflict(f"{identifier} was changed meanwhile: reload it", field="version")
         return _declare(manager, draft, attributes)
 
@@ -69,45 +76,48 @@ class ClusterSpecResource(TypedResource):
         fsid: str | None,
         identifier: str,
         command: str,
-        arguments: dict[str, Any],
+        arguments: ClusterDocument
+        | ClusterVersion
+        | ClusterReversion
+        | ClusterAdoption
+        | ClusterDestruction
+        | None,
         caller: Caller,
     ) -> Result:
         declared = manager.declared
-        if command == "plan":
-            draft = declared.draft(identifier, arguments["document"], caller)
-            return _plan(manager, draft, arguments)
-        if command in ("plan_revert", "revert"):
-            draft = declared.draft_reversion(identifier, arguments["version"], caller)
-            return (_declare if command == "revert" else _plan)(manager, draft, arguments)
-        if command == "adopt":
-            rights = _rights(arguments) if arguments.get("storage") else None
-            adopted, notes = adoption.adopt(declared, identifier, arguments["fsid"], caller, rights)
-            return Result(201, _draft(manager, adopted, notes))
-        cluster = manager.orchestrator.cluster(declared.get(identifier).row.fsid)
-        if command == "purge":
-            deleting.delete(manager.declared, identifier, arguments["confirm"], caller.user)
-        elif command == "release" and deletion.DELETING not in cluster.annotations:
-            declared.release(cluster.fsid)
-        else:
-            raise CommandNotValid(f"{command} not valid on {identifier}")
+        match arguments:
+            case ClusterDocument(document=document):
+                return _plan(manager, declared.draft(identifier, document, caller), arguments)
+            case ClusterVersion(version=version):
+                draft = declared.draft_reversion(identifier, version, caller)
+                if isinstance(arguments, ClusterReversion):
+                    return _declare(manager, draft, arguments)
+                return _plan(manager, draft, arguments)
+            case ClusterAdoption():
+                adopted, notes = adoption.adopt(declared, identifier, arguments, caller)
+                return Result(201, _draft(manager, adopted, notes))
+            case ClusterDestruction(confirm=confirm):
+                deleting.delete(declared, identifier, confirm, caller.user)
+            case None:
+                cluster = manager.orchestrator.cluster(declared.get(identifier).row.fsid)
+                if command != "release" or deletion.DELETING in cluster.annotations:
+                    raise CommandNotValid(f"{command} not valid on {identifier}")
+                declared.release(cluster.fsid)
         return Result(204)
 
 
-def _rights(given: dict[str, Any]) -> Rights:
-    """The web process sets these by the caller's role."""
-    return Rights(given.get("may_delete", True), given.get("lacking", ()))
-
-
-def _plan(manager: Manager, draft: Draft, given: dict[str, Any]) -> Result:
+def _plan(manager: Manager, draft: Draft, rights: CallerRights) -> Result:
     plan = draft.plan
-    plan.check(None, _rights(given))
+    plan.check(None, rights)
     row = _draft(manager, draft.controller.row, [*plan.notes, *draft.notes])
     row.plan, row.plan_id, row.removes = plan.steps, plan.id, plan.removes
     return Result(200, row)
 
 
-def _declare(manager: Manager, draft: Draft, given: dict[str, Any]) -> Result:
-    if not manager.declared.declare(draft, given.get("plan_id"), _rights(given)):
+def _declare(
+    manager: Manager, draft: Draft, given: ClusterDeclaration | ClusterReversion
+) -> Result:
+    if not manager.declared.declare(draft, given.plan_id or None, given):
         return Result(304)
     controller = draft.controller
     return Result(200 if controller.row.version > 1 else 201, _row(manager, controller))

@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from calamari_api.common import RequestAccepted
-from calamari_api.resources.daemon import AdmissionRow, DaemonRow
+from calamari_api.resources.daemon import AdmissionRow, DaemonRow, Interruption
 from cthulhu.base.clock import from_epoch, iso
 from cthulhu.base.yielding import Yielder, yielding
 from cthulhu.errors import CommandNotValid, MethodNotAllowed, NotFound
@@ -18,10 +16,10 @@ from cthulhu.orchestrator.steps.step import VERB_HEADLINES
 from cthulhu.orchestrator.stops import StopsByDaemon, stop_row
 from cthulhu.resource import Caller, Query, Result
 from cthulhu.resources.shared.bases import UnmanagedRows
-from cthulhu.resources.shared.ctl_commands import TypedResource
+from cthulhu.resources.shared.ctl_commands import CtlResource
 
 
-class DaemonResource(TypedResource):
+class DaemonResource(CtlResource):
     name = "daemon"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[DaemonRow]:
@@ -44,7 +42,7 @@ class DaemonResource(TypedResource):
         fsid: str | None,
         identifier: str,
         command: str,
-        arguments: dict[str, Any],
+        arguments: Interruption | None,
         caller: Caller,
     ) -> Result:
         if fsid is None:
@@ -53,7 +51,7 @@ class DaemonResource(TypedResource):
             raise CommandNotValid(f"{command} not valid on {identifier}")
         known = manager.requests.known(caller)
         if known is None:
-            force = bool(arguments.get("force"))
+            force = arguments is not None and arguments.force
             known = daemons.act(manager.orchestrator, fsid, identifier, command, caller, force)
         return Result(202, RequestAccepted(known))
 

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any
 
 from calamari_api.common import RequestAccepted
-from calamari_api.resources.disk import DiskContent, DiskRow
+from calamari_api.inputs import UNSET
+from calamari_api.resources.disk import DiskContent, DiskRow, DiskUpdate, Light, MakeOsd, Zap
 from cthulhu.errors import CommandNotValid, MethodNotAllowed, NotFound
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import disks, osds
@@ -17,10 +17,10 @@ from cthulhu.orchestrator.drives.disk import kind_of, size_of
 from cthulhu.orchestrator.reports import identity_of, is_among
 from cthulhu.orchestrator.snapshot import ClusterSnapshot, HostState
 from cthulhu.resource import Caller, Query, Result
-from cthulhu.resources.shared.ctl_commands import TypedResource
+from cthulhu.resources.shared.ctl_commands import CtlResource
 
 
-class DiskResource(TypedResource):
+class DiskResource(CtlResource):
     name = "disk"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[DiskRow]:
@@ -51,18 +51,16 @@ class DiskResource(TypedResource):
         manager: Manager,
         fsid: str | None,
         identifier: str,
-        attributes: dict[str, Any],
+        attributes: DiskUpdate,
         caller: Caller,
     ) -> Result:
         host, disk = _find(manager.orchestrator.snapshot(fsid or ""), identifier)
-        kept = {each for each in host.desired.kept_empty if not is_among(disk, [each])}
-        if attributes.get("kept_empty"):
-            kept.add(identity_of(disk))
-        host.desired.kept_empty = sorted(kept)
-        manager.orchestrator.save_host(host.desired)
-        return Result(
-            200, _row(host.name, disk, host.desired.kept_empty, OsdMaps(manager.orchestrator))
-        )
+        if attributes.kept_empty is not UNSET:
+            others = {each for each in host.desired.kept_empty if not is_among(disk, [each])}
+            own = [identity_of(disk)] if attributes.kept_empty else []
+            host.desired.kept_empty = sorted({*others, *own})
+            manager.orchestrator.save_host(host.desired)
+        return Result(200, self.get(manager, fsid, identifier))
 
     def apply(
         self,
@@ -70,7 +68,7 @@ class DiskResource(TypedResource):
         fsid: str | None,
         identifier: str,
         command: str,
-        arguments: dict[str, Any],
+        arguments: MakeOsd | Zap | Light | None,
         caller: Caller,
     ) -> Result:
         if fsid is None:
@@ -78,23 +76,20 @@ class DiskResource(TypedResource):
         known = manager.requests.known(caller)
         if known is not None:
             return Result(202, RequestAccepted(known))
-        snapshot = manager.orchestrator.snapshot(fsid)
-        host, disk = _find(snapshot, identifier)
-        disks.disk_of(host, disk.path, arguments.get("identity"))
-        if command == "make_osd":
-            new = NewOsd(
-                data=disk.path,
-                device_class=arguments.get("device_class"),
-                encrypted=bool(arguments.get("encrypted")),
-            )
-            request = osds.create_osd(manager.orchestrator, fsid, host.name, new, "osd", caller)
-        elif command == "zap":
-            uuid = str(arguments["uuid"]) if arguments.get("uuid") else None
-            request = disks.wipe(manager.orchestrator, fsid, host, disk, uuid, caller)
-        elif command == "light":
-            request = disks.light(manager.orchestrator, fsid, host, disk.path, arguments, caller)
-        else:
-            raise CommandNotValid(f"{command} not valid on {identifier}")
+        engine = manager.orchestrator
+        host, disk = _find(engine.snapshot(fsid), identifier)
+        seen = arguments.identity if isinstance(arguments, MakeOsd | Zap) else UNSET
+        disks.disk_of(host, disk.path, seen)
+        match arguments:
+            case MakeOsd(device_class=kind, encrypted=encrypted):
+                new = NewOsd(data=disk.path, device_class=kind or None, encrypted=encrypted)
+                request = osds.create_osd(engine, fsid, host.name, new, "osd", caller)
+            case Zap(uuid=uuid):
+                request = disks.wipe(engine, fsid, host, disk, uuid or None, caller)
+            case Light():
+                request = disks.light(engine, fsid, host, disk.path, arguments, caller)
+            case None:
+                raise CommandNotValid(f"{command} not valid on {identifier}")
         return Result(202, RequestAccepted(request))
 
 

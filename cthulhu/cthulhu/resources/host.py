@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
-from calamari_api.resources.daemon import AdmissionRow
-from calamari_api.resources.host import HostRow
+from calamari_api.resources.daemon import AdmissionRow, Interruption
+from calamari_api.resources.host import HostCreate, HostRow, HostUpdate
 from cthulhu.base.clock import iso
 from cthulhu.errors import CommandNotValid, NotFound
 from cthulhu.manager import Manager
@@ -16,10 +14,10 @@ from cthulhu.orchestrator.steps.access import why_unavailable
 from cthulhu.orchestrator.waits import Waiting
 from cthulhu.persistence.orchestrator import DesiredHost
 from cthulhu.resource import Caller, Query, Result
-from cthulhu.resources.shared.ctl_commands import TypedResource
+from cthulhu.resources.shared.ctl_commands import CtlResource
 
 
-class HostResource(TypedResource):
+class HostResource(CtlResource):
     name = "host"
 
     def id_of(self, row: HostRow) -> str:
@@ -43,7 +41,7 @@ class HostResource(TypedResource):
         return hosts.ok_to_stop(manager.orchestrator, host)
 
     def create(
-        self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
+        self, manager: Manager, fsid: str | None, attributes: HostCreate, caller: Caller
     ) -> Result:
         return Result(201, _row(manager, hosts.add(manager.orchestrator, attributes, caller)))
 
@@ -52,7 +50,7 @@ class HostResource(TypedResource):
         manager: Manager,
         fsid: str | None,
         identifier: str,
-        attributes: dict[str, Any],
+        attributes: HostUpdate,
         caller: Caller,
     ) -> Result:
         host = hosts.update(manager.orchestrator, manager.hosts.get(identifier), attributes)
@@ -69,7 +67,7 @@ class HostResource(TypedResource):
         fsid: str | None,
         identifier: str,
         command: str,
-        arguments: dict[str, Any],
+        arguments: Interruption | None,
         caller: Caller,
     ) -> Result:
         host = added_host(manager.orchestrator, identifier, command)
@@ -79,7 +77,7 @@ class HostResource(TypedResource):
             case "stop_draining":
                 hosts.stop_draining(manager.orchestrator, host, caller)
             case "enter_maintenance":
-                force = bool(arguments.get("force"))
+                force = arguments is not None and arguments.force
                 hosts.enter_maintenance(manager.orchestrator, host, force, caller)
             case "exit_maintenance":
                 hosts.exit_maintenance(manager.orchestrator, host)

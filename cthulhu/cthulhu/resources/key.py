@@ -6,20 +6,15 @@ import shlex
 from collections.abc import Sequence
 from typing import Any
 
-from calamari_api.resources.key import KeyAgentRow, KeyRow
+from calamari_api.resources.key import KeyAgentRow, KeyRow, KeyUpdate
 from calamari_api.resources.server import AgentProblem, Doctor
 from cthulhu.cluster.servers import ServerMonitor
 from cthulhu.errors import Conflict, GatewayError, Invalid, NotFound
 from cthulhu.events.eventer import Severity
 from cthulhu.manager import Manager
+from cthulhu.requests.factory import input_of
 from cthulhu.resource import Caller, Query, Result, ServiceResource
 from cthulhu.resources.shared.doctor import examine_key
-
-STATUSES = ("accepted", "rejected")
-"""What a pending key (`pre`) can become."""
-
-_VERBS = {"accepted": "accept", "rejected": "reject"}
-"""The options of `salt-key`."""
 
 _NEVER_REPORTED = AgentProblem(
     "never_reported",
@@ -71,15 +66,14 @@ class KeyResource(ServiceResource):
         manager: Manager,
         fsid: str | None,
         identifier: str,
-        attributes: dict[str, Any],
+        attributes: KeyUpdate,
         caller: Caller,
     ) -> Result:
         """Accept or reject a pending key. Raises Conflict if a given `fingerprint` differs."""
-        status, fingerprint = _requested(attributes)
-        known = self.get(manager, fsid, identifier)
-        _check_change(known, status, fingerprint)
+        known, status = self.get(manager, fsid, identifier), attributes.status
+        _check_change(known, attributes)
         try:
-            manager.gateway.key_set(identifier, status, fingerprint)
+            manager.gateway.key_set(identifier, status, attributes.fingerprint)
         except GatewayError as error:
             raise _translated(error, identifier, f"{known.status}->{status}") from error
         manager.eventer.emit(Severity.INFO, f"Key of minion {identifier} {status}")
@@ -98,7 +92,7 @@ class KeyResource(ServiceResource):
                 raise NotFound.of(self.name, each["id"])
             if verb == "PATCH":
                 attributes = {name: value for name, value in each.items() if name != "id"}
-                _check_change(key, *_requested(attributes))
+                _check_change(key, input_of(self.name, verb, "", attributes))
 
     def detail(
         self, manager: Manager, fsid: str | None, identifier: str, name: str, query: Query
@@ -114,9 +108,11 @@ class KeyResource(ServiceResource):
         fsid: str | None,
         method: str,
         rest: Sequence[str],
-        attributes: dict[str, Any],
+        attributes: KeyUpdate | None,
     ) -> Sequence[str]:
-        verb = "delete" if method == "DELETE" else _VERBS[_requested(attributes)[0]]
+        if not rest or (attributes is None and method != "DELETE"):
+            return super().commands_for(manager, fsid, method, rest, attributes)
+        verb = attributes.status.removesuffix("ed") if attributes else "delete"
         return [shlex.join(["salt-key", f"--{verb}={rest[0]}"])]
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
@@ -147,29 +143,11 @@ def _row(key: dict[str, Any], agents: dict[str, KeyAgentRow]) -> KeyRow:
     return KeyRow(identifier, status, key.get("fingerprint"), agent)
 
 
-def _check_change(row: KeyRow, status: str, fingerprint: str | None) -> None:
+def _check_change(row: KeyRow, change: KeyUpdate) -> None:
     if row.status != "pre":
-        raise Invalid(f"Transition {row.status}->{status} is invalid", field="status")
-    if fingerprint is not None and fingerprint != row.fingerprint:
+        raise Invalid(f"Transition {row.status}->{change.status} is invalid", field="status")
+    if change.fingerprint not in (None, row.fingerprint):
         raise Conflict(f"The key of {row.id} has another fingerprint", field="fingerprint")
-
-
-def _requested(attributes: dict[str, Any]) -> tuple[str, str | None]:
-    errors: dict[str, list[str]] = {
-        name: ["Not allowed during PATCH"] for name in sorted(attributes.keys() - _ATTRIBUTES)
-    }
-    status, fingerprint = attributes.get("status"), attributes.get("fingerprint")
-    if status not in STATUSES:
-        errors["status"] = [f"status must be one of {', '.join(STATUSES)}"]
-    if fingerprint is not None and not isinstance(fingerprint, str):
-        errors["fingerprint"] = ["fingerprint must be a string"]
-    if errors:
-        raise Invalid.fields(errors)
-    return str(status), fingerprint
-
-
-_ATTRIBUTES = {"id", "status", "fingerprint"}
-"""`id` is there in the items of a bulk PATCH."""
 
 
 def _translated(error: GatewayError, identifier: str, transition: str) -> Exception:

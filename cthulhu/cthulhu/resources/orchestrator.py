@@ -2,22 +2,30 @@
 
 from __future__ import annotations
 
-from typing import Any
-
-from calamari_api.resources.orchestrator import CephVersionsRow, OrchestratorRow, WaitRow, WorkRow
+from calamari_api.inputs import UNSET
+from calamari_api.resources.orchestrator import (
+    CephVersionsRow,
+    ClusterGiveUp,
+    InstallModule,
+    LoginTicket,
+    OrchestratorRow,
+    OrchestratorUpdate,
+    StartUpgrade,
+    WaitRow,
+    WorkRow,
+)
 from cthulhu.base.clock import iso
 from cthulhu.errors import CommandNotValid, NotFound
 from cthulhu.manager import Manager
 from cthulhu.mgr import installing
 from cthulhu.orchestrator.actions import available, clusters, daemons, upgrades
-from cthulhu.orchestrator.snapshot import ClusterSnapshot
 from cthulhu.orchestrator.steps.interruptions import limit_of
 from cthulhu.persistence.orchestrator import DesiredCluster
 from cthulhu.resource import Caller, Query, Result
-from cthulhu.resources.shared.ctl_commands import TypedResource
+from cthulhu.resources.shared.ctl_commands import CtlResource
 
 
-class OrchestratorResource(TypedResource):
+class OrchestratorResource(CtlResource):
     name = "orchestrator"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[OrchestratorRow]:
@@ -40,14 +48,14 @@ class OrchestratorResource(TypedResource):
         manager: Manager,
         fsid: str | None,
         identifier: str,
-        attributes: dict[str, Any],
+        attributes: OrchestratorUpdate,
         caller: Caller,
     ) -> Result:
         engine, found = manager.orchestrator, _find(manager, identifier).fsid
-        if "max_parallel_osds" in attributes:
-            daemons.set_max_parallel_osds(engine, found, attributes["max_parallel_osds"])
-        if "paused" in attributes:
-            clusters.set_paused(engine, found, bool(attributes["paused"]))
+        if attributes.max_parallel_osds is not UNSET:
+            daemons.set_max_parallel_osds(engine, found, attributes.max_parallel_osds)
+        if attributes.paused is not UNSET:
+            clusters.set_paused(engine, found, attributes.paused)
         return Result(200, self.get(manager, fsid, identifier))
 
     def apply(
@@ -56,24 +64,24 @@ class OrchestratorResource(TypedResource):
         fsid: str | None,
         identifier: str,
         command: str,
-        arguments: dict[str, Any],
+        arguments: StartUpgrade | InstallModule | ClusterGiveUp | LoginTicket | None,
         caller: Caller,
     ) -> Result:
         """`retry` ends all backoffs. `link` (calamari-ctl) and `redeem` (`/enter`) have no URL."""
-        if command == "redeem":
-            fsid, page = manager.modules.tickets.redeem(arguments["token"])
+        if isinstance(arguments, LoginTicket):
+            fsid, page = manager.modules.tickets.redeem(arguments.token)
             return Result(200, {"fsid": fsid, "page": page})
         fsid = _find(manager, identifier).fsid
         if command == "link":
             return Result(200, installing.link(manager.modules, fsid))
-        if command == "give_up":
-            clusters.give_up(manager.orchestrator, fsid, bool(arguments.get("force")))
+        if isinstance(arguments, ClusterGiveUp):
+            clusters.give_up(manager.orchestrator, fsid, arguments.force)
             return Result(204)
-        if command == "install_module":
-            installing.install(manager.modules, fsid, bool(arguments.get("replace_backend")))
+        if isinstance(arguments, InstallModule):
+            installing.install(manager.modules, fsid, arguments.replace_backend)
         elif command == "remove_module":
             installing.remove(manager.modules, fsid)
-        elif command == "start_upgrade":
+        elif isinstance(arguments, StartUpgrade):
             upgrades.start(manager.orchestrator, fsid, arguments)
         elif command in ("pause_upgrade", "resume_upgrade", "stop_upgrade"):
             upgrades.control(
@@ -93,7 +101,7 @@ def _find(manager: Manager, fsid: str) -> DesiredCluster:
 
 
 def _row(manager: Manager, cluster: DesiredCluster) -> OrchestratorRow:
-    snapshot: ClusterSnapshot = manager.orchestrator.snapshot(cluster.fsid)
+    snapshot = manager.orchestrator.snapshot(cluster.fsid)
     waits = manager.orchestrator.reconciler(cluster.fsid).waiting
     return OrchestratorRow(
         id=cluster.fsid,

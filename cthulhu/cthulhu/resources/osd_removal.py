@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
-from typing import Any
-
-from calamari_api.resources.osd_removal import OsdRemovalRow, Phase
+from calamari_api.inputs import UNSET
+from calamari_api.resources.osd_removal import (
+    OsdRemovalCreate,
+    OsdRemovalRow,
+    OsdRemovalUpdate,
+    Phase,
+)
 from cthulhu.base.clock import iso
 from cthulhu.errors import MethodNotAllowed, NotFound
 from cthulhu.manager import Manager
@@ -15,10 +19,10 @@ from cthulhu.orchestrator.steps.removals import phase_of
 from cthulhu.orchestrator.steps.replacements import old_disk
 from cthulhu.persistence.orchestrator import OsdRemoval
 from cthulhu.resource import Caller, Query, Result
-from cthulhu.resources.shared.ctl_commands import TypedResource
+from cthulhu.resources.shared.ctl_commands import CtlResource
 
 
-class OsdRemovalResource(TypedResource):
+class OsdRemovalResource(CtlResource):
     name = "osd_removal"
 
     def id_of(self, row: OsdRemovalRow) -> int:
@@ -33,29 +37,29 @@ class OsdRemovalResource(TypedResource):
         return _row(manager, snapshot, _find(manager, fsid, identifier))
 
     def create(
-        self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
+        self, manager: Manager, fsid: str | None, attributes: OsdRemovalCreate, caller: Caller
     ) -> Result:
         if fsid is None:
             raise MethodNotAllowed("OSDs belong to a cluster")
-        ids = [attributes["osd"], *attributes.get("others", ())]
-        removals = osds.remove(manager.orchestrator, fsid, ids, attributes, caller)
-        snapshot = manager.orchestrator.snapshot(fsid)
-        return Result(201, _row(manager, snapshot, removals[0]))
+        engine, ids = manager.orchestrator, [attributes.osd, *attributes.others]
+        how = {"replace": attributes.replace, "zap": attributes.zap, "force": attributes.force}
+        removals = osds.remove(engine, fsid, ids, caller, **how)
+        return Result(201, _row(manager, engine.snapshot(fsid), removals[0]))
 
     def update(
         self,
         manager: Manager,
         fsid: str | None,
         identifier: str,
-        attributes: dict[str, Any],
+        attributes: OsdRemovalUpdate,
         caller: Caller,
     ) -> Result:
         removal = _find(manager, fsid, identifier)
-        if "new_disk" in attributes:
-            osds.choose_disk(manager.orchestrator, removal, str(attributes["new_disk"]))
-        if attributes.keys() & {"force", "zap"}:
-            removal.force = bool(attributes.get("force", removal.force))
-            removal.zap = removal.zap and bool(attributes.get("zap", True))
+        if attributes.new_disk:
+            osds.choose_disk(manager.orchestrator, removal, attributes.new_disk)
+        if attributes.force is not UNSET or attributes.zap is not UNSET:
+            removal.force = removal.force if attributes.force is UNSET else attributes.force
+            removal.zap = removal.zap and attributes.zap is not False
             manager.orchestrator.save_removal(removal)
         return Result(200, _row(manager, manager.orchestrator.snapshot(removal.fsid), removal))
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from calamari_api.resources.request import OutputRow, RequestListedRow, RequestRow
+from calamari_api.resources.request import STATES, OutputRow, RequestListedRow, RequestRow
 from cthulhu.errors import Invalid, NotFound
 from cthulhu.listing.parameters import between, parse
 from cthulhu.manager import Manager
@@ -14,14 +14,12 @@ from cthulhu.resource import ONLY_CLUSTERS, Caller, Query, Result, ServiceResour
 
 class RequestResource(ServiceResource):
     name = "request"
-    commands = ("cancel",)
-
     queries_itself = True
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> Any:
         """`?state=complete|submitted`, `?since=`, `?until=` (times of the request)."""
         state = query.get("state", [None])[-1]
-        if state not in (None, "complete", "submitted"):
+        if state not in (None, *STATES):
             raise Invalid("state must be complete or submitted", field="state")
         finished = None if state is None else state == "complete"
         listing = parse(between(query, "requested_at"))
@@ -49,7 +47,7 @@ class RequestResource(ServiceResource):
         fsid: str | None,
         identifier: str,
         command: str,
-        arguments: dict[str, Any],
+        arguments: None,
         caller: Caller,
     ) -> Result:
         if command != "cancel":

@@ -2,19 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+import math
+from collections.abc import Sequence
+from functools import partial
 from typing import Any
-from weakref import WeakKeyDictionary
 
 from calamari_api.common import RequestAccepted
 from calamari_api.resources.log import Lines
-from calamari_api.resources.server import Doctor, HostRow, PluginResultRow, ServerRow
+from calamari_api.resources.server import DebugJob, Doctor, HostRow, PluginResultRow, ServerRow
 from cthulhu.cluster.osd_map import OsdMap
 from cthulhu.cluster.queries import call_minion
 from cthulhu.cluster.server_state import ServerState
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
-from cthulhu.errors import AgentFailed, CommandNotValid, Invalid, NoReply, NotFound
+from cthulhu.errors import AgentFailed, CommandNotValid, NoReply, NotFound
 from cthulhu.manager import Manager
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.salt_runner import KIND as SALT_KIND
@@ -30,21 +31,18 @@ Addresses = tuple[str | None, str | None, str | None, str | None]
 class ServerResource(ServiceResource):
     name = "server"
 
-    def __init__(self) -> None:
-        self._known: WeakKeyDictionary[
-            ClusterView, tuple[tuple[Any, ...], dict[str, Addresses]]
-        ] = WeakKeyDictionary()
-
     def id_of(self, row: HostRow) -> str:
         return row.fqdn
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[Any]:
-        servers = manager.servers.servers(fsid)
         if fsid is None:
-            return [server.row() for server in servers]
+            return [server.row() for server in manager.servers.servers()]
         view = manager.cluster(fsid).view
-        addresses = self._addresses_of(manager, view)
-        return [_in_cluster(server.row(), addresses(server)) for server in servers]
+        cache = view.cache("server addresses", partial(_versions, view))
+        known: dict[str, Addresses] = cache.get(None, dict, max_age=math.inf).value
+        servers = manager.servers.servers(fsid)
+        known |= {it.fqdn: _addresses(it, view) for it in servers if it.fqdn not in known}
+        return [_in_cluster(server.row(), known[server.fqdn]) for server in servers]
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> Any:
         server = manager.servers.get(identifier)
@@ -53,25 +51,7 @@ class ServerResource(ServiceResource):
         view = manager.cluster(fsid).view
         if not server.has_services_of(fsid):
             raise NotFound.of("server", identifier)
-        return _in_cluster(server.row(), self._addresses_of(manager, view)(server))
-
-    def _addresses_of(
-        self, manager: Manager, view: ClusterView
-    ) -> Callable[[ServerState], Addresses]:
-        """A lookup of a server's addresses, cached per version of the maps."""
-        held = (view.sync_objects.peek(kind) for kind in (SyncType.OSD_MAP, SyncType.MON_MAP))
-        state = (manager.servers.generation, *(o.version if o else None for o in held))
-        known = self._known.get(view)
-        if known is None or known[0] != state:
-            known = self._known[view] = (state, {})
-        found = known[1]
-
-        def addresses(server: ServerState) -> Addresses:
-            if server.fqdn not in found:
-                found[server.fqdn] = _addresses(server, view)
-            return found[server.fqdn]
-
-        return addresses
+        return _in_cluster(server.row(), _addresses(server, view))
 
     def detail(
         self, manager: Manager, fsid: str | None, identifier: str, name: str, query: Query
@@ -96,18 +76,15 @@ class ServerResource(ServiceResource):
         fsid: str | None,
         identifier: str,
         command: str,
-        arguments: dict[str, Any],
+        arguments: DebugJob | None,
         caller: Caller,
     ) -> Result:
         """`debug_job`: `{"cmd": "ceph.selftest_wait", "args": [3]}`, as a request of its own."""
-        if command != "debug_job" or fsid is not None:
+        if arguments is None or fsid is not None:
             return super().apply(manager, fsid, identifier, command, arguments, caller)
-        function, given = str(arguments.get("cmd", "")), arguments.get("args", [])
-        server = manager.servers.get(identifier)
+        server, function = manager.servers.get(identifier), arguments.cmd
         if not function.startswith("ceph.selftest"):
             raise CommandNotValid("Only commands that start with ceph.selftest may be run")
-        if not isinstance(given, list):
-            raise Invalid("Must be a list", field="args")
         if server.minion_id is None:
             raise NoReply(f"No agent runs on {identifier}")
         known = manager.requests.known(caller)
@@ -115,7 +92,7 @@ class ServerResource(ServiceResource):
             plan = Plan(
                 kind=SALT_KIND,
                 headline=f"Running {function} on {identifier}",
-                commands=[(function, {"arg": given})],
+                commands=[(function, {"arg": arguments.args})],
                 repeatable=False,
                 note={"minion": server.minion_id},
             )
@@ -139,6 +116,11 @@ def grains_of(manager: Manager, fqdn: str) -> dict[str, Any]:
     if not isinstance(grains, dict):
         raise AgentFailed(f"{fqdn} answered {grains!r:.200}")
     return grains
+
+
+def _versions(view: ClusterView) -> object:
+    """The versions of everything that the addresses are read from."""
+    return view.servers.generation, view.version(SyncType.OSD_MAP), view.version(SyncType.MON_MAP)
 
 
 def _in_cluster(row: HostRow, addresses: Addresses) -> ServerRow:

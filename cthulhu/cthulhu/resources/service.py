@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 import yaml
 
-from calamari_api.resources.service import DaemonServiceRow
+from calamari_api.resources.service import DaemonServiceRow, ServiceSpecInput
 from cthulhu.base.clock import iso
 from cthulhu.base.redaction import redacted
 from cthulhu.base.yielding import Yielder
@@ -17,12 +15,12 @@ from cthulhu.orchestrator.snapshot import ClusterSnapshot
 from cthulhu.orchestrator.specs import DriveGroupSpec
 from cthulhu.resource import Caller, Query, Result
 from cthulhu.resources.shared.bases import ListedResource, UnmanagedRows
-from cthulhu.resources.shared.ctl_commands import TypedResource
+from cthulhu.resources.shared.ctl_commands import CtlResource
 
 MAX_REASONS = 10
 
 
-class ServiceSpecResource(ListedResource, TypedResource):
+class ServiceSpecResource(ListedResource, CtlResource):
     name = "service"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[DaemonServiceRow]:
@@ -34,7 +32,7 @@ class ServiceSpecResource(ListedResource, TypedResource):
         fsid: str | None,
         identifier: str,
         command: str,
-        arguments: dict[str, Any],
+        arguments: None,
         caller: Caller,
     ) -> Result:
         if command != "restart":
@@ -44,32 +42,22 @@ class ServiceSpecResource(ListedResource, TypedResource):
         return Result(200, row)
 
     def create(
-        self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
+        self, manager: Manager, fsid: str | None, attributes: ServiceSpecInput, caller: Caller
     ) -> Result:
-        """304 if the spec is unchanged."""
-        return self._apply(manager, fsid, None, attributes, caller)
+        return self.replace(manager, fsid, None, attributes, caller)
 
     def replace(
         self,
         manager: Manager,
         fsid: str | None,
-        identifier: str,
-        attributes: dict[str, Any],
-        caller: Caller,
-    ) -> Result:
-        return self._apply(manager, fsid, identifier, attributes, caller)
-
-    def _apply(
-        self,
-        manager: Manager,
-        fsid: str | None,
         identifier: str | None,
-        attributes: dict[str, Any],
+        attributes: ServiceSpecInput,
         caller: Caller,
     ) -> Result:
+        """304 if the spec is unchanged."""
         if fsid is None:
             raise MethodNotAllowed("Services belong to a cluster")
-        spec = services.checked(attributes["spec"])
+        spec = services.checked(attributes.spec)
         if identifier is not None and spec.service_name() != identifier:
             raise Invalid(f"This is the specification of {spec.service_name()}", field="spec")
         ((_, name, outcome),) = specs.apply(manager.orchestrator, fsid, [spec], caller)

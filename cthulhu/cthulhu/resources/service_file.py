@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any
-
-from calamari_api.resources.service_file import AppliedSpecRow
+from calamari_api.resources.service_file import AppliedSpecRow, ServiceFileInput
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import specs
 from cthulhu.resource import Caller, Result
@@ -15,10 +13,10 @@ class ServiceFileResource(PostOnlyResource):
     name = "service_file"
 
     def create(
-        self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
+        self, manager: Manager, fsid: str | None, attributes: ServiceFileInput, caller: Caller
     ) -> Result:
         engine = manager.orchestrator
-        given, explicit = specs.read_file(engine, attributes["text"], caller)
+        given, explicit = specs.read_file(engine, attributes.text, caller)
         done = specs.apply(engine, fsid or "", given, caller, explicit=explicit)
         return Result(200, [AppliedSpecRow(*each) for each in done])
 

@@ -46,14 +46,14 @@ class ClusterRow(msgspec.Struct):
 
 class ClusterCreate(Input):
     host: Annotated[str, matching(HOST)]
-    """The bootstrap `host`, which gets the first monitor and manager"""
+    """The host that gets the first monitor and manager"""
     address: IpAddress | Unset = UNSET
-    """Which of the host's addresses the monitor listens on"""
-    join: Annotated[list[Annotated[str, matching(HOST)]], at_most(1000)] | Unset = UNSET
-    """Other `host`s to add to the cluster"""
-    services: Annotated[list[dict[str, Any]], at_most(100)] | Unset = UNSET
-    """Initial service specs; three monitors and two managers by default"""
-    settings: dict[str, dict[str, Annotated[str, at_most(1000), BLANK]]] | Unset = UNSET
+    """The address of that host on which the monitor listens"""
+    join: Annotated[list[Annotated[str, matching(HOST)]], at_most(1000)] = []
+    """Other hosts to add to the cluster"""
+    services: Annotated[list[dict[str, Any]], at_most(100)] = []
+    """The initial service specs. The default is three monitors and two managers"""
+    settings: dict[str, dict[str, Annotated[str, at_most(1000), BLANK]]] = {}
     """Initial Ceph options by section, such as `{"global": {"osd_pool_default_size": "2"}}`"""
 
 

@@ -113,7 +113,8 @@ class ClusterDraftRow(msgspec.Struct):
 
 
 class CallerRights(Input):
-    """Only cthulhu knows what a spec changes, and only the web process knows the caller's role."""
+    """Only cthulhu knows what a spec changes, and only the web process knows the caller's role.
+    The defaults are for calamari-ctl, which has all permissions."""
 
     may_delete: Annotated[bool, INTERNAL] = True
     lacking: Annotated[list[str], INTERNAL] = []
@@ -129,8 +130,7 @@ class ClusterDeclaration(ClusterDocument):
     version: Int32 | Unset = UNSET
     """Apply only if this is the current version; 0: only if there is no spec yet"""
     plan_id: Annotated[str, at_most(64)] | Unset = UNSET
-    """Apply only if the spec and its steps are still those of this plan; otherwise 409
-    `plan_changed`"""
+    """Apply the spec only if it and its steps still match the plan with this id"""
 
 
 class ClusterAdoption(CallerRights, kw_only=True):
@@ -147,8 +147,7 @@ class ClusterVersion(CallerRights, kw_only=True):
 
 class ClusterReversion(ClusterVersion):
     plan_id: Annotated[str, at_most(64)] | Unset = UNSET
-    """Apply only if the spec and its steps are still those of this plan; otherwise 409
-    `plan_changed`"""
+    """Apply the spec only if it and its steps still match the plan with this id"""
 
 
 class ClusterDestruction(CallerRights, kw_only=True):

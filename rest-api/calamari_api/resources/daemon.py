@@ -59,7 +59,7 @@ class AdmissionRow(msgspec.Struct):
 
 class Interruption(Input):
     force: bool = False
-    """Even if the admission check (`ok_to_stop`) refuses"""
+    """Proceed even if the admission check (`ok_to_stop`) refuses"""
 
 
 RESOURCE = Resource(

@@ -8,9 +8,10 @@ import msgspec
 
 from calamari_api.declaration import DELETE, NEVER, UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import Uuid, one_of
-from calamari_api.inputs import UNSET, Id, Input, Unset, matching
+from calamari_api.inputs import BLANK, UNSET, Id, Input, Unset, matching
 from calamari_api.scopes import Scope
 
+LIGHTS = ("ident", "fault")
 KINDS = (
     "osd", "osd_group", "mounted", "file_system", "swap", "raid", "luks", "lvm", "volume",
     "partition_table", "partition", "mapping", "unreadable", "unknown",
@@ -74,7 +75,7 @@ class DiskUpdate(Input):
 
 
 class SameDisk(Input):
-    identity: Id | Unset = UNSET
+    identity: Annotated[Id, BLANK] | Unset = UNSET
     """The disk's, as you have seen it: refused if its name means another disk now"""
 
 
@@ -90,7 +91,7 @@ class Zap(SameDisk):
 
 
 class Light(Input):
-    light: Annotated[str, one_of("ident", "fault")]
+    light: Annotated[str, one_of(*LIGHTS)]
     """Which light"""
     on: bool
     """On or off"""

@@ -9,7 +9,7 @@ import msgspec
 from calamari_api.declaration import CREATE, DELETE, NEVER, UPDATE, Detail, Operation, Resource
 from calamari_api.formats import FSID, HOST, Time, one_of
 from calamari_api.inputs import BLANK, UNSET, Input, Unset, at_most, matching
-from calamari_api.resources.daemon import AdmissionRow
+from calamari_api.resources.daemon import AdmissionRow, Interruption
 from calamari_api.scopes import Scope
 
 
@@ -61,11 +61,6 @@ class HostCreate(HostUpdate, kw_only=True):
     """fsid of the cluster that gets it; may be left out where Calamari runs only one"""
 
 
-class HostMaintenance(Input):
-    force: bool = False
-    """Even if the admission check (`ok_to_stop`) refuses"""
-
-
 RESOURCE = Resource(
     name="host",
     scope=Scope.ORCHESTRATOR,
@@ -108,7 +103,7 @@ RESOURCE = Resource(
             "Stop the host's daemons for maintenance",
             UPDATE,
             NEVER,
-            HostMaintenance,
+            Interruption,
             replies={200: HostRow},
         ),
         "exit_maintenance": Operation(

@@ -8,11 +8,9 @@ import msgspec
 
 from calamari_api.declaration import DELETE, NEVER, UPDATE, Detail, Operation, Resource
 from calamari_api.formats import HOST, one_of
-from calamari_api.inputs import UNSET, Input, Unset, at_most
+from calamari_api.inputs import Input, at_most
 from calamari_api.resources.server import AgentProblem, Doctor
 from calamari_api.scopes import Scope
-
-TARGETS = ("accepted", "rejected")
 
 
 class KeyAgentRow(msgspec.Struct):
@@ -36,8 +34,8 @@ class KeyRow(msgspec.Struct):
 
 
 class KeyUpdate(Input):
-    status: Annotated[str, one_of(*TARGETS)]
-    fingerprint: Annotated[str, at_most(200)] | Unset = UNSET
+    status: Annotated[str, one_of("accepted", "rejected")]
+    fingerprint: Annotated[str, at_most(200)] | None = None
     """Refuse unless the minion key has this fingerprint"""
 
 

@@ -8,7 +8,7 @@ import msgspec
 
 from calamari_api.declaration import DELETE, NEVER, UPDATE, Detail, Operation, Resource
 from calamari_api.formats import FSID, Time, Uuid, one_of
-from calamari_api.inputs import UNSET, Input, Name, Unset, at_most, between
+from calamari_api.inputs import BLANK, UNSET, Input, Name, Unset, at_most, between
 from calamari_api.scopes import Scope
 
 
@@ -130,13 +130,13 @@ class OrchestratorUpdate(Input):
 class StartUpgrade(Input):
     version: Annotated[str, at_most(16)]
     """Target Ceph version, such as 18.2.7"""
-    types: Annotated[list[Name], at_most(1000)] | Unset = UNSET
+    types: Annotated[list[Name], at_most(1000)] = []
     """Only daemons of these types"""
-    hosts: Annotated[list[Name], at_most(1000)] | Unset = UNSET
+    hosts: Annotated[list[Name], at_most(1000)] = []
     """Only on these hosts, or in these failure domains"""
-    services: Annotated[list[Name], at_most(1000)] | Unset = UNSET
+    services: Annotated[list[Name], at_most(1000)] = []
     """Only daemons of these services"""
-    limit: Annotated[int, between(1, 10**6)] | Unset = UNSET
+    limit: Annotated[int, between(1, 10**6)] | None = None
     """Upgrade at most this many daemons"""
 
 
@@ -150,7 +150,20 @@ class ClusterGiveUp(Input):
     """Even if a monitor is running"""
 
 
-RESOURCE = Resource(
+class LoginTicket(Input):
+    token: Annotated[str, BLANK]
+
+
+class _WithRedeem(Resource):
+    """`redeem` has no URL and no command line: only the web process calls it, for `/enter`."""
+
+    def operation(self, method: str, command: str = "") -> Operation | None:
+        if (method, command) == ("POST", "redeem"):
+            return Operation("Redeem a ticket of `ceph calamari login`", UPDATE, NEVER, LoginTicket)
+        return super().operation(method, command)
+
+
+RESOURCE = _WithRedeem(
     name="orchestrator",
     scope=Scope.ORCHESTRATOR,
     help="Orchestrator status of each cluster that Calamari manages: operations in progress, and "

@@ -23,9 +23,6 @@ class Phase(StrEnum):
     GONE = "gone"
 
 
-PHASES = [str(phase) for phase in Phase]
-
-
 class OsdRemovalRow(msgspec.Struct):
     """An OSD that is being removed or replaced."""
 
@@ -39,7 +36,7 @@ class OsdRemovalRow(msgspec.Struct):
     """The disk is wiped"""
     force: bool
     """The removal does not wait until the OSD is safe to destroy"""
-    phase: Annotated[str, one_of(*PHASES)]
+    phase: Annotated[str, one_of(*map(str, Phase))]
     status: str
     """What the removal is waiting for"""
     waiting_since: Time | None
@@ -59,7 +56,7 @@ class OsdRemovalRow(msgspec.Struct):
 
 class OsdRemovalCreate(Input):
     osd: Int32
-    others: Annotated[list[Int32], at_most(10000)] | Unset = UNSET
+    others: Annotated[list[Int32], at_most(10000)] = []
     """More OSDs to remove in the same way: all of them, or none"""
     replace: bool = False
     zap: bool = False
@@ -68,7 +65,7 @@ class OsdRemovalCreate(Input):
 
 class OsdRemovalUpdate(Input):
     new_disk: Annotated[str, matching(r"/dev/[!-~]{1,250}")] | Unset = UNSET
-    force: bool = False
+    force: bool | Unset = UNSET
     zap: bool | Unset = UNSET
     """Only false is allowed: stop trying to zap a disk that cannot be wiped"""
 

@@ -25,7 +25,7 @@ class RequestListedRow(msgspec.Struct):
     """A change to a cluster, executed asynchronously."""
 
     id: Uuid
-    state: Annotated[str, one_of("submitted", "complete")]
+    state: Annotated[str, one_of(*STATES)]
     error: bool
     error_message: str
     status: str

@@ -8,7 +8,7 @@ import msgspec
 
 from calamari_api.declaration import DELETE, NEVER, UPDATE, Detail, Operation, Resource
 from calamari_api.formats import HOST, SOMETIMES, Time, one_of
-from calamari_api.inputs import UNSET, Input, Unset, at_most
+from calamari_api.inputs import Input, at_most
 from calamari_api.scopes import Scope
 
 
@@ -127,7 +127,7 @@ class PluginResultRow(msgspec.Struct):
 class DebugJob(Input):
     cmd: Annotated[str, at_most(100)]
     """A function of the agent that starts with ceph.selftest"""
-    args: Annotated[list[Any], at_most(20)] | Unset = UNSET
+    args: Annotated[list[Any], at_most(20)] = []
     """Its arguments"""
 
 

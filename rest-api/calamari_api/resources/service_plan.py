@@ -43,12 +43,12 @@ class ServicePlanRow(msgspec.Struct):
 
 
 class ServicePlanInput(Input):
-    specs: Annotated[list[Document], at_most(100)] | Unset = UNSET
+    specs: Annotated[list[Document], at_most(100)] = []
     """Specifications as `service` takes them; without any it is about the services that there
     are"""
     text: Annotated[str, BLANK, EXACT] | Unset = UNSET
     """In place of `specs`: a file as `service_file` takes it"""
-    without: Annotated[list[Annotated[str, matching(HOST)]], at_most(1000)] | Unset = UNSET
+    without: Annotated[list[Annotated[str, matching(HOST)]], at_most(1000)] = []
     """Hosts to treat as drained"""
 
 

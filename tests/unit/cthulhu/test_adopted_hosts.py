@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 from msgspec.structs import replace
 
+from calamari_api.resources.cluster_spec import ClusterAdoption
 from cthulhu.errors import Conflict
 from cthulhu.orchestrator.reconciler import decide
 from cthulhu.orchestrator.reports import DaemonReport
@@ -51,7 +52,14 @@ class AdoptedHosts(FakeHosts):
     def adopt(self) -> Any:
         return (
             self.manager.resources["cluster_spec"]
-            .apply(self.manager, None, "old", "adopt", {"fsid": FSID}, self.orchestrator.caller)
+            .apply(
+                self.manager,
+                None,
+                "old",
+                "adopt",
+                ClusterAdoption(fsid=FSID),
+                self.orchestrator.caller,
+            )
             .body
         )
 

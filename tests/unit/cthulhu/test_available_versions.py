@@ -6,7 +6,8 @@ import gevent
 import pytest
 from msgspec.structs import replace
 
-from calamari_api.resources.orchestrator import CephVersionsRow
+from calamari_api.resources.cluster_spec import ClusterDocument
+from calamari_api.resources.orchestrator import CephVersionsRow, StartUpgrade
 from cthulhu.errors import Conflict
 from cthulhu.mgr.calls import Calls
 from cthulhu.orchestrator import package_versions
@@ -124,9 +125,11 @@ def test_every_entry_point_refuses_a_monitor_on_leveldb(offering: FakeHosts) -> 
         with pytest.raises(OrchestratorError, match=words):
             offering.result_of(call(version="17.2.9"))
     with pytest.raises(Conflict, match=words) as by_rest:
-        RESOURCE.apply(manager, None, FSID, "start_upgrade", {"version": "17.2.9"}, me)
+        RESOURCE.apply(manager, None, FSID, "start_upgrade", StartUpgrade("17.2.9"), me)
     document = {"fsid": FSID, "hosts": ["n1", "n2", "n3"], "ceph_version": "17.2.9"}
     with pytest.raises(Conflict, match=words) as by_document:
-        cluster_spec.RESOURCE.apply(manager, None, "lab", "plan", {"document": document}, me)
+        cluster_spec.RESOURCE.apply(
+            manager, None, "lab", "plan", ClusterDocument(document=document), me
+        )
     assert (by_rest.value.field, by_document.value.field) == ("version", "ceph_version")
     assert manager.orchestrator.cluster(FSID).upgrade is None

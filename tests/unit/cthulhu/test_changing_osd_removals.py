@@ -57,6 +57,9 @@ def test_a_replacement_is_given_its_disk_and_forced(there, write):
     write("PATCH", "osd_removal/2", new_disk="/dev/sdc", force=True)
     row = there.service.get("osd_removal/2", FSID)
     assert (row["phase"], row["new_disk"]) == ("stopping", "/dev/sdc")
+    for change, is_forced in (({"zap": False}, True), ({"force": False}, False)):
+        write("PATCH", "osd_removal/2", **change)
+        assert there.service.get("osd_removal/2", FSID)["force"] is is_forced
     with pytest.raises(NotFound):
         there.service.get("osd_removal/two", FSID)
 

@@ -6,11 +6,13 @@ import gevent.socket
 import pytest
 
 from calamari_ctl import main as ctl
+from cthulhu.errors import Conflict
 from cthulhu.rpc_server.server import RpcServer
 from tests.unit.orchestrator.disks import disk
 from tests.unit.orchestrator.model import FSID, ModelHost
 
 from .fake_hosts import FakeHosts
+from .lab import insert_disk
 
 WWN = "/dev/disk/by-id/wwn-0x1"
 
@@ -42,3 +44,15 @@ def test_calamari_ctl_needs_neither_a_cluster_nor_an_added_host(
 def test_the_list_of_all_disks_says_the_same_as_that_of_their_cluster(there):
     there.service.write("PATCH", "disk/n2:sdc", FSID, kept_empty=True)
     assert there.service.get("disk") == there.service.get("disk", FSID)
+
+
+def test_a_patch_without_the_field_leaves_a_disk_kept_empty(there):
+    for body, is_kept in (({"kept_empty": True}, True), ({}, True), ({"kept_empty": False}, False)):
+        there.service.write("PATCH", "disk/n2:sdc", FSID, **body)
+        assert there.service.get("disk/n2:sdc", FSID)["kept_empty"] is is_kept
+
+
+def test_an_empty_identity_does_not_match_a_disk_that_has_one(there):
+    insert_disk(there, "/dev/sdc", "wwn-0x2")
+    with pytest.raises(Conflict, match="list its disks again"):
+        there.service.write("POST", "disk/n2:sdc/command/zap", FSID, identity="")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import gevent
 import pytest
 
+from calamari_api.resources.cluster_spec import CallerRights
 from cthulhu.declared.plan import PlanChanged
 from cthulhu.resource import Caller
 
@@ -38,7 +39,7 @@ def test_a_disk_that_appears_while_the_call_is_validated_is_noticed(there):
     draft = registry.draft("lab", ALL_DISKS, Caller("admin"))
     insert_disk(there, "/dev/sdd")
     with pytest.raises(PlanChanged):
-        registry.declare(draft, draft.plan.id)
+        registry.declare(draft, draft.plan.id, CallerRights())
 
 
 def test_of_two_calls_at_once_one_is_applied(there):

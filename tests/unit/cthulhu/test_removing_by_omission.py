@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from calamari_api.resources.cluster_spec import RESOURCE, CallerRights
 from calamari_api.scopes import Permission, Scope
 from tests.api.conftest import client_of, make_role
 
@@ -40,9 +41,21 @@ def test_each_way_to_remove_needs_the_permission(there):
     ):
         assert words in refused(editor.put, URL, document=FULL | change)
         assert words in refused(editor.post, f"{URL}/plan", document=FULL | change)
+    refused(editor.post, f"{URL}/plan_revert", version=1)
     refused(editor.post, f"{URL}/revert", version=1)
+    for command, operation in RESOURCE.operations.items():
+        if operation.input:
+            assert issubclass(operation.input, CallerRights)
+            send, url = (
+                (remover.put, URL) if command == "replace" else (remover.post, f"{URL}/{command}")
+            )
+            reply = send(url, {"may_delete": True, "lacking": []}, content_type="application/json")
+            assert reply.status_code == 400
+            assert {"may_delete", "lacking"} <= reply.json()["errors"].keys()
     for send, url, body, status in (
-        (editor.put, URL, {"document": HEAD, "may_delete": True}, (400, 403)),
+        (editor.put, URL, {"document": HEAD, "may_delete": True}, (400,)),
+        (editor.post, f"{URL}/purge", {"confirm": "lab"}, (403,)),
+        (editor.delete, URL, {}, (403,)),
         (editor.post, f"/api/v2/orchestrator/{HEAD['fsid']}/give_up", {"force": True}, (403,)),
     ):
         assert send(url, body, content_type="application/json").status_code in status

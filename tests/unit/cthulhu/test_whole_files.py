@@ -13,6 +13,7 @@ from cthulhu.errors import CalamariError
 from cthulhu.mgr.calls import Calls
 from cthulhu.orchestrator.interface import OrchestratorError
 from cthulhu.persistence import orchestrator as table
+from cthulhu.requests.factory import input_of
 from cthulhu.resource import Caller
 from cthulhu.resources import service_file, service_plan
 from tests.unit.orchestrator.model import FSID, ModelHost
@@ -58,7 +59,8 @@ def without_steps(there):
 def ctl(there, specs, command="apply"):
     text = specs if isinstance(specs, str) else yaml.safe_dump_all(specs)
     resource = (service_file if command == "apply" else service_plan).RESOURCE
-    rows = resource.create(there.manager, FSID, {"text": text}, Caller("me")).body
+    given = input_of(resource.name, "POST", "", {"text": text})
+    rows = resource.create(there.manager, FSID, given, Caller("me")).body
     return [astuple(row) for row in rows] if command == "apply" else rows
 
 

@@ -9,7 +9,8 @@ import pytest
 from calamari_ctl.main import _parser
 from cthulhu.orchestrator.daemon_types import TYPES
 from cthulhu.orchestrator.specs import kind_of_field, read_specs
-from cthulhu.resources.shared.ctl_commands import lines_for
+from cthulhu.requests.factory import input_of
+from cthulhu.resources.shared.ctl_commands import lines_for as lines_for_input
 
 MDS = {"service_type": "mds", "service_id": "home", "placement": {"count": 2}}
 CALLS = [
@@ -32,6 +33,11 @@ CALLS = [
 ]  # fmt: skip
 
 
+def lines_for(resource, method, rest, body):
+    given = input_of(resource, method, rest[2] if len(rest) == 3 else "", body)
+    return lines_for_input(resource, method, rest, given)
+
+
 @pytest.mark.parametrize(("resource", "method", "rest", "body", "line"), CALLS)
 def test_an_api_call_becomes_a_command_that_calamari_ctl_accepts(
     resource, method, rest, body, line
@@ -48,7 +54,14 @@ def test_a_service_is_read_from_standard_input():
 
 
 def test_what_calamari_ctl_cannot_do_has_no_line():
-    assert list(lines_for("disk", "POST", ("n1:sdb", "command", "light"), {"on": True})) == []
+    assert (
+        list(
+            lines_for(
+                "disk", "POST", ("n1:sdb", "command", "light"), {"light": "ident", "on": True}
+            )
+        )
+        == []
+    )
     settings = {"global": {"osd_pool_default_size": "2"}}
     assert list(lines_for("cluster", "POST", (), {"host": "n1", "settings": settings})) == []
 

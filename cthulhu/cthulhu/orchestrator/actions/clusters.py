@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from contextlib import nullcontext, suppress
-from typing import Any
 from uuid import uuid4
 
 import msgspec
+
+from calamari_api.resources.cluster import ClusterCreate
+from calamari_api.resources.host import HostCreate
 
 from ...errors import Conflict, Invalid, NotFound
 from ...persistence.orchestrator import DesiredCluster, DesiredHost
@@ -25,19 +27,19 @@ from .services import check_types, checked, refuse_previews, store
 DEFAULT_COUNTS = {"mon": 3, "mgr": 2}
 
 
-def bootstrap(engine: Engine, attributes: dict[str, Any], caller: Caller) -> str:
+def bootstrap(engine: Engine, new: ClusterCreate, caller: Caller) -> str:
     """Deploy the first monitor and manager, adding the hosts if necessary. Returns the request,
     which has the new fsid. Raises Invalid, NotFound, Conflict."""
-    check_types(attributes.get("services") or ())
-    specs = [checked(spec) for spec in attributes.get("services") or ()]
+    check_types(new.services)
+    specs = [checked(spec) for spec in new.services]
     refuse_previews(specs)
-    names = dict.fromkeys([str(attributes["host"]), *map(str, attributes.get("join") or ())])
+    names = dict.fromkeys([new.host, *new.join])
     members = [_member(engine, name, caller) for name in names]
     host = members[0]
     there = engine.host_state(host)
     if (why := why_unavailable(there)) or there.report is None:
         raise Conflict(why, field="host")
-    address = str(attributes.get("address") or "")
+    address = new.address or ""
     if address and all(each.address != address for each in there.report.addresses):
         raise Invalid(f"{host.name} has no address {address}", field="address")
     fsid = str(uuid4())
@@ -47,7 +49,7 @@ def bootstrap(engine: Engine, attributes: dict[str, Any], caller: Caller) -> str
         "mon": name_of(0),
         "address": mon_address(snapshot, there, address=address),
         "mgr": host.name.partition(".")[0],
-        "settings": attributes.get("settings") or {},
+        "settings": new.settings,
     }
     plan = Plan(
         kind=KIND,
@@ -56,7 +58,7 @@ def bootstrap(engine: Engine, attributes: dict[str, Any], caller: Caller) -> str
         note=msgspec.to_builtins(HostNote(host=host.name, minion=host.minion_id, step=BOOTSTRAP)),
         about=["cluster", fsid],
     )
-    recorded = {failure_domain.KEY: failure_domain.initial_state(attributes.get("settings") or {})}
+    recorded = {failure_domain.KEY: failure_domain.initial_state(new.settings)}
     engine.save_cluster(DesiredCluster(fsid, mons_made=1, annotations=recorded))
     for member in members:
         member.clusters = [*member.clusters, fsid]
@@ -73,7 +75,7 @@ def bootstrap(engine: Engine, attributes: dict[str, Any], caller: Caller) -> str
 def _member(engine: Engine, name: str, caller: Caller) -> DesiredHost:
     known = engine.hosts.peek(name)
     if known is None:
-        return add(engine, {"name": name, "cluster": None}, caller)
+        return add(engine, HostCreate(name=name), caller, joins=False)
     is_managed(engine, known.minion_id)
     return known
 

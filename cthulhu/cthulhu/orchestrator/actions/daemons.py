@@ -20,7 +20,6 @@ from ..steps.step import on_daemon
 from . import services
 from .lookup import find_daemon, other_tool, require_managed, require_online
 
-MAX_PARALLEL = 1000
 ESSENTIAL = ("mon", "mgr", "osd")
 _CEPHADMS_VERBS = {"reconfigure": "reconfig", "remove": "rm"}
 
@@ -152,9 +151,6 @@ def not_queued(engine: Engine, fsid: str, actions: list[DaemonAction]) -> list[D
 
 
 def set_max_parallel_osds(engine: Engine, fsid: str, limit: int) -> None:
-    """Raises Invalid."""
-    if not 1 <= limit <= MAX_PARALLEL:
-        raise Invalid(f"Must be between 1 and {MAX_PARALLEL}", field="max_parallel_osds")
     cluster = engine.cluster(fsid)
     cluster.annotate(LIMIT, str(limit))
     engine.save_cluster(cluster)

@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
+from calamari_api.inputs import UNSET, Unset
+from calamari_api.resources.disk import Light
+
 from ...cluster.sync_objects import SyncType
 from ...errors import Conflict, Invalid
 from ...requests.caller import Caller
@@ -32,7 +35,7 @@ class OsdMaps:
         return None if self.clusters.get(part.fsid) is None else False
 
 
-def disk_of(host: HostState, path: str, identity: str | None = None) -> Device:
+def disk_of(host: HostState, path: str, identity: str | Unset = UNSET) -> Device:
     """`identity` is the one that the caller last saw at `path`. Raises Invalid, Conflict."""
     found = host.report.device(path) if host.report else None
     if found is None and host.report and (meant := meant_by(path, host.report.devices())):
@@ -41,7 +44,7 @@ def disk_of(host: HostState, path: str, identity: str | None = None) -> Device:
     if found is None:
         known = ", ".join(disk.path for disk in (host.report.disks if host.report else ()))
         raise Invalid(f"{host.name} has no disk {path}; it has {known or 'none'}", field="disk")
-    if identity and identity != found.identity:
+    if identity not in (UNSET, found.identity):
         raise Conflict(
             f"{path} on {host.name} is {found.identity} now, not {identity}: list its disks again",
             field="identity",
@@ -70,11 +73,13 @@ def wipe(
 
 
 def light(
-    engine: Engine, fsid: str, host: HostState, path: str, given: dict[str, Any], caller: Caller
+    engine: Engine, fsid: str, host: HostState, path: str, switch: Light, caller: Caller
 ) -> str:
-    """`given` has `light` and `on`. Returns the request. Raises Conflict."""
+    """Returns the request. Raises Conflict."""
     require_online(host)
-    return _submit(engine, fsid, host, path, "light", given, "Switching a light of", caller)
+    return _submit(
+        engine, fsid, host, path, "light", switch.given(), "Switching a light of", caller
+    )
 
 
 def _submit(

@@ -4,9 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterator
 from contextlib import ExitStack, contextmanager
-from typing import Any
 
+from msgspec.structs import replace
+
+from calamari_api.inputs import UNSET
 from calamari_api.resources.daemon import AdmissionRow
+from calamari_api.resources.host import HostCreate, HostUpdate
 
 from ...base.clock import now
 from ...cluster.server_state import ServerState
@@ -41,20 +44,20 @@ class NotControllable(Conflict):
     code, title = "not_controllable", "Calamari cannot stop a daemon of this host"
 
 
-def add(engine: Engine, attributes: dict[str, Any], caller: Caller) -> DesiredHost:
-    """Raises Invalid, Conflict, NotManaged, NotAdmitted, NotFound (the cluster)."""
-    name = str(attributes["name"])
-    server = _server(engine, name)
+def add(engine: Engine, new: HostCreate, caller: Caller, joins: bool = True) -> DesiredHost:
+    """Unless `joins`, the host is added to no cluster. Raises Invalid, Conflict, NotManaged,
+    NotAdmitted, NotFound (the cluster)."""
+    server = _server(engine, new.name)
     known = engine.hosts.peek(server.hostname)
-    fsid = _cluster(engine, attributes)
+    fsid = _cluster(engine, new) if joins else None
     if known is not None and (fsid is None or fsid in known.clusters):
         raise Conflict(f"{known.name} has already been added", field="name")
-    host = candidate(engine, name, caller)
-    check(host, attributes)
+    host = candidate(engine, new.name, caller)
+    check(host, new)
     host.deleting = False
     if fsid is not None:
         host.clusters = [*host.clusters, fsid]
-    return update(engine, host, attributes)
+    return update(engine, host, new)
 
 
 def candidate(engine: Engine, name: str, caller: Caller) -> DesiredHost:
@@ -85,11 +88,11 @@ def is_managed(engine: Engine, minion_id: str) -> bool:
     return report is not None and report.manage
 
 
-def update(engine: Engine, host: DesiredHost, attributes: dict[str, Any]) -> DesiredHost:
+def update(engine: Engine, host: DesiredHost, change: HostUpdate) -> DesiredHost:
     """A changed location also moves the CRUSH bucket; resubmitting the old one does not."""
-    check(host, attributes)
+    check(host, change)
     former = host.location
-    take(host, attributes)
+    take(host, change)
     engine.save_host(host)
     for fsid in host.clusters if host.location != former else ():
         cluster = engine.cluster(fsid)
@@ -98,19 +101,19 @@ def update(engine: Engine, host: DesiredHost, attributes: dict[str, Any]) -> Des
     return host
 
 
-def check(host: DesiredHost, attributes: dict[str, Any]) -> None:
+def check(host: DesiredHost, change: HostUpdate) -> None:
     """What the host has already stays valid, whichever release stored it. Raises SpecInvalid."""
-    check_labels({*attributes.get("labels", ())} - {*host.labels})
-    if attributes.get("location", host.location) != host.location:
-        check_location(attributes["location"])
+    check_labels({*(change.labels or ())} - {*host.labels})
+    if change.location and change.location != host.location:
+        check_location(change.location)
 
 
-def attributes_of(spec: HostSpec, explicit: Container[str] = ()) -> dict[str, Any]:
-    """What a host spec changes. An empty field changes nothing unless it is among `explicit`:
+def with_spec(change: HostUpdate, spec: HostSpec, explicit: Container[str]) -> HostUpdate:
+    """Add what a host spec changes. An empty field changes nothing unless it is among `explicit`:
     Ceph's own parser fills in the missing ones before Calamari sees a spec."""
     addr = "" if spec.addr == spec.hostname else spec.addr
     fields = {"labels": spec.labels, "location": spec.location, "addr": addr}
-    return {name: value for name, value in fields.items() if value or name in explicit}
+    return replace(change, **{name: it for name, it in fields.items() if it or name in explicit})
 
 
 def rescan(engine: Engine, fsid: str, name: str, caller: Caller) -> str:
@@ -120,13 +123,13 @@ def rescan(engine: Engine, fsid: str, name: str, caller: Caller) -> str:
     return engine.requests.submit(fsid, step.plan, caller)
 
 
-def take(host: DesiredHost, attributes: dict[str, Any]) -> None:
-    if "addr" in attributes:
-        host.addr = str(attributes["addr"])
-    if "labels" in attributes:
-        host.labels = sorted({str(label) for label in attributes["labels"]})
-    if "location" in attributes:
-        host.location = {str(kind): str(name) for kind, name in attributes["location"].items()}
+def take(host: DesiredHost, change: HostUpdate) -> None:
+    if change.addr is not UNSET:
+        host.addr = change.addr
+    if change.labels is not UNSET:
+        host.labels = sorted(set(change.labels))
+    if change.location is not UNSET:
+        host.location = dict(change.location)
 
 
 def _server(engine: Engine, name: str) -> ServerState:
@@ -160,11 +163,10 @@ def _server(engine: Engine, name: str) -> ServerState:
     )
 
 
-def _cluster(engine: Engine, attributes: dict[str, Any]) -> str | None:
+def _cluster(engine: Engine, new: HostCreate) -> str | None:
     """The cluster to add the host to; by default the only one. None: no cluster yet."""
-    if "cluster" in attributes:
-        fsid = attributes["cluster"]
-        return None if fsid is None else engine.cluster_of(str(fsid)).fsid
+    if new.cluster:
+        return engine.cluster_of(new.cluster).fsid
     clusters = [cluster.fsid for cluster in engine.clusters()]
     known = clusters or [cluster.fsid for cluster in engine.monitors.all()]
     return known[0] if len(known) == 1 else None
@@ -182,7 +184,7 @@ def drain_osds(engine: Engine, host: DesiredHost, caller: Caller) -> None:
         snapshot = engine.snapshot(fsid)
         going = {removal.osd_id for removal in snapshot.removals}
         left = [osd_id for osd_id in osds_on(snapshot, host.name) if osd_id not in going]
-        osds.remove(engine, fsid, left, {}, caller)
+        osds.remove(engine, fsid, left, caller)
 
 
 def stop_draining(engine: Engine, host: DesiredHost, caller: Caller, wait: bool = True) -> None:

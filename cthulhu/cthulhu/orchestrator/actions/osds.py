@@ -5,7 +5,6 @@ from __future__ import annotations
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
-from typing import Any
 
 import gevent
 import msgspec
@@ -36,14 +35,22 @@ STEP_TIMEOUT = 10.0
 
 
 def remove(
-    engine: Engine, fsid: str, ids: Sequence[int | str], attributes: dict[str, Any], caller: Caller
+    engine: Engine,
+    fsid: str,
+    ids: Sequence[int | str],
+    caller: Caller,
+    *,
+    replace: bool = False,
+    zap: bool = False,
+    force: bool = False,
 ) -> list[OsdRemoval]:
     """Drain OSDs, then remove them; with `replace`, id and CRUSH place wait for a new disk. All or
     none. Raises NotFound, Conflict."""
     snapshot = engine.snapshot(fsid)
-    planned = [_removal(snapshot, it, attributes, caller) for it in dict.fromkeys(map(str, ids))]
+    planned = [_removal(snapshot, it, caller) for it in dict.fromkeys(map(str, ids))]
     for removal, disk in planned:
-        if disk is not None and removal.zap:
+        removal.replace, removal.zap, removal.force = replace, zap, force
+        if disk is not None and zap:
             # Otherwise its drive group would at once create the next OSD on it
             host = snapshot.hosts[removal.host].desired
             host.kept_empty = sorted({*host.kept_empty, identity_of(disk)})
@@ -53,7 +60,7 @@ def remove(
 
 
 def _removal(
-    snapshot: ClusterSnapshot, given: str, attributes: dict[str, Any], caller: Caller
+    snapshot: ClusterSnapshot, given: str, caller: Caller
 ) -> tuple[OsdRemoval, Device | None]:
     fsid, osd_id = snapshot.fsid, int(given) if given.isdecimal() else -1
     osd = snapshot.osd(osd_id)
@@ -75,7 +82,6 @@ def _removal(
         layout = OsdLayout(osd.uuid)
     daemon = snapshot.daemon(host.name, f"osd.{osd_id}")
     node = snapshot.osd_map.osd_node_by_id.get(osd_id)
-    replace = bool(attributes.get("replace", False))
     removal = OsdRemoval(
         fsid=fsid,
         osd_id=osd_id,
@@ -84,9 +90,6 @@ def _removal(
         disk=disk.path if disk else "",
         started_at=now(),
         user=caller.user,
-        replace=replace,
-        zap=bool(attributes.get("zap", False)),
-        force=bool(attributes.get("force", False)),
         known_disks=[identity_of(each) for each in host.report.disks] if host.report else [],
         device_class=node.device_class if node else "",
         service=(daemon.service if daemon else None) or service_on(snapshot, disk, osd.uuid),

@@ -6,8 +6,9 @@ from collections.abc import Container, Mapping, Sequence
 from contextlib import ExitStack
 from copy import deepcopy
 from dataclasses import dataclass, replace
-from typing import Any, Literal
+from typing import Literal
 
+from calamari_api.resources.host import HostUpdate
 from calamari_api.resources.service_plan import ServicePlanRow
 
 from ...errors import Conflict, Invalid
@@ -23,7 +24,7 @@ from . import hosts, options, services
 
 Outcome = Literal["added", "updated", "unchanged", "skipped"]
 Explicit = Mapping[str, Container[str]]
-"""By host name, for `hosts.attributes_of`."""
+"""By host name, for `hosts.with_spec`."""
 
 
 @dataclass
@@ -31,13 +32,13 @@ class _Member:
     """What the specs ask of one host."""
 
     host: DesiredHost
-    attributes: dict[str, Any]
+    change: HostUpdate
     maintenance: bool = False
 
     def after(self, fsid: str) -> DesiredHost:
         """A copy of the host with its changes."""
         host = deepcopy(self.host)
-        hosts.take(host, self.attributes)
+        hosts.take(host, self.change)
         _join(host, fsid)
         host.maintenance |= self.maintenance
         return host
@@ -66,13 +67,13 @@ def _validated(
         spec.validate()
         known = snapshot.hosts.get(spec.hostname)
         host = known.desired if known else hosts.candidate(engine, spec.hostname, caller)
-        member = members.setdefault(host.name, _Member(host, {}))
+        member = members.setdefault(host.name, _Member(host, HostUpdate()))
         if member.host.minion_id != host.minion_id:
             both = f"{member.host.fqdn} and {host.fqdn}"
             raise Conflict(f"{both} are both called {host.name}: rename one", field="name")
-        member.attributes |= hosts.attributes_of(spec, explicit.get(spec.hostname, ()))
+        member.change = hosts.with_spec(member.change, spec, explicit.get(spec.hostname, ()))
         member.maintenance |= spec.status == "maintenance"
-        hosts.check(host, member.attributes)
+        hosts.check(host, member.change)
     after = {name: engine.host_state(member.after(fsid)) for name, member in members.items()}
     target = replace(snapshot, hosts=dict(sorted({**snapshot.hosts, **after}.items())))
     for name, service in checked.items():
@@ -147,7 +148,7 @@ def apply(
             undo.pop_all()
         for member in changed:
             _join(member.host, fsid)
-            hosts.update(engine, member.host, member.attributes)
+            hosts.update(engine, member.host, member.change)
         for row in rows:
             engine.save_service(row)
     return done

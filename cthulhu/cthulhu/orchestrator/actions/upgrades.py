@@ -2,10 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import Any
-
-from calamari_api.resources.orchestrator import UpgradeRow
+from calamari_api.resources.orchestrator import StartUpgrade, UpgradeRow
 
 from ...errors import Conflict, Invalid
 from ...persistence.orchestrator import Upgrade
@@ -49,27 +46,24 @@ def check_version(
 
 
 def checked(
-    engine: Engine, snapshot: ClusterSnapshot, given: Mapping[str, Any], field: str = "version"
+    engine: Engine, snapshot: ClusterSnapshot, given: StartUpgrade, field: str = "version"
 ) -> Upgrade:
     """`hosts` may name failure domains; `field` names the version. Raises Invalid, Conflict."""
-    version = str(given["version"])
+    version = given.version
     check_version(engine, snapshot, version, field)
     places = {h.name: {h.name, *h.desired.location.values()} for h in snapshot.hosts.values()}
-    known = {
-        "types": set(steps.ORDER),
-        "hosts": {name for names in places.values() for name in names},
-        "services": {applied.name for applied in snapshot.services},
-    }
-    lists = {key: list(given.get(key) or ()) for key in known}
-    for key, names in lists.items():
-        if wrong := set(names) - known[key]:
+    for key, names, known in (
+        ("types", given.types, set(steps.ORDER)),
+        ("hosts", given.hosts, set().union(*places.values())),
+        ("services", given.services, {applied.name for applied in snapshot.services}),
+    ):
+        if wrong := set(names) - known:
             raise Invalid(f"{min(wrong)} is not one of the cluster's {key}", field=key)
-    hosts = [host for host, names in places.items() if names & set(lists["hosts"])]
     upgrade = Upgrade(
         version=version,
-        types=lists["types"],
-        hosts=hosts,
-        services=lists["services"],
+        types=given.types,
+        hosts=[host for host, names in places.items() if names & set(given.hosts)],
+        services=given.services,
         limit=None,
         paused="",
     )
@@ -84,10 +78,10 @@ def checked(
                 f" the order is {', '.join(steps.ORDER)}",
                 field="types",
             )
-    return {**upgrade, "limit": given.get("limit")}
+    return {**upgrade, "limit": given.limit}
 
 
-def start(engine: Engine, fsid: str, given: Mapping[str, Any]) -> None:
+def start(engine: Engine, fsid: str, given: StartUpgrade) -> None:
     """Raises Invalid, Conflict."""
     snapshot = engine.snapshot(fsid)
     cluster, upgrade = snapshot.cluster, checked(engine, snapshot, given)

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
 
 import gevent
 import msgspec
+
+from calamari_api.resources.host import HostUpdate
 
 from ...base.clock import from_epoch
 from ...errors import CalamariError
@@ -77,24 +80,26 @@ class HostAdapter(AdapterBase):
 
     def update_host_addr(self, host: str, addr: str) -> Completion[str]:
         text = f"Updated host '{host}' addr to '{addr}'"
-        return self._read(lambda: self._update(host, {"addr": addr}, text))
+        return self._read(lambda: self._update(host, HostUpdate(addr=addr), text))
 
     def add_host_label(self, host: str, label: str) -> Completion[str]:
-        def add() -> str:
-            labels = [*self._host(host).desired.labels, label]
-            return self._update(host, {"labels": labels}, f"Added label {label} to host {host}")
-
-        return self._read(add)
+        text = f"Added label {label} to host {host}"
+        return self._relabel(host, lambda labels: [*labels, label], text)
 
     def remove_host_label(self, host: str, label: str, force: bool = False) -> Completion[str]:
-        def remove() -> str:
-            labels = [each for each in self._host(host).desired.labels if each != label]
-            return self._update(host, {"labels": labels}, f"Removed label {label} from host {host}")
+        text = f"Removed label {label} from host {host}"
+        return self._relabel(host, lambda labels: [it for it in labels if it != label], text)
 
-        return self._read(remove)
+    def _relabel(
+        self, host: str, new: Callable[[list[str]], list[str]], text: str
+    ) -> Completion[str]:
+        def change() -> str:
+            return self._update(host, HostUpdate(labels=new(self._host(host).desired.labels)), text)
 
-    def _update(self, host: str, attributes: dict[str, Any], text: str) -> str:
-        hosts.update(self._engine, self._host(host).desired, attributes)
+        return self._read(change)
+
+    def _update(self, host: str, change: HostUpdate, text: str) -> str:
+        hosts.update(self._engine, self._host(host).desired, change)
         return text
 
     def get_facts(self, hostname: str | None = None) -> Completion[list[dict[str, Any]]]:

@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from functools import partial
 
+from calamari_api.resources.disk import LIGHTS, Light
+
 from ...persistence.orchestrator import OsdRemoval
 from ..actions import disks, osds
 from ..interface import Completion, DeviceLightLoc, OrchestratorValidationError
@@ -13,8 +15,6 @@ from ..snapshot import ClusterSnapshot
 from ..specs import DriveGroupSpec
 from ..steps.removals import phase_of
 from .base import AdapterBase, lines
-
-LIGHTS = ("ident", "fault")
 
 
 class OsdAdapter(AdapterBase):
@@ -41,10 +41,10 @@ class OsdAdapter(AdapterBase):
             raise OrchestratorValidationError(
                 "`zap` wipes the disk with its volumes, `no_destroy` keeps them. Give one"
             )
-        attributes = {"replace": replace or destroy, "force": force, "zap": zap}
+        how = {"replace": replace or destroy, "force": force, "zap": zap}
 
         def remove() -> str:
-            osds.remove(self._engine, self.fsid, osd_ids, attributes, self.caller)
+            osds.remove(self._engine, self.fsid, osd_ids, self.caller, **how)
             return "Scheduled OSD(s) for removal"
 
         return self._write(
@@ -87,11 +87,11 @@ class OsdAdapter(AdapterBase):
     ) -> Completion[list[str]]:
         if ident_fault not in LIGHTS:
             raise OrchestratorValidationError(f"{ident_fault} is not one of {', '.join(LIGHTS)}")
-        word, given = "on" if on else "off", {"light": ident_fault, "on": on}
+        word, switch = "on" if on else "off", Light(ident_fault, on)
         texts = [f"Set {ident_fault} light for {at.host}: {word}" for at in locations]
 
         def submit() -> list[str]:
-            light = partial(disks.light, self._engine, self.fsid, given=given, caller=self.caller)
+            light = partial(disks.light, self._engine, self.fsid, switch=switch, caller=self.caller)
             return [light(self._host(at.host), at.path or at.dev) for at in locations]
 
         return self._ask(f"Switching {ident_fault} lights {word}", submit, texts)

@@ -6,6 +6,8 @@ from typing import Any
 
 import msgspec
 
+from calamari_api.resources.orchestrator import StartUpgrade
+
 from ..actions import available, upgrades
 from ..interface import Completion, OrchestratorValidationError
 from ..interface.upgrades import UpgradeStatusSpec
@@ -46,7 +48,7 @@ class UpgradeAdapter(AdapterBase):
         def check() -> str:
             snapshot = self._snapshot()
             upgrade = upgrades.checked(
-                self._engine, snapshot, {"version": _version(image, version)}
+                self._engine, snapshot, StartUpgrade(_version(image, version))
             )
             return lines(
                 [f"{step.headline}. {step.effect}" for step in of_upgrade(snapshot, upgrade)]
@@ -71,8 +73,8 @@ class UpgradeAdapter(AdapterBase):
                     PlacementSpec.from_string(hosts), list(self._snapshot().hosts.values())
                 )
                 names = [host.name for host in found] or [hosts]
-            given = {"types": daemon_types, "hosts": names, "services": services, "limit": limit}
-            upgrades.start(self._engine, self.fsid, {**given, "version": _version(image, version)})
+            only = list(daemon_types or ()), names, list(services or ()), limit
+            upgrades.start(self._engine, self.fsid, StartUpgrade(_version(image, version), *only))
             return f"Initiating upgrade to {version}"
 
         def progress() -> float:

@@ -4,16 +4,27 @@ from __future__ import annotations
 
 import json
 import shlex
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from typing import Any
 
+from calamari_api.inputs import Input, Unset
+from calamari_api.resources.cluster import ClusterCreate
+from calamari_api.resources.cluster_spec import (
+    ClusterAdoption,
+    ClusterDeclaration,
+    ClusterReversion,
+)
+from calamari_api.resources.disk import Zap
+from calamari_api.resources.host import HostCreate
+from calamari_api.resources.osd_removal import OsdRemovalCreate, OsdRemovalUpdate
+from calamari_api.resources.service import ServiceSpecInput
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions.services import checked
 from cthulhu.orchestrator.specs import write_specs
 from cthulhu.resource import ServiceResource
 
 
-class TypedResource(ServiceResource):
+class CtlResource(ServiceResource):
     """A resource whose calls have equivalent calamari-ctl commands."""
 
     def commands_for(
@@ -22,7 +33,7 @@ class TypedResource(ServiceResource):
         fsid: str | None,
         method: str,
         rest: Sequence[str],
-        attributes: dict[str, Any],
+        attributes: Input | None,
     ) -> Sequence[str]:
         """Empty if calamari-ctl has no such command. Raises Invalid for an invalid service spec."""
         chosen = ["--cluster", fsid] if fsid is not None and len(manager.clusters()) > 1 else []
@@ -33,66 +44,60 @@ class TypedResource(ServiceResource):
 
 
 def lines_for(
-    resource: str, method: str, rest: Sequence[str], given: Mapping[str, Any]
+    resource: str, method: str, rest: Sequence[str], given: Input | None
 ) -> Iterator[tuple[list[str], str]]:
     """The words of each command, and what it reads from standard input."""
-    force = ["--force"] if given.get("force") else []
-    plan = ["--plan-id", given["plan_id"]] if given.get("plan_id") else []
+    force = _option("--force", getattr(given, "force", False))
+    plan = _option("--plan-id", getattr(given, "plan_id", None))
+    match given:
+        case HostCreate(name=name, labels=labels):
+            options = [word for label in labels or () for word in ("--label", label)]
+            yield ["host", "add", name, *options], ""
+        case ServiceSpecInput(spec=spec):
+            yield _apply(spec)
+        case OsdRemovalCreate(osd=first, others=others, replace=replace, zap=zap):
+            verb, osds = "replace" if replace else "remove", map(str, [first, *others])
+            yield ["osd", verb, *_option("--zap", zap), *force, *osds], ""
+        case OsdRemovalUpdate(new_disk=str(path), force=Unset(), zap=Unset()):
+            yield ["osd", "new-disk", rest[0], path], ""
+        case Zap(uuid=uuid):
+            host, _, name = rest[0].partition(":")
+            path = f"/dev/{name.replace('!', '/')}"
+            yield ["disk", "zap", host, path, *_option("--uuid", uuid)], ""
+        case ClusterDeclaration(document=document):
+            text = document if isinstance(document, str) else json.dumps(document)
+            yield ["apply", "--name", rest[0], *plan, "-f", "-"], text.rstrip() + "\n"
+        case ClusterAdoption(fsid=fsid, storage=storage):
+            options = [*_option("--storage", storage), "--cluster", fsid]
+            yield ["declared", "adopt", rest[0], *options], ""
+        case ClusterReversion(version=version):
+            yield ["declared", "revert", rest[0], str(version), *plan], ""
+        case ClusterCreate(host=host, address=address, join=join) as new if not new.settings:
+            joining = ["--join", *join] if join else []
+            yield ["cluster", "create", host, *_option("--address", address), *joining], ""
+            yield from map(_apply, new.services)
     match (resource, method, *rest):
-        case ("host", "POST"):
-            labels = [word for label in given.get("labels") or () for word in ("--label", label)]
-            yield ["host", "add", str(given["name"]), *labels], ""
-        case ("host", "DELETE", name):
-            yield ["host", "remove", name], ""
+        case ("host" | "service", "DELETE", name):
+            yield [resource, "remove", name], ""
         case ("host", "POST", name, _, "give_up"):
             yield ["host", "remove", "--dead", name], ""
-        case ("host", "POST", name, _, verb):
-            yield ["host", verb.replace("_", "-"), *force, name], ""
-        case ("daemon", "POST", name, _, verb):
-            yield ["daemon", verb, *force, name], ""
-        case ("service", "POST", name, _, "restart"):
-            yield ["service", "restart", name], ""
-        case ("service", "POST" | "PUT", *_):
-            yield _apply(given["spec"])
-        case ("service", "DELETE", name):
-            yield ["service", "remove", name], ""
-        case ("osd_removal", "POST"):
-            verb = "replace" if given.get("replace") else "remove"
-            wipe = ["--zap"] if given.get("zap") else []
-            osds = given["osd"], *given.get("others", ())
-            yield ["osd", verb, *wipe, *force, *map(str, osds)], ""
-        case ("osd_removal", "PATCH", osd) if given.keys() == {"new_disk"}:
-            yield ["osd", "new-disk", osd, str(given["new_disk"])], ""
-        case ("disk", "POST", disk, _, "zap"):
-            host, _, name = disk.partition(":")
-            one = ["--uuid", str(given["uuid"])] if given.get("uuid") else []
-            yield ["disk", "zap", host, f"/dev/{name.replace('!', '/')}", *one], ""
+        case ("host" | "daemon" | "service", "POST", name, _, verb):
+            yield [resource, verb.replace("_", "-"), *force, name], ""
         case ("osd_removal", "DELETE", osd):
             yield ["osd", "keep", osd], ""
-        case ("cluster_spec", "PUT", name):
-            text = given["document"]
-            yield (
-                ["apply", "--name", name, *plan, "-f", "-"],
-                (text if isinstance(text, str) else json.dumps(text)).rstrip() + "\n",
-            )
         case ("cluster_spec", "DELETE", name):
             yield ["declared", "delete", name], ""
         case ("cluster_spec", "POST", name, _, "purge"):
             yield ["declared", "delete", name, "--confirm", name], ""
-        case ("cluster_spec", "POST", name, _, "adopt"):
-            storage = ["--storage"] if given.get("storage") else []
-            yield ["declared", "adopt", name, *storage, "--cluster", given["fsid"]], ""
-        case ("cluster_spec", "POST", name, _, "revert"):
-            yield ["declared", "revert", name, str(given["version"]), *plan], ""
         case ("cluster_spec", "POST", name, _, "release"):
             yield ["declared", "release", name], ""
         case ("orchestrator", "POST", fsid, _, "give_up"):
             yield ["cluster", "give-up", *force, fsid], ""
-        case ("cluster", "POST") if not given.get("settings"):
-            join = ["--join", *given["join"]] if given.get("join") else []
-            address = ["--address", str(given["address"])] if given.get("address") else []
-            yield ["cluster", "create", str(given["host"]), *address, *join], ""
-            yield from map(_apply, given.get("services") or ())
+
+
+def _option(name: str, value: object) -> list[str]:
+    """Nothing for an empty value, and only the name for true."""
+    return [name] if value is True else [name, str(value)] if value else []
 
 
 def _apply(spec: Any) -> tuple[list[str], str]:

@@ -20,7 +20,7 @@ class Change:
     """None: a POST to the list."""
     command: str
     attributes: dict[str, Any]
-    """A Limit may fill in the cluster."""
+    """The body before it is checked, so a value can be any JSON. A Limit may fill in the cluster."""
 
 
 @dataclass
@@ -62,7 +62,8 @@ class Limit(ABC):
         """The field must name one of the caller's clusters, unless it has only one."""
         if field not in attributes and len(self.share.clusters) == 1:
             (attributes[field],) = self.share.clusters
-        if attributes.get(field) not in self.share.clusters:
+        fsid = attributes.get(field)
+        if not isinstance(fsid, str) or fsid not in self.share.clusters:
             raise Invalid("Must be the fsid of one of your clusters", field=field)
 
 
