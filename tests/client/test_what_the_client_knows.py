@@ -9,6 +9,7 @@ import pytest
 import calamari_client
 import cthulhu
 from calamari_agent.protocol.rbd import SECRET
+from calamari_api.resources.cephx_user import TEMPLATE_FIELDS, TEMPLATES
 from calamari_client import account, connection
 from calamari_client.commands import cephx, rbd_arguments
 from calamari_client.commands.files import name_in
@@ -17,14 +18,14 @@ from cthulhu import wire
 from cthulhu.errors import NotFound
 from cthulhu.orchestrator.specs.files import read_document
 from cthulhu.orchestrator.specs.record import named
-from cthulhu.storage.cephx import caps, templates
+from cthulhu.storage.cephx import caps
 from cthulhu.storage.rbd.specs import parse_image, parse_snapshot
 
 
 def test_its_constants_are_the_servers():
     assert calamari_client.__version__ == cthulhu.__version__
-    assert (caps.SERVICES, tuple(templates.TEMPLATES)) == (cephx.SERVICES, cephx.TEMPLATES)
-    assert set(cephx.FIELDS) == templates.FIELDS
+    assert (caps.SERVICES, tuple(TEMPLATES)) == (cephx.SERVICES, cephx.TEMPLATES)
+    assert sorted(cephx.FIELDS) == TEMPLATE_FIELDS
     assert (rbd_arguments.SECRET, account.TOKEN_ID) == (SECRET, KEY_LENGTH)
     assert (connection.AGE, connection.STALE) == (wire.AGE, wire.STALE)
 

@@ -10,8 +10,9 @@ from typing import Any
 import pytest
 import rados
 
+from calamari_api.resources.cephx_user import TEMPLATES, CephxUserCreate
 from calamari_demo.ceph_bootstrap import AGENT, AGENT_CAPS
-from cthulhu.storage.cephx.templates import TEMPLATES
+from cthulhu.storage.cephx.templates import plain_caps
 from tests.fixtures.agent import LoadAgent
 from tests.fixtures.cephx import connected, user_in_ceph, words_of
 from tests.fixtures.release import ceph_release
@@ -163,11 +164,11 @@ def test_the_monitors_accept_the_caps_of_every_template(
 ) -> None:
     with calamari.cluster.commands() as command:
         command("auth add", entity=cephx_user)
-        for template in TEMPLATES.values():
+        for template, fields in TEMPLATES.items():
             for value in ("plain", "a b é"):
-                values = dict.fromkeys(template.required + template.optional, value)
-                values |= {"fs": "home", "path": f"/{value}"}
-                command("auth caps", entity=cephx_user, caps=words_of(template.caps(values)))
+                values = {it: {"fs": "home", "path": f"/{value}"}.get(it, value) for it in fields}
+                caps = plain_caps(CephxUserCreate(cephx_user, template=template, **values))
+                command("auth caps", entity=cephx_user, caps=words_of(caps))
 
 
 @pytest.mark.long

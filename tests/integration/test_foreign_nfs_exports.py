@@ -8,6 +8,7 @@ from types import SimpleNamespace
 import msgspec
 import pytest
 
+from calamari_api.resources.nfs_export import NfsExportUpdate
 from calamari_demo import processes
 from calamari_demo.ceph_bootstrap import MGR_MODULES
 from cthulhu.storage.nfs import changes, inventory
@@ -229,5 +230,7 @@ def test_an_ingress_that_hides_clients_is_a_warning(calamari, load_agent, monkey
     (row,) = (it for it in export_rows(view, known) if it.pseudo_path == "/rest-open")
     assert "192.0.2.100:" in row.mount
     assert row.behind_proxy == (not mode)
-    plan = changes.NfsExportRequestFactory(view).update(row.id, {"clients": ["192.0.2.0/24"]})
+    plan = changes.NfsExportRequestFactory(view).update(
+        row.id, NfsExportUpdate(clients=["192.0.2.0/24"])
+    )
     assert [each.message for each in plan.warnings] == ([] if mode else [changes.BEHIND_PROXY])

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any
-
-from calamari_api.resources.alert_mute import AlertMuteRow
+from calamari_api.resources.alert_mute import AlertMuteCreate, AlertMuteRow
 from cthulhu.manager import Manager
 from cthulhu.monitoring.alerts.mutes import row_of
 from cthulhu.persistence.alerts import Mute
@@ -23,12 +21,10 @@ class AlertMuteResource(ListedResource):
         return [_row(manager, mute) for mute in mutes if mute.rule in rules]
 
     def create(
-        self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
+        self, manager: Manager, fsid: str | None, new: AlertMuteCreate, caller: Caller
     ) -> Result:
         """Replaces an existing mute. Raises Invalid."""
-        mute = manager.alerts.mute(
-            attributes["id"], attributes.get("ttl"), attributes.get("reason", ""), caller.user
-        )
+        mute = manager.alerts.mute(new.id, new.ttl, new.reason, caller.user)
         return Result(201, _row(manager, mute))
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:

@@ -2,23 +2,13 @@
 
 from __future__ import annotations
 
-from typing import Any
-
-from calamari_api.resources.alert_rule import AlertRuleRow
+from calamari_api.resources.alert_rule import AlertRuleCreate, AlertRuleRow, AlertRuleUpdate
 from cthulhu.events.event import Severity
 from cthulhu.manager import Manager
 from cthulhu.monitoring.alerts.messages import measure_of
 from cthulhu.monitoring.alerts.mutes import row_of
 from cthulhu.persistence.alerts import Rule
 from cthulhu.resource import Caller, Query, Result, ServiceResource
-
-DEFAULTS: dict[str, Any] = {
-    "enabled": True,
-    "condition": "above",
-    "lasting": 300,
-    "severity": "WARNING",
-    "fsid": None,
-}
 
 
 class AlertRuleResource(ServiceResource):
@@ -31,31 +21,23 @@ class AlertRuleResource(ServiceResource):
         return _row(manager, manager.alerts.rule(identifier))
 
     def create(
-        self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
+        self, manager: Manager, fsid: str | None, new: AlertRuleCreate, caller: Caller
     ) -> Result:
-        """Raises Invalid, Conflict."""
-        return Result(201, _row(manager, manager.alerts.create(_values(DEFAULTS | attributes))))
+        return Result(201, _row(manager, manager.alerts.create(new)))
 
     def update(
         self,
         manager: Manager,
         fsid: str | None,
         identifier: str,
-        attributes: dict[str, Any],
+        change: AlertRuleUpdate,
         caller: Caller,
     ) -> Result:
-        """Scope and measure cannot be changed. Raises Conflict, NotFound."""
-        return Result(200, _row(manager, manager.alerts.update(identifier, _values(attributes))))
+        return Result(200, _row(manager, manager.alerts.update(identifier, change)))
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
         manager.alerts.delete(identifier)
         return Result(204)
-
-
-def _values(attributes: dict[str, Any]) -> dict[str, Any]:
-    if "severity" not in attributes:
-        return attributes
-    return attributes | {"severity": int(Severity[attributes["severity"]])}
 
 
 def _row(manager: Manager, rule: Rule) -> AlertRuleRow:

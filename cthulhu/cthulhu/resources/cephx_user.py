@@ -21,7 +21,6 @@ class CephxUserResource(FetchedResource):
     name = "cephx_user"
     maps = ()
     factory = changes.CephxUserRequestFactory
-    commands = changes.COMMANDS
 
     def rows(self, view: ClusterView) -> Sequence[CephxUserRow]:
         rows: list[CephxUserRow] = self.fetch(view, {}).value
@@ -59,9 +58,6 @@ class CephxUserResource(FetchedResource):
     def check(self, view: ClusterView, identifier: str) -> None:
         if users.recent(view).value.find(identifier) is None:
             users.current(view).get(identifier)
-
-    def parse_id(self, text: str) -> str:
-        return text
 
 
 def _time(seconds: str | None) -> str | None:

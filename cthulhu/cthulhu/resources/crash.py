@@ -2,24 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from typing import Any
 
+from calamari_api.resources import crash as api
 from calamari_api.resources.crash import CrashReportRow, CrashRow
 from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
-from cthulhu.resources.shared.bases import NamedResource
-
-COMMANDS = ("archive",)
+from cthulhu.resource import ClusterResource
 
 
 class CrashRequestFactory(RequestFactory):
     """Archives crashes, which clears their health warning."""
 
-    def apply(self, crash_id: str, command: str, arguments: dict[str, Any]) -> Plan | None:
+    commands = api.RESOURCE.commands
+
+    def archive(self, crash_id: str) -> Plan | None:
         if report_of(self.view, crash_id).archived:
             return None
         return Plan(
@@ -28,17 +29,13 @@ class CrashRequestFactory(RequestFactory):
             commands=[("crash archive", {"id": crash_id})],
         )
 
-    def valid_commands(self, crash_ids: Iterable[str]) -> dict[str, list[str]]:
-        return {crash_id: list(COMMANDS) for crash_id in crash_ids}
 
-
-class CrashResource(NamedResource):
+class CrashResource(ClusterResource):
     name = "crash"
     # A new crash raises a health check.
     maps = (SyncType.HEALTH,)
     max_age = 10.0
     factory = CrashRequestFactory
-    commands = COMMANDS
 
     def rows(self, view: ClusterView) -> Sequence[CrashRow]:
         (reply,) = view.ask([("crash ls", {})])

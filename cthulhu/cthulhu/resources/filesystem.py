@@ -19,7 +19,6 @@ class FilesystemResource(FetchedResource):
     name = "filesystem"
     maps = (SyncType.MDS_MAP, SyncType.OSD_MAP)
     factory = filesystems.FilesystemRequestFactory
-    commands = filesystems.COMMANDS
 
     def rows(self, view: ClusterView) -> Sequence[FilesystemRow]:
         rows: list[FilesystemRow] = self.fetch(view, {}).value
@@ -61,9 +60,6 @@ class FilesystemResource(FetchedResource):
 
     def check(self, view: ClusterView, identifier: str) -> None:
         ranks.named(ranks.mirrored(view), identifier)
-
-    def parse_id(self, text: str) -> str:
-        return text
 
     def detail(
         self, view: ClusterView, identifier: str, name: str, query: Query

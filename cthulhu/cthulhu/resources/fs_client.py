@@ -15,7 +15,6 @@ class FsClientResource(FetchedResource):
     name = "fs_client"
     maps = (SyncType.MDS_MAP,)
     factory = eviction.FsClientRequestFactory
-    commands = eviction.COMMANDS
 
     def rows(self, view: ClusterView) -> Sequence[FsClientRow]:
         return clients.listed(view).rows
@@ -33,9 +32,6 @@ class FsClientResource(FetchedResource):
     def check(self, view: ClusterView, identifier: str) -> None:
         if all(row.id != identifier for row in clients.listed(view).rows):
             eviction.find(clients.fetch(view), identifier)
-
-    def parse_id(self, text: str) -> str:
-        return text
 
 
 RESOURCE = FsClientResource()

@@ -36,8 +36,5 @@ class FsDirectoryResource(FetchedResource):
     def check(self, view: ClusterView, identifier: str) -> None:
         """The factory looks at the cluster itself."""
 
-    def parse_id(self, text: str) -> str:
-        return text
-
 
 RESOURCE = FsDirectoryResource()

@@ -48,8 +48,5 @@ class FsScheduleResource(FetchedResource):
     def check(self, view: ClusterView, identifier: str) -> None:
         """The factory looks at the cluster itself."""
 
-    def parse_id(self, text: str) -> str:
-        return text
-
 
 RESOURCE = FsScheduleResource()

@@ -2,16 +2,24 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Sequence
 from typing import Any
 
-from calamari_api.resources.health_check import ExplanationRow, HealthCheckRow, MuteRow
+from calamari_api.resources import health_check as api
+from calamari_api.resources.health_check import (
+    ExplanationRow,
+    HealthCheckCreate,
+    HealthCheckRow,
+    HealthCheckUpdate,
+    MuteInput,
+    MuteRow,
+    UnmuteInput,
+)
 from cthulhu.base.clock import iso
 from cthulhu.cluster.maps import HealthCheck, HealthMute
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
-from cthulhu.errors import Conflict, Invalid, NotFound, NotReady
+from cthulhu.errors import Conflict, NotFound, NotReady
 from cthulhu.monitoring.health.affected import affected
 from cthulhu.monitoring.health.explanations import documentation, explain
 from cthulhu.requests.factory import RequestFactory
@@ -19,33 +27,23 @@ from cthulhu.requests.plan import Plan
 from cthulhu.resource import ClusterResource, Query
 from cthulhu.resources.shared.bases import ceph_time
 
-_CODE = re.compile(r"[A-Z][A-Z0-9_]{0,63}")
-MAX_TTL = 10 * 365 * 86400
-
 
 class HealthCheckRequestFactory(RequestFactory):
-    def create(self, attributes: dict[str, Any]) -> Plan | None:
-        """Mute a check; the mute must be sticky if the check is not raised."""
-        code = str(attributes.get("id", ""))
-        if not _CODE.fullmatch(code):
-            raise Invalid("Must be the code of a health check, such as OSD_DOWN", field="id")
-        if code not in self.view.health.checks and not attributes.get("sticky"):
+    commands = api.RESOURCE.commands
+
+    def create(self, new: HealthCheckCreate) -> Plan:
+        if new.id not in self.view.health.checks and not new.sticky:
             raise Conflict(
-                f"{code} is not raised now: only a sticky mute can wait for it", field="sticky"
+                f"{new.id} is not raised now, so its mute must be sticky", field="sticky"
             )
-        return self._mute(code, attributes)
+        return self.mute(new.id, new)
 
-    def update(self, code: str, attributes: dict[str, Any]) -> Plan | None:
-        """`{"muted": true, "ttl", "sticky", "reason"}` or `{"muted": false}`."""
-        if not isinstance(attributes.get("muted"), bool):
-            raise Invalid("Required during PATCH", field="muted")
-        if attributes["muted"]:
-            return self.apply(code, "mute", attributes)
-        return self.apply(code, "unmute", {}) if self._mute_of(code) else None
+    def update(self, code: str, change: HealthCheckUpdate) -> Plan | None:
+        if change.muted:
+            return self.mute(code, change)
+        return self.unmute(code, UnmuteInput()) if self._mute_of(code) else None
 
-    def apply(self, code: str, command: str, arguments: dict[str, Any]) -> Plan | None:
-        if command == "mute":
-            return self._mute(code, arguments)
+    def unmute(self, code: str, _: UnmuteInput) -> Plan:
         return Plan(
             kind="health_mute",
             headline=f"Unmuting {code} in {self.view.name}",
@@ -67,22 +65,19 @@ class HealthCheckRequestFactory(RequestFactory):
     def _mute_of(self, code: str) -> HealthMute | None:
         return next((mute for mute in self.view.health.mutes if mute.code == code), None)
 
-    def _mute(self, code: str, arguments: dict[str, Any]) -> Plan:
+    def mute(self, code: str, arguments: MuteInput) -> Plan:
         if self._is_nautilus():
             raise Conflict("Checks can be muted from Ceph 15 on", field="id")
-        ttl, sticky = arguments.get("ttl"), bool(arguments.get("sticky", False))
-        given: dict[str, Any] = {"code": code, "sticky": sticky}
+        given: dict[str, Any] = {"code": code, "sticky": arguments.sticky}
         duration = ""
-        if ttl is not None:
-            if isinstance(ttl, bool) or not isinstance(ttl, int) or not 0 < ttl <= MAX_TTL:
-                raise Invalid(f"Must be 1 to {MAX_TTL} seconds, or null", field="ttl")
+        if ttl := arguments.ttl:
             given["ttl"] = _span(ttl)
             duration = f" for {ttl} s"
         return Plan(
             kind="health_mute",
             headline=f"Muting {code} in {self.view.name}{duration}",
             commands=[("health mute", given)],
-            note={"code": code, "muted": True, "reason": arguments.get("reason") or ""},
+            note={"code": code, "muted": True, "reason": arguments.reason},
         )
 
 
@@ -91,7 +86,6 @@ class HealthCheckResource(ClusterResource):
     maps = (SyncType.HEALTH,)
     follows_health_log = True
     factory = HealthCheckRequestFactory
-    commands = ("mute", "unmute")
 
     def rows(self, view: ClusterView) -> Sequence[HealthCheckRow]:
         health = view.health
@@ -100,11 +94,6 @@ class HealthCheckResource(ClusterResource):
             _row(view, code, health.checks.get(code), mutes.get(code))
             for code in sorted(health.checks.keys() | mutes.keys())
         ]
-
-    def parse_id(self, text: str) -> str:
-        if not _CODE.fullmatch(text):
-            raise NotFound.of(self.name, text)
-        return text
 
     def detail(self, view: ClusterView, identifier: str, name: str, query: Query) -> ExplanationRow:
         """`explanation`: for any known code, raised or not."""

@@ -21,22 +21,16 @@ class HealthHistoryResource(ServiceResource):
     def list(self, manager: Manager, fsid: str | None, query: Query) -> Any:
         """`?code=OSD_DOWN`, `?to=null` (still raised), `?since=`, `?until=`."""
         listing = parse(between(query, "from"))
-        page = manager.store.run(table.page, _cluster(fsid), listing)
+        page = manager.store.run(table.page, fsid or "", listing)
         return page.reply(listing, _row)
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> HealthHistoryRow:
         if not identifier.isascii() or not identifier.isdigit() or len(identifier) > 18:
             raise NotFound.of(self.name, identifier)
-        record = manager.store.run(table.get, _cluster(fsid), int(identifier))
+        record = manager.store.run(table.get, fsid or "", int(identifier))
         if record is None:
             raise NotFound.of(self.name, identifier)
         return _row(record)
-
-
-def _cluster(fsid: str | None) -> str:
-    if fsid is None:
-        raise NotFound("health_history is below a cluster only")
-    return fsid
 
 
 def _row(record: HealthCheckRecord) -> HealthHistoryRow:

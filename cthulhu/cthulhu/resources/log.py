@@ -18,9 +18,7 @@ class LogResource(ServiceResource):
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> Any:
         """`?lines=40&channel=cluster|audit|cephadm|*&level=info&since=&until=`."""
-        if fsid is None:
-            raise NotFound("log is below a cluster only")
-        cluster = manager.cluster(fsid)
+        cluster = manager.cluster(fsid or "")
         rows, confirmed = query_lines(cluster.view, cluster.log, query)
         text = Lines("\n".join(log_line(row, address_of(cluster.view, row.who)) for row in rows))
         return text if confirmed else LastKnown(text)

@@ -31,9 +31,7 @@ class LogEntryResource(ServiceResource):
 
 
 def _lines(manager: Manager, fsid: str | None, query: Query) -> tuple[list[LogEntryRow], bool]:
-    if fsid is None:
-        raise NotFound("log_entry is below a cluster only")
-    cluster = manager.cluster(fsid)
+    cluster = manager.cluster(fsid or "")
     return query_lines(cluster.view, cluster.log, query)
 
 

@@ -30,8 +30,5 @@ class NfsClusterResource(FetchedResource):
                 return Fetched(row, fetched.age)
         raise NotFound.of(self.name, identifier)
 
-    def parse_id(self, text: str) -> str:
-        return text
-
 
 RESOURCE = NfsClusterResource()

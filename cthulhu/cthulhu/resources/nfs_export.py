@@ -9,14 +9,14 @@ from msgspec.structs import replace
 from calamari_api.resources.nfs_export import NfsExportRow
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import Fetched, FetchedResource, Query
-from cthulhu.storage.nfs import exports, inventory
+from cthulhu.storage.nfs import changes, inventory
 from cthulhu.storage.nfs.rows import export_rows
 
 
 class NfsExportResource(FetchedResource):
     name = "nfs_export"
     maps = ()
-    factory = exports.NfsExportRequestFactory
+    factory = changes.NfsExportRequestFactory
 
     def rows(self, view: ClusterView) -> Sequence[NfsExportRow]:
         return export_rows(view, inventory.recent(view).value)
@@ -29,9 +29,6 @@ class NfsExportResource(FetchedResource):
         cached = inventory.recent(view)
         one = replace(cached.value, exports=[cached.value.get(identifier)])
         return Fetched(export_rows(view, one)[0], cached.age)
-
-    def parse_id(self, text: str) -> str:
-        return text
 
 
 RESOURCE = NfsExportResource()

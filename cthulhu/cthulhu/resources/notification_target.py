@@ -4,7 +4,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from calamari_api.resources.notification_target import NotificationTargetRow
+from calamari_api.resources.notification_target import (
+    NotificationTargetCreate,
+    NotificationTargetRow,
+    NotificationTargetUpdate,
+)
 from cthulhu.base.clock import iso
 from cthulhu.errors import MethodNotAllowed
 from cthulhu.events.event import Severity
@@ -27,21 +31,19 @@ class NotificationTargetResource(ServiceResource):
         return manager.notifier.get(identifier).settings.get(SECRET_CHANGES)
 
     def create(
-        self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
+        self, manager: Manager, fsid: str | None, new: NotificationTargetCreate, caller: Caller
     ) -> Result:
-        """Raises Invalid, Conflict."""
-        return Result(201, _row(manager.notifier.create(attributes)))
+        return Result(201, _row(manager.notifier.create(new)))
 
     def update(
         self,
         manager: Manager,
         fsid: str | None,
         identifier: str,
-        attributes: dict[str, Any],
+        change: NotificationTargetUpdate,
         caller: Caller,
     ) -> Result:
-        """Secrets that are not given stay. Raises Invalid, Conflict, NotFound."""
-        return Result(200, _row(manager.notifier.update(identifier, attributes)))
+        return Result(200, _row(manager.notifier.update(identifier, change)))
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
         manager.notifier.delete(identifier)
@@ -53,7 +55,7 @@ class NotificationTargetResource(ServiceResource):
         fsid: str | None,
         identifier: str,
         command: str,
-        arguments: dict[str, Any],
+        arguments: None,
         caller: Caller,
     ) -> Result:
         """`test`: send a message now. Raises NotDelivered."""

@@ -6,12 +6,11 @@ from collections.abc import Sequence
 
 from calamari_api.resources.used_by import UsedBy
 from cthulhu.cluster.view import ClusterView
-from cthulhu.resource import Query
-from cthulhu.resources.shared.bases import NamedResource
+from cthulhu.resource import ClusterResource, Query
 from cthulhu.storage.used_by.reply import used_by
 
 
-class UsedByResource(NamedResource):
+class UsedByResource(ClusterResource):
     name = "used_by"
     maps = ()
 

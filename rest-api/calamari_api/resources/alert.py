@@ -9,7 +9,7 @@ import msgspec
 from calamari_api.declaration import Resource
 from calamari_api.formats import PATH, Time, one_of
 from calamari_api.resources.alert_mute import AlertMuteRow
-from calamari_api.resources.alert_rule import SCOPES
+from calamari_api.resources.alert_rule import SCOPES, AlertSeverity, Condition
 from calamari_api.scopes import Scope
 
 
@@ -21,7 +21,7 @@ class AlertRow(msgspec.Struct):
     """Id of its alert_rule"""
     name: str
     """Name of the rule"""
-    severity: Annotated[str, one_of("CRITICAL", "ERROR", "WARNING", "INFO")]
+    severity: AlertSeverity
     fsid: str
     scope: Annotated[str, one_of(*SCOPES)]
     object: str
@@ -33,7 +33,7 @@ class AlertRow(msgspec.Struct):
     value: float
     """The latest known value"""
     threshold: float
-    condition: Annotated[str, one_of("above", "below")]
+    condition: Condition
     since: Time
     age: float
     """Age of the value in seconds; missing data does not resolve an alert"""

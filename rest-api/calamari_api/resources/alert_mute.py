@@ -8,18 +8,7 @@ import msgspec
 
 from calamari_api.declaration import CREATE, DELETE, NEVER, Operation, Resource
 from calamari_api.formats import PATH, Time
-from calamari_api.inputs import (
-    BLANK,
-    EXACT,
-    TEN_YEARS,
-    UNSET,
-    Input,
-    Seconds,
-    Unset,
-    at_most,
-    between,
-    matching,
-)
+from calamari_api.inputs import BLANK, EXACT, TEN_YEARS, Input, Seconds, at_most, between, matching
 from calamari_api.scopes import Scope
 
 ID = rf"[0-9]{{1,10}}(?:\.[a-zA-Z0-9-]{{1,64}}\.{PATH})?"
@@ -50,10 +39,10 @@ class AlertMuteRow(msgspec.Struct):
 
 class AlertMuteCreate(Input):
     id: Annotated[str, at_most(1100), matching(ID), EXACT]
-    """Id of the alert_rule, or of the alert"""
-    ttl: Annotated[Seconds, between(1, TEN_YEARS)] | Unset | None = UNSET
-    """Seconds until the mute expires; null: never"""
-    reason: Annotated[str, at_most(1000), BLANK] | Unset = UNSET
+    """The id of the alert, or of the alert_rule to mute all its alerts"""
+    ttl: Annotated[Seconds, between(1, TEN_YEARS)] | None = None
+    """The number of seconds until the mute expires. By default it never does"""
+    reason: Annotated[str, at_most(1000), BLANK] = ""
 
 
 RESOURCE = Resource(

@@ -14,7 +14,10 @@ from calamari_api.resources.alert_mute import AlertMuteRow
 from calamari_api.scopes import Scope
 
 SCOPES = ("cluster", "pool", "osd", "host", "subvolume", "bucket", "s3_user", "wait", "rbd_image")
-CONDITIONS = ("above", "below")
+Condition = Annotated[str, one_of("above", "below")]
+AlertSeverity = Annotated[str, one_of(*ALERT_SEVERITIES)]
+Lasting = Annotated[Seconds, at_most(7 * 86400)]
+Fsid = Annotated[str, at_most(36), matching(FSID)]
 
 
 class AlertRuleRow(msgspec.Struct):
@@ -29,12 +32,14 @@ class AlertRuleRow(msgspec.Struct):
     `subvolume`, `bucket` and `s3_user`: `quota_fill` or `days_until_full`; for `bucket` also
     `objects_per_shard`. For `rbd_image`: `mirror_overdue`. For `wait`: `stalled`"""
     unit: str
-    condition: Annotated[str, one_of("above", "below")]
+    condition: Condition
+    """Whether the alert fires above or below the threshold"""
     threshold: float
     """In the measure's unit: 0.8 for 80 % of a `ratio`, seconds, bytes"""
     lasting: int
     """Seconds that the threshold must be passed before the alert fires"""
-    severity: Annotated[str, one_of("CRITICAL", "ERROR", "WARNING", "INFO")]
+    severity: AlertSeverity
+    """The severity of the event that an alert causes"""
     fsid: str | None
     """The cluster that it applies to; null: all"""
     muted: bool
@@ -45,21 +50,25 @@ class AlertRuleRow(msgspec.Struct):
 class AlertRuleUpdate(Input):
     name: Annotated[str, at_most(100)] | Unset = UNSET
     enabled: bool | Unset = UNSET
-    condition: Annotated[str, one_of(*CONDITIONS)] | Unset = UNSET
-    """above by default"""
+    condition: Condition | Unset = UNSET
     threshold: float | Unset = UNSET
-    lasting: Annotated[Seconds, at_most(7 * 86400)] | Unset = UNSET
-    """Seconds for which the condition must hold; 300 by default"""
-    severity: Annotated[str, one_of(*ALERT_SEVERITIES)] | Unset = UNSET
-    """WARNING by default"""
-    fsid: Annotated[str, at_most(36), matching(FSID)] | Unset | None = UNSET
+    lasting: Lasting | Unset = UNSET
+    severity: AlertSeverity | Unset = UNSET
+    fsid: Fsid | Unset | None = UNSET
 
 
-class AlertRuleCreate(AlertRuleUpdate, kw_only=True):
+class AlertRuleCreate(Input):
+    """By default, a WARNING fires when the measure stays above the threshold for 300 seconds."""
+
     name: Annotated[str, at_most(100)]
-    threshold: float
     scope: Annotated[str, one_of(*SCOPES)]
     measure: Annotated[str, at_most(32)]
+    threshold: float
+    enabled: bool = True
+    condition: Condition = "above"
+    lasting: Lasting = 300
+    severity: AlertSeverity = "WARNING"
+    fsid: Fsid | None = None
 
 
 RESOURCE = Resource(

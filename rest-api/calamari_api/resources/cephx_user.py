@@ -7,9 +7,28 @@ from typing import Annotated
 import msgspec
 
 from calamari_api.declaration import CREATE, DELETE, UPDATE, WITH_KEY, Operation, Resource
-from calamari_api.formats import PATH, Time
-from calamari_api.inputs import BLANK, EXACT, UNSET, Input, Unset
+from calamari_api.formats import PATH, Time, one_of
+from calamari_api.inputs import BLANK, EXACT, UNSET, Id, Input, InvalidInput, Unset
 from calamari_api.scopes import Scope
+
+_ON_POOL = "pool", "namespace", "data_pool"
+TEMPLATES = {
+    "rbd": _ON_POOL,
+    "rbd_read_only": _ON_POOL,
+    "cephfs": ("fs", "path"),
+    "cephfs_read_only": ("fs", "path"),
+    "read_only": (),
+    "kubernetes_rbd": _ON_POOL,
+    "kubernetes_cephfs": ("fs", "subvolume_group"),
+    "proxmox": _ON_POOL,
+    "openstack_glance": ("pool", "data_pool"),
+    "openstack_cinder": ("pool", "data_pool", "vms_pool", "images_pool"),
+    "openstack_cinder_backup": ("pool", "data_pool"),
+}
+"""The fields of each template. The first is required."""
+TEMPLATE_FIELDS = sorted({field for fields in TEMPLATES.values() for field in fields})
+Caps = dict[str, Annotated[str, BLANK, EXACT]]
+Value = Annotated[Id, EXACT]
 
 
 class CephxSession(msgspec.Struct):
@@ -44,45 +63,56 @@ class CephxUserRow(msgspec.Struct):
 
 class CephxUserCreate(Input):
     name: str
-    """Such as client.backup"""
-    caps: dict[str, Annotated[str, BLANK, EXACT]] | Unset = UNSET
-    """By service: mon, mgr, osd, mds. In place of a template"""
-    template: Annotated[str, EXACT] | Unset = UNSET
-    """rbd, rbd_read_only, cephfs, cephfs_read_only, read_only, kubernetes_rbd, kubernetes_cephfs,
-    proxmox, openstack_glance, openstack_cinder or openstack_cinder_backup"""
-    pool: Annotated[str, EXACT] | Unset = UNSET
-    """For the templates that use RBD: the pool's name"""
-    namespace: Annotated[str, EXACT] | Unset = UNSET
-    """Only this RBD namespace; by default all"""
-    data_pool: Annotated[str, EXACT] | Unset = UNSET
-    """The pool for the images' data, if it is another one"""
-    vms_pool: Annotated[str, EXACT] | Unset = UNSET
-    """For openstack_cinder: Nova's pool"""
-    images_pool: Annotated[str, EXACT] | Unset = UNSET
-    """For openstack_cinder: Glance's pool, read-only"""
-    fs: Annotated[str, EXACT] | Unset = UNSET
-    """For the templates that use CephFS: the file system's name"""
-    path: Annotated[str, EXACT] | Unset = UNSET
-    """Only this directory; by default /"""
-    subvolume_group: Annotated[str, EXACT] | Unset = UNSET
-    """For kubernetes_cephfs; by default csi"""
+    """The name of the user, such as client.backup"""
+    caps: Caps | Unset = UNSET
+    """The cap for each of the services mon, mgr, osd and mds, instead of a template"""
+    template: Annotated[str, one_of(*TEMPLATES)] = ""
+    """Give the user the caps that this kind of client needs"""
+    pool: Value = ""
+    """The name of the pool, for the templates that use RBD"""
+    namespace: Value = ""
+    """Limit the user to this RBD namespace"""
+    data_pool: Value = ""
+    """The pool that holds the data of the images, if that is not `pool`"""
+    vms_pool: Value = ""
+    """Nova's pool, for the template openstack_cinder"""
+    images_pool: Value = ""
+    """Glance's pool, which a user of the template openstack_cinder may read"""
+    fs: Value = ""
+    """The name of the file system, for the templates that use CephFS"""
+    path: Value = ""
+    """Limit the user to this directory of the file system"""
+    subvolume_group: Value = ""
+    """The subvolume group for the template kubernetes_cephfs. The default is csi"""
+
+    def check(self) -> None:
+        if bool(self.template) == (self.caps is not UNSET):
+            raise InvalidInput.of("template", "Give either a template or caps")
+        fields = TEMPLATES.get(self.template, ())
+        if fields and not getattr(self, fields[0]):
+            raise InvalidInput.of(fields[0], f"The template {self.template} needs {fields[0]}")
+        for field in TEMPLATE_FIELDS:
+            if getattr(self, field) and field not in fields:
+                names = [name for name in TEMPLATES if field in TEMPLATES[name]]
+                raise InvalidInput.of(field, f"Only these templates use it: {', '.join(names)}")
 
 
 class CephxUserUpdate(Input):
-    caps: dict[str, Annotated[str, BLANK, EXACT]] | Unset = UNSET
-    """The services to change. An empty string removes a service's cap"""
-    previous_caps: dict[str, Annotated[str, BLANK, EXACT]] | Unset = UNSET
-    """All caps as you read them: 409 (caps_changed) if they differ now"""
+    caps: Caps = {}
+    """The new cap for each service that is to change. An empty string removes the service's cap"""
+    previous_caps: Caps | Unset = UNSET
+    """All caps of the user as you last read them. If they have changed since, the call fails with
+    409 (`caps_changed`)"""
 
 
 class CephxForce(Input):
     force: bool = False
-    """Even if somebody is connected as this user, or that is not known"""
+    """Proceed even if a client is, or may be, connected as this user"""
 
 
 class CephxRotate(CephxForce):
     immediately: bool = False
-    """End the old key now, instead of creating a pending key"""
+    """Replace the key at once, instead of creating a pending key. The old key stops working"""
 
 
 RESOURCE = Resource(

@@ -17,7 +17,7 @@ class EventRow(msgspec.Struct):
 
     id: int
     when: Time | None
-    severity: Annotated[str, one_of("CRITICAL", "ERROR", "WARNING", "RECOVERY", "INFO")]
+    severity: Annotated[str, one_of(*SEVERITIES)]
     message: str
     fsid: str | None
     fqdn: str | None

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import Annotated
 
 import msgspec
@@ -9,8 +10,10 @@ import msgspec
 from calamari_api.common import ConfirmedRemoval, Deletion
 from calamari_api.declaration import CREATE, DELETE, UPDATE, WITH_KEY, Detail, Operation, Resource
 from calamari_api.formats import one_of
-from calamari_api.inputs import UNSET, Id, Input, Unset, at_most
+from calamari_api.inputs import UNSET, Id, Input, InvalidInput, Unset, at_most, between
 from calamari_api.scopes import Scope
+
+MAX_RANKS = 256
 
 
 class FsRank(msgspec.Struct):
@@ -69,23 +72,32 @@ class FilesystemDeletion(Deletion):
 
 
 class FilesystemUpdate(Input):
-    max_mds: Annotated[int, at_most(256)] | Unset = UNSET
+    max_mds: Annotated[int, at_most(MAX_RANKS)] | Unset = UNSET
+    """The number of active MDS daemons. It can be 0 only if it is 0 already"""
     standby_replay: bool | Unset = UNSET
-    standby_count_wanted: Annotated[int, at_most(256)] | Unset = UNSET
+    """Let a standby MDS follow the journal of each rank, so that it can take over sooner"""
+    standby_count_wanted: Annotated[int, at_most(MAX_RANKS)] | Unset = UNSET
 
 
 class FilesystemCreate(FilesystemUpdate, kw_only=True):
     name: Annotated[str, at_most(100)]
-    """Letters, digits and `_ . -`"""
-    metadata_pool: Id | Unset = UNSET
-    """An empty, replicated pool; by default `cephfs.<name>.meta` is created"""
-    data_pool: Id | Unset = UNSET
-    """An empty, replicated pool; by default `cephfs.<name>.data` is created"""
+    """The name of the file system, made of letters, digits and `_ . -`"""
+    max_mds: Annotated[int, between(1, MAX_RANKS)] | Unset = UNSET
+    """The number of active MDS daemons"""
+    metadata_pool: Id = ""
+    """An empty, replicated pool for the metadata. By default `cephfs.<name>.meta` is created"""
+    data_pool: Id = ""
+    """An empty, replicated pool for the data. By default `cephfs.<name>.data` is created"""
+
+    def check(self) -> None:
+        if not re.fullmatch(r"[A-Za-z_][A-Za-z0-9_.-]*", self.name):
+            rule = "Must be up to 100 letters, digits or _ . -, and begin with a letter or _"
+            raise InvalidInput.of("name", rule)
 
 
 class FilesystemRemove(ConfirmedRemoval):
     keep_pools: bool = False
-    """Delete no pool. Their objects stay, but are no longer files"""
+    """Keep the pools of the file system. Their objects can then no longer be read as files"""
 
 
 RESOURCE = Resource(

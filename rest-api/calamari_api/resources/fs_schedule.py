@@ -8,17 +8,42 @@ import msgspec
 
 from calamari_api.declaration import CREATE, DELETE, UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import PATH, Time, one_of
-from calamari_api.inputs import DELETES_DATA, EXACT, UNSET, Input, Name, Unset, at_most
+from calamari_api.inputs import (
+    DELETES_DATA,
+    EXACT,
+    UNSET,
+    Input,
+    InvalidInput,
+    Name,
+    Unset,
+    at_most,
+    between,
+)
 from calamari_api.scopes import Scope
 
 AT_LIMIT, LIMIT_AHEAD, OVERDUE = "snapshot_limit", "limit_ahead", "overdue"
+DAY = 86400
+UNIT_SECONDS = {
+    "minutes": 60,
+    "hours": 3600,
+    "days": DAY,
+    "weeks": 7 * DAY,
+    "months": 30 * DAY,
+    "years": 365 * DAY,
+}
+"""The length of each unit, as Ceph counts it."""
+UNITS = tuple(UNIT_SECONDS)[1:]
+"""The units of new intervals. Ceph has minutes only for its own tests."""
+Every = Annotated[int, between(1, 1000)]
+Unit = Annotated[str, one_of(*UNITS)]
+Kept = Annotated[int, at_most(4096)]
 
 
 class FsInterval(msgspec.Struct):
     """How often a snapshot is made."""
 
     every: int
-    unit: Annotated[str, one_of("minutes", "hours", "days", "weeks", "months", "years")]
+    unit: Annotated[str, one_of(*UNIT_SECONDS)]
     """A month is 30 days, a year 365"""
     start: Time | None
     """It runs then plus any number of intervals; null: not read"""
@@ -78,42 +103,54 @@ class FsScheduleRow(msgspec.Struct):
     """All that count against the directory's limit; null: not counted, which needs an MDS cap"""
 
 
-class _Settings(Input):
-    start: Annotated[str, at_most(40)] | Unset = UNSET
-    """ISO 8601 with a zone; it runs any number of intervals before and after it. By default
-    midnight UTC"""
+class FsScheduleSettings(Input):
+    every: Every | Unset = UNSET
+    """The interval between two snapshots, as a number of `unit`"""
+    unit: Unit | Unset = UNSET
+    """The unit of `every`. A month has 30 days, and a year 365"""
+    start: Annotated[str, at_most(40)] = ""
+    """A time at which a snapshot is due, in ISO 8601 with a time zone. Further ones are due at each
+    interval before and after it. The default is midnight UTC"""
     active: bool | Unset = UNSET
-    """false pauses it"""
-    keep_last: int | Unset = UNSET
-    keep_hourly: int | Unset = UNSET
-    keep_daily: int | Unset = UNSET
-    keep_weekly: int | Unset = UNSET
-    keep_monthly: int | Unset = UNSET
-    keep_yearly: int | Unset = UNSET
+    """Whether the schedule runs. Set it to false to pause the schedule"""
+    keep_last: Kept | Unset = UNSET
+    keep_hourly: Kept | Unset = UNSET
+    keep_daily: Kept | Unset = UNSET
+    keep_weekly: Kept | Unset = UNSET
+    keep_monthly: Kept | Unset = UNSET
+    keep_yearly: Kept | Unset = UNSET
 
 
-class FsScheduleCreate(_Settings, kw_only=True):
-    """Needs either `subvolume`, or `filesystem` and `path`."""
+class FsScheduleCreate(FsScheduleSettings, kw_only=True):
+    """Give either `subvolume`, or `filesystem` and `path`."""
 
-    filesystem: Name | Unset = UNSET
-    path: Annotated[str, at_most(700), EXACT] | Unset = UNSET
-    subvolume: Annotated[str, at_most(700), EXACT] | Unset = UNSET
-    every: int
-    """A snapshot is made every so many units"""
-    unit: Annotated[str, at_most(10)]
-    """hours, days, weeks, months (30 days) or years (365 days)"""
+    filesystem: Name = ""
+    path: Annotated[str, at_most(700), EXACT] = ""
+    subvolume: Annotated[str, at_most(700), EXACT] = ""
+    """The id of the subvolume to make snapshots of, instead of a file system and a path"""
+    every: Every
+    unit: Unit
+
+    def check(self) -> None:
+        name, *rest = self.subvolume.split("/")
+        if not self.subvolume:
+            if not (self.filesystem and self.path):
+                missing = "path" if self.filesystem else "filesystem"
+                raise InvalidInput.of(missing, "Required, unless a subvolume is given")
+        elif self.path or self.filesystem not in ("", name):
+            raise InvalidInput.of(
+                "subvolume", "Give either a subvolume, or a file system and a path"
+            )
+        elif len(rest) != 2 or {"", ".", ".."} & {*rest} or not self.subvolume.isprintable():
+            raise InvalidInput.of("subvolume", "Must be <file system>/<group or _nogroup>/<name>")
 
 
-class FsScheduleUpdate(_Settings):
-    """`every` and `unit` replace all of its intervals; `start` alone moves all of them."""
+class FsScheduleUpdate(FsScheduleSettings):
+    """`every` and `unit` replace all intervals of the schedule; `start` alone moves all of them."""
 
-    every: int | Unset = UNSET
-    """A snapshot is made every so many units"""
-    unit: Annotated[str, at_most(10)] | Unset = UNSET
-    """hours, days, weeks, months (30 days) or years (365 days)"""
     allow_deletion: Annotated[bool, DELETES_DATA] = False
-    """It may keep fewer snapshots or run more often, both of which delete old snapshots earlier.
-    Needs the permission to delete"""
+    """Allow a change that keeps fewer snapshots or makes them more often. Both make Ceph delete old
+    snapshots earlier, so this needs the permission to delete"""
 
 
 RESOURCE = Resource(

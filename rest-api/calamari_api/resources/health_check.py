@@ -13,6 +13,7 @@ from calamari_api.inputs import (
     TEN_YEARS,
     UNSET,
     Input,
+    InvalidInput,
     Seconds,
     Unset,
     at_most,
@@ -85,20 +86,26 @@ class ExplanationRow(msgspec.Struct):
 
 
 class MuteInput(Input):
-    ttl: Annotated[Seconds, between(1, TEN_YEARS)] | Unset | None = UNSET
-    """Seconds until the mute expires; null: never"""
+    ttl: Annotated[Seconds, between(1, TEN_YEARS)] | None = None
+    """The number of seconds until the mute expires. By default it never does"""
     sticky: bool = False
     """Keep the mute when the check clears or gets worse"""
-    reason: Annotated[str, at_most(1000), BLANK] | Unset = UNSET
+    reason: Annotated[str, at_most(1000), BLANK] = ""
+    """The reason for the mute, which is shown with the check"""
 
 
 class HealthCheckCreate(MuteInput, kw_only=True):
     id: Annotated[str, matching(CODE)]
-    """Code of the check to mute"""
+    """The code of the check to mute, such as OSD_DOWN"""
 
 
 class HealthCheckUpdate(MuteInput):
     muted: bool | Unset = UNSET
+    """Set this to true to mute the check, or to false to unmute it. It is required"""
+
+    def check(self) -> None:
+        if self.muted is UNSET:
+            raise InvalidInput.of("muted", "Required during PATCH")
 
 
 class UnmuteInput(Input):

@@ -8,10 +8,11 @@ import msgspec
 
 from calamari_api.declaration import CREATE, DELETE, UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import PATH, one_of
-from calamari_api.inputs import EXACT, UNSET, Input, Unset
+from calamari_api.inputs import EXACT, UNSET, Input, InvalidInput, Unset, at_most
 from calamari_api.scopes import Scope
 
 SQUASH = ("none", "root", "root_id", "all")
+Text = Annotated[str, at_most(1000), EXACT]
 
 
 class NfsRule(msgspec.Struct):
@@ -69,28 +70,37 @@ class NfsExportRow(msgspec.Struct):
 
 class NfsAccess(Input):
     read_only: bool | Unset = UNSET
+    """Allow clients only to read"""
     squash: Annotated[str, one_of(*SQUASH)] | Unset = UNSET
     clients: list[str] | Unset = UNSET
 
 
 class NfsExportCreate(NfsAccess, kw_only=True):
-    nfs_cluster: Annotated[str, EXACT] | Unset = UNSET
-    """Not needed if there is only one"""
-    pseudo_path: Annotated[str, EXACT]
-    filesystem: Annotated[str, EXACT] | Unset = UNSET
+    nfs_cluster: Annotated[str, EXACT] = ""
+    """The NFS cluster that serves the export. It can be left out if there is only one"""
+    pseudo_path: Text
+    filesystem: Text = ""
     """Export a directory of this file system"""
-    path: Annotated[str, EXACT] | Unset = UNSET
-    """That directory, which must exist; by default /"""
-    subvolume: Annotated[str, EXACT] | Unset = UNSET
-    """Or export this subvolume: its id, such as shared/_nogroup/projects"""
-    bucket: Annotated[str, EXACT] | Unset = UNSET
-    """Or export this bucket, with the first S3 key of its owner"""
+    path: Text = ""
+    """The directory of `filesystem` to export, which must exist. The default is /"""
+    subvolume: Text = ""
+    """Export the subvolume with this id, such as shared/_nogroup/projects"""
+    bucket: Text = ""
+    """Export this bucket. The gateways use the first S3 key of its owner"""
+
+    def check(self) -> None:
+        sources = [it for it in ("filesystem", "subvolume", "bucket") if getattr(self, it)]
+        if len(sources) != 1:
+            field = sources[-1] if sources else "filesystem"
+            raise InvalidInput.of(field, "Give exactly one of filesystem, subvolume and bucket")
+        if self.path and not self.filesystem:
+            raise InvalidInput.of("path", "Only the export of a file system has a path")
 
 
 class NfsExportUpdate(NfsAccess):
     custom_rules: bool | Unset = UNSET
-    """false replaces custom rules, as other `clients` do; both need `read_only`, `squash` and
-    `clients`"""
+    """Set this to false to replace the export's custom rules. A change of `clients` replaces them
+    too. In both cases, give all of `read_only`, `squash` and `clients`"""
 
 
 RESOURCE = Resource(

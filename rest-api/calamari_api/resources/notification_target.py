@@ -6,7 +6,6 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.common import ALERT_SEVERITIES
 from calamari_api.declaration import CREATE, DELETE, NEVER, UPDATE, Operation, Resource
 from calamari_api.formats import FSID, Time, one_of
 from calamari_api.inputs import (
@@ -23,11 +22,12 @@ from calamari_api.inputs import (
     between,
     matching,
 )
+from calamari_api.resources.alert_rule import AlertSeverity
 from calamari_api.scopes import Scope
 
-FORMATS = ("json", "teams", "google_chat", "discord")
-KINDS = ("email", "webhook")
-SECURITY = ("starttls", "tls", "none")
+Format = Annotated[str, one_of("json", "teams", "google_chat", "discord")]
+TargetKind = Annotated[str, one_of("email", "webhook")]
+Security = Annotated[str, one_of("starttls", "tls", "none")]
 
 
 class NotificationTargetRow(msgspec.Struct):
@@ -35,29 +35,35 @@ class NotificationTargetRow(msgspec.Struct):
 
     id: int
     name: str
-    kind: Annotated[str, one_of("email", "webhook")]
+    kind: TargetKind
+    """Whether notifications are sent by email or to a webhook"""
     enabled: bool
-    severity: Annotated[str, one_of("CRITICAL", "ERROR", "WARNING", "INFO")]
-    """Lowest severity that is sent; recoveries of such events are sent too"""
+    """Whether notifications are sent to this target"""
+    severity: AlertSeverity
+    """The lowest severity that is sent, WARNING by default. Recoveries are sent too"""
     lasting: int
-    """Seconds that a problem, or its recovery, must last before it is sent"""
+    """The number of seconds that a problem, or its recovery, must last before it is sent"""
     clusters: list[str]
-    """fsids; empty: all. Host events belong to no cluster and are always sent"""
+    """The fsids of the clusters whose events are sent; an empty list means all. Events of hosts
+    belong to no cluster and are always sent"""
     host: str | None
-    """email: the SMTP server"""
+    """The SMTP server of an email target"""
     port: int | None
-    security: Annotated[str, one_of("starttls", "tls", "none")] | None
+    security: Security | None
     username: str | None
+    """The user name for the SMTP server"""
     sender: str | None
+    """The email address that notifications come from"""
     recipients: list[str]
+    """The email addresses that notifications go to"""
     address: str | None
-    """webhook: the URL without its secret path"""
-    format: Annotated[str, one_of("json", "teams", "google_chat", "discord")] | None
-    """webhook: the body's format; `json` is Calamari's, the others are those of chat services"""
+    """The URL of a webhook, without its secret path"""
+    format: Format | None
+    """The format of a webhook's body: `json` is Calamari's, the others are for chat services"""
     calamari_url: str | None
-    """Calamari's URL for links in messages"""
+    """Calamari's URL, for the links in messages"""
     has_secret: bool
-    """An SMTP password or a webhook signing secret is set"""
+    """Whether an SMTP password or a signing secret is set"""
     last_sent: Time | None
     """Time of the last successful delivery"""
     failing_since: Time | None
@@ -72,32 +78,32 @@ class NotificationTargetUpdate(Input):
 
     name: Annotated[str, at_most(100)] | Unset = UNSET
     enabled: bool | Unset = UNSET
-    severity: Annotated[str, one_of(*ALERT_SEVERITIES)] | Unset = UNSET
+    severity: AlertSeverity | Unset = UNSET
     lasting: Annotated[Seconds, at_most(86400)] | Unset = UNSET
-    """Seconds for which a problem must persist before it is notified; 0 by default"""
     clusters: Annotated[list[Annotated[str, matching(FSID)]], at_most(1000)] | Unset = UNSET
     host: Annotated[str, matching(r"[A-Za-z0-9.:_-]{1,255}")] | Unset = UNSET
     port: Annotated[int, between(1, 65535)] | Unset = UNSET
-    """By default 587 with starttls, 465 with tls, otherwise 25"""
-    security: Annotated[str, one_of(*SECURITY)] | Unset = UNSET
-    """starttls by default"""
+    """The port of the SMTP server. The default is 587 with starttls, 465 with tls, otherwise 25"""
+    security: Security | Unset = UNSET
+    """The encryption of the connection to the SMTP server. The default is starttls"""
     username: Annotated[Name, BLANK] | Unset = UNSET
     password: Annotated[str, at_most(1000), BLANK, EXACT, SECRET] | Unset = UNSET
+    """The password for the SMTP server"""
     sender: Email | Unset = UNSET
     recipients: Annotated[list[Email], between(1, 100)] | Unset = UNSET
     webhook_url: Annotated[str, at_most(2000), SECRET] | Unset = UNSET
-    """Receives each notification as JSON"""
-    format: Annotated[str, one_of(*FORMATS)] | Unset = UNSET
-    """Payload format of the webhook; by default inferred from its URL"""
+    """The URL to which each notification is posted as JSON"""
+    format: Format | Unset = UNSET
+    """The format of the webhook's body. By default it is inferred from the URL"""
     calamari_url: Annotated[str, at_most(500), BLANK] | Unset = UNSET
-    """Base URL of links in notifications; by default the one used for this API call"""
+    """The base URL of the links in notifications. The default is the URL of this API call"""
     webhook_secret: Annotated[str, at_most(1000), BLANK, EXACT, SECRET] | Unset = UNSET
-    """Signing secret: X-Calamari-Signature carries the body's HMAC-SHA256"""
+    """The key for the HMAC-SHA256 of the body, which is sent in X-Calamari-Signature"""
 
 
 class NotificationTargetCreate(NotificationTargetUpdate, kw_only=True):
     name: Annotated[str, at_most(100)]
-    kind: Annotated[str, one_of(*KINDS)]
+    kind: TargetKind
 
 
 RESOURCE = Resource(

@@ -10,9 +10,11 @@ import msgspec
 import pytest
 import whisper
 
+from calamari_api.resources.alert_rule import SCOPES
 from cthulhu.base.clock import now
 from cthulhu.errors import Conflict, Invalid
 from cthulhu.monitoring.alerts import mutes, watch
+from cthulhu.monitoring.alerts.measures import MEASURE
 
 from .rpc_calls import Service, messages
 from .world import FSID, osd_map
@@ -173,3 +175,7 @@ def test_rules_that_cannot_be_are_refused(service: Service) -> None:
     create(service)
     with pytest.raises(Conflict):
         create(service)
+
+
+def test_the_declared_scopes_are_those_that_have_a_measure() -> None:
+    assert sorted(SCOPES) == sorted({scope for scope, _ in MEASURE})

@@ -19,6 +19,8 @@ from cthulhu.storage.cephx.changes import CephxUserRequestFactory
 from cthulhu.storage.cephx.protection import protection_of
 from cthulhu.storage.used_by import finders
 
+from .checked_factory import Checked
+
 USER = agent.without_keys({"entity": "client.a", "key": new_secret(), "caps": {"mon": "allow r"}})
 
 
@@ -50,6 +52,10 @@ class View:
         return {"results": [{minion_id: self.sessions[minion_id]}]}
 
 
+def factory_of(view):
+    return Checked("cephx_user", CephxUserRequestFactory(view))
+
+
 def refusal(change, *arguments):
     with pytest.raises(CalamariError) as raised:
         change(*arguments)
@@ -60,7 +66,7 @@ def refusal(change, *arguments):
     ("body", "field"),
     [
         ({"name": "b", "template": "read_only"}, "name"),
-        ({"name": "client.b\n", "template": "read_only"}, "name"),
+        ({"name": "client.b\nc", "template": "read_only"}, "name"),
         ({"name": "client.rgw.b", "template": "read_only"}, "name"),
         ({}, "template"),
         ({"template": ["rbd"]}, "template"),
@@ -84,7 +90,7 @@ def refusal(change, *arguments):
     ],
 )
 def test_a_bad_name_or_cap_is_refused_with_its_field(body, field):
-    create = CephxUserRequestFactory(View()).create
+    create = factory_of(View()).create
     assert refusal(create, {"name": "client.b"} | body) == ("invalid", field)
 
 
@@ -107,7 +113,7 @@ def test_a_bad_name_or_cap_is_refused_with_its_field(body, field):
     ],
 )
 def test_a_user_gets_the_caps_that_were_asked_for(body, service, cap):
-    plan = CephxUserRequestFactory(View()).create({"name": "client.b"} | body)
+    plan = factory_of(View()).create({"name": "client.b"} | body)
     assert plan.commands[0][1]["caps"][service] == cap
 
 
@@ -115,18 +121,18 @@ def test_a_user_gets_the_caps_that_were_asked_for(body, service, cap):
     "answering", [{"a": []}, {"a": [], "b": [{"entity": "client.a", "address": "10.0.0.5:0/1"}]}]
 )
 def test_a_user_that_is_or_may_be_in_use_is_deleted_or_rotated_only_with_force(answering):
-    factory = CephxUserRequestFactory(View(**answering))
+    factory = factory_of(View(**answering))
     assert refusal(factory.delete, "client.a") == ("in_use", "force")
     assert refusal(factory.apply, "client.a", "rotate", {"immediately": True})[0] == "in_use"
     assert factory.apply("client.a", "remove", {"force": True})
-    assert CephxUserRequestFactory(View(a=[], b=[])).delete("client.a")
+    assert factory_of(View(a=[], b=[])).delete("client.a")
 
 
 @pytest.mark.parametrize("registered", [{}, {"cephx_user": []}])
 def test_a_guard_refuses_while_no_finder_is_registered(monkeypatch, registered):
     monkeypatch.setattr(dependents, "FINDERS", registered)
     view = View(a=[], b=[])
-    assert refusal(CephxUserRequestFactory(view).delete, "client.a") == ("in_use", "force")
+    assert refusal(factory_of(view).delete, "client.a") == ("in_use", "force")
     assert dependents.damaged(view, "filesystem", "fs").names() is None
 
 
@@ -144,19 +150,19 @@ def test_the_users_of_addresses_leave_out_a_host_that_does_not_answer():
 
 
 def test_a_rotation_causes_no_outage_unless_that_was_asked_for():
-    rotate = CephxUserRequestFactory(View(a=[], b=[])).apply
+    rotate = factory_of(View(a=[], b=[])).apply
     assert refusal(rotate, "client.a", "rotate", {"force": True}) == ("conflict", "immediately")
 
 
 def test_the_removal_of_a_cap_is_not_taken_for_done_while_the_cap_is_there():
     change = {"caps": {"mon": "", "osd": "allow r"}}
-    (proof,) = CephxUserRequestFactory(View()).update("client.a", change).asks
+    (proof,) = factory_of(View()).update("client.a", change).asks
     assert not proof.holds({"users": [USER | {"caps": USER["caps"] | {"osd": "allow r"}}]})
     assert proof.holds({"users": [USER | {"caps": USER["caps"] | change["caps"]}]})
 
 
 def test_the_user_of_the_agent_is_protected_under_any_name():
-    assert refusal(CephxUserRequestFactory(View()).delete, "client.own")[0] == "protected"
+    assert refusal(factory_of(View()).delete, "client.own")[0] == "protected"
 
 
 def test_server_and_host_protect_the_same_users():
@@ -180,7 +186,7 @@ def test_rooks_own_users_are_protected(name):
 
 def test_a_plan_names_what_the_user_gains_and_a_pool_that_does_not_exist():
     cap = 'profile rbd pool=rdb, allow r pool="a,b"'
-    plan = CephxUserRequestFactory(View()).update("client.a", {"caps": {"osd": cap}})
+    plan = factory_of(View()).update("client.a", {"caps": {"osd": cap}})
     assert [each.message for each in plan.opens] == [f"client.a gains osd '{cap}'"]
     assert [each.message for each in plan.warnings] == ["There is no pool rdb"]
 

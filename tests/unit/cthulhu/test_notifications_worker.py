@@ -9,6 +9,8 @@ from typing import Any
 import msgspec
 import pytest
 
+from calamari_api.resources.notification_target import NotificationTargetCreate
+from calamari_api.validation import decoded
 from cthulhu.events.event import Severity
 from cthulhu.monitoring.notifications import worker as module
 from cthulhu.monitoring.notifications.incidents import MAX_DELAY, PEERING, QUIET
@@ -40,7 +42,7 @@ class Told:
         notifier = Notifier(store)
         url = f"{web.url}/hook"
         given = {"name": "chat", "kind": "webhook", "webhook_url": url, "enabled": False}
-        self.target: Target = notifier.create(given | attributes)
+        self.target: Target = notifier.create(decoded(NotificationTargetCreate, given | attributes))
         self.now = START
         self.worker = DeliveryWorker(store, self.target, lambda: self.now)
 

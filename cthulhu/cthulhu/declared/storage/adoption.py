@@ -13,7 +13,7 @@ from ...storage.cephfs import filesystems
 from ...storage.cephx import caps
 from ...storage.cephx import users as cephx_users
 from ...storage.cephx.protection import protection_of
-from ...storage.nfs import exports
+from ...storage.nfs.rows import current_exports
 from ...storage.s3 import buckets, users
 from ...storage.subvolumes import access, inventory
 from ...storage.subvolumes.names import NO_GROUP
@@ -137,7 +137,7 @@ def _buckets(view: ClusterView) -> Entries:
 
 
 def _exports(view: ClusterView) -> Entries:
-    for row in exports.current(view):
+    for row in current_exports(view):
         source = ("subvolume",) if row.subvolume else ("filesystem", "path", "bucket")
         rules = () if row.custom_rules else ("read_only", "squash", "clients")
         yield _of(row, "nfs_cluster", "pseudo_path", *source, *rules)

@@ -21,10 +21,11 @@ from ...storage.cephfs import filesystems
 from ...storage.cephx import caps
 from ...storage.cephx import users as cephx_users
 from ...storage.cephx.changes import CephxUserRequestFactory
-from ...storage.nfs import exports, exposure
+from ...storage.nfs import exposure
 from ...storage.nfs import inventory as nfs
 from ...storage.nfs import values as nfs_values
-from ...storage.nfs.changes import access_in, rules_around
+from ...storage.nfs.changes import NfsExportRequestFactory, rules_around
+from ...storage.nfs.rows import current_exports
 from ...storage.s3 import buckets, documents, gateways, users
 from ...storage.s3.bucket_changes import BucketRequestFactory
 from ...storage.s3.user_changes import S3UserRequestFactory
@@ -288,12 +289,12 @@ class Buckets(InGateway):
 
 
 class Exports(Kind):
-    name, resource, factory = names.EXPORT, "nfs_export", exports.NfsExportRequestFactory
+    name, resource, factory = names.EXPORT, "nfs_export", NfsExportRequestFactory
     fixed = ("filesystem", "path", "subvolume", "bucket")
     disruptive = together = nfs_values.ACCESS_FIELDS
 
     def read(self, view: ClusterView, ids: Collection[str]) -> Reading:
-        rows = exports.current(view)
+        rows = current_exports(view)
         return {names.export_id(row.nfs_cluster, row.pseudo_path): _found(row) for row in rows}
 
     def waits_for(self, view: ClusterView, entry: Entry) -> str:
@@ -306,7 +307,8 @@ class Exports(Kind):
         return bool(declared == held)
 
     def check(self, entry: Entry, found: Found | None) -> None:
-        nfs_values.access(access_in(found.settings if found else {}), entry.settings)
+        held = found.settings["clients"] if found else []
+        nfs_values.clients(entry.settings.get("clients", held), held)
 
     def impact_of(self, changed: Mapping[str, Any], found: Found | None) -> tuple[str, list[str]]:
         if found and found.settings["filesystem"]:  # for a bucket, Ceph restarts the gateways

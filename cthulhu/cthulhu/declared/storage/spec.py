@@ -12,15 +12,16 @@ from typing import Annotated, Any, ClassVar
 
 import msgspec
 
+from calamari_api.resources.cephx_user import TEMPLATE_FIELDS
 from calamari_client import sizes
 
 from ...base.redaction import CEPHX_KEY, names_a_secret
 from ...orchestrator.specs.errors import SpecInvalid
 from ...orchestrator.specs.record import Record, named
+from ...requests.factory import input_of
 from ...storage.cephx import caps, templates
 from ...storage.cephx.protection import protection_of
 from ...storage.nfs import values as nfs_values
-from ...storage.nfs.inventory import Access
 from ...storage.s3 import documents
 from ...storage.s3.bucket_changes import id_of_new
 from ...storage.s3.user_changes import checked_uid
@@ -182,8 +183,6 @@ class Export(Declared, kw_only=True):
             source["path"] = nfs_values.path(self.path or "/", "path")
         path = nfs_values.path(self.pseudo_path, "pseudo_path")
         given = self._given(*nfs_values.ACCESS_FIELDS)
-        # Which clients are valid depends on those that it has, so the plan checks them
-        nfs_values.access(Access(clients=self.clients or []), given)
         place = {"nfs_cluster": self.nfs_cluster, "pseudo_path": path}
         yield Entry(EXPORT, export_id(self.nfs_cluster, path), place, source | given, needs)
 
@@ -248,17 +247,19 @@ class CephxUser(Declared, kw_only=True):
 
     def entries(self) -> Iterator[Entry]:
         _check_cephx_name(self.name, "name")
-        values = self._given(*sorted(templates.FIELDS))
+        values = self._given(*TEMPLATE_FIELDS)
         require(
             self.template if self.caps is None else not (self.template or values),
             "template",
             "A cephx user has either `caps` or a `template`",
             "Give one of them",
         )
-        wanted = self.caps if self.template is None else templates.plain_caps(self.template, values)
         needs = [key_of(POOL, pool) for field, pool in values.items() if field.endswith("pool")]
         needs += [key_of(FILESYSTEM, self.fs)] if self.fs else []
         creation = self._given("name", "template") | values
+        wanted = self.caps or {}
+        if self.template:
+            wanted = templates.plain_caps(input_of("cephx_user", "POST", "", creation, exact=True))
         yield Entry(CEPHX_USER, self.name, creation, {"caps": caps.merged({}, wanted)}, (*needs,))
 
 

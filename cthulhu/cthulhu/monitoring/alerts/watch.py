@@ -6,10 +6,13 @@ import logging
 import time
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
-from typing import Any
 
 import gevent
+import msgspec
 from gevent.threadpool import ThreadPool
+
+from calamari_api.inputs import UNSET
+from calamari_api.resources.alert_rule import AlertRuleCreate, AlertRuleUpdate
 
 from ...base.clock import now
 from ...base.hooks import Hooks
@@ -90,21 +93,24 @@ class AlertWatch:
     def firing(self) -> list[Alert]:
         return sorted(self._evaluator.firing.values(), key=lambda alert: alert.since, reverse=True)
 
-    def create(self, values: dict[str, Any]) -> Rule:
+    def create(self, new: AlertRuleCreate) -> Rule:
         """Raises Invalid (unknown measure, unreachable threshold), Conflict (name in use)."""
-        if (values["scope"], values["measure"]) not in MEASURE:
-            known = ", ".join(name for scope, name in MEASURE if scope == values["scope"])
-            raise Invalid(f"Measures of {values['scope']}: {known}", field="measure")
+        if (new.scope, new.measure) not in MEASURE:
+            known = ", ".join(name for scope, name in MEASURE if scope == new.scope)
+            raise Invalid(f"Measures of {new.scope}: {known}", field="measure")
+        values = msgspec.structs.asdict(new) | {"severity": int(Severity[new.severity])}
         rule = Rule(id=0, **values)
         _check_threshold(rule)
         number = self._store.run_unique(NAME_IN_USE, table.create_rule, values)
         rule = self._rules[number] = replace(rule, id=number)
         return rule
 
-    def update(self, identifier: str, values: dict[str, Any]) -> Rule:
+    def update(self, identifier: str, change: AlertRuleUpdate) -> Rule:
         """Firing alerts stay until the next evaluation. Raises Invalid, Conflict."""
-        rule = replace(self.rule(identifier), **values)
-        if values.keys() & {"condition", "threshold"}:
+        rule = replace(self.rule(identifier), **change.given())
+        if change.severity:
+            rule = replace(rule, severity=int(Severity[change.severity]))
+        if change.condition or change.threshold is not UNSET:
             _check_threshold(rule)
         self._store.run_unique(NAME_IN_USE, table.save_rule, rule)
         self._rules[rule.id] = rule

@@ -6,6 +6,9 @@ from dataclasses import dataclass
 from typing import Any, Final
 from urllib.parse import urlsplit
 
+from calamari_api.inputs import UNSET
+from calamari_api.resources.notification_target import NotificationTargetUpdate
+
 from ...errors import Invalid
 from .chat import format_of
 
@@ -36,36 +39,35 @@ class Settings:
     secrets: dict[str, str]
 
 
-def validated(kind: str, known: Settings, attributes: dict[str, Any]) -> Settings:
-    """`known` with `attributes` applied. Raises Invalid."""
+def validated(kind: str, known: Settings, given: NotificationTargetUpdate) -> Settings:
+    """`known` with the given fields replaced. Raises Invalid."""
+    fields = given.given()
     allowed = {*SETTINGS[kind], *SECRETS[kind]} - {"address"}
     others = {name for each in (SETTINGS, SECRETS) for names in each.values() for name in names}
-    foreign = sorted(attributes.keys() & (others - allowed))
+    foreign = sorted(fields.keys() & (others - allowed))
     if foreign:
         raise Invalid.fields(
             {name: [f"Not allowed for a target of kind {kind}"] for name in foreign}
         )
     public = SETTINGS[kind] | known.public
-    public |= {name: attributes[name] for name in allowed & attributes.keys() & public.keys()}
-    secrets = known.secrets | {
-        name: attributes[name] or "" for name in SECRETS[kind] if name in attributes
-    }
+    public |= {name: fields[name] for name in fields.keys() & public.keys()}
+    secrets = known.secrets | {name: fields[name] for name in SECRETS[kind] if name in fields}
     found = Settings(public, {name: value for name, value in secrets.items() if value})
     if known.public and found.secrets != known.secrets:
         found.public[SECRET_CHANGES] = known.public.get(SECRET_CHANGES, 0) + 1
     if kind == "email":
-        _check_mail(found, known, attributes)
+        _check_mail(found, known, given)
     else:
         url = found.secrets.get("webhook_url", "")
         found.public["address"] = f"{_origin(url, 'webhook_url')}/…"
-        if "webhook_url" in attributes and "format" not in attributes:
+        if given.webhook_url and not given.format:
             found.public["format"] = format_of(url)
-    if attributes.get("calamari_url"):
-        _origin(attributes["calamari_url"], "calamari_url")
+    if given.calamari_url:
+        _origin(given.calamari_url, "calamari_url")
     return found
 
 
-def _check_mail(new: Settings, known: Settings, attributes: dict[str, Any]) -> None:
+def _check_mail(new: Settings, known: Settings, given: NotificationTargetUpdate) -> None:
     public = new.public
     missing = [name for name in ("host", "sender", "recipients") if not public[name]]
     if missing:
@@ -77,7 +79,7 @@ def _check_mail(new: Settings, known: Settings, attributes: dict[str, Any]) -> N
     server_changed = known.public and any(
         public[name] != known.public[name] for name in ("host", "port", "security")
     )
-    if server_changed and "password" in new.secrets and "password" not in attributes:
+    if server_changed and "password" in new.secrets and given.password is UNSET:
         # Otherwise anyone who may edit a target could send the password to their own server.
         raise Invalid("Give the password again for another server", field="password")
 

@@ -9,6 +9,12 @@ from uuid import uuid4
 
 from gevent.lock import RLock
 
+from calamari_api.inputs import UNSET
+from calamari_api.resources.notification_target import (
+    NotificationTargetCreate,
+    NotificationTargetUpdate,
+)
+
 from ...base.hooks import Hooks
 from ...errors import NotDelivered, NotFound
 from ...events.event import Severity
@@ -21,7 +27,7 @@ from .message import test_message
 from .worker import DeliveryWorker
 
 NAME_IN_USE = "A target with that name already exists"
-DEFAULTS: dict[str, Any] = {"enabled": True, "severity": "WARNING", "lasting": 0, "clusters": []}
+DEFAULTS = {"enabled": True, "severity": int(Severity.WARNING), "lasting": 0, "clusters": []}
 
 
 class Notifier:
@@ -52,27 +58,24 @@ class Notifier:
     def get(self, identifier: str) -> Target:
         return self._worker(identifier).target
 
-    def create(self, attributes: dict[str, Any]) -> Target:
+    def create(self, new: NotificationTargetCreate) -> Target:
         """Raises Invalid, Conflict (name in use)."""
-        kind = attributes["kind"]
-        settings = validated(kind, Settings({}, {}), attributes)
-        values = _common(DEFAULTS | attributes) | _columns(settings)
-        target = self._store.run_unique(
-            NAME_IN_USE, table.create, values | {"kind": kind, "series": uuid4().hex}
-        )
+        values = DEFAULTS | _columns(new, validated(new.kind, Settings({}, {}), new))
+        values |= {"kind": new.kind, "series": uuid4().hex}
+        target = self._store.run_unique(NAME_IN_USE, table.create, values)
         self._add(target)
         return target
 
-    def update(self, identifier: str, attributes: dict[str, Any]) -> Target:
+    def update(self, identifier: str, change: NotificationTargetUpdate) -> Target:
         """Queued events are sent at once with the new settings. Raises Invalid, Conflict,
         NotFound."""
         with self._lock:
             worker = self._worker(identifier)
             known = worker.target
-            settings = validated(known.kind, Settings(known.settings, known.secrets), attributes)
+            settings = validated(known.kind, Settings(known.settings, known.secrets), change)
             worker.stop()
             try:
-                changed = self._changed(known, _common(attributes) | _columns(settings))
+                changed = self._changed(known, _columns(change, settings))
                 self._store.run_unique(NAME_IN_USE, table.save, changed, (*SETTINGS, *PROGRESS))
                 self._workers[known.id] = DeliveryWorker(self._store, changed)
             finally:
@@ -120,16 +123,10 @@ class Notifier:
             worker.start()
 
 
-def _common(attributes: dict[str, Any]) -> dict[str, Any]:
-    values: dict[str, Any] = {
-        name: attributes[name] for name in ("name", "enabled", "lasting") if name in attributes
-    }
-    if "clusters" in attributes:
-        values["clusters"] = sorted(set(attributes["clusters"]))
-    if "severity" in attributes:
-        values["severity"] = int(Severity[attributes["severity"]])
-    return values
-
-
-def _columns(settings: Settings) -> dict[str, Any]:
-    return {"settings": settings.public, "secrets": settings.secrets}
+def _columns(given: NotificationTargetUpdate, settings: Settings) -> dict[str, Any]:
+    values = {name: value for name, value in given.given().items() if name in SETTINGS}
+    if given.clusters is not UNSET:
+        values["clusters"] = sorted(set(given.clusters))
+    if given.severity:
+        values["severity"] = int(Severity[given.severity])
+    return values | {"settings": settings.public, "secrets": settings.secrets}

@@ -7,7 +7,7 @@ from typing import Any
 
 import msgspec
 
-from calamari_api.resources.fs_directory import FsDirectoryRow
+from calamari_api.resources.fs_directory import FsDirectoryRow, FsDirectoryUpdate
 from calamari_api.resources.preview import Warned
 
 from ...base.clock import from_epoch, iso
@@ -19,7 +19,6 @@ from ...errors import CommandRefused, Conflict, Invalid, NotFound
 from ...requests.factory import RequestFactory
 from ...requests.plan import Command, Plan
 from . import paths, ranks
-from .inputs import whole
 from .kinds import FilesystemChange
 
 MAX_AGE = 5.0
@@ -69,13 +68,9 @@ def _row(filesystem: str, facts: dict[str, Any]) -> FsDirectoryRow:
 
 
 class FsDirectoryRequestFactory(RequestFactory):
-    def update(self, identifier: str, attributes: dict[str, Any]) -> Plan | None:
+    def update(self, identifier: str, change: FsDirectoryUpdate) -> Plan | None:
         name, path = paths.split(identifier)
-        wanted = {
-            field: whole(attributes, field, 0, 2**63 - 1) or 0
-            for field in _ATTRIBUTES
-            if field in attributes
-        }
+        wanted = {field: value or 0 for field, value in change.given().items()}
         ranks.require_serving(ranks.named(ranks.mirrored(self.view), name))
         found = ask(self.view, "browse", filesystem=name, path=path, alone=True)
         row = _row(name, found["directory"])
@@ -90,7 +85,7 @@ class FsDirectoryRequestFactory(RequestFactory):
         return Plan(
             kind=FilesystemChange.name,
             headline=f"Changing the quotas of {path} in the file system {name}",
-            commands=[_setting(row, *change) for change in changes.items()],
+            commands=[_setting(row, *each) for each in changes.items()],
             warnings=[
                 Warned(field, "It holds more already, so clients cannot write")
                 for field, value in changes.items()

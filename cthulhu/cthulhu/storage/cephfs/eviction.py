@@ -5,9 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from typing import Any
-
+from calamari_api.resources import fs_client as api
 from calamari_api.resources.fs_client import FsClientRow
 
 from ...cluster.view import ClusterView
@@ -18,7 +16,6 @@ from ...requests.plan import Command, Plan
 from ...requests.user_request import UserRequest
 from . import clients, ranks
 
-COMMANDS = ("evict",)
 PATIENCE = 90.0
 
 
@@ -40,7 +37,9 @@ def command_for(row: FsClientRow) -> Command:
 
 
 class FsClientRequestFactory(RequestFactory):
-    def apply(self, identifier: str, command: str, arguments: dict[str, Any]) -> Plan:
+    commands = api.RESOURCE.commands
+
+    def evict(self, identifier: str) -> Plan:
         row = find(clients.fetch(self.view), identifier)
         return Plan(
             kind=Evicting.name,
@@ -48,9 +47,6 @@ class FsClientRequestFactory(RequestFactory):
             commands=[command_for(row)],
             note={"filesystem": row.filesystem, "client": row.id},
         )
-
-    def valid_commands(self, identifiers: Iterable[str]) -> dict[str, list[str]]:
-        return {identifier: list(COMMANDS) for identifier in identifiers}
 
 
 class Evicting(OsdMapModifying):

@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterable
 from typing import Any
 
 from calamari_agent.protocol.checks import FILESYSTEM
-from calamari_api.resources.filesystem import FilesystemRow
+from calamari_api.resources import filesystem as api
+from calamari_api.resources.filesystem import (
+    FilesystemCreate,
+    FilesystemRemove,
+    FilesystemRow,
+    FilesystemUpdate,
+)
 from calamari_api.resources.preview import Warned
 
 from ...cluster.maps import FileSystem, MdsMap
@@ -17,12 +21,8 @@ from ...requests.factory import RequestFactory
 from ...requests.plan import Command, Plan
 from ..confirmation import require_confirmed
 from . import pools, ranks, removal
-from .inputs import whole
 from .kinds import NO_MDS, Creating, MapChange
 
-COMMANDS = ("remove",)
-MAX_RANKS = 256
-_NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_.-]{0,99}")
 _SETTINGS = {
     "max_mds": "max_mds",
     "standby_replay": "allow_standby_replay",
@@ -54,15 +54,11 @@ def _row(view: ClusterView, mds_map: MdsMap, system: FileSystem) -> FilesystemRo
 
 
 class FilesystemRequestFactory(RequestFactory):
-    def create(self, attributes: dict[str, Any]) -> Plan:
-        """Not by `fs volume create`, which deploys daemons if there is an orchestrator."""
-        name = attributes.get("name")
-        if not isinstance(name, str) or not _NAME.fullmatch(name):
-            raise Invalid(
-                "Must be up to 100 letters, digits or _ . -, and begin with a letter or _",
-                field="name",
-            )
-        mds_map = ranks.live(self.view)
+    commands = api.RESOURCE.commands
+
+    def create(self, new: FilesystemCreate) -> Plan:
+        """This avoids `fs volume create`, which deploys daemons if there is an orchestrator."""
+        name, mds_map = new.name, ranks.live(self.view)
         if name in ranks.by_name(mds_map):
             raise Conflict(f"The file system {name} exists already", field="name")
         if mds_map.filesystems and not mds_map.feature_flags.get("enable_multiple", True):
@@ -70,29 +66,28 @@ class FilesystemRequestFactory(RequestFactory):
                 "This cluster allows only one file system. To allow more: "
                 "`ceph fs flag set enable_multiple true`"
             )
-        (metadata, data), creations = pools.for_new(self.view, mds_map, name, attributes)
+        (metadata, data), creations = pools.for_new(self.view, mds_map, new)
         return Plan(
             kind=Creating.name,
             headline=f"Creating the file system {name}",
             commands=[
                 *creations,
                 ("fs new", {"fs_name": name, "metadata": metadata, "data": data}),
-                *_setting(name, _settings_in(attributes)),
+                *_setting(name, new.given()),
             ],
             about=["filesystem", name],
             note={"filesystem": name},
             warnings=[] if mds_map.standbys else [Warned("name", NO_MDS.format(name=name))],
         )
 
-    def update(self, name: str, attributes: dict[str, Any]) -> Plan | None:
+    def update(self, name: str, change: FilesystemUpdate) -> Plan | None:
         mds_map = ranks.live(self.view)
         row = _row(self.view, mds_map, ranks.named(mds_map, name))
-        # What it has is valid, such as max_mds 0 while it is down
-        changes = _settings_in(
-            {key: value for key, value in attributes.items() if value != getattr(row, key, None)}
-        )
+        changes = {key: it for key, it in change.given().items() if it != getattr(row, key)}
         if not changes:
             return None
+        if change.max_mds == 0 != row.max_mds:  # It is 0 while the file system is down.
+            raise Invalid("Must be at least 1", field="max_mds")
         told = ", ".join(f"{key}={str(value).lower()}" for key, value in changes.items())
         return Plan(
             kind=MapChange.name,
@@ -103,26 +98,18 @@ class FilesystemRequestFactory(RequestFactory):
         )
 
     def delete(self, name: str) -> Plan:
-        return self.apply(name, "remove", {})
+        return self.remove(name, FilesystemRemove())
 
-    def apply(self, name: str, command: str, arguments: dict[str, Any]) -> Plan:
+    def remove(self, name: str, arguments: FilesystemRemove) -> Plan:
         found = removal.examine(self.view, name)
-        plan = removal.plan_of(found, arguments.get("keep_pools") is True)
-        require_confirmed(found.deletion, arguments.get("confirm"))
+        plan = removal.plan_of(found, arguments.keep_pools)
+        require_confirmed(found.deletion, arguments.confirm)
         return plan
-
-    def valid_commands(self, names: Iterable[str]) -> dict[str, list[str]]:
-        return {name: list(COMMANDS) for name in names}
-
-
-def _settings_in(attributes: dict[str, Any]) -> dict[str, Any]:
-    whole(attributes, "max_mds", 1, MAX_RANKS)
-    whole(attributes, "standby_count_wanted", 0, MAX_RANKS)
-    return {key: attributes[key] for key in _SETTINGS if attributes.get(key) is not None}
 
 
 def _setting(name: str, values: dict[str, Any]) -> list[Command]:
     return [
-        ("fs set", {"fs_name": name, "var": _SETTINGS[key], "val": str(value).lower()})
-        for key, value in values.items()
+        ("fs set", {"fs_name": name, "var": variable, "val": str(values[key]).lower()})
+        for key, variable in _SETTINGS.items()
+        if key in values
     ]

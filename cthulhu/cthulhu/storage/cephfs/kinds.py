@@ -11,7 +11,6 @@ from ...requests.user_request import UserRequest
 from . import ranks
 from .eviction import Evicting
 
-RESOURCES = ("filesystem", "fs_client", "fs_directory", "fs_schedule")
 NO_MDS = (
     "no MDS is there to serve it: it cannot be mounted, and the cluster reports MDS_ALL_DOWN, until"
     " one is added (with an orchestrator: `ceph orch apply mds {name}`)"
@@ -63,7 +62,7 @@ class Creating(MapChange):
 
 
 class FilesystemRunner(SeparateRunner):
-    resources = RESOURCES
+    resources = ("filesystem", "fs_client", "fs_directory", "fs_schedule")
 
 
 def register(requests: RequestCollection) -> None:

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any
 
 import msgspec
 
 from calamari_agent.protocol.cephfs import is_only_for
+from calamari_api.resources.filesystem import FilesystemCreate
 
 from ...cluster.command_output import typed
 from ...cluster.maps import FileSystem, MdsMap
@@ -15,8 +15,6 @@ from ...cluster.osd_map import ERASURE, Pool
 from ...cluster.queries import QUERY_TIMEOUT, Command
 from ...cluster.view import ClusterView
 from ...errors import Conflict, Invalid, NotReady
-
-_SUFFIXES = {"metadata_pool": "meta", "data_pool": "data"}
 
 
 class Space(msgspec.Struct):
@@ -69,7 +67,7 @@ def divided(
 
 
 def for_new(
-    view: ClusterView, mds_map: MdsMap, name: str, attributes: Mapping[str, Any]
+    view: ClusterView, mds_map: MdsMap, new: FilesystemCreate
 ) -> tuple[list[str], list[Command]]:
     """The names of its metadata and data pool, and the commands that create them.
 
@@ -77,9 +75,11 @@ def for_new(
     """
     names: list[str] = []
     creations: list[Command] = []
-    for field, suffix in _SUFFIXES.items():
-        given = attributes.get(field)
-        wanted = given or f"cephfs.{name}.{suffix}"
+    for field, given, suffix in (
+        ("metadata_pool", new.metadata_pool, "meta"),
+        ("data_pool", new.data_pool, "data"),
+    ):
+        wanted = given or f"cephfs.{new.name}.{suffix}"
         if wanted in names:
             raise Invalid("Data and metadata need a pool each", field=field)
         names.append(wanted)

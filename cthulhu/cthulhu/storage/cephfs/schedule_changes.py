@@ -6,7 +6,15 @@ from datetime import UTC, datetime, timedelta
 from typing import Any
 
 from calamari_agent.protocol import cephfs as agent
-from calamari_api.resources.fs_schedule import FsScheduleRow
+from calamari_api.inputs import TEN_YEARS, UNSET
+from calamari_api.resources.fs_schedule import (
+    UNIT_SECONDS,
+    UNITS,
+    FsScheduleCreate,
+    FsScheduleRow,
+    FsScheduleSettings,
+    FsScheduleUpdate,
+)
 from calamari_api.resources.preview import Warned
 
 from ...base.clock import now
@@ -15,35 +23,34 @@ from ...errors import Conflict, Invalid, NotFound
 from ...requests.factory import RequestFactory
 from ...requests.plan import Command, Plan
 from . import directories, paths, ranks, schedule_room, schedules
-from .inputs import whole
 from .kinds import FilesystemChange
-from .schedule_units import KEEP_FIELDS, SECONDS, UNITS, Letters, spec_of
+from .schedule_units import KEEP_FIELDS, Letters, spec_of
 
 Interval = tuple[str, str]
 """Ceph's text of it, and its start."""
 
 
 class FsScheduleRequestFactory(RequestFactory):
-    def create(self, attributes: dict[str, Any]) -> Plan:
-        interval = _interval(attributes, now().replace(hour=0, minute=0, second=0, microsecond=0))
-        system, path, snapshots = self._target(attributes)
+    def create(self, new: FsScheduleCreate) -> Plan:
+        midnight = now().replace(hour=0, minute=0, second=0, microsecond=0)
+        interval = _interval(new.every, new.unit, _moment(new.start) if new.start else midnight)
+        field = "subvolume" if new.subvolume else "path"
+        system, path, snapshots = self._target(new, field)
         held = schedules.fetch(self.view, system, path)
-        field = "subvolume" if attributes.get("subvolume") else "path"
         if held.schedules:
             raise Conflict(f"{path} has a schedule already: change that one", field=field)
         if not held.can_run:
             raise Conflict(
                 f"No manager has the module {agent.SCHEDULE_MODULE}, or it cannot run there"
             )
-        retention = self._retention(held.letters, {}, attributes)
+        retention = self._retention(held.letters, {}, new)
         if snapshots and retention:
             raise Conflict(
                 f"{path} has {snapshots} snapshots of an earlier schedule, which this retention "
                 "could delete. Create the schedule without one, then set it with allow_deletion",
                 field=field,
             )
-        active = attributes.get("active") is not False
-        commands = _setting(system, path, [interval], [], retention, active)
+        commands = _setting(system, path, [interval], [], retention, new.active is not False)
         name = system.mdsmap.fs_name
         plan = _plan(f"Creating a snapshot schedule for {path} in {name}", commands)
         plan.about = ["fs_schedule", paths.id_of(name, path)]
@@ -56,16 +63,16 @@ class FsScheduleRequestFactory(RequestFactory):
             ]
         return plan
 
-    def update(self, identifier: str, attributes: dict[str, Any]) -> Plan | None:
+    def update(self, identifier: str, change: FsScheduleUpdate) -> Plan | None:
         system, path, held = self._existing(identifier)
         row, letters = held.row(system.mdsmap.fs_name, path), held.letters
         before = held.schedules[0].retention
-        retention = self._retention(letters, before, attributes)
-        intervals = _new_intervals(held, row, attributes)
-        active = row.active if attributes.get("active") is None else attributes["active"]
+        retention = self._retention(letters, before, change)
+        intervals = _new_intervals(held, row, change)
+        active = row.active if change.active is UNSET else change.active
         if (intervals, retention, active) == (None, before, row.active):
             return None
-        if attributes.get("allow_deletion") is not True:
+        if not change.allow_deletion:
             _require_no_loss(letters, row, retention, intervals)
         commands = _setting(system, path, intervals, held.schedules, retention, bool(active))
         plan = _plan(f"Changing the snapshot schedule of {path} in {row.filesystem}", commands)
@@ -94,26 +101,20 @@ class FsScheduleRequestFactory(RequestFactory):
         system = ranks.named(ranks.mirrored(self.view), name)
         return system, path, schedules.fetch(self.view, system, path)
 
-    def _target(self, attributes: dict[str, Any]) -> tuple[FileSystem, str, int]:
-        """With the number of its scheduled snapshots. Ceph would take a path that is not there."""
-        if subvolume := attributes.get("subvolume"):
-            field, (name, *rest) = "subvolume", subvolume.split("/")
-            if "path" in attributes or attributes.get("filesystem", name) != name:
-                raise Invalid("Give either a subvolume, or a file system and a path", field=field)
-            if len(rest) != 2 or {"", ".", ".."} & {*rest} or not subvolume.isprintable():
-                raise Invalid("Must be <file system>/<group or _nogroup>/<name>", field=field)
-            where = {"group": rest[0], "subvolume": rest[1]}
+    def _target(self, new: FsScheduleCreate, field: str) -> tuple[FileSystem, str, int]:
+        """The file system, the path, and the number of scheduled snapshots in it. Ceph itself
+        would accept a path that does not exist."""
+        if new.subvolume:
+            name, group, subvolume = new.subvolume.split("/")
+            where = {"group": group, "subvolume": subvolume}
         else:
-            for required in ("filesystem", "path"):
-                if not attributes.get(required):
-                    raise Invalid("Required, unless a subvolume is given", field=required)
-            field, name = "path", attributes["filesystem"]
-            where = {"path": paths.checked(attributes["path"], field)}
+            name, where = new.filesystem, {"path": paths.checked(new.path, field)}
             if inside := paths.subvolume_at(name, where["path"]):
                 raise Invalid(f"This belongs to a subvolume: give {inside} as that", field=field)
             if ".snap" in where["path"].split("/"):
                 raise Invalid("This is in a snapshot", field=field)
-        system = ranks.named(ranks.mirrored(self.view), name, field if subvolume else "filesystem")
+        mds_map = ranks.mirrored(self.view)
+        system = ranks.named(mds_map, name, field if new.subvolume else "filesystem")
         ranks.require_serving(system)
         try:
             found = directories.ask(self.view, "schedule target", filesystem=name, **where)
@@ -122,10 +123,9 @@ class FsScheduleRequestFactory(RequestFactory):
         return system, found["path"], found["snapshots"]
 
     def _retention(
-        self, letters: Letters, before: dict[str, int], attributes: dict[str, Any]
+        self, letters: Letters, before: dict[str, int], given: FsScheduleSettings
     ) -> dict[str, int]:
-        given = [field for field in KEEP_FIELDS if field in attributes]
-        kept = {field: whole(attributes, field, 0, 4096) or 0 for field in given}
+        kept = {field: it for field in KEEP_FIELDS if (it := getattr(given, field)) is not UNSET}
         retention = letters.changed(before, kept)
         if retention != before:
             query = "config get", {"who": "mds", "key": "mds_max_snaps_per_dir"}
@@ -140,17 +140,12 @@ class FsScheduleRequestFactory(RequestFactory):
         return retention
 
 
-def _interval(attributes: dict[str, Any], start: datetime) -> Interval:
-    every, unit = whole(attributes, "every", 1, 1000), attributes.get("unit")
-    if every is None:
-        raise Invalid("Required with a unit", field="every")
-    if unit not in UNITS:
+def _interval(every: int, unit: str, start: datetime) -> Interval:
+    if unit not in UNITS:  # An update can inherit it from a schedule that was made with `ceph`.
         raise Invalid(f"Must be one of {', '.join(UNITS)}", field="unit")
-    if every * SECONDS[unit] > 10 * SECONDS["years"]:
+    if not 0 < every * UNIT_SECONDS[unit] <= TEN_YEARS:
         raise Invalid("Must be at most 10 years", field="every")
-    if attributes.get("start"):
-        start = _moment(attributes["start"])
-    return spec_of(every, unit), _begun(start, every * SECONDS[unit])
+    return spec_of(every, unit), _begun(start, every * UNIT_SECONDS[unit])
 
 
 def _begun(start: datetime, seconds: int) -> str:
@@ -170,34 +165,29 @@ def _moment(text: str) -> datetime:
 
 
 def _new_intervals(
-    held: schedules.Schedules, row: FsScheduleRow, attributes: dict[str, Any]
+    held: schedules.Schedules, row: FsScheduleRow, change: FsScheduleUpdate
 ) -> list[Interval] | None:
     """None: they stay as they are."""
-    if not attributes.keys() & {"every", "unit", "start"}:
+    if not (change.every or change.unit or change.start):
         return None
-    if len(held.schedules) > 1 and not attributes.keys() & {"every", "unit"}:
-        moment = _moment(attributes["start"])
+    if len(held.schedules) > 1 and not (change.every or change.unit):
+        moment = _moment(change.start)
         moved = [
-            (it.schedule, _begun(moment, _seconds(held.letters, it.schedule)))
+            (it.schedule, _begun(moment, held.letters.seconds(it.schedule)))
             for it in held.schedules
         ]
         if len(set(moved)) < len(moved):
             raise Conflict("Two of its intervals differ only in their start", field="start")
         return None if moved == [(it.schedule, it.start) for it in held.schedules] else moved
     first = row.intervals[0]
-    given = {"every": first.every, "unit": first.unit, **attributes}
-    spec, start = _interval(given, datetime.fromisoformat(first.start or ""))
-    step = _seconds(held.letters, spec)
+    moment = _moment(change.start) if change.start else datetime.fromisoformat(first.start or "")
+    spec, start = _interval(change.every or first.every, change.unit or first.unit, moment)
+    step = held.letters.seconds(spec)
     for entry in held.schedules:
         apart = datetime.fromisoformat(start) - datetime.fromisoformat(entry.start or "")
-        if _seconds(held.letters, entry.schedule) == step and not apart.total_seconds() % step:
+        if held.letters.seconds(entry.schedule) == step and not apart.total_seconds() % step:
             return None if len(held.schedules) == 1 else [(entry.schedule, entry.start or "")]
     return [(spec, start)]
-
-
-def _seconds(letters: Letters, spec: str) -> int:
-    every, unit = letters.interval(spec)
-    return every * SECONDS[unit]
 
 
 def _require_no_loss(
@@ -207,12 +197,12 @@ def _require_no_loss(
     intervals: list[Interval] | None,
 ) -> None:
     kept = letters.kept(retention)
-    shortest = min(each.every * SECONDS[each.unit] for each in row.intervals)
+    shortest = min(each.every * UNIT_SECONDS[each.unit] for each in row.intervals)
     if any(count < getattr(row, field) for field, count in kept.items()):
         why = "It would keep fewer snapshots"
     elif retention and not any(getattr(row, field) for field in kept):
         why = "It has no retention so far, and so keeps as many snapshots as Ceph allows"
-    elif intervals and _seconds(letters, intervals[0][0]) < shortest:
+    elif intervals and letters.seconds(intervals[0][0]) < shortest:
         why = "It would make snapshots more often"
     else:
         return
@@ -252,16 +242,8 @@ def _which(system: FileSystem, path: str) -> dict[str, Any]:
 
 
 def _words(system: FileSystem, path: str, verb: str, *more: str) -> list[str]:
-    return [
-        "ceph",
-        "fs",
-        "snap-schedule",
-        *verb.split(),
-        path,
-        *more,
-        "--fs",
-        system.mdsmap.fs_name,
-    ]
+    name = system.mdsmap.fs_name
+    return ["ceph", "fs", "snap-schedule", *verb.split(), path, *more, "--fs", name]
 
 
 def _plan(headline: str, commands: list[Command]) -> Plan:

@@ -9,18 +9,8 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-HOUR, DAY = 3600, 86400
-SECONDS = {
-    "minutes": 60,
-    "hours": HOUR,
-    "days": DAY,
-    "weeks": 7 * DAY,
-    "months": 30 * DAY,
-    "years": 365 * DAY,
-}
-"""As Ceph counts them."""
-UNITS = tuple(SECONDS)[1:]
-"""For new intervals. Ceph has minutes only for its own tests."""
+from calamari_api.resources.fs_schedule import DAY, UNIT_SECONDS
+
 _KEPT = {
     "keep_last": "n",
     "keep_hourly": "h",
@@ -34,7 +24,7 @@ KEEP_FIELDS = (*_KEPT, "keep_monthly")
 def spec_of(every: int, unit: str) -> str:
     """With a letter that all releases have, and that means the same in all."""
     if unit in ("months", "years"):
-        return f"{every * SECONDS[unit] // DAY}d"
+        return f"{every * UNIT_SECONDS[unit] // DAY}d"
     return f"{every}{unit[0]}"
 
 
@@ -57,10 +47,14 @@ class Letters:
     def interval(self, spec: str) -> tuple[int, str]:
         every, letter = int(spec[:-1]), spec[-1]
         for unit in ("years", "months"):
-            if letter == "d" and not every * DAY % SECONDS[unit]:
-                return every * DAY // SECONDS[unit], unit
-        units = {unit[0]: unit for unit in SECONDS} | {self.minutes: "minutes"}
+            if letter == "d" and not every * DAY % UNIT_SECONDS[unit]:
+                return every * DAY // UNIT_SECONDS[unit], unit
+        units = {unit[0]: unit for unit in UNIT_SECONDS} | {self.minutes: "minutes"}
         return every, "months" if letter == self.months else units[letter]
+
+    def seconds(self, spec: str) -> int:
+        every, unit = self.interval(spec)
+        return every * UNIT_SECONDS[unit]
 
     def kept(self, retention: Mapping[str, int]) -> dict[str, int]:
         monthly, minutely = retention.get(self.months, 0), retention.get(self.minutes, 0)

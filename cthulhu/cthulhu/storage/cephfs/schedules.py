@@ -11,6 +11,7 @@ from calamari_api.resources.fs_schedule import (
     AT_LIMIT,
     LIMIT_AHEAD,
     OVERDUE,
+    UNIT_SECONDS,
     FsInterval,
     FsScheduleProblem,
     FsScheduleRow,
@@ -24,7 +25,7 @@ from ...cluster.view import ClusterView
 from ...errors import NotFound
 from . import paths
 from .schedule_room import Room
-from .schedule_units import SECONDS, Letters, retention_in
+from .schedule_units import Letters, retention_in
 
 LIST = "calamari cephfs schedule ls"
 MAX_AGE = 10.0
@@ -137,7 +138,7 @@ def _problem(entries: list[Entry], letters: Letters, room: Room) -> FsSchedulePr
 
 def _next_run(entry: Entry, last: str, letters: Letters) -> datetime:
     every, unit = letters.interval(entry.schedule)
-    step = timedelta(seconds=max(every, 1) * SECONDS[unit])
+    step = timedelta(seconds=max(every, 1) * UNIT_SECONDS[unit])
     latest = max(last, entry.created or "", entry.paused_at or "", entry.start or "")
     start, since = (datetime.fromisoformat(f"{it}+00:00") for it in (entry.start, latest))
     # The manager's timer can end a moment early

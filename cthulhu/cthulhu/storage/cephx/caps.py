@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
-from typing import Any
 
 from calamari_agent.protocol.cephx import SERVICES as SERVICES
 
@@ -22,7 +21,7 @@ _GRANT = {
 """How a grant begins. The monitors check the rest."""
 
 
-def merged(before: Mapping[str, str], given: Any) -> dict[str, str]:
+def merged(before: Mapping[str, str], given: dict[str, str]) -> dict[str, str]:
     """`before` with the services of `given` replaced; an empty cap removes one. Raises Invalid."""
     changes = by_service(given, "caps")
     for service, cap in changes.items():
@@ -34,12 +33,10 @@ def merged(before: Mapping[str, str], given: Any) -> dict[str, str]:
     return caps
 
 
-def by_service(given: Any, field: str) -> dict[str, str]:
-    if not isinstance(given, dict) or not all(isinstance(cap, str) for cap in given.values()):
-        raise Invalid("Must be an object with a string for each service", field=field)
+def by_service(given: dict[str, str], field: str) -> dict[str, str]:
     for service in given.keys() - SERVICES:
         raise Invalid(f"{service!r:.40} is not one of {', '.join(SERVICES)}", field=field)
-    return dict(given)
+    return given
 
 
 def present(caps: Mapping[str, str]) -> dict[str, str]:

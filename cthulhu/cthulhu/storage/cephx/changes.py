@@ -6,6 +6,14 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from calamari_agent.protocol.cephx import words_of
+from calamari_api.inputs import UNSET
+from calamari_api.resources import cephx_user as api
+from calamari_api.resources.cephx_user import (
+    CephxForce,
+    CephxRotate,
+    CephxUserCreate,
+    CephxUserUpdate,
+)
 from calamari_api.resources.preview import Warned
 
 from ...cluster import dependents
@@ -17,24 +25,24 @@ from . import caps, templates, users
 from .protection import protection_of, require_unprotected
 from .users import User
 
-COMMANDS = ("rotate", "commit_key", "discard_key", "remove")
-
 
 class CapsChanged(Conflict):
     code, title = "caps_changed", "The caps have changed"
 
 
 class CephxUserRequestFactory(RequestFactory):
-    def create(self, attributes: dict[str, Any]) -> Plan:
-        name = attributes.get("name")
-        if not isinstance(name, str) or not users.NEW_NAME.fullmatch(name):
+    commands = api.RESOURCE.commands
+
+    def create(self, new: CephxUserCreate) -> Plan:
+        if not users.NEW_NAME.fullmatch(name := new.name):
             raise Invalid(
                 "Must be client. and up to 128 letters, digits or _ . @ + -, such as client.backup",
                 field="name",
             )
         if protection_of(name):
             raise Invalid(f"The name {name} is reserved for Ceph or Calamari", field="name")
-        wanted = self._caps_of_new(attributes)
+        given = templates.plain_caps(new, self.view) if new.caps is UNSET else new.caps
+        wanted = caps.merged({}, given)
         if users.current(self.view).find(name):
             raise Conflict(f"{name} exists already", field="name")
         plan = _plan(
@@ -63,23 +71,14 @@ class CephxUserRequestFactory(RequestFactory):
         plan.warnings = [Warned("caps.osd", f"There is no pool {it}") for it in sorted(missing)]
         return plan
 
-    def _caps_of_new(self, attributes: dict[str, Any]) -> dict[str, str]:
-        if ("template" in attributes) == ("caps" in attributes):
-            raise Invalid("Give either a template or caps", field="template")
-        if "template" in attributes:
-            return caps.merged({}, templates.caps_of(self.view, attributes["template"], attributes))
-        for field in sorted(templates.FIELDS & attributes.keys()):
-            raise Invalid("Only templates have this", field=field)
-        return caps.merged({}, attributes["caps"])
-
-    def update(self, name: str, attributes: dict[str, Any]) -> Plan | None:
-        user, given = self._changeable(name), attributes.get("caps", {})
+    def update(self, name: str, change: CephxUserUpdate) -> Plan | None:
+        user, given = self._changeable(name), change.caps
         # `ceph auth add` can make a user without caps, which `merged` refuses
         wanted = user.caps if given in ({}, user.caps) else caps.merged(user.caps, given)
         if wanted == user.caps:
             return None
-        previous = caps.by_service(attributes.get("previous_caps", user.caps), "previous_caps")
-        if caps.present(previous) != caps.present(user.caps):
+        previous = user.caps if change.previous_caps is UNSET else change.previous_caps
+        if caps.present(caps.by_service(previous, "previous_caps")) != caps.present(user.caps):
             raise CapsChanged(
                 f"The caps of {name} have changed meanwhile: read them again", field="previous_caps"
             )
@@ -92,39 +91,37 @@ class CephxUserRequestFactory(RequestFactory):
         return self._with_risks(plan, name, user.caps, wanted)
 
     def delete(self, name: str) -> Plan:
-        return self._remove(self._changeable(name), force=False)
-
-    def apply(self, name: str, command: str, arguments: dict[str, Any]) -> Plan | None:
-        user, force = self._changeable(name), arguments.get("force") is True
-        if command == "remove":
-            return self._remove(user, force)
-        if command == "rotate":
-            return self._rotate(user, arguments.get("immediately") is True, force)
-        if user.pending_created is None:
-            return None
-        pending = {"pending_created": user.pending_created}
-        if command == "discard_key":
-            return _plan(
-                f"Discarding the pending key of {name}",
-                ("discard", name, pending),
-                ["clear-pending", name],
-                [_has(name, key_created=user.key_created, pending_created=None)],
-            )
-        self._require_unused(name, force)
-        return _plan(
-            f"Replacing the key of {name} with its pending key",
-            ("commit", name, pending),
-            ["commit-pending", name],
-            [_has(name, key_created=user.pending_created)],
-        )
+        return self.remove(name, CephxForce())
 
     def valid_commands(self, names: Iterable[str]) -> dict[str, list[str]]:
         own = users.recent(self.view).value.own
-        return {name: [] if protection_of(name, own) else list(COMMANDS) for name in names}
+        return {name: [] if protection_of(name, own) else list(self.commands) for name in names}
 
-    def _remove(self, user: User, force: bool) -> Plan:
-        name = user.entity
-        self._require_unused(name, force)
+    def discard_key(self, name: str) -> Plan | None:
+        user = self._changeable(name)
+        if user.pending_created is None:
+            return None
+        return _plan(
+            f"Discarding the pending key of {name}",
+            ("discard", name, {"pending_created": user.pending_created}),
+            ["clear-pending", name],
+            [_has(name, key_created=user.key_created, pending_created=None)],
+        )
+
+    def commit_key(self, name: str, arguments: CephxForce) -> Plan | None:
+        if (pending := self._changeable(name).pending_created) is None:
+            return None
+        self._require_unused(name, arguments.force)
+        return _plan(
+            f"Replacing the key of {name} with its pending key",
+            ("commit", name, {"pending_created": pending}),
+            ["commit-pending", name],
+            [_has(name, key_created=pending)],
+        )
+
+    def remove(self, name: str, arguments: CephxForce) -> Plan:
+        user = self._changeable(name)
+        self._require_unused(name, arguments.force)
         return _plan(
             f"Deleting the cephx user {name}",
             ("rm", name, {"key_created": user.key_created}),
@@ -132,11 +129,12 @@ class CephxUserRequestFactory(RequestFactory):
             [_has(name, present=False)],
         )
 
-    def _rotate(self, user: User, immediately: bool, force: bool) -> Plan | None:
-        name, old = user.entity, {"key_created": user.key_created}
-        command = ("rotate", name, {**old, "immediately": immediately})
-        if immediately:
-            self._require_unused(name, force)
+    def rotate(self, name: str, arguments: CephxRotate) -> Plan | None:
+        user = self._changeable(name)
+        old = {"key_created": user.key_created}
+        command = ("rotate", name, {**old, "immediately": arguments.immediately})
+        if arguments.immediately:
+            self._require_unused(name, arguments.force)
             # No single command does this on all releases.
             proof = [_has(name), _has(name, False, **old)]
             return _plan(f"Replacing the key of {name}", command, [], proof)

@@ -3,49 +3,35 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Mapping
-from dataclasses import dataclass
-from functools import partial
-from typing import TYPE_CHECKING, Any
+
+from calamari_api.resources.cephx_user import TEMPLATE_FIELDS, CephxUserCreate
 
 from ...cluster.maps import MdsMap
 from ...cluster.sync_objects import SyncType
+from ...cluster.view import ClusterView
 from ...errors import Invalid
 
-if TYPE_CHECKING:  # calamari-ctl reads the templates before Django is set up
-    from ...cluster.view import ClusterView
-
-Values = Mapping[str, str]
 _PLAIN = re.compile(r"[A-Za-z0-9_./-]+")
 _SYNTAX = re.compile(r"""["'\\,;*]""")
 """These end a value or a grant, or match other names."""
-
-
-@dataclass(frozen=True)
-class Template:
-    caps: Callable[[Values], dict[str, str]]
-    required: tuple[str, ...] = ()
-    optional: tuple[str, ...] = ()
 
 
 def _word(value: str) -> str:
     return value if _PLAIN.fullmatch(value) else f'"{value}"'
 
 
-def _on_pools(profile: str, values: Values, *fields: str) -> list[str]:
-    namespace = f" namespace={_word(values['namespace'])}" if "namespace" in values else ""
-    pools = dict.fromkeys(values[field] for field in fields if field in values)
-    return [f"profile {profile} pool={_word(pool)}{namespace}" for pool in pools]
+def _on_pools(profile: str, namespace: str, *pools: str) -> list[str]:
+    limit = f" namespace={_word(namespace)}" if namespace else ""
+    return [f"profile {profile} pool={_word(it)}{limit}" for it in dict.fromkeys(pools) if it]
 
 
-def _rbd(values: Values, profile: str = "rbd") -> dict[str, str]:
-    grants = _on_pools(profile, values, "pool", "data_pool", "vms_pool")
-    images = _on_pools("rbd-read-only", values, "images_pool")
+def _rbd(new: CephxUserCreate, profile: str) -> dict[str, str]:
+    grants = _on_pools(profile, new.namespace, new.pool, new.data_pool, new.vms_pool)
+    images = _on_pools("rbd-read-only", new.namespace, new.images_pool)
     return {"mon": "profile rbd", "mgr": ", ".join(grants), "osd": ", ".join(grants + images)}
 
 
-def _cephfs(values: Values, access: str = "rw") -> dict[str, str]:
-    fs, path = values["fs"], values.get("path", "/")
+def _cephfs(fs: str, path: str, access: str) -> dict[str, str]:
     return {
         "mon": f"allow r fsname={fs}",
         "osd": f"allow {access} tag cephfs data={fs}",
@@ -53,8 +39,8 @@ def _cephfs(values: Values, access: str = "rw") -> dict[str, str]:
     }
 
 
-def _csi_cephfs(values: Values) -> dict[str, str]:
-    fs, group = values["fs"], _word(f"/volumes/{values.get('subvolume_group', 'csi')}")
+def _csi_cephfs(fs: str, subvolume_group: str) -> dict[str, str]:
+    group = _word(f"/volumes/{subvolume_group}")
     return {
         "mon": f"allow r fsname={fs}",
         "mgr": "allow rw",
@@ -64,52 +50,25 @@ def _csi_cephfs(values: Values) -> dict[str, str]:
     }
 
 
-_IN_POOL = ("pool",), ("namespace", "data_pool")
-TEMPLATES = {
-    "rbd": Template(_rbd, *_IN_POOL),
-    "rbd_read_only": Template(lambda values: _rbd(values, "rbd-read-only"), *_IN_POOL),
-    "cephfs": Template(_cephfs, ("fs",), ("path",)),
-    "cephfs_read_only": Template(lambda values: _cephfs(values, "r"), ("fs",), ("path",)),
-    "read_only": Template(lambda _: {"mon": "allow r", "mgr": "allow r"}),
-    "kubernetes_rbd": Template(_rbd, *_IN_POOL),
-    "kubernetes_cephfs": Template(_csi_cephfs, ("fs",), ("subvolume_group",)),
-    "proxmox": Template(_rbd, *_IN_POOL),
-    "openstack_glance": Template(_rbd, ("pool",), ("data_pool",)),
-    "openstack_cinder": Template(_rbd, ("pool",), ("data_pool", "vms_pool", "images_pool")),
-    "openstack_cinder_backup": Template(_rbd, ("pool",), ("data_pool",)),
-}
-FIELDS = frozenset(field for each in TEMPLATES.values() for field in each.required + each.optional)
-
-
-def caps_of(view: ClusterView, name: Any, attributes: Mapping[str, Any]) -> dict[str, str]:
-    """Raises Invalid."""
-    return plain_caps(name, attributes, partial(_problem_in, view))
-
-
-def plain_caps(
-    name: Any,
-    attributes: Mapping[str, Any],
-    check: Callable[[str, str], str | None] = lambda field, value: None,
-) -> dict[str, str]:
-    """Its pools and file system need not exist. Raises Invalid."""
-    template = TEMPLATES.get(name) if isinstance(name, str) else None
-    if template is None:
-        raise Invalid(f"Must be one of {', '.join(TEMPLATES)}", field="template")
-    values = {field: attributes[field] for field in sorted(FIELDS) if attributes.get(field)}
-    for field in template.required:
-        if field not in values:
-            raise Invalid(f"The template {name} needs {field}", field=field)
-    for field, value in values.items():
-        if field not in template.required + template.optional:
-            raise Invalid(f"The template {name} has no {field}", field=field)
-        if problem := _problem_of(field, value) or check(field, value):
+def plain_caps(new: CephxUserCreate, view: ClusterView | None = None) -> dict[str, str]:
+    """With `view`, the template's pools and file system must exist. Raises Invalid."""
+    for field in TEMPLATE_FIELDS:
+        value = getattr(new, field)
+        if value and (problem := _problem_of(field, value) or _problem_in(view, field, value)):
             raise Invalid(problem, field=field)
-    return template.caps(values)
+    if new.template == "kubernetes_cephfs":
+        return _csi_cephfs(new.fs, new.subvolume_group or "csi")
+    read_only = new.template.endswith("read_only")
+    if new.fs:
+        return _cephfs(new.fs, new.path or "/", "r" if read_only else "rw")
+    if new.pool:
+        return _rbd(new, "rbd-read-only" if read_only else "rbd")
+    return {"mon": "allow r", "mgr": "allow r"}
 
 
-def _problem_of(field: str, value: Any) -> str | None:
-    if not isinstance(value, str) or len(value) > 1024 or not value.isprintable():
-        return "Must be one line of at most 1024 characters"
+def _problem_of(field: str, value: str) -> str | None:
+    if not value.isprintable():
+        return "Must be one line of printable characters"
     if found := _SYNTAX.search(value):
         return f"Must not contain {found[0]}, which has a meaning in caps"
     if field == "fs" and (value == "all" or not re.fullmatch(r"[A-Za-z0-9_.-]+", value)):
@@ -121,10 +80,10 @@ def _problem_of(field: str, value: Any) -> str | None:
     return None
 
 
-def _problem_in(view: ClusterView, field: str, value: str) -> str | None:
-    if field.endswith("pool") and all(pool.name != value for pool in view.osd_map.pools):
+def _problem_in(view: ClusterView | None, field: str, value: str) -> str | None:
+    if view and field.endswith("pool") and all(pool.name != value for pool in view.osd_map.pools):
         return f"There is no pool {value}"
-    if field == "fs":
+    if view and field == "fs":
         mds_map: MdsMap = view.object(SyncType.MDS_MAP).data
         if all(system.mdsmap.fs_name != value for system in mds_map.filesystems):
             return f"There is no file system {value}"

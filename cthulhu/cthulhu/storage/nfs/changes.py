@@ -8,7 +8,8 @@ from typing import Any
 import msgspec
 
 from calamari_agent.protocol.nfs_rules import OTHERS, squash_word
-from calamari_api.resources.nfs_export import NfsRule
+from calamari_api.inputs import UNSET
+from calamari_api.resources.nfs_export import NfsAccess, NfsExportCreate, NfsExportUpdate, NfsRule
 from calamari_api.resources.preview import Warned
 
 from ...errors import Conflict, Invalid, NotFound, listed
@@ -22,7 +23,6 @@ from . import exposure, inventory, values
 from .inventory import Access, Export, NfsInventory
 from .kinds import ExportChange
 
-SOURCES = ("filesystem", "subvolume", "bucket")
 BEHIND_PROXY = (
     "The ingress hides the addresses of clients. If its hosts are admitted, so is everybody who can"
     " reach the virtual IP address; otherwise nobody can mount through it"
@@ -38,12 +38,12 @@ class NfsExportRequestFactory(RequestFactory):
     def openings(held: Mapping[str, Any], given: Mapping[str, Any]) -> list[Opening]:
         return exposure.openings(*rules_around(held, given), held.get("security", ()))
 
-    def create(self, attributes: dict[str, Any]) -> Plan:
-        pseudo_path = values.path(attributes.get("pseudo_path"), "pseudo_path")
-        access = values.access(Access(), attributes)
-        filesystem, path = self._source(attributes)
+    def create(self, new: NfsExportCreate) -> Plan:
+        pseudo_path = values.path(new.pseudo_path, "pseudo_path")
+        access = values.access(Access(), new)
+        filesystem, path = self._source(new)
         known = inventory.current(self.view)
-        cluster = _cluster(known, attributes.get("nfs_cluster"))
+        cluster = _cluster(known, new.nfs_cluster)
         _require_free(known, cluster, pseudo_path)
         export = {
             "nfs_cluster": cluster,
@@ -70,18 +70,18 @@ class NfsExportRequestFactory(RequestFactory):
             opens=exposure.openings([], access.rules()),
         )
 
-    def update(self, identifier: str, attributes: dict[str, Any]) -> Plan | None:
+    def update(self, identifier: str, given: NfsExportUpdate) -> Plan | None:
         known = inventory.current(self.view)
         export = known.get(identifier)
-        if attributes.get("custom_rules") and not export.access.custom:
+        if given.custom_rules and not export.access.custom:
             raise Invalid("Only `ceph nfs export apply` makes custom rules", field="custom_rules")
-        access = values.access(export.access, attributes)
+        access = values.access(export.access, given, given.custom_rules is not False)
         if access == export.access:
             return None
         rules = exposure.rules_after(export.rules, export.access, access)
         before = msgspec.structs.asdict(export.access)
         if export.access.custom:
-            _check_custom(export, access, rules, attributes)
+            _check_custom(export, access, rules, given)
             # This also stops an older agent, which would replace rules that are to be kept
             before |= {"rules": export.rules} if export.rules else {}
         warnings = _warnings(known, export.nfs_cluster, rules)
@@ -106,25 +106,19 @@ class NfsExportRequestFactory(RequestFactory):
             asks=[AnswerHas(inventory.LIST, {"exports": [export.identity]}, present=False)],
         )
 
-    def _source(self, attributes: Mapping[str, Any]) -> tuple[str | None, str]:
+    def _source(self, new: NfsExportCreate) -> tuple[str | None, str]:
         """The file system and the path in it, or None and the bucket."""
-        given = [field for field in SOURCES if attributes.get(field)]
-        if len(given) != 1:
-            field = given[-1] if given else "filesystem"
-            raise Invalid("Give exactly one of filesystem, subvolume and bucket", field=field)
-        field, name = given[0], attributes[given[0]]
-        if attributes.get("path") and field != "filesystem":
-            raise Invalid("Only the export of a file system has a path", field="path")
-        values.plain(name, field)
-        if field == "bucket":
-            if "/" in name:
-                raise Invalid("Ceph cannot look up the bucket of a tenant to export", field=field)
-            if not name[0].isalnum():
-                raise Invalid("Must begin with a letter or digit", field=field)
-            return None, name
-        if field == "filesystem":
-            path = values.path(attributes.get("path") or "/", "path")
-            return self._active(name, field), path
+        if new.bucket:
+            if "/" in values.plain(new.bucket, "bucket"):
+                raise Invalid("Ceph cannot export the bucket of a tenant", field="bucket")
+            if not new.bucket[0].isalnum():
+                raise Invalid("Must begin with a letter or digit", field="bucket")
+            return None, new.bucket
+        if new.filesystem:
+            name = values.plain(new.filesystem, "filesystem")
+            path = values.path(new.path or "/", "path")
+            return self._active(name, "filesystem"), path
+        field, name = "subvolume", values.plain(new.subvolume, "subvolume")
         filesystem = self._active(name.partition("/")[0], field)
         try:
             found = [row.path for row in subvolumes.measured(self.view, [name])]
@@ -140,11 +134,11 @@ class NfsExportRequestFactory(RequestFactory):
         return name
 
 
-def _cluster(known: NfsInventory, given: Any) -> str:
+def _cluster(known: NfsInventory, given: str) -> str:
     if not given and len(known.clusters) == 1:
         return known.clusters[0]
     if given in known.clusters:
-        return str(given)
+        return given
     if not known.clusters:
         raise Invalid("There is no NFS cluster: deploy a service of type nfs", field="nfs_cluster")
     raise Invalid(f"Must be one of {listed(known.clusters, 10)}", field="nfs_cluster")
@@ -171,19 +165,19 @@ def rules_around(
 ) -> tuple[list[NfsRule], list[NfsRule]]:
     """Before and after a change; the arguments are those of `openings`."""
     before, rules = access_in(held), held.get("rules", [])
-    return rules, exposure.rules_after(rules, before, values.merged(before, given))
+    after = values.merged(before, msgspec.convert(given, NfsAccess))
+    return rules, exposure.rules_after(rules, before, after)
 
 
-def _check_custom(
-    export: Export, access: Access, rules: list[NfsRule], given: Mapping[str, Any]
-) -> None:
+def _check_custom(export: Export, access: Access, rules: list[NfsRule], given: NfsAccess) -> None:
     if access.custom and rules == export.rules:
         raise Conflict(
             f"No rule of {export.pseudo_path} is known to admit anybody. To replace its rules, give"
             " read_only, squash and clients, and set custom_rules to false",
             field="clients",
         )
-    if not access.custom and (missing := [it for it in values.ACCESS_FIELDS if it not in given]):
+    missing = [it for it in values.ACCESS_FIELDS if getattr(given, it) is UNSET]
+    if missing and not access.custom:
         raise Conflict(
             f"{export.pseudo_path} has rules that differ between clients. To replace them all, "
             "give read_only, squash and clients",

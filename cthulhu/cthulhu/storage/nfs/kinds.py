@@ -6,8 +6,6 @@ from ...requests.collection import RequestCollection
 from ...requests.kind import Kind
 from ...requests.separate_runner import SeparateRunner
 
-RESOURCES = ("nfs_cluster", "nfs_export")
-
 
 class ExportChange(Kind):
     """Complete when its commands have been executed."""
@@ -16,7 +14,7 @@ class ExportChange(Kind):
 
 
 class ExportRunner(SeparateRunner):
-    resources = RESOURCES
+    resources = ("nfs_cluster", "nfs_export")
 
 
 def register(requests: RequestCollection) -> None:

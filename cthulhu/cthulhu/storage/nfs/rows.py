@@ -12,7 +12,7 @@ from calamari_api.resources.nfs_export import NfsExportRow
 from ...base.clock import iso
 from ...cluster.view import ClusterView
 from .exposure import is_public
-from .inventory import Export, NfsInventory, Service
+from .inventory import Export, NfsInventory, Service, current
 
 DEFAULT_PORT = 2049
 _SUBVOLUME = re.compile(r"/volumes/([^/]+/[^/]+)/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
@@ -57,6 +57,11 @@ def export_rows(view: ClusterView, known: NfsInventory) -> list[NfsExportRow]:
     unknown = "GATEWAY", DEFAULT_PORT
     rows = [_row(it, known, *targets.get(it.nfs_cluster, unknown)) for it in known.exports]
     return sorted(rows, key=lambda row: row.id)
+
+
+def current_exports(view: ClusterView) -> list[NfsExportRow]:
+    """Raises a CalamariError if they cannot be read now."""
+    return export_rows(view, current(view))
 
 
 def _row(export: Export, known: NfsInventory, address: str, port: int) -> NfsExportRow:
